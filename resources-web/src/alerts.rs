@@ -1,8 +1,9 @@
-//! Alerts, acknowledgements and silences, as pages show them.
+//! Holds the active alerts, acknowledgements and silences that the dashboard shows.
 //!
-//! The pure `board` is what follows from the messages in the stream of alerts, which `alerts_feed`
-//! reads. An acknowledgement or silence is published by `api/events`, and has an effect once it
-//! comes back through the stream. So several servers agree, also after a restart.
+//! `alerts_feed` reads the stream of alerts, decodes each message as an [`Event`], and applies it
+//! to the [`Board`], which does no I/O. `api/events` publishes an acknowledgement or a silence,
+//! which takes effect only when it comes back through the stream. So several servers agree, also
+//! after a restart.
 
 mod board;
 
@@ -27,12 +28,12 @@ pub(crate) enum Event {
     /// A report with the observer's heartbeat, which has the rules of checks and the deliveries.
     Sign(Report, SignOfLife),
     Jobs(JobsMessage),
-    /// The observer has applied a removal, at this time.
+    /// The observer has applied the removal of a host, at this time.
     Removal(Removal, u64),
 }
 
 impl Event {
-    /// When it was published, by the clock of its publisher.
+    /// When the event was published, by its publisher's clock.
     pub(crate) const fn timestamp_ms(&self) -> u64 {
         match self {
             Self::Alert(alert) => alert.alert.timestamp_ms,
@@ -44,7 +45,7 @@ impl Event {
         }
     }
 
-    /// Decodes a message of any kind that the stream has.
+    /// Decodes a message of any kind that belongs in the stream of alerts.
     pub(crate) fn decode(delivery: &Delivery) -> Result<Self, Rejection> {
         let (key, body) = (&delivery.topic, &delivery.body);
         match key.parse::<RoutingKey>().map(|key| key.kind) {
@@ -63,7 +64,8 @@ impl Event {
                     _ => serde_json::from_slice(body).map_or(Self::Report(report), Self::Jobs),
                 })
             }
-            // Another kind does not belong there, which the rejection says.
+            // Any other kind of message does not belong in this stream, and fails to decode as an
+            // alert.
             _ => AlertMessage::decode(key, body).map(Self::Alert),
         }
     }

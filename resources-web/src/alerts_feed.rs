@@ -1,7 +1,8 @@
-//! Reads the stream of alerts into the board, and has the changes written.
+//! Reads the stream of alerts, applies it to the board, and writes the changes to the database.
 //!
-//! It begins at the stored position, and `writer` stores the changes with their position in one
-//! transaction. `signs` learns from the same stream whether the observer runs.
+//! Reading begins at the stored position, and `writer` stores the changes with their position in
+//! one transaction. `heartbeats` learns from the same stream whether the observer is running, and
+//! `publisher` publishes the messages that the board produces.
 
 mod publisher;
 mod signs;
@@ -34,8 +35,8 @@ use crate::rejecter::Rejecter;
 /// Messages that the broker sends ahead of their acknowledgement.
 const PREFETCH: NonZeroU16 = NonZeroU16::new(1_000).expect("not zero");
 
-/// Most alerts that wait to be written. With as many the stream is not read, and the broker keeps
-/// the messages.
+/// With this many changes waiting to be written, the stream is not read any further, and the broker
+/// keeps the messages.
 const MAX_UNWRITTEN: usize = 10_000;
 
 /// How often old alerts are deleted.
@@ -44,7 +45,7 @@ const DELETE_EVERY: Duration = Duration::from_secs(600);
 /// How often skipped messages are summed up in the log.
 const SUMMARY_EVERY: Duration = Duration::from_secs(60);
 
-/// Longest wait for a silence to begin or end: the clock may be set meanwhile.
+/// The maximum wait for a silence to begin or end, as the system clock may be set meanwhile.
 const LONGEST_WAIT: Duration = Duration::from_secs(60);
 
 /// How long the last acknowledgements may take.
@@ -61,10 +62,10 @@ static SHOW: LazyLock<metrics::Histogram> = LazyLock::new(|| metrics::handler("s
 
 static LAG: LazyLock<metrics::Histogram> = LazyLock::new(metrics::alert_lag);
 
-/// The stored alerts, before [`run`](Self::run) continues with the stream.
+/// The reader of the stream of alerts, with its open database.
 ///
-/// Unlike history this is no worker on a thread of its own: the board belongs to the live view, and
-/// shows alerts also while they cannot be written.
+/// Unlike history, it is not a worker on a thread of its own: the board belongs to the live view,
+/// and must show alerts also while they cannot be written.
 #[derive(Debug)]
 pub(crate) struct AlertsFeed {
     store: Store,
@@ -73,7 +74,7 @@ pub(crate) struct AlertsFeed {
 }
 
 impl AlertsFeed {
-    /// Opens the database, and gives `board` the stored alerts.
+    /// Opens the database, and restores `board` from it.
     pub(crate) fn open(
         history: &History,
         board: &mut Board,
@@ -150,7 +151,7 @@ impl AlertsFeed {
                     }
                     if let Some(last) = chunk.last() {
                         writer.changed();
-                        // Only makes room for more: the position is stored with the alerts.
+                        // This only asks for more messages. The position is stored with the alerts.
                         alerts.acknowledge_through(last.receipt).await;
                     }
                 }
@@ -182,7 +183,7 @@ impl AlertsFeed {
     }
 }
 
-/// Adds the alerts of `chunk` to the board, and rejects invalid messages.
+/// Applies the events of `chunk` to the board, and rejects invalid messages.
 fn receive(live: &Live, chunk: &[Delivery], is_catching_up: bool, rejecter: &mut Rejecter) {
     let (begun, now_ms) = (Instant::now(), now_ms());
     let mut events = Vec::with_capacity(chunk.len());
@@ -194,7 +195,7 @@ fn receive(live: &Live, chunk: &[Delivery], is_catching_up: bool, rejecter: &mut
                 }
                 events.push(event);
             }
-            // It was rejected when it arrived first.
+            // The message was already rejected when it first arrived.
             Err(_) if is_catching_up => rejecter.skip(),
             Err(rejection) => rejecter.reject(delivery, rejection),
         }
@@ -206,7 +207,7 @@ fn receive(live: &Live, chunk: &[Delivery], is_catching_up: bool, rejecter: &mut
     SHOW.observe(begun.elapsed().as_secs_f64());
 }
 
-/// Resolves at `at_ms` of the wall clock, or earlier when that is long.
+/// Resolves at `at_ms` of the system clock, or after [`MAX_WAIT`] if that is earlier.
 async fn until(at_ms: u64) {
     let left = Duration::from_millis(at_ms.saturating_sub(now_ms()));
     sleep(left.min(LONGEST_WAIT)).await;

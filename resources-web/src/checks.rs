@@ -1,4 +1,5 @@
-//! The checks of all places as they are now, joined by name. Pure.
+//! Computes the current verdict of each check, by joining the results of all locations by the
+//! check's name. It does no I/O.
 
 mod jobs;
 mod results;
@@ -24,14 +25,14 @@ use crate::protocol::{Check, CheckPlace, UnknownReason};
 /// The cause of a failure that has no text.
 pub(crate) const NO_CAUSE: &str = "failed";
 
-/// All that decides the verdicts at one moment. It shares the lists with the fleet.
+/// A snapshot of everything that decides the verdicts. It shares the lists with the fleet.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Places {
     /// Sorted by host.
     pub(crate) all: Vec<Place>,
     pub(crate) quorums: Arc<Quorums>,
     pub(crate) jobs: ReportedJobs,
-    /// Why no result can reach this server.
+    /// Why no result can reach this server, if that is so.
     pub(crate) closed: Option<&'static str>,
     /// Since when this server has its link to the broker.
     pub(crate) linked_ms: u64,
@@ -39,7 +40,7 @@ pub(crate) struct Places {
 }
 
 impl Places {
-    /// Why `place` has no vote; `None` while it has one.
+    /// Why `location` has no vote; `None` while it has one.
     pub(crate) fn no_vote<'a>(&self, place: &'a Place) -> Option<&'a str> {
         let is_late = place.heard.is_none_or(|heard| heard.late_ms <= self.now_ms);
         match place.held.unknown() {
@@ -52,7 +53,8 @@ impl Places {
         }
     }
 
-    /// Until when a place that is late, and not silent, may just be slower to return than others.
+    /// Until when a location is awaited. A location that is late but not offline may just be slower
+    /// to return than the others.
     fn awaited_until_ms(&self, place: &Place) -> Option<u64> {
         let late_ms = place.heard?.late_ms;
         let is_silent = place.held.unknown() == Some(UnknownReason::Silent);
@@ -60,12 +62,14 @@ impl Places {
         (!is_silent && (late_ms..until_ms).contains(&self.now_ms)).then_some(until_ms)
     }
 
-    /// The places that are awaited. As for alerts, a check is not down while their votes could change that.
+    /// The locations that are awaited. As for alerts, a check is not down while their votes could
+    /// change that.
     pub(crate) fn awaited(&self) -> impl Iterator<Item = &Place> {
         self.all.iter().filter(|place| self.awaited_until_ms(place).is_some())
     }
 
-    /// When the next place is late or no longer awaited, unless it sends a sample.
+    /// The next time at which a verdict may change without a message: a location becomes late or is
+    /// no longer awaited, or a job's verdict expires.
     pub(crate) fn next_late_ms(&self) -> Option<u64> {
         let late_ms = self.all.iter().filter_map(|place| Some(place.heard?.late_ms));
         let awaited_ms = self.all.iter().filter_map(|place| self.awaited_until_ms(place));
@@ -89,7 +93,7 @@ impl Places {
             })
     }
 
-    /// Every check and job, sorted by name; without maintenance and uptime.
+    /// Every check and job, sorted by name, without maintenance and uptime.
     pub(crate) fn checks(&self) -> Vec<Check> {
         let mut checks = self.join(|name| !name.starts_with(PREFIX));
         checks.extend(self.jobs.checks(self.now_ms));
@@ -97,7 +101,7 @@ impl Places {
         checks
     }
 
-    /// The same of one check; `None` when no place lists it.
+    /// One check or job; `None` when no location lists it.
     pub(crate) fn check(&self, name: &str) -> Option<Check> {
         if name.starts_with(PREFIX) {
             return self.jobs.check(name, self.now_ms);
@@ -117,13 +121,14 @@ impl Places {
             let is_pending = item.facts.contains_key(FAILURES);
             Some(if is_pending { Vote::Up } else { Vote::of(item, Reach::of(&place.held.list)) })
         });
-        // The clock of its location may be ahead.
+        // Saturating, because the clock of the location may be ahead.
         let down_ms = check.since_ms.map_or(0, |since_ms| self.now_ms.saturating_sub(since_ms));
         down_ms < self.quorums.hold_ms(name)
             || agree(counted, self.quorums.needed(name)) != Verdict::Down
     }
 
-    /// The length from which a past outage of the check `name` had an alert; `None` when no location lists it.
+    /// How long an outage of the check `name` must have lasted to raise an alert; `None` when no
+    /// location lists the check.
     pub(crate) fn hold_ms(&self, name: &str) -> Option<u64> {
         let items = self.all.iter().flat_map(|place| &place.held.list.items);
         let own_ms = |item: &Item| item.facts.get(HOLD_MS).and_then(|ms| ms.parse().ok());
@@ -221,7 +226,8 @@ fn joined(
     }
 }
 
-/// Calls a location cut off only on evidence: its own report, or another location that reaches the target.
+/// Shows a location as cut off only on evidence: its own report, or another location that reaches
+/// the target.
 fn as_shown(mut places: Vec<CheckPlace>) -> Vec<CheckPlace> {
     let passes = places.iter().any(|place| place.vote == Vote::Up);
     for place in &mut places {
@@ -253,7 +259,8 @@ fn cause(places: &[CheckPlace], verdict: Verdict, needed: Option<NonZeroU16>) ->
     }
 }
 
-/// Since when the present votes give `verdict`: the newest change without which they would not.
+/// Since when the current votes give `verdict`: the time of the newest change without which they
+/// would not.
 fn since_ms(places: &[CheckPlace], verdict: Verdict, needed: Option<NonZeroU16>) -> Option<u64> {
     let (agrees, opposite): (fn(Vote) -> bool, _) = match verdict {
         Verdict::Up => (|vote| vote == Vote::Up, Vote::Down),

@@ -1,4 +1,4 @@
-//! A WebSocket client for tests and benchmarks: it applies the server's messages as the dashboard
+//! A WebSocket client for tests and benchmarks. It applies the server's messages as the dashboard
 //! does, and holds the resulting state. It does no I/O.
 
 use std::collections::BTreeMap;
@@ -10,7 +10,7 @@ use crate::protocol::{
     Snapshot,
 };
 
-/// The hosts and alerts of a page.
+/// The hosts and alerts that a dashboard would show.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct View {
     session: Box<str>,
@@ -22,9 +22,9 @@ pub struct View {
 /// One host of a [`View`].
 #[derive(Debug, Clone, PartialEq)]
 pub struct Host {
-    /// What seldom changes.
+    /// The host's data that seldom changes.
     pub info: Info,
-    /// Its figures; `None` until its first row.
+    /// The host's metrics; `None` until its first row.
     pub figures: Option<Figures>,
 }
 
@@ -40,18 +40,18 @@ pub struct Update {
 /// Why a message cannot be applied.
 #[derive(Debug, thiserror::Error)]
 pub enum ReadError {
-    /// It does not follow the protocol.
+    /// The message does not follow the protocol.
     #[error("not a message of the protocol")]
     Unreadable(#[from] serde_json::Error),
-    /// The server has another version.
+    /// The server has another version of the protocol.
     #[error("the server speaks protocol {0}, not {PROTOCOL}")]
     Protocol(u32),
-    /// Messages before it are missing; a page would connect again.
+    /// Earlier messages are missing; a dashboard would reconnect.
     #[error("message {got} came after message {last}")]
     Gap {
-        /// Number of the message before.
+        /// The number of the previous message.
         last: u64,
-        /// Its number.
+        /// The number of this message.
         got: u64,
     },
     /// No message introduced the host of this index.
@@ -63,7 +63,8 @@ impl View {
     /// Applies one text frame.
     ///
     /// # Errors
-    /// When it does not follow the messages before it. Later ones cannot be applied either.
+    /// When the frame does not continue the previous messages. Later frames cannot be applied
+    /// either.
     pub fn read(&mut self, text: &str) -> Result<Update, ReadError> {
         let message: Message = serde_json::from_str(text)?;
         let samples = match &message {
@@ -100,13 +101,13 @@ impl View {
         Ok(Update { message, samples })
     }
 
-    /// The parameter `resume` with which a page connects again.
+    /// The value of the parameter `resume` with which a dashboard reconnects.
     #[must_use]
     pub fn resume(&self) -> String {
         format!("{}.{}", self.session, self.number)
     }
 
-    /// Number of the last message.
+    /// The number of the last message.
     #[must_use]
     pub const fn number(&self) -> u64 {
         self.number
@@ -226,8 +227,8 @@ impl View {
     }
 }
 
-/// The figures of a host after `row`, in a message of `server_time_ms`. `interval_ms` is that of
-/// its `Info`; `before` is `None` for its first row.
+/// The metrics of a host after applying `row` from a message sent at `server_time_ms`.
+/// `interval_ms` comes from the host's `Info`, and `before` is `None` for its first row.
 #[must_use]
 pub fn apply_row(
     before: Option<Figures>,

@@ -1,75 +1,78 @@
-//! The defaults and limits of the server that an operator may meet. Numbers that only tune one module,
-//! such as the size of a batch, stay in that module.
+//! The defaults and limits of the server that an operator may meet. Numbers that only tune one
+//! module, such as the size of a batch, stay in that module.
 //!
-//! The server has no rule for the silence of a host: only the observer calls a host silent, by
-//! `crates/resources-rules/src/defaults.rs`. The page calls it late before that, by
-//! `static/src/lib/judgement.ts`. The limits of a message are in `resources_core::contract`, and those
+//! The server has no rule for when a host is offline. Only the observer decides that, with the
+//! defaults in `crates/resources-rules/src/defaults.rs`. Before that, the dashboard shows the host
+//! as late, by its own rule. The limits of a message are in `resources_core::contract`, and those
 //! of the WebSocket in [`protocol`](crate::protocol).
 
 use std::time::Duration;
 
 // Signing in
 
-/// The length of a login: how long a browser stays signed in with a password.
+/// How long a browser stays signed in with a password.
 pub(crate) const LOGIN_LENGTH: Duration = Duration::from_secs(30 * 24 * 3_600);
 
-/// How many attempts to sign in there may be at once, and after how long there may be another one.
+/// A rate limit for sign-in attempts: the burst, and the time after which one more attempt is
+/// allowed.
 pub(crate) type AttemptLimit = (u32, Duration);
 
-/// Over one peer, which may be a proxy.
+/// Attempts through one TCP peer, which may be a reverse proxy.
 pub(crate) const ATTEMPTS_OF_PEER: AttemptLimit = (1_000, Duration::from_secs(10));
 
-/// From one address.
+/// Attempts from one client address.
 pub(crate) const ATTEMPTS_OF_ADDRESS: AttemptLimit = (100, Duration::from_secs(15));
 
-/// At further names from one address.
+/// Attempts from one address at names that it has not tried before.
 pub(crate) const NEW_NAMES_OF_ADDRESS: AttemptLimit = (20, Duration::from_secs(15));
 
-/// At one name from one address, before they count for the name itself.
+/// Attempts at one name from one address, before they count against the name itself.
 pub(crate) const ATTEMPTS_OF_NAME_AND_ADDRESS: AttemptLimit = (5, Duration::from_secs(5 * 3_600));
 
-/// At one name from all addresses.
+/// Attempts at one name from all addresses.
 pub(crate) const ATTEMPTS_OF_NAME: AttemptLimit = (10, Duration::from_secs(30));
 
-/// Codes of one user's app from all addresses. Only somebody with the password can use them up.
+/// Attempts at one user's two-factor code from all addresses. Only somebody with the password can
+/// use them up.
 pub(crate) const CODES_OF_USER: AttemptLimit = (10, Duration::from_secs(15 * 60));
 
-/// How long a browser stays signed in by the provider. Only a new sign-in shows that a person has
-/// left the company or a group.
+/// How long a browser stays signed in through single sign-on. Only a new sign-in reveals that a
+/// person has left the company or a group.
 pub(crate) const SSO_LOGIN_LENGTH: Duration = Duration::from_secs(24 * 3_600);
 
-/// How long a browser may stay at the provider.
+/// How long a sign-in at the identity provider may take.
 pub(crate) const SSO_PENDING_LENGTH: Duration = Duration::from_secs(15 * 60);
 
 // Connections
 
-/// `--listen`: only this machine reaches the page.
+/// `--listen`: only this host reaches the dashboard.
 pub(crate) const LISTEN: &str = "127.0.0.1:8888";
 
-/// `--max-connections`: WebSockets at a time.
+/// `--max-connections`: the maximum number of concurrent WebSockets.
 pub(crate) const MAX_SOCKETS: u32 = 1000;
 
-/// `--push-interval`: least time between two batches of changes.
+/// `--push-interval`: the minimum time between two batches of changes.
 pub(crate) const PUSH_INTERVAL: &str = "80ms";
 
-/// With a longer interval a browser would take the connection for lost between two batches.
+/// With a longer push interval, a browser would consider the connection lost between two batches.
 pub(crate) const MAX_PUSH_INTERVAL: Duration = Duration::from_secs(5);
 
-/// Connections at a time, WebSockets not counted; further ones wait to be accepted.
+/// The maximum number of concurrent connections, not counting WebSockets. Further ones wait to be
+/// accepted.
 pub(crate) const MAX_CONNECTIONS: usize = 256;
 
-/// How long a client may take to send the head of a request, also of the next one on the same
-/// connection.
+/// How long a client may take to send the head of a request, including each further request on the
+/// same connection.
 pub(crate) const HEAD_LIMIT: Duration = Duration::from_secs(10);
 
-/// How long a connection may last, so that a client that reads its answer byte by byte loses its place
-/// in the end. A WebSocket may last longer.
+/// How long a connection may last, so that a client that reads its response byte by byte eventually
+/// loses its slot. A WebSocket may last longer.
 pub(crate) const CONNECTION_LIFETIME: Duration = Duration::from_secs(120);
 
-/// Most bytes of a request that changes settings: their largest file, as JSON.
+/// The maximum size of a request that changes settings: the largest settings file, as JSON.
 pub(crate) const MAX_BODY_BYTES: usize = 2 << 20;
 
-/// `--relay-max-connections`: connections of trackers at a time.
+/// `--relay-max-connections`: the maximum number of concurrent tracker connections.
 pub(crate) const MAX_RELAYED: u32 = 5000;
 
 /// `--relay-max-per-address`.
@@ -77,15 +80,16 @@ pub(crate) const MAX_RELAYED_PER_ADDRESS: u32 = 250;
 
 // Hosts
 
-/// `--forget-after`: a host that sent nothing for this long leaves the page, unless it has an alert.
+/// `--forget-after`: a host that sent nothing for this long leaves the dashboard, unless it has an
+/// alert.
 pub(crate) const FORGET_AFTER: &str = "24h";
 
-/// With a shorter time a host would be forgotten between two of its samples.
+/// With a shorter `--forget-after`, a host would be forgotten between two of its samples.
 pub(crate) const MIN_FORGET_AFTER: Duration = Duration::from_secs(10);
 
 // Alerts
 
-/// Most silences known at a time; further ones are dropped and counted.
+/// The maximum number of known silences. Further ones are dropped and counted.
 pub(crate) const MAX_SILENCES: usize = 10_000;
 
 /// How far a silence may begin in the past, as the clock of a browser may be behind. It then begins
@@ -100,13 +104,15 @@ pub(crate) const MAX_PLANNED_AHEAD_MS: u64 = 2 * 366 * 24 * 60 * 60 * 1_000;
 /// A stale list is forgotten after a week, as the observer forgets its alerts.
 pub(crate) const UNKNOWN_LIST_KEPT_MS: u64 = 7 * 24 * 3_600_000;
 
-/// Memory for the lists of all hosts. A list that does not fit is shortened, and says so.
+/// The memory for the lists of all hosts. A list that does not fit is shortened, and marked as
+/// such.
 pub(crate) const LIST_BYTES_OF_FLEET: usize = 256 << 20;
 
-/// Memory for the lists of one host.
+/// The memory for the lists of one host.
 pub(crate) const LIST_BYTES_OF_HOST: usize = 4 << 20;
 
-/// Memory that a list gets even without room, for its worst items.
+/// The memory that a list always gets, so that it keeps its worst items when the other limits are
+/// reached.
 pub(crate) const LIST_BYTES_WITHOUT_ROOM: usize = 2 << 10;
 
 // The status page
@@ -114,100 +120,106 @@ pub(crate) const LIST_BYTES_WITHOUT_ROOM: usize = 2 << 10;
 /// Maintenance is shown from this long before it begins.
 pub(crate) const STATUS_PLANNED_MS: u64 = 30 * 24 * 3_600_000;
 
-/// Least time between two renderings.
+/// The minimum time between two renderings.
 pub(crate) const STATUS_DISTANCE: Duration = Duration::from_secs(1);
 
-/// Most time between two renderings.
+/// The maximum time between two renderings.
 pub(crate) const STATUS_EVERY: Duration = Duration::from_secs(30);
 
 // History
 
-/// Smallest `--history-max-size`.
+/// The minimum of `--history-max-size`.
 pub(crate) const LEAST_HISTORY_BYTES: u64 = 10_000_000;
 
-/// Longest time a tier may be kept: 100 years.
+/// The maximum retention of a tier: 100 years.
 pub(crate) const MOST_KEPT: Duration = Duration::from_secs(36_525 * 24 * 3_600);
 
 // Uptime
 
-/// How long a late place keeps a check from being down, if its vote could change that.
+/// How long a late location keeps a check from being down, if its vote could change the verdict.
 pub(crate) const PLACE_WAIT_MS: u64 = 60_000;
 
 /// An unknown time up to this long, such as a restart of a checker, does not split an outage.
 pub(crate) const OUTAGE_BRIDGE_MS: u64 = 300_000;
 
-/// Outages in the answer about one check or host.
+/// The maximum number of outages in the report on one check or host.
 pub(crate) const OUTAGES_OF_REPORT: usize = 200;
 
-/// Most rows in a table of uptime or outages.
+/// The maximum number of rows in a table of uptime or outages.
 pub(crate) const MAX_UPTIME_ROWS: usize = 100_000;
 
-// Answers of the API
+// Responses of the API
 
 /// The range of a request for history or processes without `from`.
 pub(crate) const DEFAULT_RANGE_MS: u64 = 3_600_000;
 
-/// Columns of history without `points`.
+/// The number of history columns in a request without `points`.
 pub(crate) const DEFAULT_POINTS: u64 = 1_000;
 
-/// Most columns of history.
+/// The maximum number of history columns.
 pub(crate) const MAX_POINTS: u64 = 10_000;
 
-/// Most columns of all resources together: a few megabytes of text.
+/// The maximum number of columns of all resources together: a few megabytes of text.
 pub(crate) const MAX_FIGURES: usize = 100_000;
 
-/// Most resources or hosts in one request.
+/// The maximum number of resources or hosts in one request.
 pub(crate) const MAX_NAMES: usize = 64;
 
-/// How many days back a limit is replayed.
+/// How many days back a threshold is replayed.
 pub(crate) const REPLAYED_DAYS: u64 = 7;
 
-/// Most hosts for which one request replays a limit. Of more hosts it takes an even sample.
+/// The maximum number of hosts for which one request replays a threshold. From more hosts it takes
+/// an even sample.
 pub(crate) const MAX_REPLAYED_HOSTS: usize = 50;
 
-/// Most series of history that such a request reads.
+/// The maximum number of history series that a replay reads.
 pub(crate) const MAX_REPLAYED_SERIES: usize = 200;
 
-/// Most hours of single series that it reads more finely than by the minute.
+/// The maximum number of hours, summed over series, that a replay reads more finely than by the
+/// minute.
 pub(crate) const MAX_REFINED_HOURS: usize = 600;
 
-/// Longest range of a request for the usual range.
+/// The maximum length of a request for the usual range.
 pub(crate) const MAX_USUAL_DAYS: u64 = 32;
 
-/// Longest range of a request for processes: at five minutes each, less than a thousand lists.
+/// The maximum length of a request for processes: at five minutes each, fewer than a thousand
+/// lists.
 pub(crate) const MAX_PROCESSES_DAYS: u64 = 3;
 
-/// Alerts in an answer without `limit`.
+/// The number of alerts in a response without `limit`.
 pub(crate) const ALERTS_IN_ANSWER: usize = 100;
 
-/// Most alerts in one answer.
+/// The maximum number of alerts in a response.
 pub(crate) const MAX_ALERTS_IN_ANSWER: u64 = 1_000;
 
-/// Items in an answer without `limit`.
+/// The number of items in a response without `limit`.
 pub(crate) const ITEMS_IN_ANSWER: usize = 500;
 
-/// Most items in an answer.
+/// The maximum number of items in a response.
 pub(crate) const MAX_ITEMS_IN_ANSWER: usize = 10_000;
 
-/// Names of metrics in an answer without `limit`.
+/// The number of metric names in a response without `limit`.
 pub(crate) const METRIC_NAMES_IN_ANSWER: usize = 1_000;
 
-/// Most words in a search.
+/// The maximum number of words in a search.
 pub(crate) const MAX_SEARCH_WORDS: usize = 8;
 
-/// Searches for items or for names of metrics at a time; further ones wait. Each reads all hosts.
+/// The maximum number of concurrent searches for items or metric names. Each reads all hosts, so
+/// further ones wait.
 pub(crate) const MAX_SEARCHES: usize = 2;
 
-/// Longest pattern of a column, in bytes. A longer text only matches the metric of that name.
+/// The maximum length of a column's pattern. A longer text matches only the metric of exactly that
+/// name.
 pub(crate) const MAX_PATTERN_BYTES: usize = 256;
 
-/// Most of `*`, `?`, `[` and `{` in such a pattern, likewise.
+/// The maximum number of `*`, `?`, `[` and `{` in a column's pattern. A text with more is also
+/// taken as a plain name.
 pub(crate) const MAX_WILDCARDS: usize = 8;
 
 /// How many of its latest results each check keeps.
 pub(crate) const MAX_CHECK_RESULTS: usize = 50;
 
-/// Most checks that keep their latest results; further checks have none.
+/// The maximum number of checks that keep their latest results. Further checks have none.
 pub(crate) const MAX_CHECKS_WITH_RESULTS: usize = 10_000;
 
 /// A job may send this many pings at once, and then one in each period.

@@ -1,7 +1,8 @@
-//! Applies analyses from the broker to the fleet, and hands them over to history.
+//! Reads the stream of analyses, applies it to the fleet, and hands it over to history.
 //!
-//! At its start a server reads the last two seconds, then the five minutes before. After a lost
-//! connection it reads everything that it missed.
+//! The live subscription begins two seconds in the past, so that the present is shown first.
+//! `replay` then reads the five minutes before that, or after a lost connection everything that was
+//! missed. `restore` adds offline hosts from history.
 
 mod replay;
 pub(crate) mod restore;
@@ -25,25 +26,25 @@ use crate::pipeline::Arrivals;
 use crate::rejecter::Rejecter;
 use replay::Replay;
 
-/// How far back the live view begins. Hosts with a longer interval follow with the replay, which is
-/// slower: a stream that is written a few messages at a time is read back at some thousand messages
-/// per second.
+/// How far back the live subscription begins. Hosts with a longer interval follow with the replay,
+/// which is slower: a stream that was written a few messages at a time is read back at only a few
+/// thousand messages per second.
 const BEGIN_AGO: Duration = Duration::from_secs(2);
 
-/// After a break of the link that lasted longer than this, in milliseconds, the live view restarts
-/// at the present. If it read on, the messages that it missed would delay the newest ones.
+/// After a longer outage of the link, the live subscription restarts at the present. If it
+/// continued, the missed messages would delay the newest ones.
 const MAX_BREAK_MS: u64 = 2_000;
 
-/// How long the first analyses of a session may be older ones, in milliseconds.
+/// For how long after connecting the analyses may come from a backlog.
 const CATCH_UP_MS: u64 = 10_000;
 
-/// Analyses that the broker sends ahead.
+/// How many analyses the broker sends ahead of their acknowledgement.
 const PREFETCH: NonZeroU16 = NonZeroU16::new(500).expect("not zero");
 
 /// How long the last acknowledgements may take.
 const LAST_LIMIT: Duration = Duration::from_secs(2);
 
-/// How often counts of repeated faults are logged.
+/// How often the counts of repeated errors are logged.
 const SUMMARY_EVERY: Duration = Duration::from_secs(60);
 
 /// Applies analyses until `stop`. Without history there is no `handover`.
@@ -68,7 +69,7 @@ pub(crate) async fn run(
     summary.set_missed_tick_behavior(MissedTickBehavior::Delay);
     loop {
         tokio::select! {
-            // The live view comes before the replay.
+            // Live analyses have priority over the replay.
             biased;
             () = stop.cancelled() => break,
             _ = summary.tick() => {
@@ -81,12 +82,14 @@ pub(crate) async fn run(
                     return Err(Failure::failed("the bus was closed while analyses were read"));
                 };
                 if let Some(receipt) = feed.apply_chunk(chunk, &mut replay, &mut rejecter).await {
-                    // On a stream this only asks for more.
+                    // On a stream, an acknowledgement only asks for more messages.
                     analyses.acknowledge_through(receipt).await;
                 } else {
-                    // The replay reads the rest of the chunk again, with all that was missed.
+                    // The link was down for long. The replay reads the rest of this chunk again,
+                    // with all that was missed.
                     analyses = subscribe(&bus);
-                    // The replay waits a limited time, which a slow connect must not use up.
+                    // Connect first: the replay waits only a limited time for live analyses, which
+                    // a slow connect must not use up.
                     stop.run_until_cancelled(analyses.ready()).await;
                     feed.restart(&mut replay);
                 }
@@ -112,7 +115,7 @@ pub(crate) async fn run(
     Ok(())
 }
 
-/// The live view: analyses from a moment ago on.
+/// Starts the live subscription, a moment in the past.
 fn subscribe(bus: &Bus) -> Subscription {
     bus.subscribe(Source::Analyses(Start::Ago(BEGIN_AGO)), PREFETCH)
 }
@@ -121,33 +124,34 @@ struct Feed {
     live: Arc<Live>,
     arrivals: Arc<Arrivals>,
     handover: Option<Arc<Handover>>,
-    /// Offset in the stream of the first analysis of the live view.
+    /// The stream offset of the first live analysis, at which the replay ends.
     first_offset: Option<u64>,
     last: Option<Last>,
-    /// Until then an analysis may be older: from before the start, or from a break of the link.
+    /// Until this time an analysis may be old: from before startup, or from an outage of the link.
     catches_up_until_ms: u64,
-    /// The next replayed analysis without a time of its own was received then, at the earliest.
+    /// The earliest time that the next replayed analysis without a timestamp may be given.
     untimed_ms: u64,
-    /// Analyses of hosts without room since the last summary.
+    /// How many analyses were dropped since the last summary, because the fleet is full.
     dropped: u64,
 }
 
-/// The last message of the live view.
+/// The last message of the live subscription.
 struct Last {
     receipt: Receipt,
     offset: Option<u64>,
-    /// Kept whole, as its fingerprint is needed only after a break of the link.
+    /// The body is kept instead of its fingerprint, which is needed only after an outage of the
+    /// link.
     body: Bytes,
     read_ms: u64,
 }
 
-/// What became of a valid message of the live view.
+/// The result of applying a valid live message.
 struct Shown {
-    /// When its sender made it.
+    /// When its sender created it.
     timestamp_ms: u64,
-    /// Its samples, unless it is a removal or had to be completed.
+    /// The decoded samples, unless the message is a removal or had missing fields filled in.
     decoded: Option<Box<AnalysisMessage>>,
-    /// What is wrong with one of its earlier samples.
+    /// Why one of the message's earlier samples was skipped.
     flaw: Option<Rejection>,
 }
 
@@ -164,7 +168,7 @@ static DROPPED: LazyLock<metrics::Counter> = LazyLock::new(|| {
 
 impl Feed {
     fn new(live: Arc<Live>, arrivals: Arc<Arrivals>, handover: Option<Arc<Handover>>) -> Self {
-        // Registered before there is anything to count.
+        // Register the metrics before there is anything to count.
         LazyLock::force(&SHOW);
         LazyLock::force(&LAG);
         LazyLock::force(&DROPPED);
@@ -180,8 +184,10 @@ impl Feed {
         }
     }
 
-    /// Whether `delivery` is the first after a long break of the link. Our clock shows a machine
-    /// that slept; the sender's shows one that first reads what arrived before it slept.
+    /// Whether `delivery` is the first message after a long outage of the link.
+    ///
+    /// Our own clock shows that this host was suspended. The sender's timestamp shows it too, in
+    /// case the host first read messages that arrived before it was suspended.
     fn was_away(&self, delivery: &Delivery, now_ms: u64) -> bool {
         self.last.as_ref().is_some_and(|last| {
             let sent_ms = delivery.timestamp_ms.unwrap_or(now_ms);
@@ -190,7 +196,8 @@ impl Feed {
         })
     }
 
-    /// Restarts the live view at the present; `replay` reads everything since its last analysis.
+    /// Restarts the live view at the present, and has `replay` read everything since the last live
+    /// analysis.
     fn restart(&mut self, replay: &mut Replay) {
         if let Some(Last { offset, body, read_ms, .. }) = self.last.take() {
             replay.of_break(offset.map(|offset| Position::of(offset, &body)), read_ms);
@@ -201,8 +208,8 @@ impl Feed {
         self.first_offset = None;
     }
 
-    /// Applies messages of the live view, and returns the receipt of the last one. `None` when one
-    /// of them follows a long break of the link.
+    /// Applies live messages, and returns the receipt of the last one. Returns `None` when one of
+    /// them follows a long outage of the link.
     async fn apply_chunk(
         &mut self,
         chunk: Vec<Delivery>,
@@ -234,7 +241,7 @@ impl Feed {
         self.last.as_ref().map(|last| last.receipt)
     }
 
-    /// Applies a message of the live view, and measures that.
+    /// Applies a live message, with a trace span and a measurement of the time taken.
     fn apply(&mut self, delivery: &Delivery, now_ms: u64) -> Result<Shown, Rejection> {
         let (begun, span) = (Instant::now(), Span::after(delivery.trace));
         let shown = self.apply_live(delivery, now_ms);
@@ -269,27 +276,29 @@ impl Feed {
         let applied = self.live.apply(&message, &body, time);
         self.count_dropped(applied, delivery);
         let flaw = message.skipped.as_ref().map(|skipped| skipped.reason.clone());
-        // History takes no completed analysis: it could not complete it in the same way when it is
-        // behind.
+        // If missing fields were filled in, history decodes the original body instead. It could not
+        // fill them in the same way while it is behind.
         let is_as_sent = std::ptr::eq(body.as_ptr(), delivery.body.as_ptr());
         Ok(Shown { timestamp_ms, decoded: is_as_sent.then(|| Box::new(message)), flaw })
     }
 
-    /// Applies a message that may be known, and was received at `since_ms` at the earliest.
+    /// Applies a replayed message, which may already be known, and which was received at `since_ms`
+    /// at the earliest.
     fn apply_replayed(&mut self, delivery: &Delivery, since_ms: u64) -> Result<(), Rejection> {
         let now_ms = now_ms();
         if is_removal(delivery) {
             return self.remove(delivery, now_ms).map(drop);
         }
-        // When one without a time was received is known from its sender at best.
+        // An analysis without a timestamp is dated by the time its sender published it, if known.
         let sent_ms = delivery.timestamp_ms.unwrap_or(since_ms).max(since_ms);
-        // Never later than now, however many there are: live ones have to count as newer.
+        // That date is never later than now, however many such analyses there are, because live
+        // ones must count as newer.
         let untimed_ms = sent_ms.max(self.untimed_ms).min(now_ms);
         let (message, body) =
             AnalysisMessage::decode_received(&delivery.topic, &delivery.body, untimed_ms)?;
         let newest = &message.newest.analysis;
         if newest.timestamp_ms == untimed_ms {
-            // Two of the same time would count as one.
+            // Two analyses with the same time would count as duplicates.
             self.untimed_ms = untimed_ms + 1;
         }
         let received_ms = received_before(newest, since_ms, now_ms);
@@ -337,8 +346,9 @@ fn is_removal(delivery: &Delivery) -> bool {
     Kind::of_key(&delivery.topic) == Some(Kind::Removal)
 }
 
-/// When an analysis that is read late may have been received: a host that was silent since then
-/// must not look alive. Not before `since_ms`, as the host's clock may be wrong.
+/// Estimates when an analysis that is read late was first received, so that a host that has since
+/// gone offline does not look alive. The result is not before `since_ms`, as the host's clock may
+/// be wrong.
 fn received_before(analysis: &Analysis, since_ms: u64, now_ms: u64) -> u64 {
     analysis.timestamp_ms.clamp(since_ms.min(now_ms), now_ms)
 }

@@ -1,7 +1,10 @@
-//! The current state of every host. Pure: no clock, no channel; times are arguments.
+//! Holds the current state of every host. It reads no clock and does no I/O: times are arguments.
 //!
-//! The fleet also knows what browsers were sent of it: [`Fleet::take_changes`] gives the changes
-//! since the last call, and [`Fleet::snapshot`] everything sent until then.
+//! The fleet also tracks what browsers were sent. [`Fleet::take_changes`] returns the changes since
+//! its last call, and [`Fleet::snapshot`] returns everything that was sent until then.
+//!
+//! The `table` has one `entry` for each host. `lists` holds the hosts' containers, services and
+//! checks, and `current` is a copy of one host for readers outside the lock.
 
 mod between;
 mod clock;
@@ -39,45 +42,45 @@ pub(crate) use places::{Heard, Place};
 pub(crate) use recent::{RECENT_MS, Sample, is_kept};
 use removed::Removed;
 
-/// One entry for each host, bounded in number.
+/// The state of all hosts, up to a maximum number.
 #[derive(Debug)]
 pub(crate) struct Fleet {
-    /// The index of every host. Ordered, because every list of hosts is sorted by name.
+    /// The index of every host. The map is ordered, because every list of hosts is sorted by name.
     indices: BTreeMap<HostName, u32>,
     /// Every host at its index.
     entries: Vec<Option<Box<Entry>>>,
-    /// Hosts with unsent changes, in order of their first change.
+    /// The hosts with unsent changes, in the order of their first change.
     changed: Vec<u32>,
-    /// Indices of forgotten hosts, which browsers still take for theirs.
+    /// The indices of forgotten hosts, which browsers still associate with those hosts.
     gone: Vec<u32>,
     /// Indices that may be given to other hosts.
     free: Vec<u32>,
     removed: Removed,
     lists: Lists,
-    /// Apart from the entries, as a host may be reported before its first sample arrives.
+    /// Kept apart from the entries, as a host may be reported before its first sample arrives.
     display_names: BTreeMap<HostName, DisplayName>,
     max_hosts: usize,
-    /// Counts the analyses that said something newer about a host.
+    /// Increases with every change to a host.
     revision: u64,
 }
 
-/// What became of an analysis.
+/// The result of applying an analysis.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Applied {
-    /// It is the newest of its host.
+    /// The analysis is the newest of its host.
     Newest,
-    /// The fleet has a newer one of its host.
+    /// The fleet has a newer analysis of this host.
     Late {
-        /// Whether browsers are to be sent something of it now; else the host's next change has it.
+        /// Whether browsers need an update now. Otherwise the host's next change includes it.
         has_changes: bool,
     },
-    /// The fleet has it already.
+    /// The fleet already has this analysis.
     Duplicate,
-    /// Two machines have its name, and the fleet shows the other one.
+    /// Two hosts share the name, and the fleet shows the other one.
     OtherMachine,
-    /// Its host was removed later.
+    /// The host was removed after it took this sample.
     Removed,
-    /// Its host is new, and the fleet is full.
+    /// The host is new, and the fleet is full.
     NoRoom,
 }
 
@@ -86,26 +89,26 @@ pub(crate) enum Applied {
 pub(crate) struct ReceiveTime {
     /// When it was received, by this process or by one before it.
     pub(crate) received_ms: u64,
-    /// When this process read it; `None` when it is replayed, long after it was published.
+    /// When this process read it; `None` if it is replayed, long after it was published.
     pub(crate) read_ms: Option<u64>,
 }
 
-/// What became of a late sample in a list that is sorted by time.
+/// The result of inserting a late sample into a list that is sorted by time.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Insertion {
     Inserted,
-    /// The list has a sample of that instant.
+    /// The list already has a sample with that time.
     Duplicate,
-    /// It is older than what the list keeps, or too close to other samples.
+    /// The sample is older than the list reaches, or too close to other samples.
     NotKept,
-    /// It is later than the latest sample: the host's clock was set back.
+    /// The sample has a later time than the newest one: the host's clock was set back.
     Ahead,
 }
 
 /// Samples of one host at full resolution.
 #[derive(Debug)]
 pub(crate) struct RecentSamples {
-    /// Time between samples, as the tracker promises it; above 0.
+    /// The time between samples that the tracker states; above 0.
     pub(crate) interval_ms: Option<u64>,
     /// Oldest first.
     pub(crate) samples: Vec<Sample>,
@@ -124,7 +127,7 @@ impl ReceiveTime {
 }
 
 impl Fleet {
-    /// An empty fleet with room for `max_hosts`.
+    /// An empty fleet that holds up to `max_hosts`.
     pub(crate) fn new(max_hosts: usize) -> Self {
         Self {
             indices: BTreeMap::new(),
@@ -140,8 +143,8 @@ impl Fleet {
         }
     }
 
-    /// Applies a sample. `body` is that of the newest one in its message. An older sample never
-    /// replaces a newer one, whatever the order they arrive in.
+    /// Applies a sample. `body` is the JSON of the newest sample in the same message. An older
+    /// sample never replaces a newer one, in whatever order they arrive.
     pub(crate) fn apply(
         &mut self,
         sample: &AnalysedSample,
@@ -179,8 +182,9 @@ impl Fleet {
         applied
     }
 
-    /// Applies an analysis of a name that two machines use. The fleet shows the machine with the
-    /// higher level, so that a healthy one hides no problem, and otherwise stays with one of them.
+    /// Applies a sample under a name that two hosts share. The fleet shows the host with the higher
+    /// level, so that a healthy one hides no problem. With equal levels it keeps showing the same
+    /// host.
     pub(crate) fn apply_of_shared_name(
         &mut self,
         sample: &AnalysedSample,
@@ -207,8 +211,8 @@ impl Fleet {
         Applied::Newest
     }
 
-    /// Applies an analysis that history has, unless a newer one of its host is known. Returns
-    /// whether it was applied.
+    /// Applies an analysis from history, unless a newer one of its host is known. Returns whether
+    /// it was applied.
     pub(crate) fn restore(
         &mut self,
         sample: &AnalysedSample,
@@ -233,7 +237,7 @@ impl Fleet {
         self.entry(*self.indices.get(host)?)?.tracker()
     }
 
-    /// Takes the last value of a script from history, if its host is known.
+    /// Takes the last value of a custom metric from history, if its host is known.
     pub(crate) fn restore_figure(&mut self, host: &str, figure: LatestFigure) {
         let revision = self.revision + 1;
         if let Some(entry) = self.indices.get(host).copied().and_then(|index| self.entry_mut(index))
@@ -249,7 +253,7 @@ impl Fleet {
         }
     }
 
-    /// An index with room for an entry; `None` when every number is taken.
+    /// An unused index with an empty slot; `None` when every number is taken.
     fn free_index(&mut self) -> Option<u32> {
         let free = self.free.pop().or_else(|| u32::try_from(self.entries.len()).ok())?;
         if free as usize == self.entries.len() {
@@ -270,7 +274,7 @@ impl Fleet {
         self.entry(*self.indices.get(host)?)
     }
 
-    /// Whether something of `host` was received at `since_ms` or later.
+    /// Whether anything was received from `host` at `since_ms` or later.
     pub(crate) fn has_received_since(&self, host: &str, since_ms: u64) -> bool {
         self.named(host).is_some_and(|entry| entry.latest().received_ms >= since_ms)
     }
@@ -285,19 +289,19 @@ impl Fleet {
         self.by_name().map(|(_, entry)| entry.latest())
     }
 
-    /// All that each host after `after` has now, sorted by name.
+    /// A copy of the current state of each host after `after`, sorted by name.
     pub(crate) fn current_after(&self, after: Option<&HostName>) -> impl Iterator<Item = Current> {
         let from = after.map_or(Bound::Unbounded, Bound::Excluded);
         let indices = self.indices.range::<HostName, _>((from, Bound::Unbounded));
         indices.filter_map(|(_, index)| Some(self.entry(*index)?.current(&self.lists)))
     }
 
-    /// All that `host` has now.
+    /// A copy of the current state of `host`.
     pub(crate) fn current(&self, host: &str) -> Option<Current> {
         Some(self.named(host)?.current(&self.lists))
     }
 
-    /// Notes that a page shows `host` in detail.
+    /// Records that a dashboard shows `host` in detail.
     pub(crate) fn note_shown(&mut self, host: &str, now_ms: u64) {
         if let Some(entry) = self.indices.get(host).copied().and_then(|index| self.entry_mut(index))
         {
@@ -310,13 +314,13 @@ impl Fleet {
         self.named(host).map(|entry| entry.between.after(known)).unwrap_or_default()
     }
 
-    /// A number that changes with everything about `host`.
+    /// A number that changes whenever anything about `host` does.
     pub(crate) fn revision_of(&self, host: &str) -> Option<u64> {
         self.named(host).map(Entry::revision)
     }
 
-    /// Forgets every host of which nothing was received since `before_ms`, unless it `is_kept`.
-    /// Returns how many.
+    /// Forgets every host from which nothing was received since `before_ms`, unless it `is_kept`.
+    /// Returns how many it forgot.
     pub(crate) fn forget_unseen_since(
         &mut self,
         before_ms: u64,
@@ -329,9 +333,9 @@ impl Fleet {
         unseen.len()
     }
 
-    /// Forgets a host that was removed. From now on its samples taken until `until_ms` are ignored,
-    /// in whatever order they arrive. A host that sent something since then was added again, and
-    /// stays. Returns whether it was forgotten.
+    /// Forgets a removed host. From now on its samples taken until `until_ms` are ignored, in
+    /// whatever order they arrive. A host with a newer sample was added again, and stays. Returns
+    /// whether the host was forgotten.
     pub(crate) fn remove(&mut self, host: &HostName, until_ms: u64) -> bool {
         self.removed.insert(host, until_ms);
         let entry = self.named(host.as_str());
@@ -351,8 +355,8 @@ impl Fleet {
             let Some(index) = self.indices.remove(host) else { continue };
             self.lists.forget(host, u64::MAX);
             let entry = self.entries.get_mut(index as usize).and_then(Option::take);
-            // Browsers that know the index are sent that its host is gone before another host gets
-            // it.
+            // If browsers know the index, they must learn that its host is gone before it is
+            // reused.
             let was_sent = entry.is_some_and(|entry| entry.was_sent());
             if was_sent { &mut self.gone } else { &mut self.free }.push(index);
         }
@@ -360,8 +364,7 @@ impl Fleet {
         self.changed.retain(|index| entries[*index as usize].is_some());
     }
 
-    /// The recent samples of a host from one instant to before another; `None` for an unknown
-    /// host.
+    /// The recent samples of a host in `from_ms..to_ms`; `None` for an unknown host.
     pub(crate) fn recent(&self, host: &str, from_ms: u64, to_ms: u64) -> Option<RecentSamples> {
         Some(self.named(host)?.recent(from_ms, to_ms))
     }
@@ -381,7 +384,7 @@ impl Fleet {
         self.named(host).is_some()
     }
 
-    /// The host whose name is `host` in any case of its letters.
+    /// The host whose name equals `host`, ignoring case.
     pub(crate) fn in_any_case(&self, host: &str) -> Option<HostName> {
         let mut names = self.hosts().map(|known| &known.host);
         names.find(|name| name.as_str().eq_ignore_ascii_case(host)).cloned()
@@ -392,7 +395,7 @@ impl Fleet {
         self.indices.len()
     }
 
-    /// Whether [`take_changes`](Self::take_changes) has anything to give.
+    /// Whether [`take_changes`](Self::take_changes) would return any changes.
     pub(crate) const fn has_changes(&self) -> bool {
         !self.changed.is_empty() || !self.gone.is_empty() || self.lists.have_items_changed
     }
@@ -412,8 +415,8 @@ impl Fleet {
         changes
     }
 
-    /// Every host as the last [`take_changes`](Self::take_changes) left it: the next changes
-    /// build on that.
+    /// Every host as of the last [`take_changes`](Self::take_changes), which is the state that the
+    /// next changes build on.
     pub(crate) fn snapshot(&self, server_time_ms: u64) -> (Vec<(u32, Info)>, Vec<Row>) {
         let sent = |(index, entry): (u32, &Entry)| {
             Some(((index, entry.info()), entry.sent_row(index, server_time_ms)?))
@@ -423,9 +426,11 @@ impl Fleet {
         (hosts, rows)
     }
 
-    /// The points of those hosts of `indices` that a page with all messages up to `number` knows.
-    /// They are taken out of `indices`, as are indices without a host; the others follow once the
-    /// page has the message that introduces them.
+    /// Returns the chart points of those hosts in `indices` that a dashboard knows when it has all
+    /// messages up to `number`.
+    ///
+    /// These indices are removed from `indices`, as are those without a host. The others stay until
+    /// the dashboard has the message that introduces them.
     pub(crate) fn take_series(&self, indices: &mut Vec<u32>, number: u64) -> Vec<(u32, Series)> {
         let mut series = Vec::new();
         indices.retain(|index| match self.entry(*index) {
@@ -439,8 +444,8 @@ impl Fleet {
         series
     }
 
-    /// Everything about a host, for the page that shows it alone, and a revision that changes with
-    /// every newer analysis; `None` for an unknown host.
+    /// Everything about a host for its detail view, with a revision that changes with every newer
+    /// analysis; `None` for an unknown host.
     pub(crate) fn detail(
         &self,
         host: &str,
@@ -452,7 +457,7 @@ impl Fleet {
 }
 
 impl Applied {
-    /// Whether browsers are to be sent something of it.
+    /// Whether browsers need an update.
     pub(crate) const fn has_changes(self) -> bool {
         matches!(self, Self::Newest | Self::Late { has_changes: true })
     }

@@ -1,20 +1,24 @@
-//! The dashboard of Resources: the current state of every host over HTTP and WebSocket, and the page
-//! that shows it. `docs/reference/routes.md` describes every route, [`protocol`] the WebSocket.
+//! The web server of Resources. It holds the current state of every host, and serves the API, the
+//! WebSocket and the dashboard. `docs/reference/routes.md` describes every route, and [`protocol`]
+//! the WebSocket.
 //!
 //! - `feed` applies analyses from the broker to the `fleet`, the current state of all hosts.
-//! - `live` sends it to every browser: a snapshot, then the changes, serialised once for all.
+//! - `live` sends the fleet to every browser: a snapshot, then the changes, serialised once for
+//!   all.
 //! - `pipeline` watches whether analyses arrive.
-//! - `alerts_feed` applies the stream of alerts to the board of `alerts`, which `live` sends too.
-//! - `resources-history` stores what the fleet forgets, and alerts.
-//! - `checks` joins the checks of all places; `uptime` computes that of checks and hosts from history.
-//! - `server` binds, accepts, checks and stops. `api` answers requests from the `state`, and `assets`
-//!   has the page.
-//! - `resources-status` is the public page, which `status_page_feed` renders ahead.
+//! - `alerts_feed` applies the stream of alerts to the board in `alerts`, which `live` sends too.
+//! - `resources-history` stores past samples and alerts.
+//! - `checks` joins the check results of all locations, and `uptime` computes the uptime of checks
+//!   and hosts from history.
+//! - `pings` passes the pings of jobs to the observer, and `replay` tests a threshold against
+//!   history.
+//! - `server` binds, accepts connections and stops. `api` responds to requests from the `state`,
+//!   and `assets` has the dashboard's files.
+//! - `status_page_feed` renders the public status page of `resources-status` ahead of requests.
 //! - `defaults` has the defaults and limits of the server.
-//! - `resources-accounts` has users and single sign-on.
 //! - `relay` carries the connections of trackers to the broker.
-//! - `access` checks who sends a request, by the file of users. `security` checks which server and
-//!   which page it is for.
+//! - `access` checks who sends a request, against the users of `resources-accounts`. `security`
+//!   checks the request's host name and origin.
 
 mod access;
 mod alerts;
@@ -77,7 +81,7 @@ pub mod fuzz {
     use crate::access::forwarded;
     use crate::pings::request::{BodyEnd, PingRequest, example_jobs};
 
-    /// Reads a ping. The only job has the token `0123456789`.
+    /// Parses a ping. The only job has the token `0123456789`.
     pub fn ping(path: &str, query: &str, body: &[u8]) {
         if let Ok(request) = PingRequest::read(path, query, &example_jobs(&[("a", "0123456789")])) {
             let mut end = BodyEnd::default();

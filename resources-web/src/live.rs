@@ -1,10 +1,13 @@
-//! Sends every browser the state of the fleet: a snapshot when it connects, then the changes.
+//! Sends every browser the live state of hosts and alerts: a snapshot when it connects, and then
+//! the changes.
 //!
-//! `broadcast` serialises changes once for all browsers and appends them to the bounded `journal`.
-//! Each browser has a `session` that reads the journal at the browser's own pace: `slow_browser`
-//! skips to a new `snapshot` when the browser falls behind, and `resume` continues after a short
-//! absence. `on_screen` sends one page the details of the hosts that it shows, and `columns`
-//! the metrics that it shows of all hosts. `checks` announces changed votes, and keeps the latest results.
+//! `broadcast` serialises each change once for all browsers, and appends it to the bounded
+//! `journal`. Each browser has a `session` that reads the journal at the browser's own pace.
+//! `slow_browser` skips to a new snapshot when the browser falls behind, and a browser that was
+//! briefly disconnected can `resume`.
+//!
+//! Two modules send messages to a single browser: `on_screen` has the details of the hosts that it
+//! shows, and `columns` its chosen metrics of all hosts. `checks` announces changed votes to all.
 
 mod alerts;
 mod broadcast;
@@ -40,38 +43,40 @@ pub(crate) use columns::column_values;
 use journal::{Journal, Next};
 pub(crate) use resume::Resume;
 
-/// Hosts that a walk over the fleet reads at a time, in about a millisecond.
+/// How many hosts are copied under one lock, which takes about a millisecond.
 const HOSTS_READ: usize = 64;
 
-/// The state that browsers see, and the messages they are sent.
+/// The state that browsers see, and the messages that they are sent. All tasks of the server share
+/// it.
 #[derive(Debug)]
 pub(crate) struct Live {
     state: Mutex<State>,
-    /// Identifies this run of the server to pages that resume.
+    /// Identifies this run of the server to dashboards that resume.
     session: Box<str>,
-    /// Least time between two batches of changes; zero for none.
+    /// The minimum time between two batches of changes; zero sends each change at once.
     push_interval: Duration,
-    /// The command that adds a machine, for the page.
+    /// The command that adds a host, which the dashboard shows.
     add_host_command: Box<str>,
     states: States,
     /// Notified when hosts or alerts changed.
     changed: Notify,
-    /// Notified when a host that the fleet does not have got an alert.
+    /// Notified when a host that is not in the fleet got an alert.
     alert_without_host: Notify,
     /// Notified when the board may have messages to publish.
     board_has_messages: Notify,
     /// Notified when the database has all changes of alerts and jobs.
     pub(crate) alerts_written: Notify,
-    /// The end of the journal, for sessions that have read all of it.
+    /// The end of the journal, which sessions watch once they have read all of it.
     end: watch::Sender<u64>,
-    /// When the next page may read its columns. The page that does holds the lock.
+    /// When the next dashboard may compute its columns. The dashboard whose turn it is holds the
+    /// lock.
     next_columns_turn: tokio::sync::Mutex<Instant>,
     searches: Arc<Semaphore>,
-    /// Apart from `state`, so that reading a thousand checks does not delay the hosts.
+    /// This has its own lock, so that reading a thousand checks does not delay the hosts.
     results: Mutex<LatestResults>,
 }
 
-/// The states of other parts that browsers are shown.
+/// The states of other components, which browsers are shown.
 #[derive(Debug, Clone)]
 pub(crate) struct States {
     pub(crate) link: watch::Receiver<Link>,
@@ -83,7 +88,7 @@ pub(crate) struct States {
 struct State {
     fleet: Fleet,
     alerts: Board,
-    /// As browsers were last sent them.
+    /// The counts that browsers were last sent.
     checks: CheckCounts,
     journal: Journal,
     snapshot: Option<(Opening, Instant)>,
@@ -93,13 +98,13 @@ struct State {
 #[derive(Debug, Clone)]
 struct Opening {
     text: Utf8Bytes,
-    /// All alerts, behind a snapshot.
+    /// The message with all alerts, which follows a snapshot.
     alerts: Option<Utf8Bytes>,
     cursor: u64,
 }
 
 impl Live {
-    /// No hosts yet, and the given alerts.
+    /// Starts with no hosts, and the given alerts.
     pub(crate) fn new(
         max_hosts: usize,
         push_interval: Duration,
@@ -129,8 +134,9 @@ impl Live {
         }
     }
 
-    /// Applies all samples of a message, which was read from `body`. Returns what became of the
-    /// newest. Browsers see none of the others as the latest of its host.
+    /// Applies all samples of a message that was decoded from `body`, and returns the result for
+    /// the newest. It holds the lock throughout, so browsers never see an earlier sample as the
+    /// host's latest.
     pub(crate) fn apply(
         &self,
         message: &AnalysisMessage,
@@ -156,7 +162,7 @@ impl Live {
         applied
     }
 
-    /// Shows the last analysis that history has of a host, unless a newer one is known.
+    /// Shows a host's last analysis from history, unless a newer one is known.
     pub(crate) fn restore(&self, sample: &AnalysedSample, body: &Bytes, received_ms: u64) {
         let mut state = self.state();
         state.fleet.expire_lists(now_ms());
@@ -167,20 +173,19 @@ impl Live {
         }
     }
 
-    /// Shows the last value that history has of a script, unless a newer one is known.
+    /// Shows a custom metric's last value from history, unless a newer one is known.
     pub(crate) fn restore_figure(&self, host: &str, figure: LatestFigure) {
         self.state().fleet.restore_figure(host, figure);
         self.changed.notify_one();
     }
 
-    /// Shows the last list that history has of a kind, unless a newer one is known.
+    /// Shows a list from history, unless a newer one of its kind is known.
     pub(crate) fn restore_list(&self, host: &HostName, list: List, timestamp_ms: u64) {
         self.state().fleet.restore_list(host, list, timestamp_ms, now_ms());
         self.changed.notify_one();
     }
 
-    /// Forgets a host that was removed, with what it sampled until `until_ms`. Its `successor` gets
-    /// its lists.
+    /// Forgets a removed host and its samples until `until_ms`. Its `successor` gets its lists.
     pub(crate) fn remove(&self, host: &HostName, successor: Option<&HostName>, until_ms: u64) {
         let mut state = self.state();
         if let Some(successor) = successor {
@@ -197,7 +202,7 @@ impl Live {
         }
     }
 
-    /// Changes whenever browsers are sent something.
+    /// A receiver that is notified whenever all browsers are sent a message.
     pub(crate) fn changes(&self) -> watch::Receiver<u64> {
         self.end.subscribe()
     }
@@ -207,7 +212,7 @@ impl Live {
         read(&self.state().fleet)
     }
 
-    /// Waits until one more search of all hosts may run. It may while the result is held.
+    /// Waits for a permit to search all hosts. Hold it for as long as the search runs.
     pub(crate) async fn search_permit(&self) -> OwnedSemaphorePermit {
         Arc::clone(&self.searches).acquire_owned().await.expect("it is never closed")
     }
@@ -227,8 +232,8 @@ impl Live {
         }
     }
 
-    /// Everything about `host`, and its revision; `None` for an unknown host. Of its lists only those
-    /// that changed after the revision `known`.
+    /// Everything about `host`, and its revision; `None` for an unknown host. Only the lists that
+    /// changed after the revision `known` are included.
     pub(crate) fn detail(
         &self,
         host: &str,
@@ -245,7 +250,8 @@ impl Live {
         Some((revision, detail))
     }
 
-    /// The same for a page that shows `host`: from now on the samples between its details are kept.
+    /// Like [`detail`](Self::detail), for a dashboard that keeps showing `host`. From now on the
+    /// host's intermediate samples are kept.
     fn follow(
         &self,
         host: &str,
@@ -256,12 +262,12 @@ impl Live {
         self.detail(host, known, server_time_ms)
     }
 
-    /// The message after the first `cursor` of the journal. One older than `since` counts as lost.
+    /// The journal's message at `cursor`. A message older than `since` counts as lost.
     fn next(&self, cursor: u64, since: Option<Instant>) -> Next {
         self.state().journal.next(cursor, since)
     }
 
-    /// Every host, sorted by name, as the body of an answer.
+    /// Every host, sorted by name, as the body of a response.
     pub(crate) fn hosts_json(&self) -> serde_json::Result<Vec<u8>> {
         let State { fleet, alerts, .. } = &*self.state();
         let hosts = fleet.hosts().map(|host| Judged {
@@ -278,7 +284,7 @@ impl Live {
         })
     }
 
-    // No holder panics half-way through a change.
+    // No code panics halfway through a change, so a poisoned lock is safe to use.
     fn state(&self) -> MutexGuard<'_, State> {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }

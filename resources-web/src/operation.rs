@@ -1,5 +1,5 @@
-//! What the reference says about one route. Each handler has a function that returns an [`Operation`];
-//! like this module, it is compiled for tests only.
+//! Describes one route for the generated API reference. Each handler has a function that returns an
+//! [`Operation`]. Like this module, those functions are compiled only for tests.
 
 use std::collections::BTreeMap;
 
@@ -19,9 +19,9 @@ pub(crate) struct Operation {
     /// Markdown.
     pub(crate) details: String,
     pub(crate) parameters: Vec<Parameter>,
-    /// Whether an unknown parameter is refused.
+    /// Whether an unknown parameter is an error.
     pub(crate) checks_query: bool,
-    /// Whether the handler wants a session, although anybody may ask.
+    /// Whether the handler needs a session, although its access rule admits anybody.
     pub(crate) needs_session: bool,
     pub(crate) body: Option<Type>,
     /// Whether the body is a file instead.
@@ -42,7 +42,7 @@ pub(crate) struct Parameter {
     pub(crate) is_in_path: bool,
     pub(crate) meaning: String,
     pub(crate) schema: Value,
-    /// A test sends all examples of a route together, and expects an answer.
+    /// A test sends all examples of a route together, and expects a response.
     pub(crate) example: Value,
 }
 

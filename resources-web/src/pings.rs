@@ -1,7 +1,8 @@
-//! Passes the pings of jobs to the observer, and tells it since when none can have been lost.
+//! Passes the pings of jobs to the observer, with heartbeats that say since when no ping can have
+//! been lost.
 //!
-//! A heartbeat follows all pings before it through the observer's queue. So the observer calls a run missed
-//! only when a heartbeat shows that its ping would have been received.
+//! A heartbeat goes through the observer's queue after all earlier pings. So the observer reports a
+//! run as missed only when a heartbeat shows that its ping would have been received.
 
 pub(crate) mod request;
 
@@ -26,21 +27,23 @@ use crate::seldom_log::SeldomLog;
 
 #[derive(Debug, Default)]
 pub(crate) struct Pings {
-    /// Isolated, as the credentials may lack the permission for pings. A hub without jobs has none.
+    /// The publisher is isolated, as the credentials may lack the permission for pings. A hub
+    /// without jobs never creates it.
     publisher: OnceLock<Publisher>,
     receiving: Mutex<Receiving>,
     runs: Allowances,
-    /// Apart from those, so that a job that logs a lot can still report its result.
+    /// Log pings have their own limit, so that a job that logs a lot can still report its result.
     logs: Allowances,
     output: Allowances,
 }
 
-/// By job: when its whole burst is allowed again.
+/// A rate limiter for each job, stored as the time at which its whole burst is available again.
 #[derive(Debug, Default)]
 struct Allowances(Mutex<HashMap<Box<str>, Instant>>);
 
 impl Allowances {
-    /// Takes `cost` from what `job` has saved, which is at most `burst`.
+    /// Takes `cost` from the allowance of `job`, which is at most `burst`. Returns whether there
+    /// was enough.
     fn take(&self, job: &str, cost: Duration, burst: Duration) -> bool {
         let (now, mut all) = (Instant::now(), lock(&self.0));
         all.retain(|_, rested| *rested > now);
@@ -53,7 +56,7 @@ impl Allowances {
     }
 }
 
-/// Since when every ping could be stored. Pure.
+/// Tracks since when every ping could be stored. It does no I/O.
 #[derive(Debug, Default)]
 pub(crate) struct Receiving {
     /// `None` after a failure.
@@ -63,7 +66,8 @@ pub(crate) struct Receiving {
 }
 
 impl Receiving {
-    /// The next message. After a long pause this process was frozen, or the clock was set.
+    /// Makes the next message. A long pause means that this process was frozen or the clock was
+    /// set, so pings may have been lost.
     pub(crate) fn next(&mut self, now_ms: u64, ping: Option<Ping>) -> PingMessage {
         let has_paused = now_ms.abs_diff(self.last_ms) > 3 * HEARTBEAT_MS;
         self.since_ms.take_if(|_| has_paused);
@@ -72,14 +76,14 @@ impl Receiving {
         PingMessage { at_ms: self.last_ms, receiving_since_ms, ping }
     }
 
-    /// The last message may not have been stored.
+    /// Records that the last message may not have been stored.
     pub(crate) const fn fail(&mut self) {
         self.since_ms = None;
     }
 }
 
 impl Pings {
-    /// Counts a ping of `job`, unless that has had too many.
+    /// Counts a ping of `job`. Returns `false` if the job is over its rate limit.
     pub(crate) fn admit(&self, job: &str, signal: Signal) -> bool {
         let allowances = match signal {
             Signal::Log => &self.logs,
@@ -98,10 +102,11 @@ impl Pings {
     }
 }
 
-/// Returns when `ping` would survive the death of any part of the hub. Without one it is a heartbeat.
+/// Publishes `ping`, and returns once it would survive a crash of any part of the hub. Without a
+/// ping it publishes a heartbeat.
 ///
 /// # Errors
-/// Says why it may not be stored, and what to do.
+/// A message that says why the ping may not be stored, and what to do.
 pub(crate) async fn store(
     pings: &Pings,
     bus: &Bus,
@@ -115,7 +120,7 @@ pub(crate) async fn store(
         .map_err(|error| error.to_string())?;
     let storing = async {
         publisher.publish_until_confirmed(&message).await?;
-        // A bus inside the process stores nothing.
+        // An in-process bus stores nothing, so wait until the ping's result is in the database.
         if let Some(ping) = body.ping.as_ref().filter(|_| bus.inspectable().is_none()) {
             until(&live.alerts_written, || {
                 live.alerts(|board| board.has_stored_ping(&ping.job, body.at_ms))
@@ -148,7 +153,7 @@ async fn until(changed: &Notify, is_met: impl Fn() -> bool) {
     }
 }
 
-/// Publishes heartbeats while there are jobs. Never ends.
+/// Publishes heartbeats while there are jobs. Never returns.
 pub(crate) async fn send_heartbeats(pings: &Pings, bus: &Bus, live: &Live) {
     let mut ticks = interval(Duration::from_millis(HEARTBEAT_MS));
     ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
@@ -156,9 +161,10 @@ pub(crate) async fn send_heartbeats(pings: &Pings, bus: &Bus, live: &Live) {
     loop {
         ticks.tick().await;
         match live.alerts(|board| (board.status(), board.jobs().is_empty())) {
-            // The tokens are not known yet.
+            // The jobs' tokens are not known yet, so no ping can be received.
             (AlertsStatus::Reading, _) => {}
-            // A new job is received from its first moment.
+            // Without jobs, only advance the time, so that a new job's pings count as received from
+            // its first moment.
             (_, true) => drop(lock(&pings.receiving).next(now_ms(), None)),
             (_, false) => {
                 if let Err(cause) = store(pings, bus, live, None).await {

@@ -1,4 +1,5 @@
-//! Whether analyses arrive and, when none does, what the queue of measures says about it.
+//! Reports whether analyses arrive at this server and, when none does, what the broker's queue of
+//! measures says about the cause.
 
 mod judge;
 mod watch;
@@ -33,7 +34,7 @@ pub enum PipelineState {
     Idle,
     /// No analyzer takes measures from the queue.
     NoAnalyzer,
-    /// Analyzers are there, and measures wait all the same.
+    /// Analyzers are connected, but measures are waiting all the same.
     Stalled,
     /// No analysis arrives, and this server is not allowed to see the queue, which may say why.
     Hidden,
@@ -42,7 +43,7 @@ pub enum PipelineState {
 }
 
 impl Pipeline {
-    /// In `state` since `since_ms`, and nothing else known.
+    /// A pipeline that is in `state` since `since_ms`, with no queue length.
     pub(crate) const fn new(state: PipelineState, since_ms: u64) -> Self {
         Self { state, since_ms, waiting_measures: None }
     }

@@ -1,31 +1,33 @@
-//! The messages between server and page.
+//! Defines the messages between the server and the dashboard, over the WebSocket and the HTTP API.
 //!
-//! The page's TypeScript types are generated from these types. Tests and benches read messages with
-//! the same types.
+//! The dashboard's TypeScript types are generated from these types. Tests and benchmarks read
+//! messages with the same types.
 //!
 //! # The WebSocket
-//! Both sides of `/ws` send text frames of JSON, distinguished by `type`: the server a [`Message`], the
-//! page a [`PageMessage`]. Readers ignore unknown fields, and unknown bits of a [`Row`], whose values
-//! come last. The bits are the [`Field`]s, from 0.
+//! Both sides of `/ws` send text frames of JSON, distinguished by `type`: the server sends a
+//! [`Message`], and the dashboard a [`PageMessage`]. Readers ignore unknown fields, and unknown
+//! bits of a [`Row`], whose values come last. The bits are the [`Field`]s, from 0.
 //!
-//! - The first message is a [`Snapshot`], and all [`Alerts`] follow it. It comes again when the page is
-//!   more than 2 s behind.
-//! - Messages to all pages have a number, each one more than the one before. A page that sees a gap, or
-//!   no message for 15 s, reconnects. The server sends a heartbeat after 5 s without a message.
+//! - The first message is a [`Snapshot`], followed by all [`Alerts`]. A new snapshot is sent when
+//!   the dashboard is more than 2 s behind.
+//! - Messages to all dashboards are numbered consecutively. A dashboard that sees a gap, or no
+//!   message for 15 s, reconnects. The server sends a heartbeat after 5 s without a message.
 //! - An index stands for a host in one run of the server, until it is in [`Changes::gone`].
-//! - Each newer sample has a row. `[index,0]` means that it arrived just now, one interval after the one
-//!   before, and that nothing else changed.
-//! - Points and details are sent only for the hosts in the page's last [`Look`], which the server applies
-//!   every 200 ms. They have no number, and on a slow connection may be newer than the rows. A row that
-//!   the page begins to show gets at most 161 points, which cover at least two minutes.
-//! - A [`Detail`] has only the lists that changed since the one before, also by becoming unknown.
-//! - A look with `metrics` is answered with [`MetricColumns`]: all hosts, then at most once a second those
-//!   that changed. No other page gets that message.
+//! - Each newer sample has a row. `[index,0]` means that it arrived just now, one interval after
+//!   the previous one, and that nothing else changed.
+//! - Points and details are sent only for the hosts in the dashboard's last [`Look`], which the
+//!   server applies every 200 ms. They have no number, and on a slow connection may be newer than
+//!   the rows. A row that the dashboard begins to show gets at most 161 points, which cover at
+//!   least two minutes.
+//! - A [`Detail`] has only the lists that changed since the previous one, including those that
+//!   became unknown.
+//! - The response to a look with `metrics` is [`MetricColumns`]: first all hosts, then at most once
+//!   a second those that changed. No other dashboard gets that message.
 //!
-//! `/ws?resume=SESSION.NUMBER` continues after that message with [`Resumed`]; the page sends its look
-//! again. It gets a snapshot instead after a restart of the server, when the messages are no longer
-//! among the last 1,024 or 8 MiB, or when it does not read them within 5 s. The alerts behind a snapshot
-//! are not kept, so a page that missed them must not resume.
+//! `/ws?resume=SESSION.NUMBER` continues after that message with [`Resumed`], and the dashboard
+//! sends its look again. It gets a snapshot instead after a restart of the server, when the missed
+//! messages are no longer among the last 1,024 or 8 MiB, or when it does not read them within 5 s.
+//! The alerts that follow a snapshot are not kept, so a dashboard that missed them must not resume.
 //!
 //! | code of a close | cause |
 //! |---|---|
@@ -102,18 +104,18 @@ pub(crate) use tracker::SERVER_VERSION;
 pub use tracker::Tracker;
 pub use uptime::{Check, CheckCounts, CheckPlace, CheckResult, Checks, Outage, Uptime};
 
-/// Points kept of each host. They cover at least two minutes: from any point to the one after the
-/// next it is at least [`CLOSEST_MS`].
+/// How many sparkline points are kept for each host. They cover at least two minutes, because any
+/// two points with one between them are at least [`CLOSEST_MS`] apart.
 pub(crate) const POINTS_KEPT: usize = 161;
 
 /// A point is dropped when its neighbours are less than this apart. Otherwise the points of a host
 /// that samples ten times a second would cover a few seconds only.
 pub(crate) const CLOSEST_MS: u64 = 1_500;
 
-/// Version of the protocol. It changes when an older page could not read the messages.
+/// The version of the protocol. It changes when an older dashboard could not read the messages.
 pub const PROTOCOL: u32 = 2;
 
-/// One text frame to a page. `A` is an analysis as it arrived over the bus.
+/// One text frame to the dashboard. `A` is an analysis as it arrived over the bus.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[serde(tag = "type", rename_all = "lowercase")]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(concrete(A = Analysis)))]
@@ -165,7 +167,7 @@ pub enum Message<A = Analysis> {
         #[serde(flatten)]
         checks: CheckCounts,
     },
-    /// Alerts changed; behind a snapshot, all of them.
+    /// Alerts changed. After a snapshot this message has all alerts.
     Alerts(Alerts),
     /// Nothing changed, and the connection works.
     Heartbeat {
@@ -236,11 +238,11 @@ pub struct Snapshot {
     pub checks: CheckCounts,
     /// Every host with its index.
     pub hosts: Vec<(u32, Info)>,
-    /// All figures of each host.
+    /// All metrics of each host's row.
     pub rows: Vec<Row>,
 }
 
-/// The response to a page that was away for a moment and has the messages up to `number`.
+/// The response to a dashboard that was briefly disconnected and has the messages up to `number`.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
 pub struct Resumed {
@@ -282,7 +284,7 @@ pub struct Changes {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(test, ts(as = "Option<Vec<(u32, Info)>>", optional))]
     pub hosts: Vec<(u32, Info)>,
-    /// A row for each host with a newer sample: the figures that changed since its last row.
+    /// A row for each host with a newer sample, with the metrics that changed since its last row.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(test, ts(as = "Option<Vec<Row>>", optional))]
     pub rows: Vec<Row>,
@@ -297,7 +299,7 @@ pub struct Changes {
     pub items_changed: bool,
 }
 
-/// What seldom changes of a host.
+/// The data of a host that seldom changes.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
 pub struct Info {
@@ -324,12 +326,13 @@ pub struct Info {
     /// When it started, by its own clock, to within 5 s.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub booted_ms: Option<u64>,
-    /// The resources with the level of the host, when that is above LOW and not the CPU's alone.
+    /// The resources that cause the host's level; absent when the level is LOW, or caused only by
+    /// the CPU.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(test, ts(as = "Option<Vec<Box<str>>>", optional))]
     #[cfg_attr(test, schemars(length(min = 1)))]
     pub causes: Vec<Box<str>>,
-    /// Samples that arrived although one at least 2 s newer had.
+    /// How many samples arrived after one that was at least 2 s newer.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(test, schemars(range(min = 1)))]
     pub late_samples: Option<u64>,
@@ -389,7 +392,7 @@ pub struct Detail<A = Analysis> {
     /// Its busiest processes; the tracker sends them about every ten seconds.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub processes: Option<Arc<[Process]>>,
-    /// The last value in the last week of each figure of its scripts, by name.
+    /// The last value in the last week of each custom metric from its scripts, by name.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(test, schemars(length(max = 64)))]
     pub figures: Option<Vec<LatestFigure>>,
@@ -397,7 +400,7 @@ pub struct Detail<A = Analysis> {
     /// least.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub clock_offset_ms: Option<i64>,
-    /// Samples that arrived although one at least 2 s newer had.
+    /// How many samples arrived after one that was at least 2 s newer.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub late_samples: Option<u64>,
     /// Samples its tracker dropped since the server first saw the host.
@@ -407,13 +410,14 @@ pub struct Detail<A = Analysis> {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(test, schemars(length(max = 16)))]
     pub unreadable: Option<Arc<[UnreadableSource]>>,
-    /// `true` when its load may be that of the machine around its container.
+    /// `true` when its load may be that of the host on which its container runs.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub shared_load: Option<bool>,
     /// The metrics of `analysis`, `processes` and `figures`. Those of a list are with the list.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub metrics: Option<Metrics>,
-    /// The kinds of all its lists, sorted; absent without any. A page drops the lists of other kinds.
+    /// The kinds of all its lists, sorted; absent without any. The dashboard drops the lists of
+    /// other kinds.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub list_kinds: Option<Vec<Box<str>>>,
     /// Its lists that changed since the last `detail` of this host. The first one has them all.
@@ -445,8 +449,8 @@ impl From<Unreadable> for UnreadableSource {
     }
 }
 
-/// An analysis in the bytes in which it arrived. Parsed again when a page wants it, so that all
-/// pages get it as docs/reference/messages.md describes it, without `null`.
+/// An analysis in the bytes in which it arrived. It is parsed again when a dashboard needs it, so
+/// that every dashboard gets it as docs/reference/messages.md describes it, without `null`.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct RawAnalysis(pub(crate) Bytes);
 

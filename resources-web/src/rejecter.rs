@@ -1,4 +1,5 @@
-//! Rejects messages that do not follow the contract, while others are read.
+//! Publishes messages that violate the contract to the queue of rejected messages, without holding
+//! up the reader of the stream.
 
 use std::time::Duration;
 
@@ -9,22 +10,23 @@ use resources_core::contract::Rejection;
 use resources_core::service::{RejectionLog, within};
 use tokio::time::Instant;
 
-/// Messages being rejected at a time. Further ones are only counted, and stay in the stream: a
-/// broker that accepts nothing must not keep the dashboard from showing what it still delivers.
+/// The maximum number of rejections in flight. Further messages are only counted, and stay in the
+/// stream, because a broker that accepts nothing must not keep the dashboard from showing what it
+/// still delivers.
 const MAX_IN_FLIGHT: usize = 256;
 
-/// How long the last of them may take.
+/// How long the last rejections may take at shutdown.
 const LAST_LIMIT: Duration = Duration::from_secs(2);
 
-/// Rejects messages over a link that it makes for the first of them, and logs them.
+/// Rejects and logs invalid messages. It connects to the broker when it gets the first one.
 pub(crate) struct Rejecter {
     bus: Bus,
     publisher: Option<Publisher>,
     in_flight: FuturesUnordered<BoxFuture<'static, Result<(), PublishError>>>,
     log: RejectionLog,
-    /// Messages that were not rejected since the last summary, because too many were in flight.
+    /// How many messages were not rejected since the last summary, because too many were in flight.
     left_in_stream: u64,
-    /// Messages from before the start, since the last summary.
+    /// How many invalid messages from before startup were skipped since the last summary.
     skipped: u64,
 }
 
@@ -53,13 +55,13 @@ impl Rejecter {
         self.in_flight.push(Box::pin(rejecting));
     }
 
-    /// Counts a message from before the start, which was rejected when it arrived.
+    /// Counts an invalid message from before startup, which was already rejected when it arrived.
     pub(crate) const fn skip(&mut self) {
         self.skipped += 1;
     }
 
-    /// Waits until one more message is rejected; without any it never returns. Nothing is lost when
-    /// the future is dropped.
+    /// Waits until one more rejection is complete. Never returns while none is in flight.
+    /// Cancel-safe.
     pub(crate) async fn progress(&mut self) {
         match self.in_flight.next().await {
             Some(outcome) => log_failure(outcome),
@@ -87,7 +89,7 @@ impl Rejecter {
         }
     }
 
-    /// Rejects the last messages, within a bound, and logs the summary.
+    /// Completes the last rejections, with a timeout, and logs the summary.
     pub(crate) async fn finish(mut self) {
         let all = async {
             while let Some(outcome) = self.in_flight.next().await {

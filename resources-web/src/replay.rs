@@ -25,13 +25,14 @@ use crate::protocol::{LimitReplay, ReplayedMetric};
 const STEP_MS: u64 = Tier::Minute.width_ms();
 const REPLAYED_MS: u64 = REPLAYED_DAYS * 24 * 60 * STEP_MS;
 
-/// How many metrics an answer names.
+/// How many metrics a response names.
 const NAMED: usize = 5;
 
-/// Each read decodes all fresh samples of its host, and each series takes about 0.5 MB.
+/// How many series are read together. Each read decodes all fresh samples of its host, and each
+/// series takes about 0.5 MB.
 const SERIES_PER_READ: usize = 16;
 
-/// A host to look at.
+/// A host for which the threshold is replayed.
 #[derive(Debug)]
 pub(crate) struct Subject {
     pub(crate) host: HostName,
@@ -40,7 +41,8 @@ pub(crate) struct Subject {
     pub(crate) current: Option<Current>,
 }
 
-/// At most `most` of `all`, evenly spread, so that no group of names is left out as a whole.
+/// At most `limit` elements of `all`, evenly spread, so that no group of names is left out as a
+/// whole.
 pub(crate) fn spread<T: Clone>(all: &[T], most: usize) -> Vec<T> {
     let count = all.len().min(most);
     (0..count).map(|at| all[at * all.len() / count].clone()).collect()
@@ -65,7 +67,7 @@ pub(crate) fn replay(
         let levels = levels.for_labelled(host, |name, value| labels.get(name) == Some(value));
         let found = sources(draft, view, host, current.as_ref())?;
         let needed: usize = found.sources.iter().map(|source| source.parts.len()).sum();
-        // Only the first host is read in part: the answer counts whole hosts.
+        // Only the first host with data is read in part, because the response counts whole hosts.
         if needed > room && total.hosts_with_data > 0 {
             break;
         }
@@ -100,7 +102,7 @@ pub(crate) fn replay(
                 continue;
             };
             let period_ms = match name.kind {
-                // The last value of a script counts until its next one.
+                // A custom metric keeps its last value until the next one.
                 "figure" => REPLAYED_MS,
                 _ => first
                     .every_ms

@@ -1,7 +1,7 @@
-//! Keeps the cache of the status page current.
+//! Renders the public status page ahead of requests, and keeps its cache current.
 //!
-//! After each event it compares the little that is cheap to read, the [`Present`]. It reads uptime and
-//! renders only when that differs, or when time has passed.
+//! After each event it compares the [`CurrentStates`], which are cheap to read. It reads uptime and
+//! renders only when they differ, or when enough time has passed.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
@@ -35,7 +35,7 @@ const PAUSE_FACTOR: u32 = 4;
 /// A host's outage that raised no alert, such as a quick reboot, is an incident only from this length on.
 const HOST_HOLD_MS: u64 = 5 * 60_000;
 
-/// What a rendering shows, apart from history.
+/// The part of the status page's content that does not come from history.
 #[derive(Debug, Clone, PartialEq)]
 struct Present {
     file: Arc<StatusFile>,
@@ -50,16 +50,16 @@ type Uptimes = (Vec<PeriodUptime>, Option<PeriodUptime>);
 struct Feed {
     state: Arc<AppState>,
     failures: SeldomLog,
-    /// The checks and hosts that the log has named as not known.
+    /// The checks and hosts that were already logged as unknown.
     missing: BTreeSet<Shown>,
-    /// What was last read. It stands in while history cannot be read, so that no incident or maintenance
-    /// leaves the page and returns as news.
+    /// The maintenance and the outages that were last read. They are used while history cannot be
+    /// read, so that no incident or maintenance leaves the page and then returns as new.
     planned: Planned,
     outages: BTreeMap<Subject, Vec<(u64, Option<u64>)>>,
     published: Published,
-    /// Where that is stored; `None` without a history file.
+    /// The file in which `published` is stored; `None` without a history file.
     published_file: Option<PathBuf>,
-    /// Its revision there.
+    /// The revision of `published` in that file.
     stored: Option<u64>,
 }
 
@@ -84,8 +84,8 @@ impl Feed {
         let mut is_reloaded = false;
         let mut shown: Option<Present> = None;
         let mut due = started;
-        // History is written a moment after an event. So each event is followed by a second look, and
-        // each change by a second rendering.
+        // History is written a moment after an event. So each event is followed by a second
+        // comparison, and each change by a second rendering.
         let mut had_event = false;
         loop {
             is_reloaded |= files.has_changed().unwrap_or(false);
@@ -101,7 +101,7 @@ impl Feed {
             events.mark_unchanged();
             let began = Instant::now();
             let present = self.present(file).await;
-            // After a start, places and hosts need a moment to be heard.
+            // After startup, locations and hosts need a moment to report.
             if present.news != News::Away && (is_reloaded || began >= started + STATUS_EVERY) {
                 self.log_missing(&present.file);
             }
@@ -152,7 +152,8 @@ impl Feed {
         Present { news, observed: file.shown().map(observe).collect(), file }
     }
 
-    /// Reads the states after history, which can take seconds: older states would contradict the incidents.
+    /// Renders the page, and returns the states that it shows. They are read after history, which
+    /// can take seconds, because older states would contradict the incidents.
     async fn render(&mut self, file: Arc<StatusFile>) -> Present {
         let mut uptime = BTreeMap::new();
         if self.state.history.reader().is_some() {
@@ -185,7 +186,7 @@ impl Feed {
         present
     }
 
-    /// Stores what is published if that has changed. The next rendering retries a failure.
+    /// Stores `published` if it has changed. A failure is retried with the next rendering.
     async fn store(&mut self) {
         let revision = self.published.revision();
         let Some(file) = self.published_file.clone().filter(|_| revision != self.stored) else {
@@ -239,7 +240,7 @@ impl Feed {
         Ok(uptime)
     }
 
-    /// Names each check or host once for as long as it is not known.
+    /// Logs each unknown check or host once, until it becomes known.
     fn log_missing(&mut self, file: &StatusFile) {
         let live = &self.state.live;
         let places = live.places(now_ms());

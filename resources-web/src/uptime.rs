@@ -1,8 +1,8 @@
-//! The uptime of checks and hosts.
+//! Computes the uptime and the outages of checks, jobs and hosts.
 //!
-//! History stores spans, and no verdicts. `sources` reads them with the alerts, the maintenance and the
-//! newest results; `check` and `host` decide when their subject was up and down; `timeline` adds that up.
-//! Only `sources` does I/O, on the threads of history's readers.
+//! History stores spans, but no verdicts. `sources` reads the spans together with alerts,
+//! maintenance and the newest results. `check` and `host` decide when their subject was up and
+//! down, and `timeline` adds those times up. The reads run on the threads of history's readers.
 
 mod check;
 mod host;
@@ -30,7 +30,7 @@ use sources::{Asked, Sources};
 pub(crate) use sources::{Planned, Subject};
 pub(crate) use timeline::Timeline;
 
-/// Subjects that are read at a time. Between two pages other requests get their turn.
+/// How many subjects are read at a time. Between two such pages, other requests get their turn.
 const PAGE: usize = 200;
 
 impl Subject {
@@ -41,7 +41,7 @@ impl Subject {
         }
     }
 
-    /// The answer when neither history nor the live view has it.
+    /// The error for a subject that neither history nor the live view has.
     pub(crate) fn unknown(&self) -> ApiError {
         ApiError::missing(match self {
             Self::Check(name) => format!("there is no check {name}; /api/v1/checks lists them"),
@@ -50,7 +50,8 @@ impl Subject {
     }
 }
 
-/// How a check or host is now. A host is down only while the observer calls it silent.
+/// The current verdict of a check or host. A host is down only while the observer reports it as
+/// offline.
 pub(crate) fn current(state: &AppState, subject: &Subject, now_ms: u64) -> Verdict {
     let live = &state.live;
     match subject {
@@ -63,7 +64,7 @@ pub(crate) fn current(state: &AppState, subject: &Subject, now_ms: u64) -> Verdi
     }
 }
 
-/// The newest sample of `host`, unless the host is late or cannot be heard.
+/// The newest sample of `host`, unless the host is late or no sample can reach this server.
 fn heard(live: &Live, host: &HostName, now_ms: u64) -> Option<Heard> {
     let heard = live.fleet(|fleet| fleet.heard(host.as_str()));
     heard.filter(|heard| now_ms < heard.late_ms && live.closed_way().is_none())
@@ -95,7 +96,8 @@ pub(crate) async fn report(
     found.map(|(_, uptime)| uptime).ok_or_else(|| subject.unknown())
 }
 
-/// Every check and host that has spans or sends now: the checks first, each sorted by name.
+/// Every check and host that has spans or is sending now: first the checks, then the hosts, each
+/// sorted by name.
 pub(crate) async fn all_subjects(state: &AppState, now_ms: u64) -> Result<Vec<Subject>, ApiError> {
     let places = state.live.places(now_ms);
     let shown: Vec<HostName> =
@@ -124,7 +126,7 @@ pub(crate) struct Pages<'a> {
 }
 
 impl<'a> Pages<'a> {
-    /// The timelines are right for `period` and shorter ones.
+    /// Prepares to read timelines that are valid for `period` and shorter periods.
     pub(crate) async fn new(
         state: &'a AppState,
         subjects: Vec<Subject>,
@@ -146,7 +148,8 @@ impl<'a> Pages<'a> {
         Ok(Self { state, reader, subjects: subjects.into_iter(), sources, from_ms, now_ms })
     }
 
-    /// What `make` makes of the next timelines; `None` after the last. Unknown subjects are left out.
+    /// Maps the next page of timelines with `make`; `None` after the last page. Unknown subjects
+    /// are left out.
     pub(crate) async fn next<T: Send + 'static>(
         &mut self,
         make: impl Fn(&Timeline) -> T + Send + 'static,
@@ -173,7 +176,7 @@ impl<'a> Pages<'a> {
         if asked.is_empty() {
             return Ok(None);
         }
-        // Apart, as alerts have a database of their own while history is in memory.
+        // This is a separate read, as alerts have their own database while history is in memory.
         let asked = state.alerts.read(move |connection| {
             for one in &mut asked {
                 if let Subject::Host(host) = &one.subject {

@@ -1,7 +1,8 @@
-//! Publishes what the board has for other readers of the stream: the silences that follow a renamed or
-//! removed host, and what people did before the broker lost its stream.
+//! Publishes the messages that the board produces for other readers of the stream of alerts.
 //!
-//! Every server publishes the same messages, which count once.
+//! These move or end the silences of a renamed or removed host, and repeat the silences and
+//! acknowledgements that the broker lost with its stream. Every server publishes the same messages,
+//! and readers count them once.
 
 use std::sync::Arc;
 

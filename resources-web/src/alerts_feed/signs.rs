@@ -1,8 +1,8 @@
-//! Learns from the observer's signs of life whether alerting is on.
+//! Decides from the observer's heartbeats whether alerting is on.
 //!
-//! The clocks of observer and server may differ, so the time in a sign is never used. A sign counts
-//! from its arrival, and the broker selects the recent ones by its own clock. That takes a
-//! subscription beside that of the board, which may begin with a backlog of any age.
+//! The clocks of observer and server may differ, so the time in a heartbeat is never used. A
+//! heartbeat counts from its arrival, and the broker selects the recent ones by its own clock. That
+//! needs a separate subscription, because the board's may begin with a backlog of any age.
 
 use std::num::NonZeroU16;
 use std::sync::Arc;
@@ -21,14 +21,14 @@ use crate::protocol::{Alerting, AlertingState};
 /// Messages that the broker sends ahead of their acknowledgement.
 const PREFETCH: NonZeroU16 = NonZeroU16::new(1_000).expect("not zero");
 
-/// How far back a subscription begins, so that it finds a sign at once. An observer that died just
-/// before counts as alive for this much longer, which is still less than a minute.
+/// How far back a subscription begins, so that it finds a heartbeat at once. An observer that died
+/// just before counts as alive for this much longer, which is still less than a minute in all.
 const LOOK_BACK: Duration = Duration::from_secs(14);
 
-/// How long a first sign is waited for: three of the longest periods.
+/// How long to wait for the first heartbeat: three of the longest periods.
 const FIRST_SIGN: Duration = Duration::from_millis(3 * SignOfLife::EVERY_MS);
 
-/// A timer that is later than this shows that the server itself was frozen.
+/// A timer that fires this much too late shows that the server itself was frozen.
 const FROZEN: Duration = Duration::from_secs(5);
 
 /// Keeps the state of alerting in the board up to date until `stop`.
@@ -80,7 +80,8 @@ async fn watch(
                 };
                 let Some(receipt) = chunk.last().map(|delivery| delivery.receipt) else { continue };
                 if last.replace(receipt).is_some_and(|last| !last.is_same_session(&receipt)) {
-                    // After a break the subscription continues with what it missed, of any age.
+                    // After a reconnect the subscription delivers what it missed, however old.
+                    // Subscribe again, so that old heartbeats do not count.
                     (messages, last) = (subscribe(), None);
                     continue;
                 }
@@ -98,7 +99,7 @@ async fn watch(
     }
 }
 
-/// `feed` rejects the reports that cannot be read.
+/// Decodes a report. An unreadable one is ignored here, as `alerts_feed` rejects it.
 fn report(delivery: &Delivery) -> Option<ReportMessage> {
     let body = (&*delivery.topic == Report::KEY).then_some(&delivery.body)?;
     ReportMessage::decode(body).ok()
@@ -115,32 +116,35 @@ fn log_change(before: AlertingState, now: AlertingState) {
     }
 }
 
-/// What follows from signs, the link and the time. Pure.
+/// Derives the state of alerting from heartbeats, the link and the time. It does no I/O.
 #[derive(Debug, Default)]
 struct Signs {
     /// The state while the link is up.
     state: AlertingState,
     is_link_up: bool,
-    /// When alerting is off, unless a sign arrives before.
+    /// When alerting counts as off, unless a heartbeat arrives first.
     due: Option<Instant>,
-    /// The last sign, and when it arrived.
+    /// The last heartbeat, and when it arrived.
     last: Option<(SignOfLife, u64)>,
-    /// The mistakes that an analyzer reported, and when they count as gone with it.
+    /// The configuration errors that an analyzer reported, and when they expire unless it reports
+    /// again.
     of_analyzer: Option<(Vec<FileMistake>, Instant)>,
-    /// The mistakes in the files of this process.
+    /// The configuration errors of this process.
     of_server: Vec<FileMistake>,
 }
 
 impl Signs {
     fn set_link(&mut self, is_up: bool, now: Instant) {
         let has_changed = std::mem::replace(&mut self.is_link_up, is_up) != is_up;
-        // A sign may arrive while other connections of the link are still down.
+        // When the link comes up, keep `On`: a heartbeat may have arrived while the link's other
+        // connections were still down.
         if has_changed && !(is_up && self.state == AlertingState::On) {
             self.wait_again(now);
         }
     }
 
-    /// Signs may have been missed. Only a sign ends `Off`, or a link that keeps breaking would hide it.
+    /// Starts waiting anew, because heartbeats may have been missed. Only a heartbeat ends `Off`,
+    /// since otherwise a link that keeps breaking would hide it.
     fn wait_again(&mut self, now: Instant) {
         if self.state != AlertingState::Off {
             self.state = AlertingState::Unknown;
@@ -173,7 +177,7 @@ impl Signs {
         let mistakes = last.into_iter().flat_map(|(sign, _)| &sign.mistakes);
         let of_analyzer = self.of_analyzer.iter().flat_map(|(mistakes, _)| mistakes);
         let mut mistakes: Vec<_> = mistakes.chain(of_analyzer).cloned().collect();
-        // An observer in the same process reports them too.
+        // An observer in the same process reports the server's errors too.
         mistakes.retain(|mistake| !self.of_server.contains(mistake));
         mistakes.extend_from_slice(&self.of_server);
         Alerting {

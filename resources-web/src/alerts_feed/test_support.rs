@@ -1,5 +1,5 @@
-//! The alerts of a web server without threads, clock and network, for the simulation. This only passes
-//! messages to the board and its database, as the tasks of the server do.
+//! A web server's alert handling without threads, clock and network, for the simulation. It only
+//! passes messages to the board and its database, as the server's tasks do.
 
 use std::path::Path;
 
@@ -15,7 +15,7 @@ use crate::alerts::{Board, Event};
 use crate::pings::Receiving;
 use crate::protocol::AlertEntry;
 
-/// Dropping it is a kill.
+/// A simulated web server. Dropping it simulates a kill.
 #[derive(Debug)]
 pub struct SimulatedWeb {
     board: Board,
@@ -23,7 +23,7 @@ pub struct SimulatedWeb {
     has_changes: bool,
     connection: Connection,
     feed: AlertsFeed,
-    /// It gets only removals, as samples change no alert there.
+    /// The recorder gets only removals, as samples change no stored alert.
     recorder: Recorder,
 }
 
@@ -43,7 +43,7 @@ impl SimulatedWeb {
         Self { board, receiving, has_changes: false, connection, feed, recorder }
     }
 
-    /// From where it reads the stream of alerts, and that of analyses.
+    /// Where it starts reading the stream of alerts, and the stream of analyses.
     #[must_use]
     pub fn starts(&self) -> (Start, Start) {
         (self.feed.start, self.recorder.position().map_or(Start::First, Start::After))
@@ -56,11 +56,11 @@ impl SimulatedWeb {
             self.board.apply(Event::decode(delivery).expect("a valid message"), now_ms);
         }
         self.board.has_caught_up();
-        // A later position can wait, as it does while the server's writer is busy.
+        // A new position alone need not be written, just as while the real writer is busy.
         self.has_changes |= self.board.unwritten_count() > 0;
     }
 
-    /// Receives a removal. Returns whether history has stored it; otherwise it is to be given again.
+    /// Receives a removal. Returns whether history has stored it; if not, pass it in again.
     pub fn receive_removal(&mut self, delivery: &Delivery, now_ms: u64) -> bool {
         let Delivery { topic, body, offset, .. } = delivery;
         let removal = Removal::decode(topic, body).expect("a valid removal");
@@ -79,7 +79,7 @@ impl SimulatedWeb {
         }
     }
 
-    /// The messages that wait for the broker, which confirms them.
+    /// The messages to publish. They count as confirmed by the broker.
     pub fn publish(&mut self) -> Vec<Message> {
         if self.board.may_have_messages() { self.board.take_messages() } else { Vec::new() }
     }

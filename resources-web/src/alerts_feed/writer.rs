@@ -1,4 +1,4 @@
-//! Writes the changes of the board, without holding up the live view.
+//! Writes the board's changes to the database, without holding up the live view.
 
 use std::sync::{Arc, Mutex, PoisonError};
 
@@ -13,19 +13,20 @@ use crate::alerts::Board;
 use crate::live::Live;
 use crate::protocol::AlertsStatus;
 
-/// Writes what changed in the board of the live view. When that fails it is retried later, with
-/// what changed until then.
+/// Writes the changes of the live view's board. A failed write is retried later, together with any
+/// newer changes.
 pub(super) struct Writer {
     live: Arc<Live>,
     store: Arc<Mutex<Store>>,
-    /// Has the database, which notes damage.
+    /// Gives access to the database, to record damage.
     reader: Reader,
     has_changes: bool,
     next_attempt: Instant,
     backoff: Backoff,
     /// Why the last attempt failed.
     error: Option<Box<str>>,
-    /// Whether an attempt failed for more than another writer. Pages then show it.
+    /// Whether an attempt failed for a reason other than a busy database. The dashboard then shows
+    /// it.
     is_lagging: bool,
 }
 
@@ -43,7 +44,7 @@ impl Writer {
         }
     }
 
-    /// Notes that the board has changed.
+    /// Marks the board as having changes to write.
     pub(super) const fn changed(&mut self) {
         self.has_changes = true;
     }
@@ -57,7 +58,8 @@ impl Writer {
         self.next_attempt
     }
 
-    /// Shows on pages whether alerts are written. `is_full`: so many wait that no more are read.
+    /// Shows in the dashboard whether alerts are being written. `is_full` means that so many
+    /// changes are pending that the stream is no longer read.
     pub(super) fn show_status(&self, is_full: bool) {
         let status = match &self.error {
             Some(reason) if is_full => {
@@ -73,13 +75,14 @@ impl Writer {
     /// Writes all changes in one transaction with their position.
     ///
     /// # Errors
-    /// When the write panicked. One that fails is retried.
+    /// When the write panicked. A write that merely fails is retried.
     pub(super) async fn write(&mut self) -> Result<(), Failure> {
         let (unwritten, position) =
             self.live.alerts(|board| (board.unwritten().clone(), board.position()));
         match self.with_store(move |store| store.write(&unwritten, position)).await? {
             Ok(()) => {
-                // The board has not changed meanwhile: only the task that waits here changes it.
+                // No change is lost here, because only the task that awaits this write adds pending
+                // changes.
                 self.live.alerts(Board::written);
                 self.live.alerts_written.notify_waiters();
                 self.has_changes = false;
@@ -93,8 +96,8 @@ impl Writer {
                 self.reader.database().note(&error);
                 self.next_attempt = Instant::now() + self.backoff.next_wait();
                 self.error = Some(error.to_string().into());
-                // History writes to the same file, and a large batch takes longer than SQLite
-                // waits.
+                // Busy is normal: history writes to the same file, and a large batch takes longer
+                // than SQLite waits.
                 let is_busy = error.sqlite_error_code() == Some(ErrorCode::DatabaseBusy);
                 if !is_busy && !std::mem::replace(&mut self.is_lagging, true) {
                     tracing::warn!(
@@ -108,10 +111,10 @@ impl Writer {
         Ok(())
     }
 
-    /// Deletes old alerts.
+    /// Deletes expired alerts.
     ///
     /// # Errors
-    /// When that panicked. A failure is retried with the next call.
+    /// When the deletion panicked. A deletion that merely fails is retried with the next call.
     pub(super) async fn delete_old(&self) -> Result<(), Failure> {
         if let Err(error) = self.with_store(|store| store.delete_old(now_ms())).await? {
             self.reader.database().note(&error);

@@ -1,4 +1,5 @@
-//! Jobs as checks. The observer has decided their verdicts; here they only become unknown without its news.
+//! Presents jobs as checks. The observer decides their verdicts; this module only turns a verdict
+//! into unknown when the observer's reports stop.
 
 use std::sync::Arc;
 
@@ -12,24 +13,24 @@ use crate::protocol::{Check, CheckJob, CheckResult};
 #[derive(Debug, Clone, Default)]
 pub(crate) struct ReportedJobs {
     pub(crate) all: Arc<Jobs>,
-    /// Why no report can reach this server.
+    /// Why no report can reach this server, if that is so.
     pub(crate) closed: Option<&'static str>,
 }
 
 impl ReportedJobs {
-    /// When each verdict runs out.
+    /// When each verdict expires.
     pub(super) fn ends_ms(&self) -> impl Iterator<Item = u64> {
         self.all.values().filter_map(|job| job.valid_until_ms())
     }
 
-    /// Whether they give the same checks at `now_ms` as `other` does at `other_ms`.
+    /// Whether these jobs give the same checks at `now_ms` as `other` does at `other_ms`.
     pub(super) fn is_same(&self, now_ms: u64, other: &Self, other_ms: u64) -> bool {
         Arc::ptr_eq(&self.all, &other.all)
             && self.closed == other.closed
             && self.ends_ms().all(|end_ms| (end_ms <= now_ms) == (end_ms <= other_ms))
     }
 
-    /// The names of their checks.
+    /// The names under which the jobs appear as checks.
     pub(crate) fn names(&self) -> impl Iterator<Item = Box<str>> {
         self.all.keys().map(|name| [PREFIX, name].concat().into())
     }
@@ -38,7 +39,7 @@ impl ReportedJobs {
         self.all.values().map(move |job| self.check_of(job, now_ms))
     }
 
-    /// The check called `name`, if that is a job's.
+    /// The check called `name`, if it is a job.
     pub(super) fn check(&self, name: &str, now_ms: u64) -> Option<Check> {
         Some(self.check_of(self.all.get(name.strip_prefix(PREFIX)?)?, now_ms))
     }
@@ -73,7 +74,7 @@ impl ReportedJobs {
     }
 }
 
-/// A run that is over, as the result of a check.
+/// Converts a finished run to the result of a check.
 pub(crate) const fn result_of_run(run: &JobRun) -> Option<CheckResult> {
     let verdict = match run.outcome {
         RunOutcome::Running | RunOutcome::Log => return None,

@@ -1,6 +1,7 @@
-//! The latest results of each check. Pure.
+//! Keeps the latest results of each check, for its strip in the dashboard. It does no I/O.
 //!
-//! History has a value for each list and location, and no verdicts, so it cannot tell attempts apart.
+//! History cannot provide them: it has a value for each list and location but no verdicts, so it
+//! cannot tell attempts apart.
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -12,10 +13,11 @@ use super::is_failure;
 use crate::defaults::{MAX_CHECK_RESULTS, MAX_CHECKS_WITH_RESULTS};
 use crate::protocol::{Check, CheckResult};
 
-/// A shorter time without results, as after a restart of the hub or a checker, leaves no entry.
+/// A shorter time without results, such as a restart of the hub or a checker, leaves no entry.
 const SHORTEST_GAP_MS: u64 = 15_000;
 
-/// An attempt that is older than the last one by less than this is a repeat. Beyond it a clock differs.
+/// An attempt that is older than the last one by less than this is a duplicate. If it is older by
+/// more, it comes from a different clock.
 const REPEATS_WITHIN_MS: u64 = 120_000;
 
 #[derive(Debug, Default, Serialize, Deserialize)]
@@ -42,7 +44,7 @@ impl LatestResults {
         }
     }
 
-    /// Notes that no results are recorded from now on, as the server stops.
+    /// Marks the beginning of a time without results, because the server stops.
     pub(crate) fn interrupt(&mut self, at_ms: u64) {
         for strip in self.0.values_mut().filter(|strip| strip.verdict() != Verdict::Unknown) {
             strip.push(CheckResult { at_ms, verdict: Verdict::Unknown, duration_ms: None });
@@ -81,7 +83,7 @@ impl Strip {
         if verdict != Verdict::Unknown && results.back().is_some_and(is_short_gap) {
             results.pop_back();
         }
-        // One location sets the pace, so that a round of attempts is one entry.
+        // Use the attempts of only one location, so that a round of attempts is one entry.
         let repeats = self.attempt_ms.saturating_sub(REPEATS_WITHIN_MS)..=self.attempt_ms;
         let attempt_ms = check.places.iter().find_map(|place| place.attempt_ms);
         let attempt_ms = attempt_ms.filter(|attempt_ms| !repeats.contains(attempt_ms));

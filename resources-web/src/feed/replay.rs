@@ -1,9 +1,9 @@
-//! Reads older analyses beside the live view: those of the minutes before the start, or of a break
-//! of the link.
+//! Reads older analyses alongside the live subscription: those of the minutes before startup, or of
+//! an outage of the link.
 //!
-//! With a single subscription the newest analyses would arrive last, seconds later in a large fleet.
-//! So the live view begins a moment ago, and the replay reads up to there. It waits until the live
-//! view has caught up, because both together would slow each other down.
+//! With a single subscription the newest analyses would arrive last, seconds later in a large
+//! fleet. So the live subscription begins a moment ago, and the replay reads up to that point. It
+//! waits until the live subscription has caught up, because the two would slow each other down.
 
 use std::time::Duration;
 
@@ -14,25 +14,25 @@ use tokio::time::Instant;
 use super::PREFETCH;
 use crate::fleet::RECENT_MS;
 
-/// How long the replay waits for the live view, at most.
+/// The maximum time that the replay waits for the live subscription to catch up.
 const LIVE_FIRST: Duration = Duration::from_secs(2);
 
-/// Up to this age an analysis is current, in milliseconds.
+/// An analysis up to this age counts as current.
 const CURRENT_MS: u64 = 1_000;
 
-/// Current analyses in a row after which the live view has caught up. Single ones may come earlier,
-/// from hosts whose clocks are ahead.
+/// After this many current analyses in a row, the live subscription has caught up. Single ones may
+/// come earlier, from hosts whose clocks are ahead.
 const CAUGHT_UP: u32 = 20;
 
-/// Reads older analyses.
+/// The subscription that reads older analyses.
 #[derive(Debug)]
 pub(super) struct Replay {
     bus: Bus,
-    /// Where it begins, or continues.
+    /// Where the replay begins or continues.
     start: Start,
-    /// Its analyses were received at this time at the earliest, in milliseconds.
+    /// The earliest time at which the replayed analyses were received.
     since_ms: u64,
-    /// Analyses after this offset arrived during a break of the link.
+    /// Analyses after this offset arrived during an outage of the link.
     missed_after: Option<u64>,
     stage: Stage,
 }
@@ -51,7 +51,7 @@ impl Stage {
 }
 
 impl Replay {
-    /// Of the minutes before now. The live view must have subscribed before.
+    /// A replay of the last few minutes. The live subscription must already exist.
     pub(super) fn of_recent_minutes(bus: &Bus) -> Self {
         Self {
             bus: bus.clone(),
@@ -62,8 +62,8 @@ impl Replay {
         }
     }
 
-    /// Of a break of the link, after which the live view restarts: everything after `last`, which
-    /// was read at `last_ms`.
+    /// Extends the replay to an outage of the link: everything after `last`, which was read at
+    /// `last_ms`.
     pub(super) fn of_break(&mut self, last: Option<Position>, last_ms: u64) {
         let Some(last) = last else { return };
         if let Stage::Over = self.stage {
@@ -71,13 +71,14 @@ impl Replay {
             self.since_ms = last_ms;
             self.missed_after = Some(last.offset);
         } else {
-            // It continues to where the live view begins now.
+            // A replay that is still running continues up to the new start of the live
+            // subscription.
             self.missed_after.get_or_insert(last.offset);
         }
         self.stage = Stage::waiting();
     }
 
-    /// Notes the age of an analysis of the live view, in milliseconds.
+    /// Takes the age of a live analysis, to find out when the live subscription has caught up.
     pub(super) fn note_live_age(&mut self, age_ms: u64) {
         if let Stage::Waiting { current_in_a_row, .. } = &mut self.stage {
             *current_in_a_row = if age_ms < CURRENT_MS { *current_in_a_row + 1 } else { 0 };
@@ -92,7 +93,7 @@ impl Replay {
         self.stage = Stage::Reading(Box::new(analyses));
     }
 
-    /// The next analysis; without any it never returns. Nothing is lost when the future is dropped.
+    /// The next analysis. Never returns when there is none. Cancel-safe.
     pub(super) async fn next(&mut self) -> Delivery {
         if let Stage::Waiting { until, .. } = self.stage {
             tokio::time::sleep_until(until).await;
@@ -107,18 +108,19 @@ impl Replay {
         std::future::pending().await
     }
 
-    /// Whether `delivery` arrived during a break of the link, so that it was not rejected then.
+    /// Whether `delivery` arrived during an outage of the link, so that it has not been rejected
+    /// yet if it is invalid.
     pub(super) fn was_missed(&self, delivery: &Delivery) -> bool {
         self.missed_after.is_some() && delivery.offset > self.missed_after
     }
 
-    /// Its analyses were received at this time at the earliest, in milliseconds.
+    /// The earliest time at which the replayed analyses were received.
     pub(super) const fn since_ms(&self) -> u64 {
         self.since_ms
     }
 
-    /// Whether `delivery` is older than the live view, which begins at `live_offset` if that is
-    /// known. Then it asks for more; else the replay is over.
+    /// Whether `delivery` precedes the live subscription, which begins at `live_offset` if that is
+    /// known. If so, this asks the broker for more messages. Otherwise the replay is over.
     pub(super) async fn continues(
         &mut self,
         delivery: &Delivery,

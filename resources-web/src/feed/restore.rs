@@ -1,5 +1,5 @@
-//! Shows hosts that sent nothing since before the start, from history. The live view and its replay
-//! have all others, so this never touches their figures.
+//! Restores hosts from history that have sent nothing since before startup. The live subscription
+//! and its replay cover all other hosts, whose values this module never changes.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -15,17 +15,17 @@ use crate::fleet::RECENT_MS;
 use crate::live::Live;
 use crate::protocol::LatestFigure;
 
-/// Hosts that are read at a time.
+/// How many hosts are read at a time.
 const HOSTS_READ: usize = 200;
 
-/// Hosts whose lists are read at a time.
+/// For how many hosts lists are read at a time.
 const LISTED_HOSTS_READ: usize = 16;
 
-/// Least time between two searches for hosts that got an alert.
+/// The minimum time between two searches for hosts that have an alert but are not in the fleet.
 const SEARCH_PAUSE: Duration = Duration::from_secs(1);
 
-/// Shows the hosts that sent something in the last `forget_after`, and until `stop` those that have
-/// an active alert.
+/// Restores the hosts that sent something in the last `forget_after`. Then, until `stop`, restores
+/// any host that gets an active alert.
 pub(crate) async fn run(
     history: History,
     live: Arc<Live>,
@@ -34,7 +34,8 @@ pub(crate) async fn run(
 ) {
     let shown = async {
         let Some(reader) = history.reader() else { return };
-        // An alert may be read after its host was forgotten, or left out at the start.
+        // An alert may arrive after its host was forgotten, or for a host that was too old to be
+        // restored.
         let alerted = async {
             loop {
                 live.host_is_missing().await;
@@ -53,7 +54,8 @@ async fn show_after_start(history: &History, reader: &Reader, live: &Live, forge
     let started_ms = now_ms();
     let mut written_ms = None;
     loop {
-        // Hosts that died while no server ran are in the stream, which history reads now.
+        // Hosts that went offline while no server ran are only in the stream, which history is
+        // still reading. So repeat until history has reached our start time.
         let is_last = written_ms >= Some(started_ms);
         if let Err(error) = restore(reader, live, forget_after, is_last).await {
             tracing::warn!(%error, "hosts that were offline before the start may be missing");
@@ -84,7 +86,7 @@ async fn show_alerted(reader: &Reader, live: &Live, forget_after: Duration) {
     }
 }
 
-/// Shows the hosts with an active alert that sent nothing for `forget_after`.
+/// Restores the hosts with an active alert that sent nothing for `forget_after`.
 async fn restore_alerted(
     reader: &Reader,
     live: &Live,
@@ -109,11 +111,11 @@ async fn restore(
     let now_ms = now_ms();
     let forget_after_ms = u64::try_from(forget_after.as_millis()).unwrap_or(u64::MAX);
     let recent_ms = now_ms.saturating_sub(RECENT_MS);
-    // The live view and its replay show the hosts of the last minutes. Only the last call looks there
-    // for others: hosts that died earlier, and whose clocks were ahead.
+    // The live subscription and its replay cover the last minutes. Only the last pass searches that
+    // time too, for hosts that went offline earlier and whose clocks were ahead.
     let until_ms = if is_last { MAX_TIME_MS } else { recent_ms };
     let sampled_ms = now_ms.saturating_sub(forget_after_ms)..until_ms;
-    // Some may be shown since the last call, when history had not read yet that they were removed.
+    // An earlier pass may have restored hosts whose removal history had not read yet.
     for (host, until_ms, successor) in reader.read(read::removed).await? {
         if let Ok(host) = HostName::new(&host) {
             live.remove(&host, None, until_ms);
@@ -140,10 +142,10 @@ async fn restore(
 fn show(live: &Live, Latest { host, body, facts, .. }: Latest) {
     let now_ms = now_ms();
     let key = format!("{host}.{}", Kind::Analysis.as_str());
-    // In this order: the last one seldom has labels, and leaves those that are known.
+    // Apply the facts first: the last analysis seldom has labels, and keeps those that are known.
     for body in facts.into_iter().chain([body]) {
         if let Ok(AnalysisMessage { newest, .. }) = AnalysisMessage::decode(&key, &body) {
-            // It must not make the host look alive.
+            // A timestamp in the future must not make the host look alive.
             let sampled_ms = newest.analysis.timestamp_ms;
             let received_ms =
                 if sampled_ms > now_ms { now_ms.saturating_sub(RECENT_MS) } else { sampled_ms };
@@ -152,7 +154,7 @@ fn show(live: &Live, Latest { host, body, facts, .. }: Latest) {
     }
 }
 
-/// Shows the last values of scripts, which may run only once a day.
+/// Restores the last values of custom metrics, whose scripts may run only once a day.
 async fn restore_figures(
     reader: &Reader,
     live: &Live,
@@ -176,7 +178,7 @@ async fn restore_figures(
     }
 }
 
-/// Shows the last lists, which may come only once a day.
+/// Restores the last lists, which may be sent only once a day.
 async fn restore_lists(reader: &Reader, live: &Live) -> Result<(), ReadError> {
     let since_ms = now_ms().saturating_sub(UNKNOWN_LIST_KEPT_MS);
     let mut after = 0;
@@ -194,7 +196,8 @@ async fn restore_lists(reader: &Reader, live: &Live) -> Result<(), ReadError> {
     }
 }
 
-/// History has no last analysis of a host that sends figures only.
+/// Makes up an analysis for a host that sends only custom metrics, as history stores none for such
+/// a host.
 fn restore_without_tracker(live: &Live, host: &str, figure: &LatestFigure) {
     let body = serde_json::json!({
         "host": host, "timestamp_ms": figure.timestamp_ms, "cpu_result": "LOW", "level": "LOW",
@@ -241,7 +244,7 @@ mod tests {
             history: history.state(),
             pipeline: watch::channel(Pipeline::new(PipelineState::Flowing, 1)).1,
         };
-        // Without a feed, as when the removal is too old for it.
+        // There is no feed, as if the removal were too old for the replay.
         let live = Live::new(10, Duration::ZERO, "", Board::default(), states);
         let reader = history.reader().unwrap();
         let count = async |is_last| {

@@ -1,21 +1,22 @@
-//! The samples between two details of a host that sends several in one message.
+//! Keeps the intermediate samples of a host that sends several samples in one message.
 //!
-//! A detail has the newest sample, and the charts of its page need the others too. They are kept only
-//! while a page shows the host.
+//! A `detail` message has the newest sample, but the host's charts need the others too. They are
+//! kept only while a dashboard shows the host.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
 
 use resources_core::contract::{AnalysedSample, Analysis, Earlier};
 
-/// A page counts as showing a host for this many of its intervals after a detail.
+/// A host counts as shown for this many of its intervals after a `detail` message.
 const SHOWN_INTERVALS: u64 = 3;
 
 #[derive(Debug, Default)]
 pub(super) struct Between {
-    /// When a page was last sent a detail, by the server's clock.
+    /// When a dashboard was last sent a `detail` message, by the server's clock.
     shown_ms: Option<u64>,
-    /// Oldest first, each with the revision that it brought. The last one is the host's latest.
+    /// Oldest first, each with the revision at which it was applied. The last is the host's latest
+    /// sample.
     samples: VecDeque<(u64, Arc<Analysis>)>,
 }
 
@@ -24,7 +25,7 @@ impl Between {
         self.shown_ms = Some(now_ms);
     }
 
-    /// Notes the newest sample of the host.
+    /// Adds the host's newest sample.
     pub(super) fn push(&mut self, sample: &AnalysedSample, revision: u64, received_ms: u64) {
         let Analysis { interval_ms, timestamp_ms, .. } = sample.analysis;
         let span_ms = interval_ms.unwrap_or_default().saturating_mul(SHOWN_INTERVALS);

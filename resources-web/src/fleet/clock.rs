@@ -1,9 +1,10 @@
-//! How far the clock of a host is from the server's.
+//! Estimates how far a host's clock is from the server's.
 
-/// The offset is the largest of this span and the one before it, in milliseconds.
+/// The estimate is the largest offset in the current span of this length and in the previous one.
 const SPAN_MS: u64 = 30_000;
 
-/// The largest offset of the last minute: delays between host and server only make it smaller.
+/// The largest offset of the last minute. Network delay only makes an offset smaller, so the
+/// largest is the most accurate.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub(super) struct ClockOffset {
     began_ms: u64,
@@ -12,14 +13,15 @@ pub(super) struct ClockOffset {
 }
 
 impl ClockOffset {
-    /// Notes a sample of `timestamp_ms` by the host's clock that arrived at `now_ms`.
+    /// Records a sample that was taken at `timestamp_ms` by the host's clock, and arrived at
+    /// `now_ms`.
     pub(super) fn note(&mut self, timestamp_ms: u64, now_ms: u64) {
         let elapsed_ms = now_ms.saturating_sub(self.began_ms);
         if elapsed_ms >= SPAN_MS {
             self.previous = self.current.take().filter(|_| elapsed_ms < 2 * SPAN_MS);
             self.began_ms = now_ms;
         }
-        // Both are below 2^53: timestamps by the contract.
+        // The casts are safe, as the message contract keeps timestamps below 2^53.
         let offset_ms = timestamp_ms.cast_signed().saturating_sub(now_ms.cast_signed());
         self.current = self.current.max(Some(offset_ms));
     }

@@ -1,4 +1,8 @@
-//! All metrics that one host has now: of its newest sample, and of what only some samples have.
+//! A copy of one host's current state, from which requests read its metrics without holding the
+//! fleet's lock.
+//!
+//! It combines the newest sample with the data that only some samples carry, such as processes,
+//! lists and custom metrics.
 
 use std::sync::Arc;
 
@@ -10,29 +14,29 @@ use super::figures::figures;
 use super::held::{Held, insert};
 use crate::protocol::{Detail, Figures, LatestFigure, Metrics, SampleValues};
 
-/// A cheap copy of one host, to be read while the fleet goes on.
+/// A cheap copy of one host, which can be read while the fleet keeps changing.
 #[derive(Debug)]
 pub(crate) struct Current {
     pub(crate) host: HostName,
-    /// Changes whenever anything else here does.
+    /// Changes whenever any other field does.
     pub(crate) revision: u64,
     pub(crate) received_ms: u64,
     pub(crate) interval_ms: Option<u64>,
     pub(crate) labels: Option<Arc<Labels>>,
     pub(crate) level: Option<Level>,
-    /// Whether the observer calls it silent. Its level and its metrics are unknown then.
+    /// Whether the observer reports the host as offline. Its level and metrics are then unknown.
     pub(crate) is_silent: bool,
     /// Sorted by kind.
     pub(crate) lists: Vec<Held>,
-    /// Its newest analysis as it arrived.
+    /// The newest analysis, as it arrived.
     pub(super) body: Bytes,
-    /// The cores to which its load belongs; `None` for those that the sample has.
+    /// The number of cores to which the load average refers; `None` to use the sample's own.
     pub(super) cores: Option<u16>,
     pub(super) processes: Option<Arc<[Process]>>,
     pub(super) figures: Vec<LatestFigure>,
 }
 
-/// The metrics of a host apart from its lists.
+/// The parsed metrics of a host, other than those in lists.
 #[derive(Debug)]
 pub(crate) struct Fields {
     analysis: Analysis,
@@ -42,13 +46,13 @@ pub(crate) struct Fields {
 impl Fields {
     fn new(mut analysis: Analysis, cores: Option<u16>) -> Self {
         if !analysis.cpu_percentage.is_nan() {
-            // There the analyzer has rounded it.
+            // Drop the CPU's entry in `resources`, where the analyzer has rounded it.
             analysis.resources.retain(|resource| &*resource.name != "cpu");
         }
         Self { analysis, cores }
     }
 
-    /// Its values as a row of the page's table has them.
+    /// The values as a row of the dashboard's host table has them.
     pub(crate) fn figures(&self, received_ms: u64) -> Figures {
         figures(&self.analysis, received_ms)
     }
@@ -57,12 +61,12 @@ impl Fields {
         self.analysis.uptime_seconds
     }
 
-    /// The time between its messages, if the tracker promises one.
+    /// The time between the host's messages, if the tracker states one.
     pub(crate) const fn interval_ms(&self) -> Option<u64> {
         self.analysis.interval_ms
     }
 
-    /// The cores to which its load belongs; 0 when they are unknown.
+    /// The number of cores to which the load average refers; 0 if that is unknown.
     pub(crate) fn cores(&self) -> u16 {
         let Analysis { system, cores_percentage, .. } = &self.analysis;
         let named = system.as_ref().and_then(|system| system.cores);
@@ -77,12 +81,13 @@ impl Fields {
 }
 
 impl Current {
-    /// Parses its analysis; `None` while it is silent.
+    /// Parses the newest analysis; `None` while the host is offline.
     pub(crate) fn fields(&self) -> Option<Fields> {
         (!self.is_silent).then(|| self.last_fields()).flatten()
     }
 
-    /// Its newest analysis, with the newest processes and figures; also while it is silent.
+    /// The newest analysis, with the newest processes and custom metrics, even while the host is
+    /// offline.
     pub(crate) fn last_analysis(&self) -> Option<Analysis> {
         let mut analysis: Analysis = serde_json::from_slice(&self.body).ok()?;
         analysis.processes = self.processes.as_deref().unwrap_or_default().to_vec();
@@ -103,7 +108,7 @@ impl Current {
         self.lists.iter().for_each(|held| held.each_metric(&mut each));
     }
 
-    /// The values of `analysis`, one of its earlier samples.
+    /// The values of `analysis`, which is one of the host's earlier samples.
     pub(crate) fn values_of(&self, analysis: &Analysis) -> SampleValues {
         let mut metrics = Metrics::new();
         let fields = Fields::new(analysis.clone(), self.cores);
@@ -112,7 +117,7 @@ impl Current {
         SampleValues { timestamp_ms: analysis.timestamp_ms, sequence: analysis.sequence, values }
     }
 
-    /// Adds its metrics to `detail`, and the lists that changed after the revision `known`.
+    /// Adds the host's metrics to `detail`, and the lists that changed after the revision `known`.
     pub(crate) fn complete<A>(&self, detail: &mut Detail<A>, known: Option<u64>) {
         detail.metrics = self.last_fields().map(|fields| {
             let mut metrics = Metrics::new();

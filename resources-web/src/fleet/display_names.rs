@@ -16,7 +16,8 @@ impl Fleet {
         self.display_names.clone()
     }
 
-    /// Beyond `max_hosts` names, those of unknown hosts are dropped.
+    /// Sets or clears the display name that the observer reported. Once there are `max_hosts`
+    /// names, those of unknown hosts are dropped.
     pub(crate) fn set_display_name(&mut self, host: HostName, name: Option<DisplayName>) {
         let index = self.indices.get(&host).copied();
         let has_room = index.is_some() || self.display_names.len() < self.max_hosts;

@@ -1,4 +1,4 @@
-//! The state of one host, and what browsers were sent of it.
+//! Holds the state of one host, and tracks which parts of it browsers were sent.
 
 use bytes::Bytes;
 use resources_core::contract::{AnalysedSample, Analysis, Labels, Level};
@@ -19,45 +19,45 @@ use crate::protocol::{
     Series, Tracker,
 };
 
-/// The start time of a host is sent again when it moves by more than this: uptimes are in whole
-/// seconds, and clocks are corrected now and then.
+/// A host's boot time is sent again only when it moves by more than this, because uptimes are in
+/// whole seconds and clocks get corrected now and then.
 const BOOTED_ACCURACY_MS: u64 = 5_000;
 
 /// One host.
 #[derive(Debug)]
 pub(super) struct Entry {
     latest: Host,
-    /// The newest sample in the message of `latest`.
+    /// The JSON of the sample in `latest`.
     body: Bytes,
-    /// That of the fleet when this host last changed.
+    /// The fleet's revision when this host last changed.
     revision: u64,
     figures: Figures,
-    /// The figures sent last; `None` before the first were.
+    /// The metrics that were last sent; `None` before the first row.
     sent: Option<Figures>,
-    /// Number of the message with which the first figures were sent.
+    /// The number of the message that had the first row.
     introduced_in: u64,
     points: Points,
     recent: Recent,
     pub(super) between: Between,
     facts: Facts,
     script_figures: LatestFigures,
-    /// Whether `latest` is from a script, as the host has no tracker.
+    /// Whether `latest` comes from a script, because the host has no tracker.
     has_only_figures: bool,
     clock: ClockOffset,
     booted_ms: Option<u64>,
     causes: Vec<Box<str>>,
     dropped_samples: u64,
     items: ItemCounts,
-    /// Whether its newest sample has failed services.
+    /// Whether the newest sample has failed services.
     pub(super) has_failed_services: bool,
-    /// Whether the fleet lists it among the changed hosts.
+    /// Whether the host is in the fleet's list of changed hosts.
     is_changed: bool,
     is_info_due: bool,
     is_row_due: bool,
 }
 
 impl Entry {
-    /// A host, from its first analysis.
+    /// Creates the entry from a host's first analysis.
     pub(super) fn new(
         sample: &AnalysedSample,
         body: &Bytes,
@@ -107,7 +107,7 @@ impl Entry {
         Tracker::compare(self.facts.tracker_version()?, SERVER_VERSION)
     }
 
-    /// All that it has now.
+    /// A copy of the host's current state.
     pub(super) fn current(&self, lists: &Lists) -> Current {
         let Host { ref host, received_ms, level, timestamp_ms, shared_load, .. } = self.latest;
         let named = self.facts.system.as_ref().and_then(|system| system.cores);
@@ -128,8 +128,8 @@ impl Entry {
         }
     }
 
-    /// Whether its newest sample was taken after `time_ms`. A clock that is ahead does not make it
-    /// newer.
+    /// Whether the newest sample was taken after `time_ms`, after correcting for a host clock that
+    /// is ahead.
     pub(super) fn is_newer_than(&self, time_ms: u64) -> bool {
         let ahead_ms = self.clock.milliseconds().unwrap_or_default().max(0).unsigned_abs();
         self.latest.timestamp_ms.saturating_sub(ahead_ms) > time_ms
@@ -153,7 +153,8 @@ impl Entry {
             (true, false) => Age::Newer,
             _ => self.latest.age_of(analysis, time.received_ms),
         };
-        // Several scripts may send in the same millisecond.
+        // Update these whatever the sample's age, as several scripts may send in the same
+        // millisecond.
         self.script_figures.update(analysis);
         match age {
             Age::Same => Applied::Duplicate,
@@ -165,7 +166,7 @@ impl Entry {
         }
     }
 
-    /// Whether `analysis` and the latest one are samples of two runs of trackers.
+    /// Whether `analysis` and the latest sample come from different tracker runs.
     pub(super) fn is_of_other_run(&self, analysis: &Analysis) -> bool {
         !self.has_only_figures && !analysis.has_only_figures() && analysis.run != self.latest.run
     }
@@ -219,12 +220,13 @@ impl Entry {
         if either_is(Insertion::Duplicate) || either_is(Insertion::Ahead) {
             return Applied::Duplicate;
         }
-        // After a start the latest analysis may arrive before any that has the facts.
+        // After startup, the newest analysis may arrive before any that has the labels and system
+        // facts.
         if self.facts.are_older_than(analysis) {
             self.is_info_due |= self.facts.update(analysis);
             self.revision = revision;
         }
-        // A replayed one that is too old for these lists may have been counted already.
+        // A replayed sample that is too old for both lists may be a duplicate, and already counted.
         if either_is(Insertion::Inserted) || !time.is_replay() {
             self.count_dropped(analysis);
         }
@@ -240,7 +242,7 @@ impl Entry {
         self.revision = revision;
     }
 
-    /// Notes a change of its lists.
+    /// Records a change of the host's lists.
     pub(super) fn set_items(&mut self, items: ItemCounts, revision: u64) {
         self.is_info_due |= std::mem::replace(&mut self.items, items) != items;
         self.revision = revision;
@@ -270,22 +272,22 @@ impl Entry {
         }
     }
 
-    /// Marks it as changed; `false` when it was already.
+    /// Marks the entry as changed. Returns `false` if it already was.
     pub(super) fn is_newly_changed(&mut self) -> bool {
         !std::mem::replace(&mut self.is_changed, true)
     }
 
-    /// Whether a browser may know it.
+    /// Whether a browser may know this host.
     pub(super) const fn was_sent(&self) -> bool {
         self.sent.is_some()
     }
 
-    /// Whether a browser with all messages up to `number` knows it.
+    /// Whether a browser with all messages up to `number` knows this host.
     pub(super) const fn was_sent_by(&self, number: u64) -> bool {
         self.was_sent() && self.introduced_in <= number
     }
 
-    /// Adds its unsent changes to `changes`, and counts them as sent.
+    /// Adds the unsent changes to `changes`, and marks them as sent.
     pub(super) fn take_changes(&mut self, index: u32, changes: &mut Changes) {
         let at_ms = changes.server_time_ms;
         self.is_changed = false;
@@ -303,7 +305,7 @@ impl Entry {
             changes.rows.push(row);
             self.sent = Some(self.figures);
         }
-        // The row has the newest point.
+        // The row already has the newest point.
         let in_row_ms = self.figures.timestamp_ms();
         let unsent = self.points.take_unsent().filter(|point| point.timestamp_ms() != in_row_ms);
         changes.points.extend(unsent.map(|point| (index, point.timestamp_ms(), point.cpu)));
@@ -317,7 +319,7 @@ impl Entry {
         self.facts.labels.as_ref().map(|labels| Labels::clone(labels)).unwrap_or_default()
     }
 
-    /// What seldom changes. The fleet adds the display name.
+    /// The host's data that seldom changes. The fleet adds the display name.
     pub(super) fn info(&self) -> Info {
         Info {
             host: self.latest.host.clone(),
@@ -336,7 +338,7 @@ impl Entry {
         }
     }
 
-    /// The row with all figures sent last; `None` before any were.
+    /// A full row of the metrics that were last sent; `None` before the first row.
     pub(super) fn sent_row(&self, index: u32, server_time_ms: u64) -> Option<Row> {
         self.sent.map(|sent| sent.row(index, server_time_ms))
     }
@@ -378,7 +380,7 @@ impl Entry {
         }
     }
 
-    /// Drops the recent samples: some between them and the next one may be missing.
+    /// Drops the recent samples, because samples between them and the next one may be missing.
     pub(super) fn forget_recent(&mut self) {
         self.recent = Recent::default();
     }
@@ -401,7 +403,8 @@ impl Entry {
     }
 }
 
-/// The resources with the level of the host, when that is above LOW and not the CPU's alone.
+/// The resources that cause the host's level. Empty when the level is LOW, or caused only by the
+/// CPU.
 fn causes(analysis: &Analysis) -> Vec<Box<str>> {
     if analysis.level == Level::Low {
         return Vec::new();

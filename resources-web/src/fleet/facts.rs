@@ -1,10 +1,11 @@
-//! What only some samples of a host have.
+//! Keeps the data that only some samples of a host carry: system facts, labels, thresholds and
+//! processes.
 
 use std::sync::Arc;
 
 use resources_core::contract::{Analysis, Labels, Process, ResourceThresholds, System};
 
-/// A host that sent no processes for this long lists none. Trackers send them every ten seconds.
+/// A host that sent no processes for this long shows none. Trackers send them every ten seconds.
 const PROCESSES_MS: u64 = 60_000;
 
 /// The newest system, labels, thresholds and processes of a host.
@@ -13,7 +14,7 @@ pub(super) struct Facts {
     pub(super) system: Option<Arc<System>>,
     pub(super) labels: Option<Arc<Labels>>,
     pub(super) thresholds: Option<Arc<[ResourceThresholds]>>,
-    /// When the sample with them was taken; 0 before there was one.
+    /// When the sample with the system facts was taken; 0 before there was one.
     at_ms: u64,
     pub(super) processes: Option<Arc<[Process]>>,
     /// When the sample with the processes was taken.
@@ -21,7 +22,7 @@ pub(super) struct Facts {
 }
 
 impl Facts {
-    /// Whether `analysis`, which is not the host's latest, has newer ones.
+    /// Whether `analysis`, which is not the host's latest, has newer facts.
     pub(super) fn are_older_than(&self, analysis: &Analysis) -> bool {
         analysis.system.is_some() && analysis.timestamp_ms > self.at_ms
     }
@@ -36,9 +37,11 @@ impl Facts {
         }
     }
 
-    /// Takes those of `analysis`, if it has any; returns whether the labels or the tracker's version changed.
+    /// Takes the facts of `analysis`, if it has any. Returns whether the labels or the tracker's
+    /// version changed.
     pub(super) fn update(&mut self, analysis: &Analysis) -> bool {
-        // They are sent together: beside a system, missing labels mean that there are none.
+        // The facts are sent together, so in a sample with `system`, missing labels mean that there
+        // are none.
         let Some(system) = &analysis.system else { return false };
         self.at_ms = analysis.timestamp_ms;
         let has_other_version = self.tracker_version() != system.tracker_version.as_deref();

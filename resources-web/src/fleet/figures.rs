@@ -1,4 +1,4 @@
-//! The figures of an analysis as rows have them.
+//! Extracts from an analysis the metrics that a row of the host table has.
 
 use std::sync::LazyLock;
 
@@ -8,13 +8,13 @@ use resources_core::metric::{Family, Sample};
 use super::levels::{cpu_level, host_level};
 use crate::protocol::{Field, Figures};
 
-/// JavaScript has no exact whole numbers beyond this.
+/// The largest integer that JavaScript represents exactly.
 const LARGEST: f64 = 9_007_199_254_740_991.0;
 
-/// The units of a fine field in one unit of its metric.
+/// A fine field counts in millionths of its metric's unit.
 const MILLION: f64 = 1e6;
 
-/// The families that a row has, apart from the CPU.
+/// The metric families in a row, other than the CPU.
 static FAMILIES: LazyLock<[&Family; 7]> = LazyLock::new(|| {
     let names = [
         "memory",
@@ -28,7 +28,7 @@ static FAMILIES: LazyLock<[&Family; 7]> = LazyLock::new(|| {
     names.map(|name| Family::of(name).expect("a released metric").0)
 });
 
-/// The figures of `analysis`, received at `received_ms`.
+/// The row metrics of `analysis`, which was received at `received_ms`.
 pub(super) fn figures(analysis: &Analysis, received_ms: u64) -> Figures {
     let mut figures = Figures::new(analysis.timestamp_ms, received_ms);
     figures.set(Field::Level, host_level(analysis).map(|level| level as i64));
@@ -79,8 +79,8 @@ pub(super) fn figures(analysis: &Analysis, received_ms: u64) -> Figures {
     figures
 }
 
-/// Three significant digits of a value below 10, in millionths. `None` when a field with `units` in
-/// one unit of the metric has them already.
+/// A value below 10, rounded to three significant digits and given in millionths. Returns `None`
+/// when the ordinary field, which counts `units` per unit of the metric, is just as exact.
 fn fine(value: f64, units: f64) -> Option<i64> {
     let millionths = value * MILLION;
     let step = [1.0, 1e1, 1e2, 1e3, 1e4].into_iter().find(|step| millionths.abs() < step * 1e3)?;

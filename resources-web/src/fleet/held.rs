@@ -1,4 +1,4 @@
-//! One list of one host, and what holds of it now.
+//! Holds one list of one host, and decides whether its items are known or unknown now.
 
 use std::sync::Arc;
 
@@ -10,24 +10,24 @@ use crate::protocol::{HeldList, MetricValue, Metrics, UnknownReason};
 /// The newest list of one kind. Cloning is cheap.
 #[derive(Debug, Clone)]
 pub(crate) struct Held {
-    /// As it arrived, with the earlier items that it says nothing about.
+    /// The list as it arrived, plus the earlier items that it says nothing about.
     pub(crate) list: Arc<List>,
-    /// When its sample was taken, by the host's clock.
+    /// When the list's sample was taken, by the host's clock.
     pub(crate) timestamp_ms: u64,
-    /// When it becomes stale, by the server's clock.
+    /// When the list becomes stale, by the server's clock.
     pub(super) stale_at_ms: u64,
     pub(super) is_stale: bool,
     pub(super) is_silent: bool,
-    /// Whether it is made of `failed_services`.
+    /// Whether the server derived the list from `failed_services`.
     pub(super) is_derived: bool,
-    /// That of the fleet when it last changed.
+    /// The fleet's revision when the list last changed.
     pub(super) revision: u64,
-    /// About what it takes in memory.
+    /// The list's approximate size in memory.
     pub(super) bytes: usize,
 }
 
 impl Held {
-    /// Why its items are unknown; `None` while they are known.
+    /// Why the items are unknown; `None` while they are known.
     pub(crate) fn unknown(&self) -> Option<UnknownReason> {
         if self.is_silent {
             Some(UnknownReason::Silent)
@@ -38,19 +38,19 @@ impl Held {
         }
     }
 
-    /// The state of one of its items as it holds now.
+    /// The effective state of one item, which is unknown while the list is.
     pub(crate) fn state_of(&self, item: &Item) -> Option<ItemState> {
         item.state.map(|state| if self.unknown().is_some() { ItemState::Unknown } else { state })
     }
 
-    /// Calls `each` with its metrics. An unknown list has none.
+    /// Calls `each` with the list's metrics. An unknown list has none.
     pub(crate) fn each_metric(&self, mut each: impl FnMut(Metric<'_>)) {
         if self.unknown().is_none() {
             self.list.items.iter().for_each(|item| self.list.each_metric_of(item, &mut each));
         }
     }
 
-    /// As pages get it.
+    /// The list as the dashboard gets it.
     pub(super) fn message(&self) -> HeldList {
         let mut list = Arc::clone(&self.list);
         if self.unknown().is_some() {
@@ -68,14 +68,14 @@ impl Held {
     }
 }
 
-/// Adds `metric`. Of two with one name the first counts, as in history.
+/// Adds a metric. Of two with the same name the first wins, as in history.
 pub(super) fn insert(metrics: &mut Metrics, Metric { name, value, unit, .. }: Metric<'_>) {
     metrics
         .entry(name.to_string().into())
         .or_insert_with(|| MetricValue { value, unit: unit.into() });
 }
 
-/// What stays of an item when nobody knows how it is.
+/// A copy of `item` in the unknown state, with only its name, unit and facts.
 pub(super) fn unknown(item: &Item) -> Item {
     let mut unknown = Item::new(&item.name);
     unknown.state = item.state.and(Some(ItemState::Unknown));

@@ -1,8 +1,10 @@
-//! The latest analysis of one host, as `/api/v1/hosts` answers it.
+//! Holds the latest analysis of one host, in the form in which `/api/v1/hosts` returns it, and
+//! decides which analysis is the latest.
 //!
-//! Within a run the highest sequence is the latest, otherwise the highest timestamp. A late sample only
-//! joins the points, and a script's sample never replaces a tracker's. Of two machines with one name, the
-//! one with the higher level is shown. When a host's clock is set back, its later points are dropped.
+//! Within a run the highest sequence number wins, and otherwise the highest timestamp. A late
+//! sample only joins the charts, and a script's sample never replaces a tracker's. Of two hosts
+//! that share a name, the one with the higher level is shown. When a host's clock is set back, its
+//! later points are dropped.
 
 use std::sync::Arc;
 
@@ -15,7 +17,7 @@ use super::levels::{cpu_level, host_level};
 use crate::protocol::{Tracker, UnreadableSource};
 
 /// When a host's clock is set back and its tracker restarts, all samples of the new run have older
-/// timestamps than the last one of the old run. When nothing newer arrived for this long, the next
+/// timestamps than the last one of the old run. So after this long without a newer sample, the next
 /// sample counts as the newest, whatever its timestamp.
 const CLOCK_PATIENCE_MS: u64 = 60_000;
 
@@ -23,7 +25,7 @@ const CLOCK_PATIENCE_MS: u64 = 60_000;
 #[derive(Debug, Serialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub(crate) struct Hosts<'a> {
-    /// When the answer was made.
+    /// When the response was made.
     pub(crate) server_time_ms: u64,
     /// Version of the server.
     pub(crate) server_version: &'a str,
@@ -33,7 +35,7 @@ pub(crate) struct Hosts<'a> {
     pub(crate) hosts: Vec<Judged<'a>>,
 }
 
-/// The latest analysis of one host, and whether the host is silent.
+/// The latest analysis of one host, and whether the host is offline.
 #[derive(Debug, Serialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "Host"))]
 pub(crate) struct Judged<'a> {
@@ -105,7 +107,7 @@ pub(crate) struct Host {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[cfg_attr(test, schemars(length(max = 16)))]
     pub(super) unreadable: Option<Arc<[UnreadableSource]>>,
-    /// `true` when the load may be that of the machine around its container.
+    /// `true` when the load may be that of the host on which its container runs.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub(super) shared_load: bool,
     #[serde(flatten, skip_serializing_if = "LateSamples::is_none")]
@@ -113,7 +115,7 @@ pub(crate) struct Host {
     pub(super) late: LateSamples,
 }
 
-/// The age of an analysis beside the latest one of its host.
+/// The age of an analysis compared with the latest one of its host.
 pub(super) enum Age {
     Newer,
     Same,
@@ -153,14 +155,14 @@ impl Host {
         &self.host
     }
 
-    /// Whether its tracker would notice a failed service.
+    /// Whether the host's tracker would notice a failed service.
     pub(super) fn can_read_services(&self) -> bool {
         use resources_core::contract::UnreadableCode::{DbusAbsent, DbusFailed, DbusRefused};
         let mut sources = self.unreadable.as_deref().unwrap_or_default().iter();
         !sources.any(|source| matches!(source.code, DbusAbsent | DbusRefused | DbusFailed))
     }
 
-    /// Whether `analysis`, of another machine with the same name, is to be shown instead.
+    /// Whether `analysis`, from another host with the same name, should be shown instead.
     pub(super) fn yields_to(&self, analysis: &Analysis, received_ms: u64) -> bool {
         let late_ms = LATE_MS.max(self.interval_ms.unwrap_or(0).saturating_mul(LATE_INTERVALS));
         let is_late = received_ms.saturating_sub(self.received_ms) > late_ms;
@@ -178,8 +180,8 @@ impl Host {
         self.late.note(behind_ms, received_ms);
     }
 
-    /// The age of `analysis` beside this one: within one run the sequence decides, otherwise the
-    /// timestamp.
+    /// Compares the age of `analysis` with this one. Within one run the sequence number decides,
+    /// and otherwise the timestamp.
     pub(super) fn age_of(&self, analysis: &Analysis, received_ms: u64) -> Age {
         let same_run = self.run.is_some() && self.run == analysis.run;
         let order = match (self.sequence, analysis.sequence) {

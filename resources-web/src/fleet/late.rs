@@ -2,15 +2,16 @@
 
 use serde::Serialize;
 
-/// A sample that a newer one overtook by less than this does not count: two analyzers that share
-/// the measures overtake each other now and then.
+/// A sample that is less than this behind the newest does not count as late, because two analyzers
+/// that share the work overtake each other now and then.
 const OVERTAKEN_MS: u64 = 2_000;
 
-/// How often pages are sent the progress of a backlog. Each time they are sent the whole `Info` of
-/// the host, which costs more than its rows.
+/// How often dashboards are sent the progress of a backlog. Each time they get the host's whole
+/// `Info`, which costs more than its rows.
 const SEND_EVERY_MS: u64 = 10_000;
 
-/// How many there were since the server first saw the host, and when the last one arrived.
+/// How many late samples there were since the server first saw the host, and when the last one
+/// arrived.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub(super) struct LateSamples {
@@ -28,17 +29,17 @@ pub(super) struct LateSamples {
 }
 
 impl LateSamples {
-    /// Whether there was none.
+    /// Whether no sample was late.
     pub(super) const fn is_none(&self) -> bool {
         self.count == 0
     }
 
-    /// How many there were; `None` when there was none.
+    /// How many samples were late; `None` instead of 0.
     pub(super) fn count(&self) -> Option<u64> {
         (!self.is_none()).then_some(self.count)
     }
 
-    /// When the last one arrived; `None` when there was none.
+    /// When the last late sample arrived.
     pub(super) fn last_ms(&self) -> Option<u64> {
         (!self.is_none()).then_some(self.last_ms)
     }
@@ -47,12 +48,12 @@ impl LateSamples {
     pub(super) fn note(&mut self, behind_ms: u64, received_ms: u64) {
         if behind_ms >= OVERTAKEN_MS {
             self.count += 1;
-            // A replayed sample counts as received when it was taken.
+            // Take the maximum, because a replayed sample counts as received when it was taken.
             self.last_ms = self.last_ms.max(received_ms);
         }
     }
 
-    /// Whether the count changed and is to be sent now, which the caller does.
+    /// Whether the count has changed and should be sent now. If so, it is marked as sent.
     pub(super) fn is_due(&mut self, now_ms: u64) -> bool {
         let is_first = self.sent_count == 0;
         let is_due = self.count > self.sent_count

@@ -1,5 +1,5 @@
-//! Which levels of an analysis are known. The message needs both, so its sender writes LOW where it
-//! has measured nothing.
+//! Decides which levels of an analysis are really known. The message requires both levels, so a
+//! sender writes LOW where it has measured nothing.
 
 use resources_core::contract::{Analysis, Level};
 
@@ -19,7 +19,8 @@ pub(super) fn host_level(analysis: &Analysis) -> Option<Level> {
     is_known.then_some(analysis.level)
 }
 
-/// Whether it is the smallest analysis of docs/reference/messages.md: the level is all that a client says.
+/// Whether this is the smallest analysis that docs/reference/messages.md allows, in which a client
+/// reports only a level.
 fn is_level_alone(analysis: &Analysis) -> bool {
     analysis.resources.is_empty()
         && analysis.figures.is_empty()

@@ -8,7 +8,7 @@ use super::lists::Arrival;
 use super::{Applied, Fleet, ReceiveTime};
 
 impl Fleet {
-    /// Takes what a sample lists, after it was `applied` to the host at `index`.
+    /// Takes the lists of a sample, after the sample was `applied` to the host at `index`.
     pub(super) fn apply_lists(
         &mut self,
         index: u32,
@@ -20,7 +20,7 @@ impl Fleet {
         let revision = self.revision + 1;
         let Some(entry) = self.entry_mut(index) else { return };
         let (is_newest, has_failed) = (applied == Applied::Newest, !failed_services.is_empty());
-        // Without news of systemd, the failed services become stale, not healthy.
+        // While systemd cannot be read, failed services must become stale, not healthy.
         let follows_services = is_newest
             && (has_failed || entry.latest().can_read_services())
             && (std::mem::replace(&mut entry.has_failed_services, has_failed) || has_failed);
@@ -29,10 +29,12 @@ impl Fleet {
         }
         let latest = entry.latest();
         let host = latest.host.clone();
-        // A late sample is as much older than the newest one as their timestamps say.
+        // Convert to the server's clock: a late sample is as much older than the newest one as
+        // their timestamps say.
         let taken_ms = match latest.timestamp_ms.checked_sub(timestamp_ms) {
             Some(behind_ms) => latest.received_ms.saturating_sub(behind_ms),
-            // It was taken before the host's clock was set back, and so is older than it looks.
+            // The sample was taken before the host's clock was set back, so it is older than it
+            // looks.
             None if applied == Applied::Duplicate => return,
             None => time.received_ms,
         };
@@ -51,7 +53,7 @@ impl Fleet {
         }
     }
 
-    /// Takes a list that history has, unless a newer one is known. Its host may follow later.
+    /// Takes a list from history, unless a newer one is known. Its host may be added later.
     pub(crate) fn restore_list(
         &mut self,
         host: &HostName,
@@ -67,7 +69,7 @@ impl Fleet {
         }
     }
 
-    /// Gives the lists that `host` sampled until `until_ms` to its new name, as history does.
+    /// Moves the lists that `host` sampled until `until_ms` to its new name, as history does.
     pub(crate) fn hand_over_lists(&mut self, host: &HostName, successor: &HostName, until_ms: u64) {
         let (lists, revision) = (self.lists.forget(host, until_ms), self.revision + 1);
         if !lists.is_empty() {
@@ -77,7 +79,7 @@ impl Fleet {
         }
     }
 
-    /// Notes whether the observer calls `host` silent. Its metrics and items are unknown then.
+    /// Sets whether the observer reports `host` as offline. Its metrics and items are then unknown.
     pub(crate) fn set_silent(&mut self, host: &HostName, is_silent: bool) {
         let revision = self.revision + 1;
         if self.lists.set_silent(host, is_silent, revision) {
@@ -98,7 +100,7 @@ impl Fleet {
         self.lists.next_expiry_ms()
     }
 
-    /// Makes the lists unknown that are stale at `now_ms`.
+    /// Marks the lists that are stale at `now_ms` as unknown.
     pub(crate) fn expire_lists(&mut self, now_ms: u64) {
         let revision = self.revision + 1;
         for host in self.lists.expire(now_ms, revision) {
@@ -114,7 +116,7 @@ impl Fleet {
         lists.collect()
     }
 
-    /// Notes that the lists of `host` changed with `revision`.
+    /// Records that the lists of `host` changed with `revision`.
     pub(super) fn note_lists(&mut self, host: &HostName, revision: u64) {
         self.revision = revision;
         let Some(index) = self.indices.get(host).copied() else { return };
@@ -127,7 +129,7 @@ impl Fleet {
         }
     }
 
-    /// Gives a new host the lists that were known before it.
+    /// Gives a new host the lists that were known before its first sample.
     pub(super) fn adopt_lists(&mut self, host: &HostName) {
         if self.lists.of(host.as_str()).next().is_some() {
             self.lists.have_items_changed = true;

@@ -1,7 +1,7 @@
-//! The newest list of each kind and host.
+//! Holds the newest list of each kind and host, such as its containers, services or checks.
 //!
-//! Lists are kept by the name of their host, apart from its entry: after a start or a rename they may
-//! be known before the host is.
+//! Lists are stored by host name, apart from the host's entry, because after startup or a rename
+//! they may be known before the host is.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -18,7 +18,8 @@ use crate::protocol::ItemCounts;
 /// The kind under which `failed_services` are shown.
 const SERVICE: &str = "service";
 
-/// The period of that list. Every sample has the field, but pages need not get it that often.
+/// The period of the list that is derived from `failed_services`. Every sample has that field, but
+/// dashboards need not get it so often.
 const DERIVED_EVERY_MS: u64 = 10_000;
 
 /// Lists expire at whole seconds, so that all hosts are searched at most once a second.
@@ -27,37 +28,40 @@ const EXPIRY_STEP_MS: u64 = 1_000;
 /// The lists of all hosts.
 #[derive(Debug, Default)]
 pub(super) struct Lists {
-    /// Sorted by kind. An ended list stays, so that a late sample does not bring its kind back.
+    /// Each host's lists, sorted by kind. An ended list stays, so that a late sample does not bring
+    /// its kind back.
     by_host: BTreeMap<HostName, Vec<Held>>,
-    /// The hosts that the observer calls silent.
+    /// The hosts that the observer reports as offline.
     silent: BTreeSet<HostName>,
-    /// The `<kind>:<item>` of the items that were removed on purpose.
+    /// The `<kind>:<item>` of each item that a user dismissed, because it was removed on purpose.
     dismissed: BTreeMap<HostName, Vec<Box<str>>>,
-    /// The hosts that have a list of checks, and until the next expiry those that had one.
+    /// The hosts that have a list of checks. A host that lost its list stays here until the next
+    /// expiry.
     places: BTreeSet<HostName>,
-    /// About what all lists take in memory.
+    /// The approximate size of all lists in memory.
     pub(super) bytes: usize,
-    /// The server's clock when it was last read.
+    /// The server's time at the last call of `expire`.
     now_ms: u64,
-    /// No list becomes stale or is forgotten before then.
+    /// No list becomes stale or is forgotten before this time.
     next_expiry_ms: Option<u64>,
-    /// Whether an item came, went or got another state or text since the last message to pages.
+    /// Whether an item appeared, disappeared, or changed its state or text since the last message
+    /// to dashboards.
     pub(super) have_items_changed: bool,
 }
 
-/// The sample that a list came with.
+/// Describes the sample that a list came with.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Arrival {
-    /// When it was taken, by the host's clock.
+    /// When the sample was taken, by the host's clock.
     pub(super) timestamp_ms: u64,
-    /// The same by the server's clock.
+    /// When the sample was taken, by the server's clock.
     pub(super) taken_ms: u64,
-    /// The host's time between samples, for which a due list may wait.
+    /// The host's time between samples, by which a list that is due may be delayed.
     pub(super) interval_ms: u64,
-    /// When it was read, if it is the newest live sample of its host. Its lists then replace others
-    /// whatever their times, as the host's clock may have been set back.
+    /// When the sample was read, if it is the newest live sample of its host. Its lists then
+    /// replace others whatever their timestamps, as the host's clock may have been set back.
     pub(super) live_ms: Option<u64>,
-    /// That of the fleet after this change.
+    /// The fleet's revision after this change.
     pub(super) revision: u64,
 }
 
@@ -74,12 +78,12 @@ impl Lists {
         lists.filter(|(_, held)| !held.list.ended)
     }
 
-    /// The items and lists of `host` that need attention.
+    /// Counts the items and lists of `host` that need attention.
     pub(super) fn counts(&self, host: &str) -> ItemCounts {
         let mut counts = ItemCounts::default();
         for held in self.of(host) {
             counts.unknown_lists += u32::from(held.unknown().is_some());
-            // A target that fails is not the fault of the machine that checks it.
+            // A failing target is not a problem of the host that checks it.
             if &*held.list.kind == List::CHECKS {
                 continue;
             }
@@ -95,7 +99,7 @@ impl Lists {
         counts
     }
 
-    /// Takes `list` unless a newer one of its kind is held. Returns whether it did.
+    /// Stores `list` unless a newer one of its kind is known. Returns whether it did.
     pub(super) fn put(&mut self, host: &HostName, list: List, arrival: Arrival) -> bool {
         let is_newer = self.find(host, &list.kind).is_none_or(|held| {
             arrival.live_ms.is_some()
@@ -108,8 +112,8 @@ impl Lists {
         is_newer
     }
 
-    /// Shows the `failed` services of the newest sample as a list, unless the host sends such a list
-    /// itself. Returns whether a list changed.
+    /// Derives a list from the `failed` services of the newest sample, unless the host sends a list
+    /// of services itself. Returns whether a list changed.
     pub(super) fn follow_services(
         &mut self,
         host: &HostName,
@@ -141,7 +145,7 @@ impl Lists {
         self.by_host.get(host)?.iter().find(|held| &*held.list.kind == kind)
     }
 
-    /// Takes the list of `kind` out.
+    /// Removes and returns the list of `kind`.
     fn take(&mut self, host: &HostName, kind: &str) -> Option<Held> {
         let all = self.by_host.get_mut(host)?;
         let held = all.remove(all.iter().position(|held| &*held.list.kind == kind)?);
@@ -167,7 +171,8 @@ impl Lists {
                 format!("the host has more than {} lists; {} is left out", List::MOST, list.kind);
             list = List::new(List::INVALID, list.every_ms).with_error(&reason);
         }
-        // Every viewer gets the lists. Log lines reach operators with the alert.
+        // Remove log lines, because every viewer gets the lists. Operators get the log lines with
+        // the alert.
         list.items.iter_mut().for_each(|item| item.log_lines = LogLines::default());
         drop_dismissed(&mut list, self.dismissed.get(host).map_or(&[], Vec::as_slice));
         let before = self.take(host, &list.kind);
@@ -203,7 +208,8 @@ impl Lists {
         all.insert(all.partition_point(|other| other.list.kind < held.list.kind), held);
     }
 
-    /// Whether `host` may have one more kind. An ended or stale list gives way.
+    /// Whether `host` may have one more kind of list. At the limit, an ended or stale list is
+    /// evicted.
     fn make_room_for_kind(&mut self, host: &HostName) -> bool {
         let all = self.by_host.get(host).into_iter().flatten();
         let counted = all.filter(|held| !held.is_derived && &*held.list.kind != List::INVALID);
@@ -222,7 +228,7 @@ impl Lists {
         left.min(LIST_BYTES_OF_HOST.saturating_sub(of_host)).max(LIST_BYTES_WITHOUT_ROOM)
     }
 
-    /// Takes out the lists that `host` sampled until `until_ms`.
+    /// Removes and returns the lists that `host` sampled until `until_ms`.
     pub(super) fn forget(&mut self, host: &HostName, until_ms: u64) -> Vec<Held> {
         let Some(all) = self.by_host.get_mut(host) else { return Vec::new() };
         let old: Vec<Held> = all.extract_if(.., |held| held.timestamp_ms <= until_ms).collect();
@@ -249,7 +255,7 @@ impl Lists {
         }
     }
 
-    /// Takes the dismissed `items` of `host`. Returns whether its lists may have changed.
+    /// Sets the dismissed `items` of `host`. Returns whether its lists may have changed.
     pub(super) fn dismiss(&mut self, host: &HostName, items: Vec<Box<str>>, revision: u64) -> bool {
         if items.is_empty() {
             self.dismissed.remove(host);
@@ -267,7 +273,7 @@ impl Lists {
         self.silent.contains(host)
     }
 
-    /// Notes whether the observer calls `host` silent. Returns whether that changed.
+    /// Sets whether the observer reports `host` as offline. Returns whether that changed.
     pub(super) fn set_silent(&mut self, host: &HostName, is_silent: bool, revision: u64) -> bool {
         let has_changed =
             if is_silent { self.silent.insert(host.clone()) } else { self.silent.remove(host) };
@@ -283,8 +289,8 @@ impl Lists {
         self.next_expiry_ms
     }
 
-    /// Marks the lists that are stale at `now_ms`, and forgets those that have been for long. Returns
-    /// their hosts.
+    /// Marks the lists that are stale at `now_ms`, and forgets those that have long been stale.
+    /// Returns the affected hosts.
     pub(super) fn expire(&mut self, now_ms: u64, revision: u64) -> Vec<HostName> {
         self.now_ms = now_ms;
         let mut changed = Vec::new();
@@ -316,7 +322,7 @@ fn drop_dismissed(list: &mut List, dismissed: &[Box<str>]) {
     list.items.retain(|item| !(item.missing && is_dismissed(&item.name)));
 }
 
-/// When `held` becomes stale, or when a stale one is forgotten.
+/// When `cached` becomes stale or, if it already is, when it is forgotten.
 fn expiry_ms(held: &Held) -> u64 {
     let kept_ms = if held.is_stale { UNKNOWN_LIST_KEPT_MS } else { 0 };
     let at_ms = held.stale_at_ms.saturating_add(kept_ms);
@@ -336,8 +342,8 @@ fn services(failed: &[FailedService], interval_ms: u64) -> List {
     list
 }
 
-/// Whether every unit of the `derived` list is failed in `list` too. Only then may an older list take
-/// its place.
+/// Whether every unit of the `derived` list is also failed in `list`. Only then may an older list
+/// replace the derived one.
 fn has_failures_of(list: &List, derived: &List) -> bool {
     let failed = list.items.iter().filter(|item| item.state == Some(ItemState::Failed));
     let failed: BTreeSet<&str> = failed.map(|item| &*item.name).collect();
@@ -353,7 +359,7 @@ fn keep_unlisted(list: &mut List, before: &List) {
     if list.error.is_none() {
         room = room.min(list.omitted as usize);
     } else if list.title.is_none() && list.columns.is_empty() {
-        // The description of a list that could not be parsed is lost with it.
+        // A list that could not be parsed has no description, so keep the previous one.
         list.title.clone_from(&before.title);
         list.columns.clone_from(&before.columns);
         list.group_by.clone_from(&before.group_by);
@@ -364,7 +370,7 @@ fn keep_unlisted(list: &mut List, before: &List) {
     list.items.extend(unlisted);
 }
 
-/// Whether they differ only in values and facts.
+/// Whether two lists differ only in values and facts.
 fn has_same_items(a: &Held, b: &Held) -> bool {
     fn outline(item: &Item) -> (&str, Option<ItemState>, Option<&str>) {
         (&item.name, item.state, item.text.as_deref())
@@ -375,11 +381,11 @@ fn has_same_items(a: &Held, b: &Held) -> bool {
         && a.list.items.iter().map(outline).eq(b.list.items.iter().map(outline))
 }
 
-/// About what `list` takes in memory.
+/// The approximate size of `list` in memory.
 fn bytes_of(list: &List) -> usize {
-    /// What the allocator adds to a text.
+    /// The allocator's overhead for one string.
     const PER_TEXT: usize = 16;
-    /// A node of a `BTreeMap`, which has room for all facts of an item.
+    /// One node of a `BTreeMap`, which holds all facts of an item.
     const FACTS: usize = 384;
     let text = |text: Option<&str>| text.map_or(0, |text| text.len() + PER_TEXT);
     let item = |item: &Item| {

@@ -1,4 +1,5 @@
-//! The hosts that have a list of checks, and whether a host is heard.
+//! Describes the hosts that run checks, which are called locations, and when each was last heard
+//! from.
 
 use resources_core::contract::HostName;
 use resources_history::lateness::lateness_allowance_ms;
@@ -13,11 +14,11 @@ pub(crate) struct Heard {
     pub(crate) timestamp_ms: u64,
     pub(crate) interval_ms: Option<u64>,
     pub(crate) uptime_seconds: Option<u64>,
-    /// When the host is late, by the server's clock.
+    /// When the host counts as late, by the server's clock.
     pub(crate) late_ms: u64,
 }
 
-/// A host with a list of checks.
+/// A host that runs checks, with its list of results.
 #[derive(Debug, Clone)]
 pub(crate) struct Place {
     pub(crate) host: HostName,
@@ -26,7 +27,8 @@ pub(crate) struct Place {
 }
 
 impl Fleet {
-    /// `None` for an unknown host, and for one of which only scripts send something.
+    /// The last sample of the host's tracker; `None` for an unknown host, and for one that only
+    /// scripts report.
     pub(crate) fn heard(&self, host: &str) -> Option<Heard> {
         let latest = self.named(host).filter(|entry| !entry.has_only_figures())?.latest();
         Some(Heard {
@@ -37,7 +39,7 @@ impl Fleet {
         })
     }
 
-    /// Sorted by host. Other hosts are not looked at.
+    /// The hosts that run checks, sorted by name. This does not visit other hosts.
     pub(crate) fn places(&self) -> Vec<Place> {
         let place = |(host, held): (&HostName, &Held)| Place {
             host: host.clone(),

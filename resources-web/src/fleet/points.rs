@@ -1,4 +1,4 @@
-//! The last points of one host, for its small chart in the table.
+//! Keeps the last CPU values of one host, for its sparkline in the host table.
 
 use std::collections::VecDeque;
 
@@ -6,19 +6,19 @@ use super::Insertion;
 use super::short_time::ShortTime;
 use crate::protocol::{CLOSEST_MS, POINTS_KEPT};
 
-/// By how much the capacity grows. Three steps hold all points and a new one; doubled, over a third of
-/// it would stay empty.
+/// By how much the capacity grows. Three such steps hold all points and a new one. With doubling,
+/// over a third would stay empty.
 const GROWTH: usize = (POINTS_KEPT + 1).div_ceil(3);
 
-/// At most [`POINTS_KEPT`] points in ascending time, one for each instant. The last one is the
-/// host's latest sample.
+/// At most [`POINTS_KEPT`] points with unique, ascending times. The last is the host's latest
+/// sample.
 #[derive(Debug, Default)]
 pub(super) struct Points(VecDeque<Point>);
 
 /// Stands for a percentage that the sender did not give.
 const UNKNOWN: u16 = u16::MAX;
 
-/// CPU in use at one instant.
+/// The CPU usage at one instant.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Point {
     time: ShortTime,
@@ -93,7 +93,8 @@ impl Points {
         self.0.insert(index, point);
     }
 
-    /// Drops the point at `index` when its neighbours are close; returns whether they were.
+    /// Drops the point at `index` if its neighbours are close to each other. Returns whether it
+    /// did.
     fn thin(&mut self, index: usize) -> bool {
         let at = |index: usize| self.0.get(index).map(|point| point.timestamp_ms());
         let around = index.checked_sub(1).and_then(at).zip(at(index + 1));
@@ -110,7 +111,7 @@ impl Points {
         }
     }
 
-    /// The known points that were not sent yet, oldest first; from here on they count as sent.
+    /// The known points that were not sent yet, oldest first. They are marked as sent.
     pub(super) fn take_unsent(&mut self) -> impl Iterator<Item = Point> + '_ {
         let take = |point: &mut Point| std::mem::take(&mut point.is_unsent).then_some(*point);
         self.0.iter_mut().filter_map(take).filter(Point::is_known)

@@ -1,4 +1,4 @@
-//! The last minutes of one host at full resolution.
+//! Keeps the CPU, memory and swap usage of one host's last minutes, at full resolution.
 
 use std::collections::VecDeque;
 
@@ -11,11 +11,12 @@ use super::short_time::ShortTime;
 /// How far back samples are kept, in milliseconds.
 pub(crate) const RECENT_MS: u64 = 300_000;
 
-/// Samples kept of each host: five minutes at two a second, less of a faster tracker.
+/// The maximum number of samples of one host: five minutes at two a second, or a shorter time for a
+/// faster tracker.
 const SAMPLES_KEPT: usize = 600;
 
-/// By how much the capacity grows: doubled, half of it would stay empty at one sample a second.
-/// Eight steps hold those five minutes.
+/// By how much the capacity grows. Eight such steps hold five minutes at one sample a second. With
+/// doubling, half would stay empty.
 const GROWTH: usize = 38;
 
 /// A percentage in hundredths, as history stores it; may be absent.
@@ -25,7 +26,7 @@ struct Hundredths(u16);
 impl Hundredths {
     const NONE: Self = Self(u16::MAX);
 
-    /// NaN, which is an unknown percentage, is absent.
+    /// NaN, which means an unknown percentage, becomes absent.
     fn new(percentage: f64) -> Self {
         if percentage.is_nan() {
             return Self::NONE;
@@ -44,7 +45,7 @@ impl Hundredths {
     }
 }
 
-/// One sample: when, and CPU, memory and swap in use.
+/// One sample: its time, and the usage of CPU, memory and swap.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Sample {
     time: ShortTime,
@@ -87,8 +88,8 @@ pub(crate) fn is_kept(resource: &str) -> bool {
     matches!(resource, "cpu" | "memory" | "swap")
 }
 
-/// The samples of the last [`RECENT_MS`] in ascending time, one for each instant. The last one is
-/// the host's latest.
+/// The samples of the last [`RECENT_MS`], with unique, ascending times. The last is the host's
+/// latest.
 #[derive(Debug, Default)]
 pub(super) struct Recent {
     samples: VecDeque<Sample>,
@@ -103,7 +104,7 @@ impl Recent {
         while self.samples.back().is_some_and(|last| last.timestamp_ms() >= sample.timestamp_ms()) {
             self.samples.pop_back();
         }
-        // The dropped ones may have later times if the clock was set back.
+        // Samples that were dropped earlier may have later times, if the clock was set back.
         self.since_ms = self.since_ms.min(sample.timestamp_ms());
         self.make_room();
         self.samples.push_back(sample);
@@ -131,7 +132,8 @@ impl Recent {
         }
     }
 
-    /// Drops the oldest sample when the list is full; returns whether it was.
+    /// Prepares for one more sample, and drops the oldest if the list is full. Returns whether it
+    /// did.
     fn make_room(&mut self) -> bool {
         let is_full = self.samples.len() >= SAMPLES_KEPT;
         if is_full {
@@ -148,7 +150,7 @@ impl Recent {
         }
     }
 
-    /// The samples from one instant to before another, oldest first.
+    /// The samples in `from_ms..to_ms`, oldest first.
     pub(super) fn between(&self, from_ms: u64, to_ms: u64) -> Vec<Sample> {
         let first = self.samples.partition_point(|one| one.timestamp_ms() < from_ms);
         let end = self.samples.partition_point(|one| one.timestamp_ms() < to_ms);

@@ -1,13 +1,13 @@
-//! Hosts that were removed: samples from before that must not bring them back.
+//! Remembers removed hosts, so that their earlier samples do not bring them back.
 
 use std::collections::BTreeMap;
 
 use resources_core::contract::HostName;
 
-/// Most hosts that are remembered. The one that was removed first makes room.
+/// The maximum number of remembered hosts. The oldest removal is evicted.
 const MAX_HOSTS: usize = 10_000;
 
-/// Up to when the samples of each removed host are ignored, in milliseconds since the epoch.
+/// For each removed host, the time until which its samples are ignored.
 #[derive(Debug)]
 pub(super) struct Removed(BTreeMap<HostName, u64>);
 

@@ -1,4 +1,5 @@
-//! A time in six bytes, for the hundreds of samples that are kept of each host.
+//! Stores a time in six bytes, which saves memory in the hundreds of samples that are kept for each
+//! host.
 
 use resources_core::contract::MAX_TIME_MS;
 

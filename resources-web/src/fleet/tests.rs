@@ -27,7 +27,7 @@ fn sample(run: &str, sequence: u64, timestamp_ms: u64) -> Analysis {
     Analysis { run: Some(run.into()), sequence: Some(sequence), ..analysis("a", timestamp_ms, cpu) }
 }
 
-/// A late sample that browsers are sent.
+/// The result for a late sample that browsers are sent.
 const LATE: Applied = Applied::Late { has_changes: true };
 
 impl Fleet {
@@ -48,7 +48,7 @@ impl Fleet {
         self.apply_read(analysis, body, ReceiveTime { received_ms, read_ms: None })
     }
 
-    /// The points of these hosts for a page that has all messages.
+    /// The points of these hosts for a dashboard that has all messages.
     fn series(&self, indices: &[u32]) -> Vec<(u32, Series)> {
         self.take_series(&mut indices.to_vec(), u64::MAX)
     }

@@ -10,12 +10,12 @@ use crate::fleet::Fleet;
 use crate::protocol::Message;
 
 impl Live {
-    /// Reads the alerts.
+    /// Gives access to the board, for reads and for changes that browsers need not see.
     pub(crate) fn alerts<T>(&self, read: impl FnOnce(&mut Board) -> T) -> T {
         read(&mut self.state().alerts)
     }
 
-    /// Changes the alerts; browsers are sent the result.
+    /// Changes the board, and has the result sent to browsers.
     pub(crate) fn change_alerts(&self, change: impl FnOnce(&mut Board)) {
         let mut state = self.state();
         change(&mut state.alerts);
@@ -36,13 +36,13 @@ impl Live {
         }
     }
 
-    /// The hosts that have an active alert, and that the fleet does not have.
+    /// The hosts that have an active alert, but are not in the fleet.
     pub(crate) fn missing_hosts(&self) -> Vec<HostName> {
         let state = self.state();
         state.alerts.hosts().filter(|host| state.lacks(host)).cloned().collect()
     }
 
-    /// Resolves when there may be a new one of [`missing_hosts`](Self::missing_hosts).
+    /// Resolves when [`missing_hosts`](Self::missing_hosts) may have a new entry.
     pub(crate) async fn host_is_missing(&self) {
         self.alert_without_host.notified().await;
     }
@@ -75,7 +75,8 @@ impl State {
     }
 }
 
-/// Gives `fleet` what the observer's last reports say about its hosts.
+/// Moves the dismissed items and display names of the observer's last reports from `board` to
+/// `fleet`.
 pub(super) fn hand_over_reports(board: &mut Board, fleet: &mut Fleet) {
     board.dismissed.drain(..).for_each(|(host, items)| fleet.dismiss(&host, items));
     board.display_names.drain(..).for_each(|(host, name)| fleet.set_display_name(host, name));

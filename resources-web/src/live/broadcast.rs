@@ -1,4 +1,4 @@
-//! Turns changes into messages to all browsers.
+//! The task that turns changes into messages to all browsers, at most one batch per push interval.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -14,12 +14,12 @@ use super::{Live, State, States};
 use crate::fleet::Fleet;
 use crate::protocol::Message;
 
-/// How often silent hosts are looked for that are to be forgotten.
+/// How often to look for hosts that have sent nothing for long enough to be forgotten.
 const FORGET_EVERY: Duration = Duration::from_secs(60);
 
 impl Live {
-    /// Sends changes to the browsers until `stop`, and forgets hosts of which nothing was received
-    /// for `forget_after`.
+    /// Sends changes to the browsers until `stop`, and forgets hosts from which nothing was
+    /// received for `forget_after`.
     pub(crate) async fn broadcast(
         self: Arc<Self>,
         forget_after: Duration,
@@ -31,7 +31,7 @@ impl Live {
         forget.set_missed_tick_behavior(MissedTickBehavior::Delay);
         let mut clock = SteadyClock::default();
         let mut pushed_at: Option<Instant> = None;
-        // Set while a batch waits for its time.
+        // Set while a batch waits for the push interval to pass.
         let mut due: Option<Instant> = None;
         loop {
             let expiry = self
@@ -80,7 +80,7 @@ impl Live {
         self.push_alerts(server_time_ms);
     }
 
-    /// Sends what changed of hosts since the last call.
+    /// Sends every browser the changes of hosts since the last call.
     pub(super) fn push_changes(&self, server_time_ms: u64) {
         self.push(|state, number| {
             let has_changes = state.fleet.has_changes();
@@ -88,8 +88,8 @@ impl Live {
         });
     }
 
-    /// Sends the message that `make` returns, if any, to every browser. `make` changes the state
-    /// and gets the number of the message.
+    /// Sends every browser the message that `make` returns, if any. `make` may change the state,
+    /// and gets the message's number.
     pub(super) fn push(&self, make: impl FnOnce(&mut State, u64) -> Option<ServerMessage>) {
         let end = self.state().push(make);
         if let Some(end) = end {
@@ -106,7 +106,8 @@ impl Live {
         });
     }
 
-    /// Forgets hosts of which nothing was received since `before_ms`, unless they have an active alert.
+    /// Forgets hosts from which nothing was received since `before_ms`, unless they have an active
+    /// alert.
     pub(super) fn forget_unseen_since(&self, before_ms: u64) {
         let mut state = self.state();
         let State { fleet, alerts, .. } = &mut *state;
@@ -121,8 +122,11 @@ impl Live {
 }
 
 impl State {
-    /// Appends the message that `make` returns, if any, to the journal, and returns its new end. The
-    /// caller holds the lock: a snapshot in between would have changes that the journal lacks.
+    /// Appends the message that `make` returns, if any, to the journal, and returns the journal's
+    /// new end.
+    ///
+    /// Both happen under one lock. A snapshot between them would contain changes that the journal
+    /// still lacks.
     pub(super) fn push(
         &mut self,
         make: impl FnOnce(&mut Self, u64) -> Option<ServerMessage>,

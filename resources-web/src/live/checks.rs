@@ -1,4 +1,5 @@
-//! Notifies all browsers when a vote on a check has changed, and keeps the latest results.
+//! The task that notifies all browsers when a vote on a check has changed, and records the latest
+//! results.
 
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 use std::mem::discriminant;
@@ -17,11 +18,11 @@ use super::Live;
 use crate::checks::{LatestResults, Places, ReportedJobs};
 use crate::protocol::{AlertingState, Check, CheckCounts, Message, PipelineState};
 
-/// Least time between two messages about checks.
+/// The minimum time between two messages about checks.
 const PUSH_EVERY: Duration = Duration::from_secs(1);
 
 impl Live {
-    /// The places as they are at `now_ms`. They are joined without the lock.
+    /// A snapshot of all locations at `now_ms`, from which verdicts are computed without the lock.
     pub(crate) fn places(&self, now_ms: u64) -> Places {
         let linked_ms = self.states.link.borrow().up_since_ms();
         let (closed, state) = (self.closed_way(), self.state());
@@ -40,14 +41,16 @@ impl Live {
         self.results.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Takes the results that the last run stored. The file goes, as it would be outdated after a crash.
+    /// Loads the check results that the last run stored. The file is deleted, because it would be
+    /// outdated after a crash.
     pub(crate) fn restore_results(&self, file: &Path) {
         let Ok(json) = std::fs::read(file) else { return };
         *self.results() = serde_json::from_slice(&json).unwrap_or_default();
         std::fs::remove_file(file).ok();
     }
 
-    /// Called only at a stop, to spare flash storage: uptime and outages do not depend on them.
+    /// Stores the latest check results. To spare flash storage this happens only at shutdown;
+    /// uptime and outages do not depend on them.
     pub(crate) fn store_results(&self, file: &Path) {
         let mut results = self.results();
         results.interrupt(now_ms());
@@ -59,7 +62,7 @@ impl Live {
         }
     }
 
-    /// Why no sample can reach this server, if it knows a reason.
+    /// Why no sample can reach this server, if a reason is known.
     pub(crate) fn closed_way(&self) -> Option<&'static str> {
         if self.states.link.borrow().state != LinkState::Up {
             return Some("the hub has no connection to its broker");
@@ -69,9 +72,10 @@ impl Live {
             .then_some("no analyzer of the hub works")
     }
 
-    /// Sends the counts whenever a vote has changed. Never ends.
+    /// Sends the counts of verdicts whenever a vote has changed. Never returns.
     pub(crate) async fn watch_checks(self: Arc<Self>) {
-        // All that changes a vote is also a message to browsers, except a place that becomes late.
+        // Whatever changes a vote also sends browsers a message, except for a location that becomes
+        // late, which has a timer below.
         let mut messages = self.end.subscribe();
         let (mut known, mut sent) = (Places::default(), fingerprint(&[]));
         loop {
@@ -114,7 +118,8 @@ fn fingerprint_of_names(checks: &[Check]) -> Option<u32> {
     u32::try_from(hasher.finish() >> 32).ok().filter(|_| !named.is_empty())
 }
 
-/// Changes with the checks, their names, places, votes and rules; not with numbers and texts.
+/// A hash that changes with the checks and their names, locations, votes and rules, but not with
+/// their values and texts. It is never stored.
 fn fingerprint(checks: &[Check]) -> u64 {
     let mut hasher = DefaultHasher::new();
     for check in checks {

@@ -1,7 +1,7 @@
-//! The metrics that one page shows of all hosts, such as columns of its table.
+//! Sends one dashboard the metrics that it shows for all hosts, such as extra columns of its table.
 //!
-//! Rows have only the metrics that every page needs. Others are read from the stored analyses, by a
-//! task for each page that asks.
+//! Rows have only the metrics that every dashboard needs. Other metrics are parsed from the cached
+//! analyses, by one task for each dashboard that asks for them.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -20,26 +20,28 @@ use crate::defaults::{MAX_PATTERN_BYTES, MAX_WILDCARDS};
 use crate::fleet::Current;
 use crate::protocol::{MetricColumns, MetricValue};
 
-/// Least time between two messages to one page.
+/// The minimum time between two messages to one dashboard.
 const SEND_EVERY: Duration = Duration::from_secs(1);
 
-/// Pages take turns, and each turn is followed by a rest this many times as long. So all pages
-/// together use at most a fifth of a core; with many pages and hosts, values follow more slowly.
+/// Dashboards take turns, and each turn is followed by a rest this many times as long. So all
+/// dashboards together use at most a fifth of a core. With many dashboards and hosts, values update
+/// more slowly.
 const REST_FACTOR: u32 = 4;
 
-/// The longest rest, as a turn may have been long for other reasons.
+/// The maximum rest, as a turn may have been slow for other reasons.
 const LONGEST_REST: Duration = Duration::from_secs(2);
 
-/// The metrics that one page asked for.
+/// The metrics that one dashboard asked for.
 #[derive(Debug, Default)]
 pub(super) struct Columns {
     names: Vec<Box<str>>,
-    /// The task ends when this is dropped. It waits while its last message is not sent.
+    /// The task's messages. The task ends when this is dropped, and waits while its last message is
+    /// unsent.
     messages: Option<mpsc::Receiver<Utf8Bytes>>,
 }
 
 impl Columns {
-    /// Follows `names` from now on.
+    /// Sends the metrics with these `names` from now on.
     pub(super) fn follow(&mut self, live: &Arc<Live>, names: Vec<Box<str>>) {
         if names != self.names {
             self.names = names;
@@ -47,7 +49,7 @@ impl Columns {
         }
     }
 
-    /// Sends all values again, as a snapshot replaced what the page had.
+    /// Sends all values again, because a snapshot replaced the dashboard's state.
     pub(super) fn restart(&mut self, live: &Arc<Live>) {
         let names = self.names.clone();
         self.messages = (!names.is_empty()).then(|| {
@@ -63,7 +65,7 @@ impl Columns {
         });
     }
 
-    /// The next message; `None` at once when there will be none.
+    /// The next message. Returns `None` at once when no metrics are requested.
     pub(super) async fn next(&mut self) -> Option<Utf8Bytes> {
         self.messages.as_mut()?.recv().await
     }
@@ -84,7 +86,8 @@ async fn send_changes(live: &Live, mut table: Table, page: &mpsc::Sender<Utf8Byt
     }
 }
 
-/// One page's turn to read its columns. The rest follows also when the page gives it up half-way.
+/// One dashboard's turn to compute its columns. The rest also follows a turn that is cancelled
+/// halfway.
 struct Turn<'a> {
     next: MutexGuard<'a, Instant>,
     begun: Instant,
@@ -104,28 +107,29 @@ impl Drop for Turn<'_> {
     }
 }
 
-/// Any viewer chooses `name`. Deeply nested braces would overflow the stack, and many wildcards take
-/// long for every metric of every host.
+/// Compiles `name` as a pattern, unless it is too complex. Any viewer can choose it: deeply nested
+/// braces would overflow the stack, and many wildcards are slow to match against every metric of
+/// every host.
 fn pattern(name: &str) -> Option<MetricPattern> {
     let wildcards = name.matches(['*', '?', '[', '{']).count();
     let is_simple = name.len() <= MAX_PATTERN_BYTES && wildcards <= MAX_WILDCARDS;
     is_simple.then(|| MetricPattern::new(name).ok()).flatten()
 }
 
-/// Returns a function that reads the values which a table with these columns shows of a host.
+/// Returns a function that reads a host's values for a table with these columns.
 pub(crate) fn column_values(names: Vec<Box<str>>) -> impl Fn(&Current) -> Vec<Option<MetricValue>> {
     let table = Table::new(names);
     move |current| table.values(current)
 }
 
-/// What a page was sent.
+/// The columns that a dashboard was last sent.
 struct Table {
     names: Vec<Box<str>>,
     /// `None` for a name that is no pattern, such as one with a single brace.
     patterns: Vec<Option<MetricPattern>>,
     /// `None` before the first message.
     units: Option<Vec<Option<Box<str>>>>,
-    /// The revision of each host that was read last, and its values.
+    /// For each host, the revision that was last read, and its values.
     hosts: BTreeMap<HostName, (u64, Values)>,
 }
 
@@ -137,7 +141,7 @@ impl Table {
         Self { names, patterns, units: None, hosts: BTreeMap::new() }
     }
 
-    /// Reads the hosts that changed, and returns what the page lacks.
+    /// Reads the hosts that changed, and returns the message that brings the dashboard up to date.
     async fn update(&mut self, live: &Live) -> Option<MetricColumns> {
         let mut before = std::mem::take(&mut self.hosts);
         let mut changed = Vec::new();
@@ -180,7 +184,8 @@ impl Table {
         Some(MetricColumns { server_time_ms: now_ms(), names, units, replaces, hosts })
     }
 
-    /// The highest match of each name, among those with the unit of its first match.
+    /// For each name, the highest value among the matching metrics that have the unit of the first
+    /// match.
     fn values(&self, current: &Current) -> Values {
         let mut values: Values = vec![None; self.names.len()];
         current.each_metric(|metric| {

@@ -1,15 +1,16 @@
-//! The last messages to all browsers, by number. Bounded: the oldest are dropped first.
+//! Keeps the last messages to all browsers, numbered in order. When the journal is full, the oldest
+//! are dropped.
 
 use std::collections::VecDeque;
 
 use axum::extract::ws::Utf8Bytes;
 use tokio::time::Instant;
 
-/// Most messages kept. At a dozen batches per second they reach back further than any browser may
-/// be behind; the bound matters when every change is a batch of its own.
+/// The maximum number of messages. At a dozen batches per second they reach back further than any
+/// browser may be behind, so this limit matters only when every change is a batch of its own.
 const MAX_MESSAGES: usize = 1024;
 
-/// Most bytes kept, shared by all browsers: about 15 s of ten thousand hosts.
+/// The maximum size of the journal, which all browsers share: about 15 s of ten thousand hosts.
 const MAX_BYTES: usize = 8 << 20;
 
 /// The last messages in order.
@@ -18,7 +19,7 @@ pub(super) struct Journal {
     max_messages: usize,
     messages: VecDeque<Sent>,
     bytes: usize,
-    /// How many there were, dropped ones included.
+    /// How many messages there have been, including dropped ones.
     end: u64,
 }
 
@@ -32,11 +33,11 @@ struct Sent {
 /// The next message for a reader.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum Next {
-    /// Here it is.
+    /// The next message.
     Message(Utf8Bytes),
     /// The reader has read the whole journal.
     NotYet,
-    /// It was dropped, or is too old: the reader was too slow.
+    /// The message was dropped or is too old, because the reader was too slow.
     Lost,
 }
 
@@ -58,7 +59,7 @@ impl Journal {
         self.bytes += text.len();
         self.messages.push_back(Sent { text, pushed_at: Instant::now() });
         self.end += 1;
-        // The newest stays whatever its size, so that readers that keep up miss nothing.
+        // The newest message stays whatever its size, so that readers that keep up miss nothing.
         while self.messages.len() > 1
             && (self.messages.len() > self.max_messages || self.bytes > MAX_BYTES)
         {
@@ -67,17 +68,18 @@ impl Journal {
         self.end
     }
 
-    /// The position after the last message: how many there were.
+    /// The position after the last message, which is the number of messages so far.
     pub(super) const fn end(&self) -> u64 {
         self.end
     }
 
-    /// Number of the next message. They count from 1.
+    /// The number of the next message. Numbers count from 1.
     pub(super) const fn next_number(&self) -> u64 {
         self.end + 1
     }
 
-    /// The message after the first `cursor`. One appended before `since` counts as lost.
+    /// The message that follows the first `cursor` messages. A message appended before `since`
+    /// counts as lost.
     pub(super) fn next(&self, cursor: u64, since: Option<Instant>) -> Next {
         if cursor >= self.end {
             return Next::NotYet;

@@ -1,5 +1,5 @@
-//! The hosts that one page shows, and what it alone is sent because of them: the points of its rows
-//! and every figure of the hosts that it shows in detail.
+//! Tracks which hosts one dashboard shows, and makes the messages that only this dashboard gets:
+//! the sparkline points of its visible rows, and the details of its open hosts.
 
 use std::collections::{BTreeSet, HashSet};
 use std::time::Duration;
@@ -12,48 +12,47 @@ use super::Live;
 use super::message::{ServerMessage, text};
 use crate::protocol::{Detail, Look};
 
-/// Least time between two looks that are applied; of those received in between the last one counts.
-/// New rows have up to 41,216 points, copied while nothing else can use the fleet.
+/// The minimum time between applying two `look` messages; of those received in between, the last
+/// one counts. New rows have up to 41,216 points, which are copied under the fleet's lock.
 const APPLY_EVERY: Duration = Duration::from_millis(200);
 
-/// How often a page that never has the whole journal is sent its messages.
+/// How often these messages are sent to a dashboard that never reaches the end of the journal.
 const SEND_EVERY: Duration = Duration::from_secs(1);
 
-/// The hosts that one page shows.
+/// The hosts that one dashboard shows.
 #[derive(Debug)]
 pub(super) struct OnScreen {
     rows: HashSet<u32>,
-    /// Rows whose points the page was not sent yet.
+    /// The rows whose points the dashboard was not sent yet.
     new_rows: Vec<u32>,
     details: Vec<ShownHost>,
-    /// The last look received, until it is applied.
+    /// The last `look` that was received, until it is applied.
     pending: Option<Look>,
-    /// When the next look may be applied.
+    /// When the next `look` may be applied.
     apply_at: Instant,
-    /// The cursor of the page when it was sent these messages last.
+    /// The dashboard's journal cursor when it was last sent these messages.
     sent_at_cursor: Option<u64>,
     sent_at: Instant,
 }
 
-/// A host that the page shows in detail.
+/// A host that the dashboard shows in detail.
 #[derive(Debug)]
 struct ShownHost {
     name: Box<str>,
     sent: Sent,
 }
 
-/// What the page was sent of a host last.
+/// What the dashboard was last sent about a host.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Sent {
     Nothing,
-    /// That no such host is known.
+    /// It was told that no such host is known.
     Unknown,
-    /// Its state of this revision.
+    /// It was sent the host's state at this revision.
     Revision(u64),
 }
 
 impl OnScreen {
-    /// No hosts yet.
     pub(super) fn new() -> Self {
         let now = Instant::now();
         Self {
@@ -67,19 +66,20 @@ impl OnScreen {
         }
     }
 
-    /// Takes a look of the page, to be applied when it is due.
+    /// Takes a `look` from the dashboard, to be applied when it is due.
     pub(super) fn receive(&mut self, look: Look) {
-        // The page has dropped the lists of other hosts, even if the next look replaces this one.
+        // The dashboard has dropped the lists of all other hosts, even if the next `look` replaces
+        // this one before it is applied.
         self.details.retain(|shown| look.detail.contains(&shown.name));
         self.pending = Some(look);
     }
 
-    /// When the pending look is due; `None` without one.
+    /// When the pending `look` is due; `None` without one.
     pub(super) fn apply_at(&self) -> Option<Instant> {
         self.pending.is_some().then_some(self.apply_at)
     }
 
-    /// Applies the pending look if it is due, and returns the metrics that it names.
+    /// Applies the pending `look` if it is due, and returns the metrics that it names.
     pub(super) fn apply_pending(&mut self) -> Option<Vec<Box<str>>> {
         let mut look = self.pending.take_if(|_| Instant::now() >= self.apply_at)?;
         let metrics = std::mem::take(&mut look.metrics);
@@ -104,7 +104,7 @@ impl OnScreen {
         self.sent_at_cursor = None;
     }
 
-    /// Forgets what the page was sent: a snapshot replaced all of it.
+    /// Forgets what the dashboard was sent, because a snapshot replaced its state.
     pub(super) fn reset(&mut self) {
         self.new_rows = self.rows.iter().copied().collect();
         for shown in &mut self.details {
@@ -113,8 +113,8 @@ impl OnScreen {
         self.sent_at_cursor = None;
     }
 
-    /// The messages that are due for a page at `cursor` of the journal. They may be newer than the
-    /// messages that follow there, but have no row that only those introduce.
+    /// The messages that are due for a dashboard at `cursor` of the journal. They may be newer than
+    /// the journal's next messages, but never mention a row that only those introduce.
     pub(super) fn messages(&mut self, live: &Live, cursor: u64, is_at_end: bool) -> Vec<Utf8Bytes> {
         let mut messages = Vec::new();
         let has_hosts = !self.new_rows.is_empty() || !self.details.is_empty();
@@ -139,7 +139,7 @@ impl OnScreen {
 }
 
 impl ShownHost {
-    /// Its state, unless the page has it.
+    /// The host's `detail` message, unless the dashboard is up to date.
     fn message(&mut self, live: &Live, server_time_ms: u64) -> Option<Utf8Bytes> {
         let revision = live.fleet(|fleet| fleet.revision_of(&self.name));
         if self.sent == revision.map_or(Sent::Unknown, Sent::Revision) {

@@ -1,5 +1,5 @@
-//! How a page that was away for a moment continues: it names the last message it has, and is sent
-//! those after it.
+//! Parses the parameter with which a dashboard continues after a brief disconnect. It names the
+//! last message that the dashboard has, and the server sends the messages after it.
 
 use std::str::FromStr;
 
@@ -10,10 +10,10 @@ use super::message::{ServerMessage, text};
 use super::{Live, Opening};
 use crate::protocol::{PROTOCOL, Resumed};
 
-/// The last message that a page has.
+/// The last message that a dashboard has.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Resume {
-    /// The run of the server that sent it.
+    /// The run of the server that sent the message.
     session: Box<str>,
     number: u64,
 }
@@ -30,8 +30,8 @@ impl FromStr for Resume {
 }
 
 impl Live {
-    /// Continues after `last`; `None` when the journal no longer has the next message, or `last` is
-    /// from another run of the server.
+    /// Continues after `last`. Returns `None` when the journal no longer has the next message, or
+    /// `last` is from another run of the server.
     pub(super) fn resume(&self, last: &Resume) -> Option<Opening> {
         let state = self.state();
         let cursor = last.number;

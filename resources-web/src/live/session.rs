@@ -1,4 +1,4 @@
-//! One browser, from its first message to the end of its connection.
+//! Serves the WebSocket of one browser, from its first message to the end of its connection.
 
 use std::convert::Infallible;
 use std::pin::pin;
@@ -27,42 +27,42 @@ const HEARTBEAT_AFTER: Duration = Duration::from_secs(5);
 /// How often the browser is pinged.
 const PING_EVERY: Duration = Duration::from_secs(20);
 
-/// Pings in a row without any answer after which the browser counts as gone.
+/// After this many pings in a row without any response, the browser counts as gone.
 const UNANSWERED_PINGS: u32 = 2;
 
-/// The code of a close after which the page shows the form to sign in. Applications may choose those
-/// from 4000.
+/// The close code after which the dashboard shows the sign-in form. Codes from 4000 are free for
+/// applications.
 const SIGN_IN_CODE: CloseCode = 4401;
 
-/// Longest reason that a close may have.
+/// The maximum length of the reason in a close frame.
 const MAX_REASON_BYTES: usize = 123;
 
 /// Why a session ended.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum End {
-    /// The server stops.
+    /// The server is stopping.
     Stopped,
-    /// The visitor is signed out, or may do something else than before.
+    /// The visitor was signed out, or their permissions changed.
     SignedOut,
-    /// The browser closed.
+    /// The browser closed the connection.
     Closed,
     /// The connection broke.
     Broken,
-    /// The browser sent something that is too large, no WebSocket, or cut off.
+    /// The browser sent a frame that is too large, malformed or truncated.
     Unreadable,
     /// The browser sent a message that the protocol does not have.
     Invalid {
-        /// Why.
+        /// What is wrong with the message.
         reason: String,
     },
-    /// The browser answered no ping.
+    /// The browser did not respond to pings.
     Unanswered,
     /// A message could not be sent in time.
     TooSlow,
 }
 
 impl End {
-    /// What to close the connection with, if the browser can still be sent a close.
+    /// The close frame to send, if the browser can still receive one.
     fn close_frame(&self) -> Option<CloseFrame> {
         let (code, reason): (CloseCode, &str) = match self {
             Self::Stopped => (close_code::AWAY, "the server stops"),
@@ -101,7 +101,7 @@ pub(crate) async fn close<S, E>(socket: &mut S, end: &End)
 where
     S: Stream<Item = Result<Message, E>> + Sink<Message, Error = E> + Unpin,
 {
-    // The close may not arrive any more; nothing depends on it.
+    // The close frame may no longer arrive, and nothing depends on it.
     let _in_time = timeout(CLOSE_LIMIT, async {
         if let Some(frame) = end.close_frame()
             && socket.send(Message::Close(Some(frame))).await.is_err()
@@ -109,7 +109,7 @@ where
             return;
         }
         if !matches!(end, End::Broken | End::TooSlow) {
-            // Reading on answers the browser's close, or waits for its answer to ours.
+            // Reading on responds to the browser's close frame, or waits for its response to ours.
             while let Some(Ok(_)) = socket.next().await {}
         }
     })
@@ -156,7 +156,8 @@ where
             }
             None => self.send_snapshot().await?,
         }
-        // Made once: a timer or a waiter for each message would cost more than the message.
+        // These futures are created once, because a new timer or waiter for each message would cost
+        // more than the message.
         let stop = self.stop.clone();
         let mut stopped = pin!(stop.cancelled());
         let mut signed_out = pin!(signed_out);
@@ -168,7 +169,7 @@ where
                 self.columns.follow(&self.live, metrics);
             }
             self.send_details(self.journal.is_at_end()).await?;
-            // In random order, so that neither incoming messages nor changes starve the other.
+            // Not `biased`, so that neither incoming messages nor changes starve the other.
             tokio::select! {
                 () = &mut stopped => return Err(End::Stopped),
                 () = &mut signed_out => return Err(End::SignedOut),
@@ -177,7 +178,7 @@ where
                 Some(()) = OptionFuture::from(self.on_screen.apply_at().map(sleep_until)) => {}
                 Some(text) = self.columns.next() => self.send_text(text).await?,
                 () = &mut quiet => {
-                    // A message since the timer was set puts the heartbeat off.
+                    // Any message since the timer was set postpones the heartbeat.
                     if self.sent_at.elapsed() >= HEARTBEAT_AFTER {
                         let heartbeat = ServerMessage::Heartbeat { server_time_ms: now_ms() };
                         self.send_text(text(&heartbeat)).await?;
@@ -206,7 +207,7 @@ where
         self.send_details(true).await
     }
 
-    /// Sends what this page alone is due.
+    /// Sends the messages that are due for this dashboard alone.
     async fn send_details(&mut self, is_at_end: bool) -> Result<(), End> {
         for text in self.on_screen.messages(&self.live, self.journal.cursor(), is_at_end) {
             self.send_text(text).await?;
@@ -250,7 +251,8 @@ where
 
     async fn send(&mut self, message: Message) -> Result<(), End> {
         tokio::select! {
-            // First, as there is nearly always room, and then nothing is waited for.
+            // Try sending first. The socket nearly always has capacity, and then no timer is
+            // started.
             biased;
             sent = self.socket.send(message) => sent.map_err(|_| End::Broken),
             () = too_slow(&self.stop) => Err(End::TooSlow),

@@ -1,9 +1,10 @@
-//! What happens to a browser that reads more slowly than changes come.
+//! Handles a browser that reads more slowly than changes arrive.
 //!
-//! It delays no other: each session reads the journal at its own pace.
-//! - More than [`MAX_BEHIND`] behind, or behind what the journal keeps, it skips to a new snapshot,
-//!   at most once in [`SNAPSHOT_EVERY`].
-//! - When one message takes longer than [`SEND_LIMIT`] to leave, the connection ends.
+//! Such a browser delays no other, as each session reads the journal at its own pace.
+//!
+//! - When it is more than [`MAX_BEHIND`] behind, or the journal has dropped its next message, it
+//!   skips to a new snapshot, at most once in [`SNAPSHOT_EVERY`].
+//! - When sending one message takes longer than [`SEND_TIMEOUT`], the connection ends.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -19,16 +20,16 @@ use super::{Live, Opening};
 /// A browser this far behind would show the past as the present.
 const MAX_BEHIND: Duration = Duration::from_secs(2);
 
-/// Least time between two snapshots to one browser.
+/// The minimum time between two snapshots to one browser.
 const SNAPSHOT_EVERY: Duration = Duration::from_secs(1);
 
 /// For how long a browser that resumes may read old messages.
 const RESUME_PATIENCE: Duration = Duration::from_secs(5);
 
-/// How long one message may take to leave.
+/// How long sending one message may take.
 const SEND_LIMIT: Duration = Duration::from_secs(10);
 
-/// How long a browser may take to answer the close of its connection.
+/// How long a browser may take to respond to a close frame.
 pub(super) const CLOSE_LIMIT: Duration = Duration::from_secs(2);
 
 /// The position of one browser in the journal.
@@ -39,7 +40,7 @@ pub(super) struct JournalReader {
     /// How many messages the browser was sent.
     cursor: u64,
     snapshot_at: Instant,
-    /// Until then it may read messages of any age.
+    /// Until this time the browser may read messages of any age.
     patient_until: Instant,
 }
 
@@ -58,22 +59,23 @@ impl JournalReader {
         self.cursor >= *self.end.borrow()
     }
 
-    /// Continues after a short absence.
+    /// Continues after a brief disconnect.
     pub(super) fn resume(&mut self, opening: &Opening) {
         self.cursor = opening.cursor;
         self.patient_until = Instant::now() + RESUME_PATIENCE;
     }
 
-    /// Continues after a snapshot that took from `began_at` until now to leave. Changes since then may
-    /// be read for as long: otherwise a slow connection would be sent nothing but snapshots.
+    /// Continues after a snapshot whose sending took from `began_at` until now. The browser gets as
+    /// long again to read the changes since then, because otherwise a slow connection would get
+    /// nothing but snapshots.
     pub(super) fn skip_to(&mut self, snapshot: &Opening, began_at: Instant) {
         self.cursor = snapshot.cursor;
         self.snapshot_at = Instant::now();
         self.patient_until = self.snapshot_at + began_at.elapsed();
     }
 
-    /// Waits for the next message; `None` when the browser needs a new snapshot instead. Nothing is
-    /// lost when the future is dropped.
+    /// Waits for the next message; `None` when the browser needs a new snapshot instead.
+    /// Cancel-safe.
     pub(super) async fn next(&mut self) -> Option<Utf8Bytes> {
         loop {
             match self.live.next(self.cursor, self.oldest()) {
@@ -86,7 +88,7 @@ impl JournalReader {
                     return None;
                 }
                 Next::NotYet => {
-                    // Fails only without a sender, which `live` holds.
+                    // This fails only when the sender is gone, but `live` holds it.
                     if self.end.changed().await.is_err() {
                         std::future::pending::<()>().await;
                     }
@@ -95,18 +97,18 @@ impl JournalReader {
         }
     }
 
-    /// Messages from before this are too old to be sent; `None` while none is.
+    /// Messages from before this time are too old to send; `None` while any age is allowed.
     fn oldest(&self) -> Option<Instant> {
         let now = Instant::now();
         (now >= self.patient_until).then(|| now.checked_sub(MAX_BEHIND)).flatten()
     }
 }
 
-/// Returns when a message has had all the time that it may take.
+/// Resolves when sending a message has timed out.
 pub(super) async fn too_slow(stop: &CancellationToken) {
     let stopped = async {
         stop.cancelled().await;
-        // A close cannot follow half a message, so the message may still leave.
+        // Let the message finish, because a close frame cannot follow half a message.
         sleep(CLOSE_LIMIT).await;
     };
     tokio::select! {

@@ -10,12 +10,13 @@ use super::message::{ServerMessage, text};
 use super::{Live, Opening, State, alerts};
 use crate::protocol::{PROTOCOL, SERVER_VERSION, Snapshot};
 
-/// Browsers that connect within this time share one snapshot. It is half the least time between two
-/// snapshots to one browser, so that a browser that fell behind always gets a newer one.
+/// Browsers that connect within this time share one snapshot. It is half the minimum time between
+/// two snapshots to one browser, so a browser that fell behind always gets a newer one.
 pub(super) const MAX_AGE: Duration = Duration::from_millis(500);
 
 impl Live {
-    /// The state that all browsers were sent until now, or until a moment ago.
+    /// The whole state that all browsers were sent until now, or until a moment ago. It is for a
+    /// browser that connects or fell behind.
     pub(super) fn snapshot(&self) -> Opening {
         let mut state = self.state();
         state.drop_old_snapshot();
@@ -25,8 +26,8 @@ impl Live {
             return recent.clone();
         }
         let server_time_ms = now_ms();
-        // Pending alerts are sent to all browsers first. An alert that only this snapshot had could
-        // clear before the next message, and then no message would clear it here.
+        // Send pending alerts to all browsers first. Otherwise an alert that only this snapshot had
+        // could clear before the next update, and no message would clear it in this browser.
         state.push(|state, number| state.take_alerts(number, server_time_ms));
         let (hosts, rows) = state.fleet.snapshot(server_time_ms);
         let snapshot = ServerMessage::Snapshot(Snapshot {

@@ -1,4 +1,4 @@
-//! What browsers read, from the journal and in snapshots.
+//! Tests the messages that browsers read, from the journal and in snapshots.
 
 mod earlier;
 mod properties;
@@ -22,7 +22,7 @@ fn flowing() -> Pipeline {
     Pipeline::new(PipelineState::Flowing, 1)
 }
 
-/// A `Live`, and the states that it follows.
+/// A `Live`, and the senders of the states that it watches.
 fn live_with_states(
     push_interval: Duration,
 ) -> (Live, watch::Sender<Link>, watch::Sender<HistoryState>, watch::Sender<Pipeline>) {
@@ -37,7 +37,7 @@ pub(crate) fn live(push_interval: Duration) -> Live {
     live_with_states(push_interval).0
 }
 
-/// A `Live` that broadcasts, and the states that it follows.
+/// A `Live` that broadcasts, and the senders of the states that it watches.
 struct Broadcast {
     live: Arc<Live>,
     link: watch::Sender<Link>,
@@ -100,7 +100,7 @@ impl Live {
         search.await
     }
 
-    /// Acts as if the observer called `host` silent.
+    /// Acts as if the observer reported `host` as offline.
     pub(crate) fn silence(&self, host: &str) {
         self.state().fleet.set_silent(&HostName::new(host).unwrap(), true);
         self.push_changes(now_ms());

@@ -1,4 +1,5 @@
-//! Reads a ping in the protocol of healthchecks or of Uptime Kuma. Pure. No error quotes the URL.
+//! Parses a job's ping in the protocol of healthchecks or of Uptime Kuma. It does no I/O. No error
+//! quotes the URL, which has the token.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -13,7 +14,7 @@ use ring::digest::{SHA256, digest};
 use crate::alerts::Jobs;
 use crate::error::ApiError;
 
-/// The beginning of the paths of each protocol.
+/// The path prefix of each protocol.
 pub(crate) const HEALTHCHECKS: &str = "/ping/";
 pub(crate) const KUMA: &str = "/api/push/";
 
@@ -23,12 +24,12 @@ pub(crate) struct PingRequest<'a> {
     pub(crate) is_kuma: bool,
     token: &'a str,
     ping: Ping,
-    /// Stands for the body, if there is none.
+    /// The parameter `msg`, which is the output when there is no body.
     message: String,
 }
 
 impl<'a> PingRequest<'a> {
-    /// `path` begins with [`HEALTHCHECKS`] or [`KUMA`].
+    /// Parses a request whose `path` begins with [`HEALTHCHECKS`] or [`KUMA`].
     pub(crate) fn read(path: &'a str, query: &str, jobs: &Jobs) -> Result<Self, ApiError> {
         let kuma = path.strip_prefix(KUMA);
         let rest = kuma.or_else(|| path.strip_prefix(HEALTHCHECKS)).unwrap_or_default();
@@ -40,11 +41,11 @@ impl<'a> PingRequest<'a> {
             pairs.find(|(name, value)| name == wanted && !value.is_empty()).map(|(_, value)| value)
         };
         let message = value("msg").unwrap_or_default().into_owned();
-        // The first is how clients of Uptime Kuma say so, and the second those of Gatus.
+        // Clients of Uptime Kuma report a failure in `status`, and clients of Gatus in `success`.
         let has_failed = value("status").is_some_and(|status| !is_success(&status, kuma.is_some()))
             || value("success").is_some_and(|success| !is_one_of(&success, &["true", "1", "yes"]));
         let signal = match word.map(signal).transpose()? {
-            // A client may add its own report to any URL that it was given.
+            // A client may append its own status to any URL that it was given.
             None | Some(Signal::Success) if has_failed => Signal::Failure(None),
             Some(signal) => signal,
             // borgmatic sends this before its backup.
@@ -59,7 +60,7 @@ impl<'a> PingRequest<'a> {
                 "rid has more than {MAX_RUN_ID} characters"
             )));
         }
-        // Scripts put anything there, and Uptime Kuma ignores what is no number.
+        // Scripts put anything into `ping`, and Uptime Kuma ignores a value that is not a number.
         let duration = value("ping").and_then(|ms| ms.split('.').next()?.parse::<u32>().ok());
         let duration_ms = duration.map(u64::from);
         let ping = Ping { job: job.name.clone(), signal, run_id, duration_ms, output: None };
@@ -70,7 +71,8 @@ impl<'a> PingRequest<'a> {
         self.ping.signal
     }
 
-    /// The whole ping. Its output is plain lines without the token, which verbose clients print.
+    /// Completes the ping with its output, as plain lines. The token is masked, because verbose
+    /// clients print it.
     pub(crate) fn with_body(self, mut body: BodyEnd) -> Ping {
         if body.0.is_empty() {
             body.push(self.message.as_bytes());
@@ -85,7 +87,8 @@ impl<'a> PingRequest<'a> {
     }
 }
 
-/// Uptime Kuma knows only one word for it. What a client means by an unknown one is no success.
+/// Whether `status` means success. Uptime Kuma accepts only `up`, and an unknown status never
+/// counts as success.
 fn is_success(status: &str, is_kuma: bool) -> bool {
     if is_kuma { status == "up" } else { is_one_of(status, &["up", "ok", "success", "0", "200"]) }
 }
@@ -98,7 +101,8 @@ fn no_job() -> ApiError {
     ApiError::missing("no job has this URL; it may have been replaced or removed")
 }
 
-/// The job of `token`, and the word of its signal. Jobs that share a token have their name after it.
+/// Finds the job of `token`, and the path segment with its signal. For jobs that share a token, the
+/// job's name follows the token.
 fn find<'a, 'b>(
     token: &str,
     rest: &[&'b str],
@@ -140,7 +144,7 @@ fn signal(word: &str) -> Result<Signal, ApiError> {
     }
 }
 
-/// The end of a body, with room for a token that the cut would split.
+/// The last bytes of a body. It keeps enough extra to mask a token that the cut would split.
 #[derive(Default)]
 pub(crate) struct BodyEnd(VecDeque<u8>);
 

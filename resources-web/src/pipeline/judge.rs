@@ -1,4 +1,4 @@
-//! What the queue of measures says about analyses that do not arrive. Pure.
+//! Derives from the queue of measures why no analysis arrives. It does no I/O.
 
 use resources_core::bus::inspect::Backlog;
 
@@ -7,20 +7,21 @@ use super::PipelineState;
 /// The queue of measures, as far as this server sees it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum MeasureQueue {
-    /// There is none: tracker, analyzer and server run in one process, which ends when one fails.
+    /// There is no queue: tracker, analyzer and server run in one process, which ends when one of
+    /// them fails.
     InProcess,
-    /// The broker did not answer.
+    /// The broker did not respond.
     Unreachable,
-    /// This login may not look at the queue.
+    /// The server's credentials may not inspect the queue.
     Hidden,
     /// The broker has no such queue; the first analyzer declares it.
     Missing,
-    /// The broker has it.
+    /// The queue exists, with this backlog.
     Seen(Backlog),
 }
 
-/// The state of the pipeline while no analysis arrives, and how many measures wait.
-/// `is_early`: the host of the last analysis has no later sample due yet.
+/// The state of the pipeline while no analysis arrives, and how many measures wait. `is_early`
+/// means that the host of the last analysis is not due to send another sample yet.
 pub(super) fn judge(queue: MeasureQueue, is_early: bool) -> (PipelineState, Option<u64>) {
     let waiting = match queue {
         MeasureQueue::Seen(backlog) if backlog.is_certain() => Some(u64::from(backlog.measures)),
@@ -35,8 +36,8 @@ pub(super) fn judge(queue: MeasureQueue, is_early: bool) -> (PipelineState, Opti
         _ if is_early => return (PipelineState::Flowing, None),
         MeasureQueue::InProcess => PipelineState::Idle,
         MeasureQueue::Hidden => PipelineState::Hidden,
-        // Trackers are off, an alarm of the broker holds them back, an analyzer hangs with all
-        // measures, or the queue has no leader: `resources doctor` finds which.
+        // The trackers are off, a broker alarm blocks them, an analyzer hangs while holding all
+        // measures, or the queue has no leader. `resources doctor` finds out which.
         MeasureQueue::Seen(_) => PipelineState::Unknown,
     };
     (state, waiting)

@@ -1,4 +1,4 @@
-//! Watches whether analyses arrive. While none does, looks at the queue of measures.
+//! Watches whether analyses arrive, and inspects the queue of measures while none does.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -13,33 +13,35 @@ use tokio_util::sync::CancellationToken;
 use super::judge::{MeasureQueue, judge};
 use super::{Pipeline, PipelineState};
 
-/// Analyses have stopped when none arrived for this long. The queue is then looked at as often.
+/// Analyses count as stopped when none arrived for this long. The queue is then inspected at the
+/// same interval.
 const QUIET: Duration = Duration::from_secs(3);
 
-/// How long the broker may take to answer.
+/// How long the broker may take to respond.
 const ANSWER_LIMIT: Duration = Duration::from_secs(3);
 
-/// Intervals within which the next sample of a host may still be on its way.
+/// For how many of a host's intervals its next sample may still be on its way.
 const INTERVALS: u32 = 3;
 
-/// Longest interval that counts: a host that promises one sample a year must not hide a fault.
+/// The longest interval that counts, so that a host that states one sample a year cannot hide an
+/// outage.
 const LONGEST_INTERVAL: Duration = Duration::from_secs(3600);
 
-/// The last analysis that arrived, noted by the feed; `None` before the first one.
+/// The last analysis that arrived, which the feed records; `None` before the first one.
 #[derive(Debug, Default)]
 pub(crate) struct Arrivals(watch::Sender<Option<Arrival>>);
 
 #[derive(Debug, Clone, Copy)]
 struct Arrival {
     at: Instant,
-    /// The same by the server's clock.
+    /// The time of arrival by the system clock.
     received_ms: u64,
-    /// Time between two samples of its host.
+    /// The time between two samples of its host.
     interval: Duration,
 }
 
 impl Arrivals {
-    /// Notes an analysis that arrived now, at `received_ms`, of a host with this interval.
+    /// Records that an analysis arrived now, at `received_ms`, from a host with this interval.
     pub(crate) fn note(&self, received_ms: u64, interval_ms: Option<u64>) {
         let interval = Duration::from_millis(interval_ms.unwrap_or(0)).min(LONGEST_INTERVAL);
         self.0.send_replace(Some(Arrival { at: Instant::now(), received_ms, interval }));
@@ -61,12 +63,12 @@ impl PipelineWatch {
         Self { bus, arrivals: Arc::default(), pipeline: watch::Sender::new(unknown) }
     }
 
-    /// Where the feed notes analyses.
+    /// The handle in which the feed records analyses.
     pub(crate) fn arrivals(&self) -> Arc<Arrivals> {
         Arc::clone(&self.arrivals)
     }
 
-    /// Follows the state.
+    /// Watches the state.
     pub(crate) fn pipeline(&self) -> watch::Receiver<Pipeline> {
         self.pipeline.subscribe()
     }
@@ -88,7 +90,8 @@ impl PipelineWatch {
             {
                 observer.close().await;
                 self.update((PipelineState::Flowing, None), last.received_ms);
-                // Thousands may arrive a second, so the next look is when this one is old.
+                // Thousands may arrive each second, so sleep until this one is old instead of
+                // waking for each.
                 sleep_until(last.at + QUIET).await;
                 continue;
             }
@@ -117,11 +120,11 @@ impl PipelineWatch {
     }
 }
 
-/// Looks at the queue of measures, over a connection that it keeps between looks.
+/// Inspects the queue of measures, over a connection that it keeps open between inspections.
 struct QueueObserver<'a> {
     bus: &'a Bus,
     inspector: Option<Inspector>,
-    /// Whether it is logged that this login may not look.
+    /// Whether the missing permission to inspect the queue has been logged.
     is_refusal_logged: bool,
 }
 
@@ -134,7 +137,7 @@ impl<'a> QueueObserver<'a> {
         if self.bus.inspectable().is_none() {
             return MeasureQueue::InProcess;
         }
-        // The bus already retries a broker that is away.
+        // Do not connect to a broker that is down, as the bus is already retrying.
         if !matches!(self.bus.link().borrow().state, LinkState::Up | LinkState::Blocked { .. }) {
             self.inspector = None;
             return MeasureQueue::Unreachable;
@@ -161,7 +164,7 @@ impl<'a> QueueObserver<'a> {
         MeasureQueue::Unreachable
     }
 
-    /// Length and consumers of the queue; `None` when the broker has no such queue.
+    /// The length and consumers of the queue; `None` when the broker has no such queue.
     async fn backlog(&mut self) -> Result<Option<Backlog>, InspectError> {
         let Some(config) = self.bus.inspectable() else { return Ok(None) };
         let inspector = match &mut self.inspector {

@@ -1,4 +1,4 @@
-//! Whether alerts are raised and notifications sent.
+//! The messages that say whether alerts are being raised and notifications sent.
 
 use resources_core::contract::{FileMistake, TargetStatus};
 use serde::{Deserialize, Serialize};
@@ -15,8 +15,8 @@ pub struct Alerting {
     /// The notification targets in the last heartbeat, with times by the observer's clock.
     /// Only admins get `last_failure`.
     pub targets: Vec<TargetStatus>,
-    /// The mistakes in settings files in the last heartbeat, if it has any. Only admins
-    /// get their `cause`.
+    /// The errors in settings files that the last heartbeat reported, if any. Only admins get their
+    /// `cause`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub mistakes: Option<Vec<FileMistake>>,
 }
@@ -27,7 +27,7 @@ pub struct Alerting {
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
 pub enum AlertingState {
     /// The link to the broker is not up; or the server has started or reconnected, and waits up to
-    /// 45 s for a sign.
+    /// 45 s for a heartbeat.
     #[default]
     Unknown,
     /// They arrive.
@@ -37,7 +37,7 @@ pub enum AlertingState {
 }
 
 impl Alerting {
-    /// Removes the causes of failures: they name servers, receivers and files.
+    /// Removes the causes of failures, because they name servers, receivers and files.
     pub(crate) fn hide_causes(&mut self) {
         self.targets.iter_mut().for_each(|target| target.last_failure = None);
         self.mistakes.iter_mut().flatten().for_each(|mistake| mistake.cause = None);

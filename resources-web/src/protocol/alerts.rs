@@ -1,4 +1,4 @@
-//! Alerts and silences, as pages receive and send them.
+//! The messages about alerts and silences that the dashboard receives and sends.
 
 use std::ops::Range;
 
@@ -8,19 +8,20 @@ use serde::{Deserialize, Serialize};
 
 use super::{Alerting, StorageProblem};
 
-/// Most active alerts that a page is sent: the newest.
+/// The maximum number of active alerts that a dashboard is sent. It gets the newest.
 pub const MAX_ACTIVE: usize = 1_000;
 
 /// `{"type":"alerts"}`: how many alerts are active, and the newest of them.
 ///
-/// Behind a snapshot it has no number, and `active` replaces all alerts that the dashboard had. Otherwise
-/// it has a number and the changes since the one before. A page keeps the newest [`MAX_ACTIVE`],
-/// by `since_ms` and then by `id`, and for every host the number of its active alerts.
+/// After a snapshot this message has no number, and `active` replaces all alerts that the dashboard
+/// had. Otherwise it has a number, and the changes since the previous one. The dashboard keeps the
+/// newest [`MAX_ACTIVE`], by `since_ms` and then by `id`, and for every host the number of its
+/// active alerts.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
 #[cfg_attr(test, schemars(rename = "AlertsMessage"))]
 pub struct Alerts {
-    /// One more than that of the message before; absent behind a snapshot.
+    /// One more than that of the message before; absent after a snapshot.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(test, schemars(range(min = 1)))]
     pub number: Option<u64>,
@@ -55,26 +56,26 @@ pub struct Alerts {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(test, ts(as = "Option<Vec<(Box<str>, EndReason)>>", optional))]
     pub reasons: Vec<(Box<str>, EndReason)>,
-    /// The number of active alerts for each host: behind a snapshot for every host with any,
-    /// otherwise for those where it may have changed, down to 0.
+    /// The number of active alerts of each host. After a snapshot it lists every host with any;
+    /// otherwise the hosts whose number may have changed, also to 0.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(test, ts(as = "Option<Vec<(HostName, u32)>>", optional))]
     pub hosts: Vec<(HostName, u32)>,
-    /// Those of `hosts` that have an active alert of kind `silent` or `stopped`.
+    /// The hosts in `hosts` that have an active alert of kind `silent` or `stopped`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(test, ts(as = "Option<Vec<HostName>>", optional))]
     pub silent: Vec<HostName>,
-    /// All hosts about which no alert is raised: behind a snapshot if there are any, otherwise when
-    /// they changed.
+    /// All paused hosts, about which no alert is raised. After a snapshot it is present if there
+    /// are any; otherwise when they changed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub paused: Option<Vec<HostName>>,
-    /// The current silences of each host: behind a snapshot for every host with any, otherwise for
-    /// those where they may have changed, down to none.
+    /// The current silences of each host. After a snapshot it lists every host with any; otherwise
+    /// the hosts whose silences may have changed, also to none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(test, ts(as = "Option<Vec<(HostName, Vec<Silence>)>>", optional))]
     pub silences: Vec<(HostName, Vec<Silence>)>,
-    /// The silences that wait for an occurrence: behind a snapshot for every host with any,
-    /// otherwise for those in `silences` that have any.
+    /// The silences that wait for an occurrence. After a snapshot it lists every host with any;
+    /// otherwise the hosts in `silences` that have any.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(test, ts(as = "Option<Vec<(HostName, Vec<Silence>)>>", optional))]
     pub planned: Vec<(HostName, Vec<Silence>)>,
@@ -104,7 +105,7 @@ pub enum AlertsStatus {
     /// The server still reads alerts from before its start, for at most 30 s, and sends none until
     /// then. Without a file of history this happens at each start.
     Reading,
-    /// They cannot be stored now. Pages are sent them, and the stream keeps them.
+    /// They cannot be stored now. The dashboard still gets them, and the stream keeps them.
     Lagging {
         /// Why, for people.
         reason: Box<str>,
@@ -114,7 +115,7 @@ pub enum AlertsStatus {
     Halted {
         /// Why, for people.
         reason: Box<str>,
-        /// When the last alert was published that is not missing.
+        /// When the last alert that the server has read was published.
         after_ms: u64,
     },
 }
@@ -280,7 +281,7 @@ pub struct Silence {
 }
 
 impl Silence {
-    /// `next` is the occurrence that runs at `now_ms`, or the next one.
+    /// `next` is the occurrence that is running at `now_ms`, or else the next one.
     pub(crate) fn new(message: SilenceMessage, next: Option<Range<u64>>, now_ms: u64) -> Self {
         let SilenceMessage { silence, repeat, maintenance, notice, .. } = message;
         let contract::Silence { id, host, resource, kind, from_ms, until_ms, by, reason, .. } =
@@ -307,8 +308,8 @@ impl Silence {
     }
 }
 
-/// Messages may have unknown fields, requests may not: a misspelt `until_ms` would make a series
-/// endless.
+/// Rejects unknown fields, which messages may have but requests may not: a misspelt `until_ms`
+/// would make a series endless.
 fn strict_repeat<'de, D: serde::Deserializer<'de>>(from: D) -> Result<Option<Repeat>, D::Error> {
     use serde::de::Error as _;
     const FIELDS: &[&str] = &["days", "day_of_month", "zone", "time_of_day_ms", "until_ms"];

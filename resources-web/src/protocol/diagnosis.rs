@@ -1,4 +1,4 @@
-//! What helps to understand one alert, or one range of time.
+//! The responses that help to diagnose one alert, or one range of time.
 
 use resources_core::contract::AlertDelivery;
 use resources_history::alerts::{AlertEntry, AlertEpisode};

@@ -1,14 +1,14 @@
-//! The figures of one host as numbers.
+//! Defines the metrics in a row of the host table, as whole numbers.
 
 use std::fmt;
 
 /// How many fields there are.
 pub(super) const FIELDS: usize = Field::ALL.len();
 
-/// Stands for a figure without a value.
+/// Stands for a metric without a value.
 pub(super) const ABSENT: i64 = i64::MIN;
 
-/// The figures of a row, in the order of their bits.
+/// The metrics of a row, in the order of their bits.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[cfg_attr(test, derive(serde::Serialize), serde(rename_all = "snake_case"))]
 pub enum Field {
@@ -42,8 +42,9 @@ pub enum Field {
     SwapLevel,
     /// The highest level of all disks.
     DiskLevel,
-    /// A small [`Cpu`](Self::Cpu) with three significant digits, in millionths of a percent.
-    /// Like each fine field, it is absent from 10 on, and where the other field is exact.
+    /// A small [`Cpu`](Self::Cpu) with three significant digits, in millionths of a percent. Like
+    /// each fine field, it is absent for values of 10 and more, and where the ordinary field is
+    /// exact.
     FineCpu,
     /// A small [`Memory`](Self::Memory), in millionths of a percent.
     FineMemory,
@@ -94,13 +95,13 @@ impl Field {
     }
 }
 
-/// The figures of one host. Each may be absent but the two times, which are milliseconds since the
-/// epoch.
+/// The row metrics of one host. Each may be absent except the two times, which are milliseconds
+/// since the epoch.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub struct Figures(pub(super) [i64; FIELDS]);
 
 impl Figures {
-    /// Only the time of the sample and when the server received it.
+    /// Metrics with only the time of the sample and the time at which the server received it.
     #[must_use]
     pub fn new(timestamp_ms: u64, received_ms: u64) -> Self {
         let mut figures = Self([ABSENT; FIELDS]);

@@ -1,4 +1,4 @@
-//! Jobs, which report their runs to a URL.
+//! The responses about jobs, which report their runs to a ping URL.
 
 use resources_model::jobs::JobRun;
 use serde::{Deserialize, Serialize};

@@ -1,4 +1,4 @@
-//! The lists of one host, and the items of the whole fleet.
+//! The messages about the lists of one host, and about the items of the whole fleet.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -12,8 +12,8 @@ use super::metrics::Metrics;
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
 pub struct HeldList {
-    /// The list as it holds now. The items of an unknown list, and those that a shortened list left
-    /// out, have no values and the state `unknown`.
+    /// The list in its current state. The items of an unknown list, and those that a shortened list
+    /// left out, have no values and the state `unknown`.
     pub list: Arc<List>,
     /// When its sample was taken, by the host's clock.
     pub timestamp_ms: u64,
@@ -33,7 +33,7 @@ pub struct HeldList {
 #[serde(rename_all = "lowercase")]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
 pub enum UnknownReason {
-    /// The observer calls its host silent or stopped.
+    /// The observer reports its host as offline or stopped.
     Silent,
     /// It is older than three of its periods.
     Stale,
@@ -147,7 +147,7 @@ pub struct KindCounts {
     pub ok: u64,
     /// Items that only have numbers.
     pub none: u64,
-    /// Items that were left out of their lists for lack of room.
+    /// Items that were left out because their lists were too long.
     pub omitted: u64,
     /// Hosts with a list of this kind.
     pub lists: u64,

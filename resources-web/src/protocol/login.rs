@@ -1,4 +1,4 @@
-//! Who looks at the page, and who may.
+//! The response that says who is viewing the dashboard, and who may.
 
 use resources_accounts::Role;
 use serde::{Deserialize, Serialize};
@@ -41,7 +41,7 @@ pub struct Login {
     pub lacks: Vec<Lack>,
 }
 
-/// What the hub's operator can do about a refusal.
+/// What the hub's operator can do about a rejected request.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
 pub struct Remedy {
@@ -83,7 +83,7 @@ pub enum LoginState {
 }
 
 impl Login {
-    /// For somebody who is not known.
+    /// The response for a visitor who is not signed in.
     pub(crate) const fn without_visitor(state: LoginState) -> Self {
         Self {
             state,

@@ -1,17 +1,17 @@
-//! What a page sends: which hosts it shows.
+//! The message in which a dashboard tells the server which hosts it shows.
 
 use serde::{Deserialize, Serialize};
 
-/// Longest message of a page, in bytes.
+/// The maximum size of a message from the dashboard.
 pub const MAX_LOOK_BYTES: usize = 16 * 1024;
 
-/// Most rows in one `look`.
+/// The maximum number of rows in one `look`.
 pub(super) const MAX_ROWS: usize = 256;
 
-/// Most hosts in detail in one `look`.
+/// The maximum number of hosts in detail in one `look`.
 pub(super) const MAX_DETAILS: usize = 8;
 
-/// Most metrics in one `look`.
+/// The maximum number of metrics in one `look`.
 pub(super) const MAX_METRICS: usize = 16;
 
 /// One text frame from the dashboard.
@@ -23,7 +23,7 @@ pub enum PageMessage {
     Look(Look),
 }
 
-/// The hosts that a page shows. Each `look` replaces the one before.
+/// The hosts that the dashboard shows. Each `look` replaces the one before.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
 pub struct Look {
@@ -39,10 +39,10 @@ pub struct Look {
     pub metrics: Vec<Box<str>>,
 }
 
-/// Why a message of a page was not accepted.
+/// Why a message from the dashboard was not accepted.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum LookError {
-    /// It is no [`Look`].
+    /// It is not a [`Look`].
     #[error("not a look: {0}")]
     Unreadable(String),
     /// It names too many hosts or metrics.
@@ -54,10 +54,10 @@ pub enum LookError {
 }
 
 impl Look {
-    /// Reads a message of a page.
+    /// Parses a message from the dashboard.
     ///
     /// # Errors
-    /// When it is no `look`, or names too many hosts or metrics.
+    /// When it is not a `look`, or names too many hosts or metrics.
     pub fn read(text: &str) -> Result<Self, LookError> {
         let PageMessage::Look(look) =
             serde_json::from_str(text).map_err(|error| LookError::Unreadable(error.to_string()))?;

@@ -1,4 +1,5 @@
-//! What the web server asks of `resources hub serve`, through the page's folder.
+//! The requests about hosts that the web server sends to `resources hub serve`, through a request
+//! directory.
 
 use std::time::Duration;
 
@@ -11,47 +12,47 @@ use super::machines::NewOffer;
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case", deny_unknown_fields)]
 pub enum MachineRequest {
-    /// Answered with `Machines`.
+    /// Reads the state. The response is `Machines`.
     Look {
-        /// Holds the response back while the revision is this one.
+        /// Delays the response for as long as the revision is this one.
         after: Option<u64>,
     },
-    /// Answered with the `Offer`.
+    /// Creates an install command. The response is the `Offer`.
     Offer {
         /// Who asks.
         by: String,
         /// What was asked for.
         asked: NewOffer,
-        /// The name by which the browser reached the dashboard, unless that is a name of the loopback.
+        /// The name by which the browser reached the dashboard, unless that is a loopback name.
         page_host: Option<String>,
         /// The address of the dashboard, if the host is to use its relay.
         via: Option<String>,
     },
-    /// Answered with the `Offer`.
+    /// Cancels an install command. The response is the `Offer`.
     Cancel {
         /// Who asks.
         by: String,
-        /// The offer.
+        /// The id of the install command.
         id: u64,
     },
-    /// Answered with whether the host had a login.
+    /// Removes a host. The response says whether it had credentials.
     Remove {
         /// Who asks.
         by: String,
         /// The host.
         host: HostName,
     },
-    /// Answered with `MachineChanges`.
+    /// Reads the log of changes. The response is `MachineChanges`.
     Changes,
-    /// Answered with the list of each `MachineMove` that is still open, the oldest first. The hub also
-    /// publishes that list as its state.
+    /// Reads the moves that are still open, as a list of `MachineMove`, the oldest first. The hub
+    /// also publishes that list as its state.
     Moves {
         /// The moves that the web server has carried out.
         done: Vec<u64>,
     },
 }
 
-/// A rename or a removal, which the dashboard's settings are to follow.
+/// A rename or removal of a host, which must still be applied to the dashboard's settings.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct MachineMove {
     /// The id of the change.
@@ -70,7 +71,8 @@ impl MachineRequest {
     /// The directory for these requests, within `--settings-dir`.
     pub const FOLDER: &str = "machines";
 
-    /// How long a response waits for the next step of an offer: less than browsers and proxies wait.
+    /// How long a response waits for the next step of an install command. It is less than browsers
+    /// and proxies wait.
     pub const HOLD_LIMIT: Duration = Duration::from_secs(10);
 
     /// How long a removal may take. RabbitMQ needs seconds for each step.
@@ -88,9 +90,9 @@ pub enum MachineRefusal {
         /// Cause and remedy.
         sentence: String,
     },
-    /// Another offer is open.
+    /// Another install command is open.
     Conflict(String),
-    /// The offer does not exist.
+    /// The install command does not exist.
     Missing(String),
     /// The hub could not do it.
     Failed(String),

@@ -1,4 +1,4 @@
-//! Adding, renaming and removing machines.
+//! The requests and responses for adding, renaming and removing hosts.
 
 use std::fmt;
 
@@ -139,7 +139,7 @@ impl fmt::Debug for OfferLines {
 pub enum OfferStage {
     /// The hub checks the name and its broker.
     Preparing,
-    /// The lines work.
+    /// The install commands work.
     Ready,
     /// A host has fetched the installer.
     Fetched,
@@ -158,7 +158,7 @@ pub enum OfferStage {
 }
 
 impl OfferStage {
-    /// Whether the offer has not ended.
+    /// Whether the install command has not reached a final stage.
     #[must_use]
     pub const fn is_open(self) -> bool {
         matches!(self, Self::Preparing | Self::Ready | Self::Fetched | Self::Starting)

@@ -1,4 +1,4 @@
-//! Metrics by name: of one host, of the fleet, and in history.
+//! The messages that carry metrics by name: for one host, for the fleet, and in history.
 
 use std::collections::BTreeMap;
 
@@ -52,7 +52,7 @@ pub struct MetricColumns {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
 pub struct FleetMetrics {
-    /// Those that most hosts have come first; then by name.
+    /// The metrics that most hosts have come first; then by name.
     pub metrics: Vec<FleetMetric>,
     /// Whether further metrics match.
     pub truncated: bool,

@@ -1,4 +1,4 @@
-//! Users, links and tokens, as admins see them.
+//! The responses about users, access links and API tokens, as admins see them.
 
 use resources_accounts::{AccountChange, AccountKind, Role};
 use serde::Serialize;
@@ -17,7 +17,7 @@ pub struct People {
 pub struct Person {
     /// Its name, which no other account has.
     pub name: Box<str>,
-    /// How somebody proves to be it.
+    /// How its holder authenticates.
     pub kind: AccountKind,
     /// What it may do now. A token never has a higher role than its maker.
     pub role: Role,

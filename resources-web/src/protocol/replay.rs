@@ -1,4 +1,4 @@
-//! How often a limit would have raised an alert.
+//! The response that says how often a threshold would have raised an alert.
 
 use serde::{Deserialize, Serialize};
 
@@ -16,7 +16,7 @@ pub struct LimitReplay {
     pub alerts: u64,
     /// For how long they would have been raised, all together.
     pub raised_ms: u64,
-    /// How often the limit was exceeded for too short a time to raise an alert.
+    /// How often the threshold was exceeded for too short a time to raise an alert.
     pub brief_peaks: u64,
     /// The metrics with the most alerts, at most five.
     pub most: Vec<ReplayedMetric>,
@@ -37,7 +37,7 @@ pub struct LimitReplay {
     pub is_estimated: bool,
     /// Whether a matching metric was skipped because history does not store it.
     pub lacks_history: bool,
-    /// How many matching metrics were skipped because the unit of the limit does not fit them.
+    /// How many matching metrics were skipped because the unit of the threshold does not fit them.
     pub misfits: u64,
     /// The unit of `lowest` and `highest`; absent without values, and for metrics in several units.
     #[serde(default, skip_serializing_if = "Option::is_none")]

@@ -1,6 +1,6 @@
-//! A row: the figures of one host that changed since its last row.
+//! Encodes a row: the metrics of one host that changed since its last row.
 //!
-//! Released readers expect tenths, so a row adds millionths only where tenths lose a digit.
+//! Released readers expect tenths, so a row adds millionths only where tenths would lose a digit.
 
 use std::fmt;
 
@@ -10,18 +10,19 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use super::figures::{ABSENT, FIELDS, Field, Figures, signed};
 
-/// A sample received at most this long before its row is sent counts as received then.
+/// A sample that was received at most this long before its row is sent counts as received at the
+/// time of sending.
 const MAX_IMPLIED_AGE_MS: u64 = 150;
 
-/// Time between samples of a tracker that promises none.
+/// The time between samples that is assumed for a tracker that states none.
 pub const DEFAULT_INTERVAL_MS: u64 = 1_000;
 
-/// Figures of one host: its index, a mask with a bit for each figure that follows, and their
-/// values, lowest bit first; `null` for a figure that is now absent.
+/// Metrics of one host: its index, a mask with a bit for each metric that follows, and their
+/// values, lowest bit first; `null` for a metric that is now absent.
 ///
-/// The first row of a host has the whole timestamp, each further one the milliseconds since the row
-/// before, if that is not the host's interval. The time of receipt is in milliseconds before the
-/// message, if it is more than 150.
+/// The first row of a host has the whole timestamp. Each further row has the milliseconds since the
+/// previous row, unless that is the host's interval. The time of receipt is in milliseconds before
+/// the message, and is present only if it is more than 150.
 #[derive(Clone, Copy, PartialEq, Eq)]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
 #[cfg_attr(test, schemars(with = "Vec<Option<i64>>"))]
@@ -35,7 +36,7 @@ pub struct Row {
 }
 
 impl Figures {
-    /// The first row of a host: all its figures.
+    /// The first row of a host, which has all its metrics.
     #[must_use]
     pub fn row(&self, index: u32, server_time_ms: u64) -> Row {
         let mut row = Row { index, mask: 0, values: self.0 };
@@ -48,7 +49,7 @@ impl Figures {
         row
     }
 
-    /// A further row: the figures that differ from those `sent` last.
+    /// A further row, which has the metrics that differ from those last `sent`.
     #[must_use]
     pub fn row_since(
         &self,
@@ -73,7 +74,7 @@ impl Figures {
 }
 
 impl Row {
-    /// The figures in it, with their values; `None` for a figure that is now absent.
+    /// The metrics in this row with their values; `None` for a metric that is now absent.
     pub fn values(&self) -> impl Iterator<Item = (Field, Option<i64>)> {
         let value =
             move |field: Field| Some(self.values[field as usize]).filter(|it| *it != ABSENT);
@@ -134,7 +135,7 @@ impl<'de> Deserialize<'de> for Row {
                     let value: Option<i64> = seq.next_element()?.ok_or_else(|| missing(at + 2))?;
                     row.values[field as usize] = value.unwrap_or(ABSENT);
                 }
-                // Figures that only a newer server has.
+                // Skip the metrics that only a newer server has.
                 while seq.next_element::<IgnoredAny>()?.is_some() {}
                 Ok(row)
             }

@@ -1,4 +1,4 @@
-//! The second factor of a user.
+//! The responses about a user's two-factor authentication.
 
 use serde::Serialize;
 

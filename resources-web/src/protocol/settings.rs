@@ -1,4 +1,4 @@
-//! Settings that are made on the page.
+//! The requests and responses for settings that are made in the dashboard.
 
 use resources_core::editing::{Change, Edit, Part};
 use serde::{Deserialize, Serialize};

@@ -1,4 +1,4 @@
-//! What is wrong with the server's own disk and files.
+//! The messages about problems with the server's own disk and files.
 
 use serde::{Deserialize, Serialize};
 
@@ -26,7 +26,7 @@ pub enum StorageProblemKind {
 }
 
 impl StorageProblem {
-    /// Removes the text, for an access link: it names files.
+    /// Removes the text, which names files, for an access link.
     pub(crate) fn hide_cause(&mut self) {
         self.text = Box::default();
     }

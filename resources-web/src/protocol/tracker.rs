@@ -6,10 +6,11 @@ use serde::{Deserialize, Serialize};
 /// The version of this server, which stands for that of the hub.
 pub(crate) const SERVER_VERSION: &str = env!("CARGO_PKG_VERSION");
 
-/// A host chooses this text, and every browser gets it.
+/// The version is limited in length, because a host chooses this text and every browser gets it.
 const MAX_VERSION_BYTES: usize = 64;
 
-/// A host's tracker beside the version of the server; for an offline host the last known one.
+/// A host's tracker compared with the version of the server. For an offline host it is the last
+/// known tracker.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "state", rename_all = "lowercase")]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
@@ -29,7 +30,7 @@ pub enum Tracker {
 }
 
 impl Tracker {
-    /// `None` if `version` is not valid, and so unknown.
+    /// Compares two versions; `None` if `version` is invalid, and therefore unknown.
     pub(crate) fn compare(version: &str, server_version: &str) -> Option<Self> {
         let own = Version::parse(version).ok().filter(|_| version.len() <= MAX_VERSION_BYTES)?;
         let is_older = own.cmp_precedence(&Version::parse(server_version).ok()?).is_lt();

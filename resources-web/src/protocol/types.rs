@@ -1,4 +1,4 @@
-//! Generates the page's TypeScript types: `make reference`.
+//! Generates the dashboard's TypeScript types, for `make reference`.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -18,7 +18,7 @@ use super::{
 };
 use crate::defaults::{MAX_CHECK_RESULTS, MAX_FIGURES, MAX_NAMES};
 
-/// The constants that server and page share.
+/// The constants that the server and the dashboard share.
 fn constants() -> String {
     let mut text = String::new();
     for (name, value, comment) in [

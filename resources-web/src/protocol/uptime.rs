@@ -1,4 +1,5 @@
-//! Checks as their places agree on them, and the uptime of checks and hosts.
+//! The responses about checks, with the verdict of their locations, and about the uptime of checks
+//! and hosts.
 
 use resources_core::checks::{Verdict, Vote};
 use resources_core::contract::HostName;
@@ -17,7 +18,7 @@ pub struct Checks {
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
 pub struct CheckCounts {
-    /// Changes with each vote, so that a page knows when to request the checks again.
+    /// Changes with each vote, so that the dashboard knows when to request the checks again.
     pub revision: u64,
     /// Checks that are up.
     pub up: u32,
@@ -52,7 +53,8 @@ pub struct Check {
     pub cause: Option<Box<str>>,
     /// Whether it is in maintenance now.
     pub in_maintenance: bool,
-    /// How many locations must agree that it is down; absent for most of those that are heard.
+    /// How many locations must agree that it is down; absent when a majority of the reporting
+    /// locations decides.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub places_needed: Option<u16>,
     /// Sorted by host.

@@ -1,7 +1,8 @@
-//! Finds the series in history behind the metrics that a name or a pattern selects.
+//! Finds the history series behind the metrics that a name or a pattern selects.
 //!
-//! Some metrics that have limits are not stored, and follow from others: the load per core, the hottest
-//! sensor, the busier direction of an interface, and bytes of disks, memory and swap.
+//! Some metrics that can have thresholds are not stored, but are derived from others: the load per
+//! core, the hottest sensor, the busier direction of an interface, and the bytes of disks, memory
+//! and swap.
 
 use resources_core::contract::HostName;
 use resources_core::metric::{Metric, MetricName};
@@ -10,7 +11,7 @@ use resources_rules::replay::Draft;
 
 use crate::fleet::Current;
 
-/// One metric: `offset + factor ×` the largest of its `parts`.
+/// How to compute one metric: `offset + factor ×` the largest of its `parts`.
 #[derive(Debug, PartialEq)]
 pub(super) struct Source {
     pub(super) name: Box<str>,
@@ -23,7 +24,7 @@ pub(super) struct Source {
 #[derive(Debug, Default)]
 pub(super) struct Found {
     pub(super) sources: Vec<Source>,
-    /// Whether one is neither stored nor follows from others.
+    /// Whether a selected metric is neither stored nor derivable.
     pub(super) lacks_history: bool,
     /// The time between the host's samples.
     pub(super) interval_ms: Option<u64>,
@@ -38,7 +39,7 @@ impl Source {
         self.factor != 1.0
     }
 
-    /// The source of a metric without history. `now` has all metrics of its host.
+    /// Derives a metric that has no history of its own. `now` has all current metrics of its host.
     fn derived(name: MetricName<'_>, now: &[Metric<'_>], cores: u16) -> Option<Self> {
         let value = |kind: &str| {
             let found = now.iter().find(|it| it.name.kind == kind && it.name.item == name.item);

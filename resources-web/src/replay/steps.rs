@@ -1,4 +1,5 @@
-//! Reads a metric by the minute, and as finely as history has it where a threshold is near.
+//! Reads a metric by the minute, and at the finest stored resolution where it is near the
+//! threshold.
 
 use resources_history::read::{self, Grid, Series};
 use resources_history::{Tier, View};
@@ -25,8 +26,8 @@ pub(super) fn of(source: &Source, parts: &[Series], grid: Grid) -> Vec<Step> {
     grid.starts_ms().enumerate().filter_map(step).collect()
 }
 
-/// `minutes` with finer steps in each hour that matters to `replay`, the newest first. Each series and hour
-/// takes one from `budget`.
+/// Replaces `minutes` by finer steps in each hour that matters to `replay`, beginning with the
+/// newest hour. Each series and hour that is read takes one from `budget`.
 pub(super) fn refined(
     view: View<'_>,
     source: &Source,

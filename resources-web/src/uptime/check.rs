@@ -1,4 +1,5 @@
-//! When a check was up and down: the votes of each place over time, joined by `agree`. Pure.
+//! Decides when a check was up and down, by joining the votes of all its locations over time with
+//! `agree`. It does no I/O.
 
 use std::num::NonZeroU16;
 use std::ops::Range;
@@ -10,12 +11,12 @@ use resources_history::spans::CheckSpan;
 use super::timeline::{Failure, Piece};
 use crate::checks::{NO_CAUSE, is_failure};
 
-/// A time in which a place had one vote.
+/// A time in which a location had one vote.
 #[derive(Debug, Clone)]
 pub(super) struct Voting<'a> {
     time: Range<u64>,
     vote: Vote,
-    /// Whether it counts only beside the vote of another location.
+    /// Whether the vote counts only when another location has a vote too.
     only_confirms: bool,
     span: &'a CheckSpan,
 }
@@ -24,13 +25,14 @@ pub(super) struct Voting<'a> {
 #[derive(Debug, Clone)]
 pub(super) struct Cut {
     time: Range<u64>,
-    /// The time of the first list that said so.
+    /// The time of the first list that reported it.
     first_ms: u64,
-    /// Whether an earlier version stored it, for which a lone location without responses had no vote.
+    /// Whether an earlier version stored it. In those versions, a sole location without responses
+    /// had no vote.
     only_confirms: bool,
 }
 
-/// The times in which a place was cut off, in order, from its own `spans`.
+/// The times in which a location was cut off, in order, from the `spans` of the whole location.
 pub(super) fn cuts(mut spans: Vec<CheckSpan>) -> Vec<Cut> {
     spans.sort_unstable_by_key(|span| (span.since_ms, span.first_ms));
     let mut cuts: Vec<Cut> = Vec::new();
@@ -43,7 +45,8 @@ pub(super) fn cuts(mut spans: Vec<CheckSpan>) -> Vec<Cut> {
             only_confirms,
         }));
     };
-    // The same failures may have been with and without an answer, one after the other.
+    // During the same set of failures, the location may have had responses at one time and none at
+    // another.
     for same in spans.chunk_by(|one, other| one.since_ms == other.since_ms) {
         let of = |vote| same.iter().find(|span| span.vote == vote);
         let Some(cut) = of(Vote::CutOff) else { continue };
@@ -61,8 +64,8 @@ pub(super) fn cuts(mut spans: Vec<CheckSpan>) -> Vec<Cut> {
     cuts
 }
 
-/// The votes of one place on one check, in order. Where `spans` overlap, the later list counts: a failure
-/// takes back the time in which it was tried again.
+/// The votes of one location on one check, in order. Where `spans` overlap, the later list wins, so
+/// a confirmed failure also covers the time of its retries.
 pub(super) fn votes<'a>(spans: &'a [CheckSpan], cuts: &[Cut]) -> Vec<Voting<'a>> {
     let mut newest_first: Vec<&CheckSpan> = spans.iter().collect();
     newest_first.sort_unstable_by_key(|span| std::cmp::Reverse((span.last_ms, span.since_ms)));
@@ -99,7 +102,8 @@ pub(super) fn votes<'a>(spans: &'a [CheckSpan], cuts: &[Cut]) -> Vec<Voting<'a>>
     votes
 }
 
-/// Adds a `failure`, as cut off where its place was. `has_all_lists`: none is missing before its first.
+/// Adds a `failure`, split so that its vote is `CutOff` while its location was cut off.
+/// `has_all_lists` means that no list is missing before the failure's first one.
 fn add_failure<'a>(
     votes: &mut Vec<Voting<'a>>,
     failure: &Voting<'a>,
@@ -109,7 +113,8 @@ fn add_failure<'a>(
     let (Voting { time, span, .. }, mut done_ms) = (failure, failure.time.start);
     let first = cuts.partition_point(|cut| cut.time.end < time.start.max(span.first_ms));
     for cut in cuts[first..].iter().take_while(|cut| cut.time.start < time.end) {
-        // Checks fail one after the other when a place is cut off. No list called the first ones down.
+        // When a location is cut off, its checks fail one after the other. If no list reported this
+        // check as down before the cut, its whole failure belongs to the cut.
         let began_with_it = has_all_lists && cut.first_ms <= span.first_ms;
         let from_ms = if began_with_it { done_ms } else { cut.time.start.max(done_ms) };
         let ended_with_it = span.last_ms <= cut.time.end;
@@ -126,7 +131,7 @@ fn add_failure<'a>(
     votes.push(Voting { time: done_ms..time.end, ..*failure });
 }
 
-/// What `places`, which are sorted by name, agreed on at each time.
+/// The verdict of `locations`, which are sorted by name, at each time.
 pub(super) fn pieces(
     places: &[(&HostName, Vec<Voting<'_>>)],
     needed: Option<NonZeroU16>,
@@ -137,7 +142,7 @@ pub(super) fn pieces(
             changes.extend([(voting.time.start, at, Some(voting)), (voting.time.end, at, None)]);
         }
     }
-    // Stable: at one time a vote ends before the next begins.
+    // The sort is stable, so at equal times a vote ends before the next one begins.
     changes.sort_by_key(|(time_ms, ..)| *time_ms);
     let mut now: Vec<Option<&Voting<'_>>> = vec![None; places.len()];
     let mut pieces: Vec<Piece> = Vec::new();
@@ -165,7 +170,7 @@ pub(super) fn pieces(
     pieces
 }
 
-/// The failing ones among `votes`, and the cause at the first of them.
+/// The locations among `votes` that fail, and the cause at the one that failed first.
 fn failure<'a>(votes: impl Iterator<Item = (&'a HostName, &'a Option<&'a Voting<'a>>)>) -> Failure {
     let voting = votes.filter_map(|(host, voting)| Some((host, (*voting)?)));
     let failing: Vec<_> = voting.filter(|(_, voting)| is_failure(voting.vote)).collect();

@@ -1,7 +1,7 @@
-//! When a host was up and down. Pure.
+//! Decides when a host was up and down. It does no I/O.
 //!
-//! A host is up where it has samples. A gap is down only on evidence, because the hub's own outage also
-//! leaves one.
+//! A host is up where it has samples. A gap counts as down only on evidence, because an outage of
+//! the hub also leaves a gap.
 
 use std::ops::Range;
 
@@ -11,13 +11,15 @@ use resources_history::spans::HostSpan;
 use super::timeline::{Failure, Piece};
 use crate::fleet::Heard;
 
-/// Uptime is in whole seconds, so a boot may look this much later than it was.
+/// A host's uptime is in whole seconds, so its boot may look this much later than it was.
 const BOOT_ERROR_MS: u64 = 2_000;
 
-/// How far stored spans may be behind the live view while history keeps up: its longest batch.
+/// How far stored spans may be behind the live view while history keeps up: the length of its
+/// longest batch.
 const UNWRITTEN_MS: u64 = 35_000;
 
-/// The pieces of a host with these `spans`, in order. `live` is its newest sample unless it is late.
+/// The segments of a host with these `spans`, in order. `live` is its newest sample, unless the
+/// host is late.
 pub(super) fn pieces(
     mut spans: Vec<HostSpan>,
     mut absences: Vec<Absence>,
@@ -27,7 +29,7 @@ pub(super) fn pieces(
     if let Some(heard) = live {
         continue_until_now(&mut spans, heard, now_ms);
     }
-    // Of an alert that a stopped tracker replaced, the later one names the cause.
+    // When an offline alert and a stopped alert begin together, the stopped alert names the cause.
     absences.sort_unstable_by_key(|one| (one.from_ms, !one.is_stopped, one.until_ms.is_none()));
     absences.dedup_by_key(|one| (one.from_ms, one.is_stopped));
     let mut pieces = Vec::new();
@@ -39,7 +41,7 @@ pub(super) fn pieces(
             Some(booted_ms) if is_boot_after(span, booted_ms) => {
                 pieces.push(down(gap.start..booted_ms, "restarted"));
             }
-            // The machine kept running, and nobody knows how well.
+            // The host did not reboot, so it kept running, but its state in the gap is unknown.
             Some(_) => {}
             None => add_absences(&mut pieces, gap, span.late_ms(), &absences),
         }
@@ -55,7 +57,8 @@ const fn is_boot_after(span: &HostSpan, booted_ms: u64) -> bool {
 fn continue_until_now(spans: &mut Vec<HostSpan>, heard: Heard, now_ms: u64) {
     let Heard { timestamp_ms, interval_ms, uptime_seconds, .. } = heard;
     let sample = HostSpan::of_sample(timestamp_ms, interval_ms, uptime_seconds);
-    // Later ones are from before its clock was set back, or were written a moment ago.
+    // Spans that begin later are from before the host's clock was set back, or were written a
+    // moment ago.
     spans.retain(|span| span.from_ms <= timestamp_ms);
     match spans.last_mut() {
         Some(last)
@@ -69,16 +72,18 @@ fn continue_until_now(spans: &mut Vec<HostSpan>, heard: Heard, now_ms: u64) {
     }
 }
 
-/// Adds the parts of a `gap` that alerts cover. The host was late from `late_ms` on.
+/// Adds the parts of a `gap` that offline alerts cover. The host was late from `late_ms` on.
 fn add_absences(pieces: &mut Vec<Piece>, gap: Range<u64>, late_ms: u64, absences: &[Absence]) {
     let mut done_ms = gap.start;
     for absence in absences.iter().take_while(|absence| absence.from_ms < gap.end) {
         let until_ms = absence.until_ms.unwrap_or(gap.end).min(gap.end);
-        // An alert ends a moment after the sample that ends its gap, and says nothing about the next gap.
+        // An alert clears a moment after the sample that ends its gap, and says nothing about the
+        // next gap.
         if until_ms <= done_ms || (absence.until_ms.is_some() && until_ms <= late_ms) {
             continue;
         }
-        // It begins when the last sample was received, a moment after that was taken.
+        // An alert begins when the last sample was received, a moment after it was taken. Count the
+        // outage from the sample.
         let from_ms =
             if absence.from_ms <= late_ms { done_ms } else { absence.from_ms.max(done_ms) };
         let cause = if absence.is_stopped { "tracker stopped" } else { "sends nothing" };

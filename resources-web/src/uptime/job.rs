@@ -5,7 +5,7 @@ use resources_history::alerts::JobSpan;
 use super::timeline::{Failure, Piece};
 use crate::checks::NO_CAUSE;
 
-/// The pieces of `spans`, which are in order.
+/// The segments of a job with these `spans`, which are in order.
 pub(super) fn pieces(spans: &[JobSpan]) -> Vec<Piece> {
     let next_ms = spans.iter().skip(1).map(|next| next.since_ms).chain([u64::MAX]);
     let piece = |(span, next_ms): (&JobSpan, u64)| {

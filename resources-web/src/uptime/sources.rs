@@ -1,4 +1,4 @@
-//! Reads all that timelines are made of: stored spans, alerts, maintenance and the live view.
+//! Builds timelines from their sources: stored spans, alerts, maintenance and the live view.
 
 use std::collections::hash_map::Entry;
 use std::collections::{BTreeMap, HashMap, HashSet};
@@ -26,13 +26,13 @@ pub(crate) enum Subject {
 }
 
 impl Subject {
-    /// The host that its silences name.
+    /// The host that the subject's silences name.
     fn silenced_host(&self) -> &str {
         if let Self::Host(host) = self { host.as_str() } else { Alert::CHECKS }
     }
 }
 
-/// Whether `maintenance` is that of `subject`.
+/// Whether `maintenance` applies to `subject`.
 fn covers(maintenance: &Maintenance, subject: &Subject) -> bool {
     let (host, resource) = (maintenance.host.as_str(), maintenance.resource.as_deref());
     match subject {
@@ -46,14 +46,14 @@ fn covers(maintenance: &Maintenance, subject: &Subject) -> bool {
     }
 }
 
-/// The occurrences of maintenance, by host and resource.
+/// The maintenance windows, by host and resource.
 #[derive(Debug, Default)]
 pub(crate) struct Planned(HashMap<Box<str>, ByResource>);
 
 type ByResource = BTreeMap<Option<Box<str>>, Vec<Maintenance>>;
 
 impl Planned {
-    /// Reads that of the hosts of `subjects`.
+    /// Reads the maintenance windows of the subjects' hosts that overlap `time`.
     pub(crate) fn read(
         connection: &Connection,
         time: Range<u64>,
@@ -81,34 +81,36 @@ impl Planned {
     }
 }
 
-/// What the live view and the database of alerts say about one subject.
+/// The data about one subject from the live view and the database of alerts.
 #[derive(Debug)]
 pub(super) struct Asked {
     pub(super) subject: Subject,
-    /// Whether the live view has the host.
+    /// Whether the host is in the fleet.
     pub(super) is_shown: bool,
-    /// The newest sample of a host that is not late.
+    /// The newest sample, if the subject is a host that is not late.
     pub(super) live: Option<Heard>,
     pub(super) absences: Vec<Absence>,
-    /// Empty unless it is a job.
+    /// Empty unless the subject is a job.
     pub(super) job: Vec<JobSpan>,
 }
 
-/// What all timelines of one request share.
+/// The data that all timelines of one request share.
 #[derive(Debug)]
 pub(super) struct Sources {
-    /// Timelines are right in this time, which ends now.
+    /// The time for which timelines are valid, which ends now.
     time: Range<u64>,
     planned: Planned,
     quorums: Arc<Quorums>,
-    /// By the name of their check: the places that list it now, with the span of those that have a vote.
+    /// For each check, the locations that list it now, with the current span of those that have a
+    /// vote.
     live: HashMap<Box<str>, BTreeMap<HostName, Option<CheckSpan>>>,
-    /// The checks that are not down now while a place of theirs is awaited, with its last list's time.
+    /// The checks that are not down now and have an awaited location, each with the time of that
+    /// location's last list.
     undecided: HashMap<Box<str>, u64>,
 }
 
 impl Sources {
-    /// Of the checks of `places` it takes those that are `wanted`.
+    /// Takes from `locations` only the checks for which `is_wanted` holds.
     pub(super) fn new(
         time: Range<u64>,
         planned: Planned,
@@ -128,7 +130,7 @@ impl Sources {
             };
             let sample = HostSpan::of_sample(heard.timestamp_ms, None, heard.uptime_seconds);
             let taken = (place.held.timestamp_ms, sample.booted_ms);
-            // The newest list holds until now, whatever the clock of its place says.
+            // The newest list is valid until now, whatever the clock of its location says.
             spans::each_span(&place.held.list, taken, heard.interval_ms, |name, span| {
                 add(name, Some(CheckSpan { last_ms: u64::MAX, ..span }));
             });
@@ -201,14 +203,14 @@ impl Sources {
             places.iter().map(|(spans, host)| (host, check::votes(spans, &cuts[host]))).collect();
         let mut pieces = check::pieces(&votes, self.quorums.needed(name));
         if let Some(&listed_ms) = self.undecided.get(name) {
-            // Only the silence of the awaited places has made these failures a majority.
+            // These failures are a majority only because other locations have not reported.
             while pieces.pop_if(|it| it.failure.is_some() && it.time.start >= listed_ms).is_some() {
             }
         }
         Ok((!votes.is_empty()).then_some(pieces))
     }
 
-    /// The stored spans of a check at a place, with the live one.
+    /// The stored spans of a check at a location, plus the live one.
     fn spans(
         &self,
         connection: &Connection,

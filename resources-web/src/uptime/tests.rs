@@ -1,4 +1,4 @@
-//! Samples go through a real recorder, and come out as timelines.
+//! Tests uptime from end to end: samples go through a real recorder, and come out as timelines.
 
 mod checks;
 mod hosts;
@@ -33,7 +33,7 @@ fn name(host: &str) -> HostName {
     HostName::new(host).unwrap()
 }
 
-/// A sample of a host that promises one each second, and started at `booted_s`.
+/// A sample of a host that sends one each second, and booted at `booted_s`.
 fn sample(host: &str, seconds: u64, booted_s: Option<u64>) -> Value {
     json!({
         "host": host, "timestamp_ms": at(seconds), "cpu_percentage": 1, "cpu_result": "LOW",
@@ -67,7 +67,7 @@ fn listing(host: &str, seconds: u64, items: &[Listed<'_>]) -> Value {
 
 struct Stored {
     recorder: Recorder,
-    /// The second in which the server is.
+    /// The server's current time, in seconds.
     now_s: u64,
     folder: TempDir,
 }

@@ -1,4 +1,5 @@
-//! When a check or host was up and down, and what that comes to in a period. Pure.
+//! Holds the times in which a check or host was up and down, and sums them into uptime, outages and
+//! incidents. It does no I/O.
 
 use std::ops::Range;
 
@@ -11,7 +12,7 @@ use crate::protocol::{Outage, Period, PeriodUptime, Times};
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Piece {
     pub(super) time: Range<u64>,
-    /// `None` when it was up.
+    /// `None` when the subject was up.
     pub(super) failure: Option<Failure>,
 }
 
@@ -21,15 +22,15 @@ pub(super) struct Failure {
     pub(super) places: Vec<HostName>,
 }
 
-/// The past of one check or host until `now_ms`. The time outside its pieces and its maintenance is
-/// unknown.
+/// The past of one check or host until `now_ms`. The time outside its segments and its maintenance
+/// is unknown.
 #[derive(Debug)]
 pub(crate) struct Timeline {
     /// In order, and outside maintenance.
     pieces: Vec<Piece>,
-    /// In order and apart.
+    /// In order, without overlaps.
     maintenance: Vec<Range<u64>>,
-    /// When its first piece began, also if that was in maintenance.
+    /// When the first segment began, even if that was during maintenance.
     pub(super) first_ms: Option<u64>,
     /// When a host had an alert that it is offline.
     pub(super) alerted: Vec<Range<u64>>,
@@ -37,7 +38,8 @@ pub(crate) struct Timeline {
 }
 
 impl Timeline {
-    /// `pieces` are in order and do not overlap; `maintenance` may.
+    /// `segments` must be in order and must not overlap. The maintenance times in `planned` may
+    /// overlap.
     pub(super) fn new(pieces: Vec<Piece>, mut planned: Vec<Range<u64>>, now_ms: u64) -> Self {
         planned.sort_unstable_by_key(|time| time.start);
         let mut maintenance: Vec<Range<u64>> = Vec::new();
@@ -66,7 +68,7 @@ impl Timeline {
         self.in_bars(period, period.start_ms(self.now_ms), period.length_ms() / period.bars())
     }
 
-    /// The uptime since its first result, in as many bars as a month has.
+    /// The uptime since the first result, in as many bars as a month has.
     pub(crate) fn uptime_since_first(&self) -> Option<PeriodUptime> {
         let period = Period::Month;
         let step_ms = (self.now_ms.saturating_sub(self.first_ms?) / period.bars()).max(1);
@@ -96,26 +98,27 @@ impl Timeline {
         times.maintenance_ms = planned.map(overlap).sum();
         let known_ms = times.up_ms + times.down_ms;
         times.unknown_ms = time.end - time.start - known_ms - times.maintenance_ms;
-        // Whole numbers round down, so any downtime keeps it below 100.
+        // Integer division rounds down, so any downtime keeps the percentage below 100.
         let thousandths = (times.up_ms * 100_000).checked_div(known_ms);
         times.percent = thousandths.map(|thousandths| thousandths as f64 / 1_000.0);
         times
     }
 
-    /// Whether it was down when it was last known, with no maintenance since.
+    /// Whether the last known state is down, with no maintenance since.
     fn was_last_down(&self) -> bool {
         let last = self.pieces.last().filter(|piece| piece.failure.is_some());
         last.is_some_and(|piece| self.times(piece.time.end..self.now_ms).maintenance_ms == 0)
     }
 
-    /// The start and end of the outages that were down for `hold_ms` or had an alert, the newest first.
-    /// `is_alerting`: an outage that lasts has an alert.
+    /// The start and end of each outage that lasted `hold_ms` or had an alert, the newest first.
+    /// `is_alerting` means that the ongoing outage has an alert.
     pub(crate) fn incidents(&self, hold_ms: u64, is_alerting: bool) -> Vec<(u64, Option<u64>)> {
         let incident = |(at, Outage { from_ms, until_ms, .. })| {
             let time = from_ms..until_ms.unwrap_or(self.now_ms);
             let had_alert = (is_alerting && until_ms.is_none())
                 || self.alerted.iter().any(|it| it.start < time.end && time.start < it.end);
-            // Visitors would read an end as a recovery.
+            // An outage that turned unknown is left open, because visitors would read an end as a
+            // recovery.
             let until_ms = until_ms.filter(|_| at > 0 || !self.was_last_down());
             (had_alert || self.times(time).down_ms >= hold_ms).then_some((from_ms, until_ms))
         };
@@ -123,11 +126,12 @@ impl Timeline {
         outages.filter_map(incident).take(OUTAGES_OF_REPORT).collect()
     }
 
-    /// The outages in `period`, the newest first. One that began earlier is cut at its start.
+    /// The outages in `period`, the newest first. An outage that began earlier is clipped to the
+    /// period.
     pub(crate) fn outages(&self, period: Period) -> Vec<Outage> {
         let start_ms = period.start_ms(self.now_ms);
         let mut outages: Vec<Outage> = Vec::new();
-        // The end of the last piece, if that was down.
+        // The end of the previous segment, if that was down.
         let mut down_until_ms = None;
         for Piece { time, failure } in self.pieces.iter().filter(|it| it.time.end > start_ms) {
             let before_ms =

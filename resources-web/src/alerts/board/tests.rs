@@ -106,7 +106,7 @@ fn an_alert_may_lack_its_raised_or_its_cleared_message() {
     board.apply(event(raised("c", "web", 30)), 30);
     assert_eq!(ids(&board), ["c"]);
     assert_eq!(board.entry("b").unwrap().cleared_ms, Some(30));
-    // Another resource of the host is another condition.
+    // An alert about the whole host is a separate condition.
     board.apply(event(Alert { resource: None, ..raised("d", "web", 40) }), 40);
     assert_eq!(ids(&board), ["d", "c"]);
 }
@@ -125,7 +125,7 @@ fn a_newer_alert_ends_the_one_it_supersedes() {
             let resource = resource.map(Into::into);
             Alert { kind, resource, ..raised(id, "web", since_ms) }
         };
-        // Beside them and of other places: another resource, host and kind.
+        // Alerts with another resource, host or kind are not affected.
         board.apply(event(Alert { resource: Some("swap".into()), ..of("x", kind, 1) }), 1);
         board.apply(event(Alert { host: host("db"), ..of("y", kind, 2) }), 2);
         board.apply(event(of("z", AlertKind::Clock, 3)), 3);
@@ -137,7 +137,7 @@ fn a_newer_alert_ends_the_one_it_supersedes() {
         assert_eq!((update.changed.len(), update.cleared), (1, vec!["a".into()]));
         let ended: Vec<_> = board.unwritten_cleared().map(|entry| &*entry.id).collect();
         assert_eq!(ended, ["a"]);
-        // A repeat by its old observer does not raise it again.
+        // A reminder from the old observer does not raise the superseded alert again.
         let reminder = Alert { repeat: Some(1), ..of("a", kind, 10) };
         board.apply(event(reminder), 30);
         assert_eq!(ids(&board), ["b", "z", "y", "x"]);
@@ -153,7 +153,7 @@ fn the_latest_acknowledgement_counts_whatever_their_order() {
             let at_ms = if by == "Ada" { 11 } else { 12 };
             board.apply(acknowledged("a", "web", by, at_ms), 20);
         }
-        // Of another host: somebody's mistake.
+        // An acknowledgement that names another host is ignored.
         board.apply(acknowledged("a", "db", "Eve", 30), 30);
         let entry = board.entry("a").unwrap();
         assert_eq!(&*entry.acknowledged.as_ref().unwrap().by, "Grace");
@@ -171,12 +171,12 @@ fn a_silence_holds_for_its_time_and_may_be_ended_early() {
     board.tick(20);
     assert_eq!((board.snapshot(0).count, board.next_change_ms()), (0, Some(100)));
     assert_eq!(board.entry("a").unwrap().silenced_until_ms, Some(100));
-    // What is raised meanwhile is silenced, too; what is of another host is not.
+    // An alert that is raised meanwhile is silenced too, unless it is about another host.
     board.apply(event(Alert { resource: None, ..raised("b", "web", 30) }), 30);
     board.apply(event(raised("c", "db", 30)), 30);
     assert_eq!((board.snapshot(0).count, board.snapshot(0).total), (1, 3));
     board.apply(Event::Silence(silence("s", "web", 20, 50).into()), 40);
-    // The first message once more.
+    // A duplicate of the first message does not extend the silence.
     board.apply(Event::Silence(silence("s", "web", 20, 100).into()), 41);
     assert_eq!(board.running_silences()[0].until_ms, 50);
     board.take_update(1, 41);
@@ -259,7 +259,7 @@ fn a_clock_years_ahead_does_no_lasting_harm() {
     board.tick(20);
     assert_eq!((board.snapshot(0).count, board.running_silences().len()), (0, 1));
     assert_eq!(board.next_change_ms(), Some(100));
-    // One that is new holds at once.
+    // A new silence takes effect at once.
     board.tick(wrong_ms);
     board.apply(event(raised("b", "db", 30)), 30);
     board.apply(Event::Silence(silence("t", "db", 30, 100).into()), 30);
@@ -313,7 +313,7 @@ fn alerts_of_one_host_are_paged_without_reading_those_of_others() {
     let mut board = Board::default();
     for number in 0..20_u64 {
         let on = if number.is_multiple_of(2) { "web" } else { "db" };
-        // Two of a host begin at once.
+        // Two alerts of each host begin at the same time.
         let alert = raised(&format!("{number:02}"), on, number / 4);
         let resource = Some(format!("disk:/{number}").into());
         board.apply(event(Alert { resource, ..alert }), 100);
@@ -331,12 +331,12 @@ fn alerts_of_one_host_are_paged_without_reading_those_of_others() {
         found.extend(page);
     }
     assert_eq!(found, expected);
-    // What is not of the host is not even looked at.
+    // The query does not use the index of all alerts.
     board.overview = Overview::default();
     assert_eq!(board.active_after(None, &filter, usize::MAX), expected);
 }
 
-/// One step of a story: of few hosts, ids and times, so that they meet.
+/// One step of a random scenario. There are few hosts, ids and times, so that steps interact.
 #[derive(Debug, Clone)]
 #[expect(clippy::large_enum_variant, reason = "few steps exist at a time")]
 enum Step {
@@ -347,7 +347,7 @@ enum Step {
 }
 
 fn steps() -> impl Strategy<Value = Vec<Step>> {
-    // An episode has one host, as its id says.
+    // Each alert id always has the same host.
     let host_of = |number: u64| if number.is_multiple_of(2) { "web" } else { "db" };
     let alert = (0..6_u64, any::<bool>(), prop::option::of(1..3_u64), 0..50_u64).prop_map(
         move |(number, is_raised, repeat, time)| {
@@ -380,10 +380,10 @@ fn steps() -> impl Strategy<Value = Vec<Step>> {
     prop::collection::vec(step, 0..60)
 }
 
-/// Of each active alert who acknowledged it, and until when it is silenced.
+/// For each active alert, who acknowledged it and until when it is silenced.
 type Entries = BTreeMap<Box<str>, (Option<Box<str>>, Option<u64>)>;
 
-/// What follows from all events and the time, found the long way.
+/// Computes the expected state from all events and the time, in the simplest way.
 fn model(events: &[Event], now_ms: u64) -> Entries {
     let mut active: BTreeMap<Box<str>, Alert> = BTreeMap::new();
     let mut over: Vec<Box<str>> = Vec::new();
@@ -438,8 +438,8 @@ fn known(entries: &[AlertEntry]) -> Entries {
 }
 
 proptest! {
-    /// The board knows what follows from the events. A page that received its updates, and one
-    /// that comes late, and a board that reads on from what was written, know the same.
+    /// The board matches the model. So do a dashboard that received its updates, a dashboard that
+    /// connects late, and a board that is restored from the written rows.
     #[test]
     fn board_pages_and_database_agree_whatever_is_received(steps in steps()) {
         let mut board = Board::default();

@@ -1,4 +1,4 @@
-//! The limits of a host are those of its tracker's newest sample.
+//! Tests that a host shows the unreadable sources of its tracker's newest sample.
 
 use super::*;
 

@@ -1,4 +1,4 @@
-//! Samples that arrive late, or are replayed after a start.
+//! Tests samples that arrive late, or are replayed after startup.
 
 use super::*;
 use crate::protocol::POINTS_KEPT;
@@ -42,7 +42,7 @@ fn replayed_analyses_restore_labels_system_and_thresholds() {
     assert_eq!(fleet.changes()["hosts"][0][1]["labels"], json!({"role": "old"}));
     assert_eq!(fleet.replay(with_facts(340, "web"), 340_000), LATE);
     assert_eq!(fleet.changes()["hosts"][0][1]["labels"], json!({"role": "web"}));
-    // A page that shows the host is sent them without waiting for the next sample.
+    // A dashboard that shows the host gets the facts without waiting for the next sample.
     let (revision, detail) = fleet.detail("a", 0).unwrap();
     assert_ne!(revision, before);
     assert_eq!(detail.system.unwrap().os.as_deref(), Some("web"));

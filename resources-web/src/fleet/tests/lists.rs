@@ -35,7 +35,7 @@ impl Fleet {
         self.receive_field("a", (at_ms, at_ms), "lists", json!([list]));
     }
 
-    /// The lists of `host` as a page gets them.
+    /// The lists of `host` as the dashboard gets them.
     fn shown(&self, host: &str) -> String {
         let mut lines = Vec::new();
         for held in self.current(host).unwrap().lists.iter().map(Held::message) {

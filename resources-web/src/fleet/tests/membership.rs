@@ -1,4 +1,4 @@
-//! Hosts that join and leave, and the indices that stand for them.
+//! Tests hosts that join and leave the fleet, and the reuse of their indices.
 
 use super::*;
 
@@ -36,7 +36,8 @@ fn a_host_of_history_replaces_nothing_newer() {
     fleet.receive(analysis("alive", 9_000, 1.0), 9_000);
     assert!(!restore(&mut fleet, analysis("alive", 8_000, 2.0)));
     assert!(restore(&mut fleet, analysis("dead", 1_000, 3.0)));
-    // Found later, when history has read what was published while the server was away.
+    // A newer analysis is found later, once history has read what was published while the server
+    // was down.
     assert!(restore(&mut fleet, analysis("dead", 5_000, 4.0)));
     assert!(!restore(&mut fleet, analysis("dead", 5_000, 4.0)));
     let [alive, dead] = [0_usize, 1].map(|host| hosts(&fleet)[host].clone());
@@ -58,7 +59,7 @@ fn a_removed_host_returns_only_with_a_newer_sample() {
     assert_eq!(fleet.replay(analysis("a", 2_000, 0.0), 2_000), Applied::Removed);
     assert!(!fleet.has_changes());
     assert_eq!(fleet.receive(analysis("a", 2_001, 0.0), 3_000), Applied::Newest);
-    // Read again, or after newer samples.
+    // The same removal has no effect when it is read again, or after newer samples.
     assert!(!fleet.remove(&host, 2_000));
     assert_eq!(fleet.len(), 1);
 }

@@ -1,4 +1,4 @@
-//! Which sample of a host is the newest, in whatever order they arrive.
+//! Tests which sample of a host counts as the newest, in whatever order they arrive.
 
 use super::*;
 
@@ -67,7 +67,7 @@ fn a_backlog_is_counted_and_leaves_the_latest_alone() {
     assert_eq!(hosts(&fleet)[0].get("late_samples"), None);
     fleet.changes();
 
-    // As many as the small chart holds, and then some that are too old for anything.
+    // Enough samples to fill the sparkline, and then some that are too old to be kept at all.
     for sequence in (800..900).rev().chain(300..400) {
         assert_eq!(apply(&mut fleet, sequence, 1_002_000).0, LATE);
     }

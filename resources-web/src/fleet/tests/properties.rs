@@ -1,4 +1,4 @@
-//! Properties that hold for any analyses in any order.
+//! Tests properties of the fleet that hold for any analyses in any order.
 
 use std::collections::BTreeSet;
 
@@ -12,8 +12,8 @@ proptest! {
     // Each case has up to 7,200 samples, and only two parameters.
     #![proptest_config(ProptestConfig::with_cases(48))]
 
-    /// At any interval and in any order, the small chart of a host covers two minutes without a
-    /// gap and ends with the newest sample.
+    /// At any interval and in any order, a host's sparkline covers two minutes without a gap, and
+    /// ends with the newest sample.
     #[test]
     fn points_cover_two_minutes_of_a_host_that_samples_often(
         interval_ms in 50_u64..1_000,
@@ -44,7 +44,7 @@ proptest! {
 }
 
 proptest! {
-    /// Three runs of one host, one after the other, as a tracker makes them that restarts.
+    /// The samples come from three consecutive runs of one host, as after restarts of its tracker.
     #[test]
     fn any_order_of_any_subset_gives_the_newest_state_and_sorted_unique_points(
         picks in prop::collection::vec((0_u64..3, 0_u64..150), 1..400),
@@ -62,7 +62,7 @@ proptest! {
         prop_assert_eq!(fleet.named("a").unwrap().point_times(), last);
     }
 
-    /// Wherever the snapshot is made and the batches fall.
+    /// This holds wherever the snapshot is taken and the batches end.
     #[test]
     fn a_snapshot_and_the_changes_after_it_give_the_whole_state(
         steps in prop::collection::vec(step(), 1..60),
@@ -100,8 +100,7 @@ proptest! {
         }
     }
 
-    /// A page is sent every point once: when it begins to show the host, or with the changes after
-    /// that.
+    /// A dashboard gets every point once: when it begins to show the host, or with later changes.
     #[test]
     fn every_point_is_sent_once(
         steps in prop::collection::vec((0_u64..300, any::<bool>()), 1..80),
@@ -146,12 +145,12 @@ fn times(series: &Series) -> Vec<u64> {
 #[derive(Debug, Clone)]
 enum Step {
     Receive(Value),
-    /// Hosts that were silent for so long.
+    /// Forgets the hosts that sent nothing for this long.
     Forget(u64),
     Send,
 }
 
-/// Analyses of six hosts for a fleet of four, each figure present or absent.
+/// Analyses of six hosts for a fleet of four, with each metric present or absent.
 fn step() -> impl Strategy<Value = Step> {
     let level = || prop::sample::select(vec!["LOW", "MEDIUM", "HIGH"]);
     let figures = (
@@ -204,7 +203,7 @@ fn step() -> impl Strategy<Value = Step> {
     prop_oneof![8 => receive, 1 => (0_u64..400_000).prop_map(Step::Forget), 3 => Just(Step::Send)]
 }
 
-/// What a page is sent that connects now.
+/// The snapshot for a dashboard that connects now.
 fn snapshot(fleet: &Fleet, number: u64, server_time_ms: u64) -> String {
     let (hosts, rows) = fleet.snapshot(server_time_ms);
     let message = Message::<Analysis>::Snapshot(Snapshot {
@@ -225,7 +224,7 @@ fn snapshot(fleet: &Fleet, number: u64, server_time_ms: u64) -> String {
     serde_json::to_string(&message).unwrap()
 }
 
-/// Whether a page with all messages shows the state of the fleet.
+/// Checks that a dashboard with all messages shows the state of the fleet.
 fn same(view: &View, fleet: &Fleet) -> Result<(), TestCaseError> {
     prop_assert_eq!(view.hosts().len(), fleet.len());
     for (index, entry) in fleet.by_name() {

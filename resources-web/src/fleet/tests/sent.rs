@@ -1,4 +1,4 @@
-//! What browsers are sent.
+//! Tests which messages browsers are sent.
 
 use super::*;
 
@@ -50,7 +50,8 @@ fn info_is_sent_first_and_when_it_changes() {
     });
     assert_eq!(fleet.changes()["hosts"], json!([[0, info]]));
 
-    // Nothing of it changes, and the facts come only once a minute.
+    // The info does not change, although the next sample lacks the facts, which come only once a
+    // minute.
     for name in ["system", "labels", "thresholds", "dropped"] {
         body.as_object_mut().unwrap().remove(name);
     }
@@ -77,7 +78,7 @@ fn info_is_sent_first_and_when_it_changes() {
     info.as_object_mut().unwrap().remove("labels");
     assert_eq!(fleet.changes()["hosts"], json!([[0, info]]));
 
-    // The CPU alone.
+    // Now only the CPU is HIGH.
     body["timestamp_ms"] = json!(201_000);
     body["resources"][1]["level"] = json!("LOW");
     receive(&mut fleet, &body);
@@ -138,8 +139,8 @@ fn totals_and_intervals_of_0_are_left_out() {
     assert_eq!((host.get("memory"), host.get("interval_ms")), (None, None));
 }
 
-/// Batches of 1,000 out of 10,000 hosts at one sample a second, with figures that move like those
-/// of `resources simulate`.
+/// Sends batches of 1,000 out of 10,000 hosts at one sample a second, with values that move like
+/// those of `resources simulate`.
 #[test]
 fn an_update_of_a_host_takes_at_most_60_bytes() {
     const HOSTS: usize = 10_000;

@@ -1,4 +1,4 @@
-//! Two machines under one name.
+//! Tests two hosts that send under one name.
 
 use super::*;
 

@@ -1,9 +1,9 @@
-//! A level that nothing was measured for is absent, not LOW.
+//! Tests that a level for which nothing was measured is absent, not LOW.
 
 use super::*;
 use crate::protocol::Field;
 
-/// The levels of host and CPU in the list of hosts; a row must have the same.
+/// The levels of host and CPU in the list of hosts. It asserts that the row agrees.
 fn levels(more: Value) -> Value {
     let Value::Object(mut body) = more else { panic!("no object") };
     body.insert("cpu_result".into(), "LOW".into());

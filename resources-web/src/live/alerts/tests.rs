@@ -28,7 +28,7 @@ fn alert(number: u64, state: AlertState) -> Event {
     Event::Alert(alert.into())
 }
 
-/// A page that reads a snapshot, and then the journal.
+/// A dashboard that reads a snapshot, and then the journal.
 struct Page {
     view: View,
     cursor: u64,
@@ -36,7 +36,7 @@ struct Page {
 
 impl Page {
     fn join(live: &Live) -> Self {
-        // A shared one would have fewer alerts.
+        // Drop the cached snapshot, which would have fewer alerts.
         live.state().snapshot = None;
         let opening = live.snapshot();
         let mut view = View::default();
@@ -72,7 +72,7 @@ fn steps() -> impl Strategy<Value = Vec<Step>> {
 }
 
 proptest! {
-    /// Whenever a page connects, between any changes and messages.
+    /// This holds whenever a dashboard connects, between any changes and messages.
     #[test]
     fn every_page_ends_with_all_active_alerts(steps in steps()) {
         let live = live();

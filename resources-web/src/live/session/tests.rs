@@ -1,4 +1,4 @@
-//! Sessions over a socket of channels, under paused time: no wait is real.
+//! Tests sessions over a socket made of channels, with paused time, so that no wait is real.
 
 mod on_screen;
 mod slow_browser;
@@ -15,7 +15,7 @@ use tokio_util::sync::PollSender;
 
 use super::*;
 
-/// The server's end. It takes one message more than the browser has read.
+/// The server's end of the socket. It accepts one message more than the browser has read.
 struct Socket {
     to_browser: PollSender<Message>,
     from_browser: mpsc::Receiver<Message>,
@@ -75,7 +75,7 @@ fn connect_to(live: Arc<Live>, resume: Option<Resume>) -> Browser {
 }
 
 impl Browser {
-    /// Reads the snapshot and the alerts behind it; returns the snapshot.
+    /// Reads the snapshot and the alerts that follow it, and returns the snapshot.
     async fn snapshot(&mut self) -> Value {
         let snapshot = self.next().await;
         let Some(Message::Text(alerts)) = self.from_server.recv().await else {
@@ -110,7 +110,7 @@ impl Browser {
     /// Sends a look, and waits until the session may read another.
     async fn look(&self, rows: &[u32], detail: &[&str]) {
         self.send_look(rows, detail).await;
-        // There is room for another message once it was read.
+        // The channel has capacity again once the session has read the look.
         drop(self.to_server.reserve().await.unwrap());
         sleep(Duration::from_millis(200)).await;
     }

@@ -1,10 +1,10 @@
-//! Messages with several samples.
+//! Tests messages that carry several samples.
 
 use resources_core::contract::Earlier;
 
 use super::*;
 
-/// The sample of one second, of a host that sends every five.
+/// The sample of one second, from a host that sends every five seconds.
 fn sample(second: u64) -> Value {
     json!({
         "host": "a", "run": "r", "sequence": second, "timestamp_ms": second * 1_000,

@@ -1,4 +1,4 @@
-//! What browsers know in the end, whatever happens on the way.
+//! Tests that every browser ends with the right state, whatever happens on the way.
 
 use proptest::prelude::*;
 
@@ -10,12 +10,12 @@ use crate::client::View;
 enum Step {
     /// A sample of this host arrives.
     Receive(u8, u64),
-    /// Hosts that were silent for this long are forgotten.
+    /// Hosts that sent nothing for this long are forgotten.
     Forget(u64),
     Push,
     /// The browser reads this many messages, or a snapshot when the next message is lost.
     Read(usize),
-    /// It connects again and asks to continue.
+    /// The browser reconnects and asks to resume.
     Reconnect,
 }
 
@@ -57,7 +57,7 @@ impl Reader {
 }
 
 proptest! {
-    /// However a browser is delayed, skips messages, or leaves and resumes.
+    /// This holds however a browser is delayed, skips messages, or leaves and resumes.
     #[test]
     fn every_browser_ends_with_the_state_that_a_new_one_is_sent(
         steps in prop::collection::vec(step(), 1..120),

@@ -19,7 +19,7 @@ fn watched() -> (Arc<Arrivals>, watch::Receiver<Pipeline>, JoinHandle<()>) {
 async fn until(pipeline: &mut watch::Receiver<Pipeline>, state: PipelineState) -> Duration {
     let begun = Instant::now();
     let reached = pipeline.wait_for(|now| now.state == state);
-    // A paused clock runs on by itself, without an end.
+    // A paused clock advances by itself, so without a timeout this could wait forever.
     timeout(Duration::from_secs(600), reached).await.unwrap().unwrap();
     begun.elapsed()
 }
@@ -58,7 +58,7 @@ async fn the_queue_of_a_real_broker_shows_whether_analyzers_are_away() {
     let url = tokio::task::spawn_blocking(shared_broker).await.unwrap();
     let exchange = unique_exchange();
     let bus = open_bus(url, &exchange);
-    // As the dashboard does: a bus without any link is not up.
+    // Subscribe as the web server does, because a bus without any link is not up.
     let _analyses = bus.subscribe(Source::Analyses(Start::Next), NonZeroU16::MIN);
     let tracker = open_bus(url, &exchange);
     let send = async |sequence| {
@@ -90,7 +90,7 @@ async fn the_queue_of_a_real_broker_shows_whether_analyzers_are_away() {
         measures.acknowledge_through(measure.receipt).await;
     }
     measures.flush().await;
-    // With an interval that lets a busy machine see it flow.
+    // The interval is long enough for a busy host to see the state `Flowing`.
     arrivals.note(1, Some(4000));
     shows("an analysis arrived", PipelineState::Flowing, None).await;
     shows("the queue is empty", PipelineState::Unknown, Some(0)).await;

@@ -1,4 +1,4 @@
-//! What the lists of places vouch for.
+//! Tests which times the lists of check locations cover.
 
 use super::*;
 
@@ -36,7 +36,7 @@ fn targets_that_fail_together_are_down_unless_another_location_reaches_them() {
     assert_eq!(stored.check("a"), (45, 75, "25-100 timed out @p".into()));
     stored.write([listing("q", 120, &[("b", "ok", 0)])]);
     assert_eq!(stored.check("b"), (120, 0, String::new()));
-    // As an earlier version stored it.
+    // Store the span as an earlier version did.
     stored.connect().execute("UPDATE check_span SET cause = NULL WHERE name = ''", []).unwrap();
     assert_eq!(stored.check("a"), (45, 0, String::new()));
 }

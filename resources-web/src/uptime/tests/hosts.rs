@@ -1,4 +1,4 @@
-//! Which gaps of a host are down.
+//! Tests which gaps in a host's samples count as down.
 
 use super::*;
 

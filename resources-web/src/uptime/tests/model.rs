@@ -1,4 +1,4 @@
-//! Random lives of three places against a model that decides each second by itself.
+//! Tests random histories of three locations against a model that evaluates each second separately.
 
 use fastrand::Rng;
 use resources_core::checks::{Verdict, Vote, agree};

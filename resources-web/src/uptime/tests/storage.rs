@@ -1,4 +1,4 @@
-//! Uptime follows a host that is renamed or removed.
+//! Tests that uptime follows a host that is renamed or removed.
 
 use super::*;
 

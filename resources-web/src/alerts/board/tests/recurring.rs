@@ -1,4 +1,4 @@
-//! Alerts that stay open between episodes, and alerts that get worse.
+//! Tests alerts that stay open between episodes, and alerts that get worse.
 
 use resources_history::History;
 use resources_history::alerts::{Store, absences, read_begun, read_entry, read_episodes};

@@ -1,4 +1,4 @@
-//! What a page is sent because of the hosts that it shows.
+//! Tests the messages that a dashboard gets about the hosts that it shows.
 
 use super::*;
 use crate::protocol::POINTS_KEPT;
@@ -77,7 +77,7 @@ async fn a_browser_that_never_catches_up_is_sent_its_details_once_a_second() {
     let mut answers = Vec::new();
     let mut timestamp_ms = 20;
     while looked_at.elapsed() < Duration::from_secs(10) {
-        // It reads one message while two more are appended.
+        // The browser reads one message while two more are appended.
         browser.change(timestamp_ms);
         browser.change(timestamp_ms + 1);
         timestamp_ms += 2;

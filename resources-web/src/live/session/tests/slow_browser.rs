@@ -1,4 +1,4 @@
-//! Browsers that read more slowly than changes come, and browsers that resume.
+//! Tests browsers that read more slowly than changes arrive, and browsers that resume.
 
 use super::*;
 
@@ -6,7 +6,7 @@ use super::*;
 async fn a_browser_that_reads_nothing_is_disconnected_after_ten_seconds() {
     let browser = connect();
     tokio::task::yield_now().await;
-    // The channel has room for the snapshot and one batch.
+    // The channel holds the snapshot and one batch.
     let started = Instant::now();
     for timestamp_ms in 1..10 {
         browser.change(timestamp_ms);
@@ -20,7 +20,7 @@ async fn a_browser_that_fell_behind_gets_a_snapshot_at_most_once_a_second() {
     let mut browser = connect();
     assert_eq!(browser.next().await["type"], "snapshot");
     let synced = Instant::now();
-    // More than the journal keeps, while the session cannot run.
+    // Send more than the journal keeps, while the session cannot run.
     for timestamp_ms in 1..3_000 {
         browser.change(timestamp_ms);
     }
