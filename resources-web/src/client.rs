@@ -102,25 +102,21 @@ impl View {
     }
 
     /// The value of the parameter `resume` with which a dashboard reconnects.
-    #[must_use]
     pub fn resume(&self) -> String {
         format!("{}.{}", self.session, self.number)
     }
 
     /// The number of the last message.
-    #[must_use]
     pub const fn number(&self) -> u64 {
         self.number
     }
 
     /// Every host by its index.
-    #[must_use]
     pub const fn hosts(&self) -> &BTreeMap<u32, Host> {
         &self.hosts
     }
 
     /// The host called `name`, and its index.
-    #[must_use]
     pub fn host(&self, name: &str) -> Option<(u32, &Host)> {
         let mut hosts = self.hosts.iter();
         hosts.find_map(|(index, host)| (host.info.host.as_str() == name).then_some((*index, host)))
@@ -128,7 +124,6 @@ impl View {
 
     /// The active alerts, newest first, how many there are, and how many each host has, sorted by
     /// name.
-    #[must_use]
     pub const fn alerts(&self) -> &Alerts {
         &self.alerts
     }
@@ -229,7 +224,6 @@ impl View {
 
 /// The metrics of a host after applying `row` from a message sent at `server_time_ms`.
 /// `interval_ms` comes from the host's `Info`, and `before` is `None` for its first row.
-#[must_use]
 pub fn apply_row(
     before: Option<Figures>,
     row: &Row,

@@ -92,7 +92,6 @@ pub mod fuzz {
 
     /// The client of a request with these headers, and whether it used HTTPS. Proxies are in
     /// 10.0.0.0/8. `None` when HTTP does not allow one of the headers.
-    #[must_use]
     pub fn proxy_headers(lines: &[(&str, &[u8])]) -> Option<(IpAddr, bool)> {
         let mut headers = HeaderMap::new();
         for &(name, value) in lines {

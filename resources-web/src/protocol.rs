@@ -189,7 +189,6 @@ pub enum Message<A = Analysis> {
 
 impl<A> Message<A> {
     /// When it was sent, by the server's clock.
-    #[must_use]
     pub const fn server_time_ms(&self) -> u64 {
         match self {
             Self::Snapshot(snapshot) => snapshot.server_time_ms,

@@ -139,7 +139,6 @@ struct Stored {
 
 impl History {
     /// A history that is turned off.
-    #[must_use]
     pub fn off() -> Self {
         Self { state: watch::channel(HistoryState::Off).1, stored: None }
     }
@@ -185,13 +184,11 @@ impl History {
     }
 
     /// Watches whether history is being written.
-    #[must_use]
     pub fn state(&self) -> watch::Receiver<HistoryState> {
         self.state.clone()
     }
 
     /// The reader of the database; `None` when history is off.
-    #[must_use]
     pub fn reader(&self) -> Option<&Reader> {
         self.stored.as_ref().map(|stored| &stored.reader)
     }
@@ -202,7 +199,6 @@ impl History {
 
     /// How long each tier is kept: as configured, or less if the disk or memory was full. `None`
     /// when history is off.
-    #[must_use]
     pub fn retention(&self) -> Option<Retention> {
         self.progress().map(|progress| progress.cuts.limit(progress.retention, now_ms()))
     }
@@ -217,7 +213,6 @@ impl History {
 
     /// How far history is behind: while samples wait to be written, the age of the newest readable
     /// sample, and otherwise 0. `None` when history is off, or has written nothing since startup.
-    #[must_use]
     pub fn behind_ms(&self, now_ms: u64) -> Option<u64> {
         match self.progress()? {
             Progress { is_waiting: false, .. } => Some(0),

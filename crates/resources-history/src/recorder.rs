@@ -203,7 +203,6 @@ impl Recorder {
     }
 
     /// The last message of the stream that is in the database.
-    #[must_use]
     pub const fn position(&self) -> Option<Position> {
         self.position
     }
@@ -214,7 +213,6 @@ impl Recorder {
     }
 
     /// Whether messages wait to be committed.
-    #[must_use]
     pub const fn has_batch(&self) -> bool {
         self.batch.messages > 0 || self.removal.is_some()
     }
@@ -229,7 +227,6 @@ impl Recorder {
     }
 
     /// Whether the batch must be committed before the next message is received.
-    #[must_use]
     pub const fn is_full(&self) -> bool {
         self.has_batch()
             && (self.batch.messages >= MAX_MESSAGES
@@ -240,7 +237,6 @@ impl Recorder {
 
     /// The time of the newest sample or removal in the batch. A sample's time is by its host's
     /// clock, capped at ours.
-    #[must_use]
     pub fn newest_ms(&self) -> Option<u64> {
         self.batch.newest_ms.max(self.removal.as_ref().map(|removal| removal.until_ms))
     }

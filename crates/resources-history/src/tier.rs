@@ -30,7 +30,6 @@ impl Tier {
     pub const ALL: [Self; 4] = [Self::Raw, Self::TenSeconds, Self::Minute, Self::Hour];
 
     /// Width of a bucket.
-    #[must_use]
     pub const fn width_ms(self) -> u64 {
         match self {
             Self::Raw => 100,
@@ -41,14 +40,12 @@ impl Tier {
     }
 
     /// Start of the bucket that holds `time_ms`.
-    #[must_use]
     pub const fn bucket_ms(self, time_ms: u64) -> u64 {
         time_ms - time_ms % self.width_ms()
     }
 
     /// The time that one block covers, which is part of the file format. A longer block needs less
     /// space per value, but takes longer to rewrite each hour, and expires later.
-    #[must_use]
     pub const fn span_s(self) -> u64 {
         match self {
             Self::Raw => HOUR_S,
@@ -59,7 +56,6 @@ impl Tier {
     }
 
     /// The tier's name in the API and in flags.
-    #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
             Self::Raw => "raw",
@@ -92,13 +88,11 @@ impl Retention {
     };
 
     /// How long the buckets of `tier` are kept.
-    #[must_use]
     pub const fn of(&self, tier: Tier) -> Duration {
         self.0[tier as usize]
     }
 
     /// Start of the oldest bucket of `tier` that is kept, in seconds since the Unix epoch.
-    #[must_use]
     pub const fn oldest_s(&self, tier: Tier, now_ms: u64) -> u64 {
         tier.bucket_ms((now_ms / 1_000).saturating_sub(self.of(tier).as_secs()) * 1_000) / 1_000
     }

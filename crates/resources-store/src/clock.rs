@@ -24,7 +24,6 @@ pub struct SteadyClock {
 
 impl SteadyClock {
     /// A clock that agrees with the system clock at `now_ms`.
-    #[must_use]
     pub const fn at(now_ms: u64) -> Self {
         Self { steady_ms: now_ms, read_ms: now_ms }
     }
@@ -43,7 +42,6 @@ impl SteadyClock {
     }
 
     /// `time_ms`, or the steady time if that is earlier.
-    #[must_use]
     pub fn limit(&self, time_ms: u64) -> u64 {
         if self.steady_ms == 0 { time_ms } else { time_ms.min(self.steady_ms) }
     }

@@ -84,7 +84,6 @@ pub struct CommitRequests {
 
 impl CommitRequests {
     /// Watches the lock file of an open database. An in-memory database gets no requests.
-    #[must_use]
     pub fn watch(database: Option<&Path>) -> Self {
         let changed = Arc::new(Notify::new());
         let watched = database.map(lock_path).and_then(|lock| {

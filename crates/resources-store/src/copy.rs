@@ -16,7 +16,6 @@ const BUSY_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// Whether the file begins with SQLite's header. No connection of this process may have the file
 /// open, because closing the file would release that connection's locks.
-#[must_use]
 pub fn is_database(path: &Path) -> bool {
     let mut head = [0; MAGIC.len()];
     File::open(path).and_then(|mut file| file.read_exact(&mut head)).is_ok() && head == MAGIC

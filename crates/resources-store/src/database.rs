@@ -133,20 +133,17 @@ impl Database {
     }
 
     /// Whether the data is lost when this process ends.
-    #[must_use]
     pub const fn is_in_memory(&self) -> bool {
         matches!(self.location, Location::Memory)
     }
 
     /// Turns an error from reading the stored data into an [`OpenError`] that names this database.
     /// A value that cannot be decoded counts as damage.
-    #[must_use]
     pub fn read_error(&self, source: rusqlite::Error) -> OpenError {
         OpenError::of(self.location.clone(), source)
     }
 
     /// The database's file; `None` for an in-memory database.
-    #[must_use]
     pub fn file(&self) -> Option<&Path> {
         (!self.is_in_memory()).then_some(&self.path)
     }
@@ -165,7 +162,6 @@ impl Database {
 
     /// The message about [recorded](Self::record_damage) damage, which names the file and the
     /// remedy.
-    #[must_use]
     pub fn damage(&self) -> Option<&str> {
         self.damage.get().map(String::as_str)
     }

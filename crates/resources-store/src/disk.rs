@@ -12,7 +12,6 @@ const GB: u64 = 1_000 * MB;
 
 /// The free bytes below which the broker of `bus` stops accepting messages, as our installations
 /// configure it.
-#[must_use]
 pub fn broker_limit(bus: &Bus) -> u64 {
     let protocol = bus.inspectable().and_then(|config| config.url.protocol());
     if protocol == Some(Protocol::Amqp) { GB } else { 0 }
@@ -20,7 +19,6 @@ pub fn broker_limit(bus: &Bus) -> u64 {
 
 /// Whether `error` occurred because the disk of `path` is full. SQLite reports other error codes
 /// when it cannot create or map a file, so the disk is examined for those.
-#[must_use]
 pub fn lacks_room(error: &rusqlite::Error, path: &Path) -> bool {
     match error.sqlite_error_code() {
         Some(ErrorCode::DiskFull) => true,
@@ -45,7 +43,6 @@ pub struct Disk {
 impl Disk {
     /// The disk on which `path` is, or would be created; `None` when the system reports no size.
     #[cfg(unix)]
-    #[must_use]
     pub fn of(path: &Path, broker_limit: u64) -> Option<Self> {
         let path = std::path::absolute(path).ok()?;
         let found = path.ancestors().find_map(|path| rustix::fs::statvfs(path).ok())?;
@@ -60,32 +57,27 @@ impl Disk {
 
     /// Always `None`: free space is measured only on Unix.
     #[cfg(not(unix))]
-    #[must_use]
     pub fn of(_path: &Path, _broker_limit: u64) -> Option<Self> {
         None
     }
 
     /// The operator is warned while fewer bytes are free.
-    #[must_use]
     pub fn low_bytes(&self) -> u64 {
         self.broker_limit + GB.min(self.total_bytes / 5)
     }
 
     /// History is evicted while fewer bytes are free. That happens after the warning and, on a disk
     /// of a usual size, before the broker blocks publishers.
-    #[must_use]
     pub fn scarce_bytes(&self) -> u64 {
         (self.broker_limit + 250 * MB).min(self.total_bytes / 8)
     }
 
     /// Whether the operator should be warned.
-    #[must_use]
     pub fn is_low(&self) -> bool {
         self.free_bytes < self.low_bytes()
     }
 
     /// Whether writes fail, or are about to.
-    #[must_use]
     pub fn is_full(&self) -> bool {
         self.free_bytes < (20 * MB).min(self.total_bytes / 16)
     }

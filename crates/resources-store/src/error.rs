@@ -10,7 +10,6 @@ use rusqlite::ErrorCode;
 use crate::{Location, lacks_room};
 
 /// Whether SQLite found that a file is damaged.
-#[must_use]
 pub fn is_damage(error: &rusqlite::Error) -> bool {
     matches!(error.sqlite_error_code(), Some(ErrorCode::DatabaseCorrupt | ErrorCode::NotADatabase))
 }

@@ -4,14 +4,12 @@ use resources_core::bus::Position;
 
 /// Whether the broker lost the stream and created it again between the `last` message and the
 /// message at `offset`.
-#[must_use]
 pub fn is_new_stream(last: Option<Position>, offset: Option<u64>) -> bool {
     last.zip(offset).is_some_and(|(last, offset)| offset <= last.offset)
 }
 
 /// The columns `offset` and `fingerprint` of a position. SQLite has only signed integers, so the
 /// bits of both are stored as signed numbers.
-#[must_use]
 pub fn position_to_columns(position: Option<Position>) -> (Option<i64>, Option<i64>) {
     (
         position.map(|position| position.offset.cast_signed()),
@@ -20,7 +18,6 @@ pub fn position_to_columns(position: Option<Position>) -> (Option<i64>, Option<i
 }
 
 /// The inverse of [`position_to_columns`].
-#[must_use]
 pub fn position_from_columns(
     (offset, fingerprint): (Option<i64>, Option<i64>),
 ) -> Option<Position> {

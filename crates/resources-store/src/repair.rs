@@ -51,7 +51,6 @@ pub struct Repaired {
 
 impl Kind {
     /// Whether the header of the file at `path` has the application id of this kind.
-    #[must_use]
     pub fn is_kind_of(&self, path: &Path) -> bool {
         let mut header = [0; 72];
         let read = File::open(path).and_then(|mut file| file.read_exact(&mut header));

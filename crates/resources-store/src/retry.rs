@@ -34,7 +34,6 @@ pub async fn retry<T>(
 
 /// How long to collect the next batch, given that writing the last one took `last_write`. The
 /// result leaves most of the time to other work.
-#[must_use]
 pub fn batch_time(last_write: Duration, bounds: &RangeInclusive<Duration>) -> Duration {
     (last_write * OPEN_PER_WRITE).clamp(*bounds.start(), *bounds.end())
 }

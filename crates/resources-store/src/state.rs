@@ -115,13 +115,11 @@ impl State {
     }
 
     /// The connection, for reading.
-    #[must_use]
     pub const fn connection(&self) -> &Connection {
         &self.connection
     }
 
     /// Why the state is in memory although it has a file.
-    #[must_use]
     pub const fn displaced(&self) -> Option<&Displaced> {
         self.displaced.as_ref()
     }

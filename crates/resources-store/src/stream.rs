@@ -40,7 +40,6 @@ pub struct StreamReader {
 
 impl StreamReader {
     /// Subscribes to `source`.
-    #[must_use]
     pub fn new(bus: &Bus, source: Source) -> Self {
         Self { subscription: bus.subscribe(source, PREFETCH) }
     }

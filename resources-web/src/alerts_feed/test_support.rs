@@ -44,7 +44,6 @@ impl SimulatedWeb {
     }
 
     /// Where it starts reading the stream of alerts, and the stream of analyses.
-    #[must_use]
     pub fn starts(&self) -> (Start, Start) {
         (self.feed.start, self.recorder.position().map_or(Start::First, Start::After))
     }
@@ -99,13 +98,11 @@ impl SimulatedWeb {
     }
 
     /// The open alerts that the dashboard and the API show.
-    #[must_use]
     pub fn active(&self) -> Vec<AlertEntry> {
         self.board.active_after(None, &Filter::default(), usize::MAX)
     }
 
     /// The past alerts in its database.
-    #[must_use]
     pub fn cleared(&self) -> Vec<AlertEntry> {
         let page = Page { filter: Filter::default(), after: None, limit: 1_000_000 };
         read_cleared(&self.connection, &page).expect("it reads")

@@ -102,7 +102,6 @@ pub struct Figures(pub(super) [i64; FIELDS]);
 
 impl Figures {
     /// Metrics with only the time of the sample and the time at which the server received it.
-    #[must_use]
     pub fn new(timestamp_ms: u64, received_ms: u64) -> Self {
         let mut figures = Self([ABSENT; FIELDS]);
         figures.set(Field::Timestamp, Some(signed(timestamp_ms)));
@@ -111,7 +110,6 @@ impl Figures {
     }
 
     /// The value of `field`; `None` when it is absent.
-    #[must_use]
     pub fn get(&self, field: Field) -> Option<i64> {
         let value = self.0[field as usize];
         (value != ABSENT).then_some(value)
@@ -123,13 +121,11 @@ impl Figures {
     }
 
     /// When the host sampled, by its own clock.
-    #[must_use]
     pub fn timestamp_ms(&self) -> u64 {
         self.0[Field::Timestamp as usize].unsigned_abs()
     }
 
     /// When the server received the sample. Readers of rows may see it up to 150 ms later.
-    #[must_use]
     pub fn received_ms(&self) -> u64 {
         self.0[Field::Received as usize].unsigned_abs()
     }

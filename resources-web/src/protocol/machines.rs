@@ -159,7 +159,6 @@ pub enum OfferStage {
 
 impl OfferStage {
     /// Whether the install command has not reached a final stage.
-    #[must_use]
     pub const fn is_open(self) -> bool {
         matches!(self, Self::Preparing | Self::Ready | Self::Fetched | Self::Starting)
     }

@@ -37,7 +37,6 @@ pub struct Row {
 
 impl Figures {
     /// The first row of a host, which has all its metrics.
-    #[must_use]
     pub fn row(&self, index: u32, server_time_ms: u64) -> Row {
         let mut row = Row { index, mask: 0, values: self.0 };
         for field in Field::ALL {
@@ -50,7 +49,6 @@ impl Figures {
     }
 
     /// A further row, which has the metrics that differ from those last `sent`.
-    #[must_use]
     pub fn row_since(
         &self,
         sent: &Self,
