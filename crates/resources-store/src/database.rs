@@ -56,32 +56,7 @@ impl Database {
                 let name = format!("file:/resources-{}-{number}?vfs=memdb", std::process::id());
                 (name.into(), None)
             }
-            Location::File(path) => {
-                if let Some(folder) = path.parent().filter(|folder| !folder.as_os_str().is_empty())
-                {
-                    std::fs::create_dir_all(folder)
-                        .map_err(|source| OpenError::Io { path: folder.to_owned(), source })?;
-                }
-                // Check the header before locking, so that no lock file is created beside a foreign
-                // file. If a lock file exists, the database is ours, but its header may be
-                // incomplete because another process is creating it.
-                if let Err(error) = check_header(path, format)
-                    && !lock_path(path).exists()
-                {
-                    return Err(error);
-                }
-                let lock = lock(path, format)?;
-                let has_content = check_header(path, format).map_err(|error| match error {
-                    OpenError::Foreign { reason: OpenError::NO_DATABASE, .. } => {
-                        damaged(path, "its header is overwritten".to_owned())
-                    }
-                    error => error,
-                })?;
-                if has_content {
-                    check_content(path, format)?;
-                }
-                (path.clone(), Some(lock))
-            }
+            Location::File(path) => (path.clone(), Some(check_and_lock(path, format)?)),
         };
         let database =
             Self { format, location: location.clone(), path, damage: OnceLock::new(), _lock: lock };
@@ -165,6 +140,33 @@ impl Database {
     pub fn damage(&self) -> Option<&str> {
         self.damage.get().map(String::as_str)
     }
+}
+
+/// Creates the directory of the file at `path`, checks the file if it exists, and locks it.
+fn check_and_lock(path: &Path, format: &Format) -> Result<FileLock, OpenError> {
+    if let Some(folder) = path.parent().filter(|folder| !folder.as_os_str().is_empty()) {
+        std::fs::create_dir_all(folder)
+            .map_err(|source| OpenError::Io { path: folder.to_owned(), source })?;
+    }
+    // Check the header before locking, so that no lock file is created beside a foreign file. If a
+    // lock file exists, the database is ours, but its header may be incomplete because another
+    // process is creating it.
+    if let Err(error) = check_header(path, format)
+        && !lock_path(path).exists()
+    {
+        return Err(error);
+    }
+    let lock = lock(path, format)?;
+    let has_content = check_header(path, format).map_err(|error| match error {
+        OpenError::Foreign { reason: OpenError::NO_DATABASE, .. } => {
+            damaged(path, "its header is overwritten".to_owned())
+        }
+        error => error,
+    })?;
+    if has_content {
+        check_content(path, format)?;
+    }
+    Ok(lock)
 }
 
 /// Creates the tables, or migrates an older schema to the newest version.
