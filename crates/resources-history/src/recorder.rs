@@ -6,14 +6,13 @@
 mod host;
 mod hosts;
 mod left_out;
-mod names;
 mod removal;
 mod series;
-mod upkeep;
 mod write;
 
 use std::borrow::Cow;
 use std::sync::Arc;
+use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 use resources_core::bus::Position;
@@ -22,21 +21,21 @@ use resources_store::{Database, Location, OpenError, SteadyClock, begin_write};
 use rusqlite::Connection;
 
 use super::database::{FORMAT, read_clock, read_position, write_clock, write_position};
-use super::decimal::Decimal;
-use super::packer::Packer;
-use super::retention::Sweep;
-use super::room::Room;
+use super::packer::{COLLECT_MS, Packer};
+use super::retention::{Sweep, delete_old_values};
+use super::room::{Cuts, Need, Room};
 use super::rows::Migration;
-use super::series::each_value;
-use super::size::Growth;
+use super::size::{Growth, return_pages, used_bytes};
 use super::tier::Retention;
 use super::unwritten::Unwritten;
 use crate::LeftOutReason;
 use crate::defaults::{HOST_GONE_MS, MAX_HOSTS};
 use hosts::Hosts;
+pub use left_out::Counts;
 pub(super) use left_out::LeftOutHosts;
 pub(crate) use removal::current_name;
 use removal::removed_ms;
+use series::SampleBuffer;
 
 /// How far a sample may be ahead of our clock. Beyond that, its host's clock is wrong.
 const MAX_AHEAD_MS: u64 = 24 * 3_600 * 1_000;
@@ -57,6 +56,9 @@ const MAX_MESSAGES: u64 = 100_000;
 /// number a batch is full. After its commit the ranges are dropped, and read from the database on
 /// demand.
 const MAX_RANGES: usize = 250_000;
+
+/// How long packing may take at a time when the database in memory is full.
+const LONGEST_PACKING: Duration = Duration::from_secs(1);
 
 /// The configured limits of history.
 #[derive(Debug, Clone, Copy)]
@@ -106,10 +108,7 @@ pub struct Recorder {
     sweep: Sweep,
     room: Room,
     counts: Counts,
-    /// A reused buffer for the names of series.
-    name: String,
-    /// A reused buffer for the values of a sample, with their resource ids.
-    values: Vec<(i64, Decimal)>,
+    sample: SampleBuffer,
 }
 
 /// Statistics of the messages since the last commit.
@@ -122,21 +121,6 @@ struct Batch {
     last: Option<(u64, Bytes)>,
     /// Time of the newest sample, by its host's clock.
     newest_ms: Option<u64>,
-}
-
-/// Samples and values that were not stored.
-#[derive(Debug, Default, Clone, Copy, PartialEq, Eq)]
-pub struct Counts {
-    /// Duplicates of samples that are already stored.
-    pub duplicates: u64,
-    /// Samples more than a day ahead of our clock, or older than the retention of every tier.
-    pub impossible_times: u64,
-    /// Analyses skipped because there are too many hosts.
-    pub skipped_hosts: u64,
-    /// Missing samples of runs with too many gaps. They will be skipped if they still arrive.
-    pub closed_gaps: u64,
-    /// Values skipped because their sample has too many.
-    pub skipped_series: u64,
 }
 
 impl Recorder {
@@ -171,8 +155,7 @@ impl Recorder {
             growth: Growth::default(),
             sweep: Sweep::default(),
             counts: Counts::default(),
-            name: String::new(),
-            values: Vec::new(),
+            sample: SampleBuffer::default(),
         })
     }
 
@@ -370,19 +353,9 @@ impl Recorder {
             }
         }
 
-        let (mut added, mut skipped, series_before) = (Ok(()), None, host.series.len());
-        self.values.clear();
-        host.series.begin_sample(timestamp_ms);
-        each_value(analysis, lists, &mut self.name, |value| {
-            if !value.has_room {
-                skipped.get_or_insert_with(|| (value.name.to_owned(), 0)).1 += 1;
-            } else if added.is_ok() && value.value.is_finite() {
-                added = host.series.add(connection, value, now_ms).map(|id| {
-                    self.values.extend(id.map(|id| (id, Decimal::of(value.value))));
-                });
-            }
-        });
-        added?;
+        let series_before = host.series.len();
+        let skipped =
+            host.series.add_sample(connection, (analysis, lists), &mut self.sample, now_ms)?;
 
         // Nothing fails from here on.
         if let Some(sequence) = sequence {
@@ -392,7 +365,7 @@ impl Recorder {
         }
         self.batch.hosts += usize::from(!std::mem::replace(&mut host.in_batch, true));
         self.batch.newest_ms = self.batch.newest_ms.max(Some(timestamp_ms.min(now_ms)));
-        self.batch.bytes += self.unwritten.add(name, timestamp_ms, &self.values)
+        self.batch.bytes += self.unwritten.add(name, timestamp_ms, &self.sample.values)
             + (host.series.len() - series_before) * SERIES_BYTES
             + host.busiest.note(analysis)
             + host.spans.note(analysis, lists);
@@ -465,6 +438,119 @@ impl Recorder {
         self.batch = Batch::default();
         self.hosts.committed(MAX_RANGES);
         Ok(())
+    }
+
+    /// Packs one hour of one host into blocks if one is due, or else migrates some rows of an older
+    /// format. Returns whether there was anything to do. A batch may be open meanwhile.
+    ///
+    /// # Errors
+    /// When the database cannot be written. The call may be repeated.
+    pub fn pack(&mut self, now_ms: u64) -> rusqlite::Result<bool> {
+        let on_damage = &|error: &_| self.database.note(error);
+        if self.packer.step(&mut self.connection, (now_ms, COLLECT_MS), on_damage)? {
+            return Ok(true);
+        }
+        if self.migration.step(&mut self.connection, on_damage)? {
+            // Return the freed pages at once. To return one page, SQLite searches all free pages,
+            // so they must not pile up.
+            return_pages(&self.connection)?;
+            return Ok(true);
+        }
+        self.growth.note(&self.connection, now_ms)?;
+        Ok(false)
+    }
+
+    /// Deletes a few expired rows. Does nothing while a batch is open, or before the first sample.
+    ///
+    /// # Errors
+    /// When the database cannot be written. The call may be repeated.
+    pub fn sweep(&mut self, now_ms: u64) -> rusqlite::Result<()> {
+        let by_ms = self.retention_now_ms(now_ms).filter(|_| !self.has_batch());
+        let Some(by_ms) = by_ms else { return Ok(()) };
+        let (retention, on_damage) =
+            (&self.limits.retention, &|error: &_| self.database.note(error));
+        let deleted = self.sweep.step(&mut self.connection, retention, by_ms, on_damage);
+        let deleted = deleted.inspect_err(|error| self.sweep.skip_damage(error, by_ms))?;
+        if !deleted.is_empty() {
+            self.hosts.forget(&deleted);
+        }
+        Ok(())
+    }
+
+    /// Whether the sweep has nothing to delete for now.
+    pub fn is_swept(&mut self, now_ms: u64) -> bool {
+        self.retention_now_ms(now_ms).is_none_or(|by_ms| self.sweep.is_paused(by_ms))
+    }
+
+    /// Deletes all expired values, also while a batch is open. An in-memory database first packs
+    /// what it can, and if that is nothing, shortens its retention by a fifth.
+    ///
+    /// # Errors
+    /// When there is no space even for that.
+    pub(crate) fn make_room(&mut self, now_ms: u64) -> rusqlite::Result<()> {
+        if self.is_in_memory() {
+            let (begun, mut has_packed) = (Instant::now(), false);
+            while begun.elapsed() < LONGEST_PACKING
+                && self.packer.step(&mut self.connection, (u64::MAX, 0), &|_| {}).unwrap_or(false)
+            {
+                has_packed = true;
+            }
+            if !has_packed {
+                self.limits.retention = self.limits.retention.shortened();
+            }
+        }
+        let Some(by_ms) = self.retention_now_ms(now_ms) else { return Ok(()) };
+        let on_damage = &|error: &_| self.database.note(error);
+        delete_old_values(&mut self.connection, &self.limits.retention, by_ms, on_damage)
+    }
+
+    /// Frees a little space, also while a batch is open, and returns whether it could. Evicting
+    /// values that have not expired is the last resort, because packing and migrating free most of
+    /// the space of their rows and lose nothing.
+    pub(crate) fn shrink(&mut self, need: Need, now_ms: u64) -> rusqlite::Result<bool> {
+        let by_ms = self.retention_now_ms(now_ms).unwrap_or_else(|| self.clock.limit(now_ms));
+        let (connection, on_damage) =
+            (&mut self.connection, &|error: &_| self.database.note(error));
+        if need != Need::Limit {
+            // After a checkpoint the log is overwritten from its beginning, and need not grow.
+            connection.query_row("PRAGMA wal_checkpoint(PASSIVE)", [], |_| Ok(())).ok();
+        }
+        if need == Need::Scarce && return_pages(connection)? {
+            return Ok(true);
+        }
+        let has_packed = match self.packer.step(connection, (now_ms, 0), on_damage) {
+            // If packing fails, a full disk cannot wait for a repair, but the size limit can.
+            Err(_) if need != Need::Limit => false,
+            packed => packed?,
+        };
+        let has_freed = has_packed
+            || self.migration.step(connection, on_damage)?
+            || self.room.step(connection, need, by_ms, on_damage)?;
+        if need == Need::Limit {
+            return_pages(connection)?;
+        }
+        Ok(has_freed)
+    }
+
+    /// Whether history exceeds `--history-max-size`.
+    pub(crate) fn is_too_large(&self) -> bool {
+        let is_above = |most| used_bytes(&self.connection).is_ok_and(|used| used > most);
+        self.limits.max_bytes.is_some_and(is_above)
+    }
+
+    /// Whether an eviction is half done, so that some series lack blocks that others of the same
+    /// tier still have.
+    pub(crate) const fn is_cutting(&self) -> bool {
+        self.room.is_cutting()
+    }
+
+    pub(crate) const fn cuts(&self) -> Cuts {
+        self.room.cuts
+    }
+
+    /// The progress of the migration from an older format; `None` when none is running.
+    pub(crate) const fn migrated_percentage(&self) -> Option<u8> {
+        self.migration.percentage
     }
 
     /// Moves the retention clock to `now_ms`, for tests.

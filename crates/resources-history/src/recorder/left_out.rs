@@ -7,6 +7,21 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use crate::defaults::{LEFT_OUT_NAMED_MS, MAX_LEFT_OUT};
 use crate::{LeftOut, LeftOutReason};
 
+/// Samples and values that were not stored.
+#[derive(Debug, Default, Clone, Copy, PartialEq, Eq)]
+pub struct Counts {
+    /// Duplicates of samples that are already stored.
+    pub duplicates: u64,
+    /// Samples more than a day ahead of our clock, or older than the retention of every tier.
+    pub impossible_times: u64,
+    /// Analyses skipped because there are too many hosts.
+    pub skipped_hosts: u64,
+    /// Missing samples of runs with too many gaps. They will be skipped if they still arrive.
+    pub closed_gaps: u64,
+    /// Values skipped because their sample has too many.
+    pub skipped_series: u64,
+}
+
 /// The first few hosts that had whole samples left out. Each is listed for a while after its last
 /// such sample.
 #[derive(Debug, Default)]

@@ -2,11 +2,13 @@
 //!
 //! This is only a cache, so a name that is no longer sent never keeps another name out.
 
+use resources_core::contract::{Analysis, List};
 use rusqlite::Connection;
 
-use super::names::id_of;
+use crate::database::id_of;
+use crate::decimal::Decimal;
 use crate::defaults::MAX_CHECK_SERIES;
-use crate::series::Value;
+use crate::series::{Value, each_value};
 use crate::tier::hour_s;
 
 /// A series is dropped from the cache after this long without a value, by the times of its host's
@@ -51,6 +53,15 @@ pub(super) struct Description {
     pub(super) is_stored: bool,
 }
 
+/// Memory that is reused for each sample.
+#[derive(Debug, Default)]
+pub(super) struct SampleBuffer {
+    /// The name of the series that is being added.
+    name: String,
+    /// The values of the last sample, with their resource ids.
+    pub(super) values: Vec<(i64, Decimal)>,
+}
+
 impl SeriesOfHost {
     pub(super) fn iter(&self) -> impl Iterator<Item = &Series> {
         self.all.iter()
@@ -60,15 +71,34 @@ impl SeriesOfHost {
         self.all.retain(|series| series.id != id);
     }
 
-    /// Begins the next sample: values added from now on belong to it.
-    pub(super) const fn begin_sample(&mut self, timestamp_ms: u64) {
+    /// Registers the values of a sample, and leaves them in `buffer`. If some exceed the limits, it
+    /// returns the name of the first of these, and their number.
+    pub(super) fn add_sample(
+        &mut self,
+        connection: &Connection,
+        (analysis, lists): (&Analysis, &[List]),
+        buffer: &mut SampleBuffer,
+        now_ms: u64,
+    ) -> rusqlite::Result<Option<(String, u32)>> {
         self.sample += 1;
-        self.timestamp_ms = timestamp_ms;
+        self.timestamp_ms = analysis.timestamp_ms;
+        buffer.values.clear();
+        let (mut added, mut skipped) = (Ok(()), None);
+        each_value(analysis, lists, &mut buffer.name, |value| {
+            if !value.has_room {
+                skipped.get_or_insert_with(|| (value.name.to_owned(), 0)).1 += 1;
+            } else if added.is_ok() && value.value.is_finite() {
+                added = self.add(connection, value, now_ms).map(|id| {
+                    buffer.values.extend(id.map(|id| (id, Decimal::of(value.value))));
+                });
+            }
+        });
+        added.map(|()| skipped)
     }
 
     /// Registers a value and returns its resource id; `None` if the sample already had a value of
     /// this series.
-    pub(super) fn add(
+    fn add(
         &mut self,
         connection: &Connection,
         value: Value<'_>,

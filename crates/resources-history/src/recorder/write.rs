@@ -7,8 +7,8 @@ use rusqlite::{Connection, Transaction};
 
 use super::host::{Host, MAX_KINDS};
 use super::hosts::Hosts;
-use super::names::id_of;
 use crate::counted::changes;
+use crate::database::id_of;
 use crate::tier::{Retention, Tier};
 use crate::unwritten::{Batch, Hours, note_written};
 use crate::{LatestFigure, SkippedValues, catalog, fresh};
