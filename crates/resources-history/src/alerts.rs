@@ -6,8 +6,8 @@
 
 mod batch;
 mod entry;
-mod filter;
 mod jobs;
+mod query;
 mod rules;
 mod silences;
 mod timeline;
@@ -16,17 +16,16 @@ pub(super) mod uptime;
 use std::sync::Arc;
 
 use resources_core::bus::Position;
-use resources_core::contract::HostName;
 use resources_store::{Database, Json, Location, OpenError, SteadyClock, begin_write};
 use rusqlite::types::Type;
-use rusqlite::{Connection, OptionalExtension as _, Row, Transaction, named_params, params};
+use rusqlite::{Connection, Row, Transaction, named_params, params};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 pub use self::batch::{Restored, Unwritten};
 pub use self::entry::{Acknowledged, AlertEntry, AlertEpisode};
-pub use self::filter::Filter;
 pub use self::jobs::{JobSpan, job_runs, job_spans};
+pub use self::query::{Filter, Page, read_cleared, read_entry};
 pub use self::rules::{HostRules, dismissed_items, display_name, is_paused, read_rules};
 pub use self::silences::{Maintenance, maintenance};
 pub use self::timeline::{read_begun, read_deliveries, read_episodes};
@@ -60,15 +59,6 @@ pub struct Store {
     connection: Connection,
     max_cleared: u32,
     clock: SteadyClock,
-}
-
-/// A request for one page of cleared alerts.
-#[derive(Debug, Clone)]
-pub struct Page {
-    pub filter: Filter,
-    /// The cursor: the clearing time and the id of the last alert on the previous page.
-    pub after: Option<(u64, Box<str>)>,
-    pub limit: usize,
 }
 
 impl Store {
@@ -289,46 +279,6 @@ fn write_entry(transaction: &Transaction<'_>, entry: &AlertEntry) -> rusqlite::R
             ":note": acknowledged.and_then(|acknowledged| acknowledged.note.as_ref()),
         })?;
     Ok(())
-}
-
-/// Reads cleared alerts, the latest first.
-pub fn read_cleared(connection: &Connection, page: &Page) -> rusqlite::Result<Vec<AlertEntry>> {
-    let Page { filter, after, limit } = page;
-    let (after_ms, after_id) = after.as_ref().map_or((LATEST_MS, ""), |(ms, id)| (*ms, id));
-    // SQLite uses the index on `host` only when the comparison is not part of an `OR`.
-    let of_host = if filter.host.is_some() { "host = :host" } else { ":host IS NULL" };
-    connection
-        .prepare_cached(&format!(
-            "SELECT {COLUMNS} FROM alert
-             WHERE {of_host} AND cleared_ms >= :from_ms
-                 AND (cleared_ms, id) < (:after_ms, :after_id)
-                 AND (:resource IS NULL OR resource = :resource)
-                 AND (:kind IS NULL OR kind = :kind)
-                 AND since_ms < :to_ms
-             ORDER BY cleared_ms DESC, id DESC LIMIT :limit"
-        ))?
-        .query_map(
-            named_params! {
-                ":host": filter.host.as_ref().map(HostName::as_str),
-                ":resource": filter.resource,
-                ":kind": word(filter.kind),
-                ":from_ms": filter.from_ms.unwrap_or(0),
-                ":to_ms": filter.to_ms.unwrap_or(LATEST_MS),
-                ":after_ms": after_ms,
-                ":after_id": after_id,
-                ":limit": limit,
-            },
-            entry,
-        )?
-        .collect()
-}
-
-/// Reads one alert.
-pub fn read_entry(connection: &Connection, id: &str) -> rusqlite::Result<Option<AlertEntry>> {
-    connection
-        .prepare_cached(&format!("SELECT {COLUMNS} FROM alert WHERE id = ?1"))?
-        .query_row([id], entry)
-        .optional()
 }
 
 fn entry(row: &Row<'_>) -> rusqlite::Result<AlertEntry> {
