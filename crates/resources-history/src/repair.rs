@@ -30,6 +30,7 @@ pub const REPAIR: Kind = Kind {
     finish,
 };
 
+/// Makes the saved rows of the `new` database consistent, and returns the report.
 fn finish(new: &Connection, old: &Connection, saved: &[Saved]) -> rusqlite::Result<Vec<String>> {
     let is_whole = |table: &str| saved.iter().all(|one| one.table != table || one.gaps.is_empty());
     let mut nameless = 0;
@@ -63,17 +64,9 @@ fn finish(new: &Connection, old: &Connection, saved: &[Saved]) -> rusqlite::Resu
     report.extend(lost.iter().take(MAX_LISTED).cloned());
     let more = lost.len().checked_sub(MAX_LISTED).filter(|more| *more > 0);
     report.extend(more.map(|more| format!("lost values in {more} more places")));
-    for Saved { table, gaps, rows } in saved.iter().filter(|one| !one.gaps.is_empty()) {
-        if matches!(&**table, "block" | "fresh") && !has_blocks {
-            continue;
-        }
-        if let Some((tier, _)) = rows::TABLES.into_iter().find(|(_, name)| name == table) {
-            report.extend(gaps.iter().take(MAX_LISTED).map(|gap| describe(new, tier, gap)));
-            let more = gaps.len().checked_sub(MAX_LISTED).filter(|more| *more > 0);
-            report.extend(more.map(|more| format!("lost {} in {more} more places", tier.words())));
-        } else {
-            let amount = if *rows == 0 { "all" } else { "some" };
-            report.extend(content(table).map(|content| format!("lost {amount} {content}")));
+    for table in saved.iter().filter(|table| !table.gaps.is_empty()) {
+        if has_blocks || !matches!(&*table.table, "block" | "fresh") {
+            report.extend(describe_losses(new, table));
         }
     }
     report.extend(
@@ -90,6 +83,17 @@ fn finish(new: &Connection, old: &Connection, saved: &[Saved]) -> rusqlite::Resu
         report.push("lost nothing".to_owned());
     }
     Ok(report)
+}
+
+/// The lines of the report about the gaps in one table.
+fn describe_losses(connection: &Connection, Saved { table, gaps, rows }: &Saved) -> Vec<String> {
+    let Some((tier, _)) = rows::TABLES.into_iter().find(|(_, name)| name == table) else {
+        let amount = if *rows == 0 { "all" } else { "some" };
+        return Vec::from_iter(content(table).map(|content| format!("lost {amount} {content}")));
+    };
+    let listed = gaps.iter().take(MAX_LISTED).map(|gap| describe(connection, tier, gap));
+    let more = gaps.len().checked_sub(MAX_LISTED).filter(|more| *more > 0);
+    listed.chain(more.map(|more| format!("lost {} in {more} more places", tier.words()))).collect()
 }
 
 /// Describes the data that is lost with rows of `table`; `None` for data that comes back by itself.

@@ -75,13 +75,7 @@ pub fn stack(
     let counters = read_cells(&values, tier, &ids, grid)?;
     for (at, sampled_ms) in sampled_ms(view.connection, host_id, grid)?.into_iter().enumerate() {
         let (periods, host_samples) = (counters[0][at], counters[1][at].samples);
-        let counted = lists[at].max(periods.samples);
-        // A host without items may send no list, and older history did not count lists. So also
-        // estimate their number from the time in which the host sent samples.
-        let period_ms = if periods.samples > 0 { Some(periods.average() as u64) } else { every_ms };
-        let expected = period_ms.map_or(0, |ms| sampled_ms / ms.max(1)).min(host_samples);
-        // One list may have slipped into the next column.
-        lists[at] = if expected > counted + 1 { expected } else { counted };
+        lists[at] = count_lists(lists[at], periods, every_ms, (host_samples, sampled_ms));
     }
     let series = largest.into_iter().map(|(name, cells)| Series {
         resource: name.into(),
@@ -91,6 +85,23 @@ pub fn stack(
         previous: None,
     });
     Ok(series.collect())
+}
+
+/// How many lists the host sent in one column, or would have sent. The items show that there were
+/// `at_least` so many, and `periods` has the period of each list that history counted.
+fn count_lists(
+    at_least: u64,
+    periods: Rollup,
+    every_ms: Option<u64>,
+    (host_samples, sampled_ms): (u64, u64),
+) -> u64 {
+    let counted = at_least.max(periods.samples);
+    // A host without items may send no list, and older history did not count lists. So also
+    // estimate their number from the time in which the host sent samples.
+    let period_ms = if periods.samples > 0 { Some(periods.average() as u64) } else { every_ms };
+    let expected = period_ms.map_or(0, |ms| sampled_ms / ms.max(1)).min(host_samples);
+    // One list may have slipped into the next column.
+    if expected > counted + 1 { expected } else { counted }
 }
 
 /// The columns of each series in `ids`.
