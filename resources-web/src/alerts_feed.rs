@@ -11,7 +11,7 @@ pub mod test_support;
 mod writer;
 
 use std::num::NonZeroU16;
-use std::sync::{Arc, LazyLock};
+use std::sync::Arc;
 use std::time::Duration;
 
 use futures_util::future::OptionFuture;
@@ -31,6 +31,7 @@ use self::writer::Writer;
 use crate::alerts::{Board, Event};
 use crate::live::Live;
 use crate::rejecter::Rejecter;
+use crate::service_metrics::METRICS;
 
 /// Messages that the broker sends ahead of their acknowledgement.
 const PREFETCH: NonZeroU16 = NonZeroU16::new(1_000).expect("not zero");
@@ -50,17 +51,6 @@ const LONGEST_WAIT: Duration = Duration::from_secs(60);
 
 /// How long the last acknowledgements may take.
 const FLUSH_LIMIT: Duration = Duration::from_secs(2);
-
-static DROPPED: LazyLock<metrics::Counter> = LazyLock::new(|| {
-    metrics::counter(
-        "resources_web_left_out_alerts_total",
-        "Alerts and silences dropped because there were too many others",
-    )
-});
-
-static SHOW: LazyLock<metrics::Histogram> = LazyLock::new(|| metrics::handler("show_alerts"));
-
-static LAG: LazyLock<metrics::Histogram> = LazyLock::new(metrics::alert_lag);
 
 /// The reader of the stream of alerts, with its open database.
 ///
@@ -123,7 +113,6 @@ impl AlertsFeed {
             }
             catch_up = Some(CatchUp::start());
         }
-        LazyLock::force(&DROPPED);
         let mut writer = Writer::new(self.store, self.reader, Arc::clone(&live));
         let mut rejecter = Rejecter::new(&bus);
         let mut is_full = false;
@@ -191,7 +180,9 @@ fn receive(live: &Live, chunk: &[Delivery], is_catching_up: bool, rejecter: &mut
         match Event::decode(delivery) {
             Ok(event) => {
                 if !is_catching_up && matches!(event, Event::Alert(_)) {
-                    LAG.observe(metrics::seconds_between(event.timestamp_ms(), now_ms));
+                    METRICS
+                        .alert_lag
+                        .observe(metrics::seconds_between(event.timestamp_ms(), now_ms));
                 }
                 events.push(event);
             }
@@ -204,7 +195,7 @@ fn receive(live: &Live, chunk: &[Delivery], is_catching_up: bool, rejecter: &mut
         chunk.iter().for_each(|delivery| board.advance_to(delivery.position()));
         events.into_iter().for_each(|event| board.apply(event, now_ms));
     });
-    SHOW.observe(begun.elapsed().as_secs_f64());
+    METRICS.alerts_seconds.observe(begun.elapsed().as_secs_f64());
 }
 
 /// Resolves at `at_ms` of the system clock, or after [`MAX_WAIT`] if that is earlier.
@@ -226,7 +217,7 @@ fn log_full(is_full: bool) {
 
 fn log_dropped(live: &Live) {
     let dropped = live.alerts(Board::take_dropped);
-    DROPPED.inc_by(dropped);
+    METRICS.dropped_alerts.inc_by(dropped);
     if dropped > 0 {
         tracing::warn!(
             count = dropped,

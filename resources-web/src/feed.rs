@@ -24,6 +24,7 @@ use crate::fleet::{Applied, Fleet, RECENT_MS, ReceiveTime};
 use crate::live::Live;
 use crate::pipeline::Arrivals;
 use crate::rejecter::Rejecter;
+use crate::service_metrics::METRICS;
 use replay::Replay;
 
 /// How far back the live subscription begins. Hosts with a longer interval follow with the replay,
@@ -155,23 +156,10 @@ struct Shown {
     flaw: Option<Rejection>,
 }
 
-static SHOW: LazyLock<metrics::Histogram> = LazyLock::new(|| metrics::handler("show"));
-
-static LAG: LazyLock<metrics::Histogram> = LazyLock::new(metrics::lag);
-
-static DROPPED: LazyLock<metrics::Counter> = LazyLock::new(|| {
-    metrics::counter(
-        "resources_web_refused_analyses_total",
-        "Analyses dropped because the host limit was reached",
-    )
-});
-
 impl Feed {
     fn new(live: Arc<Live>, arrivals: Arc<Arrivals>, handover: Option<Arc<Handover>>) -> Self {
         // Register the metrics before there is anything to count.
-        LazyLock::force(&SHOW);
-        LazyLock::force(&LAG);
-        LazyLock::force(&DROPPED);
+        LazyLock::force(&METRICS);
         Self {
             live,
             arrivals,
@@ -246,7 +234,7 @@ impl Feed {
         let (begun, span) = (Instant::now(), Span::after(delivery.trace));
         let shown = self.apply_live(delivery, now_ms);
         span.end_process(delivery, shown.as_ref().err().map(|rejection| rejection.kind().into()));
-        SHOW.observe(begun.elapsed().as_secs_f64());
+        METRICS.analysis_seconds.observe(begun.elapsed().as_secs_f64());
         shown
     }
 
@@ -271,7 +259,7 @@ impl Feed {
         } else {
             now_ms
         };
-        LAG.observe(metrics::seconds_between(timestamp_ms, now_ms));
+        METRICS.analysis_lag.observe(metrics::seconds_between(timestamp_ms, now_ms));
         let time = ReceiveTime { received_ms, read_ms: Some(now_ms) };
         let applied = self.live.apply(&message, &body, time);
         self.count_dropped(applied, delivery);
@@ -322,7 +310,7 @@ impl Feed {
         if applied != Applied::NoRoom {
             return;
         }
-        DROPPED.inc();
+        METRICS.dropped_analyses.inc();
         if self.dropped == 0 {
             let hosts = self.live.fleet(Fleet::len);
             tracing::warn!(

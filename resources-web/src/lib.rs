@@ -49,6 +49,7 @@ mod replay;
 mod security;
 mod seldom_log;
 mod server;
+mod service_metrics;
 mod state;
 mod status_page_feed;
 mod uptime;

@@ -10,13 +10,14 @@
 //! some, and a recreated stream repeats them.
 
 use std::collections::VecDeque;
-use std::sync::{LazyLock, Mutex, PoisonError};
+use std::sync::{Mutex, PoisonError};
 
 use bytes::Bytes;
 use resources_core::bus::{Delivery, Position};
 use resources_core::contract::{AnalysedSample, AnalysisMessage};
-use resources_core::telemetry::metrics::{self, Gauge};
 use tokio::sync::Notify;
+
+use crate::service_metrics::METRICS;
 
 /// The memory for waiting messages: about four seconds of 10,000 hosts.
 const MAX_BYTES: usize = 128 << 20;
@@ -27,14 +28,6 @@ const MAX_WAIT_MS: u64 = 10_000;
 
 /// A chunk is complete once its messages take this much memory.
 const CHUNK_BYTES: usize = 1 << 20;
-
-/// Messages that wait for the thread of history: here, or in a chunk.
-pub static WAITING: LazyLock<Gauge> = LazyLock::new(|| {
-    metrics::gauge(
-        "resources_history_waiting_analyses",
-        "Analyses read for history that its thread has not yet received",
-    )
-});
 
 /// A message of the stream of analyses.
 #[derive(Debug)]
@@ -141,7 +134,7 @@ impl Handover {
         let mut queue = self.queue.lock().unwrap_or_else(PoisonError::into_inner);
         let before = queue.waiting();
         let outcome = change(&mut queue);
-        WAITING.add(queue.waiting() - before);
+        METRICS.waiting.add(queue.waiting() - before);
         outcome
     }
 }

@@ -9,7 +9,8 @@ use resources_core::service::Failure;
 use tokio::sync::mpsc::{Permit, Sender};
 use tokio_util::sync::CancellationToken;
 
-use crate::handover::{Handover, Received, WAITING};
+use crate::handover::{Handover, Received};
+use crate::service_metrics::METRICS;
 
 /// Messages that the broker sends ahead of their acknowledgement.
 const PREFETCH: NonZeroU16 = NonZeroU16::new(1_000).expect("not zero");
@@ -118,7 +119,7 @@ impl<'a> Intake<'a> {
 
     fn send(&mut self, room: Permit<'_, Vec<Received>>, chunk: Vec<Received>) {
         self.last = chunk.last().and_then(Received::position).or(self.last);
-        WAITING.add(i64::try_from(chunk.len()).unwrap_or(i64::MAX));
+        METRICS.waiting.add(i64::try_from(chunk.len()).unwrap_or(i64::MAX));
         room.send(chunk);
     }
 }

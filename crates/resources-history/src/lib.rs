@@ -49,6 +49,7 @@ mod rollup;
 mod room;
 mod rows;
 mod series;
+mod service_metrics;
 mod size;
 pub mod spans;
 mod stored_series;
@@ -79,7 +80,8 @@ pub use stored_series::{HostSeries, SkippedValues, StoredSeries};
 pub use tier::{Retention, Tier};
 pub use values::View;
 
-use crate::handover::{Handover, WAITING};
+use crate::handover::Handover;
+use crate::service_metrics::METRICS;
 use database::read_position;
 use reader::WaitingReader;
 use recorder::LeftOutHosts;
@@ -298,7 +300,7 @@ impl Recording {
         let mut writer = Writer::new(recorder, state, progress, stop.clone());
         writer.broker_limit = broker_limit(&bus);
         writer.waiting_readers = waiting_readers;
-        WAITING.set(0);
+        METRICS.waiting.set(0);
         let work = move |chunks| async move {
             let recorder = writer.run(chunks).await;
             // The last connection to close deletes the write-ahead log, which a read-only

@@ -6,11 +6,9 @@
 
 use std::ops::RangeInclusive;
 use std::path::Path;
-use std::sync::LazyLock;
 use std::time::Duration;
 
 use resources_core::service::now_ms;
-use resources_core::telemetry::metrics::{self, Counter, Histogram};
 use resources_store::{
     COMMIT_INTERVAL, CommitRequests, Disk, Stopped, batch_time, lacks_room, retry,
 };
@@ -24,7 +22,8 @@ use super::recorder::{Counts, Recorder};
 use super::reserve::Reserve;
 use super::room::Need;
 use super::{HistoryState, Progress};
-use crate::handover::{Received, WAITING};
+use crate::handover::Received;
+use crate::service_metrics::METRICS;
 
 /// The bounds of a batch's minimum time. All samples of a batch share the cost of one write.
 const BATCH_TIME: RangeInclusive<Duration> = Duration::from_secs(1)..=COMMIT_INTERVAL;
@@ -60,27 +59,6 @@ const LONGEST_SHRINK: Duration = Duration::from_millis(250);
 /// How often skipped samples are summed up in the log.
 const SUMMARY_EVERY: Duration = Duration::from_secs(60);
 
-/// How long writing a batch takes.
-static WRITE: LazyLock<Histogram> = LazyLock::new(|| metrics::handler("write_history"));
-
-static SKIPPED: LazyLock<[Counter; 3]> = LazyLock::new(|| {
-    metrics::counters(
-        "resources_history_left_out_samples_total",
-        "Samples that are not in history, by cause; counted once a minute",
-        "cause",
-        ["impossible_time", "no_room_for_host", "closed_gap"],
-    )
-});
-
-static SKIPPED_VALUES: LazyLock<[Counter; 1]> = LazyLock::new(|| {
-    metrics::counters(
-        "resources_history_left_out_values_total",
-        "Single values of samples that are not in history, by cause; counted once a minute",
-        "cause",
-        ["no_room_for_series"],
-    )
-});
-
 /// Writes samples in batches.
 pub(super) struct Writer {
     recorder: Recorder,
@@ -111,9 +89,6 @@ impl Writer {
         progress: watch::Sender<Progress>,
         stop: CancellationToken,
     ) -> Self {
-        // Registered before there is anything to count.
-        LazyLock::force(&SKIPPED);
-        LazyLock::force(&SKIPPED_VALUES);
         Self {
             recorder,
             state,
@@ -156,7 +131,7 @@ impl Writer {
             tokio::select! {
                 chunk = chunks.recv() => {
                     let Some(chunk) = chunk else { break };
-                    WAITING.sub(i64::try_from(chunk.len()).unwrap_or(i64::MAX));
+                    METRICS.waiting.sub(i64::try_from(chunk.len()).unwrap_or(i64::MAX));
                     if !self.recorder.has_batch() {
                         self.opened_at = Instant::now();
                         due = self.opened_at + self.batch_time;
@@ -235,7 +210,7 @@ impl Writer {
         })
         .await?;
         let took = begun.elapsed();
-        WRITE.observe(took.as_secs_f64());
+        METRICS.write_seconds.observe(took.as_secs_f64());
         let of_fleet = BATCH_TIME_OF_HOST.saturating_mul(hosts).min(BATCH_TIME_OF_FLEET);
         self.batch_time = batch_time(took, &BATCH_TIME).max(of_fleet);
         self.progress.send_modify(|progress| {
@@ -377,12 +352,9 @@ impl Writer {
     fn log_summary(&mut self) {
         let Counts { duplicates, impossible_times, skipped_hosts, closed_gaps, skipped_series } =
             self.recorder.take_counts();
-        for (counter, count) in SKIPPED.iter().zip([impossible_times, skipped_hosts, closed_gaps]) {
-            counter.inc_by(count);
-        }
-        for (counter, count) in SKIPPED_VALUES.iter().zip([skipped_series]) {
-            counter.inc_by(count);
-        }
+        let counters = METRICS.left_out_samples.iter().chain(&METRICS.left_out_values);
+        let counts = [impossible_times, skipped_hosts, closed_gaps, skipped_series];
+        counters.zip(counts).for_each(|(counter, count)| counter.inc_by(count));
         if duplicates > 0 {
             tracing::debug!(duplicates, "{duplicates} samples arrived again and count once");
         }
