@@ -18,15 +18,13 @@ use futures_util::future::OptionFuture;
 use resources_core::bus::{Bus, CatchUp, Delivery, Source, Start};
 use resources_core::service::{Failure, now_ms, within};
 use resources_core::telemetry::metrics;
-use resources_history::alerts::Restored;
+use resources_history::alerts::Store;
+use resources_history::{History, OpenError, Reader};
 use tokio::time::{Instant, MissedTickBehavior, interval, sleep, sleep_until};
 use tokio_util::sync::CancellationToken;
 
 pub(crate) use self::publisher::publish_for_board;
 pub(crate) use self::signs::watch_signs;
-use resources_history::alerts::Store;
-use resources_history::{History, OpenError, Reader};
-
 use self::writer::Writer;
 use crate::alerts::{Board, Event};
 use crate::live::Live;
@@ -71,27 +69,10 @@ impl AlertsFeed {
         now_ms: u64,
     ) -> Result<(Self, Reader), OpenError> {
         let (store, reader) = Store::open(history)?;
-        let Restored {
-            active,
-            ended,
-            silences,
-            check_rules,
-            jobs,
-            paused,
-            dismissed,
-            display_names,
-            position,
-        } = store.restore(now_ms).map_err(|source| reader.database().read_error(source))?;
-        board.restore(active, ended, silences, now_ms);
-        board.restore_check_rules(check_rules);
-        board.restore_jobs(jobs);
-        board.restore_paused(&paused);
-        (board.dismissed, board.display_names) = (dismissed, display_names);
-        match position {
-            Some(_) => board.advance_to(position),
-            None => board.catch_up(),
-        }
-        let start = position.map_or(Start::First, Start::After);
+        let stored =
+            store.restore(now_ms).map_err(|source| reader.database().read_error(source))?;
+        let start = stored.position.map_or(Start::First, Start::After);
+        board.restore(stored, now_ms);
         Ok((Self { store, reader: reader.clone(), start }, reader))
     }
 

@@ -1,179 +1,118 @@
-//! The active alerts with their acknowledgements and silences, as pages show them. Pure: events and
-//! the time in, state out.
+//! The board holds the active alerts with their acknowledgements and silences, as the dashboard
+//! shows them. It does no I/O and reads no clock: events and the time go in, and state comes out.
 //!
-//! This file applies events. `updates` makes the messages to pages, `unwritten` has the changes for
-//! the database, and `lookup` answers requests.
+//! Applying an event changes the `active` alerts, the `silences` or the `reported` state. The board
+//! then has three outputs, which its callers collect: an update for dashboards, pending writes for
+//! the database, and `outgoing` messages for the stream.
 
-mod check_rules;
-mod jobs;
-mod lookup;
-mod orphans;
-mod overview;
-mod paused;
+mod active;
+mod outgoing;
+mod reported;
 mod silences;
-mod unwritten;
 mod updates;
 
-use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use resources_core::alerts::{ActiveAlert, ActiveAlerts, AlertKey, Cleared, Raised};
-use resources_core::bus::Position;
+use resources_core::alerts::{Cleared, Raised};
+use resources_core::bus::{Message, Position};
 use resources_core::checks::Quorums;
 use resources_core::contract::{
-    Acknowledgement, AlertMessage, AlertState, CheckRule, DisplayName, EndReason, HostName,
-    Removal, Report, SilenceMessage,
+    Acknowledgement, AlertMessage, AlertState, DisplayName, EndReason, HostName, Removal, Report,
+    SilenceMessage,
 };
-use resources_history::alerts::MAX_AHEAD_MS;
+use resources_history::alerts::{
+    Filter, MAX_AHEAD_MS, Restored, Unwritten, dismissed_items, display_name, is_paused,
+};
+use resources_model::alert_subject::AlertSubject;
 use resources_store::is_new_stream;
 
 use super::Event;
-use crate::protocol::{Acknowledged, AlertEntry, Alerting, AlertsStatus, StorageProblem};
-pub(crate) use jobs::Jobs;
-use overview::Overview;
-pub(crate) use resources_history::alerts::Filter;
-pub(crate) use resources_history::alerts::Unwritten;
+use crate::protocol::{
+    Acknowledged, AlertEntry, Alerting, Alerts, AlertsStatus, MAX_ACTIVE, Silence, StorageProblem,
+};
+use active::Active;
+use outgoing::Outgoing;
+pub(crate) use reported::Jobs;
+use reported::Reported;
 use silences::Silences;
+use updates::SentAlerts;
 
-/// All active alerts.
+/// The state that follows from the stream of alerts.
 #[derive(Debug, Default)]
 pub(crate) struct Board {
     now_ms: u64,
     /// The last message of the stream that was applied.
     position: Option<Position>,
-    /// Whether the broker has lost the stream, and what people did is still to be published again.
-    has_lost_stream: bool,
     /// When the newest event was published.
     newest_ms: u64,
-    /// That of the last report.
+    /// The `known_since_ms` of the observer's last report.
     known_since_ms: u64,
-    active: ActiveAlerts<ActiveEntry>,
-    overview: Overview,
+    /// Whether the board is still reading past events, which dashboards do not see.
+    is_catching_up: bool,
+
+    active: Active,
     silences: Silences,
-    removals: orphans::Removals,
-    paused: paused::Paused,
-    /// The dismissed items of the hosts that were reported last, until the fleet takes them.
-    pub(crate) dismissed: Vec<(HostName, Vec<Box<str>>)>,
-    /// Their display names, likewise.
-    pub(crate) display_names: Vec<(HostName, Option<DisplayName>)>,
-    /// Counts the changes of entries.
-    revision: u64,
-    /// The revision of each alert that pages have.
-    sent: HashMap<Box<str>, u64>,
-    /// Why those of `sent` ended that are no longer active.
-    unsent_reasons: BTreeMap<Box<str>, EndReason>,
-    /// Hosts whose silences changed since the last update of pages.
-    unsent_silences: BTreeSet<HostName>,
+    reported: Reported,
     status: AlertsStatus,
     alerting: Alerting,
     storage: Vec<StorageProblem>,
-    check_rules: Vec<CheckRule>,
-    quorums: Arc<Quorums>,
-    jobs: Arc<Jobs>,
+
+    /// Whether an update is waiting to be sent to dashboards.
     has_update: bool,
-    /// Whether it still reads events of the past, which pages do not see.
-    is_catching_up: bool,
+    sent: SentAlerts,
+    /// The hosts whose silences changed since the last update.
+    unsent_silences: BTreeSet<HostName>,
     unwritten: Unwritten,
-    /// Alerts that found no room.
-    dropped: u64,
-}
-
-#[derive(Debug)]
-struct ActiveEntry {
-    entry: AlertEntry,
-    revision: u64,
-}
-
-impl ActiveAlert for ActiveEntry {
-    fn key(&self) -> AlertKey<'_> {
-        let AlertEntry { id, host, resource, kind, .. } = &self.entry;
-        AlertKey { id, host, resource: resource.as_deref(), kind: *kind }
-    }
+    outgoing: Outgoing,
+    /// The dismissed items of recently reported hosts, until the fleet takes them.
+    pub(crate) dismissed: Vec<(HostName, Vec<Box<str>>)>,
+    /// The display names of recently reported hosts, until the fleet takes them.
+    pub(crate) display_names: Vec<(HostName, Option<DisplayName>)>,
 }
 
 impl Board {
-    /// Takes what the database has: active alerts, the ids of those that ended last, oldest first,
-    /// and silences.
-    pub(crate) fn restore(
-        &mut self,
-        active: Vec<AlertEntry>,
-        ended: Vec<Box<str>>,
-        silences: Vec<SilenceMessage>,
-        now_ms: u64,
-    ) {
+    // Reading the stream
+
+    /// Takes the state from the database. Without a stored position, the board starts to catch up.
+    pub(crate) fn restore(&mut self, stored: Restored, now_ms: u64) {
         self.now_ms = now_ms;
-        for silence in silences {
+        for silence in stored.silences {
             self.newest_ms = self.newest_ms.max(silence.timestamp_ms);
             self.silences.add(silence, now_ms);
         }
         self.unsent_silences.extend(self.silences.hosts());
-        ended.iter().for_each(|id| self.active.insert_ended(id));
-        for entry in active {
+        stored.ended.iter().for_each(|id| self.active.insert_ended(id));
+        for entry in stored.active {
             self.newest_ms = self.newest_ms.max(entry.timestamp_ms);
             self.put(entry);
         }
+        self.reported.restore(&stored.paused, &stored.check_rules, stored.jobs);
+        (self.dismissed, self.display_names) = (stored.dismissed, stored.display_names);
+        (self.position, self.is_catching_up) = (stored.position, stored.position.is_none());
         self.has_update = true;
     }
 
-    /// Events are of the past until [`has_caught_up`](Self::has_caught_up): pages do not see what
-    /// follows from them.
-    pub(crate) const fn catch_up(&mut self) {
-        self.is_catching_up = true;
-    }
-
+    /// Ends catching up: from now on dashboards see the alerts.
     pub(crate) fn has_caught_up(&mut self) {
         self.is_catching_up = false;
-        self.overview.changed_hosts = self.active.hosts().cloned().collect();
+        self.active.changed_hosts = self.active.hosts().cloned().collect();
         self.unsent_silences.extend(self.silences.hosts());
         self.has_update = true;
     }
 
-    /// Notes whether alerts can be written to the database.
-    pub(crate) fn set_status(&mut self, status: AlertsStatus) {
-        if self.status != status {
-            self.status = status;
-            self.has_update = true;
-        }
+    /// Sets the position of the message that is applied next.
+    pub(crate) fn advance_to(&mut self, position: Option<Position>) {
+        self.outgoing.has_lost_stream |= is_new_stream(self.position, position.map(|it| it.offset));
+        self.position = position.or(self.position);
     }
 
-    /// Notes whether the observer runs.
-    pub(crate) fn set_alerting(&mut self, alerting: Alerting) {
-        if self.alerting != alerting {
-            self.alerting = alerting;
-            self.has_update = true;
-        }
-    }
-
-    pub(crate) const fn alerting(&self) -> &Alerting {
-        &self.alerting
-    }
-
-    /// Notes what is wrong with the server's disk and files.
-    pub(crate) fn set_storage(&mut self, storage: Vec<StorageProblem>) {
-        self.has_update |= self.storage != storage;
-        self.storage = storage;
-    }
-
-    pub(crate) fn storage(&self) -> &[StorageProblem] {
-        &self.storage
-    }
-
-    /// Whether pages see all alerts.
-    pub(crate) fn status(&self) -> AlertsStatus {
-        if self.is_catching_up { AlertsStatus::Reading } else { self.status.clone() }
-    }
-
-    /// When its newest event was published.
-    pub(crate) const fn newest_ms(&self) -> u64 {
-        self.newest_ms
-    }
-
-    /// Receives an event.
+    /// Applies an event from the stream.
     pub(crate) fn apply(&mut self, event: Event, now_ms: u64) {
         self.newest_ms = self.newest_ms.max(event.timestamp_ms());
         self.tick(now_ms);
         match event {
-            // An update of an alert that has ended, or whose start the stream has lost, changes nothing.
+            // An update changes nothing if its alert has ended, or if the stream lost its start.
             Event::Alert(alert) if alert.is_update => self.revise(alert),
             Event::Alert(alert) => match alert.state {
                 AlertState::Raised => self.raise(alert),
@@ -185,18 +124,26 @@ impl Board {
             Event::Removal(Removal { host, successor: Some(successor), .. }, _) => {
                 self.rename(&host, &successor);
             }
-            // The observer ends each of its alerts.
+            // The observer clears each alert of a removed host itself.
             Event::Removal(..) => {}
-            Event::Jobs(message) => self.report_jobs(message),
+            Event::Jobs(message) => {
+                if self.reported.update_jobs(&message.jobs) {
+                    self.unwritten.jobs.push(message);
+                    self.has_update = true;
+                }
+            }
             Event::Sign(report, sign) => {
                 self.report(report);
-                self.set_check_rules(sign.check_rules);
+                if self.reported.set_check_rules(&sign.check_rules) {
+                    self.unwritten.check_rules = Some(sign.check_rules);
+                    self.has_update = true;
+                }
                 self.unwritten.deliveries.extend(sign.deliveries);
             }
         }
     }
 
-    /// Begins and ends silences. Time goes backwards when a wrong clock is set right.
+    /// Begins and ends silences. The time may go backwards, when a wrong clock is corrected.
     pub(crate) fn tick(&mut self, now_ms: u64) {
         if now_ms != self.now_ms {
             let hosts = self.silences.advance(self.now_ms, now_ms);
@@ -204,21 +151,6 @@ impl Board {
             self.silences.forget_old(now_ms.min(self.newest_ms.saturating_add(MAX_AHEAD_MS)));
             hosts.iter().for_each(|host| self.update_silenced(host));
         }
-    }
-
-    /// Notes the position of the message that is applied next.
-    pub(crate) fn advance_to(&mut self, position: Option<Position>) {
-        self.has_lost_stream |= is_new_stream(self.position, position.map(|it| it.offset));
-        self.position = position.or(self.position);
-    }
-
-    pub(crate) const fn position(&self) -> Option<Position> {
-        self.position
-    }
-
-    /// When the next silence begins or ends.
-    pub(crate) fn next_change_ms(&self) -> Option<u64> {
-        self.silences.next_change_ms(self.now_ms)
     }
 
     fn raise(&mut self, alert: AlertMessage) {
@@ -236,14 +168,14 @@ impl Board {
 
     /// Applies a reminder or an update, unless a later message is known.
     fn revise(&mut self, alert: AlertMessage) {
-        let Some(ActiveEntry { entry: known, .. }) = self.active.get(&alert.id) else { return };
+        let Some(known) = self.active.get(&alert.id) else { return };
         let (before, progress) = (known.progress.unwrap_or_default(), alert.progress());
         if known.host != alert.host
             || (alert.repeat <= known.repeat && progress.revision <= before.revision)
         {
             return;
         }
-        // Between two episodes it keeps the text and the values of the last one.
+        // Between two episodes the alert keeps the text and the values of the last one.
         let mut entry = match progress.is_dormant() {
             true => AlertEntry {
                 progress: Some(progress),
@@ -261,27 +193,19 @@ impl Board {
         self.put_and_write(entry);
     }
 
-    /// Gives the alerts of `host` to its `successor`.
-    fn rename(&mut self, host: &HostName, successor: &HostName) {
-        for ActiveEntry { entry, .. } in self.active.take_of_host(host) {
-            self.overview.remove(&entry);
-            self.put_and_write(AlertEntry { host: successor.clone(), ..entry }.worded());
-        }
-    }
-
     fn clear(&mut self, alert: AlertMessage) {
         let Some(reason) = alert.end_reason() else { return };
         let cleared_ms = alert.ended_ms.unwrap_or(alert.timestamp_ms);
         match self.active.clear(&alert.id) {
             Cleared::Active(mut ended) => {
-                ended.entry.note = ended.entry.note.or_else(|| alert.note.clone());
+                ended.note = ended.note.or_else(|| alert.note.clone());
                 if alert.progress().paused {
-                    ended.entry.progress.get_or_insert_default().paused = true;
+                    ended.progress.get_or_insert_default().paused = true;
                 }
                 self.end(ended, reason, cleared_ms, alert.timestamp_ms.max(alert.since_ms));
             }
-            // The message that raised it was deleted before it could be read. Level and usage of its
-            // end say nothing about the alert.
+            // The stream dropped the message that raised the alert before it could be read. The
+            // level and values at its end say nothing about the problem, so they are not stored.
             Cleared::Unknown => {
                 let entry = AlertEntry {
                     level: None,
@@ -299,29 +223,39 @@ impl Board {
         }
     }
 
-    fn end(&mut self, ended: ActiveEntry, reason: EndReason, cleared_ms: u64, timestamp_ms: u64) {
-        let mut entry = ended.entry;
-        self.overview.remove(&entry);
+    /// Records the end of an alert that has left the active ones.
+    fn end(
+        &mut self,
+        mut entry: AlertEntry,
+        reason: EndReason,
+        cleared_ms: u64,
+        timestamp_ms: u64,
+    ) {
         entry.cleared_ms = Some(cleared_ms.max(entry.since_ms));
         entry.timestamp_ms = entry.timestamp_ms.max(timestamp_ms).max(cleared_ms);
         entry.silenced_until_ms = None;
         entry.reason = Some(reason);
-        if self.sent.contains_key(&entry.id) {
-            self.unsent_reasons.insert(entry.id.clone(), reason);
-        }
+        self.sent.record_end(&entry.id, reason);
         self.unwritten.entries.insert(entry.id.clone(), entry);
         self.has_update = true;
+    }
+
+    /// Moves the alerts of `host` to its `successor`.
+    fn rename(&mut self, host: &HostName, successor: &HostName) {
+        for entry in self.active.take_of_host(host) {
+            self.put_and_write(AlertEntry { host: successor.clone(), ..entry }.worded());
+        }
     }
 
     fn acknowledge(&mut self, acknowledgement: Acknowledgement) {
         let Acknowledgement { id, host, by, note, timestamp_ms } = acknowledgement;
         let acknowledged = Acknowledged { by, at_ms: timestamp_ms, note };
-        // The latest one counts, and one that names another host is a mistake.
+        // The latest acknowledgement wins, and one that names another host is ignored.
         let counts = |entry: &AlertEntry| {
             let known = entry.acknowledged.as_ref();
             entry.host == host && known.is_none_or(|known| known.at_ms < timestamp_ms)
         };
-        if let Some(ActiveEntry { entry, .. }) = self.active.get(&id) {
+        if let Some(entry) = self.active.get(&id) {
             if counts(entry) {
                 let entry = AlertEntry { acknowledged: Some(acknowledged), ..entry.clone() };
                 self.put_and_write(entry);
@@ -342,46 +276,47 @@ impl Board {
         let (id, host) = (silence.id.clone(), silence.host.clone());
         if let Some(changed) = self.silences.add(silence, self.now_ms) {
             self.unwritten.silences.insert(id, changed);
-            self.removals.silences_changed(&host);
+            self.outgoing.silences_changed(&host);
             self.update_silenced(&host);
         }
     }
 
-    /// Ends the alerts that the observer has forgotten, as nobody else will.
     fn report(&mut self, report: Report) {
-        if std::mem::replace(&mut self.known_since_ms, report.known_since_ms)
-            != report.known_since_ms
-        {
-            let entries = self.active.values().map(|active| &active.entry);
-            let forgotten =
-                entries.filter(|entry| report.has_forgotten(&entry.id, entry.timestamp_ms));
-            for id in forgotten.map(|entry| entry.id.clone()).collect::<Vec<_>>() {
-                if let Cleared::Active(ended) = self.active.clear(&id) {
-                    self.end(ended, EndReason::Forgotten, report.timestamp_ms, report.timestamp_ms);
-                }
-            }
+        if self.known_since_ms != report.known_since_ms {
+            self.known_since_ms = report.known_since_ms;
+            self.end_forgotten(&report);
         }
         if !report.hosts.is_empty() {
-            self.note_paused(&report);
-            let dismissed = resources_history::alerts::dismissed_items(&report.rules);
-            self.dismissed
-                .extend(report.hosts.iter().map(|host| (host.clone(), dismissed.clone())));
-            let name = resources_history::alerts::display_name(&report.rules);
-            self.display_names.extend(report.hosts.iter().map(|host| (host.clone(), name.clone())));
+            self.has_update |= self.reported.set_paused(&report.hosts, is_paused(&report.rules));
+            let (dismissed, name) = (dismissed_items(&report.rules), display_name(&report.rules));
+            for host in &report.hosts {
+                self.dismissed.push((host.clone(), dismissed.clone()));
+                self.display_names.push((host.clone(), name.clone()));
+            }
             self.unwritten.reports.push(report);
         }
     }
 
-    /// Notes that the silences of `host` changed, and finds out which of its alerts are silenced.
+    /// Ends the alerts that the observer has forgotten, because it will never clear them.
+    fn end_forgotten(&mut self, report: &Report) {
+        let entries = self.active.entries();
+        let forgotten = entries.filter(|entry| report.has_forgotten(&entry.id, entry.timestamp_ms));
+        for id in forgotten.map(|entry| entry.id.clone()).collect::<Vec<_>>() {
+            if let Cleared::Active(ended) = self.active.clear(&id) {
+                self.end(ended, EndReason::Forgotten, report.timestamp_ms, report.timestamp_ms);
+            }
+        }
+    }
+
+    /// Recomputes which alerts of `host` are silenced, after its silences have changed.
     fn update_silenced(&mut self, host: &HostName) {
         self.unsent_silences.insert(host.clone());
         self.has_update = true;
         let is_changed = |entry: &&AlertEntry| {
             self.silences.covering_until_ms(entry, self.now_ms) != entry.silenced_until_ms
         };
-        let entries = self.active.of_host(host).map(|active| &active.entry);
-        let changed: Vec<AlertEntry> = entries.filter(is_changed).cloned().collect();
-        // Not to be written: it follows from the silences.
+        let changed: Vec<_> = self.active.of_host(host).filter(is_changed).cloned().collect();
+        // These changes are not written, because they follow from the stored silences.
         for entry in changed {
             self.put(entry);
         }
@@ -393,30 +328,245 @@ impl Board {
         }
     }
 
-    /// Adds an active alert, or replaces it; `false` when there is no room.
+    /// Adds or replaces an active alert. Returns `false` when there are too many.
     fn put(&mut self, mut entry: AlertEntry) -> bool {
-        match self.active.get(&entry.id) {
-            Some(before) => self.overview.remove(&before.entry),
-            None if self.active.is_full() => {
-                self.dropped += 1;
-                return false;
-            }
-            None => {}
-        }
         entry.silenced_until_ms = self.silences.covering_until_ms(&entry, self.now_ms);
-        self.overview.add(&entry);
-        self.revision += 1;
-        self.has_update = true;
-        self.active.insert(ActiveEntry { entry, revision: self.revision })
+        let is_stored = self.active.put(entry);
+        self.has_update |= is_stored;
+        is_stored
     }
 
-    /// Alerts and silences that found no room since the last call.
+    /// When the next silence begins or ends.
+    pub(crate) fn next_change_ms(&self) -> Option<u64> {
+        self.silences.next_change_ms(self.now_ms)
+    }
+
+    /// When the newest event was published.
+    pub(crate) const fn newest_ms(&self) -> u64 {
+        self.newest_ms
+    }
+
+    /// How many alerts and silences were dropped since the last call, because there were too many.
     pub(crate) fn take_dropped(&mut self) -> u64 {
-        std::mem::take(&mut self.dropped) + self.silences.take_dropped()
+        std::mem::take(&mut self.active.dropped) + self.silences.take_dropped()
+    }
+
+    // The health of alerting
+
+    /// Sets whether alerts can be written to the database.
+    pub(crate) fn set_status(&mut self, status: AlertsStatus) {
+        self.has_update |= self.status != status;
+        self.status = status;
+    }
+
+    /// Whether dashboards see all alerts.
+    pub(crate) fn status(&self) -> AlertsStatus {
+        if self.is_catching_up { AlertsStatus::Reading } else { self.status.clone() }
+    }
+
+    /// Sets whether the observer is running.
+    pub(crate) fn set_alerting(&mut self, alerting: Alerting) {
+        self.has_update |= self.alerting != alerting;
+        self.alerting = alerting;
+    }
+
+    pub(crate) const fn alerting(&self) -> &Alerting {
+        &self.alerting
+    }
+
+    /// Sets the problems with the server's disk and files.
+    pub(crate) fn set_storage(&mut self, storage: Vec<StorageProblem>) {
+        self.has_update |= self.storage != storage;
+        self.storage = storage;
+    }
+
+    pub(crate) fn storage(&self) -> &[StorageProblem] {
+        &self.storage
+    }
+
+    // Queries
+
+    /// The hosts with active alerts, in no order.
+    pub(crate) fn hosts(&self) -> impl Iterator<Item = &HostName> {
+        self.active.hosts()
+    }
+
+    pub(crate) fn has_alert(&self, host: &HostName) -> bool {
+        self.active.of_host(host).next().is_some()
+    }
+
+    /// Whether the observer reports `host` as offline. The server has no rule of its own for that.
+    pub(crate) fn is_silent(&self, host: &HostName) -> bool {
+        self.active.is_silent(host)
+    }
+
+    /// Whether the observer found two hosts that send under the name `host`.
+    pub(crate) fn is_name_shared(&self, host: &HostName) -> bool {
+        self.active.of_host(host).any(|entry| entry.subject() == AlertSubject::SharedName)
+    }
+
+    /// At most `limit` active alerts that match `filter`, newest first. They start after the
+    /// `cursor`, which is the start and the id of the last alert on the previous page.
+    pub(crate) fn active_after(
+        &self,
+        cursor: Option<(u64, &str)>,
+        filter: &Filter,
+        limit: usize,
+    ) -> Vec<AlertEntry> {
+        if self.is_catching_up { Vec::new() } else { self.active.page(cursor, filter, limit) }
+    }
+
+    /// An alert that is active, or not in the database yet.
+    pub(crate) fn entry(&self, id: &str) -> Option<&AlertEntry> {
+        self.active.get(id).or_else(|| self.unwritten.entries.get(id))
+    }
+
+    pub(crate) fn running_silences(&self) -> Vec<Silence> {
+        self.silences.running(self.now_ms)
+    }
+
+    pub(crate) fn planned_silences(&self) -> Vec<Silence> {
+        self.silences.planned(self.now_ms)
+    }
+
+    /// The silences that run or will run.
+    pub(crate) fn open_silences(&self) -> impl Iterator<Item = &SilenceMessage> {
+        self.silences.open().map(|known| &known.message)
+    }
+
+    /// How many more silences can be added.
+    pub(crate) fn room_for_silences(&self) -> usize {
+        self.silences.room()
+    }
+
+    /// The rules of checks. Any change gives a new allocation, so comparing pointers detects it.
+    pub(crate) fn quorums(&self) -> Arc<Quorums> {
+        Arc::clone(&self.reported.quorums)
+    }
+
+    /// All jobs. While the result is held, any change gives a new allocation, as for the quorums.
+    pub(crate) fn jobs(&self) -> Arc<Jobs> {
+        Arc::clone(&self.reported.jobs)
+    }
+
+    // Messages to dashboards
+
+    /// Whether an update is waiting to be sent.
+    pub(crate) const fn has_update(&self) -> bool {
+        self.has_update && !self.is_catching_up
+    }
+
+    /// The hosts whose alerts changed since the last update.
+    pub(crate) fn changed_hosts(&self) -> impl Iterator<Item = &HostName> {
+        self.active.changed_hosts.iter()
+    }
+
+    /// The changes since the last update, to be sent as message `number`.
+    pub(crate) fn take_update(&mut self, number: u64, server_time_ms: u64) -> Alerts {
+        let mut update = Alerts { number: Some(number), ..self.summary(server_time_ms) };
+        self.has_update = false;
+        self.sent.fill_update(&self.active, &mut update);
+        update.paused = self.reported.take_paused_update();
+        let changed = std::mem::take(&mut self.active.changed_hosts);
+        self.fill_hosts(changed, &mut update);
+        let changed = std::mem::take(&mut self.unsent_silences);
+        (update.silences, update.planned) = self.silences.by_host(changed, self.now_ms);
+        update
+    }
+
+    /// The whole state, for a dashboard that has just connected.
+    pub(crate) fn snapshot(&self, server_time_ms: u64) -> Alerts {
+        let active = Some(self.active_after(None, &Filter::default(), MAX_ACTIVE));
+        let mut all = Alerts { active, ..self.summary(server_time_ms) };
+        if !self.is_catching_up {
+            all.paused = self.reported.paused();
+            self.fill_hosts(self.active.hosts().cloned(), &mut all);
+            (all.silences, all.planned) = self.silences.by_host(self.silences.hosts(), self.now_ms);
+            all.silences.retain(|(_, running)| !running.is_empty());
+        }
+        all
+    }
+
+    /// The fields that every message has.
+    fn summary(&self, server_time_ms: u64) -> Alerts {
+        let (status, alerting, storage) =
+            (self.status(), self.alerting.clone(), self.storage.clone());
+        let mut summary = Alerts { server_time_ms, status, alerting, storage, ..Alerts::default() };
+        if !self.is_catching_up {
+            (summary.count, summary.total) = (self.active.unhandled, self.active.len() as u64);
+        }
+        summary
+    }
+
+    /// Fills in how many alerts each of `hosts` has, and which of them are offline.
+    fn fill_hosts(&self, hosts: impl IntoIterator<Item = HostName>, message: &mut Alerts) {
+        message.hosts = self.active.counts(hosts);
+        let names = message.hosts.iter().map(|(host, _)| host);
+        message.silent = names.filter(|host| self.is_silent(host)).cloned().collect();
+    }
+
+    // Writes to the database
+
+    pub(crate) const fn unwritten(&self) -> &Unwritten {
+        &self.unwritten
+    }
+
+    /// The position to store with the pending writes.
+    pub(crate) const fn position(&self) -> Option<Position> {
+        self.position
+    }
+
+    /// About how many rows are waiting to be written.
+    pub(crate) fn unwritten_count(&self) -> usize {
+        self.unwritten.row_count()
+    }
+
+    /// The ended alerts that are not in the database yet.
+    pub(crate) fn unwritten_cleared(&self) -> impl Iterator<Item = &AlertEntry> {
+        self.unwritten.entries.values().filter(|entry| entry.cleared_ms.is_some())
+    }
+
+    /// Whether the database has the ping that the job `name` got at `at_ms`.
+    pub(crate) fn has_stored_ping(&self, name: &str, at_ms: u64) -> bool {
+        let is_known = self.reported.jobs.get(name).is_some_and(|job| job.pinged_ms >= Some(at_ms));
+        is_known && self.unwritten.jobs.is_empty()
+    }
+
+    /// Drops the pending writes, which are now in the database.
+    pub(crate) fn written(&mut self) {
+        self.unwritten = Unwritten::default();
+    }
+
+    // Messages to the stream
+
+    /// Records that `host` was removed or renamed at `until_ms`.
+    pub(crate) fn note_removal(
+        &mut self,
+        host: HostName,
+        successor: Option<HostName>,
+        until_ms: u64,
+    ) {
+        self.outgoing.note_removal(host, successor, until_ms);
+    }
+
+    /// The name of `host` after all renames; `None` if it was removed.
+    pub(crate) fn successor_of<'a>(&'a self, host: &'a HostName) -> Option<&'a HostName> {
+        self.outgoing.successor_of(host)
+    }
+
+    /// Whether [`take_messages`](Self::take_messages) may return any. It does not while catching
+    /// up, because the end of a silence may be yet to come.
+    pub(crate) fn may_have_messages(&self) -> bool {
+        !self.is_catching_up && self.outgoing.may_have_messages()
+    }
+
+    /// The messages to publish, in order.
+    pub(crate) fn take_messages(&mut self) -> Vec<Message> {
+        self.outgoing.take_messages(&self.active, &self.silences)
     }
 }
 
-/// An alert as its message shows it.
+/// The active alert that a message describes.
 fn entry_of(
     AlertMessage { alert, note, item, progress, log_lines, .. }: AlertMessage,
 ) -> AlertEntry {

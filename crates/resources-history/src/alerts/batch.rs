@@ -29,6 +29,18 @@ pub struct Unwritten {
 }
 
 impl Unwritten {
+    /// About how many rows the changes will write.
+    pub fn row_count(&self) -> usize {
+        let hosts: usize = self.reports.iter().map(|report| report.hosts.len()).sum();
+        self.entries.len()
+            + self.acknowledged.len()
+            + self.silences.len()
+            + self.episodes.len()
+            + self.deliveries.len()
+            + self.jobs.len()
+            + hosts
+    }
+
     /// Whether the changes include an alert, an acknowledgement, a silence or a job.
     pub(crate) fn has_events(&self) -> bool {
         !(self.entries.is_empty()
@@ -39,7 +51,7 @@ impl Unwritten {
 }
 
 /// The stored state with which a server continues.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub struct Restored {
     pub active: Vec<AlertEntry>,
     /// The ids of the last cleared alerts, oldest first.

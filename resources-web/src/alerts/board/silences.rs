@@ -1,4 +1,4 @@
-//! The silences of all hosts.
+//! Holds the silences of all hosts, and tracks when their occurrences begin and end.
 
 use std::collections::{BTreeSet, HashMap};
 use std::ops::Range;
@@ -10,7 +10,10 @@ use resources_model::zone::Zone;
 use crate::defaults::MAX_SILENCES;
 use crate::protocol::{self, AlertEntry};
 
-/// Silences by host, each with the earliest end that a message named.
+/// Silences as the dashboard gets them, grouped by host.
+type ByHost = Vec<(HostName, Vec<protocol::Silence>)>;
+
+/// The silences of each host. If several messages have the same id, the earliest end wins.
 #[derive(Debug, Default)]
 pub(super) struct Silences {
     of_host: HashMap<HostName, Vec<Known>>,
@@ -30,11 +33,11 @@ impl Known {
         self.next = self.message.occurrences::<Zone>(now_ms).next();
     }
 
-    pub(super) fn runs_at(&self, now_ms: u64) -> bool {
+    fn runs_at(&self, now_ms: u64) -> bool {
         self.next.as_ref().is_some_and(|next| next.contains(&now_ms))
     }
 
-    pub(super) fn shown(&self, now_ms: u64) -> protocol::Silence {
+    fn shown(&self, now_ms: u64) -> protocol::Silence {
         protocol::Silence::new(self.message.clone(), self.next.clone(), now_ms)
     }
 
@@ -44,7 +47,7 @@ impl Known {
 }
 
 impl Silences {
-    /// Adds a silence, or ends it earlier; gives it as it is now if that changed anything.
+    /// Adds a silence, or ends a known one earlier. Returns the silence if anything changed.
     pub(super) fn add(&mut self, message: SilenceMessage, now_ms: u64) -> Option<SilenceMessage> {
         let mut known = self.of_host.get_mut(&message.host).into_iter().flatten();
         if let Some(known) = known.find(|known| known.message.id == message.id) {
@@ -66,12 +69,12 @@ impl Silences {
         Some(message)
     }
 
-    /// All, also those that ended lately.
+    /// All silences, including those that ended recently.
     pub(super) fn messages(&self) -> Vec<SilenceMessage> {
         self.of_host.values().flatten().map(|known| known.message.clone()).collect()
     }
 
-    /// How many more can be known: those that have ended make room.
+    /// How many more silences can be added. Ended ones do not count, as they are evicted.
     pub(super) fn room(&self) -> usize {
         MAX_SILENCES.saturating_sub(self.open().count())
     }
@@ -90,14 +93,40 @@ impl Silences {
         self.of_host.values().flatten().filter(|one| one.next.is_some())
     }
 
-    /// The same for one host.
+    /// The silences of `host` that run or will run.
     pub(super) fn open_of(&self, host: &HostName) -> impl Iterator<Item = &Known> + use<'_> {
         self.of_host.get(host).into_iter().flatten().filter(|one| one.next.is_some())
     }
 
-    /// Hosts with a silence that runs or will run.
+    /// The hosts with a silence that runs or will run.
     pub(super) fn hosts(&self) -> BTreeSet<HostName> {
         self.open().map(|one| one.message.host.clone()).collect()
+    }
+
+    /// The silences that are running at `now_ms`, the one that ends first at the front.
+    pub(super) fn running(&self, now_ms: u64) -> Vec<protocol::Silence> {
+        let mut running = shown(self.open().filter(|known| known.runs_at(now_ms)), now_ms);
+        running.sort_by_key(|silence| silence.until_ms);
+        running
+    }
+
+    /// The silences that wait for an occurrence, the one that begins first at the front.
+    pub(super) fn planned(&self, now_ms: u64) -> Vec<protocol::Silence> {
+        let mut planned = shown(self.open().filter(|known| !known.runs_at(now_ms)), now_ms);
+        planned.sort_by_key(|silence| silence.next_from_ms);
+        planned
+    }
+
+    /// The running silences of each of `hosts`, and the planned silences of those that have any.
+    pub(super) fn by_host(&self, hosts: BTreeSet<HostName>, now_ms: u64) -> (ByHost, ByHost) {
+        let select = |host: &HostName, are_running: bool| {
+            let found = self.open_of(host).filter(|known| known.runs_at(now_ms) == are_running);
+            (host.clone(), shown(found, now_ms))
+        };
+        let (running, mut planned): (ByHost, ByHost) =
+            hosts.into_iter().map(|host| (select(&host, true), select(&host, false))).unzip();
+        planned.retain(|(_, planned)| !planned.is_empty());
+        (running, planned)
     }
 
     /// Moves from one time to another, also backwards. Returns the hosts with an occurrence that
@@ -142,4 +171,11 @@ impl Silences {
     pub(super) fn take_dropped(&mut self) -> u64 {
         std::mem::take(&mut self.dropped)
     }
+}
+
+/// The silences as the dashboard gets them, sorted by id.
+fn shown<'a>(silences: impl Iterator<Item = &'a Known>, now_ms: u64) -> Vec<protocol::Silence> {
+    let mut shown: Vec<_> = silences.map(|known| known.shown(now_ms)).collect();
+    shown.sort_by(|a, b| a.id.cmp(&b.id));
+    shown
 }

@@ -3,12 +3,11 @@ mod recurring;
 use std::collections::BTreeMap;
 
 use proptest::prelude::*;
-use resources_core::contract::{Alert, AlertKind, Level, Silence};
+use resources_core::contract::{Alert, AlertKind, Level, RuleText, Silence};
 use resources_history::alerts::REMEMBERED_MS;
 
 use super::*;
 use crate::client::View;
-use crate::protocol::{Alerts, MAX_ACTIVE};
 
 fn host(name: &str) -> HostName {
     HostName::new(name).unwrap()
@@ -63,7 +62,7 @@ fn silence(id: &str, on: &str, from_ms: u64, until_ms: u64) -> Silence {
 }
 
 fn ids(board: &Board) -> Vec<&str> {
-    board.overview.newest_after(None).collect()
+    board.active.order.iter().map(|(_, id)| &*id.0).collect()
 }
 
 #[test]
@@ -193,8 +192,8 @@ fn pages_are_sent_the_silences_of_hosts_without_alerts() {
         hosts.map(|(host, silences)| format!("{host} {}", silences.len())).collect::<Vec<_>>()
     };
     let mut board = Board::default();
-    board.catch_up();
-    board.restore(vec![], vec![], vec![silence("stored", "db", 0, 200).into()], 10);
+    let silences = vec![silence("stored", "db", 0, 200).into()];
+    board.restore(Restored { silences, ..Restored::default() }, 10);
     assert!(board.snapshot(10).silences.is_empty());
     board.has_caught_up();
     assert_eq!(listed(board.take_update(1, 10)), ["db 1"]);
@@ -269,7 +268,7 @@ fn a_clock_years_ahead_does_no_lasting_harm() {
 #[test]
 fn pages_see_no_alert_before_the_whole_past_is_read() {
     let mut board = Board::default();
-    board.catch_up();
+    board.restore(Restored::default(), 0);
     let over = raised("a", "web", 5);
     board.apply(event(over.clone()), 10);
     let nothing = (Some(Vec::new()), 0, 0, AlertsStatus::Reading);
@@ -332,7 +331,7 @@ fn alerts_of_one_host_are_paged_without_reading_those_of_others() {
     }
     assert_eq!(found, expected);
     // The query does not use the index of all alerts.
-    board.overview = Overview::default();
+    board.active.order.clear();
     assert_eq!(board.active_after(None, &filter, usize::MAX), expected);
 }
 
@@ -486,7 +485,8 @@ proptest! {
             written.into_values().partition(|entry| entry.cleared_ms.is_some());
         let ended = ended.into_iter().map(|entry| entry.id).collect();
         let mut next = Board::default();
-        next.restore(active, ended, silences.into_values().collect(), now_ms);
+        let (silences, position) = (silences.into_values().collect(), Some(Position::of(0, b"")));
+        next.restore(Restored { active, ended, silences, position, ..Restored::default() }, now_ms);
         prop_assert_eq!(next.snapshot(0), all);
     }
 }
@@ -554,4 +554,26 @@ fn a_host_is_silent_while_it_has_an_alert_of_kind_silent_or_stopped() {
     let update = board.take_update(2, 20);
     assert_eq!((update.hosts, update.silent), (vec![(host("a"), 0)], vec![]));
     assert_eq!(board.snapshot(20).silent, [host("b")]);
+}
+
+#[test]
+fn pages_get_the_paused_hosts_in_a_snapshot_and_when_they_change() {
+    let (mut board, hosts) = (Board::default(), vec![HostName::new("web-1").unwrap()]);
+    let report = |rule| {
+        Event::Report(Report {
+            hosts: hosts.clone(),
+            rules: vec![RuleText::new(rule, "")],
+            notifications: Vec::new(),
+            known_since_ms: 0,
+            timestamp_ms: 1,
+        })
+    };
+    board.apply(report("paused"), 1);
+    assert!(board.has_update());
+    assert_eq!(board.take_update(1, 1).paused.as_ref(), Some(&hosts));
+    assert_eq!(board.take_update(2, 1).paused, None);
+    assert_eq!(board.snapshot(1).paused.as_ref(), Some(&hosts));
+    board.apply(report("cpu"), 1);
+    assert_eq!(board.take_update(3, 1).paused, Some(Vec::new()));
+    assert_eq!(board.snapshot(1).paused, None);
 }

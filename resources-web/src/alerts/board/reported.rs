@@ -1,0 +1,84 @@
+//! Holds what the observer reports besides alerts: paused hosts, the rules of checks, and jobs.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use resources_core::checks::Quorums;
+use resources_core::contract::{CheckRule, HostName};
+use resources_model::jobs::{JobNews, JobStatus};
+
+/// The maximum number of paused hosts that dashboards learn of. Further ones keep their levels.
+const MAX_PAUSED: usize = 10_000;
+
+/// The status of each job, by name.
+pub(crate) type Jobs = BTreeMap<Box<str>, Arc<JobStatus>>;
+
+/// The observer's last reports. Each setter returns whether dashboards need an update.
+#[derive(Debug, Default)]
+pub(super) struct Reported {
+    /// The hosts about which the observer raises no alert.
+    paused: BTreeSet<HostName>,
+    has_unsent_paused: bool,
+    check_rules: Vec<CheckRule>,
+    /// How many locations must agree on each check, derived from `check_rules`.
+    pub(super) quorums: Arc<Quorums>,
+    pub(super) jobs: Arc<Jobs>,
+}
+
+impl Reported {
+    /// Takes the state from the database.
+    pub(super) fn restore(
+        &mut self,
+        paused: &[HostName],
+        rules: &[CheckRule],
+        jobs: Vec<JobStatus>,
+    ) {
+        self.set_paused(paused, true);
+        self.set_check_rules(rules);
+        self.jobs = Arc::new(jobs.into_iter().map(|job| (job.name.clone(), job.into())).collect());
+    }
+
+    pub(super) fn set_paused(&mut self, hosts: &[HostName], is_paused: bool) -> bool {
+        for host in hosts {
+            self.has_unsent_paused |= match is_paused {
+                true => self.paused.len() < MAX_PAUSED && self.paused.insert(host.clone()),
+                false => self.paused.remove(host),
+            };
+        }
+        self.has_unsent_paused
+    }
+
+    pub(super) fn set_check_rules(&mut self, rules: &[CheckRule]) -> bool {
+        let has_changed = rules != self.check_rules;
+        if has_changed {
+            self.quorums = Arc::new(Quorums::new(rules));
+            self.check_rules = rules.to_vec();
+        }
+        has_changed
+    }
+
+    pub(super) fn update_jobs(&mut self, update: &JobNews) -> bool {
+        match update {
+            JobNews::Names(names) if self.jobs.keys().all(|name| names.contains(name)) => {
+                return false;
+            }
+            JobNews::Names(names) => {
+                Arc::make_mut(&mut self.jobs).retain(|name, _| names.contains(name));
+            }
+            JobNews::Job { status, .. } => {
+                Arc::make_mut(&mut self.jobs).insert(status.name.clone(), status.clone().into());
+            }
+        }
+        true
+    }
+
+    /// All paused hosts; `None` if there are none.
+    pub(super) fn paused(&self) -> Option<Vec<HostName>> {
+        (!self.paused.is_empty()).then(|| self.paused.iter().cloned().collect())
+    }
+
+    /// All paused hosts, if they changed since the last call.
+    pub(super) fn take_paused_update(&mut self) -> Option<Vec<HostName>> {
+        std::mem::take(&mut self.has_unsent_paused).then(|| self.paused().unwrap_or_default())
+    }
+}
