@@ -6,10 +6,10 @@
 //! The `table` has one `entry` for each host. `lists` holds the hosts' containers, services and
 //! checks, and `current` is a copy of one host for readers outside the lock.
 
+mod arrival;
 mod between;
 mod clock;
 mod current;
-mod display_names;
 mod entry;
 mod facts;
 mod figures;
@@ -17,44 +17,34 @@ mod held;
 mod host;
 mod late;
 mod levels;
-mod listing;
 mod lists;
-mod places;
 mod points;
 mod recent;
 mod removed;
 mod short_time;
+mod table;
 
 use std::collections::BTreeMap;
-use std::ops::Bound;
 use std::sync::Arc;
 
 use bytes::Bytes;
-use resources_core::contract::{AnalysedSample, Analysis, DisplayName, HostName};
+use resources_core::contract::{AnalysedSample, Analysis, DisplayName, HostName, List};
 
 use crate::protocol::{Changes, Detail, Info, LatestFigure, RawAnalysis, Row, Series, Tracker};
+pub(crate) use arrival::{Applied, ReceiveTime};
 pub(crate) use current::{Current, Fields};
 use entry::Entry;
 pub(crate) use held::Held;
-pub(crate) use host::{Host, Hosts, Judged};
-use lists::Lists;
-pub(crate) use places::{Heard, Place};
-pub(crate) use recent::{RECENT_MS, Sample, is_kept};
+pub(crate) use host::{Heard, Host, Hosts, Judged};
+use lists::{Arrival, Lists};
+pub(crate) use recent::{RECENT_MS, RecentSamples, is_kept};
 use removed::Removed;
+use table::HostTable;
 
 /// The state of all hosts, up to a maximum number.
 #[derive(Debug)]
 pub(crate) struct Fleet {
-    /// The index of every host. The map is ordered, because every list of hosts is sorted by name.
-    indices: BTreeMap<HostName, u32>,
-    /// Every host at its index.
-    entries: Vec<Option<Box<Entry>>>,
-    /// The hosts with unsent changes, in the order of their first change.
-    changed: Vec<u32>,
-    /// The indices of forgotten hosts, which browsers still associate with those hosts.
-    gone: Vec<u32>,
-    /// Indices that may be given to other hosts.
-    free: Vec<u32>,
+    table: HostTable,
     removed: Removed,
     lists: Lists,
     /// Kept apart from the entries, as a host may be reported before its first sample arrives.
@@ -64,77 +54,19 @@ pub(crate) struct Fleet {
     revision: u64,
 }
 
-/// The result of applying an analysis.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Applied {
-    /// The analysis is the newest of its host.
-    Newest,
-    /// The fleet has a newer analysis of this host.
-    Late {
-        /// Whether browsers need an update now. Otherwise the host's next change includes it.
-        has_changes: bool,
-    },
-    /// The fleet already has this analysis.
-    Duplicate,
-    /// Two hosts share the name, and the fleet shows the other one.
-    OtherMachine,
-    /// The host was removed after it took this sample.
-    Removed,
-    /// The host is new, and the fleet is full.
-    NoRoom,
-}
-
-/// When an analysis was received, in milliseconds since the epoch by the server's clock.
-#[derive(Debug, Clone, Copy)]
-pub(crate) struct ReceiveTime {
-    /// When it was received, by this process or by one before it.
-    pub(crate) received_ms: u64,
-    /// When this process read it; `None` if it is replayed, long after it was published.
-    pub(crate) read_ms: Option<u64>,
-}
-
-/// The result of inserting a late sample into a list that is sorted by time.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Insertion {
-    Inserted,
-    /// The list already has a sample with that time.
-    Duplicate,
-    /// The sample is older than the list reaches, or too close to other samples.
-    NotKept,
-    /// The sample has a later time than the newest one: the host's clock was set back.
-    Ahead,
-}
-
-/// Samples of one host at full resolution.
-#[derive(Debug)]
-pub(crate) struct RecentSamples {
-    /// The time between samples that the tracker states; above 0.
-    pub(crate) interval_ms: Option<u64>,
-    /// Oldest first.
-    pub(crate) samples: Vec<Sample>,
-}
-
-impl ReceiveTime {
-    /// Received and read at once.
-    #[cfg(test)]
-    pub(crate) const fn at(received_ms: u64) -> Self {
-        Self { received_ms, read_ms: Some(received_ms) }
-    }
-
-    const fn is_replay(self) -> bool {
-        self.read_ms.is_none()
-    }
+/// A host that runs checks, with its list of results.
+#[derive(Debug, Clone)]
+pub(crate) struct Place {
+    pub(crate) host: HostName,
+    pub(crate) held: Held,
+    pub(crate) heard: Option<Heard>,
 }
 
 impl Fleet {
     /// An empty fleet that holds up to `max_hosts`.
     pub(crate) fn new(max_hosts: usize) -> Self {
         Self {
-            indices: BTreeMap::new(),
-            entries: Vec::new(),
-            changed: Vec::new(),
-            gone: Vec::new(),
-            free: Vec::new(),
+            table: HostTable::default(),
             removed: Removed::new(),
             lists: Lists::default(),
             display_names: BTreeMap::new(),
@@ -156,30 +88,33 @@ impl Fleet {
             return Applied::Removed;
         }
         let revision = self.revision + 1;
-        let Some(index) = self.indices.get(&analysis.host).copied() else {
-            let is_full = self.indices.len() >= self.max_hosts;
-            let Some(index) = (!is_full).then(|| self.free_index()).flatten() else {
-                return Applied::NoRoom;
-            };
-            self.revision = revision;
-            let host = analysis.host.clone();
-            self.indices.insert(host.clone(), index);
-            let entry = Entry::new(sample, body, time, revision);
-            self.entries[index as usize] = Some(Box::new(entry));
-            self.note_change(index);
-            self.apply_lists(index, sample, Applied::Newest, time);
-            self.adopt_lists(&host);
-            return Applied::Newest;
+        let Some((index, entry)) = self.table.find_mut(analysis.host.as_str()) else {
+            return self.add_host(sample, body, time);
         };
-        let Some(entry) = self.entry_mut(index) else { return Applied::Duplicate };
         let applied = entry.apply(sample, body, time, revision);
         let reached = entry.revision();
         self.revision = self.revision.max(reached);
         if applied.has_changes() {
-            self.note_change(index);
+            self.table.mark_changed(index);
         }
         self.apply_lists(index, sample, applied, time);
         applied
+    }
+
+    /// Applies the first sample of a host.
+    fn add_host(&mut self, sample: &AnalysedSample, body: &Bytes, time: ReceiveTime) -> Applied {
+        if self.table.len() >= self.max_hosts {
+            return Applied::NoRoom;
+        }
+        let Some(index) = self.table.insert(Entry::new(sample, body, time, self.revision + 1))
+        else {
+            return Applied::NoRoom;
+        };
+        self.revision += 1;
+        self.table.mark_changed(index);
+        self.apply_lists(index, sample, Applied::Newest, time);
+        self.adopt_lists(&sample.analysis.host);
+        Applied::Newest
     }
 
     /// Applies a sample under a name that two hosts share. The fleet shows the host with the higher
@@ -192,11 +127,13 @@ impl Fleet {
         time: ReceiveTime,
     ) -> Applied {
         let analysis = &sample.analysis;
-        let index = self.indices.get(&analysis.host).copied().filter(|_| !time.is_replay());
+
         let is_removed = self.removed.ignores(&analysis.host, analysis.timestamp_ms);
         let revision = self.revision + 1;
-        let shown =
-            index.filter(|_| !is_removed).and_then(|index| Some((index, self.entry_mut(index)?)));
+        let shown = self
+            .table
+            .find_mut(analysis.host.as_str())
+            .filter(|_| !time.is_replay() && !is_removed);
         let Some((index, entry)) = shown.filter(|(_, entry)| entry.is_of_other_run(analysis))
         else {
             return self.apply(sample, body, time);
@@ -206,7 +143,7 @@ impl Fleet {
         }
         entry.apply_newest(sample, body, time, revision);
         self.revision = revision;
-        self.note_change(index);
+        self.table.mark_changed(index);
         self.apply_lists(index, sample, Applied::Newest, time);
         Applied::Newest
     }
@@ -220,9 +157,7 @@ impl Fleet {
         received_ms: u64,
     ) -> bool {
         let analysis = &sample.analysis;
-        if let Some(index) = self.indices.get(&analysis.host).copied()
-            && let Some(entry) = self.entry_mut(index)
-        {
+        if let Some((_, entry)) = self.table.find_mut(analysis.host.as_str()) {
             if entry.latest().timestamp_ms >= analysis.timestamp_ms {
                 return false;
             }
@@ -234,89 +169,53 @@ impl Fleet {
 
     /// `None` while the version of the host's tracker is unknown.
     pub(crate) fn tracker(&self, host: &HostName) -> Option<Tracker> {
-        self.entry(*self.indices.get(host)?)?.tracker()
+        self.table.get(host.as_str())?.tracker()
     }
 
     /// Takes the last value of a custom metric from history, if its host is known.
     pub(crate) fn restore_figure(&mut self, host: &str, figure: LatestFigure) {
         let revision = self.revision + 1;
-        if let Some(entry) = self.indices.get(host).copied().and_then(|index| self.entry_mut(index))
-        {
+        if let Some((_, entry)) = self.table.find_mut(host) {
             entry.restore_figure(figure, revision);
             self.revision = revision;
         }
     }
 
-    fn note_change(&mut self, index: u32) {
-        if self.entry_mut(index).is_some_and(Entry::is_newly_changed) {
-            self.changed.push(index);
-        }
-    }
-
-    /// An unused index with an empty slot; `None` when every number is taken.
-    fn free_index(&mut self) -> Option<u32> {
-        let free = self.free.pop().or_else(|| u32::try_from(self.entries.len()).ok())?;
-        if free as usize == self.entries.len() {
-            self.entries.push(None);
-        }
-        Some(free)
-    }
-
-    fn entry(&self, index: u32) -> Option<&Entry> {
-        self.entries.get(index as usize)?.as_deref()
-    }
-
-    fn entry_mut(&mut self, index: u32) -> Option<&mut Entry> {
-        self.entries.get_mut(index as usize)?.as_deref_mut()
-    }
-
-    fn named(&self, host: &str) -> Option<&Entry> {
-        self.entry(*self.indices.get(host)?)
-    }
-
     /// Whether anything was received from `host` at `since_ms` or later.
     pub(crate) fn has_received_since(&self, host: &str, since_ms: u64) -> bool {
-        self.named(host).is_some_and(|entry| entry.latest().received_ms >= since_ms)
-    }
-
-    /// Every host with its index, sorted by name.
-    fn by_name(&self) -> impl Iterator<Item = (u32, &Entry)> {
-        self.indices.values().filter_map(|index| Some((*index, self.entry(*index)?)))
+        self.table.get(host).is_some_and(|entry| entry.latest().received_ms >= since_ms)
     }
 
     /// The latest analysis of every host, sorted by name.
     pub(crate) fn hosts(&self) -> impl Iterator<Item = &Host> {
-        self.by_name().map(|(_, entry)| entry.latest())
+        self.table.by_name().map(|(_, entry)| entry.latest())
     }
 
     /// A copy of the current state of each host after `after`, sorted by name.
     pub(crate) fn current_after(&self, after: Option<&HostName>) -> impl Iterator<Item = Current> {
-        let from = after.map_or(Bound::Unbounded, Bound::Excluded);
-        let indices = self.indices.range::<HostName, _>((from, Bound::Unbounded));
-        indices.filter_map(|(_, index)| Some(self.entry(*index)?.current(&self.lists)))
+        self.table.after(after).map(|entry| entry.current(&self.lists))
     }
 
     /// A copy of the current state of `host`.
     pub(crate) fn current(&self, host: &str) -> Option<Current> {
-        Some(self.named(host)?.current(&self.lists))
+        Some(self.table.get(host)?.current(&self.lists))
     }
 
     /// Records that a dashboard shows `host` in detail.
     pub(crate) fn note_shown(&mut self, host: &str, now_ms: u64) {
-        if let Some(entry) = self.indices.get(host).copied().and_then(|index| self.entry_mut(index))
-        {
+        if let Some((_, entry)) = self.table.find_mut(host) {
             entry.between.note_shown(now_ms);
         }
     }
 
     /// The samples of a shown host between the revision `known` and its latest one.
     pub(crate) fn samples_after(&self, host: &str, known: u64) -> Vec<Arc<Analysis>> {
-        self.named(host).map(|entry| entry.between.after(known)).unwrap_or_default()
+        self.table.get(host).map(|entry| entry.between.after(known)).unwrap_or_default()
     }
 
     /// A number that changes whenever anything about `host` does.
     pub(crate) fn revision_of(&self, host: &str) -> Option<u64> {
-        self.named(host).map(Entry::revision)
+        self.table.get(host).map(Entry::revision)
     }
 
     /// Forgets every host from which nothing was received since `before_ms`, unless it `is_kept`.
@@ -338,7 +237,7 @@ impl Fleet {
     /// whether the host was forgotten.
     pub(crate) fn remove(&mut self, host: &HostName, until_ms: u64) -> bool {
         self.removed.insert(host, until_ms);
-        let entry = self.named(host.as_str());
+        let entry = self.table.get(host.as_str());
         let is_removed = entry.is_some_and(|entry| !entry.is_newer_than(until_ms));
         if entry.is_none() {
             self.lists.forget(host, until_ms);
@@ -351,37 +250,33 @@ impl Fleet {
     }
 
     fn forget(&mut self, hosts: &[HostName]) {
+        self.table.remove(hosts);
         for host in hosts {
-            let Some(index) = self.indices.remove(host) else { continue };
             self.lists.forget(host, u64::MAX);
-            let entry = self.entries.get_mut(index as usize).and_then(Option::take);
-            // If browsers know the index, they must learn that its host is gone before it is
-            // reused.
-            let was_sent = entry.is_some_and(|entry| entry.was_sent());
-            if was_sent { &mut self.gone } else { &mut self.free }.push(index);
         }
-        let entries = &self.entries;
-        self.changed.retain(|index| entries[*index as usize].is_some());
     }
 
     /// The recent samples of a host in `from_ms..to_ms`; `None` for an unknown host.
     pub(crate) fn recent(&self, host: &str, from_ms: u64, to_ms: u64) -> Option<RecentSamples> {
-        Some(self.named(host)?.recent(from_ms, to_ms))
+        Some(self.table.get(host)?.recent(from_ms, to_ms))
     }
 
     /// The hosts with this label, sorted by name.
     pub(crate) fn labelled(&self, name: &str, value: &str) -> Vec<HostName> {
-        let entries = self.by_name().map(|(_, entry)| entry);
+        let entries = self.table.by_name().map(|(_, entry)| entry);
         let labelled = entries.filter(|entry| entry.label(name) == Some(value));
         labelled.map(|entry| entry.latest().host.clone()).collect()
     }
 
     pub(crate) fn labels(&self) -> resources_rules::scope::Hosts {
-        self.by_name().map(|(_, entry)| (entry.latest().host.clone(), entry.labels())).collect()
+        self.table
+            .by_name()
+            .map(|(_, entry)| (entry.latest().host.clone(), entry.labels()))
+            .collect()
     }
 
     pub(crate) fn has(&self, host: &str) -> bool {
-        self.named(host).is_some()
+        self.table.get(host).is_some()
     }
 
     /// The host whose name equals `host`, ignoring case.
@@ -392,26 +287,20 @@ impl Fleet {
 
     /// The number of hosts.
     pub(crate) fn len(&self) -> usize {
-        self.indices.len()
+        self.table.len()
     }
 
     /// Whether [`take_changes`](Self::take_changes) would return any changes.
     pub(crate) const fn has_changes(&self) -> bool {
-        !self.changed.is_empty() || !self.gone.is_empty() || self.lists.have_items_changed
+        self.table.has_changes() || self.lists.have_items_changed
     }
 
     /// The changes since the last call, to be sent as message `number`.
     pub(crate) fn take_changes(&mut self, number: u64, server_time_ms: u64) -> Changes {
         let mut changes = Changes { number, server_time_ms, ..Changes::default() };
-        for index in std::mem::take(&mut self.changed) {
-            if let Some(entry) = self.entry_mut(index) {
-                entry.take_changes(index, &mut changes);
-            }
-        }
+        self.table.take_changes(&mut changes);
         self.add_display_names(&mut changes.hosts);
         changes.items_changed = std::mem::take(&mut self.lists.have_items_changed);
-        self.free.extend(&self.gone);
-        changes.gone = std::mem::take(&mut self.gone);
         changes
     }
 
@@ -421,7 +310,7 @@ impl Fleet {
         let sent = |(index, entry): (u32, &Entry)| {
             Some(((index, entry.info()), entry.sent_row(index, server_time_ms)?))
         };
-        let (mut hosts, rows): (Vec<_>, _) = self.by_name().filter_map(sent).unzip();
+        let (mut hosts, rows): (Vec<_>, _) = self.table.by_name().filter_map(sent).unzip();
         self.add_display_names(&mut hosts);
         (hosts, rows)
     }
@@ -433,7 +322,7 @@ impl Fleet {
     /// the dashboard has the message that introduces them.
     pub(crate) fn take_series(&self, indices: &mut Vec<u32>, number: u64) -> Vec<(u32, Series)> {
         let mut series = Vec::new();
-        indices.retain(|index| match self.entry(*index) {
+        indices.retain(|index| match self.table.at(*index) {
             Some(entry) if entry.was_sent_by(number) => {
                 series.push((*index, entry.series()));
                 false
@@ -451,15 +340,183 @@ impl Fleet {
         host: &str,
         server_time_ms: u64,
     ) -> Option<(u64, Detail<RawAnalysis>)> {
-        let entry = self.named(host)?;
+        let entry = self.table.get(host)?;
         Some((entry.revision(), entry.detail(server_time_ms)))
     }
-}
 
-impl Applied {
-    /// Whether browsers need an update.
-    pub(crate) const fn has_changes(self) -> bool {
-        matches!(self, Self::Newest | Self::Late { has_changes: true })
+    // Lists
+
+    /// Takes the lists of a sample, after the sample was `applied` to the host at `index`.
+    fn apply_lists(
+        &mut self,
+        index: u32,
+        AnalysedSample { analysis, lists, .. }: &AnalysedSample,
+        applied: Applied,
+        time: ReceiveTime,
+    ) {
+        let Analysis { timestamp_ms, ref failed_services, .. } = *analysis;
+        let revision = self.revision + 1;
+        let Some(entry) = self.table.at_mut(index) else { return };
+        let (is_newest, has_failed) = (applied == Applied::Newest, !failed_services.is_empty());
+        // While systemd cannot be read, failed services must become stale, not healthy.
+        let follows_services = is_newest
+            && (has_failed || entry.latest().can_read_services())
+            && (std::mem::replace(&mut entry.has_failed_services, has_failed) || has_failed);
+        if lists.is_empty() && !follows_services {
+            return;
+        }
+        let latest = entry.latest();
+        let host = latest.host.clone();
+        // Convert to the server's clock: a late sample is as much older than the newest one as
+        // their timestamps say.
+        let taken_ms = match latest.timestamp_ms.checked_sub(timestamp_ms) {
+            Some(behind_ms) => latest.received_ms.saturating_sub(behind_ms),
+            // The sample was taken before the host's clock was set back, so it is older than it
+            // looks.
+            None if applied == Applied::Duplicate => return,
+            None => time.received_ms,
+        };
+        let interval_ms = latest.interval_ms.unwrap_or_default();
+        let live_ms = time.read_ms.filter(|_| is_newest);
+        let arrival = Arrival { timestamp_ms, taken_ms, interval_ms, live_ms, revision };
+        let mut has_changed = false;
+        for list in lists {
+            has_changed |= self.lists.put(&host, list.clone(), arrival);
+        }
+        if follows_services {
+            has_changed |= self.lists.follow_services(&host, failed_services, arrival);
+        }
+        if has_changed {
+            self.note_lists(&host, revision);
+        }
+    }
+
+    /// Takes a list from history, unless a newer one is known. Its host may be added later.
+    pub(crate) fn restore_list(
+        &mut self,
+        host: &HostName,
+        list: List,
+        timestamp_ms: u64,
+        now_ms: u64,
+    ) {
+        self.expire_lists(now_ms);
+        let (taken_ms, revision) = (timestamp_ms.min(now_ms), self.revision + 1);
+        let arrival = Arrival { timestamp_ms, taken_ms, interval_ms: 0, live_ms: None, revision };
+        if !self.removed.ignores(host, timestamp_ms) && self.lists.put(host, list, arrival) {
+            self.note_lists(host, revision);
+        }
+    }
+
+    /// Moves the lists that `host` sampled until `until_ms` to its new name, as history does.
+    pub(crate) fn hand_over_lists(&mut self, host: &HostName, successor: &HostName, until_ms: u64) {
+        let (lists, revision) = (self.lists.forget(host, until_ms), self.revision + 1);
+        if !lists.is_empty() {
+            self.lists.inherit(successor, lists, revision);
+            self.note_lists(host, revision);
+            self.note_lists(successor, revision);
+        }
+    }
+
+    /// Sets whether the observer reports `host` as offline. Its metrics and items are then unknown.
+    pub(crate) fn set_silent(&mut self, host: &HostName, is_silent: bool) {
+        let revision = self.revision + 1;
+        if self.lists.set_silent(host, is_silent, revision) {
+            self.note_lists(host, revision);
+        }
+    }
+
+    /// Hides these `items` of `host` while they are missing.
+    pub(crate) fn dismiss(&mut self, host: &HostName, items: Vec<Box<str>>) {
+        let revision = self.revision + 1;
+        if self.lists.dismiss(host, items, revision) {
+            self.note_lists(host, revision);
+        }
+    }
+
+    /// When [`expire_lists`](Self::expire_lists) is due.
+    pub(crate) const fn next_list_expiry_ms(&self) -> Option<u64> {
+        self.lists.next_expiry_ms()
+    }
+
+    /// Marks the lists that are stale at `now_ms` as unknown.
+    pub(crate) fn expire_lists(&mut self, now_ms: u64) {
+        let revision = self.revision + 1;
+        for host in self.lists.expire(now_ms, revision) {
+            self.note_lists(&host, revision);
+        }
+    }
+
+    /// The lists of all hosts, sorted by host and kind.
+    pub(crate) fn all_lists(&self) -> Vec<(HostName, Held)> {
+        let lists = self.hosts().map(Host::name).flat_map(|host| {
+            self.lists.of(host.as_str()).map(move |held| (host.clone(), held.clone()))
+        });
+        lists.collect()
+    }
+
+    /// Records that the lists of `host` changed with `revision`.
+    fn note_lists(&mut self, host: &HostName, revision: u64) {
+        self.revision = revision;
+        let Some((index, entry)) = self.table.find_mut(host.as_str()) else { return };
+        entry.set_items(self.lists.counts(host.as_str()), revision);
+        if self.lists.have_items_changed || self.lists.of(host.as_str()).next().is_some() {
+            self.table.mark_changed(index);
+        }
+    }
+
+    /// Gives a new host the lists that were known before its first sample.
+    fn adopt_lists(&mut self, host: &HostName) {
+        if self.lists.of(host.as_str()).next().is_some() {
+            self.lists.have_items_changed = true;
+            self.note_lists(host, self.revision + 1);
+        }
+    }
+
+    /// The last sample of the host's tracker; `None` for an unknown host, and for one that only
+    /// scripts report.
+    pub(crate) fn heard(&self, host: &str) -> Option<Heard> {
+        Some(self.table.get(host).filter(|entry| !entry.has_only_figures())?.latest().heard())
+    }
+
+    /// The hosts that run checks, sorted by name. This does not visit other hosts.
+    pub(crate) fn places(&self) -> Vec<Place> {
+        let place = |(host, held): (&HostName, &Held)| Place {
+            host: host.clone(),
+            held: held.clone(),
+            heard: self.heard(host.as_str()),
+        };
+        self.lists.of_checks().map(place).collect()
+    }
+
+    // Display names
+
+    pub(crate) fn display_name(&self, host: &HostName) -> Option<&str> {
+        self.display_names.get(host).map(DisplayName::as_str)
+    }
+
+    pub(crate) fn display_names(&self) -> BTreeMap<HostName, DisplayName> {
+        self.display_names.clone()
+    }
+
+    /// Sets or clears the display name that the observer reported. Once there are `max_hosts`
+    /// names, those of unknown hosts are dropped.
+    pub(crate) fn set_display_name(&mut self, host: HostName, name: Option<DisplayName>) {
+        let known = self.table.find_mut(host.as_str());
+        let has_room = known.is_some() || self.display_names.len() < self.max_hosts;
+        let before = match name.clone().filter(|_| has_room) {
+            Some(name) => self.display_names.insert(host, name),
+            None => self.display_names.remove(&host),
+        };
+        if let Some((index, entry)) = known.filter(|_| before != name) {
+            entry.resend_info();
+            self.table.mark_changed(index);
+        }
+    }
+
+    fn add_display_names(&self, hosts: &mut [(u32, Info)]) {
+        for (_, info) in hosts {
+            info.display_name = self.display_name(&info.host).map(Into::into);
+        }
     }
 }
 

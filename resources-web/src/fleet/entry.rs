@@ -4,6 +4,7 @@ use bytes::Bytes;
 use resources_core::contract::{AnalysedSample, Analysis, Labels, Level};
 use resources_history::LatestFigures;
 
+use super::arrival::{Applied, Insertion, ReceiveTime};
 use super::between::Between;
 use super::clock::ClockOffset;
 use super::current::Current;
@@ -12,8 +13,7 @@ use super::figures::figures;
 use super::host::{Age, Host};
 use super::lists::Lists;
 use super::points::Points;
-use super::recent::{Recent, Sample};
-use super::{Applied, Insertion, ReceiveTime, RecentSamples};
+use super::recent::{Recent, RecentSamples, Sample};
 use crate::protocol::{
     Changes, Detail, Figures, Info, ItemCounts, LatestFigure, RawAnalysis, Row, SERVER_VERSION,
     Series, Tracker,

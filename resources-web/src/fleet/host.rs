@@ -9,7 +9,7 @@
 use std::sync::Arc;
 
 use resources_core::contract::{AnalysedSample, Analysis, HostName, Level, Memory, ResourceLevel};
-use resources_history::lateness::{LATE_INTERVALS, LATE_MS};
+use resources_history::lateness::{LATE_INTERVALS, LATE_MS, lateness_allowance_ms};
 use serde::Serialize;
 
 use super::late::LateSamples;
@@ -115,6 +115,17 @@ pub(crate) struct Host {
     pub(super) late: LateSamples,
 }
 
+/// The newest sample of a host's tracker.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct Heard {
+    /// By the host's clock.
+    pub(crate) timestamp_ms: u64,
+    pub(crate) interval_ms: Option<u64>,
+    pub(crate) uptime_seconds: Option<u64>,
+    /// When the host counts as late, by the server's clock.
+    pub(crate) late_ms: u64,
+}
+
 /// The age of an analysis compared with the latest one of its host.
 pub(super) enum Age {
     Newer,
@@ -153,6 +164,15 @@ impl Host {
 
     pub(crate) const fn name(&self) -> &HostName {
         &self.host
+    }
+
+    pub(super) fn heard(&self) -> Heard {
+        Heard {
+            timestamp_ms: self.timestamp_ms,
+            interval_ms: self.interval_ms,
+            uptime_seconds: self.uptime_seconds,
+            late_ms: self.received_ms.saturating_add(lateness_allowance_ms(self.interval_ms)),
+        }
     }
 
     /// Whether the host's tracker would notice a failed service.

@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 
-use super::Insertion;
+use super::arrival::Insertion;
 use super::short_time::ShortTime;
 use crate::protocol::{CLOSEST_MS, POINTS_KEPT};
 

@@ -5,7 +5,7 @@ use std::collections::VecDeque;
 use resources_core::contract::Analysis;
 use resources_core::metric::{self, Family};
 
-use super::Insertion;
+use super::arrival::Insertion;
 use super::short_time::ShortTime;
 
 /// How far back samples are kept, in milliseconds.
@@ -81,6 +81,15 @@ impl Sample {
             _ => None,
         }
     }
+}
+
+/// Samples of one host at full resolution.
+#[derive(Debug)]
+pub(crate) struct RecentSamples {
+    /// The time between samples that the tracker states; above 0.
+    pub(crate) interval_ms: Option<u64>,
+    /// Oldest first.
+    pub(crate) samples: Vec<Sample>,
 }
 
 /// Whether a [`Sample`] has this resource.

@@ -18,7 +18,7 @@ fn replayed_samples_fill_the_charts_and_do_not_count_as_late() {
     assert_eq!(latest(&fleet).1, 400);
     assert_eq!(fleet.recent("a", 0, u64::MAX).unwrap().samples.len(), 301);
     let points: Vec<u64> = (240..=400).map(|second| second * 1_000).collect();
-    assert_eq!(fleet.named("a").unwrap().point_times(), points);
+    assert_eq!(fleet.table.get("a").unwrap().point_times(), points);
     assert_eq!(fleet.replay(analysis("b", 5, 1.0), 5), Applied::Newest, "one silent since");
 }
 

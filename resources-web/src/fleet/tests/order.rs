@@ -10,7 +10,7 @@ fn within_a_run_the_sequence_decides_whatever_the_clock_says() {
     assert_eq!(fleet.receive(sample("r", 2, 800), 0), LATE);
     assert_eq!(latest(&fleet), (900.into(), 3.into()));
     assert_eq!(
-        fleet.named("a").unwrap().point_times(),
+        fleet.table.get("a").unwrap().point_times(),
         [800, 900],
         "1,000 was before the clock was set"
     );
@@ -31,7 +31,7 @@ fn a_clock_set_back_freezes_a_host_for_a_minute_at_most() {
     assert_eq!(fleet.receive(sample("new", 0, 500), 60_000), LATE);
     assert_eq!(fleet.receive(sample("new", 1, 600), 61_001), Applied::Newest);
     assert_eq!(latest(&fleet), (600.into(), 1.into()));
-    assert_eq!(fleet.named("a").unwrap().point_times(), [500, 600]);
+    assert_eq!(fleet.table.get("a").unwrap().point_times(), [500, 600]);
 }
 
 #[test]

@@ -33,7 +33,7 @@ proptest! {
         for timestamp_ms in late {
             fleet.receive(analysis("a", timestamp_ms, 1.0), 0);
         }
-        let points = fleet.named("a").unwrap().point_times();
+        let points = fleet.table.get("a").unwrap().point_times();
         prop_assert!(points.len() <= POINTS_KEPT);
         prop_assert_eq!(points.last(), times.last());
         prop_assert!(points[points.len() - 1] - points[0] >= SPAN_MS);
@@ -59,7 +59,7 @@ proptest! {
 
         let all: BTreeSet<u64> = picks.iter().map(|pick| timestamp(*pick)).collect();
         let last: Vec<u64> = all.iter().rev().take(POINTS_KEPT).rev().copied().collect();
-        prop_assert_eq!(fleet.named("a").unwrap().point_times(), last);
+        prop_assert_eq!(fleet.table.get("a").unwrap().point_times(), last);
     }
 
     /// This holds wherever the snapshot is taken and the batches end.
@@ -128,7 +128,7 @@ proptest! {
         }
         if let Some(mut shown) = shown {
             shown.sort_unstable();
-            prop_assert_eq!(fleet.named("a").unwrap().point_times(), shown);
+            prop_assert_eq!(fleet.table.get("a").unwrap().point_times(), shown);
         }
     }
 }
@@ -227,7 +227,7 @@ fn snapshot(fleet: &Fleet, number: u64, server_time_ms: u64) -> String {
 /// Checks that a dashboard with all messages shows the state of the fleet.
 fn same(view: &View, fleet: &Fleet) -> Result<(), TestCaseError> {
     prop_assert_eq!(view.hosts().len(), fleet.len());
-    for (index, entry) in fleet.by_name() {
+    for (index, entry) in fleet.table.by_name() {
         let host = &view.hosts()[&index];
         prop_assert_eq!(&host.info, &entry.info());
         let (mut shown, mut actual) = (host.figures.unwrap(), entry.figures());

@@ -11,7 +11,7 @@ fn levels(more: Value) -> Value {
     let (analysis, body) = Analysis::decode_received("a.analysis", &body, 5).unwrap();
     let mut fleet = Fleet::new(1);
     fleet.apply_read(analysis, body, ReceiveTime::at(5));
-    let (host, row) = (&hosts(&fleet)[0], fleet.named("a").unwrap().figures());
+    let (host, row) = (&hosts(&fleet)[0], fleet.table.get("a").unwrap().figures());
     assert_eq!(row.get(Field::Level).is_some(), host.get("level").is_some());
     assert_eq!(row.get(Field::CpuLevel).is_some(), host.get("cpu_result").is_some());
     json!([host["level"], host["cpu_result"]])
