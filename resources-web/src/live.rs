@@ -9,7 +9,6 @@
 //! Two modules send messages to a single browser: `on_screen` has the details of the hosts that it
 //! shows, and `columns` its chosen metrics of all hosts. `checks` announces changed votes to all.
 
-mod alerts;
 mod broadcast;
 mod checks;
 mod columns;
@@ -19,29 +18,35 @@ mod on_screen;
 mod resume;
 pub(crate) mod session;
 mod slow_browser;
-mod snapshot;
+mod state;
 
+use std::path::Path;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use axum::extract::ws::Utf8Bytes;
 use bytes::Bytes;
-use resources_core::bus::Link;
+use resources_core::bus::{Link, LinkState};
 use resources_core::contract::{AnalysedSample, AnalysisMessage, HostName, List};
 use resources_core::service::now_ms;
 use resources_history::HistoryState;
 use tokio::sync::{Notify, OwnedSemaphorePermit, Semaphore, watch};
 use tokio::time::Instant;
+use tokio_util::sync::CancellationToken;
 
 use crate::alerts::Board;
-use crate::checks::LatestResults;
+use crate::checks::{LatestResults, Places, ReportedJobs};
 use crate::defaults::MAX_SEARCHES;
 use crate::fleet::{Applied, Current, Fleet, Hosts, Judged, ReceiveTime};
-use crate::protocol::{CheckCounts, Detail, LatestFigure, Pipeline, RawAnalysis, SERVER_VERSION};
-pub(crate) use alerts::without_causes;
+use crate::protocol::{
+    AlertingState, Detail, LatestFigure, Message, PROTOCOL, Pipeline, PipelineState, RawAnalysis,
+    Resumed, SERVER_VERSION, Snapshot,
+};
 pub(crate) use columns::column_values;
-use journal::{Journal, Next};
+use journal::Next;
+pub(crate) use message::without_causes;
+use message::{ServerMessage, text};
 pub(crate) use resume::Resume;
+use state::{Opening, State};
 
 /// How many hosts are copied under one lock, which takes about a millisecond.
 const HOSTS_READ: usize = 64;
@@ -84,41 +89,17 @@ pub(crate) struct States {
     pub(crate) pipeline: watch::Receiver<Pipeline>,
 }
 
-#[derive(Debug)]
-struct State {
-    fleet: Fleet,
-    alerts: Board,
-    /// The counts that browsers were last sent.
-    checks: CheckCounts,
-    journal: Journal,
-    snapshot: Option<(Opening, Instant)>,
-}
-
-/// The first messages to a browser, and where in the journal its session continues.
-#[derive(Debug, Clone)]
-struct Opening {
-    text: Utf8Bytes,
-    /// The message with all alerts, which follows a snapshot.
-    alerts: Option<Utf8Bytes>,
-    cursor: u64,
-}
-
 impl Live {
     /// Starts with no hosts, and the given alerts.
     pub(crate) fn new(
         max_hosts: usize,
         push_interval: Duration,
         add_host_command: &str,
-        mut alerts: Board,
+        alerts: Board,
         states: States,
     ) -> Self {
-        let mut fleet = Fleet::new(max_hosts);
-        alerts.hosts().for_each(|host| fleet.set_silent(host, alerts.is_silent(host)));
-        alerts::hand_over_reports(&mut alerts, &mut fleet);
-        let (checks, journal) = (CheckCounts::default(), Journal::default());
-        let state = State { fleet, alerts, checks, journal, snapshot: None };
         Self {
-            state: Mutex::new(state),
+            state: Mutex::new(State::new(max_hosts, alerts)),
             session: format!("{:016x}", fastrand::u64(..)).into(),
             push_interval,
             add_host_command: add_host_command.into(),
@@ -133,6 +114,13 @@ impl Live {
             results: Mutex::default(),
         }
     }
+
+    // No code panics halfway through a change, so a poisoned lock is safe to use.
+    fn state(&self) -> MutexGuard<'_, State> {
+        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    // Hosts
 
     /// Applies all samples of a message that was decoded from `body`, and returns the result for
     /// the newest. It holds the lock throughout, so browsers never see an earlier sample as the
@@ -202,9 +190,18 @@ impl Live {
         }
     }
 
-    /// A receiver that is notified whenever all browsers are sent a message.
-    pub(crate) fn changes(&self) -> watch::Receiver<u64> {
-        self.end.subscribe()
+    /// Forgets hosts from which nothing was received since `before_ms`, unless they have an active
+    /// alert.
+    fn forget_unseen_since(&self, before_ms: u64) {
+        let mut state = self.state();
+        let State { fleet, alerts, .. } = &mut *state;
+        let forgotten = fleet.forget_unseen_since(before_ms, |host| alerts.has_alert(host));
+        let hosts = fleet.len();
+        drop(state);
+        if forgotten > 0 {
+            self.changed.notify_one();
+            tracing::info!(forgotten, hosts, "forgot {forgotten} hosts that sent nothing");
+        }
     }
 
     /// Reads the fleet.
@@ -262,11 +259,6 @@ impl Live {
         self.detail(host, known, server_time_ms)
     }
 
-    /// The journal's message at `cursor`. A message older than `since` counts as lost.
-    fn next(&self, cursor: u64, since: Option<Instant>) -> Next {
-        self.state().journal.next(cursor, since)
-    }
-
     /// Every host, sorted by name, as the body of a response.
     pub(crate) fn hosts_json(&self) -> serde_json::Result<Vec<u8>> {
         let State { fleet, alerts, .. } = &*self.state();
@@ -284,9 +276,204 @@ impl Live {
         })
     }
 
-    // No code panics halfway through a change, so a poisoned lock is safe to use.
-    fn state(&self) -> MutexGuard<'_, State> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+    // Alerts
+
+    /// Gives access to the board, for reads and for changes that browsers need not see.
+    pub(crate) fn alerts<T>(&self, read: impl FnOnce(&mut Board) -> T) -> T {
+        read(&mut self.state().alerts)
+    }
+
+    /// Changes the board, and has the result sent to browsers.
+    pub(crate) fn change_alerts(&self, change: impl FnOnce(&mut Board)) {
+        let mut state = self.state();
+        change(&mut state.alerts);
+        state.update_fleet_from_board();
+        let has_changes = state.alerts.has_update() || state.fleet.has_changes();
+        let lacks_host = state.alerts.changed_hosts().any(|host| state.lacks(host));
+        if state.alerts.may_have_messages() {
+            self.board_has_messages.notify_one();
+        }
+        drop(state);
+        if has_changes {
+            self.changed.notify_one();
+        }
+        if has_changes && lacks_host {
+            self.alert_without_host.notify_one();
+        }
+    }
+
+    /// The hosts that have an active alert, but are not in the fleet.
+    pub(crate) fn missing_hosts(&self) -> Vec<HostName> {
+        let state = self.state();
+        state.alerts.hosts().filter(|host| state.lacks(host)).cloned().collect()
+    }
+
+    /// Resolves when [`missing_hosts`](Self::missing_hosts) may have a new entry.
+    pub(crate) async fn host_is_missing(&self) {
+        self.alert_without_host.notified().await;
+    }
+
+    /// Resolves when the board may have messages to publish.
+    pub(crate) async fn until_board_has_messages(&self) {
+        self.board_has_messages.notified().await;
+    }
+
+    // Checks
+
+    /// A snapshot of all locations at `now_ms`, from which verdicts are computed without the lock.
+    pub(crate) fn places(&self, now_ms: u64) -> Places {
+        let linked_ms = self.states.link.borrow().up_since_ms();
+        let (closed, state) = (self.closed_way(), self.state());
+        let (all, quorums) = (state.fleet.places(), state.alerts.quorums());
+        let is_off = state.alerts.alerting().state == AlertingState::Off;
+        let jobs = ReportedJobs {
+            all: state.alerts.jobs(),
+            closed: closed
+                .filter(|_| linked_ms.is_none())
+                .or(is_off.then_some("the observer is down")),
+        };
+        Places { all, quorums, jobs, closed, linked_ms: linked_ms.unwrap_or_default(), now_ms }
+    }
+
+    pub(crate) fn results(&self) -> MutexGuard<'_, LatestResults> {
+        self.results.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Why no sample can reach this server, if a reason is known.
+    pub(crate) fn closed_way(&self) -> Option<&'static str> {
+        if self.states.link.borrow().state != LinkState::Up {
+            return Some("the hub has no connection to its broker");
+        }
+        let state = self.states.pipeline.borrow().state;
+        matches!(state, PipelineState::NoAnalyzer | PipelineState::Stalled)
+            .then_some("no analyzer of the hub works")
+    }
+
+    pub(crate) fn restore_results(&self, file: &Path) {
+        checks::restore_results(&mut self.results(), file);
+    }
+
+    pub(crate) fn store_results(&self, file: &Path) {
+        checks::store_results(&mut self.results(), file);
+    }
+
+    /// Runs the task that announces changed votes. Never returns.
+    pub(crate) async fn watch_checks(self: Arc<Self>) {
+        checks::watch(&self).await;
+    }
+
+    // Messages to browsers
+
+    /// Runs the task that sends changes and forgets hosts, until `stop`.
+    pub(crate) async fn broadcast(
+        self: Arc<Self>,
+        forget_after: Duration,
+        stop: CancellationToken,
+    ) {
+        broadcast::run(&self, forget_after, stop).await;
+    }
+
+    /// Sends every browser the changes of alerts since the last call.
+    fn push_alerts(&self, server_time_ms: u64) {
+        self.push(|state, number| state.take_alerts(number, server_time_ms));
+    }
+
+    /// Sends every browser the changes of hosts since the last call.
+    fn push_changes(&self, server_time_ms: u64) {
+        self.push(|state, number| {
+            let has_changes = state.fleet.has_changes();
+            has_changes.then(|| Message::Changes(state.fleet.take_changes(number, server_time_ms)))
+        });
+    }
+
+    /// Sends every browser the message that `make` returns, if any. `make` may change the state,
+    /// and gets the message's number.
+    fn push(&self, make: impl FnOnce(&mut State, u64) -> Option<ServerMessage>) {
+        let end = self.state().push(make);
+        if let Some(end) = end {
+            self.wake_sessions(end);
+        }
+    }
+
+    /// Wakes sessions that have read the whole journal, which now reaches to `end` or further.
+    fn wake_sessions(&self, end: u64) {
+        self.end.send_if_modified(|known| {
+            let is_new = *known < end;
+            *known = end.max(*known);
+            is_new
+        });
+    }
+
+    /// A receiver that is notified whenever all browsers are sent a message.
+    pub(crate) fn changes(&self) -> watch::Receiver<u64> {
+        self.end.subscribe()
+    }
+
+    /// The journal's message at `cursor`. A message older than `since` counts as lost.
+    fn next(&self, cursor: u64, since: Option<Instant>) -> Next {
+        self.state().journal.next(cursor, since)
+    }
+
+    /// The whole state that all browsers were sent until now, or until a moment ago. It is for a
+    /// browser that connects or fell behind.
+    fn snapshot(&self) -> Opening {
+        let mut state = self.state();
+        state.drop_old_snapshot();
+        if let Some((recent, _)) = &state.snapshot
+            && state.journal.next(recent.cursor, None) != Next::Lost
+        {
+            return recent.clone();
+        }
+        let server_time_ms = now_ms();
+        // Send pending alerts to all browsers first. Otherwise an alert that only this snapshot had
+        // could clear before the next update, and no message would clear it in this browser.
+        state.push(|state, number| state.take_alerts(number, server_time_ms));
+        let (hosts, rows) = state.fleet.snapshot(server_time_ms);
+        let snapshot = ServerMessage::Snapshot(Snapshot {
+            protocol: PROTOCOL,
+            session: self.session.clone(),
+            number: state.journal.end(),
+            server_version: SERVER_VERSION.into(),
+            server_time_ms,
+            push_interval_ms: u64::try_from(self.push_interval.as_millis()).unwrap_or(u64::MAX),
+            add_host_command: self.add_host_command.clone(),
+            link: self.states.link.borrow().clone(),
+            history: self.states.history.borrow().clone(),
+            pipeline: *self.states.pipeline.borrow(),
+            checks: state.checks,
+            hosts,
+            rows,
+        });
+        let alerts = Some(text(&ServerMessage::Alerts(state.alerts.snapshot(now_ms()))));
+        let opening = Opening { text: text(&snapshot), alerts, cursor: state.journal.end() };
+        state.snapshot = Some((opening.clone(), Instant::now()));
+        drop(state);
+        self.wake_sessions(opening.cursor);
+        opening
+    }
+
+    /// Continues after `last`. Returns `None` when the journal no longer has the next message, or
+    /// `last` is from another run of the server.
+    fn resume(&self, last: &Resume) -> Option<Opening> {
+        let state = self.state();
+        let cursor = last.number;
+        if last.session != self.session
+            || cursor > state.journal.end()
+            || state.journal.next(cursor, None) == Next::Lost
+        {
+            return None;
+        }
+        let resumed = ServerMessage::Resumed(Resumed {
+            protocol: PROTOCOL,
+            session: self.session.clone(),
+            number: cursor,
+            server_time_ms: now_ms(),
+            link: self.states.link.borrow().clone(),
+            history: self.states.history.borrow().clone(),
+            pipeline: *self.states.pipeline.borrow(),
+            checks: state.checks,
+        });
+        Some(Opening { text: text(&resumed), alerts: None, cursor })
     }
 }
 

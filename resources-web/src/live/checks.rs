@@ -4,110 +4,76 @@
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 use std::mem::discriminant;
 use std::path::Path;
-use std::sync::{Arc, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use futures_util::future::OptionFuture;
-use resources_core::bus::LinkState;
 use resources_core::checks::Verdict;
 use resources_core::service::now_ms;
 use resources_service::atomic_file;
 use tokio::time::sleep;
 
 use super::Live;
-use crate::checks::{LatestResults, Places, ReportedJobs};
-use crate::protocol::{AlertingState, Check, CheckCounts, Message, PipelineState};
+use crate::checks::{LatestResults, Places};
+use crate::protocol::{Check, CheckCounts, Message};
 
 /// The minimum time between two messages about checks.
 const PUSH_EVERY: Duration = Duration::from_secs(1);
 
-impl Live {
-    /// A snapshot of all locations at `now_ms`, from which verdicts are computed without the lock.
-    pub(crate) fn places(&self, now_ms: u64) -> Places {
-        let linked_ms = self.states.link.borrow().up_since_ms();
-        let (closed, state) = (self.closed_way(), self.state());
-        let (all, quorums) = (state.fleet.places(), state.alerts.quorums());
-        let is_off = state.alerts.alerting().state == AlertingState::Off;
-        let jobs = ReportedJobs {
-            all: state.alerts.jobs(),
-            closed: closed
-                .filter(|_| linked_ms.is_none())
-                .or(is_off.then_some("the observer is down")),
-        };
-        Places { all, quorums, jobs, closed, linked_ms: linked_ms.unwrap_or_default(), now_ms }
-    }
-
-    pub(crate) fn results(&self) -> MutexGuard<'_, LatestResults> {
-        self.results.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
-    /// Loads the check results that the last run stored. The file is deleted, because it would be
-    /// outdated after a crash.
-    pub(crate) fn restore_results(&self, file: &Path) {
-        let Ok(json) = std::fs::read(file) else { return };
-        *self.results() = serde_json::from_slice(&json).unwrap_or_default();
-        std::fs::remove_file(file).ok();
-    }
-
-    /// Stores the latest check results. To spare flash storage this happens only at shutdown;
-    /// uptime and outages do not depend on them.
-    pub(crate) fn store_results(&self, file: &Path) {
-        let mut results = self.results();
-        results.interrupt(now_ms());
-        if !results.is_empty()
-            && let Ok(json) = serde_json::to_vec(&*results)
-            && let Err(error) = atomic_file::write(file, &json, Some(0o600))
-        {
-            tracing::warn!("cannot store the latest check results in {}: {error}", file.display());
-        }
-    }
-
-    /// Why no sample can reach this server, if a reason is known.
-    pub(crate) fn closed_way(&self) -> Option<&'static str> {
-        if self.states.link.borrow().state != LinkState::Up {
-            return Some("the hub has no connection to its broker");
-        }
-        let state = self.states.pipeline.borrow().state;
-        matches!(state, PipelineState::NoAnalyzer | PipelineState::Stalled)
-            .then_some("no analyzer of the hub works")
-    }
-
-    /// Sends the counts of verdicts whenever a vote has changed. Never returns.
-    pub(crate) async fn watch_checks(self: Arc<Self>) {
-        // Whatever changes a vote also sends browsers a message, except for a location that becomes
-        // late, which has a timer below.
-        let mut messages = self.end.subscribe();
-        let (mut known, mut sent) = (Places::default(), fingerprint(&[]));
-        loop {
-            messages.mark_unchanged();
-            let places = self.places(now_ms());
-            if !places.is_same(&known) {
-                let checks = places.checks();
-                self.results().record(&checks, places.now_ms);
-                let now = fingerprint(&checks);
-                if std::mem::replace(&mut sent, now) != now {
-                    self.push_checks(&checks);
-                }
-            }
-            known = places;
-            sleep(PUSH_EVERY).await;
-            let until = |at_ms: u64| sleep(Duration::from_millis(at_ms.saturating_sub(now_ms())));
-            tokio::select! {
-                _ = messages.changed() => {}
-                Some(()) = OptionFuture::from(known.next_late_ms().map(until)) => {}
+/// Sends the counts of verdicts whenever a vote has changed. Never returns.
+pub(super) async fn watch(live: &Live) {
+    // Whatever changes a vote also sends browsers a message, except for a location that becomes
+    // late, which has a timer below.
+    let mut messages = live.end.subscribe();
+    let (mut known, mut sent) = (Places::default(), fingerprint(&[]));
+    loop {
+        messages.mark_unchanged();
+        let places = live.places(now_ms());
+        if !places.is_same(&known) {
+            let checks = places.checks();
+            live.results().record(&checks, places.now_ms);
+            let now = fingerprint(&checks);
+            if std::mem::replace(&mut sent, now) != now {
+                push_counts(live, &checks);
             }
         }
+        known = places;
+        sleep(PUSH_EVERY).await;
+        let until = |at_ms: u64| sleep(Duration::from_millis(at_ms.saturating_sub(now_ms())));
+        tokio::select! {
+            _ = messages.changed() => {}
+            Some(()) = OptionFuture::from(known.next_late_ms().map(until)) => {}
+        }
     }
+}
 
-    fn push_checks(&self, checks: &[Check]) {
-        let count = |verdict| checks.iter().map(|it| u32::from(it.verdict == verdict)).sum();
-        let [up, down, unknown] = [Verdict::Up, Verdict::Down, Verdict::Unknown].map(count);
-        let names = fingerprint_of_names(checks);
-        self.push(|state, number| {
-            let revision = state.checks.revision + 1;
-            state.checks = CheckCounts { revision, up, down, unknown, names };
-            Some(Message::Checks { number, server_time_ms: now_ms(), checks: state.checks })
-        });
+fn push_counts(live: &Live, checks: &[Check]) {
+    let count = |verdict| checks.iter().map(|it| u32::from(it.verdict == verdict)).sum();
+    let [up, down, unknown] = [Verdict::Up, Verdict::Down, Verdict::Unknown].map(count);
+    let names = fingerprint_of_names(checks);
+    live.push(|state, number| {
+        let revision = state.checks.revision + 1;
+        state.checks = CheckCounts { revision, up, down, unknown, names };
+        Some(Message::Checks { number, server_time_ms: now_ms(), checks: state.checks })
+    });
+}
+
+/// Loads the results that the last run stored. The file is deleted, because it would be outdated
+/// after a crash.
+pub(super) fn restore_results(results: &mut LatestResults, file: &Path) {
+    let Ok(json) = std::fs::read(file) else { return };
+    *results = serde_json::from_slice(&json).unwrap_or_default();
+    std::fs::remove_file(file).ok();
+}
+
+/// Stores the results. To spare flash storage this happens only at shutdown; uptime and outages do
+/// not depend on them.
+pub(super) fn store_results(results: &mut LatestResults, file: &Path) {
+    results.interrupt(now_ms());
+    if !results.is_empty()
+        && let Ok(json) = serde_json::to_vec(&*results)
+        && let Err(error) = atomic_file::write(file, &json, Some(0o600))
+    {
+        tracing::warn!("cannot store the latest check results in {}: {error}", file.display());
     }
 }
 

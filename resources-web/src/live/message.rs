@@ -1,6 +1,7 @@
 //! Messages as text.
 
 use axum::extract::ws::Utf8Bytes;
+use resources_core::service::now_ms;
 
 use crate::protocol::{Message, RawAnalysis};
 
@@ -17,4 +18,17 @@ pub(super) fn text(message: &ServerMessage) -> Utf8Bytes {
             Utf8Bytes::from_static("{}")
         }
     }
+}
+
+/// A message to all browsers for a visitor who is no admin: without why notifications failed.
+pub(crate) fn without_causes(message: Utf8Bytes, is_link: bool) -> Utf8Bytes {
+    if !message.starts_with(r#"{"type":"alerts""#) {
+        return message;
+    }
+    let Ok(Message::<()>::Alerts(mut alerts)) = serde_json::from_str(&message) else {
+        // The server wrote it, so this does not happen; the causes must not pass even then.
+        return text(&ServerMessage::Heartbeat { server_time_ms: now_ms() });
+    };
+    alerts.hide_causes(is_link);
+    text(&ServerMessage::Alerts(alerts))
 }

@@ -3,19 +3,12 @@
 
 use std::str::FromStr;
 
-use resources_core::service::now_ms;
-
-use super::journal::Next;
-use super::message::{ServerMessage, text};
-use super::{Live, Opening};
-use crate::protocol::{PROTOCOL, Resumed};
-
 /// The last message that a dashboard has.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Resume {
     /// The run of the server that sent the message.
-    session: Box<str>,
-    number: u64,
+    pub(super) session: Box<str>,
+    pub(super) number: u64,
 }
 
 impl FromStr for Resume {
@@ -26,32 +19,6 @@ impl FromStr for Resume {
             Some(Self { session: session.into(), number: number.parse().ok()? })
         });
         parts.ok_or("resume is the session, a dot, and the number of the last message")
-    }
-}
-
-impl Live {
-    /// Continues after `last`. Returns `None` when the journal no longer has the next message, or
-    /// `last` is from another run of the server.
-    pub(super) fn resume(&self, last: &Resume) -> Option<Opening> {
-        let state = self.state();
-        let cursor = last.number;
-        if last.session != self.session
-            || cursor > state.journal.end()
-            || state.journal.next(cursor, None) == Next::Lost
-        {
-            return None;
-        }
-        let resumed = ServerMessage::Resumed(Resumed {
-            protocol: PROTOCOL,
-            session: self.session.clone(),
-            number: cursor,
-            server_time_ms: now_ms(),
-            link: self.states.link.borrow().clone(),
-            history: self.states.history.borrow().clone(),
-            pipeline: *self.states.pipeline.borrow(),
-            checks: state.checks,
-        });
-        Some(Opening { text: text(&resumed), alerts: None, cursor })
     }
 }
 

@@ -1,18 +1,16 @@
 //! Tests the messages that browsers read, from the journal and in snapshots.
 
+mod alerts;
 mod earlier;
 mod properties;
 
 use std::sync::Arc;
 
-use resources_core::bus::LinkState;
 use resources_core::contract::Analysis;
 use serde_json::{Value, json};
 use tokio::task::JoinHandle;
-use tokio_util::sync::CancellationToken;
 
 use super::*;
-use crate::protocol::PipelineState;
 
 fn up() -> Link {
     Link { state: LinkState::Up, since_ms: 1 }
@@ -174,7 +172,7 @@ async fn browsers_that_connect_together_share_one_snapshot() {
     let second = live.snapshot();
     assert_eq!(second.cursor, first.cursor);
     assert_eq!(names(&message(&live, second.cursor)), ["a"], "the journal has the rest");
-    tokio::time::advance(snapshot::MAX_AGE + Duration::from_millis(1)).await;
+    tokio::time::advance(state::MAX_SNAPSHOT_AGE + Duration::from_millis(1)).await;
     assert_eq!(live.snapshot().cursor, first.cursor + 1);
 }
 

@@ -1,14 +1,11 @@
+//! Tests the alerts that browsers are sent.
+
 use proptest::prelude::*;
-use resources_core::contract::{AlertKind, AlertState};
+use resources_core::contract::{Alert, AlertKind, AlertState};
 
 use super::*;
 use crate::alerts::Event;
 use crate::client::View;
-use crate::live::journal::Next;
-
-fn live() -> Live {
-    crate::live::tests::live(std::time::Duration::ZERO)
-}
 
 /// An event of the alert with this number; each alert has a host of its own.
 fn alert(number: u64, state: AlertState) -> Event {
@@ -75,7 +72,7 @@ proptest! {
     /// This holds whenever a dashboard connects, between any changes and messages.
     #[test]
     fn every_page_ends_with_all_active_alerts(steps in steps()) {
-        let live = live();
+        let live = live(Duration::ZERO);
         let mut pages = Vec::new();
         for step in steps.into_iter().chain([Step::Join, Step::Push]) {
             match step {
@@ -102,7 +99,7 @@ proptest! {
 
 #[test]
 fn a_host_is_not_forgotten_until_its_alert_is_cleared() {
-    let live = live();
+    let live = live(Duration::ZERO);
     for host in ["web-1", "web-2"] {
         live.receive_body(host, r#"{"cpu_result":"LOW"}"#, 5);
     }

@@ -1,0 +1,93 @@
+//! The part of the live state that one lock protects, so that hosts, alerts and the journal of
+//! messages always agree.
+
+use std::time::Duration;
+
+use axum::extract::ws::Utf8Bytes;
+use resources_core::contract::{Alert, HostName};
+use tokio::time::Instant;
+
+use super::journal::Journal;
+use super::message::{ServerMessage, text};
+use crate::alerts::Board;
+use crate::fleet::Fleet;
+use crate::protocol::CheckCounts;
+
+/// Browsers that connect within this time share one snapshot. It is half the minimum time between
+/// two snapshots to one browser, so a browser that fell behind always gets a newer one.
+pub(super) const MAX_SNAPSHOT_AGE: Duration = Duration::from_millis(500);
+
+#[derive(Debug)]
+pub(super) struct State {
+    pub(super) fleet: Fleet,
+    pub(super) alerts: Board,
+    /// The counts that browsers were last sent.
+    pub(super) checks: CheckCounts,
+    pub(super) journal: Journal,
+    /// The last snapshot, and when it was made.
+    pub(super) snapshot: Option<(Opening, Instant)>,
+}
+
+/// The first messages to a browser, and where in the journal its session continues.
+#[derive(Debug, Clone)]
+pub(super) struct Opening {
+    pub(super) text: Utf8Bytes,
+    /// The message with all alerts, which follows a snapshot.
+    pub(super) alerts: Option<Utf8Bytes>,
+    pub(super) cursor: u64,
+}
+
+impl State {
+    pub(super) fn new(max_hosts: usize, alerts: Board) -> Self {
+        let mut fleet = Fleet::new(max_hosts);
+        alerts.hosts().for_each(|host| fleet.set_silent(host, alerts.is_silent(host)));
+        let (checks, journal) = (CheckCounts::default(), Journal::default());
+        let mut state = Self { fleet, alerts, checks, journal, snapshot: None };
+        state.update_fleet_from_board();
+        state
+    }
+
+    /// Tells the fleet which hosts are offline, and gives it the dismissed items and display names
+    /// of the observer's last reports.
+    pub(super) fn update_fleet_from_board(&mut self) {
+        let Self { fleet, alerts, .. } = self;
+        alerts.changed_hosts().for_each(|host| fleet.set_silent(host, alerts.is_silent(host)));
+        alerts.dismissed.drain(..).for_each(|(host, items)| fleet.dismiss(&host, items));
+        alerts.display_names.drain(..).for_each(|(host, name)| fleet.set_display_name(host, name));
+    }
+
+    /// Whether `host` has an active alert, but is not in the fleet.
+    pub(super) fn lacks(&self, host: &HostName) -> bool {
+        let name = host.as_str();
+        !Alert::is_reserved_host(name) && !self.fleet.has(name) && self.alerts.has_alert(host)
+    }
+
+    /// The changes of alerts since the last call, if there are any.
+    pub(super) fn take_alerts(
+        &mut self,
+        number: u64,
+        server_time_ms: u64,
+    ) -> Option<ServerMessage> {
+        let has_update = self.alerts.has_update();
+        has_update.then(|| ServerMessage::Alerts(self.alerts.take_update(number, server_time_ms)))
+    }
+
+    /// Appends the message that `make` returns, if any, to the journal, and returns the journal's
+    /// new end.
+    ///
+    /// Both happen under one lock. A snapshot between them would contain changes that the journal
+    /// still lacks.
+    pub(super) fn push(
+        &mut self,
+        make: impl FnOnce(&mut Self, u64) -> Option<ServerMessage>,
+    ) -> Option<u64> {
+        let message = make(self, self.journal.next_number())?;
+        let end = self.journal.push(text(&message));
+        self.drop_old_snapshot();
+        Some(end)
+    }
+
+    pub(super) fn drop_old_snapshot(&mut self) {
+        self.snapshot.take_if(|(_, made_at)| made_at.elapsed() > MAX_SNAPSHOT_AGE);
+    }
+}
