@@ -44,7 +44,7 @@ use crate::protocol::{
 pub(crate) use columns::column_values;
 use journal::Next;
 pub(crate) use message::without_causes;
-use message::{ServerMessage, text};
+use message::{ServerMessage, SharedMessage, text};
 pub(crate) use resume::Resume;
 use state::{Opening, State};
 
@@ -444,7 +444,7 @@ impl Live {
             hosts,
             rows,
         });
-        let alerts = Some(text(&ServerMessage::Alerts(state.alerts.snapshot(now_ms()))));
+        let alerts = Some(SharedMessage::new(Message::Alerts(state.alerts.snapshot(now_ms()))));
         let opening = Opening { text: text(&snapshot), alerts, cursor: state.journal.end() };
         state.snapshot = Some((opening.clone(), Instant::now()));
         drop(state);

@@ -3,8 +3,9 @@
 
 use std::collections::VecDeque;
 
-use axum::extract::ws::Utf8Bytes;
 use tokio::time::Instant;
+
+use super::message::SharedMessage;
 
 /// The maximum number of messages. At a dozen batches per second they reach back further than any
 /// browser may be behind, so this limit matters only when every change is a batch of its own.
@@ -26,15 +27,15 @@ pub(super) struct Journal {
 /// A message, and when it was appended.
 #[derive(Debug)]
 struct Sent {
-    text: Utf8Bytes,
+    message: SharedMessage,
     pushed_at: Instant,
 }
 
 /// The next message for a reader.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq)]
 pub(super) enum Next {
     /// The next message.
-    Message(Utf8Bytes),
+    Message(SharedMessage),
     /// The reader has read the whole journal.
     NotYet,
     /// The message was dropped or is too old, because the reader was too slow.
@@ -55,15 +56,15 @@ impl Journal {
     }
 
     /// Appends a message, and returns the new end.
-    pub(super) fn push(&mut self, text: Utf8Bytes) -> u64 {
-        self.bytes += text.len();
-        self.messages.push_back(Sent { text, pushed_at: Instant::now() });
+    pub(super) fn push(&mut self, message: SharedMessage) -> u64 {
+        self.bytes += message.bytes();
+        self.messages.push_back(Sent { message, pushed_at: Instant::now() });
         self.end += 1;
         // The newest message stays whatever its size, so that readers that keep up miss nothing.
         while self.messages.len() > 1
             && (self.messages.len() > self.max_messages || self.bytes > MAX_BYTES)
         {
-            self.bytes -= self.messages.pop_front().map_or(0, |gone| gone.text.len());
+            self.bytes -= self.messages.pop_front().map_or(0, |gone| gone.message.bytes());
         }
         self.end
     }
@@ -88,7 +89,7 @@ impl Journal {
         let from_end = usize::try_from(self.end - cursor).unwrap_or(usize::MAX);
         match self.messages.len().checked_sub(from_end).and_then(|i| self.messages.get(i)) {
             Some(sent) if since.is_none_or(|since| sent.pushed_at >= since) => {
-                Next::Message(sent.text.clone())
+                Next::Message(sent.message.clone())
             }
             Some(_) | None => Next::Lost,
         }
@@ -105,34 +106,34 @@ mod tests {
     fn messages_are_read_by_position() {
         let mut journal = Journal::default();
         assert_eq!(journal.next(0, None), Next::NotYet);
-        journal.push("a".into());
-        journal.push("b".into());
-        assert_eq!(journal.next(0, None), Next::Message("a".into()));
-        assert_eq!(journal.next(1, None), Next::Message("b".into()));
+        journal.push(SharedMessage::plain("a"));
+        journal.push(SharedMessage::plain("b"));
+        assert_eq!(journal.next(0, None), Next::Message(SharedMessage::plain("a")));
+        assert_eq!(journal.next(1, None), Next::Message(SharedMessage::plain("b")));
         assert_eq!(journal.next(2, None), Next::NotYet);
     }
 
     #[tokio::test(start_paused = true)]
     async fn a_message_older_than_asked_for_counts_as_lost() {
         let mut journal = Journal::default();
-        journal.push("a".into());
+        journal.push(SharedMessage::plain("a"));
         tokio::time::advance(Duration::from_millis(1)).await;
         let since = Some(Instant::now());
-        journal.push("b".into());
+        journal.push(SharedMessage::plain("b"));
         assert_eq!(journal.next(0, since), Next::Lost);
-        assert_eq!(journal.next(1, since), Next::Message("b".into()));
+        assert_eq!(journal.next(1, since), Next::Message(SharedMessage::plain("b")));
         assert_eq!(journal.next(2, since), Next::NotYet);
-        assert_eq!(journal.next(0, None), Next::Message("a".into()));
+        assert_eq!(journal.next(0, None), Next::Message(SharedMessage::plain("a")));
     }
 
     #[test]
     fn the_oldest_are_dropped_above_the_bound_of_messages() {
         let mut journal = Journal::default();
         for number in 0..=MAX_MESSAGES {
-            journal.push(number.to_string().into());
+            journal.push(SharedMessage::plain(&number.to_string()));
         }
         assert_eq!(journal.next(0, None), Next::Lost);
-        assert_eq!(journal.next(1, None), Next::Message("1".into()));
+        assert_eq!(journal.next(1, None), Next::Message(SharedMessage::plain("1")));
         assert_eq!(journal.messages.len(), MAX_MESSAGES);
     }
 
@@ -140,11 +141,11 @@ mod tests {
     fn the_oldest_are_dropped_above_the_bound_of_bytes_but_never_the_newest() {
         let mut journal = Journal::default();
         let half = "x".repeat(MAX_BYTES / 2 + 1);
-        journal.push(half.clone().into());
-        journal.push(half.into());
+        journal.push(SharedMessage::plain(&half));
+        journal.push(SharedMessage::plain(&half));
         assert_eq!(journal.next(0, None), Next::Lost);
         assert!(journal.bytes <= MAX_BYTES);
-        journal.push("x".repeat(MAX_BYTES * 2).into());
+        journal.push(SharedMessage::plain(&"x".repeat(MAX_BYTES * 2)));
         assert_eq!(journal.next(1, None), Next::Lost);
         assert!(matches!(journal.next(2, None), Next::Message(_)));
     }

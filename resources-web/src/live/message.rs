@@ -1,12 +1,89 @@
-//! Messages as text.
+//! Serialises messages to browsers, and hides the causes of failures from visitors who may not see
+//! them.
+
+use std::sync::Arc;
 
 use axum::extract::ws::Utf8Bytes;
 use resources_core::service::now_ms;
 
-use crate::protocol::{Message, RawAnalysis};
+use crate::protocol::{Alerts, Message, RawAnalysis};
 
 /// A message whose analysis is still in the bytes in which it arrived.
 pub(super) type ServerMessage = Message<RawAnalysis>;
+
+/// Who reads a WebSocket, which decides what is hidden from it.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Audience {
+    /// Sees everything.
+    Admin,
+    /// Does not see why a notification or a settings file failed, as that names addresses.
+    User,
+    /// Does not see that either, nor what is wrong with the hub's disk and files.
+    AccessLink,
+}
+
+impl Audience {
+    pub(crate) const fn new(sees_causes: bool, is_link: bool) -> Self {
+        match (sees_causes, is_link) {
+            (true, _) => Self::Admin,
+            (false, false) => Self::User,
+            (false, true) => Self::AccessLink,
+        }
+    }
+}
+
+/// A message to all browsers, serialised once. Cloning is cheap.
+///
+/// The only way to its text is [`text_for`](Self::text_for), so no sender can forget the audience.
+#[derive(Debug, Clone, PartialEq)]
+pub(super) struct SharedMessage {
+    /// The text for admins.
+    text: Utf8Bytes,
+    /// The content of a message about alerts, from which other audiences get a redacted text.
+    alerts: Option<Arc<Alerts>>,
+}
+
+impl SharedMessage {
+    pub(super) fn new(message: ServerMessage) -> Self {
+        let text = text(&message);
+        // Every type is listed, so that whoever adds one decides whether it has secrets.
+        let alerts = match message {
+            Message::Alerts(alerts) => Some(Arc::new(alerts)),
+            Message::Snapshot(_)
+            | Message::Resumed(_)
+            | Message::Changes(_)
+            | Message::Link { .. }
+            | Message::History { .. }
+            | Message::Pipeline { .. }
+            | Message::Checks { .. }
+            | Message::Heartbeat { .. }
+            | Message::Points { .. }
+            | Message::Detail(_)
+            | Message::Metrics(_) => None,
+        };
+        Self { text, alerts }
+    }
+
+    /// A message without secrets that has any text, for tests of the journal.
+    #[cfg(test)]
+    pub(super) fn plain(text: &str) -> Self {
+        Self { text: text.into(), alerts: None }
+    }
+
+    pub(super) fn text_for(&self, audience: Audience) -> Utf8Bytes {
+        let Some(alerts) = self.alerts.as_deref().filter(|_| audience != Audience::Admin) else {
+            return self.text.clone();
+        };
+        let mut alerts = alerts.clone();
+        alerts.hide_causes(audience == Audience::AccessLink);
+        text(&Message::Alerts(alerts))
+    }
+
+    /// The approximate size in memory. Parsed alerts take about twice as much as their text.
+    pub(super) fn bytes(&self) -> usize {
+        self.text.len() * if self.alerts.is_some() { 3 } else { 1 }
+    }
+}
 
 /// Serialises `message` as the text of a frame.
 pub(super) fn text(message: &ServerMessage) -> Utf8Bytes {
@@ -20,15 +97,14 @@ pub(super) fn text(message: &ServerMessage) -> Utf8Bytes {
     }
 }
 
-/// A message to all browsers for a visitor who is no admin: without why notifications failed.
+/// Hides the causes in the text of a message that was made for an admin.
 pub(crate) fn without_causes(message: Utf8Bytes, is_link: bool) -> Utf8Bytes {
     if !message.starts_with(r#"{"type":"alerts""#) {
         return message;
     }
-    let Ok(Message::<()>::Alerts(mut alerts)) = serde_json::from_str(&message) else {
+    let Ok(Message::<()>::Alerts(alerts)) = serde_json::from_str(&message) else {
         // The server wrote it, so this does not happen; the causes must not pass even then.
-        return text(&ServerMessage::Heartbeat { server_time_ms: now_ms() });
+        return text(&Message::Heartbeat { server_time_ms: now_ms() });
     };
-    alerts.hide_causes(is_link);
-    text(&ServerMessage::Alerts(alerts))
+    SharedMessage::new(Message::Alerts(alerts)).text_for(Audience::new(false, is_link))
 }

@@ -15,7 +15,7 @@ use tokio_util::sync::CancellationToken;
 
 use super::Live;
 use super::columns::Columns;
-use super::message::{ServerMessage, text};
+use super::message::{Audience, ServerMessage, text};
 use super::on_screen::OnScreen;
 use super::resume::Resume;
 use super::slow_browser::{CLOSE_LIMIT, JournalReader, too_slow};
@@ -81,8 +81,25 @@ impl End {
 
 /// Serves one browser until either side ends the connection, or `signed_out` completes. It continues
 /// after `resume` if it can.
-pub(crate) async fn run<S, E>(
+pub(crate) async fn serve<S, E>(
     mut socket: S,
+    live: Arc<Live>,
+    audience: Audience,
+    resume: Option<Resume>,
+    stop: CancellationToken,
+    signed_out: impl Future<Output = ()>,
+) -> End
+where
+    S: Stream<Item = Result<Message, E>> + Sink<Message, Error = E> + Unpin,
+{
+    let Err(end) = Session::new(&mut socket, live, audience, stop).run(resume, signed_out).await;
+    close(&mut socket, &end).await;
+    end
+}
+
+/// Like [`serve`], for a socket that itself hides causes from visitors who may not see them.
+pub(crate) async fn run<S, E>(
+    socket: S,
     live: Arc<Live>,
     resume: Option<Resume>,
     stop: CancellationToken,
@@ -91,9 +108,7 @@ pub(crate) async fn run<S, E>(
 where
     S: Stream<Item = Result<Message, E>> + Sink<Message, Error = E> + Unpin,
 {
-    let Err(end) = Session::new(&mut socket, live, stop).serve(resume, signed_out).await;
-    close(&mut socket, &end).await;
-    end
+    serve(socket, live, Audience::Admin, resume, stop, signed_out).await
 }
 
 /// Closes the connection with the reason of its end.
@@ -119,6 +134,7 @@ where
 struct Session<'a, S> {
     socket: &'a mut S,
     live: Arc<Live>,
+    audience: Audience,
     stop: CancellationToken,
     journal: JournalReader,
     on_screen: OnScreen,
@@ -131,11 +147,17 @@ impl<'a, S, E> Session<'a, S>
 where
     S: Stream<Item = Result<Message, E>> + Sink<Message, Error = E> + Unpin,
 {
-    fn new(socket: &'a mut S, live: Arc<Live>, stop: CancellationToken) -> Self {
+    fn new(
+        socket: &'a mut S,
+        live: Arc<Live>,
+        audience: Audience,
+        stop: CancellationToken,
+    ) -> Self {
         Self {
             socket,
             journal: JournalReader::new(Arc::clone(&live)),
             live,
+            audience,
             stop,
             on_screen: OnScreen::new(),
             columns: Columns::default(),
@@ -144,7 +166,7 @@ where
         }
     }
 
-    async fn serve(
+    async fn run(
         mut self,
         resume: Option<Resume>,
         signed_out: impl Future<Output = ()>,
@@ -186,7 +208,7 @@ where
                     quiet.as_mut().reset(self.sent_at + HEARTBEAT_AFTER);
                 }
                 next = self.journal.next() => match next {
-                    Some(text) => self.send_text(text).await?,
+                    Some(message) => self.send_text(message.text_for(self.audience)).await?,
                     None => self.send_snapshot().await?,
                 },
             }
@@ -199,7 +221,7 @@ where
         let snapshot = self.live.snapshot();
         self.send_text(snapshot.text.clone()).await?;
         if let Some(alerts) = &snapshot.alerts {
-            self.send_text(alerts.clone()).await?;
+            self.send_text(alerts.text_for(self.audience)).await?;
         }
         self.journal.skip_to(&snapshot, began_at);
         self.on_screen.reset();

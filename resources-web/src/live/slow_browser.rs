@@ -9,12 +9,12 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use axum::extract::ws::Utf8Bytes;
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep, sleep_until};
 use tokio_util::sync::CancellationToken;
 
 use super::journal::Next;
+use super::message::SharedMessage;
 use super::{Live, Opening};
 
 /// A browser this far behind would show the past as the present.
@@ -76,12 +76,12 @@ impl JournalReader {
 
     /// Waits for the next message; `None` when the browser needs a new snapshot instead.
     /// Cancel-safe.
-    pub(super) async fn next(&mut self) -> Option<Utf8Bytes> {
+    pub(super) async fn next(&mut self) -> Option<SharedMessage> {
         loop {
             match self.live.next(self.cursor, self.oldest()) {
-                Next::Message(text) => {
+                Next::Message(message) => {
                     self.cursor += 1;
-                    return Some(text);
+                    return Some(message);
                 }
                 Next::Lost => {
                     sleep_until(self.snapshot_at + SNAPSHOT_EVERY).await;

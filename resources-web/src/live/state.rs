@@ -8,7 +8,7 @@ use resources_core::contract::{Alert, HostName};
 use tokio::time::Instant;
 
 use super::journal::Journal;
-use super::message::{ServerMessage, text};
+use super::message::{ServerMessage, SharedMessage};
 use crate::alerts::Board;
 use crate::fleet::Fleet;
 use crate::protocol::CheckCounts;
@@ -33,7 +33,7 @@ pub(super) struct State {
 pub(super) struct Opening {
     pub(super) text: Utf8Bytes,
     /// The message with all alerts, which follows a snapshot.
-    pub(super) alerts: Option<Utf8Bytes>,
+    pub(super) alerts: Option<SharedMessage>,
     pub(super) cursor: u64,
 }
 
@@ -82,7 +82,7 @@ impl State {
         make: impl FnOnce(&mut Self, u64) -> Option<ServerMessage>,
     ) -> Option<u64> {
         let message = make(self, self.journal.next_number())?;
-        let end = self.journal.push(text(&message));
+        let end = self.journal.push(SharedMessage::new(message));
         self.drop_old_snapshot();
         Some(end)
     }

@@ -10,6 +10,7 @@ use resources_core::contract::Analysis;
 use serde_json::{Value, json};
 use tokio::task::JoinHandle;
 
+use super::message::Audience;
 use super::*;
 
 fn up() -> Link {
@@ -131,7 +132,7 @@ fn read(text: &str) -> Value {
 
 fn message(live: &Live, cursor: u64) -> Value {
     match live.next(cursor, None) {
-        Next::Message(text) => read(&text),
+        Next::Message(message) => read(&message.text_for(Audience::Admin)),
         other => panic!("no message {cursor}: {other:?}"),
     }
 }

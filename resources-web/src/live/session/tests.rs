@@ -1,5 +1,6 @@
 //! Tests sessions over a socket made of channels, with paused time, so that no wait is real.
 
+mod causes;
 mod on_screen;
 mod slow_browser;
 
@@ -65,12 +66,17 @@ fn connect() -> Browser {
 }
 
 fn connect_to(live: Arc<Live>, resume: Option<Resume>) -> Browser {
+    connect_as(Audience::Admin, live, resume)
+}
+
+fn connect_as(audience: Audience, live: Arc<Live>, resume: Option<Resume>) -> Browser {
     let (to_browser, from_server) = mpsc::channel(1);
     let (to_server, from_browser) = mpsc::channel(1);
     let socket = Socket { to_browser: PollSender::new(to_browser), from_browser };
     let stop = CancellationToken::new();
     let signed_in = std::future::pending();
-    let session = tokio::spawn(run(socket, Arc::clone(&live), resume, stop.clone(), signed_in));
+    let session =
+        tokio::spawn(serve(socket, Arc::clone(&live), audience, resume, stop.clone(), signed_in));
     Browser { from_server, to_server, session, live, stop }
 }
 

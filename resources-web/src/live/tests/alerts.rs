@@ -38,13 +38,13 @@ impl Page {
         let opening = live.snapshot();
         let mut view = View::default();
         view.read(&opening.text).unwrap();
-        view.read(&opening.alerts.unwrap()).unwrap();
+        view.read(&opening.alerts.unwrap().text_for(Audience::Admin)).unwrap();
         Self { view, cursor: opening.cursor }
     }
 
     fn read_on(&mut self, live: &Live) {
-        while let Next::Message(text) = live.next(self.cursor, None) {
-            self.view.read(&text).unwrap();
+        while let Next::Message(message) = live.next(self.cursor, None) {
+            self.view.read(&message.text_for(Audience::Admin)).unwrap();
             self.cursor += 1;
         }
     }

@@ -44,8 +44,8 @@ impl Reader {
     fn read(&mut self, live: &Live, most: usize) -> bool {
         for _ in 0..most {
             match live.next(self.cursor, None) {
-                Next::Message(text) => {
-                    self.view.read(&text).unwrap();
+                Next::Message(message) => {
+                    self.view.read(&message.text_for(Audience::Admin)).unwrap();
                     self.cursor += 1;
                 }
                 Next::NotYet => return false,
