@@ -6,8 +6,8 @@
 
 mod check;
 mod host;
-mod job;
 mod sources;
+mod subject;
 mod timeline;
 
 use std::collections::{BTreeSet, HashSet};
@@ -27,28 +27,11 @@ use crate::live::Live;
 use crate::protocol::{Period, Uptime};
 use crate::state::AppState;
 use sources::{Asked, Sources};
-pub(crate) use sources::{Planned, Subject};
+pub(crate) use subject::{Planned, Subject};
 pub(crate) use timeline::Timeline;
 
 /// How many subjects are read at a time. Between two such pages, other requests get their turn.
 const PAGE: usize = 200;
-
-impl Subject {
-    pub(crate) fn name(&self) -> &str {
-        match self {
-            Self::Check(name) => name,
-            Self::Host(host) => host.as_str(),
-        }
-    }
-
-    /// The error for a subject that neither history nor the live view has.
-    pub(crate) fn unknown(&self) -> ApiError {
-        ApiError::missing(match self {
-            Self::Check(name) => format!("there is no check {name}; /api/v1/checks lists them"),
-            Self::Host(host) => format!("history has no host {host}"),
-        })
-    }
-}
 
 /// The current verdict of a check or host. A host is down only while the observer reports it as
 /// offline.

@@ -298,9 +298,11 @@ impl Entry {
             let row = match &self.sent {
                 None => {
                     self.introduced_in = changes.number;
-                    self.figures.row(index, at_ms)
+                    Row::first(&self.figures, index, at_ms)
                 }
-                Some(sent) => self.figures.row_since(sent, index, self.latest.interval_ms, at_ms),
+                Some(sent) => {
+                    Row::since(&self.figures, sent, index, self.latest.interval_ms, at_ms)
+                }
             };
             changes.rows.push(row);
             self.sent = Some(self.figures);
@@ -340,7 +342,7 @@ impl Entry {
 
     /// A full row of the metrics that were last sent; `None` before the first row.
     pub(super) fn sent_row(&self, index: u32, server_time_ms: u64) -> Option<Row> {
-        self.sent.map(|sent| sent.row(index, server_time_ms))
+        self.sent.map(|sent| Row::first(&sent, index, server_time_ms))
     }
 
     /// The points that were sent.

@@ -35,43 +35,41 @@ pub struct Row {
     values: [i64; FIELDS],
 }
 
-impl Figures {
+impl Row {
     /// The first row of a host, which has all its metrics.
-    pub fn row(&self, index: u32, server_time_ms: u64) -> Row {
-        let mut row = Row { index, mask: 0, values: self.0 };
+    pub fn first(figures: &Figures, index: u32, server_time_ms: u64) -> Self {
+        let mut row = Self { index, mask: 0, values: figures.0 };
         for field in Field::ALL {
-            if field != Field::Received && self.0[field as usize] != ABSENT {
+            if field != Field::Received && figures.0[field as usize] != ABSENT {
                 row.mask |= field.bit();
             }
         }
-        row.set_age(self, server_time_ms);
+        row.set_age(figures, server_time_ms);
         row
     }
 
     /// A further row, which has the metrics that differ from those last `sent`.
-    pub fn row_since(
-        &self,
-        sent: &Self,
+    pub fn since(
+        figures: &Figures,
+        sent: &Figures,
         index: u32,
         interval_ms: Option<u64>,
         server_time_ms: u64,
-    ) -> Row {
-        let mut row = Row { index, mask: 0, values: self.0 };
+    ) -> Self {
+        let mut row = Self { index, mask: 0, values: figures.0 };
         for field in &Field::ALL[Field::Level as usize..] {
-            if self.0[*field as usize] != sent.0[*field as usize] {
+            if figures.0[*field as usize] != sent.0[*field as usize] {
                 row.mask |= field.bit();
             }
         }
-        let since_ms = self.0[Field::Timestamp as usize] - sent.0[Field::Timestamp as usize];
+        let since_ms = figures.0[Field::Timestamp as usize] - sent.0[Field::Timestamp as usize];
         if since_ms != signed(interval_ms.unwrap_or(DEFAULT_INTERVAL_MS)) {
             row.set(Field::Timestamp, since_ms);
         }
-        row.set_age(self, server_time_ms);
+        row.set_age(figures, server_time_ms);
         row
     }
-}
 
-impl Row {
     /// The metrics in this row with their values; `None` for a metric that is now absent.
     pub fn values(&self) -> impl Iterator<Item = (Field, Option<i64>)> {
         let value =

@@ -1,85 +1,22 @@
 //! Builds timelines from their sources: stored spans, alerts, maintenance and the live view.
 
 use std::collections::hash_map::Entry;
-use std::collections::{BTreeMap, HashMap, HashSet};
+use std::collections::{BTreeMap, HashMap};
 use std::ops::Range;
 use std::sync::Arc;
 
 use resources_core::checks::{Quorums, Verdict};
-use resources_core::contract::{Alert, HostName};
-use resources_history::alerts::{Absence, JobSpan, Maintenance, maintenance};
+use resources_core::contract::HostName;
+use resources_history::alerts::{Absence, JobSpan};
 use resources_history::read::host_id;
 use resources_history::spans::{self, CheckSpan, HostSpan, PLACE};
-use resources_model::alert_subject::{AlertOwner, AlertSubject};
 use rusqlite::Connection;
 
-use super::timeline::{Piece, Timeline};
-use super::{check, host, job};
-use crate::checks::Places;
+use super::subject::{Planned, Subject};
+use super::timeline::{Failure, Piece, Timeline};
+use super::{check, host};
+use crate::checks::{NO_CAUSE, Places};
 use crate::fleet::Heard;
-
-/// A check or a host.
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub(crate) enum Subject {
-    Check(Box<str>),
-    Host(HostName),
-}
-
-impl Subject {
-    /// The host that the subject's silences name.
-    fn silenced_host(&self) -> &str {
-        if let Self::Host(host) = self { host.as_str() } else { Alert::CHECKS }
-    }
-}
-
-/// Whether `maintenance` applies to `subject`.
-fn covers(maintenance: &Maintenance, subject: &Subject) -> bool {
-    let (host, resource) = (maintenance.host.as_str(), maintenance.resource.as_deref());
-    match subject {
-        Subject::Host(name) => host == name.as_str() && resource.is_none(),
-        Subject::Check(name) => {
-            AlertOwner::of(host) == AlertOwner::Checks
-                && resource.is_none_or(|it| {
-                    AlertSubject::of_silence(host, it) == AlertSubject::Check(name)
-                })
-        }
-    }
-}
-
-/// The maintenance windows, by host and resource.
-#[derive(Debug, Default)]
-pub(crate) struct Planned(HashMap<Box<str>, ByResource>);
-
-type ByResource = BTreeMap<Option<Box<str>>, Vec<Maintenance>>;
-
-impl Planned {
-    /// Reads the maintenance windows of the subjects' hosts that overlap `time`.
-    pub(crate) fn read(
-        connection: &Connection,
-        time: Range<u64>,
-        subjects: &[Subject],
-    ) -> rusqlite::Result<Self> {
-        let hosts: HashSet<&str> = subjects.iter().map(Subject::silenced_host).collect();
-        let mut planned = Self::default();
-        for one in maintenance(connection, time, |host| hosts.contains(host))? {
-            let of_host = planned.0.entry(one.host.as_str().into()).or_default();
-            of_host.entry(one.resource.clone()).or_default().push(one);
-        }
-        Ok(planned)
-    }
-
-    pub(crate) fn covering<'a>(
-        &'a self,
-        subject: &'a Subject,
-    ) -> impl Iterator<Item = &'a Maintenance> {
-        let groups = self.0.get(subject.silenced_host()).into_iter().flat_map(BTreeMap::values);
-        groups.filter(|all| all.first().is_some_and(|one| covers(one, subject))).flatten()
-    }
-
-    pub(crate) fn of(&self, subject: &Subject) -> Vec<Range<u64>> {
-        self.covering(subject).map(|one| one.from_ms..one.until_ms).collect()
-    }
-}
 
 /// The data about one subject from the live view and the database of alerts.
 #[derive(Debug)]
@@ -162,7 +99,7 @@ impl Sources {
             let alerted = absences.iter().map(|it| it.from_ms..it.until_ms.unwrap_or(u64::MAX));
             let alerted = alerted.collect();
             let pieces = match &subject {
-                Subject::Check(_) if !job.is_empty() => Some(job::pieces(&job)),
+                Subject::Check(_) if !job.is_empty() => Some(job_pieces(&job)),
                 Subject::Check(name) => self.of_check(connection, name, &mut cuts)?,
                 Subject::Host(host) => {
                     let id = host_id(connection, host.as_str())?;
@@ -224,4 +161,15 @@ impl Sources {
         spans.extend(new);
         Ok(spans)
     }
+}
+
+/// The segments of a job with these `spans`, which are in order.
+fn job_pieces(spans: &[JobSpan]) -> Vec<Piece> {
+    let next_ms = spans.iter().skip(1).map(|next| next.since_ms).chain([u64::MAX]);
+    let piece = |(span, next_ms): (&JobSpan, u64)| {
+        let cause = span.cause.as_deref().unwrap_or(NO_CAUSE).into();
+        let failure = (!span.is_up?).then_some(Failure { cause, places: Vec::new() });
+        Some(Piece { time: span.since_ms..next_ms.min(span.until_ms.unwrap_or(next_ms)), failure })
+    };
+    spans.iter().zip(next_ms).filter_map(piece).collect()
 }

@@ -14,7 +14,8 @@ use rusqlite::Connection;
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
-use super::sources::{Asked, Planned, Sources, Subject};
+use super::sources::{Asked, Sources};
+use super::subject::{Planned, Subject};
 use super::timeline::{Failure, Piece, Timeline};
 use crate::checks::Places;
 use crate::fleet::Heard;

@@ -18,20 +18,20 @@ fn text(row: &Row) -> String {
 #[test]
 fn a_first_row_has_every_figure() {
     let figures = figures(1_000, &[(Field::Level, 0), (Field::Cpu, 253), (Field::Load, 41)]);
-    assert_eq!(text(&figures.row(7, 10_150)), "[7,141,1000,0,253,41]");
-    assert_eq!(text(&figures.row(7, 10_151)), "[7,143,1000,151,0,253,41]");
+    assert_eq!(text(&Row::first(&figures, 7, 10_150)), "[7,141,1000,0,253,41]");
+    assert_eq!(text(&Row::first(&figures, 7, 10_151)), "[7,143,1000,151,0,253,41]");
 }
 
 #[test]
 fn a_further_row_has_what_changed_and_may_be_empty() {
     let before = figures(1_000, &[(Field::Level, 0), (Field::Cpu, 253), (Field::Load, 41)]);
     let mut after = figures(2_000, &[(Field::Level, 0), (Field::Cpu, 253), (Field::Load, 41)]);
-    assert_eq!(text(&after.row_since(&before, 7, None, 10_000)), "[7,0]");
-    assert_eq!(text(&after.row_since(&before, 7, Some(500), 10_000)), "[7,1,1000]");
+    assert_eq!(text(&Row::since(&after, &before, 7, None, 10_000)), "[7,0]");
+    assert_eq!(text(&Row::since(&after, &before, 7, Some(500), 10_000)), "[7,1,1000]");
     after.set(Field::Load, None);
     after.set(Field::Cpu, Some(0));
-    assert_eq!(text(&after.row_since(&before, 7, Some(1_000), 10_000)), "[7,136,0,null]");
-    assert_eq!(text(&before.row_since(&after, 7, None, 10_000)), "[7,137,-1000,253,41]");
+    assert_eq!(text(&Row::since(&after, &before, 7, Some(1_000), 10_000)), "[7,136,0,null]");
+    assert_eq!(text(&Row::since(&before, &after, 7, None, 10_000)), "[7,137,-1000,253,41]");
 }
 
 #[test]
@@ -65,8 +65,8 @@ proptest! {
             }
             let at = 10_000 + age_ms;
             let row = sent.map_or_else(
-                || now.row(1, at),
-                |sent| now.row_since(&sent, 1, interval_ms, at),
+                || Row::first(&now, 1, at),
+                |sent| Row::since(&now, &sent, 1, interval_ms, at),
             );
             let row: Row = serde_json::from_str(&text(&row)).unwrap();
             let mut seen = apply_row(read, &row, interval_ms, at);
