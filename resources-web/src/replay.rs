@@ -10,13 +10,13 @@ use std::collections::BTreeSet;
 
 use resources_core::contract::{HostName, Labels};
 use resources_core::metric::MetricName;
-use resources_history::read::{self, Grid};
+use resources_history::read::{self, Grid, Series};
 use resources_history::{Tier, View};
-use resources_rules::Rules;
-use resources_rules::levels::{Resource, ThresholdRules};
+use resources_rules::levels::{HostThresholds, Resource, ThresholdRules};
 use resources_rules::replay::{Draft, Outcome, Replay, Step};
+use resources_rules::{HostRules, Rules};
 
-use self::sources::{Source, sources};
+use self::sources::{Found, Source, sources};
 use self::steps::FINEST_MS;
 use crate::defaults::{MAX_REFINED_HOURS, MAX_REPLAYED_SERIES, REPLAYED_DAYS};
 use crate::fleet::Current;
@@ -48,7 +48,8 @@ pub(crate) fn spread<T: Clone>(all: &[T], most: usize) -> Vec<T> {
     (0..count).map(|at| all[at * all.len() / count].clone()).collect()
 }
 
-/// Replays `draft` for `subjects`, until [`MAX_REPLAYED_SERIES`] series are read. The caller sets `hosts`.
+/// Replays `draft` for `subjects`, until [`MAX_REPLAYED_SERIES`] series are read. The caller sets
+/// `hosts`.
 pub(crate) fn replay(
     view: View<'_>,
     subjects: &[Subject],
@@ -56,109 +57,173 @@ pub(crate) fn replay(
     (rules, levels): (&Rules, &ThresholdRules),
     now_ms: u64,
 ) -> rusqlite::Result<LimitReplay> {
-    let start_ms = Tier::Minute.bucket_ms(now_ms.saturating_sub(REPLAYED_MS));
-    let columns = usize::try_from((now_ms - start_ms) / STEP_MS + 1).unwrap_or_default();
-    let grid = Grid { start_ms, step_ms: STEP_MS, columns };
-    let mut total = LimitReplay { from_ms: start_ms, to_ms: now_ms, ..LimitReplay::default() };
-    let (mut room, mut units) = (MAX_REPLAYED_SERIES, BTreeSet::new());
-    let mut budget = MAX_REFINED_HOURS;
+    let mut replayer = Replayer::new(view, draft, now_ms);
     for Subject { host, labels, current } in subjects {
-        let host_rules = &draft.for_host(rules, host, labels);
-        let levels = levels.for_labelled(host, |name, value| labels.get(name) == Some(value));
-        let found = sources(draft, view, host, current.as_ref())?;
-        let needed: usize = found.sources.iter().map(|source| source.parts.len()).sum();
+        let Found { sources, lacks_history, interval_ms } =
+            sources(draft, view, host, current.as_ref())?;
+        let needed: usize = sources.iter().map(|source| source.parts.len()).sum();
         // Only the first host with data is read in part, because the response counts whole hosts.
-        if needed > room && total.hosts_with_data > 0 {
+        if needed > replayer.series_left && replayer.total.hosts_with_data > 0 {
             break;
         }
-        total.hosts_read += 1;
-        total.lacks_history |= found.lacks_history;
-        let mut covered_ms = 0;
-        let names = found.sources.iter().flat_map(|source| source.parts.iter().cloned());
-        let names: Vec<_> = names.take(room).collect();
+        replayer.total.lacks_history |= lacks_history;
+        let host = ReplayedHost {
+            name: host,
+            rules: draft.for_host(rules, host, labels),
+            levels: levels.for_labelled(host, |name, value| labels.get(name) == Some(value)),
+            interval_ms,
+        };
+        replayer.replay_host(&host, &sources)?;
+    }
+    Ok(replayer.finish())
+}
+
+/// A host with the settings that apply to it.
+struct ReplayedHost<'a> {
+    name: &'a HostName,
+    rules: HostRules,
+    levels: HostThresholds<'a>,
+    /// The time between the host's samples.
+    interval_ms: Option<u64>,
+}
+
+/// Adds up the results of one request, within its limits.
+struct Replayer<'a> {
+    view: View<'a>,
+    draft: &'a Draft,
+    /// One column for each minute of the replayed time.
+    grid: Grid,
+    /// How many more series may be read.
+    series_left: usize,
+    /// How many more hours of single series may be read at a finer resolution.
+    refinements_left: usize,
+    /// The units of the replayed metrics.
+    units: BTreeSet<Box<str>>,
+    total: LimitReplay,
+}
+
+impl<'a> Replayer<'a> {
+    fn new(view: View<'a>, draft: &'a Draft, now_ms: u64) -> Self {
+        let start_ms = Tier::Minute.bucket_ms(now_ms.saturating_sub(REPLAYED_MS));
+        let columns = usize::try_from((now_ms - start_ms) / STEP_MS + 1).unwrap_or_default();
+        Self {
+            view,
+            draft,
+            grid: Grid { start_ms, step_ms: STEP_MS, columns },
+            series_left: MAX_REPLAYED_SERIES,
+            refinements_left: MAX_REFINED_HOURS,
+            units: BTreeSet::new(),
+            total: LimitReplay { from_ms: start_ms, to_ms: now_ms, ..LimitReplay::default() },
+        }
+    }
+
+    /// Reads the series of a host's metrics, a few at a time, and replays each metric.
+    fn replay_host(&mut self, host: &ReplayedHost<'_>, sources: &[Source]) -> rusqlite::Result<()> {
+        let names = sources.iter().flat_map(|source| source.parts.iter().cloned());
+        let names: Vec<_> = names.take(self.series_left).collect();
         let (mut unread, mut read) = (names.chunks(SERIES_PER_READ), Vec::new());
-        for source in found.sources {
-            let Some(left) = room.checked_sub(source.parts.len()) else {
-                total.truncated = true;
+        let mut covered_ms = 0;
+        for source in sources {
+            let Some(left) = self.series_left.checked_sub(source.parts.len()) else {
+                self.total.truncated = true;
                 break;
             };
-            room = left;
+            self.series_left = left;
             while read.len() < source.parts.len()
                 && let Some(names) = unread.next()
             {
-                read.extend(
-                    read::series(view, Tier::Minute, host.as_str(), names, grid)?
-                        .unwrap_or_default(),
-                );
+                read.extend(self.read_minutes(host, names)?);
             }
             let parts: Vec<_> = read.drain(..source.parts.len().min(read.len())).collect();
-            let steps = steps::of(&source, &parts, grid);
-            let Some(first) = parts.first().filter(|_| !steps.is_empty()) else { continue };
-            let name = MetricName::of_resource(&source.name);
-            let of_family = name.family().filter(|it| it.kind != "figure").map(|it| it.unit);
-            let unit = of_family.or(first.unit.as_deref()).unwrap_or_default();
-            let Some(rule) = draft.for_metric(host_rules, name, unit) else {
-                total.misfits += 1;
-                continue;
-            };
-            let period_ms = match name.kind {
-                // A custom metric keeps its last value until the next one.
-                "figure" => REPLAYED_MS,
-                _ => first
-                    .every_ms
-                    .or(found.interval_ms)
-                    .unwrap_or_default()
-                    .clamp(FINEST_MS, REPLAYED_MS),
-            };
-            let memory =
-                &if rule.memory_above > 0 { memory(view, host, grid)? } else { Vec::new() };
-            let levels = Resource::of(name).map(|resource| levels.of(resource));
-            let replay = Replay { host, host_rules, rule, levels, memory, period_ms };
-            let steps = steps::refined(view, &source, &replay, &steps, &mut budget)?;
-            total.is_coarse |= steps.iter().any(|step| {
-                (step.width_ms > FINEST_MS || !memory.is_empty()) && replay.matters(step)
-            });
-            let outcome = replay.run(&steps);
-            covered_ms = covered_ms.max(outcome.covered_ms + period_ms.min(STEP_MS));
-            units.insert(Box::<str>::from(unit));
-            total.is_estimated |= source.is_estimated();
-            add(&mut total, host, &source, &steps, &outcome);
+            covered_ms = covered_ms.max(self.replay_metric(host, source, &parts)?);
         }
-        total.hosts_with_data += u64::from(covered_ms > 0);
-        total.covered_ms += covered_ms;
+        self.total.hosts_read += 1;
+        self.total.hosts_with_data += u64::from(covered_ms > 0);
+        self.total.covered_ms += covered_ms;
+        Ok(())
     }
-    total.step_ms = if total.is_coarse { STEP_MS } else { FINEST_MS };
-    total.covered_ms /= total.hosts_with_data.max(1);
-    total.most.sort_by_key(|one| Reverse((one.alerts, one.last_ms)));
-    total.most.truncate(NAMED);
-    if units.len() == 1 {
-        total.unit = units.pop_first();
-    } else {
-        (total.lowest, total.highest) = (None, None);
+
+    /// Replays one metric from the series in `parts`. Returns for how long it has values.
+    fn replay_metric(
+        &mut self,
+        host: &ReplayedHost<'_>,
+        source: &Source,
+        parts: &[Series],
+    ) -> rusqlite::Result<u64> {
+        let minutes = steps::of(source, parts, self.grid);
+        let Some(first) = parts.first().filter(|_| !minutes.is_empty()) else { return Ok(0) };
+        let name = MetricName::of_resource(&source.name);
+        let family_unit = name.family().filter(|it| it.kind != "figure").map(|it| it.unit);
+        let unit = family_unit.or(first.unit.as_deref()).unwrap_or_default();
+        let Some(rule) = self.draft.for_metric(&host.rules, name, unit) else {
+            self.total.misfits += 1;
+            return Ok(0);
+        };
+        let period_ms = match name.kind {
+            // A custom metric keeps its last value until the next one.
+            "figure" => REPLAYED_MS,
+            _ => first
+                .every_ms
+                .or(host.interval_ms)
+                .unwrap_or_default()
+                .clamp(FINEST_MS, REPLAYED_MS),
+        };
+        let memory = &if rule.memory_above > 0 { self.read_memory(host)? } else { Vec::new() };
+        let levels = Resource::of(name).map(|resource| host.levels.of(resource));
+        let replay =
+            Replay { host: host.name, host_rules: &host.rules, rule, levels, memory, period_ms };
+        let steps =
+            steps::refined(self.view, source, &replay, &minutes, &mut self.refinements_left)?;
+        self.total.is_coarse |= steps
+            .iter()
+            .any(|step| (step.width_ms > FINEST_MS || !memory.is_empty()) && replay.matters(step));
+        let outcome = replay.run(&steps);
+        self.units.insert(unit.into());
+        self.add(host.name, source, &steps, &outcome);
+        Ok(outcome.covered_ms + period_ms.min(STEP_MS))
     }
-    Ok(total)
-}
 
-fn memory(view: View<'_>, host: &HostName, grid: Grid) -> rusqlite::Result<Vec<Step>> {
-    let source = Source::stored("memory");
-    let parts = read::series(view, Tier::Minute, host.as_str(), &source.parts, grid)?;
-    Ok(steps::of(&source, &parts.unwrap_or_default(), grid))
-}
+    fn read_minutes(
+        &self,
+        host: &ReplayedHost<'_>,
+        names: &[Box<str>],
+    ) -> rusqlite::Result<Vec<Series>> {
+        let series = read::series(self.view, Tier::Minute, host.name.as_str(), names, self.grid)?;
+        Ok(series.unwrap_or_default())
+    }
 
-fn add(
-    total: &mut LimitReplay,
-    host: &HostName,
-    source: &Source,
-    steps: &[Step],
-    outcome: &Outcome,
-) {
-    total.alerts += outcome.alerts;
-    total.raised_ms += outcome.raised_ms;
-    total.brief_peaks += outcome.brief_peaks;
-    total.lowest = steps.iter().map(|step| step.lowest).chain(total.lowest).reduce(f64::min);
-    total.highest = steps.iter().map(|step| step.highest).chain(total.highest).reduce(f64::max);
-    if let Some(last_ms) = outcome.last_ms {
-        let (host, metric) = (host.as_str().into(), source.name.clone());
-        total.most.push(ReplayedMetric { host, metric, alerts: outcome.alerts, last_ms });
+    /// The host's memory usage, for a threshold that applies only while memory is high.
+    fn read_memory(&self, host: &ReplayedHost<'_>) -> rusqlite::Result<Vec<Step>> {
+        let source = Source::stored("memory");
+        Ok(steps::of(&source, &self.read_minutes(host, &source.parts)?, self.grid))
+    }
+
+    /// Adds the outcome of one metric to the total.
+    fn add(&mut self, host: &HostName, source: &Source, steps: &[Step], outcome: &Outcome) {
+        let total = &mut self.total;
+        total.is_estimated |= source.is_estimated();
+        total.alerts += outcome.alerts;
+        total.raised_ms += outcome.raised_ms;
+        total.brief_peaks += outcome.brief_peaks;
+        total.lowest = steps.iter().map(|step| step.lowest).chain(total.lowest).reduce(f64::min);
+        total.highest = steps.iter().map(|step| step.highest).chain(total.highest).reduce(f64::max);
+        if let Some(last_ms) = outcome.last_ms {
+            let (host, metric) = (host.as_str().into(), source.name.clone());
+            total.most.push(ReplayedMetric { host, metric, alerts: outcome.alerts, last_ms });
+        }
+    }
+
+    fn finish(self) -> LimitReplay {
+        let Self { mut total, mut units, .. } = self;
+        total.step_ms = if total.is_coarse { STEP_MS } else { FINEST_MS };
+        total.covered_ms /= total.hosts_with_data.max(1);
+        total.most.sort_by_key(|metric| Reverse((metric.alerts, metric.last_ms)));
+        total.most.truncate(NAMED);
+        if units.len() == 1 {
+            total.unit = units.pop_first();
+        } else {
+            (total.lowest, total.highest) = (None, None);
+        }
+        total
     }
 }
