@@ -37,9 +37,9 @@ const HOUR_MS: u64 = 3_600_000;
 const DAY_MS: u64 = 24 * HOUR_MS;
 
 /// A temporary directory with a database.
-struct Folder(TempDir);
+struct TestDirectory(TempDir);
 
-impl Folder {
+impl TestDirectory {
     fn new() -> Self {
         Self(tempfile::tempdir().unwrap())
     }

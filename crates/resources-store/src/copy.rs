@@ -70,8 +70,8 @@ mod tests {
 
     #[test]
     fn a_copy_has_whole_transactions_of_a_busy_database() {
-        let folder = tempfile::tempdir().unwrap();
-        let [path, copy] = ["busy", "copy"].map(|name| folder.path().join(name));
+        let dir = tempfile::tempdir().unwrap();
+        let [path, copy] = ["busy", "copy"].map(|name| dir.path().join(name));
         let (_database, writer) = Database::open(&Location::File(path.clone()), &FORMAT).unwrap();
         let write = move || {
             writer
@@ -90,7 +90,7 @@ mod tests {
             copied.unwrap();
         });
 
-        assert!(is_database(&copy) && !is_database(folder.path()));
+        assert!(is_database(&copy) && !is_database(dir.path()));
         let (_copy, reader) = Database::open(&Location::File(copy), &FORMAT).unwrap();
         let sql = "SELECT (SELECT count(*) FROM a), (SELECT count(*) FROM c), auto_vacuum
                    FROM pragma_auto_vacuum";

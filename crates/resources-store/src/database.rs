@@ -144,9 +144,9 @@ impl Database {
 
 /// Creates the directory of the file at `path`, checks the file if it exists, and locks it.
 fn check_and_lock(path: &Path, format: &Format) -> Result<FileLock, OpenError> {
-    if let Some(folder) = path.parent().filter(|folder| !folder.as_os_str().is_empty()) {
-        std::fs::create_dir_all(folder)
-            .map_err(|source| OpenError::Io { path: folder.to_owned(), source })?;
+    if let Some(dir) = path.parent().filter(|dir| !dir.as_os_str().is_empty()) {
+        std::fs::create_dir_all(dir)
+            .map_err(|source| OpenError::Io { path: dir.to_owned(), source })?;
     }
     // Check the header before locking, so that no lock file is created beside a foreign file. If a
     // lock file exists, the database is ours, but its header may be incomplete because another
@@ -253,8 +253,8 @@ mod tests {
 
     #[test]
     fn a_database_that_another_process_creates_is_in_use() {
-        let folder = tempfile::tempdir().unwrap();
-        let path = folder.path().join("new.sqlite");
+        let dir = tempfile::tempdir().unwrap();
+        let path = dir.path().join("new.sqlite");
         let location = Location::File(path.clone());
         // A database that is still being created has no application id yet.
         Connection::open(&path).unwrap().execute_batch("CREATE TABLE a (b INTEGER)").unwrap();

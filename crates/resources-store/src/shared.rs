@@ -113,15 +113,15 @@ fn update_tables(connection: &mut Connection, format: &SharedFormat) -> rusqlite
 
 /// Creates an empty file and its directory, unless the file exists.
 fn create(path: &Path) -> io::Result<()> {
-    if let Some(folder) = path.parent().filter(|folder| !folder.as_os_str().is_empty()) {
-        fs::create_dir_all(folder)?;
+    if let Some(dir) = path.parent().filter(|dir| !dir.as_os_str().is_empty()) {
+        fs::create_dir_all(dir)?;
     }
     let mut options = OpenOptions::new();
     options.write(true).create_new(true);
     #[cfg(unix)]
     std::os::unix::fs::OpenOptionsExt::mode(&mut options, 0o600);
     match options.open(path) {
-        Ok(file) => give_to_owner_of_folder(&file, path),
+        Ok(file) => give_to_directory_owner(&file, path),
         Err(error) if error.kind() == ErrorKind::AlreadyExists => Ok(()),
         Err(error) => Err(error),
     }
@@ -131,20 +131,20 @@ fn create(path: &Path) -> io::Result<()> {
 /// through the open file and not by path, because that user could replace the path by a link
 /// meanwhile.
 #[cfg(unix)]
-fn give_to_owner_of_folder(file: &File, path: &Path) -> io::Result<()> {
+fn give_to_directory_owner(file: &File, path: &Path) -> io::Result<()> {
     use std::os::unix::fs::{MetadataExt as _, fchown};
 
-    let folder = path.parent().filter(|folder| !folder.as_os_str().is_empty());
-    let folder = fs::metadata(folder.unwrap_or(Path::new(".")))?;
+    let dir = path.parent().filter(|dir| !dir.as_os_str().is_empty());
+    let dir = fs::metadata(dir.unwrap_or(Path::new(".")))?;
     let is_roots = file.metadata()?.uid() == 0;
-    if is_roots && folder.uid() != 0 {
-        fchown(file, Some(folder.uid()), Some(folder.gid()))?;
+    if is_roots && dir.uid() != 0 {
+        fchown(file, Some(dir.uid()), Some(dir.gid()))?;
     }
     Ok(())
 }
 
 #[cfg(not(unix))]
-fn give_to_owner_of_folder(_: &File, _: &Path) -> io::Result<()> {
+fn give_to_directory_owner(_: &File, _: &Path) -> io::Result<()> {
     Ok(())
 }
 

@@ -70,7 +70,7 @@ struct Stored {
     recorder: Recorder,
     /// The server's current time, in seconds.
     now_s: u64,
-    folder: TempDir,
+    dir: TempDir,
 }
 
 impl Stored {
@@ -78,15 +78,15 @@ impl Stored {
         Self::open(tempfile::tempdir().unwrap(), now_s)
     }
 
-    fn open(folder: TempDir, now_s: u64) -> Self {
-        let file = Location::File(folder.path().join("history.sqlite"));
-        Self { recorder: Recorder::open(&file, Limits::default()).unwrap(), now_s, folder }
+    fn open(dir: TempDir, now_s: u64) -> Self {
+        let file = Location::File(dir.path().join("history.sqlite"));
+        Self { recorder: Recorder::open(&file, Limits::default()).unwrap(), now_s, dir }
     }
 
     /// As after a kill: the open batch is lost.
     fn restart(self) -> Self {
         drop(self.recorder);
-        Self::open(self.folder, self.now_s)
+        Self::open(self.dir, self.now_s)
     }
 
     fn receive(&mut self, body: &Value) {
@@ -105,7 +105,7 @@ impl Stored {
     }
 
     fn connect(&self) -> Connection {
-        Connection::open(self.folder.path().join("history.sqlite")).unwrap()
+        Connection::open(self.dir.path().join("history.sqlite")).unwrap()
     }
 
     fn count(&self, table: &str) -> usize {

@@ -58,8 +58,8 @@ fn year_old_alerts_are_deleted_unless_the_clock_is_wrong() {
 
 #[test]
 fn cleared_alerts_are_renamed_and_deleted_with_their_host() {
-    let folder = tempfile::tempdir().unwrap();
-    let file = folder.path().join("history.sqlite");
+    let dir = tempfile::tempdir().unwrap();
+    let file = dir.path().join("history.sqlite");
     let limits = Limits { max_hosts: 10, ..Limits::default() };
     let mut recorder = Recorder::open(&Location::File(file.clone()), limits).unwrap();
     let connection = Connection::open(file).unwrap();

@@ -4,8 +4,8 @@ use super::*;
 
 #[test]
 fn an_alert_keeps_the_minutes_around_its_start_for_as_long_as_it_is_kept() {
-    let folder = Folder::new();
-    let mut recorder = folder.recorder();
+    let dir = TestDirectory::new();
+    let mut recorder = dir.recorder();
     let begin_ms = this_hour_ms() - 3 * HOUR_MS;
     for minute in 0..180 {
         for host in ["a", "b"] {
@@ -13,7 +13,7 @@ fn an_alert_keeps_the_minutes_around_its_start_for_as_long_as_it_is_kept() {
         }
     }
     recorder.commit(now_ms()).unwrap();
-    let (connection, since_ms) = (folder.connect(), begin_ms + 55 * 60_000);
+    let (connection, since_ms) = (dir.connect(), begin_ms + 55 * 60_000);
     let alert = "INSERT INTO alert (id, host, kind, since_ms, timestamp_ms) VALUES ('1', 'a', 'usage', ?1, ?1)";
     connection.execute(alert, [since_ms]).unwrap();
     let minutes = |host| {
@@ -44,8 +44,8 @@ fn an_alert_keeps_the_minutes_around_its_start_for_as_long_as_it_is_kept() {
 
 #[test]
 fn an_alert_keeps_only_its_own_series_and_only_four_times_a_day() {
-    let folder = Folder::new();
-    let mut recorder = folder.recorder();
+    let dir = TestDirectory::new();
+    let mut recorder = dir.recorder();
     let begin_ms = now_ms() / DAY_MS * DAY_MS - DAY_MS;
     let list = |kind| {
         let items = ["db", "shop:80"].map(|name| serde_json::json!({"name": name, "state": "ok"}));
@@ -59,7 +59,7 @@ fn an_alert_keeps_only_its_own_series_and_only_four_times_a_day() {
         }
     }
     recorder.commit(now_ms()).unwrap();
-    let connection = folder.connect();
+    let connection = dir.connect();
     let raise = |host: &str, resource: &str, minute: u64| {
         let alert = "INSERT INTO alert (id, host, resource, kind, since_ms, timestamp_ms)
                      VALUES (?2 || ?3, ?1, ?2, 'failed', ?3, ?3)";

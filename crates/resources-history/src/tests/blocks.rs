@@ -16,8 +16,8 @@ fn seen(recorder: &Recorder, tier: Tier, resource: &str) -> Vec<Bucket> {
 }
 
 /// Three hours of samples of `cpu` and `load_1m`, each minute, all packed.
-fn three_hours(folder: &Folder) -> u64 {
-    let (mut recorder, begin_ms) = (folder.recorder(), this_hour_ms() - 4 * HOUR_MS);
+fn three_hours(dir: &TestDirectory) -> u64 {
+    let (mut recorder, begin_ms) = (dir.recorder(), this_hour_ms() - 4 * HOUR_MS);
     for minute in 0..180 {
         let more = r#","load_average":[1,1,1]"#.to_owned();
         recorder.receive_sample(
@@ -64,8 +64,8 @@ fn a_batch_that_is_written_while_a_reader_copies_it_counts_once() {
 
 #[test]
 fn a_spike_of_one_second_is_on_the_chart_of_the_next_day() {
-    let folder = Folder::new();
-    let mut recorder = folder.recorder();
+    let dir = TestDirectory::new();
+    let mut recorder = dir.recorder();
     let begin_ms = this_hour_ms() - HOUR_MS;
     for second in 0..600 {
         let cpu = if second == 321 { 99.0 } else { 3.0 };
@@ -84,7 +84,7 @@ fn a_spike_of_one_second_is_on_the_chart_of_the_next_day() {
         (tier, grid),
         (Tier::Raw, Grid { start_ms: begin_ms, step_ms: 1_000, columns: 600 })
     );
-    let chart = read::series(View::new(&folder.connect()), tier, "a", &["cpu".into()], grid);
+    let chart = read::series(View::new(&dir.connect()), tier, "a", &["cpu".into()], grid);
     let cells = chart.unwrap().unwrap().remove(0).cells;
     assert_eq!(
         cells[320..323].iter().map(|cell| cell.average()).collect::<Vec<_>>(),
@@ -94,9 +94,9 @@ fn a_spike_of_one_second_is_on_the_chart_of_the_next_day() {
 
 #[test]
 fn a_damaged_block_costs_only_its_own_values_and_a_repair_names_them() {
-    let folder = Folder::new();
-    let second_hour_s = (three_hours(&folder) + HOUR_MS) / 1_000;
-    let connection = folder.connect();
+    let dir = TestDirectory::new();
+    let second_hour_s = (three_hours(&dir) + HOUR_MS) / 1_000;
+    let connection = dir.connect();
     let damage = "UPDATE block SET data = unhex('FF' || substr(hex(data), 3))
         WHERE width_s = 0 AND start_s = ?1 AND resource_id = (SELECT id FROM resource WHERE name = 'cpu')";
     assert_eq!(connection.execute(damage, [second_hour_s]), Ok(1));
@@ -110,25 +110,25 @@ fn a_damaged_block_costs_only_its_own_values_and_a_repair_names_them() {
     assert_eq!((count(Tier::Raw, "cpu"), reports.get()), (120, 1));
     drop(connection);
 
-    assert!(REPAIR.examine(&folder.file()).unwrap().unwrap().contains("checksum"));
-    let report = REPAIR.repair(&folder.file(), "now").unwrap().report;
+    assert!(REPAIR.examine(&dir.file()).unwrap().unwrap().contains("checksum"));
+    let report = REPAIR.repair(&dir.file(), "now").unwrap().report;
     assert_eq!(report.len(), 2, "{report:?}");
     assert!(report[1].starts_with("lost the single samples of cpu of a between 2"), "{report:?}");
-    assert_eq!(REPAIR.examine(&folder.file()).unwrap(), None);
-    assert_eq!(counted(&folder.connect(), "a"), [120, 180, 180, 180]);
+    assert_eq!(REPAIR.examine(&dir.file()).unwrap(), None);
+    assert_eq!(counted(&dir.connect(), "a"), [120, 180, 180, 180]);
 }
 
 #[test]
 fn a_damaged_row_of_fresh_samples_keeps_no_other_from_being_packed() {
-    let folder = Folder::new();
-    let mut recorder = folder.recorder();
+    let dir = TestDirectory::new();
+    let mut recorder = dir.recorder();
     for sequence in 0..3 {
         recorder.receive_sample(&Sample::of("a", sequence, this_hour_ms()), 0);
         recorder.commit(now_ms()).unwrap();
     }
-    folder.connect().execute("UPDATE fresh SET data = x'0102030405' WHERE rowid = 2", []).unwrap();
+    dir.connect().execute("UPDATE fresh SET data = x'0102030405' WHERE rowid = 2", []).unwrap();
     recorder.pack_all();
-    assert_eq!(counted(&folder.connect(), "a"), [2; 4]);
+    assert_eq!(counted(&dir.connect(), "a"), [2; 4]);
     assert!(recorder.database().damage().unwrap().contains("checksum"));
 }
 
@@ -177,8 +177,8 @@ proptest! {
             prop_assert_eq!(buckets.iter().map(|(_, one)| one.samples).sum::<u64>(), samples.len() as u64);
         }
 
-        let folder = Folder::new();
-        let mut recorder = folder.recorder();
+        let dir = TestDirectory::new();
+        let mut recorder = dir.recorder();
         for (at, then) in steps {
             recorder.receive_sample(&sample(at), 0);
             if matches!(then, Then::Commit | Then::Restart) {
@@ -188,7 +188,7 @@ proptest! {
                 Then::Pack => recorder.pack_all(),
                 Then::Restart => {
                     drop(recorder);
-                    recorder = folder.recorder();
+                    recorder = dir.recorder();
                 }
                 Then::Nothing | Then::Commit => {}
             }

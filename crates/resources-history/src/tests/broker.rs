@@ -23,9 +23,9 @@ pub(super) async fn publish(bus: &Bus, sample: &Sample) {
 
 #[tokio::test]
 async fn a_published_sample_is_soon_in_history_and_a_stop_closes_the_files() {
-    let folder = Folder::new();
+    let dir = TestDirectory::new();
     let bus = Bus::open(BusConfig::in_memory("test"));
-    let (recording, history) = Recording::open(&folder.location(), LIMITS).unwrap();
+    let (recording, history) = Recording::open(&dir.location(), LIMITS).unwrap();
     let stop = CancellationToken::new();
     let running = tokio::spawn(recording.run(bus.clone(), Arc::default(), stop.clone()));
     publish(&bus, &Sample::of("a", 0, now_ms())).await;
@@ -40,7 +40,7 @@ async fn a_published_sample_is_soon_in_history_and_a_stop_closes_the_files() {
     stop.cancel();
     in_time("it stops", running).await.unwrap().unwrap();
     drop(history);
-    let files = folder.files().into_iter().filter(|name| !name.ends_with(".reserve"));
+    let files = dir.files().into_iter().filter(|name| !name.ends_with(".reserve"));
     assert_eq!(files.collect::<Vec<_>>(), ["history.sqlite", "history.sqlite.lock"]);
 }
 
@@ -67,10 +67,10 @@ async fn a_closed_bus_is_a_failure() {
 
 #[tokio::test]
 async fn old_rows_are_deleted_while_samples_keep_arriving() {
-    let folder = Folder::new();
+    let dir = TestDirectory::new();
     let bus = Bus::open(BusConfig::in_memory("test"));
-    let (recording, _history) = Recording::open(&folder.location(), LIMITS).unwrap();
-    let connection = folder.connect();
+    let (recording, _history) = Recording::open(&dir.location(), LIMITS).unwrap();
+    let connection = dir.connect();
     connection.execute("INSERT INTO block VALUES (10, 0, 900, 900, x'')", []).unwrap();
     let stop = CancellationToken::new();
     let running = tokio::spawn(recording.run(bus.clone(), Arc::default(), stop.clone()));

@@ -14,13 +14,13 @@ use crate::writer::Writer;
 
 #[tokio::test(start_paused = true)]
 async fn routine_samples_are_readable_at_once_and_committed_rarely() {
-    let folder = Folder::new();
-    let (recording, history) = Recording::open(&folder.location(), LIMITS).unwrap();
+    let dir = TestDirectory::new();
+    let (recording, history) = Recording::open(&dir.location(), LIMITS).unwrap();
     let Recording { recorder, state, progress, reader, waiting_readers } = recording;
     let mut writer = Writer::new(recorder, state, progress, CancellationToken::new());
     writer.waiting_readers = waiting_readers;
     let (chunks, received) = mpsc::channel(1);
-    let (connection, hour_ms) = (folder.connect(), this_hour_ms());
+    let (connection, hour_ms) = (dir.connect(), this_hour_ms());
     let committed = |host| counted(&connection, host)[0];
     let scenario = async move {
         let send = async |host, sequence| {
@@ -49,7 +49,7 @@ async fn routine_samples_are_readable_at_once_and_committed_rarely() {
         assert_eq!(committed("b"), 1, "a new host does not wait");
 
         send("a", 11).await;
-        let (file, copy) = (folder.file(), folder.path().join("copy"));
+        let (file, copy) = (dir.file(), dir.path().join("copy"));
         let backup = tokio::task::spawn_blocking(move || {
             resources_store::copy_database(&file, &copy).unwrap();
             counted(&Connection::open(copy).unwrap(), "a")[0]

@@ -16,15 +16,15 @@ fn message(samples: &[Sample]) -> Bytes {
 
 #[test]
 fn every_sample_counts_once_and_the_stored_analyses_have_one_sample_each() {
-    let (folder, now) = (Folder::new(), now_ms());
-    let mut recorder = folder.recorder();
+    let (dir, now) = (TestDirectory::new(), now_ms());
+    let mut recorder = dir.recorder();
     let mut samples = [0, 1, 2, 3].map(|at| Sample::of("a", at, now - 9_000 + at * 1_000));
     samples[1].more = r#","system":{"os":"Debian"},"labels":{"role":"db"}"#.into();
     for (offset, part) in [(0, &samples[..3]), (1, &samples[1..])] {
         recorder.receive("a.analysis", &message(part), Some(offset), now).unwrap();
     }
     recorder.commit(now).unwrap();
-    let connection = folder.connect();
+    let connection = dir.connect();
     assert_eq!(counted(&connection, "a"), [4; 4]);
     let latest = read::latest(&connection, 0, &(0..now), 10).unwrap().remove(0);
     assert_eq!(latest.body, samples[3].body());
@@ -34,8 +34,8 @@ fn every_sample_counts_once_and_the_stored_analyses_have_one_sample_each() {
 
 #[test]
 fn a_retry_goes_on_at_the_sample_that_failed() {
-    let (folder, now) = (Folder::new(), now_ms());
-    let mut recorder = folder.recorder();
+    let (dir, now) = (TestDirectory::new(), now_ms());
+    let mut recorder = dir.recorder();
     let unnumbered = |ago_ms| Sample { run: None, ..Sample::of("a", 0, now - ago_ms) };
     recorder.receive_sample(&unnumbered(5_000), 0);
     recorder.commit(now).unwrap();
@@ -48,5 +48,5 @@ fn a_retry_goes_on_at_the_sample_that_failed() {
     let next = message(&[unnumbered(1_000), unnumbered(0)]);
     recorder.receive("a.analysis", &next, Some(2), now).unwrap();
     recorder.commit(now).unwrap();
-    assert_eq!(counted(&folder.connect(), "a"), [6; 4]);
+    assert_eq!(counted(&dir.connect(), "a"), [6; 4]);
 }

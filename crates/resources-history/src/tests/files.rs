@@ -8,44 +8,44 @@ use crate::database::FORMAT;
 use crate::{OpenError, REPAIR, Reader, Recording};
 
 #[test]
-fn a_missing_folder_is_created() {
-    let folder = Folder::new();
-    let file = folder.path().join("a/b/history.sqlite");
+fn a_missing_directory_is_created() {
+    let dir = TestDirectory::new();
+    let file = dir.path().join("a/b/history.sqlite");
     drop(Recorder::open(&Location::File(file.clone()), LIMITS).unwrap());
     assert!(file.is_file());
 }
 
 #[test]
 fn a_closed_recorder_leaves_the_database_and_its_lock() {
-    let folder = Folder::new();
-    let mut recorder = folder.recorder();
+    let dir = TestDirectory::new();
+    let mut recorder = dir.recorder();
     recorder.receive_sample(&Sample::of("a", 0, now_ms()), 0);
     recorder.commit(now_ms()).unwrap();
     drop(recorder);
-    assert_eq!(folder.files(), ["history.sqlite", "history.sqlite.lock"]);
+    assert_eq!(dir.files(), ["history.sqlite", "history.sqlite.lock"]);
 }
 
 #[test]
 fn a_second_server_on_the_same_file_is_refused() {
-    let folder = Folder::new();
-    let first = folder.recorder();
-    let second = Recorder::open(&folder.location(), LIMITS).unwrap_err();
+    let dir = TestDirectory::new();
+    let first = dir.recorder();
+    let second = Recorder::open(&dir.location(), LIMITS).unwrap_err();
     assert!(matches!(second, OpenError::InUse { .. }), "{second}");
     assert!(second.to_string().contains("history.sqlite"), "{second}");
     drop(first);
-    drop(folder.recorder());
+    drop(dir.recorder());
 }
 
 #[test]
 fn a_foreign_or_newer_file_is_refused_and_not_changed() {
     let database = |application_id: u32, version: u32| {
-        let folder = Folder::new();
-        drop(folder.recorder());
-        let connection = folder.connect();
+        let dir = TestDirectory::new();
+        drop(dir.recorder());
+        let connection = dir.connect();
         connection.pragma_update(None, "application_id", application_id).unwrap();
         connection.pragma_update(None, "user_version", version).unwrap();
         drop(connection);
-        bytes_of(&folder.file())
+        bytes_of(&dir.file())
     };
     let ours = 0x5273_7263;
     for (bytes, reason) in [
@@ -54,19 +54,19 @@ fn a_foreign_or_newer_file_is_refused_and_not_changed() {
         (database(7, 1), "another program"),
         (database(ours, 12), "newer version"),
     ] {
-        let folder = Folder::new();
-        std::fs::write(folder.file(), &bytes).unwrap();
-        let refused = Recorder::open(&folder.location(), LIMITS).unwrap_err().to_string();
+        let dir = TestDirectory::new();
+        std::fs::write(dir.file(), &bytes).unwrap();
+        let refused = Recorder::open(&dir.location(), LIMITS).unwrap_err().to_string();
         assert!(refused.contains(reason) && refused.contains("history.sqlite"), "{refused}");
-        assert_eq!(bytes_of(&folder.file()), bytes, "{reason}");
-        assert_eq!(folder.files(), ["history.sqlite"], "{reason}");
+        assert_eq!(bytes_of(&dir.file()), bytes, "{reason}");
+        assert_eq!(dir.files(), ["history.sqlite"], "{reason}");
     }
 }
 
 #[test]
 fn a_database_of_version_1_gets_the_tables_of_later_ones() {
-    let folder = Folder::new();
-    let mut recorder = folder.recorder();
+    let dir = TestDirectory::new();
+    let mut recorder = dir.recorder();
     recorder.receive_sample(&Sample::of("a", 0, now_ms()), 0);
     recorder.commit(now_ms()).unwrap();
     drop(recorder);
@@ -81,24 +81,24 @@ fn a_database_of_version_1_gets_the_tables_of_later_ones() {
                   DROP TABLE check_rules; DROP TABLE alert_episode; DROP TABLE alert_delivery;
                   DROP TABLE job; DROP TABLE job_run; DROP TABLE job_span;
                   PRAGMA user_version = 1";
-    folder.connect().execute_batch(before).unwrap();
-    drop(folder.recorder());
+    dir.connect().execute_batch(before).unwrap();
+    drop(dir.recorder());
     let count = |table| {
         let sql = format!("SELECT count(*) FROM {table}");
-        folder.connect().query_row(&sql, [], |row| row.get::<_, i64>(0)).unwrap()
+        dir.connect().query_row(&sql, [], |row| row.get::<_, i64>(0)).unwrap()
     };
     assert_eq!((count("alert"), count("silence"), count("host")), (0, 0, 1));
     assert_eq!((count("latest"), count("removed"), count("processes")), (0, 0, 0));
-    drop(folder.recorder());
+    drop(dir.recorder());
 }
 
 #[test]
 fn a_database_of_version_2_keeps_all_of_its_data() {
     const AT_S: u64 = 1_767_225_600;
-    let folder = Folder::new();
-    folder.connect().execute_batch(include_str!("version_2.sql")).unwrap();
-    let mut recorder = folder.recorder();
-    let connection = folder.connect();
+    let dir = TestDirectory::new();
+    dir.connect().execute_batch(include_str!("version_2.sql")).unwrap();
+    let mut recorder = dir.recorder();
+    let connection = dir.connect();
     let stored = |tier, host, resource| rows(&connection, tier, host, resource);
     let web = |tier| stored(tier, "web-1.example.com", "cpu");
     let ten_seconds = [(AT_S, 1_000, 9_000, 12_000, 3), (AT_S + 10, 2_000, 2_000, 2_000, 1)];
@@ -127,7 +127,7 @@ fn a_database_of_version_2_keeps_all_of_its_data() {
     assert_eq!(number(&connection, "SELECT count(*) FROM processes"), 1);
     drop(recorder);
 
-    let (_recording, history) = Recording::open(&folder.location(), LIMITS).unwrap();
+    let (_recording, history) = Recording::open(&dir.location(), LIMITS).unwrap();
     let restored =
         Store::open(&history).unwrap().0.restore(resources_core::service::now_ms()).unwrap();
     let raised = restored.active.iter().find(|alert| &*alert.id == "raised").unwrap();
@@ -140,14 +140,14 @@ fn a_database_of_version_2_keeps_all_of_its_data() {
 
 #[test]
 fn the_alerts_of_a_database_of_version_4_are_kept_and_get_no_reason() {
-    let folder = Folder::new();
-    let connection = folder.connect();
+    let dir = TestDirectory::new();
+    let connection = dir.connect();
     connection.execute_batch(include_str!("version_2.sql")).unwrap();
     connection.execute_batch(&FORMAT.versions[2..4].concat()).unwrap();
     connection.execute_batch("PRAGMA user_version = 4").unwrap();
     drop(connection);
-    drop(folder.recorder());
-    let connection = folder.connect();
+    drop(dir.recorder());
+    let connection = dir.connect();
     assert_eq!(number(&connection, "PRAGMA user_version"), 11);
     let cleared = read_entry(&connection, "cleared").unwrap().unwrap();
     assert_eq!((cleared.cleared_ms.is_some(), cleared.reason, cleared.note), (true, None, None));
@@ -157,7 +157,7 @@ fn the_alerts_of_a_database_of_version_4_are_kept_and_get_no_reason() {
 
 #[test]
 fn tables_that_were_half_written_when_the_server_was_killed_are_written_again() {
-    let killed = Folder::new();
+    let killed = TestDirectory::new();
     let connection = killed.connect();
     connection.execute_batch(include_str!("version_2.sql")).unwrap();
     let before = bytes_of(&killed.file());
@@ -169,12 +169,12 @@ fn tables_that_were_half_written_when_the_server_was_killed_are_written_again() 
     connection.execute_batch("COMMIT").unwrap();
     let after = bytes_of(&killed.file());
 
-    let folder = Folder::new();
-    std::fs::write(folder.path().join("history.sqlite-journal"), journal).unwrap();
+    let dir = TestDirectory::new();
+    std::fs::write(dir.path().join("history.sqlite-journal"), journal).unwrap();
     // Of the pages of the new tables, only the first is on the disk.
-    std::fs::write(folder.file(), [&after[..1_024], &before[1_024..]].concat()).unwrap();
-    drop(folder.recorder());
-    let connection = folder.connect();
+    std::fs::write(dir.file(), [&after[..1_024], &before[1_024..]].concat()).unwrap();
+    drop(dir.recorder());
+    let connection = dir.connect();
     assert_eq!(counted(&connection, "web-1.example.com"), [0, 4, 4, 4]);
     assert_eq!(number(&connection, "SELECT count(*) FROM processes"), 0);
 }
@@ -182,8 +182,8 @@ fn tables_that_were_half_written_when_the_server_was_killed_are_written_again() 
 #[test]
 fn a_damaged_database_is_refused_and_not_changed_until_it_is_repaired() {
     let whole = {
-        let folder = Folder::new();
-        let mut recorder = folder.recorder();
+        let dir = TestDirectory::new();
+        let mut recorder = dir.recorder();
         for sequence in 0..500 {
             let host = ["a", "b", "c", "d"][usize::try_from(sequence % 4).unwrap()];
             let sample = Sample::of(host, sequence, this_hour_ms() - sequence * 60_000);
@@ -192,54 +192,54 @@ fn a_damaged_database_is_refused_and_not_changed_until_it_is_repaired() {
         recorder.commit(now_ms()).unwrap();
         recorder.pack_all();
         drop(recorder);
-        bytes_of(&folder.file())
+        bytes_of(&dir.file())
     };
     let middle = whole.len() / 2 / 4_096 * 4_096;
     let cut = whole[..middle].to_vec();
     let mut overwritten = whole;
     overwritten[middle..middle + 4_096].fill(0xa5);
     let other_tables = {
-        let folder = Folder::new();
-        drop(folder.recorder());
-        folder.connect().execute_batch("ALTER TABLE run RENAME COLUMN name TO title").unwrap();
-        bytes_of(&folder.file())
+        let dir = TestDirectory::new();
+        drop(dir.recorder());
+        dir.connect().execute_batch("ALTER TABLE run RENAME COLUMN name TO title").unwrap();
+        bytes_of(&dir.file())
     };
     for (bytes, what) in [(cut, "cut"), (overwritten, "overwritten"), (other_tables, "tables")] {
-        let folder = Folder::new();
-        std::fs::write(folder.file(), &bytes).unwrap();
-        let refused = Recorder::open(&folder.location(), LIMITS).expect_err(what);
+        let dir = TestDirectory::new();
+        std::fs::write(dir.file(), &bytes).unwrap();
+        let refused = Recorder::open(&dir.location(), LIMITS).expect_err(what);
         assert!(matches!(refused, OpenError::Damaged { .. }), "{what}: {refused}");
-        assert_eq!(bytes_of(&folder.file()), bytes, "{what}");
-        assert_eq!(folder.files(), ["history.sqlite", "history.sqlite.lock"], "{what}");
+        assert_eq!(bytes_of(&dir.file()), bytes, "{what}");
+        assert_eq!(dir.files(), ["history.sqlite", "history.sqlite.lock"], "{what}");
 
-        assert!(REPAIR.examine(&folder.file()).unwrap().is_some(), "{what}");
-        let report = REPAIR.repair(&folder.file(), "now").unwrap().report.join("\n");
+        assert!(REPAIR.examine(&dir.file()).unwrap().is_some(), "{what}");
+        let report = REPAIR.repair(&dir.file(), "now").unwrap().report.join("\n");
         assert!(report.starts_with("saved ") && report.contains("lost "), "{what}: {report}");
-        drop(folder.recorder());
+        drop(dir.recorder());
     }
 }
 
 #[test]
 fn the_log_of_a_killed_server_is_read() {
-    let killed = Folder::new();
+    let killed = TestDirectory::new();
     let mut recorder = killed.recorder();
     recorder.receive_sample(&Sample::of("a", 0, now_ms()), 0);
     recorder.commit(now_ms()).unwrap();
     // Copying the files while they are open gives the state after a power cut.
-    let folder = Folder::new();
+    let dir = TestDirectory::new();
     for ending in ["", "-wal"] {
         let name = format!("history.sqlite{ending}");
-        std::fs::copy(killed.path().join(&name), folder.path().join(&name)).unwrap();
+        std::fs::copy(killed.path().join(&name), dir.path().join(&name)).unwrap();
     }
-    let recorder = folder.recorder();
+    let recorder = dir.recorder();
     assert_eq!(recorder.position().map(|position| position.offset), Some(0));
-    assert_eq!(counted(&folder.connect(), "a"), [1; 4]);
+    assert_eq!(counted(&dir.connect(), "a"), [1; 4]);
 }
 
 #[tokio::test]
 async fn readers_see_commits_in_a_file_and_in_memory() {
-    let folder = Folder::new();
-    for location in [folder.location(), Location::Memory, Location::Memory] {
+    let dir = TestDirectory::new();
+    for location in [dir.location(), Location::Memory, Location::Memory] {
         let mut recorder = Recorder::open(&location, LIMITS).unwrap();
         let reader = Reader::new(std::sync::Arc::clone(recorder.database()));
         let count = async || reader.read(|connection| Ok(counted(connection, "a"))).await.unwrap();

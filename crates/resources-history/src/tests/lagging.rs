@@ -17,8 +17,8 @@ use crate::{HistoryState, Progress, intake};
 
 #[test]
 fn a_batch_without_room_can_be_written_later() {
-    let folder = Folder::new();
-    let mut recorder = folder.recorder();
+    let dir = TestDirectory::new();
+    let mut recorder = dir.recorder();
     recorder.receive_sample(&Sample::of("a", 0, now_ms()), 0);
     recorder.commit(now_ms()).unwrap();
     set_full(&recorder, true);
@@ -26,13 +26,13 @@ fn a_batch_without_room_can_be_written_later() {
     let refused = recorder.commit(now_ms()).unwrap_err();
     assert_eq!(refused.sqlite_error_code(), Some(rusqlite::ErrorCode::DiskFull), "{refused}");
     assert_eq!(recorder.position().map(|position| position.offset), Some(0));
-    assert_eq!(number(&folder.connect(), "SELECT stream_offset FROM position"), 0);
-    assert_eq!(counted(&folder.connect(), "a"), [1; 4]);
+    assert_eq!(number(&dir.connect(), "SELECT stream_offset FROM position"), 0);
+    assert_eq!(counted(&dir.connect(), "a"), [1; 4]);
 
     set_full(&recorder, false);
     recorder.commit(now_ms()).unwrap();
-    assert_eq!(counted(&folder.connect(), "a"), [2_001; 4]);
-    assert_eq!(ranges(&folder.connect(), "a"), [("run-1".into(), 0, 2_000)]);
+    assert_eq!(counted(&dir.connect(), "a"), [2_001; 4]);
+    assert_eq!(ranges(&dir.connect(), "a"), [("run-1".into(), 0, 2_000)]);
 }
 
 /// Adds more samples than fit into the free pages of a small database.
@@ -51,13 +51,13 @@ fn set_full(recorder: &Recorder, full: bool) {
 
 #[tokio::test]
 async fn history_without_room_lags_with_a_reason_and_then_catches_up() {
-    let folder = Folder::new();
+    let dir = TestDirectory::new();
     let bus = Bus::open(BusConfig::in_memory("test"));
     let stop = CancellationToken::new();
     let full = Arc::new(AtomicBool::new(true));
     let (state, mut watched) = watch::channel(HistoryState::On);
     let progress = watch::Sender::default();
-    let mut writer = Writer::new(folder.recorder(), state, progress, stop.clone());
+    let mut writer = Writer::new(dir.recorder(), state, progress, stop.clone());
     let is_full = Arc::clone(&full);
     writer.before_each_attempt =
         Some(Box::new(move |recorder| set_full(recorder, is_full.load(Ordering::Relaxed))));
@@ -83,7 +83,7 @@ async fn history_without_room_lags_with_a_reason_and_then_catches_up() {
 
     full.store(false, Ordering::Relaxed);
     in_time("it is on", watched.wait_for(|state| *state == HistoryState::On)).await.unwrap();
-    let connection = folder.connect();
+    let connection = dir.connect();
     eventually("it caught up", async || counted(&connection, "b") == [1; 4]).await;
     assert_eq!(counted(&connection, "a"), [3_000; 4]);
     stop.cancel();
@@ -125,11 +125,11 @@ async fn history_is_behind_while_the_rest_of_a_chunk_waits() {
     let offsets = (0..=FULL_BATCH).map(Some);
     let chunk = offsets.map(|offset| Received { offset, ..delivery.clone().into() }).collect();
 
-    let folder = Folder::new();
+    let dir = TestDirectory::new();
     let (state, _watched) = watch::channel(HistoryState::On);
     let (progress, watched) = watch::channel(Progress::default());
     let stop = CancellationToken::new();
-    let mut writer = Writer::new(folder.recorder(), state, progress, stop);
+    let mut writer = Writer::new(dir.recorder(), state, progress, stop);
     let seen = Arc::new(AtomicBool::new(false));
     let (shared, sees) = (watched.clone(), Arc::clone(&seen));
     writer.before_each_attempt = Some(Box::new(move |recorder| {

@@ -9,9 +9,9 @@ const HOSTS: [&str; 3] = ["a", "b", "c"];
 
 /// A file of format 4 that was last written at `now_ms`. The first host has more minutes than a step
 /// moves.
-fn released(now_ms: u64) -> Folder {
-    let folder = Folder::new();
-    let connection = folder.connect();
+fn released(now_ms: u64) -> TestDirectory {
+    let dir = TestDirectory::new();
+    let connection = dir.connect();
     connection.execute_batch("PRAGMA page_size = 1024; PRAGMA auto_vacuum = INCREMENTAL").unwrap();
     connection.pragma_update(None, "application_id", FORMAT.application_id).unwrap();
     connection.execute_batch(&FORMAT.versions[..4].concat()).unwrap();
@@ -28,7 +28,7 @@ fn released(now_ms: u64) -> Folder {
              INSERT INTO rollup_10s SELECT id, 1, {minute_s}, 0, 125, 375, 6 FROM host;"
         ))
         .unwrap();
-    folder
+    dir
 }
 
 fn everything(connection: &Connection) -> Vec<Vec<Bucket>> {
@@ -42,14 +42,14 @@ fn everything(connection: &Connection) -> Vec<Vec<Bucket>> {
 
 #[test]
 fn history_is_the_same_at_each_step_of_a_migration_that_is_killed_after_each() {
-    let folder = released(now_ms());
-    drop(folder.recorder());
-    let connection = folder.connect();
+    let dir = released(now_ms());
+    drop(dir.recorder());
+    let connection = dir.connect();
     let (before, bytes) = (everything(&connection), used_bytes(&connection).unwrap());
     assert_eq!(before.iter().map(Vec::len).sum::<usize>(), 2 * 11_001 + 400 + 3);
     let mut progress = Vec::new();
     loop {
-        let mut recorder = folder.recorder();
+        let mut recorder = dir.recorder();
         if !recorder.pack(now_ms()).unwrap() {
             assert_eq!(recorder.migrated_percentage(), None);
             break;
@@ -66,9 +66,9 @@ fn history_is_the_same_at_each_step_of_a_migration_that_is_killed_after_each() {
 
 #[test]
 fn a_step_without_room_loses_nothing_and_is_repeated() {
-    let folder = released(now_ms());
-    let mut recorder = folder.recorder();
-    let connection = folder.connect();
+    let dir = released(now_ms());
+    let mut recorder = dir.recorder();
+    let connection = dir.connect();
     let before = everything(&connection);
     // It fails after rows are deleted and a block is written.
     let fail = "CREATE TRIGGER fail BEFORE INSERT ON block WHEN new.resource_id = 2
@@ -85,9 +85,9 @@ fn a_step_without_room_loses_nothing_and_is_repeated() {
 #[test]
 fn samples_and_removals_are_handled_during_a_migration() {
     let now = now_ms();
-    let folder = released(now);
-    let mut recorder = folder.recorder();
-    let connection = folder.connect();
+    let dir = released(now);
+    let mut recorder = dir.recorder();
+    let connection = dir.connect();
     recorder.receive_sample(&Sample::of("a", 0, now), 0);
     recorder.commit(now).unwrap();
     while !recorder.is_swept(now) {
@@ -109,8 +109,8 @@ fn samples_and_removals_are_handled_during_a_migration() {
 #[test]
 fn a_chart_from_before_the_upgrade_reads_a_tier_that_has_it() {
     let now = now_ms();
-    let folder = released(now - HOUR_MS);
-    let retention = folder.recorder().cuts().limit(LIMITS.retention, now);
+    let dir = released(now - HOUR_MS);
+    let retention = dir.recorder().cuts().limit(LIMITS.retention, now);
     let tier = |ago_ms| {
         let range = Range { from_ms: now - ago_ms, to_ms: now - ago_ms + 60_000 };
         Plan::new(range, 1_000, &retention, Samples::default(), now).tier

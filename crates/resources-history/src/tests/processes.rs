@@ -17,8 +17,8 @@ fn record(recorder: &mut Recorder, samples: &[Sample]) {
 
 #[test]
 fn every_five_minutes_keep_the_processes_of_their_busiest_sample() {
-    let folder = Folder::new();
-    let mut recorder = folder.recorder();
+    let dir = TestDirectory::new();
+    let mut recorder = dir.recorder();
     let hour_ms = this_hour_ms() - 3_600_000;
     let samples = [
         busy("a", 0, hour_ms, 10.0, "first"),
@@ -28,20 +28,20 @@ fn every_five_minutes_keep_the_processes_of_their_busiest_sample() {
         Sample { cpu: 99.0, ..Sample::of("a", 4, hour_ms + 600_000) },
     ];
     record(&mut recorder, &samples);
-    assert_eq!(busiest(&folder.connect(), "a"), ["peak".into(), "next".into()]);
+    assert_eq!(busiest(&dir.connect(), "a"), ["peak".into(), "next".into()]);
     // A late sample that is busier than the stored one replaces it.
     record(&mut recorder, &[busy("a", 9, hour_ms + 301_000, 70.0, "late")]);
-    assert_eq!(busiest(&folder.connect(), "a"), ["peak".into(), "late".into()]);
+    assert_eq!(busiest(&dir.connect(), "a"), ["peak".into(), "late".into()]);
 }
 
 #[test]
 fn lists_of_processes_are_kept_as_long_as_buckets_of_a_minute() {
-    let folder = Folder::new();
-    let mut recorder = folder.recorder();
+    let dir = TestDirectory::new();
+    let mut recorder = dir.recorder();
     let now = now_ms();
     let samples = [busy("a", 1, now, 1.0, "new"), busy("a", 0, now - 20 * DAY_MS, 1.0, "old")];
     record(&mut recorder, &samples);
-    assert_eq!(busiest(&folder.connect(), "a"), ["new".into()], "the other came too late");
+    assert_eq!(busiest(&dir.connect(), "a"), ["new".into()], "the other came too late");
     let later = now + 20 * DAY_MS;
     recorder.run_until(later);
     let present = Sample { run: None, ..Sample::of("present", 0, later) };
@@ -50,14 +50,14 @@ fn lists_of_processes_are_kept_as_long_as_buckets_of_a_minute() {
     for _ in 0..200 {
         recorder.sweep(later).unwrap();
     }
-    assert!(busiest(&folder.connect(), "a").is_empty());
-    assert!(counted(&folder.connect(), "a")[3] > 0, "the host is still there");
+    assert!(busiest(&dir.connect(), "a").is_empty());
+    assert!(counted(&dir.connect(), "a")[3] > 0, "the host is still there");
 }
 
 #[test]
 fn a_full_database_also_loses_its_old_lists() {
-    let folder = Folder::new();
-    let mut recorder = folder.recorder();
+    let dir = TestDirectory::new();
+    let mut recorder = dir.recorder();
     let now = now_ms();
     record(&mut recorder, &[busy("a", 0, now, 1.0, "old")]);
     let later = now + 20 * DAY_MS;
@@ -65,13 +65,13 @@ fn a_full_database_also_loses_its_old_lists() {
     let sample = Sample::of("a", 1, later);
     recorder.receive(&sample.topic(), &sample.body(), Some(1), later).unwrap();
     recorder.make_room(later).unwrap();
-    assert!(busiest(&folder.connect(), "a").is_empty());
+    assert!(busiest(&dir.connect(), "a").is_empty());
 }
 
 #[test]
 fn a_renamed_host_keeps_its_processes_and_a_removed_one_does_not() {
-    let folder = Folder::new();
-    let mut recorder = folder.recorder();
+    let dir = TestDirectory::new();
+    let mut recorder = dir.recorder();
     let hour_ms = this_hour_ms() - 3_600_000;
     let samples = [
         busy("old", 0, hour_ms, 1.0, "early"),
@@ -85,7 +85,7 @@ fn a_renamed_host_keeps_its_processes_and_a_removed_one_does_not() {
         recorder.commit(now_ms()).unwrap();
     };
     remove("old", r#""successor":"new","#);
-    assert_eq!(busiest(&folder.connect(), "new"), ["early".into(), "shown".into()]);
+    assert_eq!(busiest(&dir.connect(), "new"), ["early".into(), "shown".into()]);
     remove("new", "");
-    assert_eq!(number(&folder.connect(), "SELECT count(*) FROM processes"), 0);
+    assert_eq!(number(&dir.connect(), "SELECT count(*) FROM processes"), 0);
 }

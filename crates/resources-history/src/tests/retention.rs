@@ -13,11 +13,11 @@ fn add_a_hundred_minutes(recorder: &mut Recorder, now_ms: u64) {
 
 #[test]
 fn each_tier_loses_rows_older_than_its_retention() {
-    let folder = Folder::new();
-    let mut recorder = folder.recorder();
+    let dir = TestDirectory::new();
+    let mut recorder = dir.recorder();
     let now = now_ms();
     add_a_hundred_minutes(&mut recorder, now);
-    let connection = folder.connect();
+    let connection = dir.connect();
     for (days, left) in [
         (0, [true; 4]),
         (2, [true, false, true, true]),
@@ -37,8 +37,8 @@ fn each_tier_loses_rows_older_than_its_retention() {
 
 #[test]
 fn a_deleted_host_can_return() {
-    let folder = Folder::new();
-    let mut recorder = folder.recorder();
+    let dir = TestDirectory::new();
+    let mut recorder = dir.recorder();
     let now = now_ms();
     recorder.receive_sample(&Sample::of("a", 0, now), 0);
     recorder.commit(now).unwrap();
@@ -47,13 +47,13 @@ fn a_deleted_host_can_return() {
     let sample = Sample::of("a", 0, later);
     recorder.receive(&sample.topic(), &sample.body(), Some(1), later).unwrap();
     recorder.commit(later).unwrap();
-    assert_eq!(counted(&folder.connect(), "a"), [1; 4]);
+    assert_eq!(counted(&dir.connect(), "a"), [1; 4]);
 }
 
 #[test]
 fn a_clock_years_ahead_deletes_and_skips_nothing() {
-    let folder = Folder::new();
-    let mut recorder = folder.recorder();
+    let dir = TestDirectory::new();
+    let mut recorder = dir.recorder();
     let now = now_ms();
     recorder.receive_sample(&Sample::of("a", 0, now), 0);
     recorder.commit(now).unwrap();
@@ -64,19 +64,19 @@ fn a_clock_years_ahead_deletes_and_skips_nothing() {
         recorder.receive(&sample.topic(), &sample.body(), Some(1), wrong).unwrap();
         recorder.commit(wrong).unwrap();
         (0..200).for_each(|_| recorder.sweep(wrong).unwrap());
-        assert_eq!(counted(&folder.connect(), "a"), [2; 4]);
+        assert_eq!(counted(&dir.connect(), "a"), [2; 4]);
         // And after a restart.
         drop(recorder);
-        recorder = folder.recorder();
+        recorder = dir.recorder();
         (0..200).for_each(|_| recorder.sweep(wrong).unwrap());
-        assert_eq!(counted(&folder.connect(), "a"), [2; 4]);
+        assert_eq!(counted(&dir.connect(), "a"), [2; 4]);
     }
 }
 
 #[test]
 fn a_clock_years_ahead_deletes_nothing_although_the_hubs_own_samples_agree() {
-    let folder = Folder::new();
-    let mut recorder = folder.recorder();
+    let dir = TestDirectory::new();
+    let mut recorder = dir.recorder();
     let now = now_ms();
     add_a_hundred_minutes(&mut recorder, now);
     for start in 0..3 {
@@ -85,16 +85,16 @@ fn a_clock_years_ahead_deletes_nothing_although_the_hubs_own_samples_agree() {
         recorder.receive(&own.topic(), &own.body(), None, wrong).unwrap();
         recorder.commit(wrong).unwrap();
         (0..200).for_each(|_| recorder.sweep(wrong).unwrap());
-        assert_eq!(counted(&folder.connect(), "a"), [100; 4], "start {start}");
+        assert_eq!(counted(&dir.connect(), "a"), [100; 4], "start {start}");
         drop(recorder);
-        recorder = folder.recorder();
+        recorder = dir.recorder();
     }
 }
 
 #[test]
 fn a_sample_skipped_by_a_slow_clock_counts_when_it_arrives_again() {
-    let folder = Folder::new();
-    let mut recorder = folder.recorder();
+    let dir = TestDirectory::new();
+    let mut recorder = dir.recorder();
     let now = now_ms();
     let sample = Sample::of("a", 0, now);
     recorder.receive(&sample.topic(), &sample.body(), Some(0), now - 10 * DAY_MS).unwrap();
@@ -102,13 +102,13 @@ fn a_sample_skipped_by_a_slow_clock_counts_when_it_arrives_again() {
     assert_eq!(recorder.take_counts().impossible_times, 1);
     recorder.receive_sample(&sample, 1);
     recorder.commit(now).unwrap();
-    assert_eq!(counted(&folder.connect(), "a"), [1; 4]);
+    assert_eq!(counted(&dir.connect(), "a"), [1; 4]);
 }
 
 #[test]
 fn making_room_keeps_the_open_batch_and_its_host() {
-    let folder = Folder::new();
-    let mut recorder = folder.recorder();
+    let dir = TestDirectory::new();
+    let mut recorder = dir.recorder();
     let now = now_ms();
     add_a_hundred_minutes(&mut recorder, now);
     let later = now + 800 * DAY_MS;
@@ -116,7 +116,7 @@ fn making_room_keeps_the_open_batch_and_its_host() {
     let sample = Sample::of("a", 100, later);
     recorder.receive(&sample.topic(), &sample.body(), Some(100), later).unwrap();
     recorder.make_room(later).unwrap();
-    let connection = folder.connect();
+    let connection = dir.connect();
     assert_eq!(counted(&connection, "a"), [0; 4]);
     recorder.commit(later).unwrap();
     assert_eq!(counted(&connection, "a"), [1; 4]);
@@ -125,13 +125,13 @@ fn making_room_keeps_the_open_batch_and_its_host() {
 
 #[test]
 fn deleting_waits_for_another_writer() {
-    let folder = Folder::new();
-    let mut recorder = folder.recorder();
+    let dir = TestDirectory::new();
+    let mut recorder = dir.recorder();
     let now = now_ms();
     add_a_hundred_minutes(&mut recorder, now);
     let later = now + 4 * DAY_MS;
     recorder.add_present(later);
-    let connection = folder.connect();
+    let connection = dir.connect();
     // On a busy host the other thread may wake up later than a writer usually waits.
     let waits_ms = number(recorder.connection(), "PRAGMA busy_timeout");
     assert!(waits_ms > 100, "{waits_ms}");
@@ -145,14 +145,14 @@ fn deleting_waits_for_another_writer() {
     recorder.sweep(later).unwrap();
     other.join().unwrap();
     (0..200).for_each(|_| recorder.sweep(later).unwrap());
-    assert_eq!(counted(&folder.connect(), "a")[0], 0);
+    assert_eq!(counted(&dir.connect(), "a")[0], 0);
 }
 
 #[test]
 fn a_step_deletes_a_bounded_number_of_blocks() {
-    let folder = Folder::new();
-    let mut recorder = folder.recorder();
-    let (connection, now) = (folder.connect(), now_ms());
+    let dir = TestDirectory::new();
+    let mut recorder = dir.recorder();
+    let (connection, now) = (dir.connect(), now_ms());
     connection
         .execute_batch(
             "WITH RECURSIVE ids (id) AS (SELECT 1 UNION ALL SELECT id + 1 FROM ids WHERE id < 5000)
@@ -171,8 +171,8 @@ fn a_step_deletes_a_bounded_number_of_blocks() {
 
 #[test]
 fn a_series_stays_while_it_has_samples_that_are_not_packed() {
-    let folder = Folder::new();
-    let mut recorder = folder.recorder();
+    let dir = TestDirectory::new();
+    let mut recorder = dir.recorder();
     let now = now_ms();
     let more = r#","load_average":[1,1,1]"#.to_owned();
     recorder.receive_sample(&Sample { more, run: None, ..Sample::of("a", 0, now) }, 0);
@@ -182,5 +182,5 @@ fn a_series_stays_while_it_has_samples_that_are_not_packed() {
     while !recorder.is_swept(later) {
         recorder.sweep(later).unwrap();
     }
-    assert_eq!(rows(&folder.connect(), Tier::Raw, "a", "load_1m").len(), 1);
+    assert_eq!(rows(&dir.connect(), Tier::Raw, "a", "load_1m").len(), 1);
 }

@@ -16,11 +16,11 @@ fn fill(recorder: &mut Recorder, now_ms: u64) {
 
 #[test]
 fn room_is_made_from_the_finest_and_oldest_blocks_down_to_a_floor() {
-    let folder = Folder::new();
-    let mut recorder = folder.recorder();
+    let dir = TestDirectory::new();
+    let mut recorder = dir.recorder();
     let now = this_hour_ms();
     fill(&mut recorder, now);
-    let connection = folder.connect();
+    let connection = dir.connect();
     let [raw, ten_seconds, minutes, hours] = counted(&connection, "a");
     assert!(recorder.shrink(Need::Scarce, now).unwrap());
     assert_eq!(counted(&connection, "a"), [raw - 1, ten_seconds, minutes, hours]);
@@ -32,7 +32,7 @@ fn room_is_made_from_the_finest_and_oldest_blocks_down_to_a_floor() {
     assert!((48 + 89..48 + 96).contains(&left), "about 90 days stay: {left}");
 
     drop(recorder);
-    let cuts = folder.recorder().cuts();
+    let cuts = dir.recorder().cuts();
     assert!(cuts.describe(LIMITS.retention, now).unwrap().contains("hourly values before 2"));
     let minutes = cuts.limit(LIMITS.retention, now).of(Tier::Minute);
     assert!(minutes.as_secs() < 3 * 24 * 3_600, "charts read hours");
@@ -40,11 +40,11 @@ fn room_is_made_from_the_finest_and_oldest_blocks_down_to_a_floor() {
 
 #[test]
 fn history_above_its_limit_loses_only_as_much_as_it_has_to() {
-    let folder = Folder::new();
+    let dir = TestDirectory::new();
     let now = this_hour_ms();
-    let mut recorder = folder.recorder();
+    let mut recorder = dir.recorder();
     fill(&mut recorder, now);
-    let connection = folder.connect();
+    let connection = dir.connect();
     // As large as a real hour of single samples.
     let pad = "INSERT INTO block SELECT 0, start_s, 900, 1, zeroblob(100000) FROM block
                WHERE width_s = 0 AND host_id = 1";
@@ -53,7 +53,7 @@ fn history_above_its_limit_loses_only_as_much_as_it_has_to() {
     drop(recorder);
 
     let limits = Limits { max_bytes: Some(most), ..LIMITS };
-    let mut recorder = Recorder::open(&folder.location(), limits).unwrap();
+    let mut recorder = Recorder::open(&dir.location(), limits).unwrap();
     while recorder.is_too_large() {
         assert!(recorder.shrink(Need::Limit, now).unwrap());
     }
@@ -64,13 +64,13 @@ fn history_above_its_limit_loses_only_as_much_as_it_has_to() {
 
 #[test]
 fn hours_that_are_over_are_packed_before_anything_is_deleted() {
-    let folder = Folder::new();
+    let dir = TestDirectory::new();
     let now = this_hour_ms();
-    let mut recorder = folder.recorder();
+    let mut recorder = dir.recorder();
     fill(&mut recorder, now);
     recorder.receive_sample(&Sample::of("late", 0, now - 5 * HOUR_MS), 0);
     recorder.commit(now).unwrap();
-    let connection = folder.connect();
+    let connection = dir.connect();
     let before = counted(&connection, "a");
     assert!(recorder.shrink(Need::Limit, now).unwrap());
     assert_eq!(
@@ -81,8 +81,8 @@ fn hours_that_are_over_are_packed_before_anything_is_deleted() {
 
 #[test]
 fn growth_is_known_from_the_second_half_hour_on() {
-    let folder = Folder::new();
-    let (mut recorder, connection) = (folder.recorder(), folder.connect());
+    let dir = TestDirectory::new();
+    let (mut recorder, connection) = (dir.recorder(), dir.connect());
     let half_ms = this_hour_ms() + HOUR_MS / 2;
     let before = used_bytes(&connection).unwrap();
     recorder.pack(half_ms).unwrap();

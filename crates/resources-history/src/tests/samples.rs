@@ -5,8 +5,8 @@ use crate::LeftOutReason;
 
 #[test]
 fn samples_are_rolled_up_in_every_tier() {
-    let folder = Folder::new();
-    let mut recorder = folder.recorder();
+    let dir = TestDirectory::new();
+    let mut recorder = dir.recorder();
     let hour_ms = this_hour_ms() - 3_600_000;
     for (sequence, (after_s, cpu)) in
         [(0, 10.0), (1, 30.0), (11, 20.5), (70, 0.0)].into_iter().enumerate()
@@ -17,7 +17,7 @@ fn samples_are_rolled_up_in_every_tier() {
     }
     recorder.commit(now_ms()).unwrap();
 
-    let connection = folder.connect();
+    let connection = dir.connect();
     let hour_s = hour_ms / 1_000;
     assert_eq!(
         rows(&connection, Tier::TenSeconds, "a", "cpu"),
@@ -36,8 +36,8 @@ fn samples_are_rolled_up_in_every_tier() {
 
 #[test]
 fn later_batches_and_late_samples_merge_into_their_buckets() {
-    let folder = Folder::new();
-    let mut recorder = folder.recorder();
+    let dir = TestDirectory::new();
+    let mut recorder = dir.recorder();
     let hour_ms = this_hour_ms() - 3_600_000;
     for (offset, (sequence, after_s, cpu)) in
         [(0, 0, 50.0), (9, 90, 1.0), (1, 1, 70.0), (2, 2, 10.0)].into_iter().enumerate()
@@ -46,7 +46,7 @@ fn later_batches_and_late_samples_merge_into_their_buckets() {
         recorder.receive_sample(&sample, u64::try_from(offset).unwrap());
         recorder.commit(now_ms()).unwrap();
     }
-    let connection = folder.connect();
+    let connection = dir.connect();
     let hour_s = hour_ms / 1_000;
     assert_eq!(
         rows(&connection, Tier::TenSeconds, "a", "cpu"),
@@ -58,9 +58,9 @@ fn later_batches_and_late_samples_merge_into_their_buckets() {
 
 #[test]
 fn a_repeated_sample_counts_once_across_batches_and_restarts() {
-    let folder = Folder::new();
+    let dir = TestDirectory::new();
     let sample = |sequence| Sample::of("a", sequence, now_ms());
-    let mut recorder = folder.recorder();
+    let mut recorder = dir.recorder();
     for (offset, sequence) in [5, 5, 6].into_iter().enumerate() {
         recorder.receive_sample(&sample(sequence), u64::try_from(offset).unwrap());
     }
@@ -70,7 +70,7 @@ fn a_repeated_sample_counts_once_across_batches_and_restarts() {
     assert_eq!(recorder.take_counts().duplicates, 2);
     drop(recorder);
 
-    let mut recorder = folder.recorder();
+    let mut recorder = dir.recorder();
     assert_eq!(recorder.position().map(|position| position.offset), Some(3));
     for (offset, sequence) in [(4, 5), (5, 7)] {
         recorder.receive_sample(&sample(sequence), offset);
@@ -78,7 +78,7 @@ fn a_repeated_sample_counts_once_across_batches_and_restarts() {
     let other_run = Sample { run: Some(("run-2", 5)), ..sample(5) };
     recorder.receive_sample(&other_run, 6);
     recorder.commit(now_ms()).unwrap();
-    let connection = folder.connect();
+    let connection = dir.connect();
     assert_eq!(counted(&connection, "a"), [4; 4]);
     let expected = [("run-1".into(), 5, 7), ("run-2".into(), 5, 5)];
     assert_eq!(ranges(&connection, "a"), expected);
@@ -86,22 +86,22 @@ fn a_repeated_sample_counts_once_across_batches_and_restarts() {
 
 #[test]
 fn samples_without_a_run_all_count() {
-    let folder = Folder::new();
-    let mut recorder = folder.recorder();
+    let dir = TestDirectory::new();
+    let mut recorder = dir.recorder();
     let sample = Sample { run: None, ..Sample::of("a", 0, now_ms()) };
     recorder.receive_sample(&sample, 0);
     recorder.receive_sample(&sample, 1);
     recorder.commit(now_ms()).unwrap();
-    assert_eq!(counted(&folder.connect(), "a"), [2; 4]);
+    assert_eq!(counted(&dir.connect(), "a"), [2; 4]);
 }
 
 #[test]
 fn a_recorder_killed_between_batches_continues_without_gap_or_duplicate() {
-    let folder = Folder::new();
+    let dir = TestDirectory::new();
     let stream: Vec<Sample> = (0..50).map(|sequence| Sample::of("a", sequence, now_ms())).collect();
     let mut reads = 0;
     loop {
-        let mut recorder = folder.recorder();
+        let mut recorder = dir.recorder();
         let from = recorder.position().map_or(0, |position| position.offset + 1);
         let rest = stream.iter().zip(0_u64..).skip(usize::try_from(from).unwrap());
         let mut received = 0;
@@ -123,28 +123,28 @@ fn a_recorder_killed_between_batches_continues_without_gap_or_duplicate() {
         // The recorder is dropped with a batch of five samples that was never written.
     }
     assert!(reads > 50, "what was not written is read again");
-    let connection = folder.connect();
+    let connection = dir.connect();
     assert_eq!(counted(&connection, "a"), [50; 4]);
     assert_eq!(ranges(&connection, "a"), [("run-1".into(), 0, 49)]);
 }
 
 #[test]
 fn the_position_is_that_of_the_last_message_even_if_invalid() {
-    let folder = Folder::new();
-    let mut recorder = folder.recorder();
+    let dir = TestDirectory::new();
+    let mut recorder = dir.recorder();
     recorder.receive_sample(&Sample::of("a", 0, now_ms()), 0);
     recorder.receive("a.analysis", &Bytes::from_static(b"nonsense"), Some(1), now_ms()).unwrap();
     recorder.commit(now_ms()).unwrap();
     let expected = resources_core::bus::Position::of(1, b"nonsense");
     assert_eq!(recorder.position(), Some(expected));
     drop(recorder);
-    assert_eq!(folder.recorder().position(), Some(expected));
+    assert_eq!(dir.recorder().position(), Some(expected));
 }
 
 #[test]
 fn samples_with_impossible_times_are_skipped() {
-    let folder = Folder::new();
-    let mut recorder = folder.recorder();
+    let dir = TestDirectory::new();
+    let mut recorder = dir.recorder();
     let day_ms = 24 * 3_600_000;
     let now = now_ms();
     for (sequence, timestamp_ms) in
@@ -155,15 +155,15 @@ fn samples_with_impossible_times_are_skipped() {
     }
     recorder.commit(now_ms()).unwrap();
     assert_eq!(recorder.take_counts().impossible_times, 3);
-    let connection = folder.connect();
+    let connection = dir.connect();
     assert_eq!(counted(&connection, "a"), [1; 4]);
     assert_eq!(ranges(&connection, "a"), [("run-1".into(), 0, 0)]);
 }
 
 #[test]
 fn a_host_has_at_most_256_series() {
-    let folder = Folder::new();
-    let mut recorder = folder.recorder();
+    let dir = TestDirectory::new();
+    let mut recorder = dir.recorder();
     let resources: Vec<String> = (0..300)
         .map(|disk| format!(r#"{{"name":"disk:/{disk}","percentage":1.0,"level":"LOW"}}"#))
         .collect();
@@ -173,35 +173,34 @@ fn a_host_has_at_most_256_series() {
         recorder.receive_sample(&sample, sequence);
         recorder.commit(now_ms()).unwrap();
         drop(recorder);
-        recorder = folder.recorder();
+        recorder = dir.recorder();
     }
-    let connection = folder.connect();
+    let connection = dir.connect();
     assert_eq!(number(&connection, "SELECT count(*) FROM host_series"), 256);
 }
 
 #[test]
 fn a_series_named_twice_in_a_sample_counts_once() {
-    let folder = Folder::new();
-    let mut recorder = folder.recorder();
+    let dir = TestDirectory::new();
+    let mut recorder = dir.recorder();
     let cpu = r#"{"name":"cpu","percentage":7.0,"level":"LOW"}"#;
     let more = format!(r#","resources":[{cpu},{cpu}]"#);
     recorder.receive_sample(&Sample { more, ..Sample::of("a", 0, now_ms()) }, 0);
     recorder.commit(now_ms()).unwrap();
-    assert_eq!(counted(&folder.connect(), "a"), [1; 4]);
+    assert_eq!(counted(&dir.connect(), "a"), [1; 4]);
 }
 
 #[test]
 fn a_host_above_the_limit_is_named_and_gets_the_room_of_one_that_is_gone() {
-    let folder = Folder::new();
-    let mut recorder =
-        Recorder::open(&folder.location(), Limits { max_hosts: 1, ..LIMITS }).unwrap();
+    let dir = TestDirectory::new();
+    let mut recorder = Recorder::open(&dir.location(), Limits { max_hosts: 1, ..LIMITS }).unwrap();
     let begin_ms = now_ms() - HOUR_MS;
     // In one batch, as when a backlog is read.
     for (host, after_s) in [("a", 0), ("b", 1), ("a", 30), ("b", 89), ("b", 90), ("c", 91)] {
         recorder.receive_sample(&Sample::of(host, after_s, begin_ms + after_s * 1_000), 0);
     }
     recorder.commit(now_ms()).unwrap();
-    let connection = folder.connect();
+    let connection = dir.connect();
     assert_eq!(["a", "b", "c"].map(|host| counted(&connection, host)[0]), [2, 1, 0]);
     let named = recorder.left_out().all(now_ms()).into_iter();
     let named: Vec<_> = named.map(|one| (one.host, one.reason, one.count)).collect();
@@ -212,12 +211,12 @@ fn a_host_above_the_limit_is_named_and_gets_the_room_of_one_that_is_gone() {
 
 #[test]
 fn hosts_that_are_gone_take_no_room_after_a_restart() {
-    let folder = Folder::new();
+    let dir = TestDirectory::new();
     for host in ["a", "b"] {
         let limits = Limits { max_hosts: 1, ..LIMITS };
-        let mut recorder = Recorder::open(&folder.location(), limits).unwrap();
+        let mut recorder = Recorder::open(&dir.location(), limits).unwrap();
         recorder.receive_sample(&Sample::of(host, 0, now_ms()), 0);
         recorder.commit(now_ms()).unwrap();
-        assert_eq!(counted(&folder.connect(), host), [1; 4]);
+        assert_eq!(counted(&dir.connect(), host), [1; 4]);
     }
 }

@@ -21,22 +21,22 @@ fn listing(sequence: u64, timestamp_ms: u64, state: &str) -> Sample {
     sample
 }
 
-fn spans(folder: &Folder) -> Vec<(u64, u64)> {
-    let connection = folder.connect();
+fn spans(dir: &TestDirectory) -> Vec<(u64, u64)> {
+    let connection = dir.connect();
     let id = host_id(&connection, "a").unwrap().unwrap();
     host_spans(&connection, id, 0).unwrap().iter().map(|it| (it.from_ms, it.until_ms)).collect()
 }
 
 #[test]
 fn a_host_that_keeps_sending_has_its_span_written_once_an_hour() {
-    let folder = Folder::new();
-    let (mut recorder, start_ms) = (folder.recorder(), now_ms() - DAY_MS);
-    let stored_until_ms = || number(&folder.connect(), "SELECT until_ms FROM host_span");
+    let dir = TestDirectory::new();
+    let (mut recorder, start_ms) = (dir.recorder(), now_ms() - DAY_MS);
+    let stored_until_ms = || number(&dir.connect(), "SELECT until_ms FROM host_span");
     for step in 0..=900 {
         recorder.receive_sample(&sample(step, start_ms + step * 4_000), step);
         if step % 100 == 0 {
             recorder.commit(now_ms()).unwrap();
-            assert_eq!(spans(&folder), [(start_ms, start_ms + step * 4_000)]);
+            assert_eq!(spans(&dir), [(start_ms, start_ms + step * 4_000)]);
             assert_eq!(stored_until_ms().cast_unsigned(), start_ms + step / 900 * HOUR_MS);
         }
     }
@@ -44,36 +44,36 @@ fn a_host_that_keeps_sending_has_its_span_written_once_an_hour() {
 
 #[test]
 fn a_clock_that_is_set_back_does_not_stretch_a_span() {
-    let folder = Folder::new();
-    let (mut recorder, now) = (folder.recorder(), now_ms());
+    let dir = TestDirectory::new();
+    let (mut recorder, now) = (dir.recorder(), now_ms());
     let times_ms = [now + HOUR_MS, now + HOUR_MS + 1_000, now - 9_000, now - 8_000];
     for (sequence, timestamp_ms) in (0..).zip(times_ms) {
         recorder.receive_sample(&sample(sequence, timestamp_ms), sequence);
         recorder.commit(now).unwrap();
     }
-    assert_eq!(spans(&folder), [(times_ms[2], times_ms[3]), (times_ms[0], times_ms[1])]);
+    assert_eq!(spans(&dir), [(times_ms[2], times_ms[3]), (times_ms[0], times_ms[1])]);
 }
 
 #[test]
 fn spans_outlast_the_tiers_and_are_deleted_after_370_days() {
-    let folder = Folder::new();
+    let dir = TestDirectory::new();
     let limits = Limits { retention: Retention([Duration::from_hours(1); 4]), ..LIMITS };
-    let (mut recorder, now) = (Recorder::open(&folder.location(), limits).unwrap(), now_ms());
+    let (mut recorder, now) = (Recorder::open(&dir.location(), limits).unwrap(), now_ms());
     recorder.receive_sample(&listing(0, now, "ok"), 0);
     recorder.commit(now).unwrap();
     recorder.sweep_all(now + 369 * DAY_MS);
-    assert_eq!(counted(&folder.connect(), "a"), [0; 4]);
-    assert_eq!(spans(&folder), [(now, now)]);
-    assert_eq!(check_names(&folder.connect()).unwrap(), ["shop".into()]);
+    assert_eq!(counted(&dir.connect(), "a"), [0; 4]);
+    assert_eq!(spans(&dir), [(now, now)]);
+    assert_eq!(check_names(&dir.connect()).unwrap(), ["shop".into()]);
     recorder.sweep_all(now + 371 * DAY_MS);
-    assert_eq!(number(&folder.connect(), "SELECT count(*) FROM check_span"), 0);
-    assert_eq!(host_id(&folder.connect(), "a").unwrap(), None);
+    assert_eq!(number(&dir.connect(), "SELECT count(*) FROM check_span"), 0);
+    assert_eq!(host_id(&dir.connect(), "a").unwrap(), None);
 }
 
 #[test]
 fn a_flapping_check_and_host_keep_their_newest_spans() {
-    let folder = Folder::new();
-    let (mut recorder, now) = (folder.recorder(), now_ms());
+    let dir = TestDirectory::new();
+    let (mut recorder, now) = (dir.recorder(), now_ms());
     for ago in (0..MAX_SPANS as u64 + 10).rev() {
         let state = if ago % 2 == 0 { "ok" } else { "failed" };
         recorder.receive_sample(&listing(ago, now - ago * 6_000, state), 0);
@@ -82,15 +82,15 @@ fn a_flapping_check_and_host_keep_their_newest_spans() {
     recorder.make_room(now).unwrap();
     for table in ["host_span", "check_span"] {
         let sql = format!("SELECT count(*), min(from_ms) FROM {table}");
-        let found = folder.connect().query_row(&sql, [], |row| <(usize, u64)>::try_from(row));
+        let found = dir.connect().query_row(&sql, [], |row| <(usize, u64)>::try_from(row));
         assert_eq!(found.unwrap(), (MAX_SPANS, now - (MAX_SPANS as u64 - 1) * 6_000), "{table}");
     }
 }
 
 #[test]
 fn a_file_of_format_8_begins_its_spans_at_the_last_sample() {
-    let folder = Folder::new();
-    let (connection, now) = (folder.connect(), now_ms());
+    let dir = TestDirectory::new();
+    let (connection, now) = (dir.connect(), now_ms());
     connection.pragma_update(None, "application_id", FORMAT.application_id).unwrap();
     connection.execute_batch(&FORMAT.versions[..8].concat()).unwrap();
     let before = format!(
@@ -98,26 +98,26 @@ fn a_file_of_format_8_begins_its_spans_at_the_last_sample() {
          PRAGMA user_version = 8"
     );
     connection.execute_batch(&before).unwrap();
-    let mut recorder = folder.recorder();
+    let mut recorder = dir.recorder();
     recorder.receive_sample(&listing(0, now + 1_000, "ok"), 0);
     recorder.commit(now).unwrap();
-    assert_eq!(spans(&folder), [(now, now + 1_000)]);
+    assert_eq!(spans(&dir), [(now, now + 1_000)]);
     assert_eq!(check_names(&connection).unwrap(), ["shop".into()]);
 }
 
 #[test]
 fn a_repair_keeps_the_spans() {
-    let folder = Folder::new();
-    let (mut recorder, now) = (folder.recorder(), now_ms());
+    let dir = TestDirectory::new();
+    let (mut recorder, now) = (dir.recorder(), now_ms());
     for sequence in 0..2 {
         recorder.receive_sample(&listing(sequence, now + sequence * 1_000, "ok"), sequence);
         recorder.commit(now).unwrap();
     }
     drop(recorder);
-    folder.connect().execute_batch("ALTER TABLE run RENAME COLUMN name TO title").unwrap();
-    REPAIR.repair(&folder.file(), "now").unwrap();
-    assert_eq!(spans(&folder), [(now, now + 1_000)]);
-    assert_eq!(number(&folder.connect(), "SELECT count(*) FROM check_span"), 2);
+    dir.connect().execute_batch("ALTER TABLE run RENAME COLUMN name TO title").unwrap();
+    REPAIR.repair(&dir.file(), "now").unwrap();
+    assert_eq!(spans(&dir), [(now, now + 1_000)]);
+    assert_eq!(number(&dir.connect(), "SELECT count(*) FROM check_span"), 2);
 }
 
 #[test]

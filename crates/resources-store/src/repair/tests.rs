@@ -26,8 +26,8 @@ const KIND: Kind = Kind {
     },
 };
 
-fn filled(folder: &Path) -> PathBuf {
-    let path = folder.join("test.sqlite");
+fn filled(dir: &Path) -> PathBuf {
+    let path = dir.join("test.sqlite");
     let (database, connection) = Database::open(&Location::File(path.clone()), &FORMAT).unwrap();
     let numbers =
         format!("WITH RECURSIVE n(i) AS (SELECT 1 UNION SELECT i + 1 FROM n WHERE i < {ROWS})");
@@ -50,8 +50,8 @@ fn rows(path: &Path) -> u64 {
 
 #[test]
 fn a_lost_page_costs_only_its_own_rows() {
-    let folder = tempfile::tempdir().unwrap();
-    let path = filled(folder.path());
+    let dir = tempfile::tempdir().unwrap();
+    let path = filled(dir.path());
     assert_eq!(KIND.examine(&path).unwrap(), None);
     let whole = fs::read(&path).unwrap();
     // The leaf pages of all three tables, recognised by the page type in their first byte.
@@ -74,8 +74,8 @@ fn a_lost_page_costs_only_its_own_rows() {
 fn a_file_that_is_cut_off_or_has_no_header_is_replaced_by_a_sound_one() {
     let cut: fn(&mut Vec<u8>) = |bytes| bytes.truncate(bytes.len() / 2);
     for (damage, least_rows) in [(cut, ROWS), (|bytes| bytes[..1_024].fill(0xa5), 0)] {
-        let folder = tempfile::tempdir().unwrap();
-        let path = filled(folder.path());
+        let dir = tempfile::tempdir().unwrap();
+        let path = filled(dir.path());
         let mut bytes = fs::read(&path).unwrap();
         damage(&mut bytes);
         fs::write(&path, bytes).unwrap();
@@ -88,8 +88,8 @@ fn a_file_that_is_cut_off_or_has_no_header_is_replaced_by_a_sound_one() {
 
 #[test]
 fn a_file_in_use_is_examined_but_not_repaired() {
-    let folder = tempfile::tempdir().unwrap();
-    let path = filled(folder.path());
+    let dir = tempfile::tempdir().unwrap();
+    let path = filled(dir.path());
     let _open = Database::open(&Location::File(path.clone()), &FORMAT).unwrap();
     assert_eq!(KIND.examine(&path).unwrap(), None);
     assert!(matches!(KIND.repair(&path, "now"), Err(OpenError::InUse { .. })));

@@ -5,8 +5,8 @@ const FORMAT: SharedFormat =
 
 #[test]
 fn two_connections_see_the_changes_of_each_other() {
-    let folder = tempfile::tempdir().unwrap();
-    let path = folder.path().join("new/shared.sqlite");
+    let dir = tempfile::tempdir().unwrap();
+    let path = dir.path().join("new/shared.sqlite");
     let [one, two] = [(); 2].map(|()| open_shared(&path, &FORMAT).unwrap());
     let count = |connection: &Connection| -> u32 {
         connection.query_row("SELECT count(*) FROM a", [], |row| row.get(0)).unwrap()
@@ -19,8 +19,8 @@ fn two_connections_see_the_changes_of_each_other() {
 
 #[test]
 fn opening_waits_for_a_slow_change() {
-    let folder = tempfile::tempdir().unwrap();
-    let path = folder.path().join("shared.sqlite");
+    let dir = tempfile::tempdir().unwrap();
+    let path = dir.path().join("shared.sqlite");
     let slow = open_shared(&path, &FORMAT).unwrap();
     slow.execute_batch("BEGIN EXCLUSIVE").unwrap();
     let opening = std::thread::spawn(move || open_shared(&path, &FORMAT));
@@ -31,8 +31,8 @@ fn opening_waits_for_a_slow_change() {
 
 #[test]
 fn many_may_create_it_at_the_same_time() {
-    let folder = tempfile::tempdir().unwrap();
-    let path = folder.path().join("shared.sqlite");
+    let dir = tempfile::tempdir().unwrap();
+    let path = dir.path().join("shared.sqlite");
     std::thread::scope(|scope| {
         for _ in 0..8 {
             scope.spawn(|| open_shared(&path, &FORMAT).unwrap());
@@ -45,22 +45,22 @@ fn many_may_create_it_at_the_same_time() {
 fn only_its_owner_may_read_a_new_file() {
     use std::os::unix::fs::PermissionsExt as _;
 
-    let folder = tempfile::tempdir().unwrap();
-    let path = folder.path().join("shared.sqlite");
+    let dir = tempfile::tempdir().unwrap();
+    let path = dir.path().join("shared.sqlite");
     drop(open_shared(&path, &FORMAT).unwrap());
     assert_eq!(fs::metadata(&path).unwrap().permissions().mode() & 0o777, 0o600);
 }
 
 #[test]
 fn a_file_of_another_program_or_a_newer_version_is_not_changed() {
-    let folder = tempfile::tempdir().unwrap();
-    let notes = folder.path().join("notes.txt");
+    let dir = tempfile::tempdir().unwrap();
+    let notes = dir.path().join("notes.txt");
     fs::write(&notes, "notes to myself ".repeat(40)).unwrap();
     let error = open_shared(&notes, &FORMAT).unwrap_err();
     assert!(matches!(error, OpenError::Foreign { .. }), "{error}");
     assert!(fs::read_to_string(&notes).unwrap().starts_with("notes to myself"));
 
-    let path = folder.path().join("shared.sqlite");
+    let path = dir.path().join("shared.sqlite");
     drop(open_shared(&path, &FORMAT).unwrap());
     let other = SharedFormat { application_id: 8, ..FORMAT };
     assert!(matches!(open_shared(&path, &other), Err(OpenError::Foreign { .. })));

@@ -25,8 +25,8 @@ fn numbers(connection: &Connection, table: &str) -> Vec<i64> {
 
 #[test]
 fn a_state_without_room_goes_on_in_memory_and_returns_to_its_file() {
-    let folder = tempfile::tempdir().unwrap();
-    let path = folder.path().join("state.sqlite");
+    let dir = tempfile::tempdir().unwrap();
+    let path = dir.path().join("state.sqlite");
     let mut state = open(&path);
     run(&mut state, "INSERT INTO queue (body) VALUES (1), (2), (3); INSERT INTO large VALUES (1)");
     run(&mut state, "DELETE FROM queue WHERE number = 3; PRAGMA max_page_count = 1");
@@ -48,8 +48,8 @@ fn a_state_without_room_goes_on_in_memory_and_returns_to_its_file() {
 #[test]
 fn a_damaged_state_begins_empty_in_memory_and_its_file_is_not_changed() {
     for damaged in [0..4_096, 8_192..12_288] {
-        let folder = tempfile::tempdir().unwrap();
-        let path = folder.path().join("state.sqlite");
+        let dir = tempfile::tempdir().unwrap();
+        let path = dir.path().join("state.sqlite");
         run(&mut open(&path), "INSERT INTO queue (body) VALUES (1)");
         let mut bytes = std::fs::read(&path).unwrap();
         bytes[damaged].fill(0xa5);

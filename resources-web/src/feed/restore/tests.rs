@@ -19,8 +19,8 @@ async fn publish(bus: &Bus, topic: &str, body: Value) {
 
 #[tokio::test]
 async fn silent_hosts_are_shown_until_history_finds_that_they_were_removed() {
-    let folder = tempfile::tempdir().unwrap();
-    let location = Location::File(folder.path().join("history.sqlite"));
+    let dir = tempfile::tempdir().unwrap();
+    let location = Location::File(dir.path().join("history.sqlite"));
     let limits = Limits { max_hosts: 10, ..Limits::default() };
     let (recording, history) = Recording::open(&location, limits).unwrap();
     let (bus, stop) = (Bus::open(BusConfig::in_memory("test")), CancellationToken::new());

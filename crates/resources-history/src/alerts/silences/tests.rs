@@ -8,10 +8,10 @@ use super::*;
 use crate::{Limits, Recorder};
 
 fn open() -> (tempfile::TempDir, Recorder, Connection) {
-    let folder = tempfile::tempdir().unwrap();
-    let file = folder.path().join("history.sqlite");
+    let dir = tempfile::tempdir().unwrap();
+    let file = dir.path().join("history.sqlite");
     let recorder = Recorder::open(&Location::File(file.clone()), Limits::default()).unwrap();
-    (folder, recorder, Connection::open(file).unwrap())
+    (dir, recorder, Connection::open(file).unwrap())
 }
 
 fn store(connection: &mut Connection, message: &SilenceMessage, now_ms: u64) {
@@ -23,7 +23,7 @@ fn store(connection: &mut Connection, message: &SilenceMessage, now_ms: u64) {
 
 #[test]
 fn an_ended_series_keeps_its_past_for_more_than_a_year() {
-    let (_folder, _recorder, mut connection) = open();
+    let (_dir, _recorder, mut connection) = open();
     let whole = series("2026-01-01T10:00Z", &daily("UTC"));
     let mut muted = whole.clone();
     (muted.silence.id, muted.maintenance, muted.notice) = ("muted".into(), false, None);
@@ -47,7 +47,7 @@ fn an_ended_series_keeps_its_past_for_more_than_a_year() {
 
 #[test]
 fn maintenance_is_renamed_and_removed_with_its_host() {
-    let (_folder, mut recorder, mut connection) = open();
+    let (_dir, mut recorder, mut connection) = open();
     let now_ms = resources_core::service::now_ms();
     let mut remove = |host: &str, successor: Option<&str>, at| {
         let successor = successor.map(|name| HostName::new(name).unwrap());
