@@ -113,7 +113,7 @@ pub(crate) const LIST_BYTES_OF_HOST: usize = 4 << 20;
 
 /// The memory that a list always gets, so that it keeps its worst items when the other limits are
 /// reached.
-pub(crate) const LIST_BYTES_WITHOUT_ROOM: usize = 2 << 10;
+pub(crate) const MIN_LIST_BYTES: usize = 2 << 10;
 
 // The status page
 

@@ -307,7 +307,7 @@ impl Feed {
     }
 
     fn count_dropped(&mut self, applied: Applied, delivery: &Delivery) {
-        if applied != Applied::NoRoom {
+        if applied != Applied::FleetFull {
             return;
         }
         METRICS.dropped_analyses.inc();

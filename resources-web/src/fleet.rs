@@ -104,11 +104,11 @@ impl Fleet {
     /// Applies the first sample of a host.
     fn add_host(&mut self, sample: &AnalysedSample, body: &Bytes, time: ReceiveTime) -> Applied {
         if self.table.len() >= self.max_hosts {
-            return Applied::NoRoom;
+            return Applied::FleetFull;
         }
         let Some(index) = self.table.insert(Entry::new(sample, body, time, self.revision + 1))
         else {
-            return Applied::NoRoom;
+            return Applied::FleetFull;
         };
         self.revision += 1;
         self.table.mark_changed(index);
@@ -502,8 +502,8 @@ impl Fleet {
     /// names, those of unknown hosts are dropped.
     pub(crate) fn set_display_name(&mut self, host: HostName, name: Option<DisplayName>) {
         let known = self.table.find_mut(host.as_str());
-        let has_room = known.is_some() || self.display_names.len() < self.max_hosts;
-        let before = match name.clone().filter(|_| has_room) {
+        let has_capacity = known.is_some() || self.display_names.len() < self.max_hosts;
+        let before = match name.clone().filter(|_| has_capacity) {
             Some(name) => self.display_names.insert(host, name),
             None => self.display_names.remove(&host),
         };

@@ -40,9 +40,9 @@ pub(super) async fn run(
     // Drain the handover: an in-memory stream ends with this process, so the next start could not
     // read these messages again.
     while let Some(chunk) = handover.take().filter(|chunk| !chunk.is_empty())
-        && let Ok(room) = chunks.reserve().await
+        && let Ok(permit) = chunks.reserve().await
     {
-        intake.send(room, chunk);
+        intake.send(permit, chunk);
     }
     Ok(())
 }
@@ -71,7 +71,7 @@ impl<'a> Intake<'a> {
         let start = self.last.map_or(Start::First, Start::After);
         let mut analyses = bus.subscribe(Source::Analyses(start), PREFETCH);
         loop {
-            let room = self.room().await;
+            let permit = self.reserve().await;
             if self.last.is_some_and(|last| self.handover.join(last)) {
                 return Ok(());
             }
@@ -85,7 +85,7 @@ impl<'a> Intake<'a> {
                 Failure::failed("the bus was closed while `history` read from it")
             })?;
             let receipt = deliveries.last().map(|delivery| delivery.receipt);
-            self.send(room, deliveries.into_iter().map(Received::from).collect());
+            self.send(permit, deliveries.into_iter().map(Received::from).collect());
             if let Some(receipt) = receipt {
                 // On a stream, an acknowledgement only asks for more messages.
                 analyses.acknowledge_through(receipt).await;
@@ -96,31 +96,31 @@ impl<'a> Intake<'a> {
     /// Forwards the messages of the handover until it has dropped some.
     async fn follow(&mut self) {
         loop {
-            let room = self.room().await;
+            let permit = self.reserve().await;
             let Some(chunk) = self.handover.take() else { return };
             if chunk.is_empty() {
                 self.handover.changed().await;
                 tokio::time::sleep(LINGER).await;
             } else {
-                self.send(room, chunk);
+                self.send(permit, chunk);
             }
         }
     }
 
     /// Reserves a slot in the writer's channel. This happens before messages are taken, so that a
     /// stop loses none.
-    async fn room(&self) -> Permit<'a, Vec<Received>> {
+    async fn reserve(&self) -> Permit<'a, Vec<Received>> {
         match self.chunks.reserve().await {
-            Ok(room) => room,
+            Ok(permit) => permit,
             // The writer has ended, which `run` notices and handles.
             Err(_) => std::future::pending().await,
         }
     }
 
-    fn send(&mut self, room: Permit<'_, Vec<Received>>, chunk: Vec<Received>) {
+    fn send(&mut self, permit: Permit<'_, Vec<Received>>, chunk: Vec<Received>) {
         self.last = chunk.last().and_then(Received::position).or(self.last);
         METRICS.waiting.add(i64::try_from(chunk.len()).unwrap_or(i64::MAX));
-        room.send(chunk);
+        permit.send(chunk);
     }
 }
 

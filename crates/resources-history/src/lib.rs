@@ -31,6 +31,7 @@ mod database;
 mod decimal;
 pub mod defaults;
 mod encoding;
+mod eviction;
 mod extent;
 mod fresh;
 pub mod handover;
@@ -46,7 +47,6 @@ mod repair;
 mod reserve;
 mod retention;
 mod rollup;
-mod room;
 mod rows;
 mod series;
 mod service_metrics;
@@ -83,10 +83,10 @@ pub use values::View;
 use crate::handover::Handover;
 use crate::service_metrics::METRICS;
 use database::read_position;
+use eviction::Cutoffs;
 use reader::WaitingReader;
 use recorder::LeftOutHosts;
 use reserve::Reserve;
-use room::Cuts;
 use writer::Writer;
 
 /// The stream offset of the last analysis in this history file. Its server may be running.
@@ -156,7 +156,7 @@ impl History {
     /// Describes the data that was evicted to free disk space; `None` if there is none.
     pub fn deleted(&self) -> Option<String> {
         let progress = self.progress()?;
-        progress.cuts.describe(progress.retention, now_ms())
+        progress.cutoffs.describe(progress.retention, now_ms())
     }
 
     /// The limits of history, how far back its tiers reach, and what it lacks; `None` when it is
@@ -164,9 +164,9 @@ impl History {
     pub async fn extent(&self) -> Option<HistoryExtent> {
         let (Stored { reader, left_out, max_bytes, .. }, now_ms) =
             (self.stored.as_ref()?, now_ms());
-        let Progress { retention, cuts, migrated_percentage, is_above_limit, .. } =
+        let Progress { retention, cutoffs, migrated_percentage, is_above_limit, .. } =
             self.progress()?;
-        let limited = cuts.limit(retention, now_ms);
+        let limited = cutoffs.shorten(retention, now_ms);
         let ms = |time: Duration| u64::try_from(time.as_millis()).unwrap_or(u64::MAX);
         let tier = |tier: Tier| TierExtent {
             tier: tier.name().into(),
@@ -202,7 +202,7 @@ impl History {
     /// How long each tier is kept: as configured, or less if the disk or memory was full. `None`
     /// when history is off.
     pub fn retention(&self) -> Option<Retention> {
-        self.progress().map(|progress| progress.cuts.limit(progress.retention, now_ms()))
+        self.progress().map(|progress| progress.cutoffs.shorten(progress.retention, now_ms()))
     }
 
     /// Waits until this process has written a sample or removal that is later than `time_ms`, and
@@ -236,7 +236,7 @@ struct Progress {
     /// Whether samples were received that are not written.
     is_waiting: bool,
     retention: Retention,
-    cuts: Cuts,
+    cutoffs: Cutoffs,
     /// The progress of the migration from an older format, while it runs.
     migrated_percentage: Option<u8>,
     /// Whether history is too large, and nothing more may be evicted.
@@ -263,8 +263,11 @@ impl Recording {
             _ => Err(error),
         })?;
         let (state, watched) = watch::channel(HistoryState::On);
-        let progress =
-            Progress { retention: limits.retention, cuts: recorder.cuts(), ..Progress::default() };
+        let progress = Progress {
+            retention: limits.retention,
+            cutoffs: recorder.cutoffs(),
+            ..Progress::default()
+        };
         let (progress, watched_progress) = watch::channel(progress);
         let (reader, waiting_readers) =
             Reader::beside(Arc::clone(recorder.database()), Arc::clone(recorder.unwritten()));

@@ -21,9 +21,9 @@ use resources_store::{Database, Location, OpenError, SteadyClock, begin_write};
 use rusqlite::Connection;
 
 use super::database::{FORMAT, read_clock, read_position, write_clock, write_position};
+use super::eviction::{Cutoffs, EvictionReason, Evictor};
 use super::packer::{COLLECT_MS, Packer};
 use super::retention::{Sweep, delete_old_values};
-use super::room::{Cuts, Need, Room};
 use super::rows::Migration;
 use super::size::{Growth, return_pages, used_bytes};
 use super::tier::Retention;
@@ -106,7 +106,7 @@ pub struct Recorder {
     migration: Migration,
     growth: Growth,
     sweep: Sweep,
-    room: Room,
+    evictor: Evictor,
     counts: Counts,
     sample: SampleBuffer,
 }
@@ -135,10 +135,10 @@ impl Recorder {
         let unwritten =
             Unwritten::after(&connection).map_err(|error| database.read_error(error))?;
         let clock = read_clock(&connection).map_err(|error| database.read_error(error))?;
-        let room = Room::open(&connection).map_err(|error| database.read_error(error))?;
+        let evictor = Evictor::open(&connection).map_err(|error| database.read_error(error))?;
         Ok(Self {
             clock,
-            room,
+            evictor,
             connection,
             database: Arc::new(database),
             limits,
@@ -337,8 +337,8 @@ impl Recorder {
         let present_ms = self.newest_ms.unwrap_or_default().min(now_ms);
         let silence_ms = HOST_GONE_MS.max(analysis.interval_ms.unwrap_or(0).saturating_mul(3));
         let sending = (name, timestamp_ms.min(now_ms).saturating_add(silence_ms));
-        let room = (self.limits.max_hosts, present_ms);
-        let Some((host, range_count)) = self.hosts.admit(connection, sending, room)? else {
+        let capacity = (self.limits.max_hosts, present_ms);
+        let Some((host, range_count)) = self.hosts.admit(connection, sending, capacity)? else {
             self.counts.skipped_hosts += 1;
             self.left_out.note(name, LeftOutReason::TooManyHosts, now_ms);
             return Ok(());
@@ -487,7 +487,7 @@ impl Recorder {
     ///
     /// # Errors
     /// When there is no space even for that.
-    pub(crate) fn make_room(&mut self, now_ms: u64) -> rusqlite::Result<()> {
+    pub(crate) fn free_space(&mut self, now_ms: u64) -> rusqlite::Result<()> {
         if self.is_in_memory() {
             let (begun, mut has_packed) = (Instant::now(), false);
             while begun.elapsed() < LONGEST_PACKING
@@ -507,26 +507,26 @@ impl Recorder {
     /// Frees a little space, also while a batch is open, and returns whether it could. Evicting
     /// values that have not expired is the last resort, because packing and migrating free most of
     /// the space of their rows and lose nothing.
-    pub(crate) fn shrink(&mut self, need: Need, now_ms: u64) -> rusqlite::Result<bool> {
+    pub(crate) fn shrink(&mut self, reason: EvictionReason, now_ms: u64) -> rusqlite::Result<bool> {
         let by_ms = self.retention_now_ms(now_ms).unwrap_or_else(|| self.clock.limit(now_ms));
         let (connection, on_damage) =
             (&mut self.connection, &|error: &_| self.database.note(error));
-        if need != Need::Limit {
+        if reason != EvictionReason::SizeLimit {
             // After a checkpoint the log is overwritten from its beginning, and need not grow.
             connection.query_row("PRAGMA wal_checkpoint(PASSIVE)", [], |_| Ok(())).ok();
         }
-        if need == Need::Scarce && return_pages(connection)? {
+        if reason == EvictionReason::DiskLow && return_pages(connection)? {
             return Ok(true);
         }
         let has_packed = match self.packer.step(connection, (now_ms, 0), on_damage) {
             // If packing fails, a full disk cannot wait for a repair, but the size limit can.
-            Err(_) if need != Need::Limit => false,
+            Err(_) if reason != EvictionReason::SizeLimit => false,
             packed => packed?,
         };
         let has_freed = has_packed
             || self.migration.step(connection, on_damage)?
-            || self.room.step(connection, need, by_ms, on_damage)?;
-        if need == Need::Limit {
+            || self.evictor.step(connection, reason, by_ms, on_damage)?;
+        if reason == EvictionReason::SizeLimit {
             return_pages(connection)?;
         }
         Ok(has_freed)
@@ -540,12 +540,12 @@ impl Recorder {
 
     /// Whether an eviction is half done, so that some series lack blocks that others of the same
     /// tier still have.
-    pub(crate) const fn is_cutting(&self) -> bool {
-        self.room.is_cutting()
+    pub(crate) const fn is_evicting(&self) -> bool {
+        self.evictor.is_evicting()
     }
 
-    pub(crate) const fn cuts(&self) -> Cuts {
-        self.room.cuts
+    pub(crate) const fn cutoffs(&self) -> Cutoffs {
+        self.evictor.cutoffs
     }
 
     /// The progress of the migration from an older format; `None` when none is running.

@@ -25,7 +25,7 @@ impl Reserve {
     /// Reserves the space, if `disk` can spare it.
     pub(super) fn keep(&self, disk: Disk) {
         let bytes = RESERVE_BYTES.min(disk.total_bytes / 20);
-        if disk.free_bytes > disk.scarce_bytes() + bytes
+        if disk.free_bytes > disk.eviction_bytes() + bytes
             && let Ok(file) = fs::File::create_new(&self.0)
         {
             #[cfg(target_os = "linux")]

@@ -39,7 +39,7 @@ pub(super) struct Value<'a> {
     /// The period of the list that the value belongs to.
     pub(super) every_ms: Option<u64>,
     /// Whether the value is within the limits. Otherwise it is left out.
-    pub(super) has_room: bool,
+    pub(super) fits: bool,
 }
 
 /// Calls `each` with every value for history, the most important first. `name` is a reused buffer.
@@ -49,7 +49,7 @@ pub(super) fn each_value(
     name: &mut String,
     mut each: impl FnMut(Value<'_>),
 ) {
-    let mut store = |metric: Metric<'_>, every_ms: Option<u64>, room: &mut usize| {
+    let mut store = |metric: Metric<'_>, every_ms: Option<u64>, remaining: &mut usize| {
         let name = if metric.name.item.is_none() {
             metric.name.kind
         } else {
@@ -60,9 +60,9 @@ pub(super) fn each_value(
         };
         let family = metric.family.map(|family| family.kind);
         let unit = family.is_none_or(|kind| kind == FIGURE).then_some(metric.unit);
-        let has_room = *room > 0 && name.len() <= MAX_SERIES_NAME_BYTES;
-        *room -= usize::from(has_room);
-        each(Value { name, value: metric.value, unit, every_ms, has_room });
+        let fits = *remaining > 0 && name.len() <= MAX_SERIES_NAME_BYTES;
+        *remaining -= usize::from(fits);
+        each(Value { name, value: metric.value, unit, every_ms, fits });
     };
     let (mut own, mut figures, mut failed) = (MAX_SERIES, Figure::MOST, MAX_LIST_SERIES);
     // Network interfaces come last, as there may be hundreds.
@@ -77,13 +77,14 @@ pub(super) fn each_value(
     busiest_first(&mut traffic, &analysis.networks);
     traffic.into_iter().for_each(|(_, metric)| store(metric, None, &mut own));
     for list in lists {
-        let mut room = if &*list.kind == List::CHECKS { MAX_CHECK_SERIES } else { MAX_LIST_SERIES };
+        let mut remaining =
+            if &*list.kind == List::CHECKS { MAX_CHECK_SERIES } else { MAX_LIST_SERIES };
         // States first, so that every item of a long list has its availability.
         for wants_states in [true, false] {
             for item in &list.items {
                 list.each_metric_of(item, |metric| {
                     if (metric.name.column == Some(Column::STATE)) == wants_states {
-                        store(metric, Some(list.every_ms), &mut room);
+                        store(metric, Some(list.every_ms), &mut remaining);
                     }
                 });
             }
@@ -93,7 +94,7 @@ pub(super) fn each_value(
         |list: &&List| !list.ended && list.columns.iter().any(|it| it.part_of.is_some());
     for list in lists.iter().filter(is_stacked) {
         let (name, value) = (&periods_of(&list.kind), list.every_ms as f64);
-        each(Value { name, value, unit: None, every_ms: None, has_room: true });
+        each(Value { name, value, unit: None, every_ms: None, fits: true });
     }
 }
 

@@ -5,6 +5,7 @@ mod blocks;
 mod broker;
 mod commits;
 mod earlier;
+mod eviction;
 mod files;
 mod lagging;
 mod latest;
@@ -13,7 +14,6 @@ mod migration;
 mod processes;
 mod removal;
 mod retention;
-mod room;
 mod samples;
 mod spans;
 

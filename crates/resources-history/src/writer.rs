@@ -17,10 +17,10 @@ use tokio::sync::{mpsc, watch};
 use tokio::time::{Instant, MissedTickBehavior, interval, sleep_until};
 use tokio_util::sync::CancellationToken;
 
+use super::eviction::EvictionReason;
 use super::reader::WaitingReader;
 use super::recorder::{Counts, Recorder};
 use super::reserve::Reserve;
-use super::room::Need;
 use super::{HistoryState, Progress};
 use crate::handover::Received;
 use crate::service_metrics::METRICS;
@@ -254,7 +254,7 @@ impl Writer {
                     let reason = reason(error, is_full, recorder.is_in_memory()).into();
                     set_state(state, HistoryState::Lagging { reason });
                     if is_full {
-                        make_room(recorder, progress);
+                        free_space(recorder, progress);
                     }
                 }
             }
@@ -264,8 +264,8 @@ impl Writer {
     }
 
     fn upkeep(&mut self) {
-        self.keep_room();
-        self.keep_size();
+        self.keep_disk_space();
+        self.enforce_size_limit();
         self.pack();
         self.sweep();
     }
@@ -291,16 +291,16 @@ impl Writer {
     }
 
     /// Evicts history while it exceeds `--history-max-size`.
-    fn keep_size(&mut self) {
+    fn enforce_size_limit(&mut self) {
         if self.recorder.limits().max_bytes.is_none() {
             return;
         }
         let (begun, mut is_above_limit) = (Instant::now(), false);
         while begun.elapsed() < LONGEST_SHRINK
             && !is_above_limit
-            && (self.recorder.is_too_large() || self.recorder.is_cutting())
+            && (self.recorder.is_too_large() || self.recorder.is_evicting())
         {
-            is_above_limit = !shrink(&mut self.recorder, Need::Limit, &self.progress);
+            is_above_limit = !shrink(&mut self.recorder, EvictionReason::SizeLimit, &self.progress);
         }
         let has_changed = self.progress.send_if_modified(|progress| {
             std::mem::replace(&mut progress.is_above_limit, is_above_limit) != is_above_limit
@@ -314,16 +314,16 @@ impl Writer {
     }
 
     /// Evicts history while the disk is nearly full, and otherwise keeps the reserve.
-    fn keep_room(&mut self) {
+    fn keep_disk_space(&mut self) {
         let Some(file) = self.recorder.database().file().map(Path::to_owned) else { return };
         let begun = Instant::now();
         while let Some(disk) =
             Disk::of(&file, self.broker_limit).filter(|_| begun.elapsed() < LONGEST_SHRINK)
         {
-            if disk.free_bytes >= disk.scarce_bytes() && !self.recorder.is_cutting() {
+            if disk.free_bytes >= disk.eviction_bytes() && !self.recorder.is_evicting() {
                 return Reserve::of(&file).keep(disk);
             }
-            if !shrink(&mut self.recorder, Need::Scarce, &self.progress) {
+            if !shrink(&mut self.recorder, EvictionReason::DiskLow, &self.progress) {
                 return;
             }
         }
@@ -391,29 +391,33 @@ impl Writer {
 
 /// Frees space for a batch that did not fit. On a full disk it releases the reserve, or else evicts
 /// history. Otherwise it deletes the expired rows.
-fn make_room(recorder: &mut Recorder, progress: &watch::Sender<Progress>) {
+fn free_space(recorder: &mut Recorder, progress: &watch::Sender<Progress>) {
     let file = recorder.database().file();
     if file.and_then(|file| Disk::of(file, 0)).is_some_and(|disk| disk.is_full()) {
         let has_released = file.is_some_and(|file| Reserve::of(file).release());
         let begun = Instant::now();
         // Finish only one eviction, as the batch may fit after it.
         while !has_released
-            && shrink(recorder, Need::Full, progress)
-            && recorder.is_cutting()
+            && shrink(recorder, EvictionReason::DiskFull, progress)
+            && recorder.is_evicting()
             && begun.elapsed() < LONGEST_SHRINK
         {}
         return;
     }
-    if let Err(error) = recorder.make_room(now_ms()) {
+    if let Err(error) = recorder.free_space(now_ms()) {
         tracing::debug!(%error, "no room could be made");
     }
     progress.send_modify(|progress| progress.retention = recorder.limits().retention);
 }
 
 /// Frees space in one step, evicting history if it must. Returns whether another step may help.
-fn shrink(recorder: &mut Recorder, need: Need, progress: &watch::Sender<Progress>) -> bool {
-    let shrunk = recorder.shrink(need, now_ms());
-    progress.send_modify(|progress| progress.cuts = recorder.cuts());
+fn shrink(
+    recorder: &mut Recorder,
+    reason: EvictionReason,
+    progress: &watch::Sender<Progress>,
+) -> bool {
+    let shrunk = recorder.shrink(reason, now_ms());
+    progress.send_modify(|progress| progress.cutoffs = recorder.cutoffs());
     shrunk.unwrap_or_else(|error| {
         let database = recorder.database();
         database.note(&error);

@@ -68,7 +68,7 @@ impl Disk {
 
     /// History is evicted while fewer bytes are free. That happens after the warning and, on a disk
     /// of a usual size, before the broker blocks publishers.
-    pub fn scarce_bytes(&self) -> u64 {
+    pub fn eviction_bytes(&self) -> u64 {
         (self.broker_limit + 250 * MB).min(self.total_bytes / 8)
     }
 
@@ -110,9 +110,11 @@ mod tests {
             [(20 * MB, 0), (40 * GB, 0), (16 * GB, GB), (4_000 * GB, GB)]
         {
             let disk = Disk { total_bytes, free_bytes: total_bytes / 4, broker_limit };
-            assert!(disk.low_bytes() > disk.scarce_bytes() && disk.scarce_bytes() > broker_limit);
+            assert!(
+                disk.low_bytes() > disk.eviction_bytes() && disk.eviction_bytes() > broker_limit
+            );
             assert!(!disk.is_low(), "{disk}");
-            assert!(!Disk { free_bytes: disk.scarce_bytes(), ..disk }.is_full(), "{disk}");
+            assert!(!Disk { free_bytes: disk.eviction_bytes(), ..disk }.is_full(), "{disk}");
         }
     }
 

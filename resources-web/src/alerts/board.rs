@@ -436,7 +436,7 @@ impl Board {
 
     /// How many more silences can be added.
     pub(crate) fn room_for_silences(&self) -> usize {
-        self.silences.room()
+        self.silences.remaining_capacity()
     }
 
     /// The rules of checks. Any change gives a new allocation, so comparing pointers detects it.

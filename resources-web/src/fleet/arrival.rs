@@ -17,7 +17,7 @@ pub(crate) enum Applied {
     /// The host was removed after it took this sample.
     Removed,
     /// The host is new, and the fleet is full.
-    NoRoom,
+    FleetFull,
 }
 
 impl Applied {

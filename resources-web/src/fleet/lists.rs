@@ -11,7 +11,7 @@ use resources_history::defaults::LIST_DELAY_MS;
 
 use super::held::{Held, unknown};
 use crate::defaults::{
-    LIST_BYTES_OF_FLEET, LIST_BYTES_OF_HOST, LIST_BYTES_WITHOUT_ROOM, UNKNOWN_LIST_KEPT_MS,
+    LIST_BYTES_OF_FLEET, LIST_BYTES_OF_HOST, MIN_LIST_BYTES, UNKNOWN_LIST_KEPT_MS,
 };
 use crate::protocol::ItemCounts;
 
@@ -163,7 +163,7 @@ impl Lists {
     }
 
     fn hold(&mut self, host: &HostName, mut list: List, arrival: Arrival, is_derived: bool) {
-        if !is_derived && self.find(host, &list.kind).is_none() && !self.make_room_for_kind(host) {
+        if !is_derived && self.find(host, &list.kind).is_none() && !self.admit_kind(host) {
             if list.ended || arrival.live_ms.is_none() {
                 return;
             }
@@ -181,8 +181,10 @@ impl Lists {
         } else if let Some(before) = &before {
             keep_unlisted(&mut list, &before.list);
         }
-        let room = self.room(host);
-        while bytes_of(&list) > room && List::shorten_longest(std::slice::from_mut(&mut list)) {}
+        let remaining = self.bytes_left(host);
+        while bytes_of(&list) > remaining && List::shorten_longest(std::slice::from_mut(&mut list))
+        {
+        }
         list.items.shrink_to_fit();
         let patience_ms = list.stale_after_ms().saturating_add(arrival.interval_ms);
         let stale_at_ms =
@@ -210,7 +212,7 @@ impl Lists {
 
     /// Whether `host` may have one more kind of list. At the limit, an ended or stale list is
     /// evicted.
-    fn make_room_for_kind(&mut self, host: &HostName) -> bool {
+    fn admit_kind(&mut self, host: &HostName) -> bool {
         let all = self.by_host.get(host).into_iter().flatten();
         let counted = all.filter(|held| !held.is_derived && &*held.list.kind != List::INVALID);
         if counted.clone().count() < List::MOST {
@@ -222,10 +224,10 @@ impl Lists {
     }
 
     /// The bytes that one more list of `host` may take.
-    fn room(&self, host: &HostName) -> usize {
+    fn bytes_left(&self, host: &HostName) -> usize {
         let of_host = self.by_host.get(host).into_iter().flatten().map(|held| held.bytes).sum();
         let left = LIST_BYTES_OF_FLEET.saturating_sub(self.bytes);
-        left.min(LIST_BYTES_OF_HOST.saturating_sub(of_host)).max(LIST_BYTES_WITHOUT_ROOM)
+        left.min(LIST_BYTES_OF_HOST.saturating_sub(of_host)).max(MIN_LIST_BYTES)
     }
 
     /// Removes and returns the lists that `host` sampled until `until_ms`.
@@ -355,9 +357,9 @@ fn keep_unlisted(list: &mut List, before: &List) {
     if list.is_whole() {
         return;
     }
-    let mut room = list.room().saturating_sub(list.items.len());
+    let mut remaining = list.room().saturating_sub(list.items.len());
     if list.error.is_none() {
-        room = room.min(list.omitted as usize);
+        remaining = remaining.min(list.omitted as usize);
     } else if list.title.is_none() && list.columns.is_empty() {
         // A list that could not be parsed has no description, so keep the previous one.
         list.title.clone_from(&before.title);
@@ -366,7 +368,7 @@ fn keep_unlisted(list: &mut List, before: &List) {
     }
     let listed: BTreeSet<&str> = list.items.iter().map(|item| &*item.name).collect();
     let unlisted = before.items.iter().filter(|item| !listed.contains(&*item.name));
-    let unlisted: Vec<Item> = unlisted.take(room).map(unknown).collect();
+    let unlisted: Vec<Item> = unlisted.take(remaining).map(unknown).collect();
     list.items.extend(unlisted);
 }
 

@@ -115,7 +115,7 @@ impl Recent {
         }
         // Samples that were dropped earlier may have later times, if the clock was set back.
         self.since_ms = self.since_ms.min(sample.timestamp_ms());
-        self.make_room();
+        self.prepare_insert();
         self.samples.push_back(sample);
         let earliest_ms = sample.timestamp_ms().saturating_sub(RECENT_MS);
         while self.samples.front().is_some_and(|first| first.timestamp_ms() < earliest_ms) {
@@ -134,7 +134,7 @@ impl Recent {
             Some(_) if sample.timestamp_ms() < earliest_ms => Insertion::NotKept,
             Some(_) if index == 0 && self.samples.len() == SAMPLES_KEPT => Insertion::NotKept,
             Some(_) => {
-                let dropped = self.make_room();
+                let dropped = self.prepare_insert();
                 self.samples.insert(index - usize::from(dropped), sample);
                 Insertion::Inserted
             }
@@ -143,7 +143,7 @@ impl Recent {
 
     /// Prepares for one more sample, and drops the oldest if the list is full. Returns whether it
     /// did.
-    fn make_room(&mut self) -> bool {
+    fn prepare_insert(&mut self) -> bool {
         let is_full = self.samples.len() >= SAMPLES_KEPT;
         if is_full {
             self.drop_oldest();

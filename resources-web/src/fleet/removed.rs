@@ -39,7 +39,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_host_removed_first_makes_room() {
+    fn the_oldest_removal_is_evicted() {
         let mut removed = Removed::new();
         let host = |number: usize| HostName::new(&format!("host-{number}")).unwrap();
         for (number, until_ms) in (0..=MAX_HOSTS).zip(1_000..) {

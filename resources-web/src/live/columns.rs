@@ -74,12 +74,12 @@ impl Columns {
 async fn send_changes(live: &Live, mut table: Table, page: &mpsc::Sender<Utf8Bytes>) -> Option<()> {
     let mut changes = live.end.subscribe();
     loop {
-        let room = page.reserve().await.ok()?;
+        let permit = page.reserve().await.ok()?;
         let turn = Turn::take(live).await;
         let message = table.update(live).await.map(|one| text(&ServerMessage::Metrics(one)));
         drop(turn);
         if let Some(message) = message {
-            room.send(message);
+            permit.send(message);
         }
         sleep(SEND_EVERY).await;
         changes.changed().await.ok()?;

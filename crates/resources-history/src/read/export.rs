@@ -132,12 +132,12 @@ impl Exporter {
         {
             cursor.read(view, &self.wanted, most)?;
         }
-        let mut room = most;
+        let mut remaining = most;
         while let Some(series) = cursor.series.front_mut() {
             let (host, resource, unit) = (&*cursor.host, &*series.name, series.unit.as_deref());
-            for (time_ms, cell) in series.buckets.by_ref().take(room) {
+            for (time_ms, cell) in series.buckets.by_ref().take(remaining) {
                 receive(Row { host, resource, unit, time_ms, cell });
-                room -= 1;
+                remaining -= 1;
             }
             if series.buckets.len() > 0 || series.unread_ms.is_some() {
                 return Ok(());

@@ -67,16 +67,16 @@ impl Runs {
             .query_map(params![host_id, MAX_RUNS + 1], |row| row.try_into())?
             .collect::<Result<_, _>>()?;
         let mut truncated = named.len() > MAX_RUNS;
-        let mut room = MAX_RANGES;
+        let mut remaining = MAX_RANGES;
         let mut runs = Vec::new();
         for (id, run) in named.into_iter().take(MAX_RUNS) {
             let mut sequences: Vec<(u64, u64)> = connection
                 .prepare_cached(tables::TAKEN)?
-                .query_map(params![id, room + 1], |row| row.try_into())?
+                .query_map(params![id, remaining + 1], |row| row.try_into())?
                 .collect::<Result<_, _>>()?;
-            truncated |= sequences.len() > room;
-            sequences.truncate(room);
-            room -= sequences.len();
+            truncated |= sequences.len() > remaining;
+            sequences.truncate(remaining);
+            remaining -= sequences.len();
             let samples = sequences.iter().map(|(first, last)| last.saturating_sub(*first) + 1);
             runs.push(Run { run, samples: samples.sum(), sequences });
         }

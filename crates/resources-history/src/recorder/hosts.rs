@@ -32,7 +32,7 @@ impl Hosts {
         (most, present_ms): (usize, u64),
     ) -> rusqlite::Result<Option<(&mut Host, &mut usize)>> {
         if !self.by_name.contains_key(name) {
-            if !self.has_room(most, present_ms) {
+            if !self.has_capacity(most, present_ms) {
                 return Ok(None);
             }
             let (id, removed_ms) = (host_id(connection, name)?, removed_ms(connection, name)?);
@@ -44,7 +44,7 @@ impl Hosts {
         Ok(Some((host, &mut self.range_count)))
     }
 
-    fn has_room(&mut self, most: usize, present_ms: u64) -> bool {
+    fn has_capacity(&mut self, most: usize, present_ms: u64) -> bool {
         if self.by_name.len() - self.leaving >= most && present_ms >= self.next_gone_ms {
             let is_gone = |host: &Host| host.gone_ms <= present_ms;
             self.retain(|_, host| host.in_batch || !is_gone(host));

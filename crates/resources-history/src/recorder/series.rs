@@ -85,7 +85,7 @@ impl SeriesOfHost {
         buffer.values.clear();
         let (mut added, mut skipped) = (Ok(()), None);
         each_value(analysis, lists, &mut buffer.name, |value| {
-            if !value.has_room {
+            if !value.fits {
                 skipped.get_or_insert_with(|| (value.name.to_owned(), 0)).1 += 1;
             } else if added.is_ok() && value.value.is_finite() {
                 added = self.add(connection, value, now_ms).map(|id| {

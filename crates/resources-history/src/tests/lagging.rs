@@ -16,7 +16,7 @@ use crate::writer::Writer;
 use crate::{HistoryState, Progress, intake};
 
 #[test]
-fn a_batch_without_room_can_be_written_later() {
+fn a_batch_that_does_not_fit_can_be_written_later() {
     let dir = TestDirectory::new();
     let mut recorder = dir.recorder();
     recorder.receive_sample(&Sample::of("a", 0, now_ms()), 0);
@@ -50,7 +50,7 @@ fn set_full(recorder: &Recorder, full: bool) {
 }
 
 #[tokio::test]
-async fn history_without_room_lags_with_a_reason_and_then_catches_up() {
+async fn history_on_a_full_disk_lags_with_a_reason_and_then_catches_up() {
     let dir = TestDirectory::new();
     let bus = Bus::open(BusConfig::in_memory("test"));
     let stop = CancellationToken::new();

@@ -65,7 +65,7 @@ fn history_is_the_same_at_each_step_of_a_migration_that_is_killed_after_each() {
 }
 
 #[test]
-fn a_step_without_room_loses_nothing_and_is_repeated() {
+fn a_step_on_a_full_disk_loses_nothing_and_is_repeated() {
     let dir = released(now_ms());
     let mut recorder = dir.recorder();
     let connection = dir.connect();
@@ -110,7 +110,7 @@ fn samples_and_removals_are_handled_during_a_migration() {
 fn a_chart_from_before_the_upgrade_reads_a_tier_that_has_it() {
     let now = now_ms();
     let dir = released(now - HOUR_MS);
-    let retention = dir.recorder().cuts().limit(LIMITS.retention, now);
+    let retention = dir.recorder().cutoffs().shorten(LIMITS.retention, now);
     let tier = |ago_ms| {
         let range = Range { from_ms: now - ago_ms, to_ms: now - ago_ms + 60_000 };
         Plan::new(range, 1_000, &retention, Samples::default(), now).tier

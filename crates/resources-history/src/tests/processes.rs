@@ -64,7 +64,7 @@ fn a_full_database_also_loses_its_old_lists() {
     recorder.run_until(later);
     let sample = Sample::of("a", 1, later);
     recorder.receive(&sample.topic(), &sample.body(), Some(1), later).unwrap();
-    recorder.make_room(later).unwrap();
+    recorder.free_space(later).unwrap();
     assert!(busiest(&dir.connect(), "a").is_empty());
 }
 

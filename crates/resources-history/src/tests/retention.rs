@@ -106,7 +106,7 @@ fn a_sample_skipped_by_a_slow_clock_counts_when_it_arrives_again() {
 }
 
 #[test]
-fn making_room_keeps_the_open_batch_and_its_host() {
+fn freeing_space_keeps_the_open_batch_and_its_host() {
     let dir = TestDirectory::new();
     let mut recorder = dir.recorder();
     let now = now_ms();
@@ -115,7 +115,7 @@ fn making_room_keeps_the_open_batch_and_its_host() {
     recorder.run_until(later);
     let sample = Sample::of("a", 100, later);
     recorder.receive(&sample.topic(), &sample.body(), Some(100), later).unwrap();
-    recorder.make_room(later).unwrap();
+    recorder.free_space(later).unwrap();
     let connection = dir.connect();
     assert_eq!(counted(&connection, "a"), [0; 4]);
     recorder.commit(later).unwrap();

@@ -191,7 +191,7 @@ fn a_series_named_twice_in_a_sample_counts_once() {
 }
 
 #[test]
-fn a_host_above_the_limit_is_named_and_gets_the_room_of_one_that_is_gone() {
+fn a_host_above_the_limit_is_named_and_replaces_one_that_is_gone() {
     let dir = TestDirectory::new();
     let mut recorder = Recorder::open(&dir.location(), Limits { max_hosts: 1, ..LIMITS }).unwrap();
     let begin_ms = now_ms() - HOUR_MS;
@@ -210,7 +210,7 @@ fn a_host_above_the_limit_is_named_and_gets_the_room_of_one_that_is_gone() {
 }
 
 #[test]
-fn hosts_that_are_gone_take_no_room_after_a_restart() {
+fn hosts_that_are_gone_do_not_count_after_a_restart() {
     let dir = TestDirectory::new();
     for host in ["a", "b"] {
         let limits = Limits { max_hosts: 1, ..LIMITS };

@@ -79,7 +79,7 @@ fn a_flapping_check_and_host_keep_their_newest_spans() {
         recorder.receive_sample(&listing(ago, now - ago * 6_000, state), 0);
     }
     recorder.commit(now).unwrap();
-    recorder.make_room(now).unwrap();
+    recorder.free_space(now).unwrap();
     for table in ["host_span", "check_span"] {
         let sql = format!("SELECT count(*), min(from_ms) FROM {table}");
         let found = dir.connect().query_row(&sql, [], |row| <(usize, u64)>::try_from(row));

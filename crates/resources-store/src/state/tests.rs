@@ -24,7 +24,7 @@ fn numbers(connection: &Connection, table: &str) -> Vec<i64> {
 }
 
 #[test]
-fn a_state_without_room_goes_on_in_memory_and_returns_to_its_file() {
+fn a_state_on_a_full_disk_falls_back_to_memory_and_returns_to_its_file() {
     let dir = tempfile::tempdir().unwrap();
     let path = dir.path().join("state.sqlite");
     let mut state = open(&path);

@@ -75,7 +75,7 @@ impl Silences {
     }
 
     /// How many more silences can be added. Ended ones do not count, as they are evicted.
-    pub(super) fn room(&self) -> usize {
+    pub(super) fn remaining_capacity(&self) -> usize {
         MAX_SILENCES.saturating_sub(self.open().count())
     }
 

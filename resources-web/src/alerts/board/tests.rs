@@ -492,7 +492,7 @@ proptest! {
 }
 
 #[test]
-fn silences_that_have_ended_make_room_for_new_ones() {
+fn silences_that_have_ended_are_evicted_for_new_ones() {
     let mut board = Board::default();
     for number in 0..board.room_for_silences() {
         let on = format!("web-{number}");

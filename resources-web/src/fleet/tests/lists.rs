@@ -1,7 +1,7 @@
 use resources_core::contract::{ItemState, List};
 
 use super::*;
-use crate::defaults::{LIST_BYTES_OF_FLEET, LIST_BYTES_WITHOUT_ROOM, UNKNOWN_LIST_KEPT_MS};
+use crate::defaults::{LIST_BYTES_OF_FLEET, MIN_LIST_BYTES, UNKNOWN_LIST_KEPT_MS};
 use crate::protocol::{ItemCounts, UnknownReason};
 
 /// A list that comes every ten seconds; each item is written `name=state`.
@@ -208,7 +208,7 @@ fn a_kind_beyond_the_limit_is_named_until_another_one_ends() {
 }
 
 #[test]
-fn a_list_without_room_is_shortened_to_its_worst_items() {
+fn a_list_above_the_memory_limit_is_shortened_to_its_worst_items() {
     let items: Vec<String> = (0..255).map(|at| format!("{at}=ok")).collect();
     let long = list("job", &format!("{} last=failed", items.join(" ")));
     let mut fleet = Fleet::new(9);
@@ -217,7 +217,7 @@ fn a_list_without_room_is_shortened_to_its_worst_items() {
     fleet.lists.bytes += LIST_BYTES_OF_FLEET;
     fleet.receive_list(2_000, long);
     let held = fleet.current("a").unwrap().lists.remove(0);
-    assert!(held.bytes <= LIST_BYTES_WITHOUT_ROOM);
+    assert!(held.bytes <= MIN_LIST_BYTES);
     assert_eq!(held.list.items.len() + held.list.omitted as usize, 256);
     assert_eq!(held.list.items[0].state, Some(ItemState::Failed));
     fleet.remove(&name("a"), 3_000);

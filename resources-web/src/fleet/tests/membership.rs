@@ -6,13 +6,13 @@ use super::*;
 fn a_full_fleet_takes_no_new_host_and_updates_the_others() {
     let mut fleet = Fleet::new(1);
     fleet.receive(analysis("a", 1, 0.0), 0);
-    assert_eq!(fleet.receive(analysis("b", 1, 0.0), 0), Applied::NoRoom);
+    assert_eq!(fleet.receive(analysis("b", 1, 0.0), 0), Applied::FleetFull);
     assert_eq!(fleet.receive(analysis("a", 2, 0.0), 0), Applied::Newest);
     assert_eq!(fleet.len(), 1);
 }
 
 #[test]
-fn hosts_unseen_for_long_are_forgotten_and_make_room() {
+fn hosts_unseen_for_long_are_forgotten_and_free_their_slots() {
     let mut fleet = Fleet::new(2);
     fleet.receive(analysis("a", 1, 0.0), 1_000);
     fleet.receive(analysis("b", 1, 0.0), 2_000);

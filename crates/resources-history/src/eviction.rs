@@ -25,44 +25,44 @@ const FLOOR: Retention = Retention([
 
 /// Why space is needed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Need {
+pub(super) enum EvictionReason {
     /// The disk is nearly full. The hourly tier and the samples that alerts keep are spared.
-    Scarce,
+    DiskLow,
     /// History exceeds `--history-max-size`.
-    Limit,
+    SizeLimit,
     /// The disk is full, so history cannot be written. Freed pages stay in the file, where no other
     /// program can take them.
-    Full,
+    DiskFull,
 }
 
 /// The times, in seconds, at which tiers begin later than their retention implies; 0 where they do
 /// not.
 #[derive(Debug, Default, Clone, Copy, PartialEq, Eq)]
-pub(super) struct Cuts {
+pub(super) struct Cutoffs {
     /// The data before these times was evicted, in the order of [`Partition::ALL`].
     before_s: [u64; 5],
     /// Before this time the file had an older format, which stored no raw samples.
     raw_since_s: u64,
 }
 
-impl Cuts {
+impl Cutoffs {
     fn read(connection: &Connection) -> rusqlite::Result<Self> {
         let raw_since = "SELECT coalesce(max(since_s), 0) FROM raw_since";
         let raw_since_s = connection.query_row(raw_since, [], |row| row.get(0))?;
-        let mut cuts = Self { raw_since_s, ..Self::default() };
+        let mut cutoffs = Self { raw_since_s, ..Self::default() };
         let mut before = connection
             .prepare("SELECT coalesce(max(before_s), 0) FROM deleted WHERE width_s = ?1")?;
-        for (shelf, before_s) in Shelf::ALL.into_iter().zip(&mut cuts.before_s) {
+        for (shelf, before_s) in Shelf::ALL.into_iter().zip(&mut cutoffs.before_s) {
             *before_s = before.query_row([shelf.key()], |row| row.get(0))?;
         }
-        Ok(cuts)
+        Ok(cutoffs)
     }
 
     /// The effective retention: `configured`, shortened to the cutoffs.
-    pub(super) fn limit(self, configured: Retention, now_ms: u64) -> Retention {
+    pub(super) fn shorten(self, configured: Retention, now_ms: u64) -> Retention {
         let mut limited = configured;
-        let cuts = Shelf::ALL.into_iter().zip(self.before_s);
-        for (shelf, before_s) in cuts.chain([(Shelf::Of(Tier::Raw), self.raw_since_s)]) {
+        let cutoffs = Shelf::ALL.into_iter().zip(self.before_s);
+        for (shelf, before_s) in cutoffs.chain([(Shelf::Of(Tier::Raw), self.raw_since_s)]) {
             if let Shelf::Of(tier) = shelf
                 && before_s > 0
             {
@@ -76,11 +76,11 @@ impl Cuts {
     /// Describes the evicted data that the `configured` retention would still have; `None` if there
     /// is none.
     pub(super) fn describe(self, configured: Retention, now_ms: u64) -> Option<String> {
-        let cut = Shelf::ALL.into_iter().zip(self.before_s).filter(|(shelf, before_s)| {
+        let eviction = Shelf::ALL.into_iter().zip(self.before_s).filter(|(shelf, before_s)| {
             let tier = if let Shelf::Of(tier) = shelf { *tier } else { Tier::Hour };
             *before_s > configured.oldest_s(tier, now_ms)
         });
-        let parts: Vec<_> = cut.map(|(shelf, before_s)| words(shelf, before_s)).collect();
+        let parts: Vec<_> = eviction.map(|(shelf, before_s)| words(shelf, before_s)).collect();
         (!parts.is_empty()).then(|| parts.join(", "))
     }
 }
@@ -92,14 +92,14 @@ fn words(shelf: Shelf, before_s: u64) -> String {
 
 /// Evicts history in small steps.
 #[derive(Debug)]
-pub(super) struct Room {
-    pub(super) cuts: Cuts,
-    cut: Option<Cut>,
+pub(super) struct Evictor {
+    pub(super) cutoffs: Cutoffs,
+    eviction: Option<Eviction>,
 }
 
 /// The eviction of the oldest span of one partition.
 #[derive(Debug, Clone, Copy)]
-struct Cut {
+struct Eviction {
     /// The index in [`Partition::ALL`].
     shelf: usize,
     before_s: u64,
@@ -108,44 +108,44 @@ struct Cut {
     processes: Option<i64>,
 }
 
-impl Room {
+impl Evictor {
     pub(super) fn open(connection: &Connection) -> rusqlite::Result<Self> {
-        Ok(Self { cuts: Cuts::read(connection)?, cut: None })
+        Ok(Self { cutoffs: Cutoffs::read(connection)?, eviction: None })
     }
 
     /// Whether an eviction is half done, so that some series lack blocks that others of the same
     /// tier still have.
-    pub(super) const fn is_cutting(&self) -> bool {
-        self.cut.is_some()
+    pub(super) const fn is_evicting(&self) -> bool {
+        self.eviction.is_some()
     }
 
     /// Evicts a few blocks. Returns whether there were any above the floor.
     pub(super) fn step(
         &mut self,
         connection: &mut Connection,
-        need: Need,
+        reason: EvictionReason,
         now_ms: u64,
         on_damage: OnDamage<'_>,
     ) -> rusqlite::Result<bool> {
-        if self.cut.is_none() {
-            self.cut = next_cut(connection, need, now_ms)?;
+        if self.eviction.is_none() {
+            self.eviction = next_eviction(connection, reason, now_ms)?;
         }
-        let Some(mut cut) = self.cut else { return Ok(false) };
-        let shelf = Shelf::ALL[cut.shelf];
+        let Some(mut eviction) = self.eviction else { return Ok(false) };
+        let shelf = Shelf::ALL[eviction.shelf];
         // Late samples may have created blocks in a span that was already evicted, so the cutoff
         // must not move back.
-        let before_s = cut.before_s.max(self.cuts.before_s[cut.shelf]);
+        let before_s = eviction.before_s.max(self.cutoffs.before_s[eviction.shelf]);
         let transaction = begin_write(connection)?;
         transaction.execute("REPLACE INTO deleted VALUES (?1, ?2)", (shelf.key(), before_s))?;
-        let has_more = retention::blocks(&transaction, shelf, cut.before_s, on_damage)?;
-        if let Some(after) = cut.processes {
-            cut.processes = retention::processes(&transaction, after, cut.before_s)?;
+        let has_more = retention::blocks(&transaction, shelf, eviction.before_s, on_damage)?;
+        if let Some(after) = eviction.processes {
+            eviction.processes = retention::processes(&transaction, after, eviction.before_s)?;
         }
         transaction.commit()?;
-        self.cut = (has_more || cut.processes.is_some()).then_some(cut);
-        if std::mem::replace(&mut self.cuts.before_s[cut.shelf], before_s) != before_s {
+        self.eviction = (has_more || eviction.processes.is_some()).then_some(eviction);
+        if std::mem::replace(&mut self.cutoffs.before_s[eviction.shelf], before_s) != before_s {
             let what = words(shelf, before_s);
-            if need == Need::Limit {
+            if reason == EvictionReason::SizeLimit {
                 tracing::info!("history has reached --history-max-size: deleting the {what}");
             } else {
                 tracing::warn!("the disk is nearly full: deleting the {what} from history");
@@ -156,16 +156,20 @@ impl Room {
 }
 
 /// The oldest span of the first partition that has data above its floor.
-fn next_cut(connection: &Connection, need: Need, now_ms: u64) -> rusqlite::Result<Option<Cut>> {
+fn next_eviction(
+    connection: &Connection,
+    reason: EvictionReason,
+    now_ms: u64,
+) -> rusqlite::Result<Option<Eviction>> {
     for (index, shelf) in Shelf::ALL.into_iter().enumerate() {
-        if need == Need::Scarce && shelf == Shelf::AlertMinutes {
+        if reason == EvictionReason::DiskLow && shelf == Shelf::AlertMinutes {
             break;
         }
         let Some(oldest_s) = shelf.next_start_s(connection, 0)? else { continue };
         let before_s = oldest_s + shelf.tier().span_s();
         if before_s <= FLOOR.oldest_s(shelf.tier(), now_ms) {
             let processes = (shelf == Shelf::Of(Tier::Minute)).then_some(i64::MIN);
-            return Ok(Some(Cut { shelf: index, before_s, processes }));
+            return Ok(Some(Eviction { shelf: index, before_s, processes }));
         }
     }
     Ok(None)

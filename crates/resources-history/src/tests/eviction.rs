@@ -1,7 +1,7 @@
 //! Tests eviction on a full disk and above the size limit.
 
 use super::*;
-use crate::room::Need;
+use crate::eviction::EvictionReason;
 use crate::size::{growth_bytes_per_day, used_bytes};
 
 /// Packs a sample of every hour of the last two days, and of each noon of 200 days before.
@@ -15,26 +15,26 @@ fn fill(recorder: &mut Recorder, now_ms: u64) {
 }
 
 #[test]
-fn room_is_made_from_the_finest_and_oldest_blocks_down_to_a_floor() {
+fn eviction_takes_the_finest_and_oldest_blocks_down_to_a_floor() {
     let dir = TestDirectory::new();
     let mut recorder = dir.recorder();
     let now = this_hour_ms();
     fill(&mut recorder, now);
     let connection = dir.connect();
     let [raw, ten_seconds, minutes, hours] = counted(&connection, "a");
-    assert!(recorder.shrink(Need::Scarce, now).unwrap());
+    assert!(recorder.shrink(EvictionReason::DiskLow, now).unwrap());
     assert_eq!(counted(&connection, "a"), [raw - 1, ten_seconds, minutes, hours]);
-    while recorder.shrink(Need::Scarce, now).unwrap() {}
+    while recorder.shrink(EvictionReason::DiskLow, now).unwrap() {}
     let left = counted(&connection, "a");
     assert!(matches!(left, [2, 2..=4, 25..=36, 246]), "{left:?}");
-    while recorder.shrink(Need::Full, now).unwrap() {}
+    while recorder.shrink(EvictionReason::DiskFull, now).unwrap() {}
     let left = counted(&connection, "a")[3];
     assert!((48 + 89..48 + 96).contains(&left), "about 90 days stay: {left}");
 
     drop(recorder);
-    let cuts = dir.recorder().cuts();
-    assert!(cuts.describe(LIMITS.retention, now).unwrap().contains("hourly values before 2"));
-    let minutes = cuts.limit(LIMITS.retention, now).of(Tier::Minute);
+    let cutoffs = dir.recorder().cutoffs();
+    assert!(cutoffs.describe(LIMITS.retention, now).unwrap().contains("hourly values before 2"));
+    let minutes = cutoffs.shorten(LIMITS.retention, now).of(Tier::Minute);
     assert!(minutes.as_secs() < 3 * 24 * 3_600, "charts read hours");
 }
 
@@ -55,7 +55,7 @@ fn history_above_its_limit_loses_only_as_much_as_it_has_to() {
     let limits = Limits { max_bytes: Some(most), ..LIMITS };
     let mut recorder = Recorder::open(&dir.location(), limits).unwrap();
     while recorder.is_too_large() {
-        assert!(recorder.shrink(Need::Limit, now).unwrap());
+        assert!(recorder.shrink(EvictionReason::SizeLimit, now).unwrap());
     }
     assert_eq!(counted(&connection, "a"), [before[0] - 30, before[1], before[2], before[3]]);
     let file_bytes = read::Overview::read(&connection).unwrap().database_bytes;
@@ -72,7 +72,7 @@ fn hours_that_are_over_are_packed_before_anything_is_deleted() {
     recorder.commit(now).unwrap();
     let connection = dir.connect();
     let before = counted(&connection, "a");
-    assert!(recorder.shrink(Need::Limit, now).unwrap());
+    assert!(recorder.shrink(EvictionReason::SizeLimit, now).unwrap());
     assert_eq!(
         (counted(&connection, "a"), number(&connection, "SELECT count(*) FROM fresh")),
         (before, 0)
