@@ -12,7 +12,7 @@ use rusqlite::{Connection, OptionalExtension as _};
 
 use super::database::host_id;
 use super::encoding::OnDamage;
-use super::packed::Shelf;
+use super::partition::Partition;
 use super::tier::{HOUR_S, Tier};
 use crate::defaults::{ALERT_MINUTES_MS, ALERTS_WITH_MINUTES_PER_DAY};
 
@@ -92,9 +92,10 @@ pub fn are_kept(
         return Ok(false);
     }
     // The samples are missing if the alert is older than this file format, or if they were evicted.
-    let first = (Shelf::AlertMinutes.start_s(range_ms.start), host_id);
-    let has = |shelf: Shelf| shelf.next(connection, first).map(|next| next == Some(first));
-    Ok(has(Shelf::AlertMinutes)? || has(Shelf::Of(Tier::Raw))?)
+    let first = (Partition::AlertMinutes.start_s(range_ms.start), host_id);
+    let has =
+        |partition: Partition| partition.next(connection, first).map(|next| next == Some(first));
+    Ok(has(Partition::AlertMinutes)? || has(Partition::Tier(Tier::Raw))?)
 }
 
 /// Deletes up to `limit` raw blocks of one hour and host, after moving the samples that alerts keep
@@ -107,7 +108,7 @@ pub(super) fn expire(
 ) -> rusqlite::Result<usize> {
     let windows = windows(connection, host_id, &hour_ms(start_s))?;
     let mut name_of = connection.prepare_cached("SELECT name FROM resource WHERE id = ?1")?;
-    let raw = Shelf::Of(Tier::Raw);
+    let raw = Partition::Tier(Tier::Raw);
     raw.delete(connection, at, most, |resource_id| {
         let name: Option<String> = name_of.query_row([resource_id], |row| row.get(0)).optional()?;
         let keeps = |window: &&Window| name.as_ref().is_some_and(|name| window.keeps(name));
@@ -117,7 +118,7 @@ pub(super) fn expire(
         }
         let mut buckets = raw.get(connection, start_s, (host_id, resource_id), on_damage)?;
         buckets.retain(|(time_ms, _)| kept.iter().any(|kept| kept.contains(time_ms)));
-        Shelf::AlertMinutes.merge(connection, (host_id, resource_id), &buckets, on_damage)
+        Partition::AlertMinutes.merge(connection, (host_id, resource_id), &buckets, on_damage)
     })
 }
 

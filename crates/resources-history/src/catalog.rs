@@ -2,7 +2,7 @@
 
 use rusqlite::{Connection, OptionalExtension as _};
 
-use super::packed::SeriesId;
+use super::partition::SeriesId;
 
 /// The first resource id of a host (1) after another id (2).
 pub(super) const NEXT: &str = "SELECT resource_id FROM host_series \

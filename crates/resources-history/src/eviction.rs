@@ -11,7 +11,7 @@ use resources_store::begin_write;
 use rusqlite::Connection;
 
 use super::encoding::OnDamage;
-use super::packed::Shelf;
+use super::partition::Partition;
 use super::retention;
 use super::tier::{Retention, Tier};
 
@@ -52,8 +52,8 @@ impl Cutoffs {
         let mut cutoffs = Self { raw_since_s, ..Self::default() };
         let mut before = connection
             .prepare("SELECT coalesce(max(before_s), 0) FROM deleted WHERE width_s = ?1")?;
-        for (shelf, before_s) in Shelf::ALL.into_iter().zip(&mut cutoffs.before_s) {
-            *before_s = before.query_row([shelf.key()], |row| row.get(0))?;
+        for (partition, before_s) in Partition::ALL.into_iter().zip(&mut cutoffs.before_s) {
+            *before_s = before.query_row([partition.key()], |row| row.get(0))?;
         }
         Ok(cutoffs)
     }
@@ -61,9 +61,10 @@ impl Cutoffs {
     /// The effective retention: `configured`, shortened to the cutoffs.
     pub(super) fn shorten(self, configured: Retention, now_ms: u64) -> Retention {
         let mut limited = configured;
-        let cutoffs = Shelf::ALL.into_iter().zip(self.before_s);
-        for (shelf, before_s) in cutoffs.chain([(Shelf::Of(Tier::Raw), self.raw_since_s)]) {
-            if let Shelf::Of(tier) = shelf
+        let cutoffs = Partition::ALL.into_iter().zip(self.before_s);
+        for (partition, before_s) in cutoffs.chain([(Partition::Tier(Tier::Raw), self.raw_since_s)])
+        {
+            if let Partition::Tier(tier) = partition
                 && before_s > 0
             {
                 let since = Duration::from_secs((now_ms / 1_000).saturating_sub(before_s));
@@ -76,18 +77,20 @@ impl Cutoffs {
     /// Describes the evicted data that the `configured` retention would still have; `None` if there
     /// is none.
     pub(super) fn describe(self, configured: Retention, now_ms: u64) -> Option<String> {
-        let eviction = Shelf::ALL.into_iter().zip(self.before_s).filter(|(shelf, before_s)| {
-            let tier = if let Shelf::Of(tier) = shelf { *tier } else { Tier::Hour };
-            *before_s > configured.oldest_s(tier, now_ms)
-        });
-        let parts: Vec<_> = eviction.map(|(shelf, before_s)| words(shelf, before_s)).collect();
+        let eviction =
+            Partition::ALL.into_iter().zip(self.before_s).filter(|(partition, before_s)| {
+                let tier = if let Partition::Tier(tier) = partition { *tier } else { Tier::Hour };
+                *before_s > configured.oldest_s(tier, now_ms)
+            });
+        let parts: Vec<_> =
+            eviction.map(|(partition, before_s)| words(partition, before_s)).collect();
         (!parts.is_empty()).then(|| parts.join(", "))
     }
 }
 
-fn words(shelf: Shelf, before_s: u64) -> String {
+fn words(partition: Partition, before_s: u64) -> String {
     let time = SystemTime::UNIX_EPOCH + Duration::from_secs(before_s);
-    format!("{} before {}", shelf.words(), format_rfc3339_seconds(time))
+    format!("{} before {}", partition.words(), format_rfc3339_seconds(time))
 }
 
 /// Evicts history in small steps.
@@ -101,7 +104,7 @@ pub(super) struct Evictor {
 #[derive(Debug, Clone, Copy)]
 struct Eviction {
     /// The index in [`Partition::ALL`].
-    shelf: usize,
+    partition: usize,
     before_s: u64,
     /// Lists of processes are evicted with the minute tier. This is the id of the last host that is
     /// done.
@@ -131,20 +134,20 @@ impl Evictor {
             self.eviction = next_eviction(connection, reason, now_ms)?;
         }
         let Some(mut eviction) = self.eviction else { return Ok(false) };
-        let shelf = Shelf::ALL[eviction.shelf];
+        let partition = Partition::ALL[eviction.partition];
         // Late samples may have created blocks in a span that was already evicted, so the cutoff
         // must not move back.
-        let before_s = eviction.before_s.max(self.cutoffs.before_s[eviction.shelf]);
+        let before_s = eviction.before_s.max(self.cutoffs.before_s[eviction.partition]);
         let transaction = begin_write(connection)?;
-        transaction.execute("REPLACE INTO deleted VALUES (?1, ?2)", (shelf.key(), before_s))?;
-        let has_more = retention::blocks(&transaction, shelf, eviction.before_s, on_damage)?;
+        transaction.execute("REPLACE INTO deleted VALUES (?1, ?2)", (partition.key(), before_s))?;
+        let has_more = retention::blocks(&transaction, partition, eviction.before_s, on_damage)?;
         if let Some(after) = eviction.processes {
             eviction.processes = retention::processes(&transaction, after, eviction.before_s)?;
         }
         transaction.commit()?;
         self.eviction = (has_more || eviction.processes.is_some()).then_some(eviction);
-        if std::mem::replace(&mut self.cutoffs.before_s[eviction.shelf], before_s) != before_s {
-            let what = words(shelf, before_s);
+        if std::mem::replace(&mut self.cutoffs.before_s[eviction.partition], before_s) != before_s {
+            let what = words(partition, before_s);
             if reason == EvictionReason::SizeLimit {
                 tracing::info!("history has reached --history-max-size: deleting the {what}");
             } else {
@@ -161,15 +164,15 @@ fn next_eviction(
     reason: EvictionReason,
     now_ms: u64,
 ) -> rusqlite::Result<Option<Eviction>> {
-    for (index, shelf) in Shelf::ALL.into_iter().enumerate() {
-        if reason == EvictionReason::DiskLow && shelf == Shelf::AlertMinutes {
+    for (index, partition) in Partition::ALL.into_iter().enumerate() {
+        if reason == EvictionReason::DiskLow && partition == Partition::AlertMinutes {
             break;
         }
-        let Some(oldest_s) = shelf.next_start_s(connection, 0)? else { continue };
-        let before_s = oldest_s + shelf.tier().span_s();
-        if before_s <= FLOOR.oldest_s(shelf.tier(), now_ms) {
-            let processes = (shelf == Shelf::Of(Tier::Minute)).then_some(i64::MIN);
-            return Ok(Some(Eviction { shelf: index, before_s, processes }));
+        let Some(oldest_s) = partition.next_start_s(connection, 0)? else { continue };
+        let before_s = oldest_s + partition.tier().span_s();
+        if before_s <= FLOOR.oldest_s(partition.tier(), now_ms) {
+            let processes = (partition == Partition::Tier(Tier::Minute)).then_some(i64::MIN);
+            return Ok(Some(Eviction { partition: index, before_s, processes }));
         }
     }
     Ok(None)

@@ -11,7 +11,7 @@ use rusqlite::{Connection, OptionalExtension as _};
 use super::decimal::Decimal;
 use super::encoding::{OnDamage, unless_damaged};
 use super::fresh;
-use super::packed::Shelf;
+use super::partition::Partition;
 use super::rollup::{Rollup, roll_up};
 use super::tier::{HOUR_S, Tier};
 
@@ -137,7 +137,12 @@ fn pack(
         buckets.extend(values.into_iter().map(|(time_ms, value)| (time_ms, Rollup::of(value))));
         for tier in Tier::ALL {
             roll_up(&mut buckets, tier);
-            Shelf::Of(tier).merge(&transaction, (host_id, resource_id), &buckets, on_damage)?;
+            Partition::Tier(tier).merge(
+                &transaction,
+                (host_id, resource_id),
+                &buckets,
+                on_damage,
+            )?;
         }
     }
     transaction.commit()?;

@@ -10,7 +10,7 @@ use rusqlite::{Connection, OptionalExtension as _, Transaction};
 
 use super::database::TABLES_OF_HOST;
 use super::encoding::OnDamage;
-use super::packed::{SeriesId, Shelf};
+use super::partition::{Partition, SeriesId};
 use super::size::return_spare_pages;
 use super::tier::{Retention, Tier};
 use super::{alert_minutes, rows, spans};
@@ -101,7 +101,8 @@ impl Sweep {
             Stage::Blocks(index) => match Tier::ALL.get(index) {
                 Some(tier) => {
                     let before_s = retention.oldest_s(*tier, now_ms);
-                    let has_more = blocks(&transaction, Shelf::Of(*tier), before_s, on_damage)?;
+                    let has_more =
+                        blocks(&transaction, Partition::Tier(*tier), before_s, on_damage)?;
                     Stage::Blocks(if has_more { index } else { index + 1 })
                 }
                 None => Stage::Processes(i64::MIN),
@@ -175,18 +176,20 @@ pub(super) fn delete_old_values(
 /// Deletes a few of the blocks that end before `before_s`. Returns whether there may be more.
 pub(super) fn blocks(
     transaction: &Transaction<'_>,
-    shelf: Shelf,
+    partition: Partition,
     before_s: u64,
     on_damage: OnDamage<'_>,
 ) -> rusqlite::Result<bool> {
     let mut left = MAX_ROWS;
     while left > 0 {
-        let oldest = shelf.next(transaction, (0, i64::MIN))?;
-        let is_old = |(start_s, _): &(u64, i64)| start_s + shelf.tier().span_s() <= before_s;
+        let oldest = partition.next(transaction, (0, i64::MIN))?;
+        let is_old = |(start_s, _): &(u64, i64)| start_s + partition.tier().span_s() <= before_s;
         let Some(oldest) = oldest.filter(is_old) else { return Ok(false) };
-        let count = match shelf {
-            Shelf::Of(Tier::Raw) => alert_minutes::expire(transaction, oldest, left, on_damage)?,
-            _ => shelf.delete(transaction, oldest, left, |_| Ok(()))?,
+        let count = match partition {
+            Partition::Tier(Tier::Raw) => {
+                alert_minutes::expire(transaction, oldest, left, on_damage)?
+            }
+            _ => partition.delete(transaction, oldest, left, |_| Ok(()))?,
         };
         left -= count.max(1);
     }
@@ -213,11 +216,11 @@ fn minutes_without_alert(
 ) -> rusqlite::Result<Stage> {
     let mut left = MAX_ROWS;
     for _ in 0..MAX_LOOKS {
-        let Some(found) = Shelf::AlertMinutes.next(transaction, from)? else {
+        let Some(found) = Partition::AlertMinutes.next(transaction, from)? else {
             return Ok(Stage::Runs(i64::MIN));
         };
         if !alert_minutes::has_alert(transaction, found)? {
-            left -= Shelf::AlertMinutes.delete(transaction, found, left, |_| Ok(()))?;
+            left -= Partition::AlertMinutes.delete(transaction, found, left, |_| Ok(()))?;
         }
         if left == 0 {
             break;
@@ -267,8 +270,8 @@ fn series(
     'series: for (host_id, resource_id, hour_s) in old {
         let series = (host_id, resource_id);
         next = Stage::Series(series);
-        for shelf in Shelf::ALL {
-            if shelf.has(transaction, series, hour_s)? {
+        for partition in Partition::ALL {
+            if partition.has(transaction, series, hour_s)? {
                 continue 'series;
             }
         }

@@ -13,7 +13,7 @@ use rusqlite::{Connection, OptionalExtension as _, Row};
 use super::catalog;
 use super::decimal::Decimal;
 use super::encoding::{OnDamage, unless_damaged};
-use super::packed::{SeriesId, Shelf};
+use super::partition::{Partition, SeriesId};
 use super::rollup::{Bucket, Rollup, roll_up};
 use super::tier::{Tier, hour_s};
 
@@ -201,7 +201,7 @@ fn move_rows(
         roll_up(&mut buckets, tier);
         let newest_ms = buckets.last().map_or(0, |(time_ms, _)| *time_ms);
         catalog::note(&transaction, (host_id, resource_id), hour_s(newest_ms))?;
-        Shelf::Of(tier).merge(&transaction, (host_id, resource_id), &buckets, on_damage)?;
+        Partition::Tier(tier).merge(&transaction, (host_id, resource_id), &buckets, on_damage)?;
     }
     transaction.commit()?;
     Ok(true)

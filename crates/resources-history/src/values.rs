@@ -7,7 +7,7 @@ use rusqlite::{Connection, Transaction};
 
 use super::database::host_id;
 use super::encoding::{OnDamage, unless_damaged};
-use super::packed::{SeriesId, Shelf};
+use super::partition::{Partition, SeriesId};
 use super::rollup::{Bucket, Rollup, Steps, roll_up};
 use super::tier::{Tier, hour_s};
 use super::unwritten::{Hours, Unwritten, last_written};
@@ -156,9 +156,9 @@ impl Values<'_> {
     ) -> rusqlite::Result<()> {
         let Some(host_id) = self.host_id else { return Ok(()) };
         let series = (host_id, resource_id);
-        for shelf in Shelf::ALL.into_iter().filter(|shelf| shelf.tier() == tier) {
+        for partition in Partition::ALL.into_iter().filter(|partition| partition.tier() == tier) {
             let mut count = 0;
-            shelf.read(&self.transaction, series, steps, self.on_damage, |bucket| {
+            partition.read(&self.transaction, series, steps, self.on_damage, |bucket| {
                 each(bucket);
                 count += 1;
                 if count < most { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }

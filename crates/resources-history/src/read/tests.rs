@@ -2,7 +2,7 @@ use rusqlite::{Connection, params};
 
 use super::*;
 use crate::values::View;
-use crate::{Tier, catalog, fresh, packed, rows};
+use crate::{Tier, catalog, fresh, partition, rows};
 
 const MINUTE_S: u64 = 60;
 
@@ -196,8 +196,8 @@ fn an_overview_has_the_hosts_and_the_position_in_the_stream() {
 fn no_statement_reads_a_table_from_end_to_end() {
     let connection = database();
     let all = [
-        packed::NEXT_START,
-        packed::BLOCK,
+        partition::NEXT_START,
+        partition::BLOCK,
         fresh::ROWS,
         catalog::NEXT,
         tables::NEXT_HOST,

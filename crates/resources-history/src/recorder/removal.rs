@@ -10,7 +10,7 @@ use super::MAX_AHEAD_MS;
 use super::host::read_counted;
 use crate::database::{TABLES_OF_HOST, host_id, write_position};
 use crate::encoding::OnDamage;
-use crate::packed::Shelf;
+use crate::partition::Partition;
 use crate::rows::migrate_host;
 use crate::spans;
 
@@ -170,15 +170,17 @@ fn take_blocks(
     into: Option<i64>,
     on_damage: OnDamage<'_>,
 ) -> rusqlite::Result<()> {
-    for shelf in Shelf::ALL {
+    for partition in Partition::ALL {
         let mut from_s = 0;
-        while let Some(start_s) = shelf.next_start_s(connection, from_s)? {
+        while let Some(start_s) = partition.next_start_s(connection, from_s)? {
             let transaction = begin_write(connection)?;
-            let count = shelf.delete(&transaction, (start_s, id), MAX_BLOCKS, |resource_id| {
-                let Some(into) = into else { return Ok(()) };
-                let buckets = shelf.get(&transaction, start_s, (id, resource_id), on_damage)?;
-                shelf.merge(&transaction, (into, resource_id), &buckets, on_damage)
-            })?;
+            let count =
+                partition.delete(&transaction, (start_s, id), MAX_BLOCKS, |resource_id| {
+                    let Some(into) = into else { return Ok(()) };
+                    let buckets =
+                        partition.get(&transaction, start_s, (id, resource_id), on_damage)?;
+                    partition.merge(&transaction, (into, resource_id), &buckets, on_damage)
+                })?;
             transaction.commit()?;
             from_s = if count < MAX_BLOCKS { start_s + 1 } else { start_s };
         }

@@ -8,7 +8,7 @@ use humantime::format_rfc3339_seconds;
 use rusqlite::Connection;
 use rusqlite::types::Value;
 
-use crate::packed::{BLOCK, SeriesId, Shelf};
+use crate::partition::{BLOCK, Partition, SeriesId};
 use crate::tier::hour_s;
 use crate::{block, fresh};
 
@@ -92,11 +92,15 @@ pub(super) fn missing_blocks(new: &Connection, old: &Connection) -> rusqlite::Re
 type BlockKey = (i64, i64, i64, i64);
 
 fn describe_block(connection: &Connection, (width_s, start_s, host, resource): BlockKey) -> String {
-    let shelf = Shelf::ALL.into_iter().find(|shelf| shelf.key() == width_s);
-    match (shelf, series_name(connection, &host.into(), &resource.into()), u64::try_from(start_s)) {
-        (Some(shelf), Some(series), Ok(start_s)) => {
-            let (from, to) = (time(start_s), time(start_s + shelf.tier().span_s()));
-            format!("lost the {} of {series} between {from} and {to}", shelf.words())
+    let partition = Partition::ALL.into_iter().find(|partition| partition.key() == width_s);
+    match (
+        partition,
+        series_name(connection, &host.into(), &resource.into()),
+        u64::try_from(start_s),
+    ) {
+        (Some(partition), Some(series), Ok(start_s)) => {
+            let (from, to) = (time(start_s), time(start_s + partition.tier().span_s()));
+            format!("lost the {} of {series} between {from} and {to}", partition.words())
         }
         _ => "lost values of an unknown host or metric".to_owned(),
     }

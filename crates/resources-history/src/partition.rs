@@ -23,25 +23,25 @@ pub(super) const BLOCK: &str = "SELECT data FROM block \
 
 /// A set of blocks that are read and expire together.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Shelf {
-    Of(Tier),
+pub(super) enum Partition {
+    Tier(Tier),
     /// Raw samples from around the starts of alerts, which the raw tier no longer has.
     AlertMinutes,
 }
 
-impl Shelf {
+impl Partition {
     /// All partitions, in the order in which they are evicted.
     pub(super) const ALL: [Self; 5] = [
-        Self::Of(Tier::Raw),
-        Self::Of(Tier::TenSeconds),
-        Self::Of(Tier::Minute),
+        Self::Tier(Tier::Raw),
+        Self::Tier(Tier::TenSeconds),
+        Self::Tier(Tier::Minute),
         Self::AlertMinutes,
-        Self::Of(Tier::Hour),
+        Self::Tier(Tier::Hour),
     ];
 
     pub(super) const fn tier(self) -> Tier {
         match self {
-            Self::Of(tier) => tier,
+            Self::Tier(tier) => tier,
             Self::AlertMinutes => Tier::Raw,
         }
     }
@@ -49,7 +49,7 @@ impl Shelf {
     /// The partition's value in the column `width_s`.
     pub(super) const fn key(self) -> i64 {
         match self {
-            Self::Of(tier) => (tier.width_ms() / 1_000).cast_signed(),
+            Self::Tier(tier) => (tier.width_ms() / 1_000).cast_signed(),
             Self::AlertMinutes => -1,
         }
     }
@@ -57,7 +57,7 @@ impl Shelf {
     /// The partition's content, as messages name it.
     pub(super) const fn words(self) -> &'static str {
         match self {
-            Self::Of(tier) => tier.words(),
+            Self::Tier(tier) => tier.words(),
             Self::AlertMinutes => "samples around alerts",
         }
     }
