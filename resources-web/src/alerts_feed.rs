@@ -36,7 +36,7 @@ const PREFETCH: NonZeroU16 = NonZeroU16::new(1_000).expect("not zero");
 
 /// With this many changes waiting to be written, the stream is not read any further, and the broker
 /// keeps the messages.
-const MAX_UNWRITTEN: usize = 10_000;
+const MAX_PENDING: usize = 10_000;
 
 /// How often old alerts are deleted.
 const DELETE_EVERY: Duration = Duration::from_secs(600);
@@ -102,7 +102,7 @@ impl AlertsFeed {
         let mut summary = interval(SUMMARY_EVERY);
         loop {
             let was_full = is_full;
-            is_full = live.alerts(|board| board.unwritten_count()) >= MAX_UNWRITTEN;
+            is_full = live.alerts(|board| board.unwritten_count()) >= MAX_PENDING;
             if is_full != was_full {
                 log_full(is_full);
             }
@@ -188,7 +188,7 @@ async fn until(at_ms: u64) {
 fn log_full(is_full: bool) {
     if is_full {
         tracing::warn!(
-            "{MAX_UNWRITTEN} alerts wait to be written: no more are read or shown until some are; \
+            "{MAX_PENDING} alerts wait to be written: no more are read or shown until some are; \
              the stream keeps them"
         );
     } else {

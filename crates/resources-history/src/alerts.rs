@@ -22,7 +22,7 @@ use rusqlite::{Connection, Row, Transaction, named_params, params};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-pub use self::batch::{Restored, Unwritten};
+pub use self::batch::{PendingWrites, Restored};
 pub use self::entry::{Acknowledged, AlertEntry, AlertEpisode};
 pub use self::jobs::{JobSpan, job_runs, job_spans};
 pub use self::query::{Filter, Page, read_cleared, read_entry};
@@ -86,27 +86,24 @@ impl Store {
     /// Writes changes in one transaction with their position in the stream.
     pub fn write(
         &mut self,
-        unwritten: &Unwritten,
+        pending: &PendingWrites,
         position: Option<Position>,
     ) -> rusqlite::Result<()> {
         // Events are synced to disk, because a broker that keeps its streams in memory cannot
         // repeat them after a power cut.
-        let synchronous = if unwritten.has_events() { "FULL" } else { "NORMAL" };
+        let synchronous = if pending.has_events() { "FULL" } else { "NORMAL" };
         self.connection.pragma_update(None, "synchronous", synchronous)?;
         let transaction = begin_write(&mut self.connection)?;
-        for entry in &unwritten.episodes {
+        for entry in &pending.episodes {
             if let Some(host) = current_name(&transaction, entry.host.as_str(), entry.since_ms)? {
                 write_episode(&transaction, &host, entry)?;
             }
         }
-        unwritten
-            .deliveries
-            .iter()
-            .try_for_each(|it| timeline::write_delivery(&transaction, it))?;
-        for entry in unwritten.entries.values() {
+        pending.deliveries.iter().try_for_each(|it| timeline::write_delivery(&transaction, it))?;
+        for entry in pending.entries.values() {
             write_entry(&transaction, entry)?;
         }
-        for (id, (host, acknowledged)) in &unwritten.acknowledged {
+        for (id, (host, acknowledged)) in &pending.acknowledged {
             let Acknowledged { by, at_ms, note } = acknowledged;
             let Some(host) = current_name(&transaction, host.as_str(), *at_ms)? else { continue };
             transaction
@@ -118,12 +115,12 @@ impl Store {
                 )?
                 .execute(params![id, host, by, at_ms, note])?;
         }
-        for silence in unwritten.silences.values() {
+        for silence in pending.silences.values() {
             silences::write(&transaction, silence)?;
         }
-        unwritten.reports.iter().try_for_each(|report| rules::write(&transaction, report))?;
-        unwritten.jobs.iter().try_for_each(|message| jobs::write(&transaction, message))?;
-        if let Some(rules) = &unwritten.check_rules {
+        pending.reports.iter().try_for_each(|report| rules::write(&transaction, report))?;
+        pending.jobs.iter().try_for_each(|message| jobs::write(&transaction, message))?;
+        if let Some(rules) = &pending.check_rules {
             uptime::write_check_rules(&transaction, rules)?;
         }
         if let Some(position) = position {

@@ -40,6 +40,7 @@ pub mod lateness;
 mod latest_figures;
 mod packer;
 mod partition;
+mod pending;
 pub mod read;
 mod reader;
 mod recorder;
@@ -54,7 +55,6 @@ mod size;
 pub mod spans;
 mod stored_series;
 mod tier;
-mod unwritten;
 mod values;
 mod writer;
 
@@ -109,7 +109,7 @@ pub fn stored_offset(file: &std::path::Path) -> Result<Option<u64>, OpenError> {
 /// When the file cannot be read.
 pub fn stored_samples(file: &std::path::Path, host: &str) -> rusqlite::Result<u64> {
     let connection = resources_store::open_beside(file)?;
-    let view = View { connection: &connection, unwritten: None, on_damage: &|_| {} };
+    let view = View { connection: &connection, pending: None, on_damage: &|_| {} };
     Ok(read::Runs::of(view, host)?.map_or(0, |runs| runs.counted))
 }
 
@@ -270,7 +270,7 @@ impl Recording {
         };
         let (progress, watched_progress) = watch::channel(progress);
         let (reader, waiting_readers) =
-            Reader::beside(Arc::clone(recorder.database()), Arc::clone(recorder.unwritten()));
+            Reader::beside(Arc::clone(recorder.database()), Arc::clone(recorder.pending()));
         let stored = Stored {
             reader: reader.clone(),
             progress: watched_progress,

@@ -9,7 +9,7 @@ use rusqlite::config::DbConfig;
 use tokio::sync::{Semaphore, mpsc, oneshot};
 use tokio::time::timeout;
 
-use super::unwritten::Unwritten;
+use super::pending::PendingSamples;
 use super::values::View;
 
 /// The maximum number of concurrent reads. Each needs a thread, and competes with the writer for
@@ -37,7 +37,7 @@ pub struct Reader(Arc<Shared>);
 struct Shared {
     permits: Arc<Semaphore>,
     idle: Mutex<Vec<Connection>>,
-    unwritten: Arc<Unwritten>,
+    pending: Arc<PendingSamples>,
     to_writer: mpsc::Sender<WaitingReader>,
     /// Declared after the connections, which must be dropped first.
     database: Arc<Database>,
@@ -67,11 +67,11 @@ impl Reader {
     /// the writer.
     pub(super) fn beside(
         database: Arc<Database>,
-        unwritten: Arc<Unwritten>,
+        pending: Arc<PendingSamples>,
     ) -> (Self, mpsc::Receiver<WaitingReader>) {
         let (permits, idle) = (Arc::new(Semaphore::new(MAX_READS)), Mutex::default());
         let (to_writer, waiting) = mpsc::channel(MAX_WAITING);
-        (Self(Arc::new(Shared { permits, idle, unwritten, to_writer, database })), waiting)
+        (Self(Arc::new(Shared { permits, idle, pending, to_writer, database })), waiting)
     }
 
     /// Asks the writer to commit the open batch, unless that has only just begun. Call this before
@@ -136,7 +136,7 @@ impl Reader {
         let shared = Arc::clone(&self.0);
         self.read(move |connection| {
             let on_damage = &|error: &_| shared.database.note(error);
-            work(View { connection, unwritten: Some(&shared.unwritten), on_damage })
+            work(View { connection, pending: Some(&shared.pending), on_damage })
         })
         .await
     }

@@ -23,11 +23,11 @@ use rusqlite::Connection;
 use super::database::{FORMAT, read_clock, read_position, write_clock, write_position};
 use super::eviction::{Cutoffs, EvictionReason, Evictor};
 use super::packer::{COLLECT_MS, Packer};
+use super::pending::PendingSamples;
 use super::retention::{Sweep, delete_old_values};
 use super::rows::Migration;
 use super::size::{Growth, return_pages, used_bytes};
 use super::tier::Retention;
-use super::unwritten::Unwritten;
 use crate::LeftOutReason;
 use crate::defaults::{HOST_GONE_MS, MAX_HOSTS};
 use hosts::Hosts;
@@ -90,14 +90,14 @@ pub struct Recorder {
     limits: Limits,
     hosts: Hosts,
     /// The samples of the batch.
-    unwritten: Arc<Unwritten>,
+    pending: Arc<PendingSamples>,
     left_out: Arc<LeftOutHosts>,
     batch: Batch,
     /// How many samples of the current message are already in the batch, if that message failed
     /// halfway.
     samples_added: usize,
     /// A removal that follows the batch in the stream.
-    removal: Option<removal::Unwritten>,
+    removal: Option<removal::PendingRemoval>,
     position: Option<Position>,
     /// The time of the newest sample since startup, by its host's clock.
     newest_ms: Option<u64>,
@@ -132,8 +132,8 @@ impl Recorder {
         let (database, connection) = Database::open(location, FORMAT)?;
         let position =
             read_position(&connection, "position").map_err(|error| database.read_error(error))?;
-        let unwritten =
-            Unwritten::after(&connection).map_err(|error| database.read_error(error))?;
+        let pending =
+            PendingSamples::after(&connection).map_err(|error| database.read_error(error))?;
         let clock = read_clock(&connection).map_err(|error| database.read_error(error))?;
         let evictor = Evictor::open(&connection).map_err(|error| database.read_error(error))?;
         Ok(Self {
@@ -143,7 +143,7 @@ impl Recorder {
             database: Arc::new(database),
             limits,
             hosts: Hosts::default(),
-            unwritten: Arc::new(unwritten),
+            pending: Arc::new(pending),
             left_out: Arc::default(),
             batch: Batch::default(),
             samples_added: 0,
@@ -163,8 +163,8 @@ impl Recorder {
         &self.database
     }
 
-    pub(super) const fn unwritten(&self) -> &Arc<Unwritten> {
-        &self.unwritten
+    pub(super) const fn pending(&self) -> &Arc<PendingSamples> {
+        &self.pending
     }
 
     pub(super) const fn left_out(&self) -> &Arc<LeftOutHosts> {
@@ -241,7 +241,7 @@ impl Recorder {
             && let Ok(removal) = Removal::decode(topic, body)
         {
             let position = offset.map(|offset| Position::of(offset, body));
-            self.removal = Some(removal::Unwritten::new(removal, now_ms, position));
+            self.removal = Some(removal::PendingRemoval::new(removal, now_ms, position));
             return Ok(());
         }
         let message = AnalysisMessage::decode(topic, body).ok();
@@ -365,7 +365,7 @@ impl Recorder {
         }
         self.batch.hosts += usize::from(!std::mem::replace(&mut host.in_batch, true));
         self.batch.newest_ms = self.batch.newest_ms.max(Some(timestamp_ms.min(now_ms)));
-        self.batch.bytes += self.unwritten.add(name, timestamp_ms, &self.sample.values)
+        self.batch.bytes += self.pending.add(name, timestamp_ms, &self.sample.values)
             + (host.series.len() - series_before) * SERIES_BYTES
             + host.busiest.note(analysis)
             + host.spans.note(analysis, lists);
@@ -410,7 +410,7 @@ impl Recorder {
         let position = last.map(|(offset, body)| Position::of(*offset, body));
         let by_ms = self.retention_now_ms(now_ms).unwrap_or(now_ms);
         let transaction = begin_write(&mut self.connection)?;
-        let batch = self.unwritten.read();
+        let batch = self.pending.read();
         write::samples(&transaction, &self.hosts, &batch)?;
         write::processes(&transaction, &self.hosts, &self.limits.retention, by_ms)?;
         write::runs(&transaction, &self.hosts, now_ms)?;
@@ -433,7 +433,7 @@ impl Recorder {
             }
         }
         drop(batch);
-        self.unwritten.begin_next();
+        self.pending.begin_next();
         self.position = position.or(self.position);
         self.batch = Batch::default();
         self.hosts.committed(MAX_RANGES);

@@ -16,12 +16,12 @@ pub use hosts::{HostSpan, host_names, host_spans};
 
 /// The spans of one host in the open batch.
 #[derive(Debug, Default)]
-pub(super) struct SpansOfBatch {
-    host: hosts::Unwritten,
-    checks: checks::Unwritten,
+pub(super) struct PendingSpans {
+    host: hosts::PendingHostSpans,
+    checks: checks::PendingCheckSpans,
 }
 
-impl SpansOfBatch {
+impl PendingSpans {
     /// Adds a sample. Returns the approximate number of bytes that this took.
     pub(super) fn note(&mut self, analysis: &Analysis, lists: &[List]) -> usize {
         let Analysis { timestamp_ms, interval_ms, uptime_seconds, .. } = *analysis;
@@ -50,7 +50,7 @@ impl SpansOfBatch {
     /// Resets the state of the batch, which is now in the database.
     pub(super) fn committed(&mut self) {
         self.host.committed();
-        self.checks = checks::Unwritten::default();
+        self.checks = checks::PendingCheckSpans::default();
     }
 }
 

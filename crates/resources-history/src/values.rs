@@ -8,9 +8,9 @@ use rusqlite::{Connection, Transaction};
 use super::database::host_id;
 use super::encoding::{OnDamage, unless_damaged};
 use super::partition::{Partition, SeriesId};
+use super::pending::{Hours, PendingSamples, last_written};
 use super::rollup::{Bucket, Rollup, Steps, roll_up};
 use super::tier::{Tier, hour_s};
-use super::unwritten::{Hours, Unwritten, last_written};
 use super::{catalog, fresh, rows};
 
 /// Everything that a read of values needs: a connection, the open batch, and a callback for damage.
@@ -18,32 +18,32 @@ use super::{catalog, fresh, rows};
 #[expect(missing_debug_implementations, reason = "it has a callback")]
 pub struct View<'a> {
     pub connection: &'a Connection,
-    pub(super) unwritten: Option<&'a Unwritten>,
+    pub(super) pending: Option<&'a PendingSamples>,
     pub(super) on_damage: OnDamage<'a>,
 }
 
 impl<'a> View<'a> {
     /// This view without the open batch.
     pub(super) const fn written(self) -> Self {
-        Self { unwritten: None, ..self }
+        Self { pending: None, ..self }
     }
 
     /// The values of a host at this moment; `None` when it is not in history.
     pub(super) fn of(self, host: &str) -> rusqlite::Result<Option<Values<'a>>> {
         // Copy the open batch before reading the database. The database then has all earlier
         // batches, and perhaps this one, which its number shows.
-        let copy = self.unwritten.and_then(|unwritten| {
-            let batch = unwritten.read();
+        let copy = self.pending.and_then(|pending| {
+            let batch = pending.read();
             Some((batch.number, batch.hosts.get(host)?.clone()))
         });
         let transaction = self.connection.unchecked_transaction()?;
         let written = last_written(&transaction)?;
-        let unwritten = copy.filter(|(number, _)| *number > written).map(|(_, hours)| hours);
+        let pending = copy.filter(|(number, _)| *number > written).map(|(_, hours)| hours);
         let host_id = host_id(&transaction, host)?;
-        Ok((host_id.is_some() || unwritten.is_some()).then(|| Values {
+        Ok((host_id.is_some() || pending.is_some()).then(|| Values {
             transaction,
             host_id,
-            unwritten: unwritten.unwrap_or_default(),
+            pending: pending.unwrap_or_default(),
             on_damage: self.on_damage,
         }))
     }
@@ -61,7 +61,7 @@ pub(super) struct Values<'a> {
     transaction: Transaction<'a>,
     /// `None` until the host's first batch is written.
     pub(super) host_id: Option<i64>,
-    unwritten: Hours,
+    pending: Hours,
     on_damage: OnDamage<'a>,
 }
 
@@ -197,7 +197,7 @@ impl Values<'_> {
         if let Some(host_id) = self.host_id {
             fresh::read(&self.transaction, host_id, &hours_s, self.on_damage, &mut take)?;
         }
-        for (hour_s, samples) in self.unwritten.range(hours_s) {
+        for (hour_s, samples) in self.pending.range(hours_s) {
             fresh::decode(*hour_s, samples, &mut take)?;
         }
         Ok(())
@@ -208,6 +208,6 @@ impl Values<'_> {
 impl<'a> View<'a> {
     /// A view of a database that must have no damage.
     pub fn new(connection: &'a Connection) -> Self {
-        Self { connection, unwritten: None, on_damage: &|error| panic!("{error}") }
+        Self { connection, pending: None, on_damage: &|error| panic!("{error}") }
     }
 }

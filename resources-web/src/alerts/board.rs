@@ -22,7 +22,7 @@ use resources_core::contract::{
     SilenceMessage,
 };
 use resources_history::alerts::{
-    Filter, MAX_AHEAD_MS, Restored, Unwritten, dismissed_items, display_name, is_paused,
+    Filter, MAX_AHEAD_MS, PendingWrites, Restored, dismissed_items, display_name, is_paused,
 };
 use resources_model::alert_subject::AlertSubject;
 use resources_store::is_new_stream;
@@ -63,7 +63,7 @@ pub(crate) struct Board {
     sent: SentAlerts,
     /// The hosts whose silences changed since the last update.
     unsent_silences: BTreeSet<HostName>,
-    unwritten: Unwritten,
+    pending: PendingWrites,
     outgoing: Outgoing,
     /// The dismissed items of recently reported hosts, until the fleet takes them.
     pub(crate) dismissed: Vec<(HostName, Vec<Box<str>>)>,
@@ -128,17 +128,17 @@ impl Board {
             Event::Removal(..) => {}
             Event::Jobs(message) => {
                 if self.reported.update_jobs(&message.jobs) {
-                    self.unwritten.jobs.push(message);
+                    self.pending.jobs.push(message);
                     self.has_update = true;
                 }
             }
             Event::Sign(report, sign) => {
                 self.report(report);
                 if self.reported.set_check_rules(&sign.check_rules) {
-                    self.unwritten.check_rules = Some(sign.check_rules);
+                    self.pending.check_rules = Some(sign.check_rules);
                     self.has_update = true;
                 }
-                self.unwritten.deliveries.extend(sign.deliveries);
+                self.pending.deliveries.extend(sign.deliveries);
             }
         }
     }
@@ -189,7 +189,7 @@ impl Board {
         if entry.log_lines.is_empty() {
             entry.log_lines.clone_from(&known.log_lines);
         }
-        self.unwritten.episodes.extend(entry.is_dormant().then(|| entry.clone()));
+        self.pending.episodes.extend(entry.is_dormant().then(|| entry.clone()));
         self.put_and_write(entry);
     }
 
@@ -217,7 +217,7 @@ impl Board {
                     ..entry_of(alert)
                 }
                 .worded();
-                self.unwritten.entries.insert(entry.id.clone(), entry);
+                self.pending.entries.insert(entry.id.clone(), entry);
             }
             Cleared::Ended => {}
         }
@@ -236,7 +236,7 @@ impl Board {
         entry.silenced_until_ms = None;
         entry.reason = Some(reason);
         self.sent.record_end(&entry.id, reason);
-        self.unwritten.entries.insert(entry.id.clone(), entry);
+        self.pending.entries.insert(entry.id.clone(), entry);
         self.has_update = true;
     }
 
@@ -260,14 +260,14 @@ impl Board {
                 let entry = AlertEntry { acknowledged: Some(acknowledged), ..entry.clone() };
                 self.put_and_write(entry);
             }
-        } else if let Some(entry) = self.unwritten.entries.get_mut(&id) {
+        } else if let Some(entry) = self.pending.entries.get_mut(&id) {
             if counts(entry) {
                 entry.acknowledged = Some(acknowledged);
             }
         } else {
-            let known = self.unwritten.acknowledged.get(&id);
+            let known = self.pending.acknowledged.get(&id);
             if known.is_none_or(|(_, known)| known.at_ms < timestamp_ms) {
-                self.unwritten.acknowledged.insert(id, (host, acknowledged));
+                self.pending.acknowledged.insert(id, (host, acknowledged));
             }
         }
     }
@@ -275,7 +275,7 @@ impl Board {
     fn silence(&mut self, silence: SilenceMessage) {
         let (id, host) = (silence.id.clone(), silence.host.clone());
         if let Some(changed) = self.silences.add(silence, self.now_ms) {
-            self.unwritten.silences.insert(id, changed);
+            self.pending.silences.insert(id, changed);
             self.outgoing.silences_changed(&host);
             self.update_silenced(&host);
         }
@@ -293,7 +293,7 @@ impl Board {
                 self.dismissed.push((host.clone(), dismissed.clone()));
                 self.display_names.push((host.clone(), name.clone()));
             }
-            self.unwritten.reports.push(report);
+            self.pending.reports.push(report);
         }
     }
 
@@ -324,7 +324,7 @@ impl Board {
 
     fn put_and_write(&mut self, entry: AlertEntry) {
         if self.put(entry.clone()) {
-            self.unwritten.entries.insert(entry.id.clone(), entry);
+            self.pending.entries.insert(entry.id.clone(), entry);
         }
     }
 
@@ -418,7 +418,7 @@ impl Board {
 
     /// An alert that is active, or not in the database yet.
     pub(crate) fn entry(&self, id: &str) -> Option<&AlertEntry> {
-        self.active.get(id).or_else(|| self.unwritten.entries.get(id))
+        self.active.get(id).or_else(|| self.pending.entries.get(id))
     }
 
     pub(crate) fn running_silences(&self) -> Vec<Silence> {
@@ -507,8 +507,8 @@ impl Board {
 
     // Writes to the database
 
-    pub(crate) const fn unwritten(&self) -> &Unwritten {
-        &self.unwritten
+    pub(crate) const fn pending(&self) -> &PendingWrites {
+        &self.pending
     }
 
     /// The position to store with the pending writes.
@@ -518,23 +518,23 @@ impl Board {
 
     /// About how many rows are waiting to be written.
     pub(crate) fn unwritten_count(&self) -> usize {
-        self.unwritten.row_count()
+        self.pending.row_count()
     }
 
     /// The ended alerts that are not in the database yet.
     pub(crate) fn unwritten_cleared(&self) -> impl Iterator<Item = &AlertEntry> {
-        self.unwritten.entries.values().filter(|entry| entry.cleared_ms.is_some())
+        self.pending.entries.values().filter(|entry| entry.cleared_ms.is_some())
     }
 
     /// Whether the database has the ping that the job `name` got at `at_ms`.
     pub(crate) fn has_stored_ping(&self, name: &str, at_ms: u64) -> bool {
         let is_known = self.reported.jobs.get(name).is_some_and(|job| job.pinged_ms >= Some(at_ms));
-        is_known && self.unwritten.jobs.is_empty()
+        is_known && self.pending.jobs.is_empty()
     }
 
     /// Drops the pending writes, which are now in the database.
     pub(crate) fn written(&mut self) {
-        self.unwritten = Unwritten::default();
+        self.pending = PendingWrites::default();
     }
 
     // Messages to the stream

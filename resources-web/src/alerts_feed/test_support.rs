@@ -72,7 +72,7 @@ impl SimulatedWeb {
     /// Writes the board's changes, if the disk accepts them.
     pub fn write(&mut self) {
         let Self { board, feed, has_changes, .. } = self;
-        if *has_changes && feed.store.write(board.unwritten(), board.position()).is_ok() {
+        if *has_changes && feed.store.write(board.pending(), board.position()).is_ok() {
             board.written();
             *has_changes = false;
         }

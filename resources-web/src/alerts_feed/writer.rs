@@ -77,9 +77,9 @@ impl Writer {
     /// # Errors
     /// When the write panicked. A write that merely fails is retried.
     pub(super) async fn write(&mut self) -> Result<(), Failure> {
-        let (unwritten, position) =
-            self.live.alerts(|board| (board.unwritten().clone(), board.position()));
-        match self.with_store(move |store| store.write(&unwritten, position)).await? {
+        let (pending, position) =
+            self.live.alerts(|board| (board.pending().clone(), board.position()));
+        match self.with_store(move |store| store.write(&pending, position)).await? {
             Ok(()) => {
                 // No change is lost here, because only the task that awaits this write adds pending
                 // changes.

@@ -16,7 +16,7 @@ const BOOT_ERROR_MS: u64 = 2_000;
 
 /// How far stored spans may be behind the live view while history keeps up: the length of its
 /// longest batch.
-const UNWRITTEN_MS: u64 = 35_000;
+const MAX_PENDING_MS: u64 = 35_000;
 
 /// The segments of a host with these `spans`, in order. `live` is its newest sample, unless the
 /// host is late.
@@ -63,7 +63,7 @@ fn continue_until_now(spans: &mut Vec<HostSpan>, heard: Heard, now_ms: u64) {
     match spans.last_mut() {
         Some(last)
             if timestamp_ms <= last.late_ms()
-                || (timestamp_ms <= last.late_ms() + UNWRITTEN_MS
+                || (timestamp_ms <= last.late_ms() + MAX_PENDING_MS
                     && !sample.booted_ms.is_some_and(|at_ms| is_boot_after(last, at_ms))) =>
         {
             last.until_ms = last.until_ms.max(now_ms);

@@ -13,7 +13,7 @@ use super::{Acknowledged, AlertEntry};
 
 /// Changes that are not in the database yet.
 #[derive(Debug, Clone, Default, PartialEq)]
-pub struct Unwritten {
+pub struct PendingWrites {
     /// The current state of each alert that changed, by id.
     pub entries: BTreeMap<Box<str>, AlertEntry>,
     /// Recurring alerts, as they were at the end of each episode.
@@ -28,7 +28,7 @@ pub struct Unwritten {
     pub check_rules: Option<Vec<CheckRule>>,
 }
 
-impl Unwritten {
+impl PendingWrites {
     /// About how many rows the changes will write.
     pub fn row_count(&self) -> usize {
         let hosts: usize = self.reports.iter().map(|report| report.hosts.len()).sum();

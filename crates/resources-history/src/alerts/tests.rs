@@ -29,9 +29,9 @@ fn ended(id: &str, cleared_ms: u64) -> AlertEntry {
 }
 
 fn write(store: &mut Store, entry: AlertEntry) {
-    let mut unwritten = Unwritten::default();
-    unwritten.entries.insert(entry.id.clone(), entry);
-    store.write(&unwritten, None).unwrap();
+    let mut pending = PendingWrites::default();
+    pending.entries.insert(entry.id.clone(), entry);
+    store.write(&pending, None).unwrap();
 }
 
 #[test]

@@ -12,7 +12,7 @@ use crate::busiest::BusiestOfBatch;
 use crate::counted::{Counted, Range};
 use crate::defaults::MAX_SERIES_NAME_BYTES;
 use crate::retention::Deleted;
-use crate::spans::SpansOfBatch;
+use crate::spans::PendingSpans;
 use crate::{LatestFigures, SkippedValues};
 
 /// The maximum number of list kinds that are stored for a host: as many as it may have, plus as
@@ -42,7 +42,7 @@ pub(super) struct Host {
     pub(super) lists: Vec<(u64, List)>,
     /// The values that were most recently left out of the batch.
     pub(super) skipped: Option<SkippedValues>,
-    pub(super) spans: SpansOfBatch,
+    pub(super) spans: PendingSpans,
     /// From this time on the host counts as gone, unless it sends again.
     pub(super) gone_ms: u64,
 }

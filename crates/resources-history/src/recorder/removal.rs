@@ -23,7 +23,7 @@ const MAX_REMOVALS: usize = 10_000;
 
 /// A removal that is not written yet.
 #[derive(Debug)]
-pub(super) struct Unwritten {
+pub(super) struct PendingRemoval {
     pub(super) host: HostName,
     pub(super) successor: Option<HostName>,
     /// Samples until this time do not bring the host back.
@@ -62,7 +62,7 @@ pub(crate) fn current_name(
     }
 }
 
-impl Unwritten {
+impl PendingRemoval {
     pub(super) fn new(removal: Removal, now_ms: u64, position: Option<Position>) -> Self {
         let until_ms = removal.until_ms(now_ms);
         let Removal { host, successor, .. } = removal;

@@ -9,8 +9,8 @@ use super::host::{Host, MAX_KINDS};
 use super::hosts::Hosts;
 use crate::counted::changes;
 use crate::database::id_of;
+use crate::pending::{Batch, Hours, note_written};
 use crate::tier::{Retention, Tier};
-use crate::unwritten::{Batch, Hours, note_written};
 use crate::{LatestFigure, SkippedValues, catalog, fresh};
 
 /// Creates the rows of the batch's new hosts and runs. This happens outside the batch's

@@ -154,9 +154,9 @@ pub fn each_span<'a>(
 
 /// The spans of the checks of one location in the open batch.
 #[derive(Debug, Default)]
-pub(super) struct Unwritten(HashMap<Box<str>, Vec<CheckSpan>>);
+pub(super) struct PendingCheckSpans(HashMap<Box<str>, Vec<CheckSpan>>);
 
-impl Unwritten {
+impl PendingCheckSpans {
     pub(super) fn note(&mut self, name: &str, span: CheckSpan) -> usize {
         let bytes = size_of::<CheckSpan>() + name.len() + span.cause.as_deref().map_or(0, str::len);
         let Some(spans) = self.0.get_mut(name) else {

@@ -84,7 +84,7 @@ type Open = (HostSpan, u64);
 
 /// The spans of one host in the open batch.
 #[derive(Debug, Default)]
-pub(super) struct Unwritten {
+pub(super) struct PendingHostSpans {
     spans: Vec<HostSpan>,
     /// The open span in the database; `None` if there is none, or if it is unknown.
     open: Option<Open>,
@@ -92,7 +92,7 @@ pub(super) struct Unwritten {
     next_open: Option<Open>,
 }
 
-impl Unwritten {
+impl PendingHostSpans {
     pub(super) fn note(&mut self, sample: HostSpan) -> usize {
         if let Some(known) = self.spans.iter_mut().rev().take(2).find(|it| it.touches(sample)) {
             *known = known.join(sample);

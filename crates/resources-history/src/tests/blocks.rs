@@ -11,7 +11,7 @@ use crate::read::{Grid, Plan, Range, Samples};
 
 /// The buckets that a reader sees, including those in the open batch of `recorder`.
 fn seen(recorder: &Recorder, tier: Tier, resource: &str) -> Vec<Bucket> {
-    let view = View { unwritten: Some(recorder.unwritten()), ..View::new(recorder.connection()) };
+    let view = View { pending: Some(recorder.pending()), ..View::new(recorder.connection()) };
     buckets(view, tier, "a", resource)
 }
 
@@ -53,12 +53,12 @@ fn a_sample_is_read_at_once_and_once_on_its_whole_way() {
 #[test]
 fn a_batch_that_is_written_while_a_reader_copies_it_counts_once() {
     let mut recorder = Recorder::open(&Location::Memory, LIMITS).unwrap();
-    let copy = crate::unwritten::Unwritten::after(recorder.connection()).unwrap();
+    let copy = crate::pending::PendingSamples::after(recorder.connection()).unwrap();
     let sample = Sample::of("a", 0, now_ms());
     recorder.receive_sample(&sample, 0);
     copy.add("a", sample.timestamp_ms, &[(1, Decimal::of(sample.cpu))]);
     recorder.commit(now_ms()).unwrap();
-    let view = View { unwritten: Some(&copy), ..View::new(recorder.connection()) };
+    let view = View { pending: Some(&copy), ..View::new(recorder.connection()) };
     assert_eq!(buckets(view, Tier::Hour, "a", "cpu")[0].1.samples, 1);
 }
 

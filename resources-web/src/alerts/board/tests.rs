@@ -463,7 +463,7 @@ proptest! {
                     early.read(&serde_json::to_string(&update).unwrap()).unwrap();
                 }
                 Step::Write => {
-                    let Unwritten { entries, silences: more, .. } = board.unwritten().clone();
+                    let PendingWrites { entries, silences: more, .. } = board.pending().clone();
                     written.extend(entries);
                     silences.extend(more);
                     board.written();

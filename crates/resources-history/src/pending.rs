@@ -14,7 +14,7 @@ use super::tier::hour_s;
 pub(super) type Hours = BTreeMap<u64, Vec<u8>>;
 
 #[derive(Debug, Default)]
-pub(super) struct Unwritten(RwLock<Batch>);
+pub(super) struct PendingSamples(RwLock<Batch>);
 
 #[derive(Debug, Default)]
 pub(super) struct Batch {
@@ -24,7 +24,7 @@ pub(super) struct Batch {
     pub(super) hosts: HashMap<Box<str>, Hours>,
 }
 
-impl Unwritten {
+impl PendingSamples {
     /// The batch that follows the last one in the database.
     pub(super) fn after(connection: &Connection) -> rusqlite::Result<Self> {
         let number = last_written(connection)? + 1;
