@@ -6,8 +6,8 @@ use std::collections::BTreeMap;
 use resources_core::contract::HostName;
 
 use crate::protocol::{
-    Alerts, Changes, DEFAULT_INTERVAL_MS, Field, Figures, Info, MAX_ACTIVE, Message, PROTOCOL, Row,
-    Snapshot,
+    Alerts, Changes, DEFAULT_INTERVAL_MS, Field, HostMetrics, Info, MAX_ACTIVE, Message, PROTOCOL,
+    Row, Snapshot,
 };
 
 /// The hosts and alerts that a dashboard would show.
@@ -25,7 +25,7 @@ pub struct Host {
     /// The host's data that seldom changes.
     pub info: Info,
     /// The host's metrics; `None` until its first row.
-    pub figures: Option<Figures>,
+    pub figures: Option<HostMetrics>,
 }
 
 /// One message, and the samples in it.
@@ -209,41 +209,41 @@ impl View {
 
     fn introduce(&mut self, hosts: &[(u32, Info)]) {
         for (index, info) in hosts {
-            let figures = self.hosts.get(index).and_then(|host| host.figures);
-            self.hosts.insert(*index, Host { info: info.clone(), figures });
+            let metrics = self.hosts.get(index).and_then(|host| host.figures);
+            self.hosts.insert(*index, Host { info: info.clone(), figures: metrics });
         }
     }
 
     fn apply(&mut self, row: &Row, server_time_ms: u64) -> Result<(HostName, u64), ReadError> {
         let host = self.hosts.get_mut(&row.index).ok_or(ReadError::UnknownIndex(row.index))?;
-        let figures = apply_row(host.figures, row, host.info.interval_ms, server_time_ms);
-        host.figures = Some(figures);
-        Ok((host.info.host.clone(), figures.timestamp_ms()))
+        let metrics = apply_row(host.figures, row, host.info.interval_ms, server_time_ms);
+        host.figures = Some(metrics);
+        Ok((host.info.host.clone(), metrics.timestamp_ms()))
     }
 }
 
 /// The metrics of a host after applying `row` from a message sent at `server_time_ms`.
 /// `interval_ms` comes from the host's `Info`, and `before` is `None` for its first row.
 pub fn apply_row(
-    before: Option<Figures>,
+    before: Option<HostMetrics>,
     row: &Row,
     interval_ms: Option<u64>,
     server_time_ms: u64,
-) -> Figures {
-    let mut figures = before.unwrap_or_else(|| Figures::new(0, 0));
+) -> HostMetrics {
+    let mut metrics = before.unwrap_or_else(|| HostMetrics::new(0, 0));
     let mut since_ms = interval_ms.unwrap_or(DEFAULT_INTERVAL_MS).cast_signed();
     let mut age_ms = 0;
     for (field, value) in row.values() {
         match field {
             Field::Timestamp => since_ms = value.unwrap_or_default(),
             Field::Received => age_ms = value.unwrap_or_default(),
-            _ => figures.set(field, value),
+            _ => metrics.set(field, value),
         }
     }
-    let timestamp_ms = figures.timestamp_ms().cast_signed() + since_ms;
-    figures.set(Field::Timestamp, Some(timestamp_ms));
-    figures.set(Field::Received, Some(server_time_ms.cast_signed() - age_ms));
-    figures
+    let timestamp_ms = metrics.timestamp_ms().cast_signed() + since_ms;
+    metrics.set(Field::Timestamp, Some(timestamp_ms));
+    metrics.set(Field::Received, Some(server_time_ms.cast_signed() - age_ms));
+    metrics
 }
 
 const fn check_protocol(protocol: u32) -> Result<(), ReadError> {

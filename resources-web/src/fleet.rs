@@ -12,7 +12,6 @@ mod clock;
 mod current;
 mod entry;
 mod facts;
-mod figures;
 mod held;
 mod host;
 mod late;
@@ -21,6 +20,7 @@ mod lists;
 mod points;
 mod recent;
 mod removed;
+mod row_metrics;
 mod short_time;
 mod table;
 
@@ -173,10 +173,10 @@ impl Fleet {
     }
 
     /// Takes the last value of a custom metric from history, if its host is known.
-    pub(crate) fn restore_figure(&mut self, host: &str, figure: LatestFigure) {
+    pub(crate) fn restore_custom_metric(&mut self, host: &str, metric: LatestFigure) {
         let revision = self.revision + 1;
         if let Some((_, entry)) = self.table.find_mut(host) {
-            entry.restore_figure(figure, revision);
+            entry.restore_custom_metric(metric, revision);
             self.revision = revision;
         }
     }

@@ -162,8 +162,8 @@ impl Live {
     }
 
     /// Shows a custom metric's last value from history, unless a newer one is known.
-    pub(crate) fn restore_figure(&self, host: &str, figure: LatestFigure) {
-        self.state().fleet.restore_figure(host, figure);
+    pub(crate) fn restore_custom_metric(&self, host: &str, metric: LatestFigure) {
+        self.state().fleet.restore_custom_metric(host, metric);
         self.changed.notify_one();
     }
 

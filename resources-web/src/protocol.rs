@@ -39,7 +39,7 @@
 mod alerting;
 mod alerts;
 mod diagnosis;
-mod figures;
+mod host_metrics;
 mod jobs;
 mod lists;
 mod login;
@@ -72,7 +72,7 @@ pub use alerts::{
     Silence, Silences,
 };
 pub use diagnosis::{AlertReport, HostChanges};
-pub use figures::{Field, Figures};
+pub use host_metrics::{Field, HostMetrics};
 pub use jobs::{CheckJob, JobRuns, NextRuns};
 pub use lists::{
     FleetItem, FleetItems, HeldList, ItemCounts, ItemGroup, KindCounts, UnknownList, UnknownReason,

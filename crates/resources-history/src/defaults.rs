@@ -6,7 +6,7 @@ use std::time::Duration;
 pub const MAX_HOSTS: u32 = 20_000;
 
 /// A custom metric without a new value for this long is no longer shown.
-pub(crate) const FIGURE_SHOWN_MS: u64 = 7 * 24 * 3_600_000;
+pub(crate) const CUSTOM_METRIC_SHOWN_MS: u64 = 7 * 24 * 3_600_000;
 
 /// How long a cleared alert is kept: a year.
 pub(crate) const CLEARED_RETENTION_MS: u64 = 365 * 24 * 60 * 60 * 1_000;

@@ -24,7 +24,7 @@ pub use super::rollup::Rollup;
 pub use chart::series;
 pub use columns::Series;
 pub use export::{Exporter, Hosts, Row, Wanted};
-pub use latest::{Latest, LatestList, figures, latest, latest_of, lists, removed};
+pub use latest::{Latest, LatestList, custom_metrics, latest, latest_of, lists, removed};
 pub use moved::{MovedMetric, MovedMetrics, moved};
 pub use overview::Overview;
 pub(crate) use overview::left_out_values;

@@ -373,7 +373,7 @@ impl Recorder {
             host.note_skipped(&first, count, timestamp_ms);
             self.counts.skipped_series += u64::from(count);
         }
-        host.figures.update(analysis);
+        host.custom_metrics.update(analysis);
         // An analysis with a former host name in it is of no use after a restart.
         if name == sent_as {
             host.note_latest(analysis, body);

@@ -12,7 +12,7 @@ use resources_core::metric::{Family, Metric, Sample};
 use crate::defaults::{MAX_CHECK_SERIES, MAX_LIST_SERIES, MAX_SERIES, MAX_SERIES_NAME_BYTES};
 
 /// The metric family of custom metrics, which bring their own units.
-const FIGURE: &str = "figure";
+const CUSTOM_METRIC: &str = "figure";
 
 /// The metric family of failed services. They come and go like items, so they have the limit of a
 /// list.
@@ -59,18 +59,18 @@ pub(super) fn each_value(
             name.as_str()
         };
         let family = metric.family.map(|family| family.kind);
-        let unit = family.is_none_or(|kind| kind == FIGURE).then_some(metric.unit);
+        let unit = family.is_none_or(|kind| kind == CUSTOM_METRIC).then_some(metric.unit);
         let fits = *remaining > 0 && name.len() <= MAX_SERIES_NAME_BYTES;
         *remaining -= usize::from(fits);
         each(Value { name, value: metric.value, unit, every_ms, fits });
     };
-    let (mut own, mut figures, mut failed) = (MAX_SERIES, Figure::MOST, MAX_LIST_SERIES);
+    let (mut own, mut custom, mut failed) = (MAX_SERIES, Figure::MOST, MAX_LIST_SERIES);
     // Network interfaces come last, as there may be hundreds.
     let mut traffic = Vec::new();
     Sample::from(analysis).each_metric(|metric| match metric.family.map(|family| family.kind) {
         _ if !metric.has_history() => {}
         Some("network") => traffic.push((traffic.len(), metric)),
-        Some(FIGURE) => store(metric, None, &mut figures),
+        Some(CUSTOM_METRIC) => store(metric, None, &mut custom),
         Some(FAILED) => store(metric, None, &mut failed),
         _ => store(metric, None, &mut own),
     });
@@ -112,7 +112,9 @@ fn busiest_first(metrics: &mut [(usize, Metric<'_>)], networks: &[Network]) {
 
 /// The unit of the series `name`, if it is the same on every host.
 pub(super) fn unit_of_family(name: &str) -> Option<&'static str> {
-    Family::of(name).filter(|(family, _)| family.kind != FIGURE).map(|(family, _)| family.unit)
+    Family::of(name)
+        .filter(|(family, _)| family.kind != CUSTOM_METRIC)
+        .map(|(family, _)| family.unit)
 }
 
 #[cfg(test)]

@@ -62,7 +62,7 @@ async fn show_after_start(history: &History, reader: &Reader, live: &Live, forge
         }
         show_alerted(reader, live, forget_after).await;
         if written_ms.is_none() || is_last {
-            let restored = restore_figures(reader, live, forget_after).await;
+            let restored = restore_custom_metrics(reader, live, forget_after).await;
             restored.unwrap_or_else(
                 |error| tracing::warn!(%error, "custom metrics of scripts may be missing"),
             );
@@ -99,7 +99,11 @@ async fn restore_alerted(
         let found = reader.read(move |connection| read::latest_of(connection, &hosts, until_ms));
         found.await?.into_iter().for_each(|latest| show(live, latest));
     }
-    if missing.is_empty() { Ok(()) } else { restore_figures(reader, live, forget_after).await }
+    if missing.is_empty() {
+        Ok(())
+    } else {
+        restore_custom_metrics(reader, live, forget_after).await
+    }
 }
 
 async fn restore(
@@ -155,25 +159,26 @@ fn show(live: &Live, Latest { host, body, facts, .. }: Latest) {
 }
 
 /// Restores the last values of custom metrics, whose scripts may run only once a day.
-async fn restore_figures(
+async fn restore_custom_metrics(
     reader: &Reader,
     live: &Live,
     forget_after: Duration,
 ) -> Result<(), ReadError> {
     let mut after = 0;
     loop {
-        let page =
-            reader.read(move |connection| read::figures(connection, after, HOSTS_READ)).await?;
+        let page = reader
+            .read(move |connection| read::custom_metrics(connection, after, HOSTS_READ))
+            .await?;
         let Some((last_id, ..)) = page.last() else { return Ok(()) };
         after = *last_id;
-        for (_, host, figure) in page {
-            let age = Duration::from_millis(now_ms().saturating_sub(figure.timestamp_ms));
+        for (_, host, metric) in page {
+            let age = Duration::from_millis(now_ms().saturating_sub(metric.timestamp_ms));
             let has_alert = |host| live.alerts(|board| board.has_alert(&host));
             let is_shown = age < forget_after || HostName::new(&host).is_ok_and(has_alert);
             if is_shown && !live.fleet(|fleet| fleet.has(&host)) {
-                restore_without_tracker(live, &host, &figure);
+                restore_without_tracker(live, &host, &metric);
             }
-            live.restore_figure(&host, figure);
+            live.restore_custom_metric(&host, metric);
         }
     }
 }
@@ -198,14 +203,14 @@ async fn restore_lists(reader: &Reader, live: &Live) -> Result<(), ReadError> {
 
 /// Makes up an analysis for a host that sends only custom metrics, as history stores none for such
 /// a host.
-fn restore_without_tracker(live: &Live, host: &str, figure: &LatestFigure) {
+fn restore_without_tracker(live: &Live, host: &str, metric: &LatestFigure) {
     let body = serde_json::json!({
-        "host": host, "timestamp_ms": figure.timestamp_ms, "cpu_result": "LOW", "level": "LOW",
-        "figures": [{"name": figure.name, "value": figure.value, "unit": figure.unit}],
+        "host": host, "timestamp_ms": metric.timestamp_ms, "cpu_result": "LOW", "level": "LOW",
+        "figures": [{"name": metric.name, "value": metric.value, "unit": metric.unit}],
     });
     let (key, body) = (format!("{host}.{}", Kind::Analysis.as_str()), body.to_string());
     if let Ok(AnalysisMessage { newest, .. }) = AnalysisMessage::decode(&key, body.as_bytes()) {
-        let received_ms = figure.timestamp_ms.min(now_ms().saturating_sub(RECENT_MS));
+        let received_ms = metric.timestamp_ms.min(now_ms().saturating_sub(RECENT_MS));
         live.restore(&newest, &body.into(), received_ms);
     }
 }

@@ -10,9 +10,9 @@ use bytes::Bytes;
 use resources_core::contract::{Analysis, Figure, HostName, Labels, Level, Process};
 use resources_core::metric::{Metric, Sample};
 
-use super::figures::figures;
 use super::held::{Held, insert};
-use crate::protocol::{Detail, Figures, LatestFigure, Metrics, SampleValues};
+use super::row_metrics::row_metrics;
+use crate::protocol::{Detail, HostMetrics, LatestFigure, Metrics, SampleValues};
 
 /// A cheap copy of one host, which can be read while the fleet keeps changing.
 #[derive(Debug)]
@@ -33,7 +33,7 @@ pub(crate) struct Current {
     /// The number of cores to which the load average refers; `None` to use the sample's own.
     pub(super) cores: Option<u16>,
     pub(super) processes: Option<Arc<[Process]>>,
-    pub(super) figures: Vec<LatestFigure>,
+    pub(super) custom_metrics: Vec<LatestFigure>,
 }
 
 /// The parsed metrics of a host, other than those in lists.
@@ -53,8 +53,8 @@ impl Fields {
     }
 
     /// The values as a row of the dashboard's host table has them.
-    pub(crate) fn figures(&self, received_ms: u64) -> Figures {
-        figures(&self.analysis, received_ms)
+    pub(crate) fn figures(&self, received_ms: u64) -> HostMetrics {
+        row_metrics(&self.analysis, received_ms)
     }
 
     pub(crate) const fn uptime_seconds(&self) -> Option<u64> {
@@ -91,8 +91,8 @@ impl Current {
     pub(crate) fn last_analysis(&self) -> Option<Analysis> {
         let mut analysis: Analysis = serde_json::from_slice(&self.body).ok()?;
         analysis.processes = self.processes.as_deref().unwrap_or_default().to_vec();
-        let figure = |LatestFigure { name, value, unit, .. }| Figure { name, value, unit };
-        analysis.figures = self.figures.iter().cloned().map(figure).collect();
+        let to_sent_form = |LatestFigure { name, value, unit, .. }| Figure { name, value, unit };
+        analysis.figures = self.custom_metrics.iter().cloned().map(to_sent_form).collect();
         Some(analysis)
     }
 

@@ -2,20 +2,20 @@
 
 use bytes::Bytes;
 use resources_core::contract::{AnalysedSample, Analysis, Labels, Level};
-use resources_history::LatestFigures;
+use resources_history::LatestCustomMetrics;
 
 use super::arrival::{Applied, Insertion, ReceiveTime};
 use super::between::Between;
 use super::clock::ClockOffset;
 use super::current::Current;
 use super::facts::Facts;
-use super::figures::figures;
 use super::host::{Age, Host};
 use super::lists::Lists;
 use super::points::Points;
 use super::recent::{Recent, RecentSamples, Sample};
+use super::row_metrics::row_metrics;
 use crate::protocol::{
-    Changes, Detail, Figures, Info, ItemCounts, LatestFigure, RawAnalysis, Row, SERVER_VERSION,
+    Changes, Detail, HostMetrics, Info, ItemCounts, LatestFigure, RawAnalysis, Row, SERVER_VERSION,
     Series, Tracker,
 };
 
@@ -31,16 +31,16 @@ pub(super) struct Entry {
     body: Bytes,
     /// The fleet's revision when this host last changed.
     revision: u64,
-    figures: Figures,
+    metrics: HostMetrics,
     /// The metrics that were last sent; `None` before the first row.
-    sent: Option<Figures>,
+    sent: Option<HostMetrics>,
     /// The number of the message that had the first row.
     introduced_in: u64,
     points: Points,
     recent: Recent,
     pub(super) between: Between,
     facts: Facts,
-    script_figures: LatestFigures,
+    custom_metrics: LatestCustomMetrics,
     /// Whether `latest` comes from a script, because the host has no tracker.
     has_only_figures: bool,
     clock: ClockOffset,
@@ -68,14 +68,14 @@ impl Entry {
             latest: Host::new(sample, time.received_ms),
             body: Bytes::new(),
             revision,
-            figures: Figures::new(0, 0),
+            metrics: HostMetrics::new(0, 0),
             sent: None,
             introduced_in: 0,
             points: Points::default(),
             recent: Recent::default(),
             between: Between::default(),
             facts: Facts::default(),
-            script_figures: LatestFigures::default(),
+            custom_metrics: LatestCustomMetrics::default(),
             has_only_figures: false,
             clock: ClockOffset::default(),
             booted_ms: None,
@@ -87,7 +87,7 @@ impl Entry {
             is_info_due: true,
             is_row_due: true,
         };
-        entry.script_figures.update(&sample.analysis);
+        entry.custom_metrics.update(&sample.analysis);
         entry.apply_newest(sample, body, time, revision);
         entry
     }
@@ -124,7 +124,7 @@ impl Entry {
             body: self.body.clone(),
             cores: if shared_load { Some(0) } else { cores },
             processes: self.facts.processes.clone(),
-            figures: self.script_figures.shown(timestamp_ms).unwrap_or_default(),
+            custom_metrics: self.custom_metrics.shown(timestamp_ms).unwrap_or_default(),
         }
     }
 
@@ -146,7 +146,7 @@ impl Entry {
         let analysis = &sample.analysis;
         let age = match (self.has_only_figures, analysis.has_only_figures()) {
             (false, true) => {
-                self.script_figures.update(analysis);
+                self.custom_metrics.update(analysis);
                 self.revision = revision;
                 return Applied::Late { has_changes: true };
             }
@@ -155,7 +155,7 @@ impl Entry {
         };
         // Update these whatever the sample's age, as several scripts may send in the same
         // millisecond.
-        self.script_figures.update(analysis);
+        self.custom_metrics.update(analysis);
         match age {
             Age::Same => Applied::Duplicate,
             Age::Newer => {
@@ -183,7 +183,7 @@ impl Entry {
         self.between.push(sample, revision, time.received_ms);
         self.points.push_newest(analysis.timestamp_ms, analysis.cpu_percentage);
         self.recent.push_newest(Sample::of(analysis));
-        self.figures = figures(analysis, time.received_ms);
+        self.metrics = row_metrics(analysis, time.received_ms);
         if let Some(read_ms) = time.read_ms {
             self.clock.note(analysis.timestamp_ms, read_ms);
         }
@@ -237,8 +237,8 @@ impl Entry {
         Applied::Late { has_changes: self.is_info_due || point == Insertion::Inserted }
     }
 
-    pub(super) fn restore_figure(&mut self, figure: LatestFigure, revision: u64) {
-        self.script_figures.restore(figure);
+    pub(super) fn restore_custom_metric(&mut self, metric: LatestFigure, revision: u64) {
+        self.custom_metrics.restore(metric);
         self.revision = revision;
     }
 
@@ -298,17 +298,17 @@ impl Entry {
             let row = match &self.sent {
                 None => {
                     self.introduced_in = changes.number;
-                    Row::first(&self.figures, index, at_ms)
+                    Row::first(&self.metrics, index, at_ms)
                 }
                 Some(sent) => {
-                    Row::since(&self.figures, sent, index, self.latest.interval_ms, at_ms)
+                    Row::since(&self.metrics, sent, index, self.latest.interval_ms, at_ms)
                 }
             };
             changes.rows.push(row);
-            self.sent = Some(self.figures);
+            self.sent = Some(self.metrics);
         }
         // The row already has the newest point.
-        let in_row_ms = self.figures.timestamp_ms();
+        let in_row_ms = self.metrics.timestamp_ms();
         let unsent = self.points.take_unsent().filter(|point| point.timestamp_ms() != in_row_ms);
         changes.points.extend(unsent.map(|point| (index, point.timestamp_ms(), point.cpu)));
     }
@@ -372,7 +372,7 @@ impl Entry {
             labels: self.facts.labels.clone(),
             thresholds: self.facts.thresholds.clone(),
             processes: self.facts.processes.clone(),
-            figures: self.script_figures.shown(self.latest.timestamp_ms),
+            figures: self.custom_metrics.shown(self.latest.timestamp_ms),
             clock_offset_ms: self.clock.milliseconds(),
             late_samples: Some(self.latest.late.count().unwrap_or_default()),
             dropped_samples: Some(self.dropped_samples),
@@ -395,8 +395,8 @@ impl Entry {
     }
 
     #[cfg(test)]
-    pub(super) const fn figures(&self) -> Figures {
-        self.figures
+    pub(super) const fn metrics(&self) -> HostMetrics {
+        self.metrics
     }
 
     #[cfg(test)]

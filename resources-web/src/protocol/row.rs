@@ -8,7 +8,7 @@ use serde::de::{IgnoredAny, SeqAccess, Visitor};
 use serde::ser::SerializeSeq as _;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-use super::figures::{ABSENT, FIELDS, Field, Figures, signed};
+use super::host_metrics::{ABSENT, FIELDS, Field, HostMetrics, signed};
 
 /// A sample that was received at most this long before its row is sent counts as received at the
 /// time of sending.
@@ -37,36 +37,36 @@ pub struct Row {
 
 impl Row {
     /// The first row of a host, which has all its metrics.
-    pub fn first(figures: &Figures, index: u32, server_time_ms: u64) -> Self {
-        let mut row = Self { index, mask: 0, values: figures.0 };
+    pub fn first(metrics: &HostMetrics, index: u32, server_time_ms: u64) -> Self {
+        let mut row = Self { index, mask: 0, values: metrics.0 };
         for field in Field::ALL {
-            if field != Field::Received && figures.0[field as usize] != ABSENT {
+            if field != Field::Received && metrics.0[field as usize] != ABSENT {
                 row.mask |= field.bit();
             }
         }
-        row.set_age(figures, server_time_ms);
+        row.set_age(metrics, server_time_ms);
         row
     }
 
     /// A further row, which has the metrics that differ from those last `sent`.
     pub fn since(
-        figures: &Figures,
-        sent: &Figures,
+        metrics: &HostMetrics,
+        sent: &HostMetrics,
         index: u32,
         interval_ms: Option<u64>,
         server_time_ms: u64,
     ) -> Self {
-        let mut row = Self { index, mask: 0, values: figures.0 };
+        let mut row = Self { index, mask: 0, values: metrics.0 };
         for field in &Field::ALL[Field::Level as usize..] {
-            if figures.0[*field as usize] != sent.0[*field as usize] {
+            if metrics.0[*field as usize] != sent.0[*field as usize] {
                 row.mask |= field.bit();
             }
         }
-        let since_ms = figures.0[Field::Timestamp as usize] - sent.0[Field::Timestamp as usize];
+        let since_ms = metrics.0[Field::Timestamp as usize] - sent.0[Field::Timestamp as usize];
         if since_ms != signed(interval_ms.unwrap_or(DEFAULT_INTERVAL_MS)) {
             row.set(Field::Timestamp, since_ms);
         }
-        row.set_age(figures, server_time_ms);
+        row.set_age(metrics, server_time_ms);
         row
     }
 
@@ -83,8 +83,8 @@ impl Row {
         self.values[field as usize] = value;
     }
 
-    fn set_age(&mut self, figures: &Figures, server_time_ms: u64) {
-        let age_ms = server_time_ms.saturating_sub(figures.received_ms());
+    fn set_age(&mut self, metrics: &HostMetrics, server_time_ms: u64) {
+        let age_ms = server_time_ms.saturating_sub(metrics.received_ms());
         if age_ms > MAX_IMPLIED_AGE_MS {
             self.set(Field::Received, signed(age_ms));
         }

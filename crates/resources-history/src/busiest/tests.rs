@@ -15,7 +15,7 @@ fn process(name: &str) -> Value {
 }
 
 #[test]
-fn a_sample_without_a_figure_of_the_cpu_gives_way_to_one_that_has_it() {
+fn a_sample_without_a_cpu_usage_gives_way_to_one_that_has_it() {
     let mut busiest = BusiestOfBatch::default();
     let mut sample = analysis(0, 0.0, process("unknown"));
     sample.cpu_percentage = f64::NAN;

@@ -55,7 +55,7 @@ fn read_latest(row: &Row<'_>) -> rusqlite::Result<Latest> {
 
 /// Reads one page of custom metrics: those of at most `limit` hosts with an id above `after`,
 /// ordered by id. Each value comes with the id and the name of its host.
-pub fn figures(
+pub fn custom_metrics(
     connection: &Connection,
     after: i64,
     most: usize,

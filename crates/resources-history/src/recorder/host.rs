@@ -13,7 +13,7 @@ use crate::counted::{Counted, Range};
 use crate::defaults::MAX_SERIES_NAME_BYTES;
 use crate::retention::Deleted;
 use crate::spans::PendingSpans;
-use crate::{LatestFigures, SkippedValues};
+use crate::{LatestCustomMetrics, SkippedValues};
 
 /// The maximum number of list kinds that are stored for a host: as many as it may have, plus as
 /// many that have ended.
@@ -35,7 +35,7 @@ pub(super) struct Host {
     /// sample.
     pub(super) facts: Option<(u64, Bytes)>,
     /// The newest custom metrics in the batch.
-    pub(super) figures: LatestFigures,
+    pub(super) custom_metrics: LatestCustomMetrics,
     /// Samples until this time belong to an earlier host of this name, which was removed.
     pub(super) removed_ms: Option<u64>,
     /// The newest list of each kind in the batch, with the time of its sample.
@@ -130,7 +130,7 @@ impl Host {
         }
         (self.latest, self.facts) = (None, None);
         self.busiest.clear();
-        self.figures = LatestFigures::default();
+        self.custom_metrics = LatestCustomMetrics::default();
         (self.lists, self.skipped) = (Vec::new(), None);
         self.series.committed();
         self.spans.committed();

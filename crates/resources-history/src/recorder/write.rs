@@ -163,8 +163,8 @@ pub(super) fn latest(
              SELECT name FROM figure WHERE host_id = ?1
              ORDER BY timestamp_ms DESC LIMIT -1 OFFSET ?2)",
     )?;
-    for host in in_batch().filter(|host| !host.figures.all().is_empty()) {
-        for LatestFigure { name, value, unit, timestamp_ms } in host.figures.all() {
+    for host in in_batch().filter(|host| !host.custom_metrics.all().is_empty()) {
+        for LatestFigure { name, value, unit, timestamp_ms } in host.custom_metrics.all() {
             put.execute((host.id, name, timestamp_ms, value, unit, now_ms))?;
         }
         delete_oldest.execute((host.id, Figure::MOST))?;

@@ -72,7 +72,7 @@ fn a_range_between_two_lists_has_their_period_and_the_value_before_it() {
 }
 
 #[test]
-fn lists_figures_and_interfaces_do_not_starve_each_other() {
+fn lists_custom_metrics_and_interfaces_do_not_starve_each_other() {
     let (dir, at_ms) = (TestDirectory::new(), now_ms());
     let network = |at: u32| {
         json!({"interface": format!("veth{at}"), "received_bytes_per_second": 1,
@@ -257,7 +257,7 @@ fn the_newest_list_and_the_units_follow_a_rename_and_leave_with_a_removal() {
 }
 
 #[test]
-fn the_figures_of_a_database_of_version_6_get_their_units() {
+fn the_custom_metrics_of_a_database_of_version_6_get_their_units() {
     let dir = TestDirectory::new();
     let connection = dir.connect();
     connection.pragma_update(None, "application_id", FORMAT.application_id).unwrap();

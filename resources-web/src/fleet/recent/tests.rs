@@ -5,13 +5,8 @@ use proptest::prelude::*;
 use super::*;
 
 fn sample(timestamp_ms: u64) -> Sample {
-    let figure = Hundredths::new(12.345);
-    Sample {
-        time: ShortTime::new(timestamp_ms),
-        cpu: figure,
-        memory: figure,
-        swap: Hundredths::NONE,
-    }
+    let usage = Hundredths::new(12.345);
+    Sample { time: ShortTime::new(timestamp_ms), cpu: usage, memory: usage, swap: Hundredths::NONE }
 }
 
 fn times(recent: &Recent) -> Vec<u64> {
@@ -21,8 +16,8 @@ fn times(recent: &Recent) -> Vec<u64> {
 #[test]
 fn a_sample_takes_12_bytes_and_knows_which_resources_it_has() {
     assert_eq!(size_of::<Sample>(), 12);
-    let figures = ["cpu", "memory", "swap", "disk:/"].map(|name| sample(1).hundredths(name));
-    assert_eq!(figures, [Some(1_235), Some(1_235), None, None]);
+    let values = ["cpu", "memory", "swap", "disk:/"].map(|name| sample(1).hundredths(name));
+    assert_eq!(values, [Some(1_235), Some(1_235), None, None]);
 }
 
 #[test]

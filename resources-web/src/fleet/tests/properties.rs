@@ -153,7 +153,7 @@ enum Step {
 /// Analyses of six hosts for a fleet of four, with each metric present or absent.
 fn step() -> impl Strategy<Value = Step> {
     let level = || prop::sample::select(vec!["LOW", "MEDIUM", "HIGH"]);
-    let figures = (
+    let values = (
         prop::option::of(0_u32..=100),
         prop::option::of((1_u64..5, 0_u64..100)),
         prop::option::of(prop::collection::vec(0.0..1e7_f64, 1..3)),
@@ -163,9 +163,9 @@ fn step() -> impl Strategy<Value = Step> {
         prop::option::of(0_u64..3),
         prop::option::of(500_u64..3_000),
     );
-    let receive = ("[a-f]", 0_u64..60, 0_u32..=1_000, level(), level(), figures).prop_map(
-        |(host, second, cpu, cpu_level, level, figures)| {
-            let (disk, memory, networks, celsius, uptime, labels, dropped, interval_ms) = figures;
+    let receive = ("[a-f]", 0_u64..60, 0_u32..=1_000, level(), level(), values).prop_map(
+        |(host, second, cpu, cpu_level, level, values)| {
+            let (disk, memory, networks, celsius, uptime, labels, dropped, interval_ms) = values;
             let mut body = json!({
                 "host": host, "timestamp_ms": 1_000_000 + second * 1_000,
                 "cpu_percentage": f64::from(cpu) / 10.0, "cpu_result": cpu_level, "level": level,
@@ -230,7 +230,7 @@ fn same(view: &View, fleet: &Fleet) -> Result<(), TestCaseError> {
     for (index, entry) in fleet.table.by_name() {
         let host = &view.hosts()[&index];
         prop_assert_eq!(&host.info, &entry.info());
-        let (mut shown, mut actual) = (host.figures.unwrap(), entry.figures());
+        let (mut shown, mut actual) = (host.figures.unwrap(), entry.metrics());
         prop_assert!(shown.received_ms().abs_diff(actual.received_ms()) <= 150);
         shown.set(Field::Received, Some(0));
         actual.set(Field::Received, Some(0));

@@ -11,14 +11,14 @@ fn levels(more: Value) -> Value {
     let (analysis, body) = Analysis::decode_received("a.analysis", &body, 5).unwrap();
     let mut fleet = Fleet::new(1);
     fleet.apply_read(analysis, body, ReceiveTime::at(5));
-    let (host, row) = (&hosts(&fleet)[0], fleet.table.get("a").unwrap().figures());
+    let (host, row) = (&hosts(&fleet)[0], fleet.table.get("a").unwrap().metrics());
     assert_eq!(row.get(Field::Level).is_some(), host.get("level").is_some());
     assert_eq!(row.get(Field::CpuLevel).is_some(), host.get("cpu_result").is_some());
     json!([host["level"], host["cpu_result"]])
 }
 
 #[test]
-fn a_host_with_only_figures_has_no_level() {
+fn a_host_with_only_custom_metrics_has_no_level() {
     assert_eq!(levels(json!({"figures": [{"name": "queue", "value": 3}]})), json!([null, null]));
     assert_eq!(levels(json!({"load_average": [1, 1, 1]})), json!([null, null]));
 }

@@ -3,12 +3,12 @@ use proptest::prelude::*;
 use super::*;
 use crate::client::apply_row;
 
-fn figures(timestamp_ms: u64, values: &[(Field, i64)]) -> Figures {
-    let mut figures = Figures::new(timestamp_ms, 10_000);
+fn metrics(timestamp_ms: u64, values: &[(Field, i64)]) -> HostMetrics {
+    let mut metrics = HostMetrics::new(timestamp_ms, 10_000);
     for (field, value) in values {
-        figures.set(*field, Some(*value));
+        metrics.set(*field, Some(*value));
     }
-    figures
+    metrics
 }
 
 fn text(row: &Row) -> String {
@@ -16,16 +16,16 @@ fn text(row: &Row) -> String {
 }
 
 #[test]
-fn a_first_row_has_every_figure() {
-    let figures = figures(1_000, &[(Field::Level, 0), (Field::Cpu, 253), (Field::Load, 41)]);
-    assert_eq!(text(&Row::first(&figures, 7, 10_150)), "[7,141,1000,0,253,41]");
-    assert_eq!(text(&Row::first(&figures, 7, 10_151)), "[7,143,1000,151,0,253,41]");
+fn a_first_row_has_every_metric() {
+    let metrics = metrics(1_000, &[(Field::Level, 0), (Field::Cpu, 253), (Field::Load, 41)]);
+    assert_eq!(text(&Row::first(&metrics, 7, 10_150)), "[7,141,1000,0,253,41]");
+    assert_eq!(text(&Row::first(&metrics, 7, 10_151)), "[7,143,1000,151,0,253,41]");
 }
 
 #[test]
 fn a_further_row_has_what_changed_and_may_be_empty() {
-    let before = figures(1_000, &[(Field::Level, 0), (Field::Cpu, 253), (Field::Load, 41)]);
-    let mut after = figures(2_000, &[(Field::Level, 0), (Field::Cpu, 253), (Field::Load, 41)]);
+    let before = metrics(1_000, &[(Field::Level, 0), (Field::Cpu, 253), (Field::Load, 41)]);
+    let mut after = metrics(2_000, &[(Field::Level, 0), (Field::Cpu, 253), (Field::Load, 41)]);
     assert_eq!(text(&Row::since(&after, &before, 7, None, 10_000)), "[7,0]");
     assert_eq!(text(&Row::since(&after, &before, 7, Some(500), 10_000)), "[7,1,1000]");
     after.set(Field::Load, None);
@@ -46,7 +46,7 @@ fn unknown_bits_are_ignored() {
 
 proptest! {
     #[test]
-    fn rows_in_order_give_the_figures(
+    fn rows_in_order_give_the_metrics(
         steps in prop::collection::vec(
             (
                 0_u64..5_000,
@@ -57,9 +57,9 @@ proptest! {
             1..20,
         ),
     ) {
-        let (mut sent, mut read): (Option<Figures>, Option<Figures>) = (None, None);
+        let (mut sent, mut read): (Option<HostMetrics>, Option<HostMetrics>) = (None, None);
         for (timestamp_ms, values, interval_ms, age_ms) in steps {
-            let mut now = Figures::new(timestamp_ms, 10_000);
+            let mut now = HostMetrics::new(timestamp_ms, 10_000);
             for (field, value) in Field::ALL[2..].iter().zip(values) {
                 now.set(*field, value);
             }

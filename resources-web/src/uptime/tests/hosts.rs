@@ -69,7 +69,7 @@ fn a_live_host_is_up_until_now_unless_history_lags() {
 }
 
 #[test]
-fn figures_of_a_script_do_not_make_their_host_up() {
+fn custom_metrics_do_not_make_their_host_up() {
     let mut stored = Stored::new(10);
     let script = |second| {
         json!({

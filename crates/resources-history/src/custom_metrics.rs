@@ -2,7 +2,7 @@
 
 use resources_core::contract::{Analysis, Figure};
 
-use crate::defaults::FIGURE_SHOWN_MS;
+use crate::defaults::CUSTOM_METRIC_SHOWN_MS;
 use serde::{Deserialize, Serialize};
 
 /// The last value of a custom metric from a script.
@@ -26,9 +26,9 @@ const LATE_MS: u64 = 3_600_000;
 
 /// At most [`Figure::MOST`] custom metrics, sorted by name. The oldest is evicted.
 #[derive(Debug, Clone, Default)]
-pub struct LatestFigures(Vec<LatestFigure>);
+pub struct LatestCustomMetrics(Vec<LatestFigure>);
 
-impl LatestFigures {
+impl LatestCustomMetrics {
     /// Takes the custom metrics of `analysis` that are newer than the known values.
     pub fn update(&mut self, analysis: &Analysis) {
         let timestamp_ms = analysis.timestamp_ms;
@@ -38,22 +38,22 @@ impl LatestFigures {
     }
 
     /// Takes a value from history, unless a newer one is known.
-    pub fn restore(&mut self, figure: LatestFigure) {
-        self.put(figure, u64::MAX);
+    pub fn restore(&mut self, metric: LatestFigure) {
+        self.put(metric, u64::MAX);
     }
 
-    fn put(&mut self, figure: LatestFigure, late_ms: u64) {
-        match self.0.binary_search_by(|known| known.name.cmp(&figure.name)) {
+    fn put(&mut self, metric: LatestFigure, late_ms: u64) {
+        match self.0.binary_search_by(|known| known.name.cmp(&metric.name)) {
             Ok(at) => {
-                let older_ms = self.0[at].timestamp_ms.saturating_sub(figure.timestamp_ms);
+                let older_ms = self.0[at].timestamp_ms.saturating_sub(metric.timestamp_ms);
                 if !(1..late_ms).contains(&older_ms) {
-                    self.0[at] = figure;
+                    self.0[at] = metric;
                 }
             }
-            Err(at) => self.0.insert(at, figure),
+            Err(at) => self.0.insert(at, metric),
         }
         if self.0.len() > Figure::MOST {
-            let oldest = self.0.iter().enumerate().min_by_key(|(_, figure)| figure.timestamp_ms);
+            let oldest = self.0.iter().enumerate().min_by_key(|(_, metric)| metric.timestamp_ms);
             self.0.remove(oldest.map_or(0, |(at, _)| at));
         }
     }
@@ -64,8 +64,8 @@ impl LatestFigures {
 
     /// The values to show with a sample taken at `sampled_ms`; `None` if there are none.
     pub fn shown(&self, sampled_ms: u64) -> Option<Vec<LatestFigure>> {
-        let is_shown = |figure: &&LatestFigure| {
-            sampled_ms.saturating_sub(figure.timestamp_ms) < FIGURE_SHOWN_MS
+        let is_shown = |metric: &&LatestFigure| {
+            sampled_ms.saturating_sub(metric.timestamp_ms) < CUSTOM_METRIC_SHOWN_MS
         };
         Some(self.0.iter().filter(is_shown).cloned().collect())
             .filter(|all: &Vec<_>| !all.is_empty())

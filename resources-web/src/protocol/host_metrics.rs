@@ -98,15 +98,15 @@ impl Field {
 /// The row metrics of one host. Each may be absent except the two times, which are milliseconds
 /// since the epoch.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub struct Figures(pub(super) [i64; FIELDS]);
+pub struct HostMetrics(pub(super) [i64; FIELDS]);
 
-impl Figures {
+impl HostMetrics {
     /// Metrics with only the time of the sample and the time at which the server received it.
     pub fn new(timestamp_ms: u64, received_ms: u64) -> Self {
-        let mut figures = Self([ABSENT; FIELDS]);
-        figures.set(Field::Timestamp, Some(signed(timestamp_ms)));
-        figures.set(Field::Received, Some(signed(received_ms)));
-        figures
+        let mut metrics = Self([ABSENT; FIELDS]);
+        metrics.set(Field::Timestamp, Some(signed(timestamp_ms)));
+        metrics.set(Field::Received, Some(signed(received_ms)));
+        metrics
     }
 
     /// The value of `field`; `None` when it is absent.
@@ -131,7 +131,7 @@ impl Figures {
     }
 }
 
-impl fmt::Debug for Figures {
+impl fmt::Debug for HostMetrics {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let present = Field::ALL.into_iter().filter_map(|field| Some((field, self.get(field)?)));
         f.debug_map().entries(present).finish()

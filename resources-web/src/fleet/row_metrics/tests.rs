@@ -3,7 +3,7 @@ use serde_json::json;
 use super::*;
 
 #[test]
-fn every_figure_has_its_unit() {
+fn every_metric_has_its_unit() {
     let analysis = serde_json::from_value(json!({
         "host": "web-1", "timestamp_ms": 5, "cpu_percentage": 25.25, "cpu_result": "MEDIUM",
         "level": "HIGH",
@@ -26,8 +26,8 @@ fn every_figure_has_its_unit() {
         ],
         "temperatures": [{"label": "a", "celsius": -3.2}, {"label": "b", "celsius": 41.5}],
     }));
-    let figures = figures(&analysis.unwrap(), 6);
-    let values = Field::ALL.map(|field| figures.get(field));
+    let metrics = row_metrics(&analysis.unwrap(), 6);
+    let values = Field::ALL.map(|field| metrics.get(field));
     let expected = [5, 6, 2, 253, 300, 0, 800, 42, 1_200_000_010, 3, 42, 1, 1, 0, 2];
     assert_eq!(values[..expected.len()], expected.map(Some));
     let fine = [None, None, None, None, Some(416_000), None, None, None];
@@ -50,21 +50,21 @@ fn small_values_keep_three_significant_digits() {
                       "transmitted_bytes_per_second": 9.5}],
         "temperatures": [{"label": "a", "celsius": -0.4}],
     }));
-    let figures = figures(&analysis.unwrap(), 6);
-    let values = Field::ALL.map(|field| figures.get(field));
+    let metrics = row_metrics(&analysis.unwrap(), 6);
+    let values = Field::ALL.map(|field| metrics.get(field));
     let expected = [40_000, 7_260_000, 123, 31_000, 4_000, 250_000, 9_500_000, -400_000];
     assert_eq!(values[Field::FineCpu as usize..], expected.map(Some));
-    assert_eq!(figures.get(Field::Cpu), Some(0), "released readers get their tenths");
+    assert_eq!(metrics.get(Field::Cpu), Some(0), "released readers get their tenths");
     assert_eq!([0.0, 7.3, 9.999, 10.04].map(|value| fine(value, 10.0)), [None; 4]);
 }
 
 #[test]
-fn figures_without_a_value_are_absent() {
+fn metrics_without_a_value_are_absent() {
     let analysis = serde_json::from_value(json!({
         "host": "a", "timestamp_ms": 5, "cpu_percentage": 0, "cpu_result": "LOW", "level": "LOW",
     }));
-    let figures = figures(&analysis.unwrap(), 6);
-    let there = Field::ALL.into_iter().filter(|field| figures.get(*field).is_some());
+    let metrics = row_metrics(&analysis.unwrap(), 6);
+    let there = Field::ALL.into_iter().filter(|field| metrics.get(*field).is_some());
     let expected = [Field::Timestamp, Field::Received, Field::Level, Field::Cpu, Field::CpuLevel];
     assert!(there.eq(expected));
 }
@@ -73,6 +73,6 @@ fn figures_without_a_value_are_absent() {
 fn an_unknown_percentage_is_absent() {
     let body = bytes::Bytes::from_static(br#"{"cpu_result":"HIGH"}"#);
     let (analysis, _) = Analysis::decode_received("a.analysis", &body, 5).unwrap();
-    let figures = figures(&analysis, 6);
-    assert_eq!((figures.get(Field::Cpu), figures.get(Field::CpuLevel)), (None, Some(2)));
+    let metrics = row_metrics(&analysis, 6);
+    assert_eq!((metrics.get(Field::Cpu), metrics.get(Field::CpuLevel)), (None, Some(2)));
 }

@@ -6,7 +6,7 @@ use resources_core::contract::Analysis;
 use resources_core::metric::{Family, Sample};
 
 use super::levels::{cpu_level, host_level};
-use crate::protocol::{Field, Figures};
+use crate::protocol::{Field, HostMetrics};
 
 /// The largest integer that JavaScript represents exactly.
 const LARGEST: f64 = 9_007_199_254_740_991.0;
@@ -29,10 +29,10 @@ static FAMILIES: LazyLock<[&Family; 7]> = LazyLock::new(|| {
 });
 
 /// The row metrics of `analysis`, which was received at `received_ms`.
-pub(super) fn figures(analysis: &Analysis, received_ms: u64) -> Figures {
-    let mut figures = Figures::new(analysis.timestamp_ms, received_ms);
-    figures.set(Field::Level, host_level(analysis).map(|level| level as i64));
-    figures.set(Field::CpuLevel, cpu_level(analysis).map(|level| level as i64));
+pub(super) fn row_metrics(analysis: &Analysis, received_ms: u64) -> HostMetrics {
+    let mut metrics = HostMetrics::new(analysis.timestamp_ms, received_ms);
+    metrics.set(Field::Level, host_level(analysis).map(|level| level as i64));
+    metrics.set(Field::CpuLevel, cpu_level(analysis).map(|level| level as i64));
     for resource in &analysis.resources {
         let level = match &*resource.name {
             "memory" => Field::MemoryLevel,
@@ -41,7 +41,7 @@ pub(super) fn figures(analysis: &Analysis, received_ms: u64) -> Figures {
             _ => continue,
         };
         // Of several disks the highest level counts.
-        figures.set(level, figures.get(level).max(Some(resource.level as i64)));
+        metrics.set(level, metrics.get(level).max(Some(resource.level as i64)));
     }
     let sample = Sample::from(analysis);
     let [memory, swap, disk, load, temperature, received, sent] = *FAMILIES;
@@ -51,7 +51,7 @@ pub(super) fn figures(analysis: &Analysis, received_ms: u64) -> Figures {
         highest
     };
     // A row has a usage only together with its level.
-    let usage = |family, level| figures.get(level).map_or(f64::NAN, |_| highest(family));
+    let usage = |family, level| metrics.get(level).map_or(f64::NAN, |_| highest(family));
     let (memory, swap) = (usage(memory, Field::MemoryLevel), usage(swap, Field::SwapLevel));
     let disk = usage(disk, Field::DiskLevel);
     let total = |family| {
@@ -72,11 +72,11 @@ pub(super) fn figures(analysis: &Analysis, received_ms: u64) -> Figures {
         (highest(temperature), 1.0, Field::Temperature, Field::FineTemperature),
     ] {
         if !value.is_nan() {
-            figures.set(field, Some(rounded(value * units)));
-            figures.set(fine_field, fine(value, units));
+            metrics.set(field, Some(rounded(value * units)));
+            metrics.set(fine_field, fine(value, units));
         }
     }
-    figures
+    metrics
 }
 
 /// A value below 10, rounded to three significant digits and given in millionths. Returns `None`
