@@ -18,8 +18,8 @@ use resources_model::jobs::PREFIX;
 
 pub(crate) use self::jobs::{ReportedJobs, result_of_run};
 pub(crate) use self::results::LatestResults;
-use crate::defaults::PLACE_WAIT_MS;
-use crate::fleet::Place;
+use crate::defaults::LOCATION_WAIT_MS;
+use crate::fleet::LocationState;
 use crate::protocol::{Check, CheckPlace, UnknownReason};
 
 /// The cause of a failure that has no text.
@@ -29,7 +29,7 @@ pub(crate) const NO_CAUSE: &str = "failed";
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Places {
     /// Sorted by host.
-    pub(crate) all: Vec<Place>,
+    pub(crate) all: Vec<LocationState>,
     pub(crate) quorums: Arc<Quorums>,
     pub(crate) jobs: ReportedJobs,
     /// Why no result can reach this server, if that is so.
@@ -41,13 +41,13 @@ pub(crate) struct Places {
 
 impl Places {
     /// Why `location` has no vote; `None` while it has one.
-    pub(crate) fn no_vote<'a>(&self, place: &'a Place) -> Option<&'a str> {
-        let is_late = place.heard.is_none_or(|heard| heard.late_ms <= self.now_ms);
-        match place.held.unknown() {
+    pub(crate) fn no_vote<'a>(&self, location: &'a LocationState) -> Option<&'a str> {
+        let is_late = location.heard.is_none_or(|heard| heard.late_ms <= self.now_ms);
+        match location.held.unknown() {
             _ if self.closed.is_some() => self.closed,
             Some(UnknownReason::Silent) => Some("the location is offline"),
             _ if is_late => Some("the location's results are late"),
-            Some(UnknownReason::Error) => place.held.list.error.as_deref(),
+            Some(UnknownReason::Error) => location.held.list.error.as_deref(),
             Some(_) => Some("the checker sends no results"),
             None => None,
         }
@@ -55,24 +55,24 @@ impl Places {
 
     /// Until when a location is awaited. A location that is late but not offline may just be slower
     /// to return than the others.
-    fn awaited_until_ms(&self, place: &Place) -> Option<u64> {
-        let late_ms = place.heard?.late_ms;
-        let is_silent = place.held.unknown() == Some(UnknownReason::Silent);
-        let until_ms = late_ms.max(self.linked_ms).saturating_add(PLACE_WAIT_MS);
+    fn awaited_until_ms(&self, location: &LocationState) -> Option<u64> {
+        let late_ms = location.heard?.late_ms;
+        let is_silent = location.held.unknown() == Some(UnknownReason::Silent);
+        let until_ms = late_ms.max(self.linked_ms).saturating_add(LOCATION_WAIT_MS);
         (!is_silent && (late_ms..until_ms).contains(&self.now_ms)).then_some(until_ms)
     }
 
     /// The locations that are awaited. As for alerts, a check is not down while their votes could
     /// change that.
-    pub(crate) fn awaited(&self) -> impl Iterator<Item = &Place> {
-        self.all.iter().filter(|place| self.awaited_until_ms(place).is_some())
+    pub(crate) fn awaited(&self) -> impl Iterator<Item = &LocationState> {
+        self.all.iter().filter(|location| self.awaited_until_ms(location).is_some())
     }
 
     /// The next time at which a verdict may change without a message: a location becomes late or is
     /// no longer awaited, or a job's verdict expires.
     pub(crate) fn next_late_ms(&self) -> Option<u64> {
-        let late_ms = self.all.iter().filter_map(|place| Some(place.heard?.late_ms));
-        let awaited_ms = self.all.iter().filter_map(|place| self.awaited_until_ms(place));
+        let late_ms = self.all.iter().filter_map(|location| Some(location.heard?.late_ms));
+        let awaited_ms = self.all.iter().filter_map(|location| self.awaited_until_ms(location));
         late_ms
             .chain(awaited_ms)
             .chain(self.jobs.ends_ms())
@@ -115,11 +115,11 @@ impl Places {
         let Some(check) = check.filter(|check| check.verdict == Verdict::Down) else {
             return false;
         };
-        let heard = self.all.iter().filter(|place| self.no_vote(place).is_none());
-        let counted = heard.filter_map(|place| {
-            let item = place.held.list.items.iter().find(|item| &*item.name == name)?;
+        let heard = self.all.iter().filter(|location| self.no_vote(location).is_none());
+        let counted = heard.filter_map(|location| {
+            let item = location.held.list.items.iter().find(|item| &*item.name == name)?;
             let is_pending = item.facts.contains_key(FAILURES);
-            Some(if is_pending { Vote::Up } else { Vote::of(item, Reach::of(&place.held.list)) })
+            Some(if is_pending { Vote::Up } else { Vote::of(item, Reach::of(&location.held.list)) })
         });
         // Saturating, because the clock of the location may be ahead.
         let down_ms = check.since_ms.map_or(0, |since_ms| self.now_ms.saturating_sub(since_ms));
@@ -130,7 +130,7 @@ impl Places {
     /// How long an outage of the check `name` must have lasted to raise an alert; `None` when no
     /// location lists the check.
     pub(crate) fn hold_ms(&self, name: &str) -> Option<u64> {
-        let items = self.all.iter().flat_map(|place| &place.held.list.items);
+        let items = self.all.iter().flat_map(|location| &location.held.list.items);
         let own_ms = |item: &Item| item.facts.get(HOLD_MS).and_then(|ms| ms.parse().ok());
         let own_ms = items.filter(|item| &*item.name == name).map(own_ms).max()?;
         Some(self.quorums.hold_ms(name).max(own_ms.unwrap_or(0)))
@@ -138,35 +138,40 @@ impl Places {
 
     fn join(&self, is_wanted: impl Fn(&str) -> bool) -> Vec<Check> {
         let mut by_name: BTreeMap<&str, (Vec<CheckPlace>, Vec<&Item>)> = BTreeMap::new();
-        for place in &self.all {
-            let (list, no_vote) = (&*place.held.list, self.no_vote(place));
+        for location in &self.all {
+            let (list, no_vote) = (&*location.held.list, self.no_vote(location));
             let reach = Reach::of(list);
             for item in list.items.iter().filter(|item| is_wanted(&item.name)) {
-                let (places, items) = by_name.entry(&item.name).or_default();
-                places.push(result(place, item, reach, no_vote));
+                let (locations, items) = by_name.entry(&item.name).or_default();
+                locations.push(result(location, item, reach, no_vote));
                 items.push(item);
             }
         }
         let mut awaited: BTreeMap<&str, usize> = BTreeMap::new();
-        let items = self.awaited().flat_map(|place| &place.held.list.items);
+        let items = self.awaited().flat_map(|location| &location.held.list.items);
         for item in items.filter(|item| item.state != Some(ItemState::Failed)) {
             *awaited.entry(&item.name).or_default() += 1;
         }
-        let check = |(name, (places, items)): (&str, (_, Vec<&Item>))| {
+        let check = |(name, (locations, items)): (&str, (_, Vec<&Item>))| {
             let awaited = awaited.get(name).copied().unwrap_or_default();
             let fact = |fact: &str| {
                 let mut texts = items.iter().filter_map(|item| item.facts.get(fact));
                 texts.find(|text| DisplayName::new(text).is_ok()).cloned()
             };
-            let check = joined(name, places, awaited, self.quorums.needed(name));
+            let check = joined(name, locations, awaited, self.quorums.needed(name));
             Check { display_name: fact(DISPLAY_NAME), group: fact(GROUP), ..check }
         };
         by_name.into_iter().map(check).collect()
     }
 }
 
-fn result(place: &Place, item: &Item, reach: Reach, no_vote: Option<&str>) -> CheckPlace {
-    let list: &List = &place.held.list;
+fn result(
+    location: &LocationState,
+    item: &Item,
+    reach: Reach,
+    no_vote: Option<&str>,
+) -> CheckPlace {
+    let list: &List = &location.held.list;
     let known = no_vote.is_none().then_some(item);
     let number = |number: Number| number.of(list, known?);
     let text = match (&item.text, item.facts.get(FAILURES)) {
@@ -176,7 +181,7 @@ fn result(place: &Place, item: &Item, reach: Reach, no_vote: Option<&str>) -> Ch
         (text, _) => text.clone(),
     };
     CheckPlace {
-        host: place.host.clone(),
+        host: location.host.clone(),
         vote: known.map_or(Vote::Unknown, |item| Vote::of(item, reach)),
         text: no_vote.map(Into::into).or(text),
         target: item.facts.get(TARGET).cloned(),
@@ -184,7 +189,7 @@ fn result(place: &Place, item: &Item, reach: Reach, no_vote: Option<&str>) -> Ch
         // A script need not say when it read its result.
         attempt_ms: known.and_then(|item| {
             let has_result = Vote::of(item, reach) != Vote::Unknown;
-            item.read_ms.or(has_result.then_some(place.held.timestamp_ms))
+            item.read_ms.or(has_result.then_some(location.held.timestamp_ms))
         }),
         duration_ms: number(Number::Duration),
         loss: number(Number::Loss),
@@ -197,13 +202,13 @@ fn result(place: &Place, item: &Item, reach: Reach, no_vote: Option<&str>) -> Ch
 
 fn joined(
     name: &str,
-    places: Vec<CheckPlace>,
+    locations: Vec<CheckPlace>,
     awaited: usize,
     needed: Option<NonZeroU16>,
 ) -> Check {
-    let votes = places.iter().map(|place| place.vote);
+    let votes = locations.iter().map(|location| location.vote);
     let mut verdict = agree(votes.clone(), needed);
-    let mut cause = cause(&places, verdict, needed);
+    let mut cause = cause(&locations, verdict, needed);
     let at_best = votes.chain(std::iter::repeat_n(Vote::Up, awaited));
     if verdict == Verdict::Down && agree(at_best, needed) != Verdict::Down {
         verdict = Verdict::Unknown;
@@ -215,11 +220,11 @@ fn joined(
         display_name: None,
         group: None,
         verdict,
-        since_ms: since_ms(&places, verdict, needed),
+        since_ms: since_ms(&locations, verdict, needed),
         cause,
         in_maintenance: false,
         places_needed: needed.map(NonZeroU16::get),
-        places: as_shown(places),
+        places: as_shown(locations),
         uptime: None,
         results: None,
         job: None,
@@ -228,51 +233,58 @@ fn joined(
 
 /// Shows a location as cut off only on evidence: its own report, or another location that reaches
 /// the target.
-fn as_shown(mut places: Vec<CheckPlace>) -> Vec<CheckPlace> {
-    let passes = places.iter().any(|place| place.vote == Vote::Up);
-    for place in &mut places {
-        place.vote = match place.vote {
+fn as_shown(mut locations: Vec<CheckPlace>) -> Vec<CheckPlace> {
+    let passes = locations.iter().any(|location| location.vote == Vote::Up);
+    for location in &mut locations {
+        location.vote = match location.vote {
             Vote::CutOff if !passes => Vote::Down,
-            Vote::Unknown if place.text.as_deref() == Some(DISCONNECTED) => Vote::CutOff,
+            Vote::Unknown if location.text.as_deref() == Some(DISCONNECTED) => Vote::CutOff,
             vote => vote,
         };
     }
-    places
+    locations
 }
 
 pub(crate) const fn is_failure(vote: Vote) -> bool {
     matches!(vote, Vote::Down | Vote::CutOff)
 }
 
-fn cause(places: &[CheckPlace], verdict: Verdict, needed: Option<NonZeroU16>) -> Option<Box<str>> {
-    let failing = places.iter().filter(|place| is_failure(place.vote));
-    let first = failing.min_by_key(|place| (place.vote == Vote::CutOff, place.since_ms));
-    let text = |place: &CheckPlace| place.text.clone().unwrap_or_else(|| NO_CAUSE.into());
+fn cause(
+    locations: &[CheckPlace],
+    verdict: Verdict,
+    needed: Option<NonZeroU16>,
+) -> Option<Box<str>> {
+    let failing = locations.iter().filter(|location| is_failure(location.vote));
+    let first = failing.min_by_key(|location| (location.vote == Vote::CutOff, location.since_ms));
+    let text = |location: &CheckPlace| location.text.clone().unwrap_or_else(|| NO_CAUSE.into());
     match (verdict, first) {
         (Verdict::Up, _) => None,
         (Verdict::Down, _) => first.map(text),
-        (_, None) => places.iter().find_map(|place| place.text.clone()),
-        (_, Some(place)) => {
+        (_, None) => locations.iter().find_map(|location| location.text.clone()),
+        (_, Some(location)) => {
             let needed = needed.map_or(1, NonZeroU16::get);
-            Some(format!("{}, but fewer than {needed} locations are reporting", text(place)).into())
+            Some(
+                format!("{}, but fewer than {needed} locations are reporting", text(location))
+                    .into(),
+            )
         }
     }
 }
 
 /// Since when the current votes give `verdict`: the time of the newest change without which they
 /// would not.
-fn since_ms(places: &[CheckPlace], verdict: Verdict, needed: Option<NonZeroU16>) -> Option<u64> {
+fn since_ms(locations: &[CheckPlace], verdict: Verdict, needed: Option<NonZeroU16>) -> Option<u64> {
     let (agrees, opposite): (fn(Vote) -> bool, _) = match verdict {
         Verdict::Up => (|vote| vote == Vote::Up, Vote::Down),
         Verdict::Down => (is_failure, Vote::Up),
         _ => return None,
     };
-    let mut votes: Vec<Vote> = places.iter().map(|place| place.vote).collect();
-    let mut agreeing: Vec<usize> = (0..places.len()).filter(|at| agrees(votes[*at])).collect();
-    agreeing.sort_by_key(|at| Reverse(places[*at].since_ms));
+    let mut votes: Vec<Vote> = locations.iter().map(|location| location.vote).collect();
+    let mut agreeing: Vec<usize> = (0..locations.len()).filter(|at| agrees(votes[*at])).collect();
+    agreeing.sort_by_key(|at| Reverse(locations[*at].since_ms));
     let decisive = agreeing.into_iter().find(|at| {
         votes[*at] = opposite;
         agree(votes.iter().copied(), needed) != verdict
     });
-    places[decisive?].since_ms
+    locations[decisive?].since_ms
 }

@@ -137,7 +137,7 @@ pub(crate) const MOST_KEPT: Duration = Duration::from_secs(36_525 * 24 * 3_600);
 // Uptime
 
 /// How long a late location keeps a check from being down, if its vote could change the verdict.
-pub(crate) const PLACE_WAIT_MS: u64 = 60_000;
+pub(crate) const LOCATION_WAIT_MS: u64 = 60_000;
 
 /// An unknown time up to this long, such as a restart of a checker, does not split an outage.
 pub(crate) const OUTAGE_BRIDGE_MS: u64 = 300_000;

@@ -56,7 +56,7 @@ pub(crate) struct Fleet {
 
 /// A host that runs checks, with its list of results.
 #[derive(Debug, Clone)]
-pub(crate) struct Place {
+pub(crate) struct LocationState {
     pub(crate) host: HostName,
     pub(crate) held: Held,
     pub(crate) heard: Option<Heard>,
@@ -479,13 +479,13 @@ impl Fleet {
     }
 
     /// The hosts that run checks, sorted by name. This does not visit other hosts.
-    pub(crate) fn places(&self) -> Vec<Place> {
-        let place = |(host, held): (&HostName, &Held)| Place {
+    pub(crate) fn locations(&self) -> Vec<LocationState> {
+        let location = |(host, held): (&HostName, &Held)| LocationState {
             host: host.clone(),
             held: held.clone(),
             heard: self.heard(host.as_str()),
         };
-        self.lists.of_checks().map(place).collect()
+        self.lists.of_checks().map(location).collect()
     }
 
     // Display names

@@ -324,7 +324,7 @@ impl Live {
     pub(crate) fn places(&self, now_ms: u64) -> Places {
         let linked_ms = self.states.link.borrow().up_since_ms();
         let (closed, state) = (self.closed_way(), self.state());
-        let (all, quorums) = (state.fleet.places(), state.alerts.quorums());
+        let (all, quorums) = (state.fleet.locations(), state.alerts.quorums());
         let is_off = state.alerts.alerting().state == AlertingState::Off;
         let jobs = ReportedJobs {
             all: state.alerts.jobs(),

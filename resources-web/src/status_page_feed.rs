@@ -137,13 +137,13 @@ impl Feed {
                 self.failures.warn("the status page lacks new maintenance", &error.to_string());
             }
         }
-        let places = self.state.live.places(now_ms);
+        let locations = self.state.live.places(now_ms);
         let observe = |shown| {
             let subject = subject(shown);
             let verdict = uptime::current(&self.state, &subject, now_ms);
             Observed {
                 verdict,
-                is_held: matches!(&subject, Subject::Check(name) if places.is_held(name)),
+                is_held: matches!(&subject, Subject::Check(name) if locations.is_held(name)),
                 maintenance: self.planned.covering(&subject).map(window).collect(),
                 ..Observed::UNKNOWN
             }
@@ -210,22 +210,22 @@ impl Feed {
     ) -> Result<BTreeMap<Subject, Uptimes>, ApiError> {
         let distinct = BTreeSet::from_iter(file.shown().map(subject)).into_iter().collect();
         let mut pages = Pages::new(&self.state, distinct, Period::Year, now_ms()).await?;
-        let places = self.state.live.places(now_ms());
+        let locations = self.state.live.places(now_ms());
         let listed = file.shown().filter_map(|shown| match shown {
-            Shown::Check(name) => Some((&**name, places.hold_ms(name))),
+            Shown::Check(name) => Some((&**name, locations.hold_ms(name))),
             Shown::Host(_) => None,
         });
-        let (holds, places) = (self.published.follow_holds(listed), Arc::new(places));
+        let (holds, locations) = (self.published.follow_holds(listed), Arc::new(locations));
         let numbers = move |subject: &Subject, timeline: &Timeline| {
             let hold_ms = match subject {
                 Subject::Host(_) => HOST_HOLD_MS,
                 Subject::Check(name) if name.starts_with(jobs::PREFIX) => 0,
                 Subject::Check(name) => {
-                    holds.get(name).copied().unwrap_or(places.quorums.hold_ms(name))
+                    holds.get(name).copied().unwrap_or(locations.quorums.hold_ms(name))
                 }
             };
-            let is_alerting = matches!(subject, Subject::Check(name) if !places.is_held(name)
-                && places.check(name).is_some_and(|check| check.verdict == Verdict::Down));
+            let is_alerting = matches!(subject, Subject::Check(name) if !locations.is_held(name)
+                && locations.check(name).is_some_and(|check| check.verdict == Verdict::Down));
             let periods = Period::ALL.map(|period| timeline.uptime(period)).to_vec();
             ((periods, timeline.uptime_since_first()), timeline.incidents(hold_ms, is_alerting))
         };
@@ -243,9 +243,9 @@ impl Feed {
     /// Logs each unknown check or host once, until it becomes known.
     fn log_missing(&mut self, file: &StatusFile) {
         let live = &self.state.live;
-        let places = live.places(now_ms());
+        let locations = live.places(now_ms());
         let is_missing = |shown: &&Shown| match shown {
-            Shown::Check(name) => places.check(name).is_none(),
+            Shown::Check(name) => locations.check(name).is_none(),
             Shown::Host(host) => !live.fleet(|fleet| fleet.has(host.as_str())),
         };
         let missing: BTreeSet<Shown> = file.shown().filter(is_missing).cloned().collect();

@@ -82,13 +82,13 @@ pub(crate) async fn report(
 /// Every check and host that has spans or is sending now: first the checks, then the hosts, each
 /// sorted by name.
 pub(crate) async fn all_subjects(state: &AppState, now_ms: u64) -> Result<Vec<Subject>, ApiError> {
-    let places = state.live.places(now_ms);
+    let locations = state.live.places(now_ms);
     let shown: Vec<HostName> =
         state.live.fleet(|fleet| fleet.hosts().map(|host| host.name().clone()).collect());
     let all = reader(&state.history)?.read(move |connection| {
-        let listed = places.all.iter().flat_map(|place| &place.held.list.items);
+        let listed = locations.all.iter().flat_map(|location| &location.held.list.items);
         let checks = check_names(connection)?.into_iter().chain(listed.map(|it| it.name.clone()));
-        let checks = checks.chain(places.jobs.names());
+        let checks = checks.chain(locations.jobs.names());
         let stored = host_names(connection)?.into_iter();
         let hosts = stored.filter_map(|name| HostName::new(&name).ok()).chain(shown);
         let all: BTreeSet<_> = checks.map(Subject::Check).chain(hosts.map(Subject::Host)).collect();
@@ -118,14 +118,14 @@ impl<'a> Pages<'a> {
     ) -> Result<Self, ApiError> {
         let reader = reader(&state.history)?;
         reader.refresh().await;
-        let (from_ms, mut places) = (period.start_ms(now_ms), state.live.places(now_ms));
+        let (from_ms, mut locations) = (period.start_ms(now_ms), state.live.places(now_ms));
         let checks = subjects.iter().filter(|subject| matches!(subject, Subject::Check(_)));
         let checks: HashSet<Box<str>> = checks.map(|check| check.name().into()).collect();
-        places.all.retain(|_| !checks.is_empty());
+        locations.all.retain(|_| !checks.is_empty());
         let wanted = subjects.clone();
         let sources = state.alerts.read(move |connection| {
             let planned = Planned::read(connection, from_ms..now_ms, &wanted)?;
-            Ok(Sources::new(from_ms..now_ms, planned, &places, |name| checks.contains(name)))
+            Ok(Sources::new(from_ms..now_ms, planned, &locations, |name| checks.contains(name)))
         });
         let sources = Arc::new(sources.await?);
         Ok(Self { state, reader, subjects: subjects.into_iter(), sources, from_ms, now_ms })

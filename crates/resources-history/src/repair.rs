@@ -147,12 +147,12 @@ fn restore_names(new: &Connection, old: &Connection, names: &str) -> rusqlite::R
 
 /// Describes a gap in a table of an older format.
 fn describe(connection: &Connection, tier: Tier, gap: &Gap) -> String {
-    let place = |key: &Option<Key>| {
+    let edge = |key: &Option<Key>| {
         let [host, resource, Value::Integer(time_s)] = key.as_deref()? else { return None };
         Some((series_name(connection, host, resource)?, time(u64::try_from(*time_s).ok()?)))
     };
     let name = tier.words();
-    match (place(&gap.after), place(&gap.before)) {
+    match (edge(&gap.after), edge(&gap.before)) {
         (Some((one, from)), Some((other, to))) if one == other => {
             format!("lost the {name} of {one} between {from} and {to}")
         }

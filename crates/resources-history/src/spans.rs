@@ -11,7 +11,7 @@ mod hosts;
 use resources_core::contract::{Analysis, List};
 use rusqlite::Connection;
 
-pub use checks::{CheckSpan, PLACE, check_names, check_spans, each_span, places_of};
+pub use checks::{CheckSpan, WHOLE_LOCATION, check_names, check_spans, each_span, locations_of};
 pub use hosts::{HostSpan, host_names, host_spans};
 
 /// The spans of one host in the open batch.

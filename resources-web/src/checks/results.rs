@@ -85,7 +85,7 @@ impl Strip {
         }
         // Use the attempts of only one location, so that a round of attempts is one entry.
         let repeats = self.attempt_ms.saturating_sub(REPEATS_WITHIN_MS)..=self.attempt_ms;
-        let attempt_ms = check.places.iter().find_map(|place| place.attempt_ms);
+        let attempt_ms = check.places.iter().find_map(|location| location.attempt_ms);
         let attempt_ms = attempt_ms.filter(|attempt_ms| !repeats.contains(attempt_ms));
         let last_ms = results.back().map_or(0, |last| last.at_ms);
         if attempt_ms.is_none() && verdict == self.verdict() {
@@ -98,11 +98,11 @@ impl Strip {
 }
 
 fn median_duration_ms(check: &Check) -> Option<f64> {
-    let agreeing = check.places.iter().filter(|place| match check.verdict {
-        Verdict::Up => place.vote == Vote::Up,
-        verdict => verdict == Verdict::Down && is_failure(place.vote),
+    let agreeing = check.places.iter().filter(|location| match check.verdict {
+        Verdict::Up => location.vote == Vote::Up,
+        verdict => verdict == Verdict::Down && is_failure(location.vote),
     });
-    let mut times: Vec<f64> = agreeing.filter_map(|place| place.duration_ms).collect();
+    let mut times: Vec<f64> = agreeing.filter_map(|location| location.duration_ms).collect();
     times.sort_by(f64::total_cmp);
     let upper = *times.get(times.len() / 2)?;
     Some(upper.midpoint(times[(times.len() - 1) / 2]))
@@ -116,13 +116,12 @@ mod tests {
 
     /// Records `shop` at `now_s`. Each location has a vote, and the second in which its attempt began.
     fn record(results: &mut LatestResults, now_s: u64, verdict: &str, votes: &[(&str, u64)]) {
-        let places = votes.iter().zip(1..).map(|((vote, attempt_s), number)| {
+        let locations = votes.iter().zip(1..).map(|((vote, attempt_s), number)| {
             let attempt_ms = (*vote != "unknown").then_some(attempt_s * 1_000);
             json!({"host": "a", "vote": vote, "attempt_ms": attempt_ms, "duration_ms": number * 10})
         });
-        let places: Vec<_> = places.collect();
-        let check =
-            json!({"name": "shop", "verdict": verdict, "in_maintenance": false, "places": places});
+        let locations: Vec<_> = locations.collect();
+        let check = json!({"name": "shop", "verdict": verdict, "in_maintenance": false, "places": locations});
         results.record(&[serde_json::from_value(check).unwrap()], now_s * 1_000);
     }
 

@@ -37,7 +37,7 @@ pub(super) struct Lists {
     dismissed: BTreeMap<HostName, Vec<Box<str>>>,
     /// The hosts that have a list of checks. A host that lost its list stays here until the next
     /// expiry.
-    places: BTreeSet<HostName>,
+    locations: BTreeSet<HostName>,
     /// The approximate size of all lists in memory.
     pub(super) bytes: usize,
     /// The server's time at the last call of `expire`.
@@ -74,7 +74,7 @@ impl Lists {
     /// The lists of checks, sorted by host.
     pub(super) fn of_checks(&self) -> impl Iterator<Item = (&HostName, &Held)> {
         let lists =
-            self.places.iter().filter_map(|host| Some((host, self.find(host, List::CHECKS)?)));
+            self.locations.iter().filter_map(|host| Some((host, self.find(host, List::CHECKS)?)));
         lists.filter(|(_, held)| !held.list.ended)
     }
 
@@ -203,7 +203,7 @@ impl Lists {
         self.bytes += held.bytes;
         self.next_expiry_ms = self.next_expiry_ms.into_iter().chain([expiry_ms(&held)]).min();
         if &*held.list.kind == List::CHECKS {
-            self.places.insert(host.clone());
+            self.locations.insert(host.clone());
         }
         let all = self.by_host.entry(host.clone()).or_default();
         all.reserve_exact(1);
@@ -311,7 +311,7 @@ impl Lists {
             !all.is_empty()
         });
         let has_checks = |all: &Vec<Held>| all.iter().any(|held| &*held.list.kind == List::CHECKS);
-        self.places.retain(|host| self.by_host.get(host).is_some_and(has_checks));
+        self.locations.retain(|host| self.by_host.get(host).is_some_and(has_checks));
         self.next_expiry_ms = self.by_host.values().flatten().map(expiry_ms).min();
         self.have_items_changed |= !changed.is_empty();
         changed

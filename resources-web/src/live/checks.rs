@@ -27,16 +27,16 @@ pub(super) async fn watch(live: &Live) {
     let (mut known, mut sent) = (Places::default(), fingerprint(&[]));
     loop {
         messages.mark_unchanged();
-        let places = live.places(now_ms());
-        if !places.is_same(&known) {
-            let checks = places.checks();
-            live.results().record(&checks, places.now_ms);
+        let locations = live.places(now_ms());
+        if !locations.is_same(&known) {
+            let checks = locations.checks();
+            live.results().record(&checks, locations.now_ms);
             let now = fingerprint(&checks);
             if std::mem::replace(&mut sent, now) != now {
                 push_counts(live, &checks);
             }
         }
-        known = places;
+        known = locations;
         sleep(PUSH_EVERY).await;
         let until = |at_ms: u64| sleep(Duration::from_millis(at_ms.saturating_sub(now_ms())));
         tokio::select! {
@@ -92,8 +92,8 @@ fn fingerprint(checks: &[Check]) -> u64 {
         (&check.name, discriminant(&check.verdict), check.places_needed, check.places.len())
             .hash(&mut hasher);
         (&check.display_name, &check.group, &check.job).hash(&mut hasher);
-        for place in &check.places {
-            (place.host.as_str(), discriminant(&place.vote)).hash(&mut hasher);
+        for location in &check.places {
+            (location.host.as_str(), discriminant(&location.vote)).hash(&mut hasher);
         }
     }
     hasher.finish()

@@ -133,18 +133,18 @@ fn add_failure<'a>(
 
 /// The verdict of `locations`, which are sorted by name, at each time.
 pub(super) fn pieces(
-    places: &[(&HostName, Vec<Voting<'_>>)],
+    locations: &[(&HostName, Vec<Voting<'_>>)],
     needed: Option<NonZeroU16>,
 ) -> Vec<Piece> {
     let mut changes = Vec::new();
-    for (at, (_, votes)) in places.iter().enumerate() {
+    for (at, (_, votes)) in locations.iter().enumerate() {
         for voting in votes {
             changes.extend([(voting.time.start, at, Some(voting)), (voting.time.end, at, None)]);
         }
     }
     // The sort is stable, so at equal times a vote ends before the next one begins.
     changes.sort_by_key(|(time_ms, ..)| *time_ms);
-    let mut now: Vec<Option<&Voting<'_>>> = vec![None; places.len()];
+    let mut now: Vec<Option<&Voting<'_>>> = vec![None; locations.len()];
     let mut pieces: Vec<Piece> = Vec::new();
     for pair in changes.windows(2) {
         let [(from_ms, at, voting), (until_ms, ..)] = *pair else { continue };
@@ -157,7 +157,7 @@ pub(super) fn pieces(
         }
         let failure = match agree(now.iter().flatten().map(|voting| voting.vote), needed) {
             Verdict::Up => None,
-            Verdict::Down => Some(failure(places.iter().map(|(host, _)| *host).zip(&now))),
+            Verdict::Down => Some(failure(locations.iter().map(|(host, _)| *host).zip(&now))),
             _ => continue,
         };
         match pieces.last_mut() {
@@ -176,6 +176,6 @@ fn failure<'a>(votes: impl Iterator<Item = (&'a HostName, &'a Option<&'a Voting<
     let failing: Vec<_> = voting.filter(|(_, voting)| is_failure(voting.vote)).collect();
     let first = failing.iter().min_by_key(|(_, it)| (it.vote == Vote::CutOff, it.span.since_ms));
     let cause = first.and_then(|(_, voting)| voting.span.cause.as_deref());
-    let places = failing.iter().map(|(host, _)| (*host).clone()).collect();
-    Failure { cause: cause.unwrap_or(NO_CAUSE).into(), places }
+    let locations = failing.iter().map(|(host, _)| (*host).clone()).collect();
+    Failure { cause: cause.unwrap_or(NO_CAUSE).into(), locations }
 }

@@ -93,5 +93,5 @@ fn add_absences(pieces: &mut Vec<Piece>, gap: Range<u64>, late_ms: u64, absences
 }
 
 fn down(time: Range<u64>, cause: &str) -> Piece {
-    Piece { time, failure: Some(Failure { cause: cause.into(), places: Vec::new() }) }
+    Piece { time, failure: Some(Failure { cause: cause.into(), locations: Vec::new() }) }
 }

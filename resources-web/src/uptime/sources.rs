@@ -9,7 +9,7 @@ use resources_core::checks::{Quorums, Verdict};
 use resources_core::contract::HostName;
 use resources_history::alerts::{Absence, JobSpan};
 use resources_history::read::host_id;
-use resources_history::spans::{self, CheckSpan, HostSpan, PLACE};
+use resources_history::spans::{self, CheckSpan, HostSpan, WHOLE_LOCATION};
 use rusqlite::Connection;
 
 use super::subject::{Planned, Subject};
@@ -51,40 +51,41 @@ impl Sources {
     pub(super) fn new(
         time: Range<u64>,
         planned: Planned,
-        places: &Places,
+        locations: &Places,
         is_wanted: impl Fn(&str) -> bool,
     ) -> Self {
         let mut live: HashMap<Box<str>, BTreeMap<_, _>> = HashMap::new();
-        for place in &places.all {
+        for location in &locations.all {
             let mut add = |name: &str, span| {
-                if name == PLACE || is_wanted(name) {
-                    live.entry(name.into()).or_default().insert(place.host.clone(), span);
+                if name == WHOLE_LOCATION || is_wanted(name) {
+                    live.entry(name.into()).or_default().insert(location.host.clone(), span);
                 }
             };
-            place.held.list.items.iter().for_each(|item| add(&item.name, None));
-            let Some(heard) = place.heard.filter(|_| places.no_vote(place).is_none()) else {
+            location.held.list.items.iter().for_each(|item| add(&item.name, None));
+            let Some(heard) = location.heard.filter(|_| locations.no_vote(location).is_none())
+            else {
                 continue;
             };
             let sample = HostSpan::of_sample(heard.timestamp_ms, None, heard.uptime_seconds);
-            let taken = (place.held.timestamp_ms, sample.booted_ms);
+            let taken = (location.held.timestamp_ms, sample.booted_ms);
             // The newest list is valid until now, whatever the clock of its location says.
-            spans::each_span(&place.held.list, taken, heard.interval_ms, |name, span| {
+            spans::each_span(&location.held.list, taken, heard.interval_ms, |name, span| {
                 add(name, Some(CheckSpan { last_ms: u64::MAX, ..span }));
             });
         }
         let mut undecided = HashMap::new();
-        for place in places.awaited() {
-            for item in place.held.list.items.iter().filter(|item| is_wanted(&item.name)) {
+        for location in locations.awaited() {
+            for item in location.held.list.items.iter().filter(|item| is_wanted(&item.name)) {
                 let listed_ms = undecided.entry(item.name.clone()).or_insert(u64::MAX);
-                *listed_ms = place.held.timestamp_ms.min(*listed_ms);
+                *listed_ms = location.held.timestamp_ms.min(*listed_ms);
             }
         }
         if !undecided.is_empty() {
-            for check in places.checks().iter().filter(|check| check.verdict == Verdict::Down) {
+            for check in locations.checks().iter().filter(|check| check.verdict == Verdict::Down) {
                 undecided.remove(&check.name);
             }
         }
-        Self { time, planned, quorums: Arc::clone(&places.quorums), live, undecided }
+        Self { time, planned, quorums: Arc::clone(&locations.quorums), live, undecided }
     }
 
     /// Calls `each` with the timeline of every subject that history or the live view has.
@@ -125,19 +126,21 @@ impl Sources {
     ) -> rusqlite::Result<Option<Vec<Piece>>> {
         let listing = self.live.get(name).into_iter().flat_map(BTreeMap::keys);
         let mut ids: BTreeMap<HostName, _> = listing.map(|host| (host.clone(), None)).collect();
-        for (id, host) in spans::places_of(connection, name)? {
+        for (id, host) in spans::locations_of(connection, name)? {
             ids.extend(HostName::new(&host).ok().map(|host| (host, Some(id))));
         }
-        let mut places = Vec::with_capacity(ids.len());
+        let mut locations = Vec::with_capacity(ids.len());
         for (host, id) in ids {
             if let Entry::Vacant(unread) = cuts.entry(host.clone()) {
                 let id = host_id(connection, host.as_str())?;
-                unread.insert(check::cuts(self.spans(connection, (&host, id), PLACE)?));
+                unread.insert(check::cuts(self.spans(connection, (&host, id), WHOLE_LOCATION)?));
             }
-            places.push((self.spans(connection, (&host, id), name)?, host));
+            locations.push((self.spans(connection, (&host, id), name)?, host));
         }
-        let votes: Vec<_> =
-            places.iter().map(|(spans, host)| (host, check::votes(spans, &cuts[host]))).collect();
+        let votes: Vec<_> = locations
+            .iter()
+            .map(|(spans, host)| (host, check::votes(spans, &cuts[host])))
+            .collect();
         let mut pieces = check::pieces(&votes, self.quorums.needed(name));
         if let Some(&listed_ms) = self.undecided.get(name) {
             // These failures are a majority only because other locations have not reported.
@@ -156,7 +159,7 @@ impl Sources {
     ) -> rusqlite::Result<Vec<CheckSpan>> {
         let stored = id.map(|id| spans::check_spans(connection, id, name, self.time.start));
         let mut spans = stored.transpose()?.unwrap_or_default();
-        let live = self.live.get(name).and_then(|places| places.get(host)?.clone());
+        let live = self.live.get(name).and_then(|locations| locations.get(host)?.clone());
         let new = live.and_then(|live| live.merge_into(&mut spans));
         spans.extend(new);
         Ok(spans)
@@ -168,7 +171,7 @@ fn job_pieces(spans: &[JobSpan]) -> Vec<Piece> {
     let next_ms = spans.iter().skip(1).map(|next| next.since_ms).chain([u64::MAX]);
     let piece = |(span, next_ms): (&JobSpan, u64)| {
         let cause = span.cause.as_deref().unwrap_or(NO_CAUSE).into();
-        let failure = (!span.is_up?).then_some(Failure { cause, places: Vec::new() });
+        let failure = (!span.is_up?).then_some(Failure { cause, locations: Vec::new() });
         Some(Piece { time: span.since_ms..next_ms.min(span.until_ms.unwrap_or(next_ms)), failure })
     };
     spans.iter().zip(next_ms).filter_map(piece).collect()

@@ -142,16 +142,20 @@ type Summary = (u64, u64, String);
 
 fn summary((times, outages): (Times, Vec<Outage>)) -> Summary {
     let second = |time_ms: u64| ((time_ms - START_MS) / 1_000).to_string();
-    let words = |Outage { from_ms, until_ms, cause, places }: &Outage| {
-        let places: String = places.iter().flat_map(|host| [" @", host.as_str()]).collect();
-        format!("{}-{} {cause}{places}", second(*from_ms), until_ms.map(second).unwrap_or_default())
+    let words = |Outage { from_ms, until_ms, cause, places: locations }: &Outage| {
+        let locations: String = locations.iter().flat_map(|host| [" @", host.as_str()]).collect();
+        format!(
+            "{}-{} {cause}{locations}",
+            second(*from_ms),
+            until_ms.map(second).unwrap_or_default()
+        )
     };
     let outages: Vec<_> = outages.iter().rev().map(words).collect();
     (times.up_ms / 1_000, times.down_ms / 1_000, outages.join("; "))
 }
 
 fn piece(seconds: Range<u64>, cause: Option<&str>) -> Piece {
-    let failure = cause.map(|cause| Failure { cause: cause.into(), places: Vec::new() });
+    let failure = cause.map(|cause| Failure { cause: cause.into(), locations: Vec::new() });
     Piece { time: at(seconds.start)..at(seconds.end), failure }
 }
 

@@ -19,7 +19,7 @@ pub(super) struct Piece {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Failure {
     pub(super) cause: Box<str>,
-    pub(super) places: Vec<HostName>,
+    pub(super) locations: Vec<HostName>,
 }
 
 /// The past of one check or host until `now_ms`. The time outside its segments and its maintenance
@@ -136,7 +136,7 @@ impl Timeline {
         for Piece { time, failure } in self.pieces.iter().filter(|it| it.time.end > start_ms) {
             let before_ms =
                 std::mem::replace(&mut down_until_ms, failure.as_ref().map(|_| time.end));
-            let Some(Failure { cause, places }) = failure else { continue };
+            let Some(Failure { cause, locations }) = failure else { continue };
             let goes_on = before_ms.is_some_and(|end_ms| {
                 time.start == end_ms
                     || (time.start - end_ms <= OUTAGE_BRIDGE_MS
@@ -145,12 +145,12 @@ impl Timeline {
             let until_ms = (time.end < self.now_ms).then_some(time.end);
             if let Some(last) = outages.last_mut().filter(|_| goes_on) {
                 last.until_ms = until_ms;
-                last.places.extend_from_slice(places);
+                last.places.extend_from_slice(locations);
                 last.places.sort_unstable();
                 last.places.dedup();
             } else {
                 let (from_ms, cause) = (time.start.max(start_ms), cause.clone());
-                outages.push(Outage { from_ms, until_ms, cause, places: places.clone() });
+                outages.push(Outage { from_ms, until_ms, cause, places: locations.clone() });
             }
         }
         outages.reverse();

@@ -13,7 +13,7 @@ use crate::defaults::{LIST_DELAY_MS, MAX_CHECKS_WITH_SPANS, MAX_SPANS};
 
 /// The name of the spans in which all checks of a location fail. Their vote says whether the
 /// location is cut off. No item has this name.
-pub const PLACE: &str = "";
+pub const WHOLE_LOCATION: &str = "";
 
 /// The cause stored in a [`WHOLE_LOCATION`] span with the vote `CutOff`. Earlier versions stored no
 /// cause, and counted such a time as unknown when no other location had a vote. Their spans keep
@@ -35,11 +35,11 @@ const NEWEST: &str = "SELECT since_ms, vote, from_ms, first_ms, last_ms, stale_m
 const NEXT_NAME: &str = "SELECT name FROM check_span WHERE name > ?1 ORDER BY name LIMIT 1";
 
 /// The first check of a location (1) after a name (2).
-const NEXT_OF_PLACE: &str =
+const NEXT_AT_LOCATION: &str =
     "SELECT name FROM check_span WHERE host_id = ?1 AND name > ?2 ORDER BY name LIMIT 1";
 
 /// The first location of a check (1) after a host id (2).
-const NEXT_PLACE: &str = "SELECT id, host.name FROM check_span INDEXED BY check_span_by_name \
+const NEXT_LOCATION: &str = "SELECT id, host.name FROM check_span INDEXED BY check_span_by_name \
      CROSS JOIN host ON id = host_id WHERE check_span.name = ?1 AND host_id > ?2 \
      ORDER BY host_id LIMIT 1";
 
@@ -55,7 +55,7 @@ const DELETE: &str =
 
 #[cfg(test)]
 pub(super) const STATEMENTS: [&str; 6] =
-    [NEWEST, NEXT_NAME, NEXT_OF_PLACE, NEXT_PLACE, NTH, DELETE];
+    [NEWEST, NEXT_NAME, NEXT_AT_LOCATION, NEXT_LOCATION, NTH, DELETE];
 
 /// A series of lists from one location that report the same state of one check.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -146,8 +146,10 @@ pub fn each_span<'a>(
         each(&item.name, span(since_ms, vote, is_failed.then(|| item.text.clone()).flatten()));
     }
     match Reach::of(list) {
-        Reach::CutOff => each(PLACE, span(all_fail_ms, Vote::CutOff, Some(NO_RESPONSE.into()))),
-        Reach::AllFail => each(PLACE, span(all_fail_ms, Vote::Down, None)),
+        Reach::CutOff => {
+            each(WHOLE_LOCATION, span(all_fail_ms, Vote::CutOff, Some(NO_RESPONSE.into())))
+        }
+        Reach::AllFail => each(WHOLE_LOCATION, span(all_fail_ms, Vote::Down, None)),
         _ => {}
     }
 }
@@ -181,16 +183,16 @@ impl PendingCheckSpans {
 /// The names that have spans at a location, including [`WHOLE_LOCATION`]. Empty when the host runs
 /// no checks.
 fn names_at(connection: &Connection, host_id: i64) -> rusqlite::Result<Vec<Box<str>>> {
-    let mut next = connection.prepare_cached(NEXT_OF_PLACE)?;
+    let mut next = connection.prepare_cached(NEXT_AT_LOCATION)?;
     let mut names: Vec<Box<str>> = Vec::new();
     while let Some(name) = next
-        .query_row((host_id, names.last().map_or(PLACE, |it| it)), |row| row.get(0))
+        .query_row((host_id, names.last().map_or(WHOLE_LOCATION, |it| it)), |row| row.get(0))
         .optional()?
     {
         names.push(name);
     }
     if !names.is_empty() {
-        names.push(PLACE.into());
+        names.push(WHOLE_LOCATION.into());
     }
     Ok(names)
 }
@@ -265,24 +267,28 @@ pub fn check_spans(
 }
 
 /// The id and name of each location that has spans of a check.
-pub fn places_of(connection: &Connection, check: &str) -> rusqlite::Result<Vec<(i64, Box<str>)>> {
-    let mut next = connection.prepare_cached(NEXT_PLACE)?;
-    let mut places: Vec<(i64, Box<str>)> = Vec::new();
-    while let Some(place) = next
-        .query_row((check, places.last().map_or(i64::MIN, |it| it.0)), |row| row.try_into())
+pub fn locations_of(
+    connection: &Connection,
+    check: &str,
+) -> rusqlite::Result<Vec<(i64, Box<str>)>> {
+    let mut next = connection.prepare_cached(NEXT_LOCATION)?;
+    let mut locations: Vec<(i64, Box<str>)> = Vec::new();
+    while let Some(location) = next
+        .query_row((check, locations.last().map_or(i64::MIN, |it| it.0)), |row| row.try_into())
         .optional()?
     {
-        places.push(place);
+        locations.push(location);
     }
-    Ok(places)
+    Ok(locations)
 }
 
 /// The checks that have spans, sorted.
 pub fn check_names(connection: &Connection) -> rusqlite::Result<Vec<Box<str>>> {
     let mut next = connection.prepare_cached(NEXT_NAME)?;
     let mut names: Vec<Box<str>> = Vec::new();
-    while let Some(name) =
-        next.query_row([names.last().map_or(PLACE, |it| it)], |row| row.get(0)).optional()?
+    while let Some(name) = next
+        .query_row([names.last().map_or(WHOLE_LOCATION, |it| it)], |row| row.get(0))
+        .optional()?
     {
         names.push(name);
     }

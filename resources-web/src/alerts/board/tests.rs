@@ -323,8 +323,8 @@ fn alerts_of_one_host_are_paged_without_reading_those_of_others() {
     assert_eq!(expected.len(), 8);
     let (mut found, mut after) = (Vec::<AlertEntry>::new(), None::<(u64, Box<str>)>);
     loop {
-        let place = after.as_ref().map(|(since_ms, id)| (*since_ms, &**id));
-        let page = board.active_after(place, &filter, 3);
+        let cursor = after.as_ref().map(|(since_ms, id)| (*since_ms, &**id));
+        let page = board.active_after(cursor, &filter, 3);
         let Some(last) = page.last() else { break };
         after = Some((last.since_ms, last.id.clone()));
         found.extend(page);

@@ -15,7 +15,7 @@ fn a_failure_takes_back_the_time_of_its_retry() {
 }
 
 #[test]
-fn a_late_place_corrects_the_past() {
+fn a_late_location_corrects_the_past() {
     let mut stored = Stored::new(100);
     stored.write([listing("p", 90, &[("shop", "failed", 10)])]);
     assert_eq!(stored.check("shop"), (0, 80, "10-90 timed out @p".into()));

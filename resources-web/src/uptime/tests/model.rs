@@ -5,7 +5,7 @@ use resources_core::checks::{Verdict, Vote, agree};
 
 use super::*;
 
-const PLACES: [&str; 3] = ["p", "q", "r"];
+const LOCATIONS: [&str; 3] = ["p", "q", "r"];
 const CHECKS: [&str; 2] = ["a", "b"];
 const SECONDS: u64 = 400;
 
@@ -75,12 +75,12 @@ fn up_and_down(verdict: impl Fn(u64) -> Verdict) -> (u64, u64) {
     (count(Verdict::Up), count(Verdict::Down))
 }
 
-fn body(place: &str, sent: &Sent, can_be_cut_off: bool) -> Value {
+fn body(location: &str, sent: &Sent, can_be_cut_off: bool) -> Value {
     let mut body = sent.states.map_or_else(
-        || sample(place, sent.second, None),
+        || sample(location, sent.second, None),
         |[a, b]| {
             let items = [("a", a.0, a.1), ("b", b.0, b.1), ("router", "ok", 0)];
-            listing(place, sent.second, &items[..3 - usize::from(can_be_cut_off)])
+            listing(location, sent.second, &items[..3 - usize::from(can_be_cut_off)])
         },
     );
     body["uptime_seconds"] = (sent.second - sent.booted_s).into();
@@ -89,9 +89,9 @@ fn body(place: &str, sent: &Sent, can_be_cut_off: bool) -> Value {
 
 /// Writes the lives in batches of random size, with restarts of the server between some.
 fn store(random: &mut Rng, lives: &[Vec<Sent>], is_shuffled: bool, can_be_cut_off: bool) -> Stored {
-    let of_place = PLACES.iter().zip(lives);
+    let by_location = LOCATIONS.iter().zip(lives);
     let mut all: Vec<_> =
-        of_place.flat_map(|(it, life)| life.iter().map(move |s| (*it, s))).collect();
+        by_location.flat_map(|(it, life)| life.iter().map(move |s| (*it, s))).collect();
     all.sort_by_key(|(_, sent)| sent.second);
     if is_shuffled {
         let repeated = random.choose_multiple(all.iter().copied(), 40);
@@ -100,7 +100,7 @@ fn store(random: &mut Rng, lives: &[Vec<Sent>], is_shuffled: bool, can_be_cut_of
     }
     let mut stored = Stored::new(SECONDS);
     for batch in all.chunks(random.usize(10..80)) {
-        stored.write(batch.iter().map(|(place, sent)| body(place, sent, can_be_cut_off)));
+        stored.write(batch.iter().map(|(location, sent)| body(location, sent, can_be_cut_off)));
         if random.u8(..12) == 0 {
             stored = stored.restart();
         }
@@ -113,7 +113,7 @@ fn uptime_is_that_of_the_model_in_any_order_of_samples() {
     let mut down_s = [0, 0];
     for seed in 0..16 {
         let random = &mut Rng::with_seed(seed);
-        let lives = PLACES.map(|_| life(random));
+        let lives = LOCATIONS.map(|_| life(random));
         let stored = store(random, &lives, seed % 2 == 0, false);
         for (at, check) in CHECKS.into_iter().enumerate() {
             let (up, down, _) = stored.check(check);
@@ -121,10 +121,10 @@ fn uptime_is_that_of_the_model_in_any_order_of_samples() {
             assert_eq!((up, down), up_and_down(verdict), "seed {seed}, check {check}");
             down_s[0] += down;
         }
-        for (place, life) in PLACES.into_iter().zip(&lives) {
-            let (up, down, _) = stored.host(place, &[], None);
+        for (location, life) in LOCATIONS.into_iter().zip(&lives) {
+            let (up, down, _) = stored.host(location, &[], None);
             let expected = up_and_down(|second| host_verdict(life, second));
-            assert_eq!((up, down), expected, "seed {seed}, host {place}");
+            assert_eq!((up, down), expected, "seed {seed}, host {location}");
             down_s[1] += down;
         }
     }
@@ -132,10 +132,10 @@ fn uptime_is_that_of_the_model_in_any_order_of_samples() {
 }
 
 #[test]
-fn the_outages_of_places_that_are_cut_off_do_not_depend_on_the_order_of_samples() {
+fn the_outages_of_locations_that_are_cut_off_do_not_depend_on_the_order_of_samples() {
     for seed in 0..6 {
         let random = &mut Rng::with_seed(seed);
-        let lives = PLACES.map(|_| life(random));
+        let lives = LOCATIONS.map(|_| life(random));
         let [in_order, shuffled] = [false, true].map(|is| store(random, &lives, is, true));
         assert!(in_order.count("check_span WHERE vote = 3") > 0, "seed {seed}");
         assert_eq!(CHECKS.map(|it| in_order.check(it)), CHECKS.map(|it| shuffled.check(it)));
