@@ -35,7 +35,7 @@ pub(crate) use arrival::{Applied, ReceiveTime};
 pub(crate) use current::{Current, Fields};
 use entry::Entry;
 pub(crate) use held::Held;
-pub(crate) use host::{Heard, Host, Hosts, Judged};
+pub(crate) use host::{Heard, Host, HostWithStatus, Hosts};
 use lists::{Arrival, Lists};
 pub(crate) use recent::{RECENT_MS, RecentSamples, is_kept};
 use removed::Removed;

@@ -36,7 +36,7 @@ use tokio_util::sync::CancellationToken;
 use crate::alerts::Board;
 use crate::checks::{LatestResults, Places, ReportedJobs};
 use crate::defaults::MAX_SEARCHES;
-use crate::fleet::{Applied, Current, Fleet, Hosts, Judged, ReceiveTime};
+use crate::fleet::{Applied, Current, Fleet, HostWithStatus, Hosts, ReceiveTime};
 use crate::protocol::{
     AlertingState, Detail, LatestFigure, Message, PROTOCOL, Pipeline, PipelineState, RawAnalysis,
     Resumed, SERVER_VERSION, Snapshot,
@@ -262,7 +262,7 @@ impl Live {
     /// Every host, sorted by name, as the body of a response.
     pub(crate) fn hosts_json(&self) -> serde_json::Result<Vec<u8>> {
         let State { fleet, alerts, .. } = &*self.state();
-        let hosts = fleet.hosts().map(|host| Judged {
+        let hosts = fleet.hosts().map(|host| HostWithStatus {
             host,
             display_name: fleet.display_name(host.name()),
             silent: alerts.is_silent(host.name()),

@@ -1,7 +1,7 @@
 //! Reports whether analyses arrive at this server and, when none does, what the broker's queue of
 //! measures says about the cause.
 
-mod judge;
+mod classify;
 mod watch;
 
 use serde::{Deserialize, Serialize};

@@ -32,13 +32,13 @@ pub(crate) struct Hosts<'a> {
     /// The command that adds a host; empty if there is none.
     pub(crate) add_host_command: &'a str,
     /// Sorted by name.
-    pub(crate) hosts: Vec<Judged<'a>>,
+    pub(crate) hosts: Vec<HostWithStatus<'a>>,
 }
 
 /// The latest analysis of one host, and whether the host is offline.
 #[derive(Debug, Serialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "Host"))]
-pub(crate) struct Judged<'a> {
+pub(crate) struct HostWithStatus<'a> {
     #[serde(flatten)]
     pub(crate) host: &'a Host,
     /// What people call it.

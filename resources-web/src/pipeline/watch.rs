@@ -10,7 +10,7 @@ use tokio::sync::watch;
 use tokio::time::{Instant, sleep_until, timeout, timeout_at};
 use tokio_util::sync::CancellationToken;
 
-use super::judge::{MeasureQueue, judge};
+use super::classify::{MeasureQueue, classify};
 use super::{Pipeline, PipelineState};
 
 /// Analyses count as stopped when none arrived for this long. The queue is then inspected at the
@@ -105,7 +105,7 @@ impl PipelineWatch {
                 let is_early =
                     last.is_some_and(|last| last.at.elapsed() < last.interval * INTERVALS);
                 let since_ms = last.map_or(started_ms, |last| last.received_ms);
-                self.update(judge(queue, is_early), since_ms);
+                self.update(classify(queue, is_early), since_ms);
             }
         }
     }

@@ -22,7 +22,7 @@ pub(super) enum MeasureQueue {
 
 /// The state of the pipeline while no analysis arrives, and how many measures wait. `is_early`
 /// means that the host of the last analysis is not due to send another sample yet.
-pub(super) fn judge(queue: MeasureQueue, is_early: bool) -> (PipelineState, Option<u64>) {
+pub(super) fn classify(queue: MeasureQueue, is_early: bool) -> (PipelineState, Option<u64>) {
     let waiting = match queue {
         MeasureQueue::Seen(backlog) if backlog.is_certain() => Some(u64::from(backlog.measures)),
         _ => None,
@@ -64,21 +64,21 @@ mod tests {
             (queue(0, 2), (Unknown, Some(0))),
             (MeasureQueue::InProcess, (Idle, None)),
         ] {
-            assert_eq!(judge(queue, false), expected, "{queue:?}");
+            assert_eq!(classify(queue, false), expected, "{queue:?}");
         }
     }
 
     #[test]
     fn between_two_samples_of_a_slow_host_analyses_flow() {
         for queue in [queue(0, 1), queue(0, 0), MeasureQueue::InProcess, MeasureQueue::Hidden] {
-            assert_eq!(judge(queue, true), (Flowing, None), "{queue:?}");
+            assert_eq!(classify(queue, true), (Flowing, None), "{queue:?}");
         }
     }
 
     #[test]
     fn a_slow_host_delays_no_fault_that_the_queue_shows() {
-        assert_eq!(judge(queue(1, 1), true), (Stalled, Some(1)));
-        assert_eq!(judge(queue(1, 0), true), (NoAnalyzer, Some(1)));
-        assert_eq!(judge(MeasureQueue::Unreachable, true), (Unknown, None));
+        assert_eq!(classify(queue(1, 1), true), (Stalled, Some(1)));
+        assert_eq!(classify(queue(1, 0), true), (NoAnalyzer, Some(1)));
+        assert_eq!(classify(MeasureQueue::Unreachable, true), (Unknown, None));
     }
 }
