@@ -26,7 +26,7 @@ pub(crate) enum Event {
     Silence(SilenceMessage),
     Report(Report),
     /// A report with the observer's heartbeat, which has the rules of checks and the deliveries.
-    Sign(Report, SignOfLife),
+    Heartbeat(Report, SignOfLife),
     Jobs(JobsMessage),
     /// The observer has applied the removal of a host, at this time.
     Removal(Removal, u64),
@@ -39,7 +39,7 @@ impl Event {
             Self::Alert(alert) => alert.alert.timestamp_ms,
             Self::Acknowledgement(acknowledgement) => acknowledgement.timestamp_ms,
             Self::Silence(silence) => silence.silence.timestamp_ms,
-            Self::Report(report) | Self::Sign(report, _) => report.timestamp_ms,
+            Self::Report(report) | Self::Heartbeat(report, _) => report.timestamp_ms,
             Self::Jobs(jobs) => jobs.report.timestamp_ms,
             Self::Removal(_, timestamp_ms) => *timestamp_ms,
         }
@@ -60,7 +60,9 @@ impl Event {
                     Ok(ReportMessage { removal: Some(removal), .. }) => {
                         Self::Removal(removal, report.timestamp_ms)
                     }
-                    Ok(ReportMessage { sign_of_life: Some(sign), .. }) => Self::Sign(report, sign),
+                    Ok(ReportMessage { sign_of_life: Some(heartbeat), .. }) => {
+                        Self::Heartbeat(report, heartbeat)
+                    }
                     _ => serde_json::from_slice(body).map_or(Self::Report(report), Self::Jobs),
                 })
             }

@@ -4,8 +4,8 @@
 //! one transaction. `heartbeats` learns from the same stream whether the observer is running, and
 //! `publisher` publishes the messages that the board produces.
 
+mod heartbeats;
 mod publisher;
-mod signs;
 #[cfg(feature = "test-support")]
 pub mod test_support;
 mod writer;
@@ -23,8 +23,8 @@ use resources_history::{History, OpenError, Reader};
 use tokio::time::{Instant, MissedTickBehavior, interval, sleep, sleep_until};
 use tokio_util::sync::CancellationToken;
 
+pub(crate) use self::heartbeats::watch_signs;
 pub(crate) use self::publisher::publish_for_board;
-pub(crate) use self::signs::watch_signs;
 use self::writer::Writer;
 use crate::alerts::{Board, Event};
 use crate::live::Live;

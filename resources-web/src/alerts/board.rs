@@ -132,13 +132,13 @@ impl Board {
                     self.has_update = true;
                 }
             }
-            Event::Sign(report, sign) => {
+            Event::Heartbeat(report, heartbeat) => {
                 self.report(report);
-                if self.reported.set_check_rules(&sign.check_rules) {
-                    self.pending.check_rules = Some(sign.check_rules);
+                if self.reported.set_check_rules(&heartbeat.check_rules) {
+                    self.pending.check_rules = Some(heartbeat.check_rules);
                     self.has_update = true;
                 }
-                self.pending.deliveries.extend(sign.deliveries);
+                self.pending.deliveries.extend(heartbeat.deliveries);
             }
         }
     }

@@ -399,7 +399,7 @@ fn model(events: &[Event], now_ms: u64) -> Entries {
             }
             Event::Alert(_)
             | Event::Report(_)
-            | Event::Sign(..)
+            | Event::Heartbeat(..)
             | Event::Jobs(_)
             | Event::Removal(..) => {}
             Event::Acknowledgement(event) if active.contains_key(&event.id) => {

@@ -26,7 +26,7 @@ const PREFETCH: NonZeroU16 = NonZeroU16::new(1_000).expect("not zero");
 const LOOK_BACK: Duration = Duration::from_secs(14);
 
 /// How long to wait for the first heartbeat: three of the longest periods.
-const FIRST_SIGN: Duration = Duration::from_millis(3 * SignOfLife::EVERY_MS);
+const FIRST_HEARTBEAT_TIMEOUT: Duration = Duration::from_millis(3 * SignOfLife::EVERY_MS);
 
 /// A timer that fires this much too late shows that the server itself was frozen.
 const FROZEN: Duration = Duration::from_secs(5);
@@ -54,12 +54,12 @@ async fn watch(
     let mut messages = subscribe();
     let mut last: Option<Receipt> = None;
     let mut shown = live.alerts(|board| board.alerting().clone());
-    let mut signs = Signs { state: shown.state, ..Signs::default() };
+    let mut heartbeats = Heartbeats { state: shown.state, ..Heartbeats::default() };
     let mut own_mistakes = mistakes();
     loop {
-        signs.of_server.clone_from(&own_mistakes.borrow_and_update());
-        signs.set_link(link.borrow_and_update().state == LinkState::Up, Instant::now());
-        let alerting = signs.alerting();
+        heartbeats.of_server.clone_from(&own_mistakes.borrow_and_update());
+        heartbeats.set_link(link.borrow_and_update().state == LinkState::Up, Instant::now());
+        let alerting = heartbeats.alerting();
         if alerting != shown {
             log_change(shown.state, alerting.state);
             shown.clone_from(&alerting);
@@ -70,9 +70,9 @@ async fn watch(
             () = stop.cancelled() => return Ok(()),
             Ok(()) = link.changed() => {}
             Ok(()) = own_mistakes.changed() => {}
-            Some(()) = OptionFuture::from(signs.due.map(sleep_until)) => signs.expire(Instant::now()),
-            Some(()) = OptionFuture::from(signs.of_analyzer.as_ref().map(|one| sleep_until(one.1))) => {
-                signs.of_analyzer = None;
+            Some(()) = OptionFuture::from(heartbeats.due.map(sleep_until)) => heartbeats.expire(Instant::now()),
+            Some(()) = OptionFuture::from(heartbeats.of_analyzer.as_ref().map(|one| sleep_until(one.1))) => {
+                heartbeats.of_analyzer = None;
             }
             chunk = messages.next_chunk() => {
                 let Some(chunk) = chunk else {
@@ -86,11 +86,11 @@ async fn watch(
                     continue;
                 }
                 for report in chunk.iter().filter_map(report) {
-                    if let Some(sign) = report.sign_of_life {
-                        signs.receive(sign, Instant::now(), now_ms());
+                    if let Some(heartbeat) = report.sign_of_life {
+                        heartbeats.receive(heartbeat, Instant::now(), now_ms());
                     }
                     if let Some(mistakes) = report.analyzer_mistakes {
-                        signs.receive_of_analyzer(mistakes, Instant::now());
+                        heartbeats.receive_of_analyzer(mistakes, Instant::now());
                     }
                 }
                 messages.acknowledge_through(receipt).await;
@@ -118,7 +118,7 @@ fn log_change(before: AlertingState, now: AlertingState) {
 
 /// Derives the state of alerting from heartbeats, the link and the time. It does no I/O.
 #[derive(Debug, Default)]
-struct Signs {
+struct Heartbeats {
     /// The state while the link is up.
     state: AlertingState,
     is_link_up: bool,
@@ -133,7 +133,7 @@ struct Signs {
     of_server: Vec<FileMistake>,
 }
 
-impl Signs {
+impl Heartbeats {
     fn set_link(&mut self, is_up: bool, now: Instant) {
         let has_changed = std::mem::replace(&mut self.is_link_up, is_up) != is_up;
         // When the link comes up, keep `On`: a heartbeat may have arrived while the link's other
@@ -148,18 +148,18 @@ impl Signs {
     fn wait_again(&mut self, now: Instant) {
         if self.state != AlertingState::Off {
             self.state = AlertingState::Unknown;
-            self.due = self.is_link_up.then(|| now + FIRST_SIGN);
+            self.due = self.is_link_up.then(|| now + FIRST_HEARTBEAT_TIMEOUT);
         }
     }
 
-    fn receive(&mut self, sign: SignOfLife, now: Instant, now_ms: u64) {
+    fn receive(&mut self, heartbeat: SignOfLife, now: Instant, now_ms: u64) {
         self.state = AlertingState::On;
-        self.due = Some(now + Duration::from_millis(sign.valid_for_ms()));
-        self.last = Some((sign, now_ms));
+        self.due = Some(now + Duration::from_millis(heartbeat.valid_for_ms()));
+        self.last = Some((heartbeat, now_ms));
     }
 
     fn receive_of_analyzer(&mut self, mistakes: Vec<FileMistake>, now: Instant) {
-        self.of_analyzer = Some((mistakes, now + FIRST_SIGN));
+        self.of_analyzer = Some((mistakes, now + FIRST_HEARTBEAT_TIMEOUT));
     }
 
     fn expire(&mut self, now: Instant) {
@@ -174,7 +174,7 @@ impl Signs {
     fn alerting(&self) -> Alerting {
         let state = if self.is_link_up { self.state } else { AlertingState::Unknown };
         let last = self.last.as_ref();
-        let mistakes = last.into_iter().flat_map(|(sign, _)| &sign.mistakes);
+        let mistakes = last.into_iter().flat_map(|(heartbeat, _)| &heartbeat.mistakes);
         let of_analyzer = self.of_analyzer.iter().flat_map(|(mistakes, _)| mistakes);
         let mut mistakes: Vec<_> = mistakes.chain(of_analyzer).cloned().collect();
         // An observer in the same process reports the server's errors too.
@@ -183,7 +183,7 @@ impl Signs {
         Alerting {
             state,
             last_sign_ms: last.filter(|_| state == AlertingState::Off).map(|(_, at_ms)| *at_ms),
-            targets: last.map(|(sign, _)| sign.targets.clone()).unwrap_or_default(),
+            targets: last.map(|(heartbeat, _)| heartbeat.targets.clone()).unwrap_or_default(),
             mistakes: Some(mistakes).filter(|all| !all.is_empty()),
         }
     }
