@@ -55,9 +55,9 @@ async fn watch(
     let mut last: Option<Receipt> = None;
     let mut shown = live.alerts(|board| board.alerting().clone());
     let mut heartbeats = Heartbeats { state: shown.state, ..Heartbeats::default() };
-    let mut own_mistakes = mistakes();
+    let mut server_errors = mistakes();
     loop {
-        heartbeats.of_server.clone_from(&own_mistakes.borrow_and_update());
+        heartbeats.server_errors.clone_from(&server_errors.borrow_and_update());
         heartbeats.set_link(link.borrow_and_update().state == LinkState::Up, Instant::now());
         let alerting = heartbeats.alerting();
         if alerting != shown {
@@ -69,10 +69,10 @@ async fn watch(
             biased;
             () = stop.cancelled() => return Ok(()),
             Ok(()) = link.changed() => {}
-            Ok(()) = own_mistakes.changed() => {}
+            Ok(()) = server_errors.changed() => {}
             Some(()) = OptionFuture::from(heartbeats.due.map(sleep_until)) => heartbeats.expire(Instant::now()),
-            Some(()) = OptionFuture::from(heartbeats.of_analyzer.as_ref().map(|one| sleep_until(one.1))) => {
-                heartbeats.of_analyzer = None;
+            Some(()) = OptionFuture::from(heartbeats.analyzer_errors.as_ref().map(|one| sleep_until(one.1))) => {
+                heartbeats.analyzer_errors = None;
             }
             chunk = messages.next_chunk() => {
                 let Some(chunk) = chunk else {
@@ -89,8 +89,8 @@ async fn watch(
                     if let Some(heartbeat) = report.sign_of_life {
                         heartbeats.receive(heartbeat, Instant::now(), now_ms());
                     }
-                    if let Some(mistakes) = report.analyzer_mistakes {
-                        heartbeats.receive_of_analyzer(mistakes, Instant::now());
+                    if let Some(errors) = report.analyzer_mistakes {
+                        heartbeats.receive_analyzer_errors(errors, Instant::now());
                     }
                 }
                 messages.acknowledge_through(receipt).await;
@@ -128,9 +128,9 @@ struct Heartbeats {
     last: Option<(SignOfLife, u64)>,
     /// The configuration errors that an analyzer reported, and when they expire unless it reports
     /// again.
-    of_analyzer: Option<(Vec<FileMistake>, Instant)>,
+    analyzer_errors: Option<(Vec<FileMistake>, Instant)>,
     /// The configuration errors of this process.
-    of_server: Vec<FileMistake>,
+    server_errors: Vec<FileMistake>,
 }
 
 impl Heartbeats {
@@ -158,8 +158,8 @@ impl Heartbeats {
         self.last = Some((heartbeat, now_ms));
     }
 
-    fn receive_of_analyzer(&mut self, mistakes: Vec<FileMistake>, now: Instant) {
-        self.of_analyzer = Some((mistakes, now + FIRST_HEARTBEAT_TIMEOUT));
+    fn receive_analyzer_errors(&mut self, errors: Vec<FileMistake>, now: Instant) {
+        self.analyzer_errors = Some((errors, now + FIRST_HEARTBEAT_TIMEOUT));
     }
 
     fn expire(&mut self, now: Instant) {
@@ -174,17 +174,17 @@ impl Heartbeats {
     fn alerting(&self) -> Alerting {
         let state = if self.is_link_up { self.state } else { AlertingState::Unknown };
         let last = self.last.as_ref();
-        let mistakes = last.into_iter().flat_map(|(heartbeat, _)| &heartbeat.mistakes);
-        let of_analyzer = self.of_analyzer.iter().flat_map(|(mistakes, _)| mistakes);
-        let mut mistakes: Vec<_> = mistakes.chain(of_analyzer).cloned().collect();
+        let errors = last.into_iter().flat_map(|(heartbeat, _)| &heartbeat.mistakes);
+        let analyzer_errors = self.analyzer_errors.iter().flat_map(|(errors, _)| errors);
+        let mut errors: Vec<_> = errors.chain(analyzer_errors).cloned().collect();
         // An observer in the same process reports the server's errors too.
-        mistakes.retain(|mistake| !self.of_server.contains(mistake));
-        mistakes.extend_from_slice(&self.of_server);
+        errors.retain(|error| !self.server_errors.contains(error));
+        errors.extend_from_slice(&self.server_errors);
         Alerting {
             state,
             last_sign_ms: last.filter(|_| state == AlertingState::Off).map(|(_, at_ms)| *at_ms),
             targets: last.map(|(heartbeat, _)| heartbeat.targets.clone()).unwrap_or_default(),
-            mistakes: Some(mistakes).filter(|all| !all.is_empty()),
+            mistakes: Some(errors).filter(|all| !all.is_empty()),
         }
     }
 }

@@ -40,7 +40,7 @@ impl Alerting {
     /// Removes the causes of failures, because they name servers, receivers and files.
     pub(crate) fn hide_causes(&mut self) {
         self.targets.iter_mut().for_each(|target| target.last_failure = None);
-        self.mistakes.iter_mut().flatten().for_each(|mistake| mistake.cause = None);
+        self.mistakes.iter_mut().flatten().for_each(|error| error.cause = None);
     }
 }
 
@@ -49,7 +49,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_access_link_learns_of_a_mistake_but_not_its_cause() {
+    fn an_access_link_learns_of_a_configuration_error_but_not_its_cause() {
         let mistakes = Some(vec![FileMistake::new("rules", "/etc/r.toml, line 2", "They stay")]);
         let mut alerting = Alerting { mistakes, ..Alerting::default() };
         alerting.hide_causes();

@@ -29,16 +29,16 @@ fn linked(now: Instant) -> Heartbeats {
 }
 
 #[test]
-fn the_mistake_of_an_analyzer_is_shown_and_is_no_heartbeat() {
+fn the_configuration_error_of_an_analyzer_is_shown_and_is_no_heartbeat() {
     let now = Instant::now();
     let mut heartbeats = linked(now);
     let mistakes = vec![FileMistake::new("thresholds", "line 3", "The old ones stay")];
-    heartbeats.receive_of_analyzer(mistakes.clone(), now);
+    heartbeats.receive_analyzer_errors(mistakes.clone(), now);
     assert_eq!(
         (heartbeats.alerting().state, heartbeats.alerting().mistakes),
         (Unknown, Some(mistakes))
     );
-    heartbeats.receive_of_analyzer(Vec::new(), now);
+    heartbeats.receive_analyzer_errors(Vec::new(), now);
     assert_eq!(heartbeats.alerting().mistakes, None);
 }
 
