@@ -211,7 +211,7 @@ impl Feed {
             }
             let (decoded, rejection) = match self.apply(&delivery, read_ms) {
                 Ok(Shown { timestamp_ms, decoded, flaw }) => {
-                    replay.note_live_age(read_ms.saturating_sub(timestamp_ms));
+                    replay.record_live_age(read_ms.saturating_sub(timestamp_ms));
                     (decoded, flaw)
                 }
                 Err(rejection) => (None, Some(rejection)),
@@ -253,7 +253,7 @@ impl Feed {
             AnalysisMessage::decode_received(&delivery.topic, &delivery.body, now_ms)?;
         let newest = &message.newest.analysis;
         let timestamp_ms = newest.timestamp_ms;
-        self.arrivals.note(now_ms, newest.interval_ms);
+        self.arrivals.record(now_ms, newest.interval_ms);
         let received_ms = if now_ms < self.catches_up_until_ms {
             received_before(newest, now_ms.saturating_sub(RECENT_MS), now_ms)
         } else {
@@ -302,7 +302,7 @@ impl Feed {
         self.live.remove(&removal.host, removal.successor.as_ref(), removal.until_ms(now_ms));
         let (host, successor) = (removal.host.clone(), removal.successor.clone());
         self.live
-            .change_alerts(|board| board.note_removal(host, successor, removal.until_ms(now_ms)));
+            .change_alerts(|board| board.record_removal(host, successor, removal.until_ms(now_ms)));
         Ok(removal.timestamp_ms)
     }
 

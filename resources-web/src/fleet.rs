@@ -202,9 +202,9 @@ impl Fleet {
     }
 
     /// Records that a dashboard shows `host` in detail.
-    pub(crate) fn note_shown(&mut self, host: &str, now_ms: u64) {
+    pub(crate) fn mark_shown(&mut self, host: &str, now_ms: u64) {
         if let Some((_, entry)) = self.table.find_mut(host) {
-            entry.between.note_shown(now_ms);
+            entry.between.mark_shown(now_ms);
         }
     }
 
@@ -359,10 +359,10 @@ impl Fleet {
         let Some(entry) = self.table.at_mut(index) else { return };
         let (is_newest, has_failed) = (applied == Applied::Newest, !failed_services.is_empty());
         // While systemd cannot be read, failed services must become stale, not healthy.
-        let follows_services = is_newest
+        let derives_services = is_newest
             && (has_failed || entry.latest().can_read_services())
             && (std::mem::replace(&mut entry.has_failed_services, has_failed) || has_failed);
-        if lists.is_empty() && !follows_services {
+        if lists.is_empty() && !derives_services {
             return;
         }
         let latest = entry.latest();
@@ -383,11 +383,11 @@ impl Fleet {
         for list in lists {
             has_changed |= self.lists.put(&host, list.clone(), arrival);
         }
-        if follows_services {
-            has_changed |= self.lists.follow_services(&host, failed_services, arrival);
+        if derives_services {
+            has_changed |= self.lists.derive_services(&host, failed_services, arrival);
         }
         if has_changed {
-            self.note_lists(&host, revision);
+            self.lists_changed(&host, revision);
         }
     }
 
@@ -403,7 +403,7 @@ impl Fleet {
         let (taken_ms, revision) = (timestamp_ms.min(now_ms), self.revision + 1);
         let arrival = Arrival { timestamp_ms, taken_ms, interval_ms: 0, live_ms: None, revision };
         if !self.removed.ignores(host, timestamp_ms) && self.lists.put(host, list, arrival) {
-            self.note_lists(host, revision);
+            self.lists_changed(host, revision);
         }
     }
 
@@ -412,8 +412,8 @@ impl Fleet {
         let (lists, revision) = (self.lists.forget(host, until_ms), self.revision + 1);
         if !lists.is_empty() {
             self.lists.inherit(successor, lists, revision);
-            self.note_lists(host, revision);
-            self.note_lists(successor, revision);
+            self.lists_changed(host, revision);
+            self.lists_changed(successor, revision);
         }
     }
 
@@ -421,7 +421,7 @@ impl Fleet {
     pub(crate) fn set_silent(&mut self, host: &HostName, is_silent: bool) {
         let revision = self.revision + 1;
         if self.lists.set_silent(host, is_silent, revision) {
-            self.note_lists(host, revision);
+            self.lists_changed(host, revision);
         }
     }
 
@@ -429,7 +429,7 @@ impl Fleet {
     pub(crate) fn dismiss(&mut self, host: &HostName, items: Vec<Box<str>>) {
         let revision = self.revision + 1;
         if self.lists.dismiss(host, items, revision) {
-            self.note_lists(host, revision);
+            self.lists_changed(host, revision);
         }
     }
 
@@ -442,7 +442,7 @@ impl Fleet {
     pub(crate) fn expire_lists(&mut self, now_ms: u64) {
         let revision = self.revision + 1;
         for host in self.lists.expire(now_ms, revision) {
-            self.note_lists(&host, revision);
+            self.lists_changed(&host, revision);
         }
     }
 
@@ -455,7 +455,7 @@ impl Fleet {
     }
 
     /// Records that the lists of `host` changed with `revision`.
-    fn note_lists(&mut self, host: &HostName, revision: u64) {
+    fn lists_changed(&mut self, host: &HostName, revision: u64) {
         self.revision = revision;
         let Some((index, entry)) = self.table.find_mut(host.as_str()) else { return };
         entry.set_items(self.lists.counts(host.as_str()), revision);
@@ -468,7 +468,7 @@ impl Fleet {
     fn adopt_lists(&mut self, host: &HostName) {
         if self.lists.of(host.as_str()).next().is_some() {
             self.lists.have_items_changed = true;
-            self.note_lists(host, self.revision + 1);
+            self.lists_changed(host, self.revision + 1);
         }
     }
 

@@ -249,13 +249,13 @@ impl Live {
 
     /// Like [`detail`](Self::detail), for a dashboard that keeps showing `host`. From now on the
     /// host's intermediate samples are kept.
-    fn follow(
+    fn detail_on_screen(
         &self,
         host: &str,
         known: Option<u64>,
         server_time_ms: u64,
     ) -> Option<(u64, Detail<RawAnalysis>)> {
-        self.state().fleet.note_shown(host, server_time_ms);
+        self.state().fleet.mark_shown(host, server_time_ms);
         self.detail(host, known, server_time_ms)
     }
 

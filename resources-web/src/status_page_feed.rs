@@ -74,11 +74,11 @@ pub(crate) async fn run(state: Arc<AppState>, files: Followed, stop: Cancellatio
     let stored = published.revision();
     let feed =
         Feed { state, failures, missing, planned, outages, published, published_file, stored };
-    stop.run_until_cancelled(feed.follow(files)).await;
+    stop.run_until_cancelled(feed.keep_current(files)).await;
 }
 
 impl Feed {
-    async fn follow(mut self, mut files: Followed) {
+    async fn keep_current(mut self, mut files: Followed) {
         let mut events = self.state.live.changes();
         let started = Instant::now();
         let mut is_reloaded = false;

@@ -30,7 +30,7 @@ pub(super) struct BusiestOfBatch(BTreeMap<u64, BusySample>);
 impl BusiestOfBatch {
     /// Keeps the processes of a sample if it is the busiest of its bucket. Returns by how many
     /// bytes the lists grew.
-    pub(super) fn note(&mut self, analysis: &Analysis) -> usize {
+    pub(super) fn add(&mut self, analysis: &Analysis) -> usize {
         let timestamp_ms = analysis.timestamp_ms;
         // An unknown CPU usage, which is NaN, counts as 0.
         let cpu_percentage = analysis.cpu_percentage.max(0.0);

@@ -9,7 +9,7 @@ pub(super) const NEXT: &str = "SELECT resource_id FROM host_series \
      WHERE host_id = ?1 AND resource_id > ?2 ORDER BY resource_id LIMIT 1";
 
 /// Records that a series has a value in the hour that begins at `hour_s`.
-pub(super) fn note(
+pub(super) fn record_hour(
     connection: &Connection,
     (host_id, resource_id): SeriesId,
     hour_s: u64,

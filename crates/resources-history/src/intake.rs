@@ -61,7 +61,7 @@ impl<'a> Intake<'a> {
                 return failure;
             }
             tracing::debug!("history has caught up and shares the subscription of the live view");
-            self.follow().await;
+            self.forward_live().await;
             tracing::info!("history is behind the live view and reads the stream by itself");
         }
     }
@@ -94,7 +94,7 @@ impl<'a> Intake<'a> {
     }
 
     /// Forwards the messages of the handover until it has dropped some.
-    async fn follow(&mut self) {
+    async fn forward_live(&mut self) {
         loop {
             let permit = self.reserve().await;
             let Some(chunk) = self.handover.take() else { return };

@@ -49,7 +49,7 @@ struct Waiting {
 
 impl Packer {
     /// Registers a row of fresh samples that was written.
-    pub(super) fn note(&mut self, hour_s: u64, host_id: i64, bytes: usize, now_ms: u64) {
+    pub(super) fn add_row(&mut self, hour_s: u64, host_id: i64, bytes: usize, now_ms: u64) {
         let new = Waiting { since_ms: now_ms, bytes: 0 };
         self.waiting.entry((hour_s, host_id)).or_insert(new).bytes += bytes;
     }

@@ -66,6 +66,6 @@ pub(super) fn last_written(connection: &Connection) -> rusqlite::Result<u64> {
     last.query_row([], |row| row.get(0))
 }
 
-pub(super) fn note_written(connection: &Connection, number: u64) -> rusqlite::Result<()> {
+pub(super) fn write_batch_number(connection: &Connection, number: u64) -> rusqlite::Result<()> {
     connection.prepare_cached("REPLACE INTO batch VALUES (1, ?1)")?.execute([number]).map(drop)
 }

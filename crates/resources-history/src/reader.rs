@@ -115,9 +115,10 @@ impl Reader {
                     .database
                     .open_reader()
                     .and_then(with_stable_plans)
-                    .inspect_err(|error| shared.database.note(error))?,
+                    .inspect_err(|error| shared.database.record_damage(error))?,
             };
-            let outcome = work(&connection).inspect_err(|error| shared.database.note(error));
+            let outcome =
+                work(&connection).inspect_err(|error| shared.database.record_damage(error));
             // A connection that failed, or is still inside a transaction, is not used again.
             if outcome.is_ok() && connection.is_autocommit() {
                 shared.idle().push(connection);
@@ -135,7 +136,7 @@ impl Reader {
     {
         let shared = Arc::clone(&self.0);
         self.read(move |connection| {
-            let on_damage = &|error: &_| shared.database.note(error);
+            let on_damage = &|error: &_| shared.database.record_damage(error);
             work(View { connection, pending: Some(&shared.pending), on_damage })
         })
         .await

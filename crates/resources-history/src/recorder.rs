@@ -327,7 +327,7 @@ impl Recorder {
         // clocks are right.
         if !self.is_possible(timestamp_ms, now_ms) {
             self.counts.impossible_times += 1;
-            self.left_out.note(sent_as, LeftOutReason::ImpossibleTime, now_ms);
+            self.left_out.record(sent_as, LeftOutReason::ImpossibleTime, now_ms);
             return Ok(());
         }
         let Some(name) = self.name_now(sent_as, timestamp_ms)? else { return Ok(()) };
@@ -340,7 +340,7 @@ impl Recorder {
         let capacity = (self.limits.max_hosts, present_ms);
         let Some((host, range_count)) = self.hosts.admit(connection, sending, capacity)? else {
             self.counts.skipped_hosts += 1;
-            self.left_out.note(name, LeftOutReason::TooManyHosts, now_ms);
+            self.left_out.record(name, LeftOutReason::TooManyHosts, now_ms);
             return Ok(());
         };
         let sequence = analysis.run.as_deref().zip(analysis.sequence);
@@ -367,20 +367,20 @@ impl Recorder {
         self.batch.newest_ms = self.batch.newest_ms.max(Some(timestamp_ms.min(now_ms)));
         self.batch.bytes += self.pending.add(name, timestamp_ms, &self.sample.values)
             + (host.series.len() - series_before) * SERIES_BYTES
-            + host.busiest.note(analysis)
-            + host.spans.note(analysis, lists);
+            + host.busiest.add(analysis)
+            + host.spans.add(analysis, lists);
         if let Some((first, count)) = skipped {
-            host.note_skipped(&first, count, timestamp_ms);
+            host.record_skipped(&first, count, timestamp_ms);
             self.counts.skipped_series += u64::from(count);
         }
         host.custom_metrics.update(analysis);
         // An analysis with a former host name in it is of no use after a restart.
         if name == sent_as {
-            host.note_latest(analysis, body);
+            host.update_latest(analysis, body);
         }
         if !lists.is_empty() {
             self.batch.bytes += body.len();
-            host.note_lists(lists.to_vec(), timestamp_ms);
+            host.update_lists(lists.to_vec(), timestamp_ms);
         }
         Ok(())
     }
@@ -395,7 +395,7 @@ impl Recorder {
             self.commit_batch(now_ms)?;
         }
         let Some(removal) = &self.removal else { return Ok(()) };
-        removal.write(&mut self.connection, &|error| self.database.note(error))?;
+        removal.write(&mut self.connection, &|error| self.database.record_damage(error))?;
         self.position = removal.position.or(self.position);
         let both = [Some(&removal.host), removal.successor.as_ref()];
         self.hosts.retain(|name, _| !both.iter().flatten().any(|host| host.as_str() == name));
@@ -429,7 +429,7 @@ impl Recorder {
 
         for (host_id, _, hours) in write::in_order(&self.hosts, &batch) {
             for (hour_s, samples) in hours {
-                self.packer.note(*hour_s, host_id, samples.len(), now_ms);
+                self.packer.add_row(*hour_s, host_id, samples.len(), now_ms);
             }
         }
         drop(batch);
@@ -446,7 +446,7 @@ impl Recorder {
     /// # Errors
     /// When the database cannot be written. The call may be repeated.
     pub fn pack(&mut self, now_ms: u64) -> rusqlite::Result<bool> {
-        let on_damage = &|error: &_| self.database.note(error);
+        let on_damage = &|error: &_| self.database.record_damage(error);
         if self.packer.step(&mut self.connection, (now_ms, COLLECT_MS), on_damage)? {
             return Ok(true);
         }
@@ -456,7 +456,7 @@ impl Recorder {
             return_pages(&self.connection)?;
             return Ok(true);
         }
-        self.growth.note(&self.connection, now_ms)?;
+        self.growth.record(&self.connection, now_ms)?;
         Ok(false)
     }
 
@@ -468,7 +468,7 @@ impl Recorder {
         let by_ms = self.retention_now_ms(now_ms).filter(|_| !self.has_batch());
         let Some(by_ms) = by_ms else { return Ok(()) };
         let (retention, on_damage) =
-            (&self.limits.retention, &|error: &_| self.database.note(error));
+            (&self.limits.retention, &|error: &_| self.database.record_damage(error));
         let deleted = self.sweep.step(&mut self.connection, retention, by_ms, on_damage);
         let deleted = deleted.inspect_err(|error| self.sweep.skip_damage(error, by_ms))?;
         if !deleted.is_empty() {
@@ -500,7 +500,7 @@ impl Recorder {
             }
         }
         let Some(by_ms) = self.retention_now_ms(now_ms) else { return Ok(()) };
-        let on_damage = &|error: &_| self.database.note(error);
+        let on_damage = &|error: &_| self.database.record_damage(error);
         delete_old_values(&mut self.connection, &self.limits.retention, by_ms, on_damage)
     }
 
@@ -510,7 +510,7 @@ impl Recorder {
     pub(crate) fn shrink(&mut self, reason: EvictionReason, now_ms: u64) -> rusqlite::Result<bool> {
         let by_ms = self.retention_now_ms(now_ms).unwrap_or_else(|| self.clock.limit(now_ms));
         let (connection, on_damage) =
-            (&mut self.connection, &|error: &_| self.database.note(error));
+            (&mut self.connection, &|error: &_| self.database.record_damage(error));
         if reason != EvictionReason::SizeLimit {
             // After a checkpoint the log is overwritten from its beginning, and need not grow.
             connection.query_row("PRAGMA wal_checkpoint(PASSIVE)", [], |_| Ok(())).ok();

@@ -53,7 +53,7 @@ fn finish(new: &Connection, old: &Connection, saved: &[Saved]) -> rusqlite::Resu
         lost.extend(missing_blocks(new, old)?);
     }
     for (series, hour_s) in read.series {
-        catalog::note(new, series, hour_s)?;
+        catalog::record_hour(new, series, hour_s)?;
     }
     let count =
         |table| saved.iter().filter(|one| one.table == table).map(|one| one.rows).sum::<u64>();

@@ -200,7 +200,7 @@ fn move_rows(
     for (resource_id, mut buckets) in series {
         roll_up(&mut buckets, tier);
         let newest_ms = buckets.last().map_or(0, |(time_ms, _)| *time_ms);
-        catalog::note(&transaction, (host_id, resource_id), hour_s(newest_ms))?;
+        catalog::record_hour(&transaction, (host_id, resource_id), hour_s(newest_ms))?;
         Partition::Tier(tier).merge(&transaction, (host_id, resource_id), &buckets, on_damage)?;
     }
     transaction.commit()?;

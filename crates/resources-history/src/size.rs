@@ -61,23 +61,23 @@ pub(super) fn return_pages(connection: &Connection) -> rusqlite::Result<bool> {
 /// Records the size of the database once an hour.
 #[derive(Debug, Default)]
 pub(super) struct Growth {
-    noted_hour_s: u64,
+    recorded_hour_s: u64,
 }
 
 impl Growth {
     /// Fresh samples grow through each hour and are then packed. To make sizes comparable, each is
     /// recorded at half past the hour.
-    pub(super) fn note(&mut self, connection: &Connection, now_ms: u64) -> rusqlite::Result<()> {
+    pub(super) fn record(&mut self, connection: &Connection, now_ms: u64) -> rusqlite::Result<()> {
         let hour_s = hour_s(now_ms);
         let minute = (now_ms / 1_000 - hour_s) / 60;
-        if self.noted_hour_s == hour_s || !(30..35).contains(&minute) {
+        if self.recorded_hour_s == hour_s || !(30..35).contains(&minute) {
             return Ok(());
         }
         let others = "DELETE FROM size WHERE hour_s NOT BETWEEN ?1 AND ?2";
         connection.execute(others, (hour_s.saturating_sub(DAY_S), hour_s))?;
         let size = (hour_s, used_bytes(connection)?);
         connection.execute("INSERT OR IGNORE INTO size VALUES (?1, ?2)", size)?;
-        self.noted_hour_s = hour_s;
+        self.recorded_hour_s = hour_s;
         Ok(())
     }
 }

@@ -23,13 +23,13 @@ pub(super) struct PendingSpans {
 
 impl PendingSpans {
     /// Adds a sample. Returns the approximate number of bytes that this took.
-    pub(super) fn note(&mut self, analysis: &Analysis, lists: &[List]) -> usize {
+    pub(super) fn add(&mut self, analysis: &Analysis, lists: &[List]) -> usize {
         let Analysis { timestamp_ms, interval_ms, uptime_seconds, .. } = *analysis;
         let sample = HostSpan::of_sample(timestamp_ms, interval_ms, uptime_seconds);
-        let mut bytes = if analysis.has_only_figures() { 0 } else { self.host.note(sample) };
+        let mut bytes = if analysis.has_only_figures() { 0 } else { self.host.add(sample) };
         if let Some(list) = lists.iter().find(|list| &*list.kind == List::CHECKS) {
             each_span(list, (timestamp_ms, sample.booted_ms), interval_ms, |name, span| {
-                bytes += self.checks.note(name, span);
+                bytes += self.checks.add(name, span);
             });
         }
         bytes

@@ -246,7 +246,7 @@ impl Writer {
             match &result {
                 Ok(()) => set_state(state, HistoryState::On),
                 Err(error) => {
-                    recorder.database().note(error);
+                    recorder.database().record_damage(error);
                     let is_full = match recorder.database().file() {
                         Some(file) => lacks_room(error, file),
                         None => error.sqlite_error_code() == Some(ErrorCode::DiskFull),
@@ -278,7 +278,7 @@ impl Writer {
                 Ok(true) => {}
                 Ok(false) => break,
                 Err(error) => {
-                    self.recorder.database().note(&error);
+                    self.recorder.database().record_damage(&error);
                     tracing::debug!(%error, "history could not be packed");
                     break;
                 }
@@ -342,7 +342,7 @@ impl Writer {
         let share = (since / SWEEP_SHARE).min(LONGEST_SWEEP);
         while !self.recorder.is_swept(now_ms()) && begun.elapsed() < share {
             if let Err(error) = self.recorder.sweep(now_ms()) {
-                self.recorder.database().note(&error);
+                self.recorder.database().record_damage(&error);
                 tracing::debug!(%error, "old history could not be deleted");
                 return;
             }
@@ -420,7 +420,7 @@ fn shrink(
     progress.send_modify(|progress| progress.cutoffs = recorder.cutoffs());
     shrunk.unwrap_or_else(|error| {
         let database = recorder.database();
-        database.note(&error);
+        database.record_damage(&error);
         tracing::debug!(%error, "no room could be made");
         database.file().is_some_and(|file| lacks_room(&error, file) && Reserve::of(file).release())
     })

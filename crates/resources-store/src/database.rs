@@ -125,7 +125,7 @@ impl Database {
 
     /// Call this with every error of a connection. The first error that shows damage is logged and
     /// remembered.
-    pub fn note(&self, error: &rusqlite::Error) {
+    pub fn record_damage(&self, error: &rusqlite::Error) {
         if is_damage(error) {
             self.damage.get_or_init(|| {
                 let damage = damaged(&self.path, error.to_string()).to_string();

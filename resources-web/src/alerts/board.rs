@@ -540,13 +540,13 @@ impl Board {
     // Messages to the stream
 
     /// Records that `host` was removed or renamed at `until_ms`.
-    pub(crate) fn note_removal(
+    pub(crate) fn record_removal(
         &mut self,
         host: HostName,
         successor: Option<HostName>,
         until_ms: u64,
     ) {
-        self.outgoing.note_removal(host, successor, until_ms);
+        self.outgoing.record_removal(host, successor, until_ms);
     }
 
     /// The name of `host` after all renames; `None` if it was removed.

@@ -37,7 +37,7 @@ impl SimulatedWeb {
         let connection = reader.database().open_reader().expect("it opens");
         for (host, until_ms, successor) in read::removed(&connection).expect("it reads") {
             let name = |name: String| name.parse().expect("a host name");
-            board.note_removal(name(host), successor.map(name), until_ms);
+            board.record_removal(name(host), successor.map(name), until_ms);
         }
         let (receiving, recorder) = (Receiving::default(), recording.into_recorder());
         Self { board, receiving, has_changes: false, connection, feed, recorder }
@@ -64,7 +64,7 @@ impl SimulatedWeb {
         let Delivery { topic, body, offset, .. } = delivery;
         let removal = Removal::decode(topic, body).expect("a valid removal");
         let until_ms = removal.until_ms(now_ms);
-        self.board.note_removal(removal.host, removal.successor, until_ms);
+        self.board.record_removal(removal.host, removal.successor, until_ms);
         let received = self.recorder.receive(topic, body, *offset, now_ms);
         received.and_then(|()| self.recorder.commit(now_ms)).is_ok()
     }

@@ -93,7 +93,7 @@ impl Writer {
                 }
             }
             Err(error) => {
-                self.reader.database().note(&error);
+                self.reader.database().record_damage(&error);
                 self.next_attempt = Instant::now() + self.backoff.next_wait();
                 self.error = Some(error.to_string().into());
                 // Busy is normal: history writes to the same file, and a large batch takes longer
@@ -117,7 +117,7 @@ impl Writer {
     /// When the deletion panicked. A deletion that merely fails is retried with the next call.
     pub(super) async fn delete_old(&self) -> Result<(), Failure> {
         if let Err(error) = self.with_store(|store| store.delete_old(now_ms())).await? {
-            self.reader.database().note(&error);
+            self.reader.database().record_damage(&error);
             tracing::debug!(%error, "old alerts could not be deleted");
         }
         Ok(())

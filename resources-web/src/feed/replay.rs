@@ -79,7 +79,7 @@ impl Replay {
     }
 
     /// Takes the age of a live analysis, to find out when the live subscription has caught up.
-    pub(super) fn note_live_age(&mut self, age_ms: u64) {
+    pub(super) fn record_live_age(&mut self, age_ms: u64) {
         if let Stage::Waiting { current_in_a_row, .. } = &mut self.stage {
             *current_in_a_row = if age_ms < CURRENT_MS { *current_in_a_row + 1 } else { 0 };
             if *current_in_a_row >= CAUGHT_UP {

@@ -124,7 +124,7 @@ async fn restore(
         if let Ok(host) = HostName::new(&host) {
             live.remove(&host, None, until_ms);
             let successor = successor.and_then(|name| HostName::new(&name).ok());
-            live.change_alerts(|board| board.note_removal(host, successor, until_ms));
+            live.change_alerts(|board| board.record_removal(host, successor, until_ms));
         }
     }
     let mut after = 0;

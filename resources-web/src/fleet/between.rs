@@ -21,7 +21,7 @@ pub(super) struct Between {
 }
 
 impl Between {
-    pub(super) const fn note_shown(&mut self, now_ms: u64) {
+    pub(super) const fn mark_shown(&mut self, now_ms: u64) {
         self.shown_ms = Some(now_ms);
     }
 

@@ -15,7 +15,7 @@ pub(super) struct ClockOffset {
 impl ClockOffset {
     /// Records a sample that was taken at `timestamp_ms` by the host's clock, and arrived at
     /// `now_ms`.
-    pub(super) fn note(&mut self, timestamp_ms: u64, now_ms: u64) {
+    pub(super) fn record(&mut self, timestamp_ms: u64, now_ms: u64) {
         let elapsed_ms = now_ms.saturating_sub(self.began_ms);
         if elapsed_ms >= SPAN_MS {
             self.previous = self.current.take().filter(|_| elapsed_ms < 2 * SPAN_MS);
@@ -49,7 +49,7 @@ mod tests {
             (2_000_000, 1_999_000, 1_000),
             (3_000_000, 3_000_001, -1),
         ] {
-            clock.note(timestamp_ms, now_ms);
+            clock.record(timestamp_ms, now_ms);
             assert_eq!(clock.milliseconds(), Some(offset_ms), "{timestamp_ms}");
         }
     }

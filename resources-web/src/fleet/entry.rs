@@ -185,7 +185,7 @@ impl Entry {
         self.recent.push_newest(Sample::of(analysis));
         self.metrics = row_metrics(analysis, time.received_ms);
         if let Some(read_ms) = time.read_ms {
-            self.clock.note(analysis.timestamp_ms, read_ms);
+            self.clock.record(analysis.timestamp_ms, read_ms);
         }
         self.is_info_due |= self.has_only_figures != analysis.has_only_figures();
         self.has_only_figures = analysis.has_only_figures();
@@ -231,7 +231,7 @@ impl Entry {
             self.count_dropped(analysis);
         }
         if !time.is_replay() {
-            self.latest.note_late(timestamp_ms, time.received_ms);
+            self.latest.count_late(timestamp_ms, time.received_ms);
             self.is_info_due |= self.latest.late.is_due(time.received_ms);
         }
         Applied::Late { has_changes: self.is_info_due || point == Insertion::Inserted }

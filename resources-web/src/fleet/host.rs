@@ -195,9 +195,9 @@ impl Host {
     }
 
     /// Counts a sample that is older than this one.
-    pub(super) fn note_late(&mut self, timestamp_ms: u64, received_ms: u64) {
+    pub(super) fn count_late(&mut self, timestamp_ms: u64, received_ms: u64) {
         let behind_ms = self.timestamp_ms.saturating_sub(timestamp_ms);
-        self.late.note(behind_ms, received_ms);
+        self.late.record(behind_ms, received_ms);
     }
 
     /// Compares the age of `analysis` with this one. Within one run the sequence number decides,

@@ -45,7 +45,7 @@ impl LateSamples {
     }
 
     /// Counts a sample received at `received_ms` that is older than the latest by `behind_ms`.
-    pub(super) fn note(&mut self, behind_ms: u64, received_ms: u64) {
+    pub(super) fn record(&mut self, behind_ms: u64, received_ms: u64) {
         if behind_ms >= OVERTAKEN_MS {
             self.count += 1;
             // Take the maximum, because a replayed sample counts as received when it was taken.
@@ -75,7 +75,7 @@ mod tests {
         let mut late = LateSamples::default();
         let mut sent = Vec::new();
         for at_ms in (0..50).map(|i| 10_000 + i * 1_000) {
-            late.note(60_000, at_ms);
+            late.record(60_000, at_ms);
             if late.is_due(at_ms) {
                 sent.push(at_ms);
             }
@@ -89,7 +89,7 @@ mod tests {
     #[test]
     fn a_sample_just_overtaken_is_not_late() {
         let mut late = LateSamples::default();
-        late.note(1_999, 5);
+        late.record(1_999, 5);
         assert!(!late.is_due(5));
         assert_eq!((late.count(), late.last_ms()), (None, None));
     }
@@ -97,8 +97,8 @@ mod tests {
     #[test]
     fn a_replayed_sample_does_not_make_the_last_one_older() {
         let mut late = LateSamples::default();
-        late.note(60_000, 9_000);
-        late.note(60_000, 4_000);
+        late.record(60_000, 9_000);
+        late.record(60_000, 4_000);
         assert_eq!(late.last_ms, 9_000);
     }
 }

@@ -114,7 +114,7 @@ impl Lists {
 
     /// Derives a list from the `failed` services of the newest sample, unless the host sends a list
     /// of services itself. Returns whether a list changed.
-    pub(super) fn follow_services(
+    pub(super) fn derive_services(
         &mut self,
         host: &HostName,
         failed: &[FailedService],

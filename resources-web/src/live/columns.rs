@@ -42,7 +42,7 @@ pub(super) struct Columns {
 
 impl Columns {
     /// Sends the metrics with these `names` from now on.
-    pub(super) fn follow(&mut self, live: &Arc<Live>, names: Vec<Box<str>>) {
+    pub(super) fn set_names(&mut self, live: &Arc<Live>, names: Vec<Box<str>>) {
         if names != self.names {
             self.names = names;
             self.restart(live);

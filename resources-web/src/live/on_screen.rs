@@ -147,7 +147,7 @@ impl ShownHost {
         }
         let known = if let Sent::Revision(known) = self.sent { Some(known) } else { None };
         let detail;
-        (self.sent, detail) = match live.follow(&self.name, known, server_time_ms) {
+        (self.sent, detail) = match live.detail_on_screen(&self.name, known, server_time_ms) {
             Some((revision, detail)) => (Sent::Revision(revision), detail),
             None => {
                 let host = self.name.clone();

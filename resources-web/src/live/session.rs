@@ -188,7 +188,7 @@ where
         let mut quiet = pin!(sleep_until(self.sent_at + HEARTBEAT_AFTER));
         loop {
             if let Some(metrics) = self.on_screen.apply_pending() {
-                self.columns.follow(&self.live, metrics);
+                self.columns.set_names(&self.live, metrics);
             }
             self.send_details(self.journal.is_at_end()).await?;
             // Not `biased`, so that neither incoming messages nor changes starve the other.

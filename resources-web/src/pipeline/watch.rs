@@ -42,7 +42,7 @@ struct Arrival {
 
 impl Arrivals {
     /// Records that an analysis arrived now, at `received_ms`, from a host with this interval.
-    pub(crate) fn note(&self, received_ms: u64, interval_ms: Option<u64>) {
+    pub(crate) fn record(&self, received_ms: u64, interval_ms: Option<u64>) {
         let interval = Duration::from_millis(interval_ms.unwrap_or(0)).min(LONGEST_INTERVAL);
         self.0.send_replace(Some(Arrival { at: Instant::now(), received_ms, interval }));
     }

@@ -19,23 +19,23 @@ fn a_sample_without_a_cpu_usage_gives_way_to_one_that_has_it() {
     let mut busiest = BusiestOfBatch::default();
     let mut sample = analysis(0, 0.0, process("unknown"));
     sample.cpu_percentage = f64::NAN;
-    busiest.note(&sample);
-    busiest.note(&analysis(1, 5.0, process("known")));
+    busiest.add(&sample);
+    busiest.add(&analysis(1, 5.0, process("known")));
     assert!(busiest.iter().all(|(_, one)| one.list.contains("\"known\"")));
 }
 
 #[test]
 fn each_bucket_has_the_processes_of_its_busiest_sample() {
     let mut busiest = BusiestOfBatch::default();
-    let noted = [
+    let added = [
         (600_000, 5.0, process("first")),
         (700_000, 50.0, process("peak \"é\"")),
         (899_999, 40.0, process("last")),
         (900_000, 1.0, process("next")),
         (1_300_000, 99.0, json!([])),
     ]
-    .map(|(timestamp_ms, cpu, processes)| busiest.note(&analysis(timestamp_ms, cpu, processes)));
-    assert_eq!(noted.map(|bytes| bytes > 0), [true, true, false, true, false]);
+    .map(|(timestamp_ms, cpu, processes)| busiest.add(&analysis(timestamp_ms, cpu, processes)));
+    assert_eq!(added.map(|bytes| bytes > 0), [true, true, false, true, false]);
     let lists: Vec<_> = busiest.iter().map(|(start, one)| (*start, &*one.list)).collect();
     let expected = [(600, r#"[[7,"peak \"é\"",2.5,4096]]"#), (900, r#"[[7,"next",2.5,4096]]"#)];
     assert_eq!(lists, expected);
@@ -52,7 +52,7 @@ fn a_list_is_bounded_by_its_size() {
             json!({"pid": pid, "name": name, "cpu_percentage": 0.5, "memory_bytes": memory_bytes})
         };
         let mut busiest = BusiestOfBatch::default();
-        busiest.note(&analysis(0, 1.0, (0..200).map(process).collect()));
+        busiest.add(&analysis(0, 1.0, (0..200).map(process).collect()));
         decoded(&busiest.0[&0].list).unwrap().len()
     };
     assert_eq!(listed("fifteen-letters"), 200);

@@ -88,23 +88,23 @@ impl Host {
     }
 
     /// Keeps the `body` of `analysis` if it is the newest in the batch.
-    pub(super) fn note_latest(&mut self, analysis: &Analysis, body: &Bytes) {
+    pub(super) fn update_latest(&mut self, analysis: &Analysis, body: &Bytes) {
         if analysis.has_only_figures() || body.is_empty() {
             return;
         }
-        let note = |newest: &mut Option<(u64, Bytes)>| {
+        let keep_newest = |newest: &mut Option<(u64, Bytes)>| {
             if newest.as_ref().is_none_or(|(newest_ms, _)| *newest_ms <= analysis.timestamp_ms) {
                 *newest = Some((analysis.timestamp_ms, body.clone()));
             }
         };
-        note(&mut self.latest);
+        keep_newest(&mut self.latest);
         if analysis.system.is_some() {
-            note(&mut self.facts);
+            keep_newest(&mut self.facts);
         }
     }
 
     /// Keeps each list of a sample that is the newest of its kind.
-    pub(super) fn note_lists(&mut self, lists: Vec<List>, timestamp_ms: u64) {
+    pub(super) fn update_lists(&mut self, lists: Vec<List>, timestamp_ms: u64) {
         for list in lists {
             match self.lists.iter().position(|(_, known)| known.kind == list.kind) {
                 Some(at) if self.lists[at].0 <= timestamp_ms => {
@@ -118,7 +118,7 @@ impl Host {
 
     /// Records that `count` values of the sample at `timestamp_ms` were left out, beginning with
     /// `resource`.
-    pub(super) fn note_skipped(&mut self, resource: &str, count: u32, timestamp_ms: u64) {
+    pub(super) fn record_skipped(&mut self, resource: &str, count: u32, timestamp_ms: u64) {
         let resource = resource[..resource.floor_char_boundary(MAX_SERIES_NAME_BYTES)].into();
         self.skipped = Some(SkippedValues { resource, count, timestamp_ms });
     }

@@ -28,7 +28,7 @@ pub struct Counts {
 pub(crate) struct LeftOutHosts(Mutex<BTreeMap<Box<str>, LeftOut>>);
 
 impl LeftOutHosts {
-    pub(super) fn note(&self, host: &str, reason: LeftOutReason, now_ms: u64) {
+    pub(super) fn record(&self, host: &str, reason: LeftOutReason, now_ms: u64) {
         let mut hosts = self.recent(now_ms);
         if let Some(known) = hosts.get_mut(host) {
             (known.reason, known.timestamp_ms) = (reason, now_ms);

@@ -9,7 +9,7 @@ use super::host::{Host, MAX_KINDS};
 use super::hosts::Hosts;
 use crate::counted::changes;
 use crate::database::id_of;
-use crate::pending::{Batch, Hours, note_written};
+use crate::pending::{Batch, Hours, write_batch_number};
 use crate::tier::{Retention, Tier};
 use crate::{LatestFigure, SkippedValues, catalog, fresh};
 
@@ -53,10 +53,10 @@ pub(super) fn samples(
             fresh::write(transaction, host_id, *hour_s, samples)?;
         }
         for series in host.series.iter().filter(|series| series.has_new_hour) {
-            catalog::note(transaction, (host_id, series.id), series.hour_s)?;
+            catalog::record_hour(transaction, (host_id, series.id), series.hour_s)?;
         }
     }
-    note_written(transaction, batch.number)
+    write_batch_number(transaction, batch.number)
 }
 
 /// The hosts with samples in the batch, sorted by the ids that `assign_ids` has set.

@@ -24,7 +24,7 @@ pub(super) struct Read {
 
 pub(super) fn read_values(connection: &Connection) -> rusqlite::Result<Read> {
     let mut read = Read::default();
-    let mut note = |series, hour_s: u64, count| {
+    let mut record = |series, hour_s: u64, count| {
         read.count += count;
         read.series
             .entry(series)
@@ -37,7 +37,7 @@ pub(super) fn read_values(connection: &Connection) -> rusqlite::Result<Read> {
     let mut rows = blocks.query([])?;
     while let Some(row) = rows.next()? {
         match (block::count(row.get_ref(1)?.as_blob().unwrap_or_default()), row.get(0)) {
-            (Ok(count), Ok(start_s)) => note((row.get(3)?, row.get(4)?), start_s, count),
+            (Ok(count), Ok(start_s)) => record((row.get(3)?, row.get(4)?), start_s, count),
             _ => damaged.push(("block", row.get(2)?)),
         }
     }
@@ -45,7 +45,7 @@ pub(super) fn read_values(connection: &Connection) -> rusqlite::Result<Read> {
     let mut rows = samples.query([])?;
     while let Some(row) = rows.next()? {
         let host_id = row.get(3)?;
-        if fresh::decode_row(row, |one| note((host_id, one.resource_id), hour_s(one.time_ms), 1))
+        if fresh::decode_row(row, |one| record((host_id, one.resource_id), hour_s(one.time_ms), 1))
             .is_err()
         {
             damaged.push(("fresh", row.get(2)?));

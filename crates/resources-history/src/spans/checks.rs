@@ -159,7 +159,7 @@ pub fn each_span<'a>(
 pub(super) struct PendingCheckSpans(HashMap<Box<str>, Vec<CheckSpan>>);
 
 impl PendingCheckSpans {
-    pub(super) fn note(&mut self, name: &str, span: CheckSpan) -> usize {
+    pub(super) fn add(&mut self, name: &str, span: CheckSpan) -> usize {
         let bytes = size_of::<CheckSpan>() + name.len() + span.cause.as_deref().map_or(0, str::len);
         let Some(spans) = self.0.get_mut(name) else {
             self.0.insert(name.into(), vec![span]);

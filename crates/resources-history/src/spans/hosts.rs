@@ -93,7 +93,7 @@ pub(super) struct PendingHostSpans {
 }
 
 impl PendingHostSpans {
-    pub(super) fn note(&mut self, sample: HostSpan) -> usize {
+    pub(super) fn add(&mut self, sample: HostSpan) -> usize {
         if let Some(known) = self.spans.iter_mut().rev().take(2).find(|it| it.touches(sample)) {
             *known = known.join(sample);
             return 0;

@@ -32,7 +32,7 @@ pub(super) struct Outgoing {
 }
 
 impl Outgoing {
-    pub(super) fn note_removal(
+    pub(super) fn record_removal(
         &mut self,
         host: HostName,
         successor: Option<HostName>,

@@ -582,7 +582,7 @@ fn pages_get_the_paused_hosts_in_a_snapshot_and_when_they_change() {
 fn the_copy_of_a_silence_has_the_same_id_in_every_release() {
     let mut board = Board::default();
     board.apply(Event::Silence(silence("s", "web", 10, 5_000).into()), 10);
-    board.note_removal(host("web"), Some(host("shop")), 1_000);
+    board.record_removal(host("web"), Some(host("shop")), 1_000);
     let copy: serde_json::Value = serde_json::from_slice(&board.take_messages()[0].body).unwrap();
     assert_eq!(copy["host"], "shop");
     assert_eq!(copy["id"], "15474fe411249249");

@@ -49,10 +49,10 @@ async fn a_clock_that_is_ahead_does_not_start_it_early() {
     let mut replay = Replay::of_recent_minutes(&bus);
     for number in 0..1_000 {
         // One host in ten is ahead.
-        replay.note_live_age(if number % 10 == 0 { 0 } else { 1_500 });
+        replay.record_live_age(if number % 10 == 0 { 0 } else { 1_500 });
     }
     assert!(replay.next().now_or_never().is_none(), "it still waits");
-    (0..CAUGHT_UP).for_each(|_| replay.note_live_age(200));
+    (0..CAUGHT_UP).for_each(|_| replay.record_live_age(200));
     assert!(replay.next().now_or_never().is_some(), "it has begun");
     bus.close().await;
 }

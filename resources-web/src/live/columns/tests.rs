@@ -8,9 +8,9 @@ async fn next(columns: &mut Columns) -> Value {
     json!([message["units"].take(), message["replaces"].take(), message["hosts"].take()])
 }
 
-fn follow(live: &Arc<Live>, names: &[&str]) -> Columns {
+fn columns_of(live: &Arc<Live>, names: &[&str]) -> Columns {
     let mut columns = Columns::default();
-    columns.follow(live, names.iter().map(|name| (*name).into()).collect());
+    columns.set_names(live, names.iter().map(|name| (*name).into()).collect());
     columns
 }
 
@@ -20,7 +20,7 @@ async fn a_page_gets_all_values_and_then_those_that_change() {
     let lists = json!([containers(&[("db", "ok", 5), ("web", "ok", 9), ("a{", "ok", 1)])]);
     live.receive_now("a", 1, json!({"lists": lists, "uptime_seconds": 1}));
     live.receive_now("b", 1, json!({"uptime_seconds": 2}));
-    let mut columns = follow(&live, &["container:*:memory", "uptime", "container:a{:memory"]);
+    let mut columns = columns_of(&live, &["container:*:memory", "uptime", "container:a{:memory"]);
     let hosts = json!([["a", [9.0, 1.0, 1.0]], ["b", [null, 2.0, null]]]);
     assert_eq!(next(&mut columns).await, json!([["B", "s", "B"], true, hosts]));
     live.receive_now("a", 2, json!({"uptime_seconds": 1}));
@@ -37,7 +37,7 @@ async fn values_in_another_unit_are_not_compared() {
     for (host, unit) in [("a", "s"), ("b", "ms")] {
         live.receive_now(host, 1, json!({"figures": [{"name": "lag", "value": 2, "unit": unit}]}));
     }
-    let mut columns = follow(&live, &["figure:lag"]);
+    let mut columns = columns_of(&live, &["figure:lag"]);
     assert_eq!(next(&mut columns).await, json!([["s"], true, [["a", [2.0]], ["b", [null]]]]));
     live.remove(&HostName::new("a").unwrap(), None, 9);
     live.push_changes(1);
@@ -47,7 +47,7 @@ async fn values_in_another_unit_are_not_compared() {
 #[tokio::test(start_paused = true)]
 async fn the_task_ends_with_its_page() {
     let live = Arc::new(live(Duration::ZERO));
-    let mut columns = follow(&live, &["cpu"]);
+    let mut columns = columns_of(&live, &["cpu"]);
     next(&mut columns).await;
     drop(columns);
     sleep(Duration::from_millis(1)).await;
@@ -59,7 +59,7 @@ async fn a_text_with_many_wildcards_is_only_a_name() {
     let live = Arc::new(live(Duration::ZERO));
     live.receive_now("a", 1, json!({"uptime_seconds": 1}));
     let nested = |depth| format!("{}uptime{}", "{".repeat(depth), "}".repeat(depth));
-    let mut columns = follow(&live, &["up*", "*u*p*t*i*{m}*{e}*", &nested(8_000)]);
+    let mut columns = columns_of(&live, &["up*", "*u*p*t*i*{m}*{e}*", &nested(8_000)]);
     assert_eq!(next(&mut columns).await[2], json!([["a", [1.0, null, null]]]));
 }
 

@@ -32,7 +32,7 @@ async fn analyses_have_stopped_three_seconds_after_the_last() {
     let started_ms = pipeline.borrow().since_ms;
     assert!(started_ms > 10);
     for received_ms in 0..10 {
-        arrivals.note(received_ms, Some(1000));
+        arrivals.record(received_ms, Some(1000));
         until(&mut pipeline, PipelineState::Flowing).await;
         tokio::time::sleep(Duration::from_secs(1)).await;
         assert_eq!(pipeline.borrow().state, PipelineState::Flowing);
@@ -46,7 +46,7 @@ async fn analyses_have_stopped_three_seconds_after_the_last() {
 #[tokio::test(start_paused = true)]
 async fn a_slow_host_keeps_it_flowing_for_three_of_its_intervals() {
     let (arrivals, mut pipeline, task) = watched();
-    arrivals.note(1, Some(20_000));
+    arrivals.record(1, Some(20_000));
     until(&mut pipeline, PipelineState::Flowing).await;
     let stopped = until(&mut pipeline, PipelineState::Idle).await;
     assert!((60..=63).contains(&stopped.as_secs()), "{stopped:?}");
@@ -91,7 +91,7 @@ async fn the_queue_of_a_real_broker_shows_whether_analyzers_are_away() {
     }
     measures.flush().await;
     // The interval is long enough for a busy host to see the state `Flowing`.
-    arrivals.note(1, Some(4000));
+    arrivals.record(1, Some(4000));
     shows("an analysis arrived", PipelineState::Flowing, None).await;
     shows("the queue is empty", PipelineState::Unknown, Some(0)).await;
 
