@@ -45,10 +45,10 @@ const DELETE_EVERY: Duration = Duration::from_secs(600);
 const SUMMARY_EVERY: Duration = Duration::from_secs(60);
 
 /// The maximum wait for a silence to begin or end, as the system clock may be set meanwhile.
-const LONGEST_WAIT: Duration = Duration::from_secs(60);
+const MAX_WAIT: Duration = Duration::from_secs(60);
 
 /// How long the last acknowledgements may take.
-const FLUSH_LIMIT: Duration = Duration::from_secs(2);
+const FLUSH_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// The reader of the stream of alerts, with its open database.
 ///
@@ -148,7 +148,7 @@ impl AlertsFeed {
             writer.write().await?;
         }
         rejecter.finish().await;
-        within(FLUSH_LIMIT, "acknowledging", alerts.flush()).await;
+        within(FLUSH_TIMEOUT, "acknowledging", alerts.flush()).await;
         Ok(())
     }
 }
@@ -182,7 +182,7 @@ fn receive(live: &Live, chunk: &[Delivery], is_catching_up: bool, rejecter: &mut
 /// Resolves at `at_ms` of the system clock, or after [`MAX_WAIT`] if that is earlier.
 async fn until(at_ms: u64) {
     let left = Duration::from_millis(at_ms.saturating_sub(now_ms()));
-    sleep(left.min(LONGEST_WAIT)).await;
+    sleep(left.min(MAX_WAIT)).await;
 }
 
 fn log_full(is_full: bool) {

@@ -106,10 +106,10 @@ pub(crate) const UNKNOWN_LIST_KEPT_MS: u64 = 7 * 24 * 3_600_000;
 
 /// The memory for the lists of all hosts. A list that does not fit is shortened, and marked as
 /// such.
-pub(crate) const LIST_BYTES_OF_FLEET: usize = 256 << 20;
+pub(crate) const MAX_FLEET_LIST_BYTES: usize = 256 << 20;
 
 /// The memory for the lists of one host.
-pub(crate) const LIST_BYTES_OF_HOST: usize = 4 << 20;
+pub(crate) const MAX_HOST_LIST_BYTES: usize = 4 << 20;
 
 /// The memory that a list always gets, so that it keeps its worst items when the other limits are
 /// reached.
@@ -121,10 +121,10 @@ pub(crate) const MIN_LIST_BYTES: usize = 2 << 10;
 pub(crate) const STATUS_PLANNED_MS: u64 = 30 * 24 * 3_600_000;
 
 /// The minimum time between two renderings.
-pub(crate) const STATUS_DISTANCE: Duration = Duration::from_secs(1);
+pub(crate) const MIN_RENDER_INTERVAL: Duration = Duration::from_secs(1);
 
 /// The maximum time between two renderings.
-pub(crate) const STATUS_EVERY: Duration = Duration::from_secs(30);
+pub(crate) const MAX_RENDER_INTERVAL: Duration = Duration::from_secs(30);
 
 // History
 
@@ -143,7 +143,7 @@ pub(crate) const LOCATION_WAIT_MS: u64 = 60_000;
 pub(crate) const OUTAGE_BRIDGE_MS: u64 = 300_000;
 
 /// The maximum number of outages in the report on one check or host.
-pub(crate) const OUTAGES_OF_REPORT: usize = 200;
+pub(crate) const MAX_REPORTED_OUTAGES: usize = 200;
 
 /// The maximum number of rows in a table of uptime or outages.
 pub(crate) const MAX_UPTIME_ROWS: usize = 100_000;
@@ -232,4 +232,4 @@ pub(crate) const OUTPUT_TIME_PER_BYTE: Duration = Duration::from_millis(6);
 pub(crate) const MAX_PING_BYTES: usize = 16 << 20;
 pub(crate) const PING_BODY_LIMIT: Duration = Duration::from_secs(10);
 /// How long storing a ping may take. runitor gives up after 5 s.
-pub(crate) const PING_STORE_LIMIT: Duration = Duration::from_secs(4);
+pub(crate) const PING_STORE_TIMEOUT: Duration = Duration::from_secs(4);

@@ -43,7 +43,7 @@ const CATCH_UP_MS: u64 = 10_000;
 const PREFETCH: NonZeroU16 = NonZeroU16::new(500).expect("not zero");
 
 /// How long the last acknowledgements may take.
-const LAST_LIMIT: Duration = Duration::from_secs(2);
+const FLUSH_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// How often the counts of repeated errors are logged.
 const SUMMARY_EVERY: Duration = Duration::from_secs(60);
@@ -111,7 +111,7 @@ pub(crate) async fn run(
         }
     }
     rejecter.finish().await;
-    within(LAST_LIMIT, "acknowledging", analyses.flush()).await;
+    within(FLUSH_TIMEOUT, "acknowledging", analyses.flush()).await;
     feed.log_summary();
     Ok(())
 }

@@ -122,20 +122,20 @@ impl Parameter {
 
     /// Names of `things`, with commas between them.
     pub(crate) fn names(name: &'static str, things: &str, example: &str) -> Self {
-        let most = crate::defaults::MAX_NAMES;
+        let max = crate::defaults::MAX_NAMES;
         Self::text(
             name,
-            &format!("Names of {things}, separated by commas; at most {most}."),
+            &format!("Names of {things}, separated by commas; at most {max}."),
             example,
         )
     }
 
     /// The words of a search `within` some texts.
     pub(crate) fn words(name: &'static str, within: &str, example: &str) -> Self {
-        let most = crate::defaults::MAX_SEARCH_WORDS;
+        let max = crate::defaults::MAX_SEARCH_WORDS;
         Self::text(
             name,
-            &format!("At most {most} words; each must occur in {within}, in any case."),
+            &format!("At most {max} words; each must occur in {within}, in any case."),
             example,
         )
     }
@@ -154,8 +154,8 @@ impl Parameter {
     }
 
     /// `limit`, which may be 0.
-    pub(crate) fn limit(meaning: &str, default: usize, most: usize) -> Self {
-        let schema = json!({"type": "integer", "minimum": 0, "maximum": most, "default": default});
+    pub(crate) fn limit(meaning: &str, default: usize, max: usize) -> Self {
+        let schema = json!({"type": "integer", "minimum": 0, "maximum": max, "default": default});
         Self::new("limit", meaning, schema, 10.into())
     }
 
@@ -163,9 +163,9 @@ impl Parameter {
         Self::new(name, meaning, json!({"type": "boolean", "default": false}), true.into())
     }
 
-    /// A whole number from 1 to `most`.
-    pub(crate) fn count(name: &'static str, meaning: &str, most: u64, example: u64) -> Self {
-        let schema = json!({"type": "integer", "minimum": 1, "maximum": most});
+    /// A whole number from 1 to `max`.
+    pub(crate) fn count(name: &'static str, meaning: &str, max: u64, example: u64) -> Self {
+        let schema = json!({"type": "integer", "minimum": 1, "maximum": max});
         Self::new(name, meaning, schema, example.into())
     }
 

@@ -19,7 +19,7 @@ use tokio::sync::Notify;
 use tokio::time::{Instant, MissedTickBehavior, interval, timeout};
 
 use crate::defaults::{
-    OUTPUT_BURST_BYTES, OUTPUT_TIME_PER_BYTE, PING_BURST, PING_PERIOD, PING_STORE_LIMIT,
+    OUTPUT_BURST_BYTES, OUTPUT_TIME_PER_BYTE, PING_BURST, PING_PERIOD, PING_STORE_TIMEOUT,
 };
 use crate::live::Live;
 use crate::protocol::AlertsStatus;
@@ -129,7 +129,7 @@ pub(crate) async fn store(
         }
         Ok(())
     };
-    let cause = match timeout(PING_STORE_LIMIT, storing).await {
+    let cause = match timeout(PING_STORE_TIMEOUT, storing).await {
         Ok(Ok(())) => return Ok(()),
         Ok(Err(PublishError::Unroutable(_))) => {
             "the broker has no queue for pings; start the observer, which declares it".to_owned()

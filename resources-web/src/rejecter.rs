@@ -16,7 +16,7 @@ use tokio::time::Instant;
 const MAX_IN_FLIGHT: usize = 256;
 
 /// How long the last rejections may take at shutdown.
-const LAST_LIMIT: Duration = Duration::from_secs(2);
+const FLUSH_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Rejects and logs invalid messages. It connects to the broker when it gets the first one.
 pub(crate) struct Rejecter {
@@ -96,7 +96,7 @@ impl Rejecter {
                 log_failure(outcome);
             }
         };
-        within(LAST_LIMIT, "rejecting messages", all).await;
+        within(FLUSH_TIMEOUT, "rejecting messages", all).await;
         self.log_summary();
         self.log.finish();
     }

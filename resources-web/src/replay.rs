@@ -43,8 +43,8 @@ pub(crate) struct Subject {
 
 /// At most `limit` elements of `all`, evenly spread, so that no group of names is left out as a
 /// whole.
-pub(crate) fn spread<T: Clone>(all: &[T], most: usize) -> Vec<T> {
-    let count = all.len().min(most);
+pub(crate) fn spread<T: Clone>(all: &[T], limit: usize) -> Vec<T> {
+    let count = all.len().min(limit);
     (0..count).map(|at| all[at * all.len() / count].clone()).collect()
 }
 

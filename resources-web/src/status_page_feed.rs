@@ -18,7 +18,7 @@ use tokio::task::spawn_blocking;
 use tokio::time::{Instant, sleep, sleep_until, timeout};
 use tokio_util::sync::CancellationToken;
 
-use crate::defaults::{STATUS_DISTANCE, STATUS_EVERY, STATUS_PLANNED_MS};
+use crate::defaults::{MAX_RENDER_INTERVAL, MIN_RENDER_INTERVAL, STATUS_PLANNED_MS};
 use crate::error::ApiError;
 use crate::protocol::{Period, PeriodUptime};
 use crate::seldom_log::SeldomLog;
@@ -26,7 +26,7 @@ use crate::state::AppState;
 use crate::uptime::{self, Pages, Planned, Subject, Timeline};
 
 /// States are shown without uptime when history takes longer.
-const READ_LIMIT: Duration = Duration::from_secs(15);
+const READ_TIMEOUT: Duration = Duration::from_secs(15);
 
 /// The pause after a rendering is at least this many times as long as the rendering, so that a large page
 /// with a flapping check takes a bounded share of a core.
@@ -102,17 +102,22 @@ impl Feed {
             let began = Instant::now();
             let present = self.present(file).await;
             // After startup, locations and hosts need a moment to report.
-            if present.news != News::Away && (is_reloaded || began >= started + STATUS_EVERY) {
+            if present.news != News::Away && (is_reloaded || began >= started + MAX_RENDER_INTERVAL)
+            {
                 self.log_missing(&present.file);
             }
             let has_changed = shown.as_ref() != Some(&present);
             if has_changed || began >= due {
                 let rendered = self.render(present.file).await;
                 let is_settled = !has_changed && shown.as_ref() == Some(&rendered);
-                due = if is_settled { began + STATUS_EVERY } else { began };
+                due = if is_settled { began + MAX_RENDER_INTERVAL } else { began };
                 shown = Some(rendered);
             }
-            sleep((began.elapsed() * PAUSE_FACTOR).clamp(STATUS_DISTANCE, STATUS_EVERY / 2)).await;
+            sleep(
+                (began.elapsed() * PAUSE_FACTOR)
+                    .clamp(MIN_RENDER_INTERVAL, MAX_RENDER_INTERVAL / 2),
+            )
+            .await;
             let next_look = if had_event { began } else { due };
             had_event = tokio::select! {
                 biased;
@@ -157,7 +162,7 @@ impl Feed {
     async fn render(&mut self, file: Arc<StatusFile>) -> Present {
         let mut uptime = BTreeMap::new();
         if self.state.history.reader().is_some() {
-            let read = timeout(READ_LIMIT, self.read_uptime(&file)).await;
+            let read = timeout(READ_TIMEOUT, self.read_uptime(&file)).await;
             match read.unwrap_or_else(|_| Err(ApiError::unavailable("history is too slow"))) {
                 Ok(read) => uptime = read,
                 Err(error) => self

@@ -20,7 +20,7 @@ use resources_history::alerts::{absences, job_spans};
 use resources_history::spans::{check_names, host_names};
 use resources_model::jobs::PREFIX;
 
-use crate::defaults::OUTAGES_OF_REPORT;
+use crate::defaults::MAX_REPORTED_OUTAGES;
 use crate::error::{ApiError, reader};
 use crate::fleet::Heard;
 use crate::live::Live;
@@ -64,8 +64,8 @@ pub(crate) async fn report(
 ) -> Result<Uptime, ApiError> {
     let report = move |timeline: &Timeline| {
         let mut outages = timeline.outages(Period::Year);
-        let omitted = outages.len().saturating_sub(OUTAGES_OF_REPORT);
-        outages.truncate(OUTAGES_OF_REPORT);
+        let omitted = outages.len().saturating_sub(MAX_REPORTED_OUTAGES);
+        outages.truncate(MAX_REPORTED_OUTAGES);
         Uptime {
             first_ms: timeline.first_ms.map(|ms| ms.max(Period::Year.start_ms(now_ms))),
             periods: Period::ALL.map(|period| timeline.uptime(period)).into(),

@@ -103,13 +103,13 @@ pub fn are_kept(
 pub(super) fn expire(
     connection: &Connection,
     at @ (start_s, host_id): (u64, i64),
-    most: usize,
+    limit: usize,
     on_damage: OnDamage<'_>,
 ) -> rusqlite::Result<usize> {
     let windows = windows(connection, host_id, &hour_ms(start_s))?;
     let mut name_of = connection.prepare_cached("SELECT name FROM resource WHERE id = ?1")?;
     let raw = Partition::Tier(Tier::Raw);
-    raw.delete(connection, at, most, |resource_id| {
+    raw.delete(connection, at, limit, |resource_id| {
         let name: Option<String> = name_of.query_row([resource_id], |row| row.get(0)).optional()?;
         let keeps = |window: &&Window| name.as_ref().is_some_and(|name| window.keeps(name));
         let kept: Vec<_> = windows.iter().filter(keeps).map(|window| &window.range_ms).collect();

@@ -38,7 +38,7 @@ pub(super) fn encode(tier: Tier, start_s: u64, buckets: &[Bucket]) -> Vec<u8> {
         |one| one.samples.cast_signed(),
         |one| one.minimum.digits,
         |one| one.maximum.digits.wrapping_sub(one.minimum.digits),
-        |one| one.total.digits.wrapping_sub(least_total(one.minimum.digits, one.samples)),
+        |one| one.total.digits.wrapping_sub(minimum_total(one.minimum.digits, one.samples)),
         |one| one.minimum.exponent.into(),
         |one| one.maximum.exponent.into(),
         |one| one.total.exponent.into(),
@@ -61,9 +61,9 @@ pub(super) struct Block {
 
 impl Block {
     pub(super) fn decode(tier: Tier, start_s: u64, bytes: &[u8]) -> Result<Self, Damaged> {
-        let most = tier.span_s() * 1_000 / tier.width_ms();
+        let max_buckets = tier.span_s() * 1_000 / tier.width_ms();
         let mut input = Input(unsealed(bytes)?);
-        let count = input.number().ok().filter(|count| (1..=most).contains(count));
+        let count = input.number().ok().filter(|count| (1..=max_buckets).contains(count));
         let count = count.and_then(|count| usize::try_from(count).ok()).ok_or(Damaged)?;
         let mut number = input.number()?;
         let distances = Column::take(&mut input, count - 1)?;
@@ -78,10 +78,10 @@ impl Block {
             if at > 0 {
                 number = number.saturating_add(distances.at(at - 1).cast_unsigned());
             }
-            start_ms + number.min(most) * width_ms
+            start_ms + number.min(max_buckets) * width_ms
         };
         let times_ms = (0..count).map(time_ms).collect();
-        (is_valid && number < most)
+        (is_valid && number < max_buckets)
             .then_some(Self { times_ms, samples, digits, exponents })
             .ok_or(Damaged)
     }
@@ -134,7 +134,7 @@ impl Block {
     fn digits(&self, at: usize) -> ([i64; 3], u64) {
         let [minimum, above, rest] = &self.digits;
         let (minimum, samples) = (minimum.at(at), self.samples.at(at).cast_unsigned());
-        let total = rest.at(at).wrapping_add(least_total(minimum, samples));
+        let total = rest.at(at).wrapping_add(minimum_total(minimum, samples));
         ([minimum, above.at(at).wrapping_add(minimum), total], samples)
     }
 
@@ -154,7 +154,7 @@ pub(super) fn count(bytes: &[u8]) -> Result<u64, Damaged> {
     Input(unsealed(bytes)?).number()
 }
 
-const fn least_total(minimum: i64, samples: u64) -> i64 {
+const fn minimum_total(minimum: i64, samples: u64) -> i64 {
     minimum.wrapping_mul(samples.cast_signed())
 }
 

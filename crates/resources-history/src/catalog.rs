@@ -36,11 +36,11 @@ pub(super) fn next(connection: &Connection, after: SeriesId) -> rusqlite::Result
 pub(super) fn newest(
     connection: &Connection,
     host_id: i64,
-    most: usize,
+    limit: usize,
 ) -> rusqlite::Result<Vec<i64>> {
     let mut newest = connection.prepare_cached(
         "SELECT resource_id FROM host_series WHERE host_id = ?1
          ORDER BY hour_s DESC, resource_id LIMIT ?2",
     )?;
-    newest.query_map((host_id, most), |row| row.get(0))?.collect()
+    newest.query_map((host_id, limit), |row| row.get(0))?.collect()
 }

@@ -78,7 +78,7 @@ pub(crate) const MAX_SPANS: usize = 5_000;
 pub const ASSUMED_INTERVAL_MS: u64 = 60_000;
 
 /// A longer gap between two samples never counts as up, whatever interval the host states.
-pub const LONGEST_ALLOWANCE_MS: u64 = 3 * 24 * 3_600_000;
+pub const MAX_ALLOWANCE_MS: u64 = 3 * 24 * 3_600_000;
 
 /// How many items a stacked chart gets as series of their own; the others are summed. The dashboard
 /// draws fewer, which it chooses among these.

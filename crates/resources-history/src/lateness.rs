@@ -1,6 +1,6 @@
 //! Defines when a host counts as late, for both the live view and uptime.
 
-use crate::defaults::{ASSUMED_INTERVAL_MS, LONGEST_ALLOWANCE_MS};
+use crate::defaults::{ASSUMED_INTERVAL_MS, MAX_ALLOWANCE_MS};
 
 /// When two hosts share a name, the one that is shown counts as late after this many intervals
 /// without a sample, and no sooner than [`LATE_MS`]. The observer applies the same rule to the run
@@ -11,5 +11,5 @@ pub const LATE_MS: u64 = 5_000;
 /// How long after its last sample a host with this interval counts as late.
 pub fn lateness_allowance_ms(interval_ms: Option<u64>) -> u64 {
     let interval_ms = interval_ms.filter(|ms| *ms > 0).unwrap_or(ASSUMED_INTERVAL_MS);
-    interval_ms.saturating_mul(LATE_INTERVALS).clamp(LATE_MS, LONGEST_ALLOWANCE_MS)
+    interval_ms.saturating_mul(LATE_INTERVALS).clamp(LATE_MS, MAX_ALLOWANCE_MS)
 }

@@ -188,7 +188,7 @@ impl Partition {
         self,
         connection: &Connection,
         (start_s, host_id): (u64, i64),
-        most: usize,
+        limit: usize,
         mut before: impl FnMut(i64) -> rusqlite::Result<()>,
     ) -> rusqlite::Result<usize> {
         let blocks: Vec<(i64, i64)> = connection
@@ -196,7 +196,7 @@ impl Partition {
                 "SELECT rowid, resource_id FROM block
                  WHERE width_s = ?1 AND start_s = ?2 AND host_id = ?3 LIMIT ?4",
             )?
-            .query_map((self.key(), start_s, host_id, most), |row| row.try_into())?
+            .query_map((self.key(), start_s, host_id, limit), |row| row.try_into())?
             .collect::<Result<_, _>>()?;
         let mut delete = connection.prepare_cached("DELETE FROM block WHERE rowid = ?1")?;
         for (row, resource_id) in &blocks {

@@ -17,7 +17,7 @@ use super::values::View;
 const MAX_READS: usize = 4;
 
 /// How long a read waits for others to end.
-const WAIT_LIMIT: Duration = Duration::from_secs(5);
+const WAIT_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The maximum number of readers that wait for a commit. Further readers get the tables as they
 /// are.
@@ -100,7 +100,7 @@ impl Reader {
         T: Send + 'static,
         W: FnOnce(&Connection) -> rusqlite::Result<T> + Send + 'static,
     {
-        let permit = timeout(WAIT_LIMIT, Arc::clone(&self.0.permits).acquire_owned())
+        let permit = timeout(WAIT_TIMEOUT, Arc::clone(&self.0.permits).acquire_owned())
             .await
             .map_err(|_| ReadError::Busy)?
             .map_err(|_| ReadError::Aborted)?;

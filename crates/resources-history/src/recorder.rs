@@ -58,7 +58,7 @@ const MAX_MESSAGES: u64 = 100_000;
 const MAX_RANGES: usize = 250_000;
 
 /// How long packing may take at a time when the database in memory is full.
-const LONGEST_PACKING: Duration = Duration::from_secs(1);
+const MAX_PACKING_TIME: Duration = Duration::from_secs(1);
 
 /// The configured limits of history.
 #[derive(Debug, Clone, Copy)]
@@ -490,7 +490,7 @@ impl Recorder {
     pub(crate) fn free_space(&mut self, now_ms: u64) -> rusqlite::Result<()> {
         if self.is_in_memory() {
             let (begun, mut has_packed) = (Instant::now(), false);
-            while begun.elapsed() < LONGEST_PACKING
+            while begun.elapsed() < MAX_PACKING_TIME
                 && self.packer.step(&mut self.connection, (u64::MAX, 0), &|_| {}).unwrap_or(false)
             {
                 has_packed = true;
@@ -534,7 +534,7 @@ impl Recorder {
 
     /// Whether history exceeds `--history-max-size`.
     pub(crate) fn is_too_large(&self) -> bool {
-        let is_above = |most| used_bytes(&self.connection).is_ok_and(|used| used > most);
+        let is_above = |limit| used_bytes(&self.connection).is_ok_and(|used| used > limit);
         self.limits.max_bytes.is_some_and(is_above)
     }
 

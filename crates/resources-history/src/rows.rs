@@ -43,12 +43,12 @@ fn bucket(row: &Row<'_>) -> rusqlite::Result<Bucket> {
     Ok((time_ms, Rollup { minimum, maximum, total, samples: samples.cast_unsigned() }))
 }
 
-/// Calls `each` with the first `most` buckets of a series that start in `range_ms`.
+/// Calls `each` with the first `limit` buckets of a series that start in `range_ms`.
 pub(super) fn read(
     connection: &Connection,
     tier: Tier,
     (host_id, resource_id): SeriesId,
-    (range_ms, most): (&Range<u64>, usize),
+    (range_ms, limit): (&Range<u64>, usize),
     mut each: impl FnMut(Bucket),
 ) -> rusqlite::Result<()> {
     let Some((_, table)) = TABLES.into_iter().find(|(of, _)| *of == tier) else { return Ok(()) };
@@ -59,7 +59,7 @@ pub(super) fn read(
     ))?;
     let (from_s, to_s) = (range_ms.start.div_ceil(1_000), range_ms.end.div_ceil(1_000));
     let buckets = statement.query_map((host_id, resource_id, from_s, to_s), bucket)?;
-    buckets.take(most).try_for_each(|bucket| bucket.map(&mut each))
+    buckets.take(limit).try_for_each(|bucket| bucket.map(&mut each))
 }
 
 /// The id of the host's next resource after the one in `after`, in any of the tables.

@@ -83,24 +83,24 @@ impl Values<'_> {
         self.fresh(tier, resource_ids, &steps.range_ms, each)
     }
 
-    /// The first `most` buckets of a resource that start in `range_ms`, oldest first.
+    /// The first `limit` buckets of a resource that start in `range_ms`, oldest first.
     pub(super) fn first(
         &self,
         tier: Tier,
         resource_id: i64,
         mut range_ms: Range<u64>,
-        most: usize,
+        limit: usize,
     ) -> rusqlite::Result<Vec<Bucket>> {
         let mut buckets = Vec::new();
         let steps = Steps::of_each_bucket(range_ms.clone());
-        self.packed(tier, resource_id, &steps, most, |one| buckets.push(one))?;
+        self.packed(tier, resource_id, &steps, limit, |one| buckets.push(one))?;
         roll_up(&mut buckets, tier);
-        if let Some((last_ms, _)) = most.checked_sub(1).and_then(|last| buckets.get(last)) {
+        if let Some((last_ms, _)) = limit.checked_sub(1).and_then(|last| buckets.get(last)) {
             range_ms.end = last_ms + 1;
         }
         self.fresh(tier, &[Some(resource_id)], &range_ms, |_, one| buckets.push(one))?;
         roll_up(&mut buckets, tier);
-        buckets.truncate(most);
+        buckets.truncate(limit);
         Ok(buckets)
     }
 
@@ -112,16 +112,16 @@ impl Values<'_> {
         tier: Tier,
         resource_ids: &[Option<i64>],
         range_ms: Range<u64>,
-        most: usize,
+        limit: usize,
     ) -> rusqlite::Result<Vec<Vec<Bucket>>> {
         let steps = Steps::of_each_bucket(range_ms);
         let (mut all, mut count) = (Vec::new(), 0);
         for resource_id in resource_ids {
             let mut buckets = Vec::new();
             if let Some(id) = *resource_id {
-                self.packed(tier, id, &steps, most - count, |one| buckets.push(one))?;
+                self.packed(tier, id, &steps, limit - count, |one| buckets.push(one))?;
             }
-            if count + buckets.len() >= most {
+            if count + buckets.len() >= limit {
                 break;
             }
             count += buckets.len();
@@ -134,7 +134,7 @@ impl Values<'_> {
                 _ => buckets.push(bucket),
             }
             count += 1;
-            while count >= most
+            while count >= limit
                 && let Some(dropped) = all.pop()
             {
                 count -= dropped.len();
@@ -151,7 +151,7 @@ impl Values<'_> {
         tier: Tier,
         resource_id: i64,
         steps: &Steps,
-        most: usize,
+        limit: usize,
         mut each: impl FnMut(Bucket),
     ) -> rusqlite::Result<()> {
         let Some(host_id) = self.host_id else { return Ok(()) };
@@ -161,10 +161,10 @@ impl Values<'_> {
             partition.read(&self.transaction, series, steps, self.on_damage, |bucket| {
                 each(bucket);
                 count += 1;
-                if count < most { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
+                if count < limit { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
             })?;
         }
-        let read = rows::read(&self.transaction, tier, series, (&steps.range_ms, most), each);
+        let read = rows::read(&self.transaction, tier, series, (&steps.range_ms, limit), each);
         unless_damaged(read, self.on_damage).map(drop)
     }
 

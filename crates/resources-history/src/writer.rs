@@ -30,8 +30,8 @@ const BATCH_TIME: RangeInclusive<Duration> = Duration::from_secs(1)..=COMMIT_INT
 
 /// The minimum time grows by this much for each host of the last batch, up to
 /// [`MAX_BATCH_TIME_FOR_HOSTS`].
-const BATCH_TIME_OF_HOST: Duration = Duration::from_millis(10);
-const BATCH_TIME_OF_FLEET: Duration = Duration::from_secs(10);
+const BATCH_TIME_PER_HOST: Duration = Duration::from_millis(10);
+const MAX_BATCH_TIME_FOR_HOSTS: Duration = Duration::from_secs(10);
 
 /// No commit is delayed this soon after startup, while the live view restores hosts from the
 /// tables.
@@ -41,7 +41,7 @@ const STARTUP: Duration = Duration::from_secs(5);
 const UPKEEP_EVERY: Duration = Duration::from_millis(500);
 
 /// How long packing and migrating may take at a time; samples wait meanwhile.
-const LONGEST_PACKING: Duration = Duration::from_millis(200);
+const MAX_PACKING_TIME: Duration = Duration::from_millis(200);
 
 /// How often expired rows are deleted, a few at a time.
 const SWEEP_EVERY: Duration = Duration::from_secs(2);
@@ -51,10 +51,10 @@ const SWEEP_EVERY: Duration = Duration::from_secs(2);
 const SWEEP_SHARE: u32 = 10;
 
 /// How long deleting expired rows may take at a time.
-const LONGEST_SWEEP: Duration = Duration::from_millis(500);
+const MAX_SWEEP_TIME: Duration = Duration::from_millis(500);
 
 /// How long evicting may take at a time.
-const LONGEST_SHRINK: Duration = Duration::from_millis(250);
+const MAX_EVICTION_TIME: Duration = Duration::from_millis(250);
 
 /// How often skipped samples are summed up in the log.
 const SUMMARY_EVERY: Duration = Duration::from_secs(60);
@@ -211,7 +211,7 @@ impl Writer {
         .await?;
         let took = begun.elapsed();
         METRICS.write_seconds.observe(took.as_secs_f64());
-        let of_fleet = BATCH_TIME_OF_HOST.saturating_mul(hosts).min(BATCH_TIME_OF_FLEET);
+        let of_fleet = BATCH_TIME_PER_HOST.saturating_mul(hosts).min(MAX_BATCH_TIME_FOR_HOSTS);
         self.batch_time = batch_time(took, &BATCH_TIME).max(of_fleet);
         self.progress.send_modify(|progress| {
             progress.newest_ms = newest_ms.max(progress.newest_ms);
@@ -273,7 +273,7 @@ impl Writer {
     /// Packs and migrates for a while. A failure is retried later.
     fn pack(&mut self) {
         let begun = Instant::now();
-        while begun.elapsed() < LONGEST_PACKING {
+        while begun.elapsed() < MAX_PACKING_TIME {
             match self.recorder.pack(now_ms()) {
                 Ok(true) => {}
                 Ok(false) => break,
@@ -296,7 +296,7 @@ impl Writer {
             return;
         }
         let (begun, mut is_above_limit) = (Instant::now(), false);
-        while begun.elapsed() < LONGEST_SHRINK
+        while begun.elapsed() < MAX_EVICTION_TIME
             && !is_above_limit
             && (self.recorder.is_too_large() || self.recorder.is_evicting())
         {
@@ -318,7 +318,7 @@ impl Writer {
         let Some(file) = self.recorder.database().file().map(Path::to_owned) else { return };
         let begun = Instant::now();
         while let Some(disk) =
-            Disk::of(&file, self.broker_limit).filter(|_| begun.elapsed() < LONGEST_SHRINK)
+            Disk::of(&file, self.broker_limit).filter(|_| begun.elapsed() < MAX_EVICTION_TIME)
         {
             if disk.free_bytes >= disk.eviction_bytes() && !self.recorder.is_evicting() {
                 return Reserve::of(&file).keep(disk);
@@ -339,7 +339,7 @@ impl Writer {
             return;
         }
         self.last_sweep = begun;
-        let share = (since / SWEEP_SHARE).min(LONGEST_SWEEP);
+        let share = (since / SWEEP_SHARE).min(MAX_SWEEP_TIME);
         while !self.recorder.is_swept(now_ms()) && begun.elapsed() < share {
             if let Err(error) = self.recorder.sweep(now_ms()) {
                 self.recorder.database().record_damage(&error);
@@ -400,7 +400,7 @@ fn free_space(recorder: &mut Recorder, progress: &watch::Sender<Progress>) {
         while !has_released
             && shrink(recorder, EvictionReason::DiskFull, progress)
             && recorder.is_evicting()
-            && begun.elapsed() < LONGEST_SHRINK
+            && begun.elapsed() < MAX_EVICTION_TIME
         {}
         return;
     }

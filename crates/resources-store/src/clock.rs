@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 
 /// A longer step between two readings means that the system clock jumped, or that the service was
 /// down.
-const LONGEST_STEP_MS: u64 = 24 * 60 * 60 * 1_000;
+const MAX_STEP_MS: u64 = 24 * 60 * 60 * 1_000;
 
 /// Follows the system clock, but not its jumps, so a clock that is set years ahead expires no data.
 ///
@@ -33,7 +33,7 @@ impl SteadyClock {
         let step_ms = now_ms.saturating_sub(std::mem::replace(&mut self.read_ms, now_ms));
         if self.steady_ms == 0 {
             self.steady_ms = now_ms;
-        } else if step_ms <= LONGEST_STEP_MS {
+        } else if step_ms <= MAX_STEP_MS {
             // The steady time never goes back, because a host without a clock battery boots
             // in 1970.
             self.steady_ms = self.steady_ms.max(now_ms.min(self.steady_ms + 2 * step_ms));
@@ -51,7 +51,7 @@ impl SteadyClock {
 mod tests {
     use super::*;
 
-    const DAY_MS: u64 = LONGEST_STEP_MS;
+    const DAY_MS: u64 = MAX_STEP_MS;
     const NOW_MS: u64 = 20_000 * DAY_MS;
 
     #[test]

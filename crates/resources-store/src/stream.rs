@@ -18,7 +18,7 @@ const PREFETCH: NonZeroU16 = NonZeroU16::new(1_000).expect("not zero");
 const MAX_CHUNKS: usize = 4;
 
 /// How long the last acknowledgements may take.
-const FLUSH_LIMIT: Duration = Duration::from_secs(3);
+const FLUSH_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// The messages that a worker receives at one time.
 #[derive(Debug)]
@@ -88,7 +88,7 @@ impl StreamReader {
                 self.subscription.acknowledge_through(last).await;
             }
         }
-        within(FLUSH_LIMIT, "acknowledging", self.subscription.flush()).await;
+        within(FLUSH_TIMEOUT, "acknowledging", self.subscription.flush()).await;
         Ok(())
     }
 }

@@ -14,7 +14,7 @@ use crate::defaults::{MAX_CHECK_RESULTS, MAX_CHECKS_WITH_RESULTS};
 use crate::protocol::{Check, CheckResult};
 
 /// A shorter time without results, such as a restart of the hub or a checker, leaves no entry.
-const SHORTEST_GAP_MS: u64 = 15_000;
+const MIN_GAP_MS: u64 = 15_000;
 
 /// An attempt that is older than the last one by less than this is a duplicate. If it is older by
 /// more, it comes from a different clock.
@@ -78,7 +78,7 @@ impl Strip {
         self.listed_ms = now_ms;
         let (verdict, results) = (check.verdict, &mut self.results);
         let is_short_gap = |last: &CheckResult| {
-            last.verdict == Verdict::Unknown && now_ms.saturating_sub(last.at_ms) < SHORTEST_GAP_MS
+            last.verdict == Verdict::Unknown && now_ms.saturating_sub(last.at_ms) < MIN_GAP_MS
         };
         if verdict != Verdict::Unknown && results.back().is_some_and(is_short_gap) {
             results.pop_back();

@@ -11,7 +11,7 @@ use resources_history::defaults::LIST_DELAY_MS;
 
 use super::held::{Held, unknown};
 use crate::defaults::{
-    LIST_BYTES_OF_FLEET, LIST_BYTES_OF_HOST, MIN_LIST_BYTES, UNKNOWN_LIST_KEPT_MS,
+    MAX_FLEET_LIST_BYTES, MAX_HOST_LIST_BYTES, MIN_LIST_BYTES, UNKNOWN_LIST_KEPT_MS,
 };
 use crate::protocol::ItemCounts;
 
@@ -226,8 +226,8 @@ impl Lists {
     /// The bytes that one more list of `host` may take.
     fn bytes_left(&self, host: &HostName) -> usize {
         let of_host = self.by_host.get(host).into_iter().flatten().map(|held| held.bytes).sum();
-        let left = LIST_BYTES_OF_FLEET.saturating_sub(self.bytes);
-        left.min(LIST_BYTES_OF_HOST.saturating_sub(of_host)).max(MIN_LIST_BYTES)
+        let left = MAX_FLEET_LIST_BYTES.saturating_sub(self.bytes);
+        left.min(MAX_HOST_LIST_BYTES.saturating_sub(of_host)).max(MIN_LIST_BYTES)
     }
 
     /// Removes and returns the lists that `host` sampled until `until_ms`.

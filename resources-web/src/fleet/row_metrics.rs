@@ -9,7 +9,7 @@ use super::levels::{cpu_level, host_level};
 use crate::protocol::{Field, HostMetrics};
 
 /// The largest integer that JavaScript represents exactly.
-const LARGEST: f64 = 9_007_199_254_740_991.0;
+const MAX_SAFE_INTEGER: f64 = 9_007_199_254_740_991.0;
 
 /// A fine field counts in millionths of its metric's unit.
 const MILLION: f64 = 1e6;
@@ -90,7 +90,7 @@ fn fine(value: f64, units: f64) -> Option<i64> {
 
 fn rounded(value: f64) -> i64 {
     #[expect(clippy::cast_possible_truncation, reason = "it is in range")]
-    let rounded = value.round().clamp(-LARGEST, LARGEST) as i64;
+    let rounded = value.round().clamp(-MAX_SAFE_INTEGER, MAX_SAFE_INTEGER) as i64;
     rounded
 }
 

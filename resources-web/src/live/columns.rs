@@ -29,7 +29,7 @@ const SEND_EVERY: Duration = Duration::from_secs(1);
 const REST_FACTOR: u32 = 4;
 
 /// The maximum rest, as a turn may have been slow for other reasons.
-const LONGEST_REST: Duration = Duration::from_secs(2);
+const MAX_REST: Duration = Duration::from_secs(2);
 
 /// The metrics that one dashboard asked for.
 #[derive(Debug, Default)]
@@ -103,7 +103,7 @@ impl<'a> Turn<'a> {
 
 impl Drop for Turn<'_> {
     fn drop(&mut self) {
-        *self.next = Instant::now() + (self.begun.elapsed() * REST_FACTOR).min(LONGEST_REST);
+        *self.next = Instant::now() + (self.begun.elapsed() * REST_FACTOR).min(MAX_REST);
     }
 }
 

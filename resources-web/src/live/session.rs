@@ -18,7 +18,7 @@ use super::columns::Columns;
 use super::message::{Audience, ServerMessage, text};
 use super::on_screen::OnScreen;
 use super::resume::Resume;
-use super::slow_browser::{CLOSE_LIMIT, JournalReader, too_slow};
+use super::slow_browser::{CLOSE_TIMEOUT, JournalReader, too_slow};
 use crate::protocol::Look;
 
 /// A heartbeat is sent when nothing else was for this long.
@@ -117,7 +117,7 @@ where
     S: Stream<Item = Result<Message, E>> + Sink<Message, Error = E> + Unpin,
 {
     // The close frame may no longer arrive, and nothing depends on it.
-    let _in_time = timeout(CLOSE_LIMIT, async {
+    let _in_time = timeout(CLOSE_TIMEOUT, async {
         if let Some(frame) = end.close_frame()
             && socket.send(Message::Close(Some(frame))).await.is_err()
         {

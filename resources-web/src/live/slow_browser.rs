@@ -27,10 +27,10 @@ const SNAPSHOT_EVERY: Duration = Duration::from_secs(1);
 const RESUME_PATIENCE: Duration = Duration::from_secs(5);
 
 /// How long sending one message may take.
-const SEND_LIMIT: Duration = Duration::from_secs(10);
+const SEND_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// How long a browser may take to respond to a close frame.
-pub(super) const CLOSE_LIMIT: Duration = Duration::from_secs(2);
+pub(super) const CLOSE_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// The position of one browser in the journal.
 pub(super) struct JournalReader {
@@ -109,10 +109,10 @@ pub(super) async fn too_slow(stop: &CancellationToken) {
     let stopped = async {
         stop.cancelled().await;
         // Let the message finish, because a close frame cannot follow half a message.
-        sleep(CLOSE_LIMIT).await;
+        sleep(CLOSE_TIMEOUT).await;
     };
     tokio::select! {
-        () = sleep(SEND_LIMIT) => {}
+        () = sleep(SEND_TIMEOUT) => {}
         () = stopped => {}
     }
 }

@@ -18,14 +18,14 @@ use super::{Pipeline, PipelineState};
 const QUIET: Duration = Duration::from_secs(3);
 
 /// How long the broker may take to respond.
-const ANSWER_LIMIT: Duration = Duration::from_secs(3);
+const RESPONSE_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// For how many of a host's intervals its next sample may still be on its way.
 const INTERVALS: u32 = 3;
 
 /// The longest interval that counts, so that a host that states one sample a year cannot hide an
 /// outage.
-const LONGEST_INTERVAL: Duration = Duration::from_secs(3600);
+const MAX_INTERVAL: Duration = Duration::from_secs(3600);
 
 /// The last analysis that arrived, which the feed records; `None` before the first one.
 #[derive(Debug, Default)]
@@ -43,7 +43,7 @@ struct Arrival {
 impl Arrivals {
     /// Records that an analysis arrived now, at `received_ms`, from a host with this interval.
     pub(crate) fn record(&self, received_ms: u64, interval_ms: Option<u64>) {
-        let interval = Duration::from_millis(interval_ms.unwrap_or(0)).min(LONGEST_INTERVAL);
+        let interval = Duration::from_millis(interval_ms.unwrap_or(0)).min(MAX_INTERVAL);
         self.0.send_replace(Some(Arrival { at: Instant::now(), received_ms, interval }));
     }
 }
@@ -142,7 +142,7 @@ impl<'a> QueueObserver<'a> {
             self.inspector = None;
             return MeasureQueue::Unreachable;
         }
-        let error = match timeout(ANSWER_LIMIT, self.backlog()).await {
+        let error = match timeout(RESPONSE_TIMEOUT, self.backlog()).await {
             Ok(Ok(Some(backlog))) => return MeasureQueue::Seen(backlog),
             Ok(Ok(None)) => return MeasureQueue::Missing,
             Ok(Err(InspectError::Refused(reason))) => {
@@ -157,7 +157,7 @@ impl<'a> QueueObserver<'a> {
                 return MeasureQueue::Hidden;
             }
             Ok(Err(error)) => error.to_string(),
-            Err(_) => format!("no response within {ANSWER_LIMIT:?}"),
+            Err(_) => format!("no response within {RESPONSE_TIMEOUT:?}"),
         };
         tracing::debug!(error, "cannot look at the queue of measures");
         self.inspector = None;

@@ -5,7 +5,7 @@ use std::ops::Range;
 
 use resources_core::contract::HostName;
 
-use crate::defaults::{OUTAGE_BRIDGE_MS, OUTAGES_OF_REPORT};
+use crate::defaults::{MAX_REPORTED_OUTAGES, OUTAGE_BRIDGE_MS};
 use crate::protocol::{Outage, Period, PeriodUptime, Times};
 
 /// A time in which a check or host was up, or down.
@@ -123,7 +123,7 @@ impl Timeline {
             (had_alert || self.times(time).down_ms >= hold_ms).then_some((from_ms, until_ms))
         };
         let outages = self.outages(Period::Year).into_iter().enumerate();
-        outages.filter_map(incident).take(OUTAGES_OF_REPORT).collect()
+        outages.filter_map(incident).take(MAX_REPORTED_OUTAGES).collect()
     }
 
     /// The outages in `period`, the newest first. An outage that began earlier is clipped to the

@@ -12,7 +12,7 @@ const DIFFERENCES: u64 = 1;
 const COMPRESSED: u64 = 2;
 
 /// A shorter column is not worth the header and the time of `pco`.
-const FEWEST_COMPRESSED: usize = 32;
+const MIN_COMPRESSED_LENGTH: usize = 32;
 
 /// On real samples, `pco`'s default level of 8 takes 40 % longer and saves less than 1 %.
 const COMPRESSION_LEVEL: usize = 6;
@@ -32,7 +32,7 @@ impl Column {
         }
         let numbers: Vec<i64> = numbers.collect();
         let config = ChunkConfig::default().with_compression_level(COMPRESSION_LEVEL);
-        if numbers.len() >= FEWEST_COMPRESSED
+        if numbers.len() >= MIN_COMPRESSED_LENGTH
             && let Ok(compressed) = simple_compress(&numbers, &config)
         {
             put(bytes, COMPRESSED);

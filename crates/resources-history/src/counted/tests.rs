@@ -19,11 +19,11 @@ fn ranges_grow_at_both_ends_and_merge() {
 #[test]
 fn a_run_full_of_gaps_closes_the_lowest() {
     let mut counted = Counted::default();
-    let most = u64::try_from(MAX_RANGES).unwrap();
-    for gap in 0..most {
+    let limit = u64::try_from(MAX_RANGES).unwrap();
+    for gap in 0..limit {
         assert_eq!(counted.insert(gap * 3), Some(0));
     }
-    assert_eq!(counted.insert(most * 3), Some(2), "the missing sequences are lost");
+    assert_eq!(counted.insert(limit * 3), Some(2), "the missing sequences are lost");
     assert_eq!(counted.ranges().len(), MAX_RANGES);
     assert_eq!(counted.ranges()[0], Range { first: 0, last: 3 });
     assert_eq!(counted.insert(1), None, "the gap is closed");

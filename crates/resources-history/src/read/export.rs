@@ -112,7 +112,7 @@ impl Exporter {
     pub fn page(
         &mut self,
         view: View<'_>,
-        most: usize,
+        limit: usize,
         mut receive: impl FnMut(Row<'_>),
     ) -> rusqlite::Result<()> {
         let cursor = match &mut self.cursor {
@@ -130,9 +130,9 @@ impl Exporter {
             .front()
             .is_none_or(|series| series.buckets.len() == 0 && series.unread_ms.is_some())
         {
-            cursor.read(view, &self.wanted, most)?;
+            cursor.read(view, &self.wanted, limit)?;
         }
-        let mut remaining = most;
+        let mut remaining = limit;
         while let Some(series) = cursor.series.front_mut() {
             let (host, resource, unit) = (&*cursor.host, &*series.name, series.unit.as_deref());
             for (time_ms, cell) in series.buckets.by_ref().take(remaining) {
@@ -144,7 +144,7 @@ impl Exporter {
             }
             cursor.series.pop_front();
         }
-        cursor.find_series(view, &self.wanted, most)?;
+        cursor.find_series(view, &self.wanted, limit)?;
         self.cursor.take_if(|cursor| cursor.series.is_empty());
         Ok(())
     }
@@ -155,9 +155,9 @@ impl Cursor {
         &mut self,
         view: View<'_>,
         wanted: &Wanted,
-        most: usize,
+        limit: usize,
     ) -> rusqlite::Result<()> {
-        while self.series.len() < most
+        while self.series.len() < limit
             && let Some((id, name)) = self.following_resource(view, wanted)?
         {
             let unit = describe(view.connection, (self.host_id, id), &name)?.unit;
@@ -192,7 +192,7 @@ impl Cursor {
     /// Reads the rows of the next pages: several whole series, or a part of a long one.
     fn read(&mut self, view: View<'_>, wanted: &Wanted, page_rows: usize) -> rusqlite::Result<()> {
         self.find_series(view, wanted, page_rows)?;
-        let most = page_rows.saturating_mul(PAGES_PER_READ);
+        let limit = page_rows.saturating_mul(PAGES_PER_READ);
         let from_ms = self.series.front().and_then(|first| first.unread_ms);
         let Some((values, from_ms)) = view.of(&self.host)?.zip(from_ms) else {
             self.series.clear();
@@ -200,14 +200,14 @@ impl Cursor {
         };
         if from_ms == wanted.range.from_ms {
             let ids: Vec<_> = self.series.iter().map(|series| Some(series.id)).collect();
-            let whole = values.whole_series(wanted.tier, &ids, wanted.range.ms(), most)?;
+            let whole = values.whole_series(wanted.tier, &ids, wanted.range.ms(), limit)?;
             for (series, buckets) in self.series.iter_mut().zip(whole) {
                 (series.buckets, series.unread_ms) = (buckets.into_iter(), None);
             }
         }
         if let Some(long) = self.series.front_mut().filter(|first| first.unread_ms.is_some()) {
-            let buckets = values.first(wanted.tier, long.id, from_ms..wanted.range.to_ms, most)?;
-            long.unread_ms = buckets.get(most - 1).map(|(last_ms, _)| last_ms + 1);
+            let buckets = values.first(wanted.tier, long.id, from_ms..wanted.range.to_ms, limit)?;
+            long.unread_ms = buckets.get(limit - 1).map(|(last_ms, _)| last_ms + 1);
             long.buckets = buckets.into_iter();
         }
         Ok(())

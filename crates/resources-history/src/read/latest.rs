@@ -27,11 +27,11 @@ pub fn latest(
     connection: &Connection,
     after: i64,
     sampled_ms: &Range<u64>,
-    most: usize,
+    limit: usize,
 ) -> rusqlite::Result<Vec<Latest>> {
     let mut statement = connection.prepare_cached(tables::LATEST)?;
     statement
-        .query_map(params![after, sampled_ms.start, sampled_ms.end, most], read_latest)?
+        .query_map(params![after, sampled_ms.start, sampled_ms.end, limit], read_latest)?
         .collect()
 }
 
@@ -58,7 +58,7 @@ fn read_latest(row: &Row<'_>) -> rusqlite::Result<Latest> {
 pub fn custom_metrics(
     connection: &Connection,
     after: i64,
-    most: usize,
+    limit: usize,
 ) -> rusqlite::Result<Vec<(i64, Box<str>, LatestFigure)>> {
     let mut statement = connection.prepare_cached(
         "SELECT host_id, host.name, figure.name, value, unit, timestamp_ms
@@ -67,7 +67,7 @@ pub fn custom_metrics(
              SELECT DISTINCT host_id FROM figure WHERE host_id > ?1 ORDER BY host_id LIMIT ?2)
          ORDER BY host_id",
     )?;
-    let rows = statement.query_map(params![after, most], |row| {
+    let rows = statement.query_map(params![after, limit], |row| {
         let (host_id, host, name, value, unit, timestamp_ms) = row.try_into()?;
         Ok((host_id, host, LatestFigure { name, value, unit, timestamp_ms }))
     })?;
@@ -91,7 +91,7 @@ pub fn lists(
     connection: &Connection,
     after: i64,
     since_ms: u64,
-    most: usize,
+    limit: usize,
 ) -> rusqlite::Result<Vec<LatestList>> {
     let mut statement = connection.prepare_cached(
         "SELECT host_id, name, timestamp_ms, body FROM list JOIN host ON id = host_id
@@ -100,7 +100,7 @@ pub fn lists(
              ORDER BY host_id LIMIT ?3)
          ORDER BY host_id, stale_ms DESC",
     )?;
-    let rows = statement.query_map(params![after, since_ms, most], |row| {
+    let rows = statement.query_map(params![after, since_ms, limit], |row| {
         let (host_id, host, timestamp_ms, body): (_, _, _, Vec<u8>) = row.try_into()?;
         let list = serde_json::from_slice(&body).ok().filter(|list: &List| list.validate().is_ok());
         Ok(LatestList { host_id, host, timestamp_ms, list })

@@ -19,17 +19,17 @@ const DAY_MS: u64 = 86_400_000;
 /// The baseline for the median is this many times as long as the range, and has at least
 /// [`MIN_BASELINE_COLUMNS`].
 const BASELINE_LENGTHS: usize = 4;
-const LEAST_BASELINE: usize = 60;
+const MIN_BASELINE_COLUMNS: usize = 60;
 /// A longer range has wider columns.
-const MOST_COLUMNS: u64 = 360;
+const MAX_COLUMNS: u64 = 360;
 /// The minimum number of columns before the range in a metric's small chart.
-const LEAST_SHOWN_BEFORE: usize = 30;
+const MIN_SHOWN_BEFORE: usize = 30;
 /// How many series are read at a time, which bounds the memory to about 20 MB.
 const CHUNK: usize = 1_200;
 /// The score of a metric that had been constant.
-const HIGHEST_SCORE: f64 = 1e6;
+const MAX_SCORE: f64 = 1e6;
 /// A percentage that moved by fewer points is noise, however constant it had been.
-const LEAST_POINTS: f64 = 0.5;
+const MIN_PERCENTAGE_POINTS: f64 = 0.5;
 
 /// The metrics that moved most.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
@@ -72,7 +72,7 @@ pub fn moved(
 ) -> rusqlite::Result<Option<MovedMetrics>> {
     let Some(stored) = series_of_host(view, host.clone())? else { return Ok(None) };
     let (tier, grid, first) = plan(range, retention, now_ms);
-    let shown = first.saturating_sub((grid.columns - first).max(LEAST_SHOWN_BEFORE));
+    let shown = first.saturating_sub((grid.columns - first).max(MIN_SHOWN_BEFORE));
     let steps = Steps { range_ms: grid.start_ms..grid.end_ms(), step_ms: grid.step_ms };
     let mut metrics = Vec::new();
     for chunk in stored.series.chunks(CHUNK) {
@@ -91,7 +91,8 @@ pub fn moved(
             let Some([score, before, peak]) = score(cells, first).map(|it| it.map(rounded)) else {
                 continue;
             };
-            if series.unit.as_deref() == Some("%") && (peak - before).abs() < LEAST_POINTS {
+            if series.unit.as_deref() == Some("%") && (peak - before).abs() < MIN_PERCENTAGE_POINTS
+            {
                 continue;
             }
             let values = cells[shown..].iter().map(|cell| cell.value()).collect();
@@ -124,7 +125,7 @@ fn plan(range: Range, retention: &Retention, now_ms: u64) -> (Tier, Grid, usize)
     let has_minutes =
         range.from_ms >= retention.oldest_s(Tier::Minute, now_ms) * 1_000 + Tier::Hour.width_ms();
     let tier = if has_minutes && length_ms <= DAY_MS { Tier::Minute } else { Tier::Hour };
-    let step_ms = length_ms.div_ceil(MOST_COLUMNS).next_multiple_of(tier.width_ms());
+    let step_ms = length_ms.div_ceil(MAX_COLUMNS).next_multiple_of(tier.width_ms());
     let from_ms = tier.bucket_ms(range.from_ms);
     let before = past_ms.min(from_ms) / step_ms;
     let [first, own] = [before, (range.to_ms - from_ms).div_ceil(step_ms)]
@@ -168,7 +169,7 @@ fn score(cells: &[Mean], first: usize) -> Option<[f64; 3]> {
     let count = past.len() as f64;
     let mean = past.iter().sum::<f64>() / count;
     let deviation = (past.iter().map(|value| (value - mean).powi(2)).sum::<f64>() / count).sqrt();
-    let older = past.len().saturating_sub((own.len() * BASELINE_LENGTHS).max(LEAST_BASELINE));
+    let older = past.len().saturating_sub((own.len() * BASELINE_LENGTHS).max(MIN_BASELINE_COLUMNS));
     let baseline = &mut past[older..];
     let median = *baseline.select_nth_unstable_by(baseline.len() / 2, f64::total_cmp).1;
     let distance = |value: &f64| (value - median).abs();
@@ -176,8 +177,7 @@ fn score(cells: &[Mean], first: usize) -> Option<[f64; 3]> {
         .iter()
         .filter_map(|cell| cell.value())
         .max_by(|one, other| distance(one).total_cmp(&distance(other)))?;
-    (distance(&peak) > 0.0)
-        .then(|| [(distance(&peak) / deviation).min(HIGHEST_SCORE), median, peak])
+    (distance(&peak) > 0.0).then(|| [(distance(&peak) / deviation).min(MAX_SCORE), median, peak])
 }
 
 #[cfg(test)]
@@ -200,7 +200,7 @@ mod tests {
 
     #[test]
     fn a_constant_ranks_first_if_it_moves_and_a_metric_without_values_not_at_all() {
-        assert_eq!(score_of(&[0.0, 0.0, 0.0, 0.0, 1.0]), Some([HIGHEST_SCORE, 0.0, 1.0]));
+        assert_eq!(score_of(&[0.0, 0.0, 0.0, 0.0, 1.0]), Some([MAX_SCORE, 0.0, 1.0]));
         assert_eq!(score_of(&[7.0; 5]), None);
         assert_eq!(score_of(&[1.0, 2.0, 3.0, 4.0, f32::NAN]), None);
         assert_eq!(score_of(&[f32::NAN, f32::NAN, f32::NAN, f32::NAN, 1.0]), None);

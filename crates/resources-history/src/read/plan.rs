@@ -10,7 +10,7 @@ const SLACK_MS: u64 = 60_000;
 const DEFAULT_INTERVAL_MS: u64 = 1_000;
 
 /// A longer interval does not widen columns further.
-const LONGEST_INTERVAL_MS: u64 = 3_600_000;
+const MAX_INTERVAL_MS: u64 = 3_600_000;
 
 /// A range of time, in milliseconds since the epoch: from `from_ms` up to, not including,
 /// `to_ms`, which is later.
@@ -50,14 +50,14 @@ impl Grid {
     /// Columns start at multiples of their width, so that a moving range gets the same columns
     /// again. A single column starts where the range does.
     fn over(range: Range, points: usize, unit_ms: u64) -> Self {
-        let most = u64::try_from(points).unwrap_or(u64::MAX);
+        let max_columns = u64::try_from(points).unwrap_or(u64::MAX);
         let step_for = |columns: u64| range.length_ms().div_ceil(columns).next_multiple_of(unit_ms);
-        let narrowest = Self::aligned(range, step_for(most));
+        let narrowest = Self::aligned(range, step_for(max_columns));
         if narrowest.columns <= points {
             return narrowest;
         }
         // Alignment can add a column, so plan for one fewer.
-        match most.checked_sub(1) {
+        match max_columns.checked_sub(1) {
             Some(fewer) if fewer > 0 => Self::aligned(range, step_for(fewer)),
             _ => {
                 let start_ms = range.from_ms - range.from_ms % unit_ms;
@@ -132,8 +132,11 @@ impl Plan {
         let tier = fine_enough.or_else(|| tiers().next()).or(longest).unwrap_or(Tier::Hour);
         // Columns that are narrower than the interval would look like gaps.
         let interval_ms = samples.interval_ms.filter(|ms| *ms > 0).unwrap_or(DEFAULT_INTERVAL_MS);
-        let least_ms = if tier == Tier::Raw { interval_ms.min(LONGEST_INTERVAL_MS) } else { 1 };
-        Self { tier, grid: Grid::over(range, points, least_ms.next_multiple_of(tier.width_ms())) }
+        let min_step_ms = if tier == Tier::Raw { interval_ms.min(MAX_INTERVAL_MS) } else { 1 };
+        Self {
+            tier,
+            grid: Grid::over(range, points, min_step_ms.next_multiple_of(tier.width_ms())),
+        }
     }
 }
 

@@ -73,15 +73,15 @@ fn a_wider_column_merges_its_buckets() {
     assert_eq!(found[0].cells[0].average(), 1.51);
 }
 
-fn export(connection: &Connection, wanted: Wanted, most: usize) -> Vec<(String, String, u64)> {
+fn export(connection: &Connection, wanted: Wanted, limit: usize) -> Vec<(String, String, u64)> {
     let mut exporter = Exporter::new(wanted);
     let mut rows = Vec::new();
     while !exporter.is_done() {
         let before = rows.len();
         let receive =
             |row: Row<'_>| rows.push((row.host.into(), row.resource.into(), row.time_ms / 1_000));
-        exporter.page(View::new(connection), most, receive).unwrap();
-        assert!(rows.len() - before <= most, "a page is bounded");
+        exporter.page(View::new(connection), limit, receive).unwrap();
+        assert!(rows.len() - before <= limit, "a page is bounded");
     }
     rows
 }
@@ -99,8 +99,8 @@ fn an_export_has_every_row_once_and_in_order_for_any_page_size() {
     sorted.sort();
     sorted.dedup();
     assert_eq!(whole, sorted);
-    for most in 1..=21 {
-        assert_eq!(export(&connection, everything(), most), whole, "pages of {most}");
+    for limit in 1..=21 {
+        assert_eq!(export(&connection, everything(), limit), whole, "pages of {limit}");
     }
 }
 

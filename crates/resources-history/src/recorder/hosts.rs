@@ -29,10 +29,10 @@ impl Hosts {
         &mut self,
         connection: &Connection,
         (name, gone_ms): (&str, u64),
-        (most, present_ms): (usize, u64),
+        (limit, present_ms): (usize, u64),
     ) -> rusqlite::Result<Option<(&mut Host, &mut usize)>> {
         if !self.by_name.contains_key(name) {
-            if !self.has_capacity(most, present_ms) {
+            if !self.has_capacity(limit, present_ms) {
                 return Ok(None);
             }
             let (id, removed_ms) = (host_id(connection, name)?, removed_ms(connection, name)?);
@@ -44,15 +44,15 @@ impl Hosts {
         Ok(Some((host, &mut self.range_count)))
     }
 
-    fn has_capacity(&mut self, most: usize, present_ms: u64) -> bool {
-        if self.by_name.len() - self.leaving >= most && present_ms >= self.next_gone_ms {
+    fn has_capacity(&mut self, limit: usize, present_ms: u64) -> bool {
+        if self.by_name.len() - self.leaving >= limit && present_ms >= self.next_gone_ms {
             let is_gone = |host: &Host| host.gone_ms <= present_ms;
             self.retain(|_, host| host.in_batch || !is_gone(host));
             self.leaving = self.by_name.values().filter(|host| is_gone(host)).count();
             let sending = self.by_name.values().filter(|host| !is_gone(host));
             self.next_gone_ms = sending.map(|host| host.gone_ms).min().unwrap_or(u64::MAX);
         }
-        self.by_name.len() - self.leaving < most
+        self.by_name.len() - self.leaving < limit
     }
 
     /// The hosts with samples in the batch.
@@ -62,10 +62,10 @@ impl Hosts {
 
     /// Resets the state of the batch, which is now in the database. With `max_ranges` or more in
     /// memory, it also drops all runs.
-    pub(super) fn committed(&mut self, most_ranges: usize) {
+    pub(super) fn committed(&mut self, max_ranges: usize) {
         self.by_name.values_mut().for_each(Host::committed);
         (self.leaving, self.next_gone_ms) = (0, 0);
-        if self.range_count >= most_ranges {
+        if self.range_count >= max_ranges {
             self.by_name.values_mut().for_each(Host::forget_runs);
             self.range_count = 0;
         }

@@ -49,17 +49,17 @@ fn history_above_its_limit_loses_only_as_much_as_it_has_to() {
     let pad = "INSERT INTO block SELECT 0, start_s, 900, 1, zeroblob(100000) FROM block
                WHERE width_s = 0 AND host_id = 1";
     connection.execute(pad, []).unwrap();
-    let (before, most) = (counted(&connection, "a"), used_bytes(&connection).unwrap() - 2_950_000);
+    let (before, limit) = (counted(&connection, "a"), used_bytes(&connection).unwrap() - 2_950_000);
     drop(recorder);
 
-    let limits = Limits { max_bytes: Some(most), ..LIMITS };
+    let limits = Limits { max_bytes: Some(limit), ..LIMITS };
     let mut recorder = Recorder::open(&dir.location(), limits).unwrap();
     while recorder.is_too_large() {
         assert!(recorder.shrink(EvictionReason::SizeLimit, now).unwrap());
     }
     assert_eq!(counted(&connection, "a"), [before[0] - 30, before[1], before[2], before[3]]);
     let file_bytes = read::Overview::read(&connection).unwrap().database_bytes;
-    assert!(file_bytes <= most + (1 << 20), "the pages are returned: {file_bytes} for {most}");
+    assert!(file_bytes <= limit + (1 << 20), "the pages are returned: {file_bytes} for {limit}");
 }
 
 #[test]

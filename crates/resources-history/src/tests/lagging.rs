@@ -45,8 +45,8 @@ fn fill_a_batch(recorder: &mut Recorder) {
 /// Stops a database from growing, or lets it grow.
 fn set_full(recorder: &Recorder, full: bool) {
     let pages = number(recorder.connection(), "PRAGMA page_count");
-    let most = if full { pages } else { 1_000_000 };
-    recorder.connection().pragma_update(None, "max_page_count", most).unwrap();
+    let limit = if full { pages } else { 1_000_000 };
+    recorder.connection().pragma_update(None, "max_page_count", limit).unwrap();
 }
 
 #[tokio::test]

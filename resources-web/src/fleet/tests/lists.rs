@@ -1,7 +1,7 @@
 use resources_core::contract::{ItemState, List};
 
 use super::*;
-use crate::defaults::{LIST_BYTES_OF_FLEET, MIN_LIST_BYTES, UNKNOWN_LIST_KEPT_MS};
+use crate::defaults::{MAX_FLEET_LIST_BYTES, MIN_LIST_BYTES, UNKNOWN_LIST_KEPT_MS};
 use crate::protocol::{ItemCounts, UnknownReason};
 
 /// A list that comes every ten seconds; each item is written `name=state`.
@@ -214,12 +214,12 @@ fn a_list_above_the_memory_limit_is_shortened_to_its_worst_items() {
     let mut fleet = Fleet::new(9);
     fleet.receive_list(1_000, long.clone());
     assert_eq!(fleet.current("a").unwrap().lists[0].list.omitted, 0);
-    fleet.lists.bytes += LIST_BYTES_OF_FLEET;
+    fleet.lists.bytes += MAX_FLEET_LIST_BYTES;
     fleet.receive_list(2_000, long);
     let held = fleet.current("a").unwrap().lists.remove(0);
     assert!(held.bytes <= MIN_LIST_BYTES);
     assert_eq!(held.list.items.len() + held.list.omitted as usize, 256);
     assert_eq!(held.list.items[0].state, Some(ItemState::Failed));
     fleet.remove(&name("a"), 3_000);
-    assert_eq!(fleet.lists.bytes, LIST_BYTES_OF_FLEET, "its memory is free again");
+    assert_eq!(fleet.lists.bytes, MAX_FLEET_LIST_BYTES, "its memory is free again");
 }

@@ -73,7 +73,7 @@ async fn a_rest_follows_a_turn_that_was_given_up() {
     let (page, _messages) = mpsc::channel(1);
     let mut task = Box::pin(send_changes(&live, Table::new(vec!["cpu".into()]), &page));
     assert!(futures_util::FutureExt::now_or_never(&mut task).is_none());
-    sleep(LONGEST_REST).await;
+    sleep(MAX_REST).await;
     drop(task);
-    assert_eq!(*live.next_columns_turn.lock().await, Instant::now() + LONGEST_REST);
+    assert_eq!(*live.next_columns_turn.lock().await, Instant::now() + MAX_REST);
 }

@@ -40,9 +40,9 @@ impl Reader {
         self.view.read(&opening.text).unwrap();
     }
 
-    /// Reads at most `most` messages; returns whether there may be more.
-    fn read(&mut self, live: &Live, most: usize) -> bool {
-        for _ in 0..most {
+    /// Reads at most `limit` messages; returns whether there may be more.
+    fn read(&mut self, live: &Live, limit: usize) -> bool {
+        for _ in 0..limit {
             match live.next(self.cursor, None) {
                 Next::Message(message) => {
                     self.view.read(&message.text_for(Audience::Admin)).unwrap();
@@ -80,8 +80,8 @@ proptest! {
                 }
                 Step::Forget(silent_ms) => live.forget_unseen_since(now_ms - silent_ms),
                 Step::Push => live.push_changes(now_ms),
-                Step::Read(most) => {
-                    reader.read(&live, *most);
+                Step::Read(limit) => {
+                    reader.read(&live, *limit);
                 }
                 Step::Reconnect => {
                     let last = reader.view.resume().parse().unwrap();
