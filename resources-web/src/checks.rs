@@ -43,11 +43,11 @@ impl Places {
     /// Why `location` has no vote; `None` while it has one.
     pub(crate) fn no_vote<'a>(&self, location: &'a LocationState) -> Option<&'a str> {
         let is_late = location.heard.is_none_or(|heard| heard.late_ms <= self.now_ms);
-        match location.held.unknown() {
+        match location.cached.unknown() {
             _ if self.closed.is_some() => self.closed,
             Some(UnknownReason::Silent) => Some("the location is offline"),
             _ if is_late => Some("the location's results are late"),
-            Some(UnknownReason::Error) => location.held.list.error.as_deref(),
+            Some(UnknownReason::Error) => location.cached.list.error.as_deref(),
             Some(_) => Some("the checker sends no results"),
             None => None,
         }
@@ -57,7 +57,7 @@ impl Places {
     /// to return than the others.
     fn awaited_until_ms(&self, location: &LocationState) -> Option<u64> {
         let late_ms = location.heard?.late_ms;
-        let is_silent = location.held.unknown() == Some(UnknownReason::Silent);
+        let is_silent = location.cached.unknown() == Some(UnknownReason::Silent);
         let until_ms = late_ms.max(self.linked_ms).saturating_add(LOCATION_WAIT_MS);
         (!is_silent && (late_ms..until_ms).contains(&self.now_ms)).then_some(until_ms)
     }
@@ -87,7 +87,7 @@ impl Places {
             && self.all.len() == other.all.len()
             && self.all.iter().zip(&other.all).all(|(one, two)| {
                 one.host == two.host
-                    && Arc::ptr_eq(&one.held.list, &two.held.list)
+                    && Arc::ptr_eq(&one.cached.list, &two.cached.list)
                     && self.no_vote(one) == other.no_vote(two)
                     && self.awaited_until_ms(one) == other.awaited_until_ms(two)
             })
@@ -110,16 +110,20 @@ impl Places {
     }
 
     /// Whether the check `name` is down, but its alert still waits for its `hold` or its `failures`.
-    pub(crate) fn is_held(&self, name: &str) -> bool {
+    pub(crate) fn is_pending(&self, name: &str) -> bool {
         let check = self.join(|other| other == name).pop();
         let Some(check) = check.filter(|check| check.verdict == Verdict::Down) else {
             return false;
         };
         let heard = self.all.iter().filter(|location| self.no_vote(location).is_none());
         let counted = heard.filter_map(|location| {
-            let item = location.held.list.items.iter().find(|item| &*item.name == name)?;
+            let item = location.cached.list.items.iter().find(|item| &*item.name == name)?;
             let is_pending = item.facts.contains_key(FAILURES);
-            Some(if is_pending { Vote::Up } else { Vote::of(item, Reach::of(&location.held.list)) })
+            Some(if is_pending {
+                Vote::Up
+            } else {
+                Vote::of(item, Reach::of(&location.cached.list))
+            })
         });
         // Saturating, because the clock of the location may be ahead.
         let down_ms = check.since_ms.map_or(0, |since_ms| self.now_ms.saturating_sub(since_ms));
@@ -130,7 +134,7 @@ impl Places {
     /// How long an outage of the check `name` must have lasted to raise an alert; `None` when no
     /// location lists the check.
     pub(crate) fn hold_ms(&self, name: &str) -> Option<u64> {
-        let items = self.all.iter().flat_map(|location| &location.held.list.items);
+        let items = self.all.iter().flat_map(|location| &location.cached.list.items);
         let own_ms = |item: &Item| item.facts.get(HOLD_MS).and_then(|ms| ms.parse().ok());
         let own_ms = items.filter(|item| &*item.name == name).map(own_ms).max()?;
         Some(self.quorums.hold_ms(name).max(own_ms.unwrap_or(0)))
@@ -139,7 +143,7 @@ impl Places {
     fn join(&self, is_wanted: impl Fn(&str) -> bool) -> Vec<Check> {
         let mut by_name: BTreeMap<&str, (Vec<CheckPlace>, Vec<&Item>)> = BTreeMap::new();
         for location in &self.all {
-            let (list, no_vote) = (&*location.held.list, self.no_vote(location));
+            let (list, no_vote) = (&*location.cached.list, self.no_vote(location));
             let reach = Reach::of(list);
             for item in list.items.iter().filter(|item| is_wanted(&item.name)) {
                 let (locations, items) = by_name.entry(&item.name).or_default();
@@ -148,7 +152,7 @@ impl Places {
             }
         }
         let mut awaited: BTreeMap<&str, usize> = BTreeMap::new();
-        let items = self.awaited().flat_map(|location| &location.held.list.items);
+        let items = self.awaited().flat_map(|location| &location.cached.list.items);
         for item in items.filter(|item| item.state != Some(ItemState::Failed)) {
             *awaited.entry(&item.name).or_default() += 1;
         }
@@ -171,7 +175,7 @@ fn result(
     reach: Reach,
     no_vote: Option<&str>,
 ) -> CheckPlace {
-    let list: &List = &location.held.list;
+    let list: &List = &location.cached.list;
     let known = no_vote.is_none().then_some(item);
     let number = |number: Number| number.of(list, known?);
     let text = match (&item.text, item.facts.get(FAILURES)) {
@@ -189,7 +193,7 @@ fn result(
         // A script need not say when it read its result.
         attempt_ms: known.and_then(|item| {
             let has_result = Vote::of(item, reach) != Vote::Unknown;
-            item.read_ms.or(has_result.then_some(location.held.timestamp_ms))
+            item.read_ms.or(has_result.then_some(location.cached.timestamp_ms))
         }),
         duration_ms: number(Number::Duration),
         loss: number(Number::Loss),

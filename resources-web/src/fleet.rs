@@ -8,11 +8,11 @@
 
 mod arrival;
 mod between;
+mod cached_list;
 mod clock;
 mod current;
 mod entry;
 mod facts;
-mod held;
 mod host;
 mod late;
 mod levels;
@@ -32,9 +32,9 @@ use resources_core::contract::{AnalysedSample, Analysis, DisplayName, HostName, 
 
 use crate::protocol::{Changes, Detail, Info, LatestFigure, RawAnalysis, Row, Series, Tracker};
 pub(crate) use arrival::{Applied, ReceiveTime};
+pub(crate) use cached_list::Held;
 pub(crate) use current::{Current, Fields};
 use entry::Entry;
-pub(crate) use held::Held;
 pub(crate) use host::{Heard, Host, HostWithStatus, Hosts};
 use lists::{Arrival, Lists};
 pub(crate) use recent::{RECENT_MS, RecentSamples, is_kept};
@@ -58,7 +58,7 @@ pub(crate) struct Fleet {
 #[derive(Debug, Clone)]
 pub(crate) struct LocationState {
     pub(crate) host: HostName,
-    pub(crate) held: Held,
+    pub(crate) cached: Held,
     pub(crate) heard: Option<Heard>,
 }
 
@@ -449,7 +449,7 @@ impl Fleet {
     /// The lists of all hosts, sorted by host and kind.
     pub(crate) fn all_lists(&self) -> Vec<(HostName, Held)> {
         let lists = self.hosts().map(Host::name).flat_map(|host| {
-            self.lists.of(host.as_str()).map(move |held| (host.clone(), held.clone()))
+            self.lists.of(host.as_str()).map(move |cached| (host.clone(), cached.clone()))
         });
         lists.collect()
     }
@@ -480,9 +480,9 @@ impl Fleet {
 
     /// The hosts that run checks, sorted by name. This does not visit other hosts.
     pub(crate) fn locations(&self) -> Vec<LocationState> {
-        let location = |(host, held): (&HostName, &Held)| LocationState {
+        let location = |(host, cached): (&HostName, &Held)| LocationState {
             host: host.clone(),
-            held: held.clone(),
+            cached: cached.clone(),
             heard: self.heard(host.as_str()),
         };
         self.lists.of_checks().map(location).collect()

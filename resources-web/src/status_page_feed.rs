@@ -148,7 +148,7 @@ impl Feed {
             let verdict = uptime::current(&self.state, &subject, now_ms);
             Observed {
                 verdict,
-                is_held: matches!(&subject, Subject::Check(name) if locations.is_held(name)),
+                is_held: matches!(&subject, Subject::Check(name) if locations.is_pending(name)),
                 maintenance: self.planned.covering(&subject).map(window).collect(),
                 ..Observed::UNKNOWN
             }
@@ -229,7 +229,7 @@ impl Feed {
                     holds.get(name).copied().unwrap_or(locations.quorums.hold_ms(name))
                 }
             };
-            let is_alerting = matches!(subject, Subject::Check(name) if !locations.is_held(name)
+            let is_alerting = matches!(subject, Subject::Check(name) if !locations.is_pending(name)
                 && locations.check(name).is_some_and(|check| check.verdict == Verdict::Down));
             let periods = Period::ALL.map(|period| timeline.uptime(period)).to_vec();
             ((periods, timeline.uptime_since_first()), timeline.incidents(hold_ms, is_alerting))

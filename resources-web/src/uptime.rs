@@ -86,7 +86,7 @@ pub(crate) async fn all_subjects(state: &AppState, now_ms: u64) -> Result<Vec<Su
     let shown: Vec<HostName> =
         state.live.fleet(|fleet| fleet.hosts().map(|host| host.name().clone()).collect());
     let all = reader(&state.history)?.read(move |connection| {
-        let listed = locations.all.iter().flat_map(|location| &location.held.list.items);
+        let listed = locations.all.iter().flat_map(|location| &location.cached.list.items);
         let checks = check_names(connection)?.into_iter().chain(listed.map(|it| it.name.clone()));
         let checks = checks.chain(locations.jobs.names());
         let stored = host_names(connection)?.into_iter();

@@ -39,12 +39,12 @@ pub(crate) fn request_commit(database: &Path) -> io::Result<()> {
         Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(()),
         opened => opened?,
     };
-    if lock.metadata()?.len() == 0 || !is_held(&lock)? {
+    if lock.metadata()?.len() == 0 || !is_locked(&lock)? {
         return Ok(());
     }
     lock.set_len(REQUESTED)?;
     let deadline = Instant::now() + REQUEST_TIMEOUT;
-    while lock.metadata()?.len() == REQUESTED && is_held(&lock)? {
+    while lock.metadata()?.len() == REQUESTED && is_locked(&lock)? {
         if Instant::now() >= deadline {
             let reason = format!("its service did not commit within {REQUEST_TIMEOUT:?}");
             return Err(io::Error::new(io::ErrorKind::TimedOut, reason));
@@ -67,7 +67,7 @@ fn open(lock: &Path) -> io::Result<File> {
     options.write(true).open(lock)
 }
 
-fn is_held(lock: &File) -> io::Result<bool> {
+fn is_locked(lock: &File) -> io::Result<bool> {
     match lock.try_lock_shared() {
         Ok(()) => lock.unlock().map(|()| false),
         Err(TryLockError::WouldBlock) => Ok(true),

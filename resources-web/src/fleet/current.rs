@@ -10,7 +10,7 @@ use bytes::Bytes;
 use resources_core::contract::{Analysis, Figure, HostName, Labels, Level, Process};
 use resources_core::metric::{Metric, Sample};
 
-use super::held::{Held, insert};
+use super::cached_list::{Held, insert};
 use super::row_metrics::row_metrics;
 use crate::protocol::{Detail, HostMetrics, LatestFigure, Metrics, SampleValues};
 
@@ -105,7 +105,7 @@ impl Current {
         if let Some(fields) = self.fields() {
             fields.sample().each_metric(&mut each);
         }
-        self.lists.iter().for_each(|held| held.each_metric(&mut each));
+        self.lists.iter().for_each(|cached| cached.each_metric(&mut each));
     }
 
     /// The values of `analysis`, which is one of the host's earlier samples.
@@ -124,8 +124,8 @@ impl Current {
             fields.sample().each_metric(|metric| insert(&mut metrics, metric));
             metrics
         });
-        let kinds: Vec<_> = self.lists.iter().map(|held| held.list.kind.clone()).collect();
-        let changed = self.lists.iter().filter(|held| Some(held.revision) > known);
+        let kinds: Vec<_> = self.lists.iter().map(|cached| cached.list.kind.clone()).collect();
+        let changed = self.lists.iter().filter(|cached| Some(cached.revision) > known);
         let changed: Vec<_> = changed.map(Held::message).collect();
         detail.list_kinds = (!kinds.is_empty()).then_some(kinds);
         detail.lists = (!changed.is_empty()).then_some(changed);

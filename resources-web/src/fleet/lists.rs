@@ -9,7 +9,7 @@ use std::sync::Arc;
 use resources_core::contract::{Column, FailedService, HostName, Item, ItemState, List, LogLines};
 use resources_history::defaults::LIST_DELAY_MS;
 
-use super::held::{Held, unknown};
+use super::cached_list::{Held, unknown};
 use crate::defaults::{
     MAX_FLEET_LIST_BYTES, MAX_HOST_LIST_BYTES, MIN_LIST_BYTES, UNKNOWN_LIST_KEPT_MS,
 };
@@ -68,26 +68,26 @@ pub(super) struct Arrival {
 impl Lists {
     /// The lists of `host`, sorted by kind.
     pub(super) fn of(&self, host: &str) -> impl Iterator<Item = &Held> {
-        self.by_host.get(host).into_iter().flatten().filter(|held| !held.list.ended)
+        self.by_host.get(host).into_iter().flatten().filter(|cached| !cached.list.ended)
     }
 
     /// The lists of checks, sorted by host.
     pub(super) fn of_checks(&self) -> impl Iterator<Item = (&HostName, &Held)> {
         let lists =
             self.locations.iter().filter_map(|host| Some((host, self.find(host, List::CHECKS)?)));
-        lists.filter(|(_, held)| !held.list.ended)
+        lists.filter(|(_, cached)| !cached.list.ended)
     }
 
     /// Counts the items and lists of `host` that need attention.
     pub(super) fn counts(&self, host: &str) -> ItemCounts {
         let mut counts = ItemCounts::default();
-        for held in self.of(host) {
-            counts.unknown_lists += u32::from(held.unknown().is_some());
+        for cached in self.of(host) {
+            counts.unknown_lists += u32::from(cached.unknown().is_some());
             // A failing target is not a problem of the host that checks it.
-            if &*held.list.kind == List::CHECKS {
+            if &*cached.list.kind == List::CHECKS {
                 continue;
             }
-            for state in held.list.items.iter().filter_map(|item| held.state_of(item)) {
+            for state in cached.list.items.iter().filter_map(|item| cached.state_of(item)) {
                 match state {
                     ItemState::Ok => {}
                     ItemState::Failed => counts.failed += 1,
@@ -101,13 +101,13 @@ impl Lists {
 
     /// Stores `list` unless a newer one of its kind is known. Returns whether it did.
     pub(super) fn put(&mut self, host: &HostName, list: List, arrival: Arrival) -> bool {
-        let is_newer = self.find(host, &list.kind).is_none_or(|held| {
+        let is_newer = self.find(host, &list.kind).is_none_or(|cached| {
             arrival.live_ms.is_some()
-                || arrival.timestamp_ms > held.timestamp_ms
-                || (held.is_derived && has_failures_of(&list, &held.list))
+                || arrival.timestamp_ms > cached.timestamp_ms
+                || (cached.is_derived && has_failures_of(&list, &cached.list))
         });
         if is_newer {
-            self.hold(host, list, arrival, false);
+            self.store(host, list, arrival, false);
         }
         is_newer
     }
@@ -120,40 +120,40 @@ impl Lists {
         failed: &[FailedService],
         arrival: Arrival,
     ) -> bool {
-        let held = self.find(host, SERVICE);
-        let is_sent = |held: &Held| !held.is_derived && !held.is_stale && !held.list.ended;
-        if held.is_some_and(is_sent) {
+        let cached = self.find(host, SERVICE);
+        let is_sent = |cached: &Held| !cached.is_derived && !cached.is_stale && !cached.list.ended;
+        if cached.is_some_and(is_sent) {
             return false;
         }
         if failed.is_empty() {
-            return held.is_some_and(|held| held.is_derived) && self.drop_kind(host, SERVICE);
+            return cached.is_some_and(|cached| cached.is_derived) && self.drop_kind(host, SERVICE);
         }
-        let is_current = held.is_some_and(|held| {
-            let names = held.list.items.iter().map(|item| &item.name);
-            held.is_derived
-                && !held.is_stale
-                && held.timestamp_ms.abs_diff(arrival.timestamp_ms) < DERIVED_EVERY_MS
+        let is_current = cached.is_some_and(|cached| {
+            let names = cached.list.items.iter().map(|item| &item.name);
+            cached.is_derived
+                && !cached.is_stale
+                && cached.timestamp_ms.abs_diff(arrival.timestamp_ms) < DERIVED_EVERY_MS
                 && names.eq(failed.iter().map(|unit| &unit.name))
         });
         if !is_current {
-            self.hold(host, services(failed, arrival.interval_ms), arrival, true);
+            self.store(host, services(failed, arrival.interval_ms), arrival, true);
         }
         !is_current
     }
 
     fn find(&self, host: &HostName, kind: &str) -> Option<&Held> {
-        self.by_host.get(host)?.iter().find(|held| &*held.list.kind == kind)
+        self.by_host.get(host)?.iter().find(|cached| &*cached.list.kind == kind)
     }
 
     /// Removes and returns the list of `kind`.
     fn take(&mut self, host: &HostName, kind: &str) -> Option<Held> {
         let all = self.by_host.get_mut(host)?;
-        let held = all.remove(all.iter().position(|held| &*held.list.kind == kind)?);
+        let cached = all.remove(all.iter().position(|cached| &*cached.list.kind == kind)?);
         if all.is_empty() {
             self.by_host.remove(host);
         }
-        self.bytes -= held.bytes;
-        Some(held)
+        self.bytes -= cached.bytes;
+        Some(cached)
     }
 
     fn drop_kind(&mut self, host: &HostName, kind: &str) -> bool {
@@ -162,7 +162,7 @@ impl Lists {
         is_dropped
     }
 
-    fn hold(&mut self, host: &HostName, mut list: List, arrival: Arrival, is_derived: bool) {
+    fn store(&mut self, host: &HostName, mut list: List, arrival: Arrival, is_derived: bool) {
         if !is_derived && self.find(host, &list.kind).is_none() && !self.admit_kind(host) {
             if list.ended || arrival.live_ms.is_none() {
                 return;
@@ -189,7 +189,7 @@ impl Lists {
         let patience_ms = list.stale_after_ms().saturating_add(arrival.interval_ms);
         let stale_at_ms =
             arrival.taken_ms.saturating_add(patience_ms).saturating_add(LIST_DELAY_MS);
-        let held = Held {
+        let cached = Held {
             bytes: bytes_of(&list),
             list: Arc::new(list),
             timestamp_ms: arrival.timestamp_ms,
@@ -199,33 +199,36 @@ impl Lists {
             is_derived,
             revision: arrival.revision,
         };
-        self.have_items_changed |= before.is_none_or(|before| !has_same_items(&before, &held));
-        self.bytes += held.bytes;
-        self.next_expiry_ms = self.next_expiry_ms.into_iter().chain([expiry_ms(&held)]).min();
-        if &*held.list.kind == List::CHECKS {
+        self.have_items_changed |= before.is_none_or(|before| !has_same_items(&before, &cached));
+        self.bytes += cached.bytes;
+        self.next_expiry_ms = self.next_expiry_ms.into_iter().chain([expiry_ms(&cached)]).min();
+        if &*cached.list.kind == List::CHECKS {
             self.locations.insert(host.clone());
         }
         let all = self.by_host.entry(host.clone()).or_default();
         all.reserve_exact(1);
-        all.insert(all.partition_point(|other| other.list.kind < held.list.kind), held);
+        all.insert(all.partition_point(|other| other.list.kind < cached.list.kind), cached);
     }
 
     /// Whether `host` may have one more kind of list. At the limit, an ended or stale list is
     /// evicted.
     fn admit_kind(&mut self, host: &HostName) -> bool {
         let all = self.by_host.get(host).into_iter().flatten();
-        let counted = all.filter(|held| !held.is_derived && &*held.list.kind != List::INVALID);
+        let counted =
+            all.filter(|cached| !cached.is_derived && &*cached.list.kind != List::INVALID);
         if counted.clone().count() < List::MOST {
             return true;
         }
-        let unused = counted.filter(|held| held.list.ended || held.is_stale);
-        let oldest = unused.min_by_key(|held| (!held.list.ended, held.stale_at_ms));
-        oldest.map(|held| held.list.kind.clone()).is_some_and(|kind| self.drop_kind(host, &kind))
+        let unused = counted.filter(|cached| cached.list.ended || cached.is_stale);
+        let oldest = unused.min_by_key(|cached| (!cached.list.ended, cached.stale_at_ms));
+        oldest
+            .map(|cached| cached.list.kind.clone())
+            .is_some_and(|kind| self.drop_kind(host, &kind))
     }
 
     /// The bytes that one more list of `host` may take.
     fn bytes_left(&self, host: &HostName) -> usize {
-        let of_host = self.by_host.get(host).into_iter().flatten().map(|held| held.bytes).sum();
+        let of_host = self.by_host.get(host).into_iter().flatten().map(|cached| cached.bytes).sum();
         let left = MAX_FLEET_LIST_BYTES.saturating_sub(self.bytes);
         left.min(MAX_HOST_LIST_BYTES.saturating_sub(of_host)).max(MIN_LIST_BYTES)
     }
@@ -233,27 +236,27 @@ impl Lists {
     /// Removes and returns the lists that `host` sampled until `until_ms`.
     pub(super) fn forget(&mut self, host: &HostName, until_ms: u64) -> Vec<Held> {
         let Some(all) = self.by_host.get_mut(host) else { return Vec::new() };
-        let old: Vec<Held> = all.extract_if(.., |held| held.timestamp_ms <= until_ms).collect();
+        let old: Vec<Held> = all.extract_if(.., |cached| cached.timestamp_ms <= until_ms).collect();
         if all.is_empty() {
             self.by_host.remove(host);
         }
-        self.bytes -= old.iter().map(|held| held.bytes).sum::<usize>();
+        self.bytes -= old.iter().map(|cached| cached.bytes).sum::<usize>();
         self.have_items_changed |= !old.is_empty();
         old
     }
 
     /// Gives `lists` to `successor`, except where it has newer ones.
     pub(super) fn inherit(&mut self, successor: &HostName, lists: Vec<Held>, revision: u64) {
-        for held in lists.into_iter().filter(|held| !held.is_derived) {
-            let patience_ms = held.list.stale_after_ms().saturating_add(LIST_DELAY_MS);
+        for cached in lists.into_iter().filter(|cached| !cached.is_derived) {
+            let patience_ms = cached.list.stale_after_ms().saturating_add(LIST_DELAY_MS);
             let arrival = Arrival {
-                timestamp_ms: held.timestamp_ms,
-                taken_ms: held.stale_at_ms.saturating_sub(patience_ms),
+                timestamp_ms: cached.timestamp_ms,
+                taken_ms: cached.stale_at_ms.saturating_sub(patience_ms),
                 interval_ms: 0,
                 live_ms: None,
                 revision,
             };
-            self.put(successor, Arc::unwrap_or_clone(held.list), arrival);
+            self.put(successor, Arc::unwrap_or_clone(cached.list), arrival);
         }
     }
 
@@ -263,9 +266,9 @@ impl Lists {
             self.dismissed.remove(host);
             return false;
         }
-        for held in self.by_host.get_mut(host).into_iter().flatten() {
-            drop_dismissed(Arc::make_mut(&mut held.list), &items);
-            (held.revision, self.have_items_changed) = (revision, true);
+        for cached in self.by_host.get_mut(host).into_iter().flatten() {
+            drop_dismissed(Arc::make_mut(&mut cached.list), &items);
+            (cached.revision, self.have_items_changed) = (revision, true);
         }
         self.dismissed.insert(host.clone(), items);
         true
@@ -279,8 +282,8 @@ impl Lists {
     pub(super) fn set_silent(&mut self, host: &HostName, is_silent: bool, revision: u64) -> bool {
         let has_changed =
             if is_silent { self.silent.insert(host.clone()) } else { self.silent.remove(host) };
-        for held in self.by_host.get_mut(host).filter(|_| has_changed).into_iter().flatten() {
-            (held.is_silent, held.revision) = (is_silent, revision);
+        for cached in self.by_host.get_mut(host).filter(|_| has_changed).into_iter().flatten() {
+            (cached.is_silent, cached.revision) = (is_silent, revision);
             self.have_items_changed = true;
         }
         has_changed
@@ -300,17 +303,20 @@ impl Lists {
             return changed;
         }
         self.by_host.retain(|host, all| {
-            if all.iter().any(|held| expiry_ms(held) <= now_ms) {
+            if all.iter().any(|cached| expiry_ms(cached) <= now_ms) {
                 changed.push(host.clone());
             }
-            for held in all.iter_mut().filter(|held| !held.is_stale && expiry_ms(held) <= now_ms) {
-                (held.is_stale, held.revision) = (true, revision);
+            for cached in
+                all.iter_mut().filter(|cached| !cached.is_stale && expiry_ms(cached) <= now_ms)
+            {
+                (cached.is_stale, cached.revision) = (true, revision);
             }
-            let forgotten = all.extract_if(.., |held| expiry_ms(held) <= now_ms);
-            self.bytes -= forgotten.map(|held| held.bytes).sum::<usize>();
+            let forgotten = all.extract_if(.., |cached| expiry_ms(cached) <= now_ms);
+            self.bytes -= forgotten.map(|cached| cached.bytes).sum::<usize>();
             !all.is_empty()
         });
-        let has_checks = |all: &Vec<Held>| all.iter().any(|held| &*held.list.kind == List::CHECKS);
+        let has_checks =
+            |all: &Vec<Held>| all.iter().any(|cached| &*cached.list.kind == List::CHECKS);
         self.locations.retain(|host| self.by_host.get(host).is_some_and(has_checks));
         self.next_expiry_ms = self.by_host.values().flatten().map(expiry_ms).min();
         self.have_items_changed |= !changed.is_empty();
@@ -325,9 +331,9 @@ fn drop_dismissed(list: &mut List, dismissed: &[Box<str>]) {
 }
 
 /// When `cached` becomes stale or, if it already is, when it is forgotten.
-fn expiry_ms(held: &Held) -> u64 {
-    let kept_ms = if held.is_stale { UNKNOWN_LIST_KEPT_MS } else { 0 };
-    let at_ms = held.stale_at_ms.saturating_add(kept_ms);
+fn expiry_ms(cached: &Held) -> u64 {
+    let kept_ms = if cached.is_stale { UNKNOWN_LIST_KEPT_MS } else { 0 };
+    let at_ms = cached.stale_at_ms.saturating_add(kept_ms);
     at_ms.checked_next_multiple_of(EXPIRY_STEP_MS).unwrap_or(u64::MAX)
 }
 
@@ -377,7 +383,7 @@ fn has_same_items(a: &Held, b: &Held) -> bool {
     fn outline(item: &Item) -> (&str, Option<ItemState>, Option<&str>) {
         (&item.name, item.state, item.text.as_deref())
     }
-    let head = |held: &Held| (held.unknown(), held.list.omitted, held.list.ended);
+    let head = |cached: &Held| (cached.unknown(), cached.list.omitted, cached.list.ended);
     head(a) == head(b)
         && a.list.error == b.list.error
         && a.list.items.iter().map(outline).eq(b.list.items.iter().map(outline))

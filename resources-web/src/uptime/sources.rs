@@ -61,23 +61,23 @@ impl Sources {
                     live.entry(name.into()).or_default().insert(location.host.clone(), span);
                 }
             };
-            location.held.list.items.iter().for_each(|item| add(&item.name, None));
+            location.cached.list.items.iter().for_each(|item| add(&item.name, None));
             let Some(heard) = location.heard.filter(|_| locations.no_vote(location).is_none())
             else {
                 continue;
             };
             let sample = HostSpan::of_sample(heard.timestamp_ms, None, heard.uptime_seconds);
-            let taken = (location.held.timestamp_ms, sample.booted_ms);
+            let taken = (location.cached.timestamp_ms, sample.booted_ms);
             // The newest list is valid until now, whatever the clock of its location says.
-            spans::each_span(&location.held.list, taken, heard.interval_ms, |name, span| {
+            spans::each_span(&location.cached.list, taken, heard.interval_ms, |name, span| {
                 add(name, Some(CheckSpan { last_ms: u64::MAX, ..span }));
             });
         }
         let mut undecided = HashMap::new();
         for location in locations.awaited() {
-            for item in location.held.list.items.iter().filter(|item| is_wanted(&item.name)) {
+            for item in location.cached.list.items.iter().filter(|item| is_wanted(&item.name)) {
                 let listed_ms = undecided.entry(item.name.clone()).or_insert(u64::MAX);
-                *listed_ms = location.held.timestamp_ms.min(*listed_ms);
+                *listed_ms = location.cached.timestamp_ms.min(*listed_ms);
             }
         }
         if !undecided.is_empty() {

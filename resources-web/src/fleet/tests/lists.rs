@@ -38,12 +38,12 @@ impl Fleet {
     /// The lists of `host` as the dashboard gets them.
     fn shown(&self, host: &str) -> String {
         let mut lines = Vec::new();
-        for held in self.current(host).unwrap().lists.iter().map(Held::message) {
-            let unknown = held.unknown.map(|reason| format!(" {reason:?}")).unwrap_or_default();
-            let items = held.list.items.iter();
+        for cached in self.current(host).unwrap().lists.iter().map(Held::message) {
+            let unknown = cached.unknown.map(|reason| format!(" {reason:?}")).unwrap_or_default();
+            let items = cached.list.items.iter();
             let items =
                 items.map(|item| format!(" {}={}", item.name, item.state.unwrap().as_str()));
-            lines.push(format!("{}{unknown}:{}", held.list.kind, items.collect::<String>()));
+            lines.push(format!("{}{unknown}:{}", cached.list.kind, items.collect::<String>()));
         }
         lines.join("; ")
     }
@@ -216,10 +216,10 @@ fn a_list_above_the_memory_limit_is_shortened_to_its_worst_items() {
     assert_eq!(fleet.current("a").unwrap().lists[0].list.omitted, 0);
     fleet.lists.bytes += MAX_FLEET_LIST_BYTES;
     fleet.receive_list(2_000, long);
-    let held = fleet.current("a").unwrap().lists.remove(0);
-    assert!(held.bytes <= MIN_LIST_BYTES);
-    assert_eq!(held.list.items.len() + held.list.omitted as usize, 256);
-    assert_eq!(held.list.items[0].state, Some(ItemState::Failed));
+    let cached = fleet.current("a").unwrap().lists.remove(0);
+    assert!(cached.bytes <= MIN_LIST_BYTES);
+    assert_eq!(cached.list.items.len() + cached.list.omitted as usize, 256);
+    assert_eq!(cached.list.items[0].state, Some(ItemState::Failed));
     fleet.remove(&name("a"), 3_000);
     assert_eq!(fleet.lists.bytes, MAX_FLEET_LIST_BYTES, "its memory is free again");
 }

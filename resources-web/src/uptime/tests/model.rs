@@ -50,9 +50,9 @@ fn vote(life: &[Sent], check: usize, second: u64) -> Vote {
     let lists = || life.iter().filter_map(|sent| Some((sent.second, sent.states?[check])));
     let vouching = lists().rfind(|(at_s, (_, since_s))| (*since_s..*at_s).contains(&second));
     let next = lists().find(|(at_s, _)| *at_s > second);
-    let held = lists().rfind(|(at_s, _)| *at_s <= second);
-    let held = held.filter(|(at_s, _)| next.is_some_and(|(next_s, _)| next_s <= at_s + 36));
-    match vouching.or(held) {
+    let cached = lists().rfind(|(at_s, _)| *at_s <= second);
+    let cached = cached.filter(|(at_s, _)| next.is_some_and(|(next_s, _)| next_s <= at_s + 36));
+    match vouching.or(cached) {
         Some((_, ("ok", _))) => Vote::Up,
         Some((_, ("failed", _))) => Vote::Down,
         _ => Vote::Unknown,
