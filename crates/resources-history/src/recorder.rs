@@ -335,8 +335,8 @@ impl Recorder {
         // Measure time by the samples: a backlog replays days of hosts coming and going within
         // minutes.
         let present_ms = self.newest_ms.unwrap_or_default().min(now_ms);
-        let silence_ms = HOST_GONE_MS.max(analysis.interval_ms.unwrap_or(0).saturating_mul(3));
-        let sending = (name, timestamp_ms.min(now_ms).saturating_add(silence_ms));
+        let gone_after_ms = HOST_GONE_MS.max(analysis.interval_ms.unwrap_or(0).saturating_mul(3));
+        let sending = (name, timestamp_ms.min(now_ms).saturating_add(gone_after_ms));
         let capacity = (self.limits.max_hosts, present_ms);
         let Some((host, range_count)) = self.hosts.admit(connection, sending, capacity)? else {
             self.counts.skipped_hosts += 1;

@@ -32,7 +32,7 @@ pub(super) struct Lists {
     /// its kind back.
     by_host: BTreeMap<HostName, Vec<Held>>,
     /// The hosts that the observer reports as offline.
-    silent: BTreeSet<HostName>,
+    offline: BTreeSet<HostName>,
     /// The `<kind>:<item>` of each item that a user dismissed, because it was removed on purpose.
     dismissed: BTreeMap<HostName, Vec<Box<str>>>,
     /// The hosts that have a list of checks. A host that lost its list stays here until the next
@@ -195,7 +195,7 @@ impl Lists {
             timestamp_ms: arrival.timestamp_ms,
             stale_at_ms,
             is_stale: stale_at_ms <= arrival.live_ms.unwrap_or(self.now_ms),
-            is_silent: self.silent.contains(host),
+            is_silent: self.offline.contains(host),
             is_derived,
             revision: arrival.revision,
         };
@@ -275,13 +275,13 @@ impl Lists {
     }
 
     pub(super) fn is_silent(&self, host: &str) -> bool {
-        self.silent.contains(host)
+        self.offline.contains(host)
     }
 
     /// Sets whether the observer reports `host` as offline. Returns whether that changed.
-    pub(super) fn set_silent(&mut self, host: &HostName, is_silent: bool, revision: u64) -> bool {
+    pub(super) fn set_offline(&mut self, host: &HostName, is_silent: bool, revision: u64) -> bool {
         let has_changed =
-            if is_silent { self.silent.insert(host.clone()) } else { self.silent.remove(host) };
+            if is_silent { self.offline.insert(host.clone()) } else { self.offline.remove(host) };
         for cached in self.by_host.get_mut(host).filter(|_| has_changed).into_iter().flatten() {
             (cached.is_silent, cached.revision) = (is_silent, revision);
             self.have_items_changed = true;

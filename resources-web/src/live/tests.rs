@@ -101,7 +101,7 @@ impl Live {
 
     /// Acts as if the observer reported `host` as offline.
     pub(crate) fn silence(&self, host: &str) {
-        self.state().fleet.set_silent(&HostName::new(host).unwrap(), true);
+        self.state().fleet.set_offline(&HostName::new(host).unwrap(), true);
         self.push_changes(now_ms());
     }
 

@@ -540,7 +540,7 @@ fn every_end_has_its_reason_for_pages_and_history() {
 }
 
 #[test]
-fn a_host_is_silent_while_it_has_an_alert_of_kind_silent_or_stopped() {
+fn a_host_is_offline_while_it_has_an_alert_of_kind_silent_or_stopped() {
     let mut board = Board::default();
     let of = |name, kind| Alert { kind, resource: None, ..raised(name, name, 5) };
     for (name, kind) in

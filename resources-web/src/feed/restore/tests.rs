@@ -18,7 +18,7 @@ async fn publish(bus: &Bus, topic: &str, body: Value) {
 }
 
 #[tokio::test]
-async fn silent_hosts_are_shown_until_history_finds_that_they_were_removed() {
+async fn offline_hosts_are_shown_until_history_finds_that_they_were_removed() {
     let dir = tempfile::tempdir().unwrap();
     let location = Location::File(dir.path().join("history.sqlite"));
     let limits = Limits { max_hosts: 10, ..Limits::default() };

@@ -102,13 +102,13 @@ fn a_list_is_stale_after_three_periods_and_forgotten_a_week_later() {
 }
 
 #[test]
-fn the_items_of_a_silent_host_are_unknown_until_it_is_back() {
+fn the_items_of_an_offline_host_are_unknown_until_it_is_back() {
     let mut fleet = Fleet::new(9);
     fleet.receive_list(1_000, list("job", "a=ok"));
-    fleet.set_silent(&name("a"), true);
+    fleet.set_offline(&name("a"), true);
     assert_eq!(fleet.shown("a"), "job Silent: a=unknown");
     fleet.current("a").unwrap().each_metric(|metric| panic!("{} is known", metric.name));
-    fleet.set_silent(&name("a"), false);
+    fleet.set_offline(&name("a"), false);
     assert_eq!(fleet.shown("a"), "job: a=ok");
 }
 

@@ -78,7 +78,7 @@ proptest! {
                 Step::Receive(host, timestamp_ms) => {
                     live.receive(analysis(&format!("h{host}"), *timestamp_ms), now_ms);
                 }
-                Step::Forget(silent_ms) => live.forget_unseen_since(now_ms - silent_ms),
+                Step::Forget(quiet_ms) => live.forget_unseen_since(now_ms - quiet_ms),
                 Step::Push => live.push_changes(now_ms),
                 Step::Read(limit) => {
                     reader.read(&live, *limit);

@@ -26,7 +26,7 @@ fn an_outage_of_the_hub_is_unknown_until_the_backlog_fills_it() {
 }
 
 #[test]
-fn a_silent_host_is_down_until_a_sample_shows_what_happened() {
+fn an_offline_host_is_down_until_a_sample_shows_what_happened() {
     for (booted_s, expected) in [
         (Some(0), (10, 0, "")),
         (Some(80), (10, 70, "10-80 restarted")),
