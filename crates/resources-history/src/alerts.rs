@@ -258,12 +258,12 @@ fn write_entry(transaction: &Transaction<'_>, entry: &AlertEntry) -> rusqlite::R
             ":id": entry.id,
             ":host": host,
             ":resource": entry.resource,
-            ":kind": word(entry.kind),
-            ":level": word(entry.level),
+            ":kind": to_text(entry.kind),
+            ":level": to_text(entry.level),
             ":percentage": entry.percentage,
             ":details": entry.details.as_ref().map(Json),
             ":alert_note": entry.note,
-            ":reason": word(entry.reason),
+            ":reason": to_text(entry.reason),
             ":item": entry.item.as_ref().map(Json),
             ":progress": entry.progress.map(Json),
             ":log_lines": (!entry.log_lines.is_empty()).then_some(Json(&entry.log_lines)),
@@ -284,10 +284,10 @@ fn entry(row: &Row<'_>) -> rusqlite::Result<AlertEntry> {
     let note = row.get(12)?;
     Ok(AlertEntry {
         id: row.get(0)?,
-        host: of_word(row, 1)?,
+        host: from_text(row, 1)?,
         resource: row.get(2)?,
-        kind: of_word(row, 3)?,
-        level: of_word(row, 4)?,
+        kind: from_text(row, 3)?,
+        level: from_text(row, 4)?,
         percentage: row.get(5)?,
         details: row.get::<_, Option<_>>(13)?.map(|Json(details)| details),
         note: row.get(14)?,
@@ -297,7 +297,7 @@ fn entry(row: &Row<'_>) -> rusqlite::Result<AlertEntry> {
         since_ms: row.get(6)?,
         timestamp_ms: row.get(7)?,
         cleared_ms: row.get(8)?,
-        reason: of_word(row, 15)?,
+        reason: from_text(row, 15)?,
         repeat: row.get(9)?,
         acknowledged: by.zip(at_ms).map(|(by, at_ms)| Acknowledged { by, at_ms, note }),
         silenced_until_ms: None,
@@ -308,16 +308,16 @@ fn entry(row: &Row<'_>) -> rusqlite::Result<AlertEntry> {
 
 /// The string that `value` serialises to, such as the name of an enum variant; `None` for any other
 /// JSON.
-fn word(value: impl Serialize) -> Option<String> {
+fn to_text(value: impl Serialize) -> Option<String> {
     match serde_json::to_value(value) {
-        Ok(serde_json::Value::String(word)) => Some(word),
+        Ok(serde_json::Value::String(text)) => Some(text),
         _ => None,
     }
 }
 
-fn of_word<T: DeserializeOwned>(row: &Row<'_>, column: usize) -> rusqlite::Result<T> {
-    let word: Option<String> = row.get(column)?;
-    serde_json::from_value(word.into()).map_err(|error| {
+fn from_text<T: DeserializeOwned>(row: &Row<'_>, column: usize) -> rusqlite::Result<T> {
+    let text: Option<String> = row.get(column)?;
+    serde_json::from_value(text.into()).map_err(|error| {
         rusqlite::Error::FromSqlConversionFailure(column, Type::Text, Box::new(error))
     })
 }

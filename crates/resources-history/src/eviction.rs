@@ -83,14 +83,14 @@ impl Cutoffs {
                 *before_s > configured.oldest_s(tier, now_ms)
             });
         let parts: Vec<_> =
-            eviction.map(|(partition, before_s)| words(partition, before_s)).collect();
+            eviction.map(|(partition, before_s)| describe_cutoff(partition, before_s)).collect();
         (!parts.is_empty()).then(|| parts.join(", "))
     }
 }
 
-fn words(partition: Partition, before_s: u64) -> String {
+fn describe_cutoff(partition: Partition, before_s: u64) -> String {
     let time = SystemTime::UNIX_EPOCH + Duration::from_secs(before_s);
-    format!("{} before {}", partition.words(), format_rfc3339_seconds(time))
+    format!("{} before {}", partition.describe(), format_rfc3339_seconds(time))
 }
 
 /// Evicts history in small steps.
@@ -147,7 +147,7 @@ impl Evictor {
         transaction.commit()?;
         self.eviction = (has_more || eviction.processes.is_some()).then_some(eviction);
         if std::mem::replace(&mut self.cutoffs.before_s[eviction.partition], before_s) != before_s {
-            let what = words(partition, before_s);
+            let what = describe_cutoff(partition, before_s);
             if reason == EvictionReason::SizeLimit {
                 tracing::info!("history has reached --history-max-size: deleting the {what}");
             } else {

@@ -55,9 +55,9 @@ impl Partition {
     }
 
     /// The partition's content, as messages name it.
-    pub(super) const fn words(self) -> &'static str {
+    pub(super) const fn describe(self) -> &'static str {
         match self {
-            Self::Tier(tier) => tier.words(),
+            Self::Tier(tier) => tier.describe(),
             Self::AlertMinutes => "samples around alerts",
         }
     }

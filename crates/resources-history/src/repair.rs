@@ -93,7 +93,9 @@ fn describe_losses(connection: &Connection, Saved { table, gaps, rows }: &Saved)
     };
     let listed = gaps.iter().take(MAX_LISTED).map(|gap| describe(connection, tier, gap));
     let more = gaps.len().checked_sub(MAX_LISTED).filter(|more| *more > 0);
-    listed.chain(more.map(|more| format!("lost {} in {more} more places", tier.words()))).collect()
+    listed
+        .chain(more.map(|more| format!("lost {} in {more} more places", tier.describe())))
+        .collect()
 }
 
 /// Describes the data that is lost with rows of `table`; `None` for data that comes back by itself.
@@ -151,7 +153,7 @@ fn describe(connection: &Connection, tier: Tier, gap: &Gap) -> String {
         let [host, resource, Value::Integer(time_s)] = key.as_deref()? else { return None };
         Some((series_name(connection, host, resource)?, time(u64::try_from(*time_s).ok()?)))
     };
-    let name = tier.words();
+    let name = tier.describe();
     match (edge(&gap.after), edge(&gap.before)) {
         (Some((one, from)), Some((other, to))) if one == other => {
             format!("lost the {name} of {one} between {from} and {to}")

@@ -66,7 +66,7 @@ impl Tier {
     }
 
     /// The tier's content, as messages name it.
-    pub(super) const fn words(self) -> &'static str {
+    pub(super) const fn describe(self) -> &'static str {
         match self {
             Self::Raw => "single samples",
             Self::TenSeconds => "10-second values",

@@ -119,12 +119,12 @@ mod tests {
     }
 
     #[test]
-    fn the_words_name_the_limit_of_the_broker() {
+    fn the_message_names_the_limit_of_the_broker() {
         let disk = Disk { total_bytes: 40 * GB, free_bytes: 1_870 * MB, broker_limit: GB };
-        let words = disk.to_string();
+        let message = disk.to_string();
         assert!(
-            words.starts_with("1.74 GiB of 37.3 GiB are free") && words.ends_with("953 MiB"),
-            "{words}"
+            message.starts_with("1.74 GiB of 37.3 GiB are free") && message.ends_with("953 MiB"),
+            "{message}"
         );
     }
 }

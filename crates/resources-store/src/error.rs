@@ -90,11 +90,11 @@ impl OpenError {
     /// The failure with which a service exits when it cannot open this database. Where waiting may
     /// help, its exit code lets systemd restart the service.
     #[must_use]
-    pub fn failure(&self, words: impl std::fmt::Display) -> Failure {
+    pub fn failure(&self, message: impl std::fmt::Display) -> Failure {
         match self {
-            Self::InUse { .. } | Self::Sqlite { .. } => Failure::failed(words),
-            Self::Io { source, .. } => Failure::caused_by(source, words),
-            _ => Failure::settings(words),
+            Self::InUse { .. } | Self::Sqlite { .. } => Failure::failed(message),
+            Self::Io { source, .. } => Failure::caused_by(source, message),
+            _ => Failure::settings(message),
         }
     }
 

@@ -126,8 +126,8 @@ mod tests {
     }
 
     fn strip(results: &LatestResults) -> String {
-        let words = |it: CheckResult| format!("{} {:?}", it.at_ms / 1_000, it.verdict);
-        results.of("shop", 50).into_iter().map(words).collect::<Vec<_>>().join(", ")
+        let describe = |it: CheckResult| format!("{} {:?}", it.at_ms / 1_000, it.verdict);
+        results.of("shop", 50).into_iter().map(describe).collect::<Vec<_>>().join(", ")
     }
 
     #[test]

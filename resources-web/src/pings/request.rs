@@ -35,7 +35,7 @@ impl<'a> PingRequest<'a> {
         let rest = kuma.or_else(|| path.strip_prefix(HEALTHCHECKS)).unwrap_or_default();
         let segments: Vec<&str> = rest.split('/').filter(|segment| !segment.is_empty()).collect();
         let (token, rest) = segments.split_first().ok_or_else(no_job)?;
-        let (job, word) = find(token, rest, jobs)?;
+        let (job, segment) = find(token, rest, jobs)?;
         let value = |wanted: &str| {
             let mut pairs = url::form_urlencoded::parse(query.as_bytes());
             pairs.find(|(name, value)| name == wanted && !value.is_empty()).map(|(_, value)| value)
@@ -44,7 +44,7 @@ impl<'a> PingRequest<'a> {
         // Clients of Uptime Kuma report a failure in `status`, and clients of Gatus in `success`.
         let has_failed = value("status").is_some_and(|status| !is_success(&status, kuma.is_some()))
             || value("success").is_some_and(|success| !is_one_of(&success, &["true", "1", "yes"]));
-        let signal = match word.map(signal).transpose()? {
+        let signal = match segment.map(signal).transpose()? {
             // A client may append its own status to any URL that it was given.
             None | Some(Signal::Success) if has_failed => Signal::Failure(None),
             Some(signal) => signal,
@@ -93,8 +93,8 @@ fn is_success(status: &str, is_kuma: bool) -> bool {
     if is_kuma { status == "up" } else { is_one_of(status, &["up", "ok", "success", "0", "200"]) }
 }
 
-fn is_one_of(text: &str, words: &[&str]) -> bool {
-    words.iter().any(|word| text.eq_ignore_ascii_case(word))
+fn is_one_of(text: &str, accepted: &[&str]) -> bool {
+    accepted.iter().any(|segment| text.eq_ignore_ascii_case(segment))
 }
 
 fn no_job() -> ApiError {
@@ -113,10 +113,12 @@ fn find<'a, 'b>(
     let mut candidates = jobs.values().filter(has_token);
     let (first, is_shared) = (candidates.next().ok_or_else(no_job)?, candidates.next().is_some());
     let named = |name: &str| jobs.get(name).filter(has_token).ok_or_else(no_job);
-    let is_signal = |word: &str| signal(word).is_ok() || word.bytes().all(|it| it.is_ascii_digit());
+    let is_signal =
+        |segment: &str| signal(segment).is_ok() || segment.bytes().all(|it| it.is_ascii_digit());
     match *rest {
         [] | [_]
-            if is_shared && rest.iter().all(|word| is_signal(word) && named(word).is_err()) =>
+            if is_shared
+                && rest.iter().all(|segment| is_signal(segment) && named(segment).is_err()) =>
         {
             Err(ApiError::new(
                 StatusCode::CONFLICT,
@@ -124,15 +126,15 @@ fn find<'a, 'b>(
             ))
         }
         [] => Ok((first, None)),
-        [word] if !is_shared && is_signal(word) => Ok((first, Some(word))),
+        [segment] if !is_shared && is_signal(segment) => Ok((first, Some(segment))),
         [name] => Ok((named(name)?, None)),
-        [name, word] => Ok((named(name)?, Some(word))),
+        [name, segment] => Ok((named(name)?, Some(segment))),
         _ => Err(no_job()),
     }
 }
 
-fn signal(word: &str) -> Result<Signal, ApiError> {
-    match (word, word.parse::<u8>()) {
+fn signal(segment: &str) -> Result<Signal, ApiError> {
+    match (segment, segment.parse::<u8>()) {
         ("start", _) => Ok(Signal::Start),
         ("fail", _) => Ok(Signal::Failure(None)),
         ("log", _) => Ok(Signal::Log),

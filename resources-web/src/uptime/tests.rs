@@ -142,7 +142,7 @@ type Summary = (u64, u64, String);
 
 fn summary((times, outages): (Times, Vec<Outage>)) -> Summary {
     let second = |time_ms: u64| ((time_ms - START_MS) / 1_000).to_string();
-    let words = |Outage { from_ms, until_ms, cause, places: locations }: &Outage| {
+    let describe = |Outage { from_ms, until_ms, cause, places: locations }: &Outage| {
         let locations: String = locations.iter().flat_map(|host| [" @", host.as_str()]).collect();
         format!(
             "{}-{} {cause}{locations}",
@@ -150,7 +150,7 @@ fn summary((times, outages): (Times, Vec<Outage>)) -> Summary {
             until_ms.map(second).unwrap_or_default()
         )
     };
-    let outages: Vec<_> = outages.iter().rev().map(words).collect();
+    let outages: Vec<_> = outages.iter().rev().map(describe).collect();
     (times.up_ms / 1_000, times.down_ms / 1_000, outages.join("; "))
 }
 

@@ -3,7 +3,7 @@
 use resources_core::contract::{AlertKind, HostName};
 use rusqlite::{Connection, OptionalExtension as _, named_params};
 
-use super::{AlertEntry, COLUMNS, LATEST_MS, entry, word};
+use super::{AlertEntry, COLUMNS, LATEST_MS, entry, to_text};
 
 /// The conditions that an alert must meet. The default matches every alert.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -58,7 +58,7 @@ pub fn read_cleared(connection: &Connection, page: &Page) -> rusqlite::Result<Ve
             named_params! {
                 ":host": filter.host.as_ref().map(HostName::as_str),
                 ":resource": filter.resource,
-                ":kind": word(filter.kind),
+                ":kind": to_text(filter.kind),
                 ":from_ms": filter.from_ms.unwrap_or(0),
                 ":to_ms": filter.to_ms.unwrap_or(LATEST_MS),
                 ":after_ms": after_ms,

@@ -7,7 +7,7 @@ use resources_model::zone::Zone;
 use resources_store::Json;
 use rusqlite::{Connection, OptionalExtension as _, Row, Transaction, params};
 
-use super::{LATEST_MS, of_word, word};
+use super::{LATEST_MS, from_text, to_text};
 use crate::alerts::{MAX_AHEAD_MS, REMEMBERED_MS};
 use crate::defaults::{MAINTENANCE_RETENTION_MS, MAX_PAST_MAINTENANCE};
 use crate::recorder::current_name;
@@ -54,7 +54,7 @@ pub fn maintenance(
     let mut rows = select.query([range.start.min(LATEST_MS), range.end.min(LATEST_MS)])?;
     let mut found = Vec::new();
     while let Some(row) = rows.next()? {
-        let host: HostName = of_word(row, 12)?;
+        let host: HostName = from_text(row, 12)?;
         if !is_host_wanted(host.as_str()) {
             continue;
         }
@@ -129,7 +129,7 @@ pub(super) fn write(transaction: &Transaction<'_>, new: &SilenceMessage) -> rusq
             message.id,
             message.host.as_str(),
             message.resource,
-            word(message.kind),
+            to_text(message.kind),
             message.from_ms,
             message.until_ms,
             message.by,
@@ -166,9 +166,9 @@ pub(super) fn delete_old(transaction: &Transaction<'_>, now_ms: u64) -> rusqlite
 pub(super) fn silence(row: &Row<'_>) -> rusqlite::Result<SilenceMessage> {
     let mut message = SilenceMessage::from(Silence {
         id: row.get(0)?,
-        host: of_word(row, 1)?,
+        host: from_text(row, 1)?,
         resource: row.get(2)?,
-        kind: of_word(row, 3)?,
+        kind: from_text(row, 3)?,
         from_ms: row.get(4)?,
         until_ms: row.get(5)?,
         by: row.get(6)?,

@@ -62,7 +62,7 @@ pub fn read_episodes(
                  AND ?3 = CASE kind WHEN 'flapping' THEN 'level' WHEN 'stopped' THEN 'silent' ELSE kind END
              ORDER BY end_ms DESC LIMIT ?5",
         )?
-        .query_map((entry.host.as_str(), &entry.resource, super::word(entry.kind.slot()), entry.since_ms, limit), |row| {
+        .query_map((entry.host.as_str(), &entry.resource, super::to_text(entry.kind.slot()), entry.since_ms, limit), |row| {
             let (id, from_ms, until_ms) = row.try_into()?;
             Ok(AlertEpisode { id, from_ms, until_ms })
         })?

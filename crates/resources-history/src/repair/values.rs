@@ -100,7 +100,7 @@ fn describe_block(connection: &Connection, (width_s, start_s, host, resource): B
     ) {
         (Some(partition), Some(series), Ok(start_s)) => {
             let (from, to) = (time(start_s), time(start_s + partition.tier().span_s()));
-            format!("lost the {} of {series} between {from} and {to}", partition.words())
+            format!("lost the {} of {series} between {from} and {to}", partition.describe())
         }
         _ => "lost values of an unknown host or metric".to_owned(),
     }

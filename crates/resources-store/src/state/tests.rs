@@ -55,8 +55,8 @@ fn a_damaged_state_begins_empty_in_memory_and_its_file_is_not_changed() {
         bytes[damaged].fill(0xa5);
         std::fs::write(&path, &bytes).unwrap();
         let mut state = open(&path);
-        let Some(Displaced::Damaged(words)) = state.displaced() else { panic!("{state:?}") };
-        assert!(words.contains(&format!("`resources repair {}`", path.display())), "{words}");
+        let Some(Displaced::Damaged(message)) = state.displaced() else { panic!("{state:?}") };
+        assert!(message.contains(&format!("`resources repair {}`", path.display())), "{message}");
         run(&mut state, "INSERT INTO queue VALUES (7, 1)");
         assert_eq!(numbers(state.connection(), "queue"), [7]);
         drop(state);
