@@ -139,7 +139,7 @@ impl Fleet {
             return self.apply(sample, body, time);
         };
         if !entry.latest().yields_to(analysis, time.received_ms) {
-            return Applied::OtherMachine;
+            return Applied::OtherHost;
         }
         entry.apply_newest(sample, body, time, revision);
         self.revision = revision;

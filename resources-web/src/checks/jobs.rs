@@ -48,16 +48,16 @@ impl ReportedJobs {
         let has_run_out = job.valid_until_ms().is_some_and(|end_ms| end_ms <= now_ms);
         let overdue =
             has_run_out.then_some("pings do not reach the observer; see the web server's log");
-        let no_news = self.closed.or(overdue).filter(|_| !job.is_paused);
+        let unknown_reason = self.closed.or(overdue).filter(|_| !job.is_paused);
         Check {
             name: [PREFIX, &job.name].concat().into(),
             display_name: Some(
                 job.display_name.as_ref().map_or(&*job.name, |it| it.as_str()).into(),
             ),
             group: job.group.as_ref().map(|group| group.as_str().into()),
-            verdict: if no_news.is_some() { Verdict::Unknown } else { job.verdict },
-            since_ms: no_news.is_none().then_some(job.since_ms),
-            cause: no_news.map(Into::into).or_else(|| job.cause.clone()),
+            verdict: if unknown_reason.is_some() { Verdict::Unknown } else { job.verdict },
+            since_ms: unknown_reason.is_none().then_some(job.since_ms),
+            cause: unknown_reason.map(Into::into).or_else(|| job.cause.clone()),
             in_maintenance: false,
             places_needed: None,
             places: Vec::new(),

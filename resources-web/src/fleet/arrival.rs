@@ -13,7 +13,7 @@ pub(crate) enum Applied {
     /// The fleet already has this analysis.
     Duplicate,
     /// Two hosts share the name, and the fleet shows the other one.
-    OtherMachine,
+    OtherHost,
     /// The host was removed after it took this sample.
     Removed,
     /// The host is new, and the fleet is full.

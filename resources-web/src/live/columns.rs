@@ -71,10 +71,14 @@ impl Columns {
     }
 }
 
-async fn send_changes(live: &Live, mut table: Table, page: &mpsc::Sender<Utf8Bytes>) -> Option<()> {
+async fn send_changes(
+    live: &Live,
+    mut table: Table,
+    dashboard: &mpsc::Sender<Utf8Bytes>,
+) -> Option<()> {
     let mut changes = live.end.subscribe();
     loop {
-        let permit = page.reserve().await.ok()?;
+        let permit = dashboard.reserve().await.ok()?;
         let turn = Turn::take(live).await;
         let message = table.update(live).await.map(|one| text(&ServerMessage::Metrics(one)));
         drop(turn);

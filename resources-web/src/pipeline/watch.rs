@@ -125,12 +125,12 @@ struct QueueObserver<'a> {
     bus: &'a Bus,
     inspector: Option<Inspector>,
     /// Whether the missing permission to inspect the queue has been logged.
-    is_refusal_logged: bool,
+    is_denial_logged: bool,
 }
 
 impl<'a> QueueObserver<'a> {
     const fn new(bus: &'a Bus) -> Self {
-        Self { bus, inspector: None, is_refusal_logged: false }
+        Self { bus, inspector: None, is_denial_logged: false }
     }
 
     async fn look(&mut self) -> MeasureQueue {
@@ -146,7 +146,7 @@ impl<'a> QueueObserver<'a> {
             Ok(Ok(Some(backlog))) => return MeasureQueue::Seen(backlog),
             Ok(Ok(None)) => return MeasureQueue::Missing,
             Ok(Err(InspectError::Refused(reason))) => {
-                if !std::mem::replace(&mut self.is_refusal_logged, true) {
+                if !std::mem::replace(&mut self.is_denial_logged, true) {
                     tracing::warn!(
                         reason,
                         "this broker user may not see the queue of measures, so the dashboard \

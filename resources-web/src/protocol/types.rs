@@ -152,7 +152,7 @@ fn files() -> BTreeMap<String, String> {
 }
 
 #[test]
-fn generated_types_of_the_page_are_current() {
+fn generated_types_of_the_dashboard_are_current() {
     let files = files().into_iter().map(|(name, text)| (name, format!("// {NOTICE}\n{text}")));
     keep_directory_current("static/src/lib/generated", &files.collect());
 }

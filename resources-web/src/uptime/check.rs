@@ -52,12 +52,12 @@ pub(super) fn cuts(mut spans: Vec<CheckSpan>) -> Vec<Cut> {
         let Some(cut) = of(Vote::CutOff) else { continue };
         match of(Vote::Down) {
             None => add(cut.from_ms..cut.last_ms, cut.first_ms, cut),
-            Some(answered) if answered.first_ms < cut.first_ms => {
+            Some(with_response) if with_response.first_ms < cut.first_ms => {
                 add(cut.first_ms..cut.last_ms, cut.first_ms, cut);
             }
-            Some(answered) => {
-                add(cut.from_ms..answered.first_ms, cut.first_ms, cut);
-                add(answered.last_ms..cut.last_ms, answered.last_ms, cut);
+            Some(with_response) => {
+                add(cut.from_ms..with_response.first_ms, cut.first_ms, cut);
+                add(with_response.last_ms..cut.last_ms, with_response.last_ms, cut);
             }
         }
     }

@@ -186,7 +186,7 @@ fn a_silence_holds_for_its_time_and_may_be_ended_early() {
 }
 
 #[test]
-fn pages_are_sent_the_silences_of_hosts_without_alerts() {
+fn dashboards_are_sent_the_silences_of_hosts_without_alerts() {
     let listed = |alerts: Alerts| {
         let hosts = alerts.silences.iter();
         hosts.map(|(host, silences)| format!("{host} {}", silences.len())).collect::<Vec<_>>()
@@ -266,7 +266,7 @@ fn a_clock_years_ahead_does_no_lasting_harm() {
 }
 
 #[test]
-fn pages_see_no_alert_before_the_whole_past_is_read() {
+fn dashboards_see_no_alert_before_the_whole_past_is_read() {
     let mut board = Board::default();
     board.restore(Restored::default(), 0);
     let over = raised("a", "web", 5);
@@ -440,7 +440,7 @@ proptest! {
     /// The board matches the model. So do a dashboard that received its updates, a dashboard that
     /// connects late, and a board that is restored from the written rows.
     #[test]
-    fn board_pages_and_database_agree_whatever_is_received(steps in steps()) {
+    fn board_dashboards_and_database_agree_whatever_is_received(steps in steps()) {
         let mut board = Board::default();
         let (mut early, mut number) = (View::default(), 0);
         let mut events = Vec::new();
@@ -506,7 +506,7 @@ fn silences_that_have_ended_are_evicted_for_new_ones() {
 }
 
 #[test]
-fn every_end_has_its_reason_for_pages_and_history() {
+fn every_end_has_its_reason_for_dashboards_and_history() {
     let mut board = Board::default();
     let observed = raised("00000000000000aa", "e", 5);
     for alert in ["a", "b", "c"].map(|name| raised(name, name, 5)).into_iter().chain([observed]) {
@@ -557,7 +557,7 @@ fn a_host_is_offline_while_it_has_an_alert_of_kind_silent_or_stopped() {
 }
 
 #[test]
-fn pages_get_the_paused_hosts_in_a_snapshot_and_when_they_change() {
+fn dashboards_get_the_paused_hosts_in_a_snapshot_and_when_they_change() {
     let (mut board, hosts) = (Board::default(), vec![HostName::new("web-1").unwrap()]);
     let report = |rule| {
         Event::Report(Report {

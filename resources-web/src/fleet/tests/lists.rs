@@ -50,7 +50,7 @@ impl Fleet {
 }
 
 #[test]
-fn no_list_is_no_news_and_an_item_that_a_whole_list_lacks_is_gone() {
+fn a_missing_list_changes_nothing_and_an_item_that_a_whole_list_lacks_is_gone() {
     let mut fleet = Fleet::new(9);
     fleet.receive_list(1_000, list("job", "a=ok b=failed"));
     fleet.receive_list(2_000, list("fan", "c=ok"));
@@ -113,7 +113,7 @@ fn the_items_of_an_offline_host_are_unknown_until_it_is_back() {
 }
 
 #[test]
-fn pages_are_told_of_states_and_not_of_values() {
+fn dashboards_are_told_of_states_and_not_of_values() {
     let mut fleet = Fleet::new(9);
     fleet.receive_list(1_000, list("job", "a=failed b=warning c=ok"));
     let counts = json!({"failed": 1, "warning": 1, "unknown": 0, "unknown_lists": 0});

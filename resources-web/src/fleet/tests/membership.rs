@@ -90,7 +90,7 @@ fn an_index_is_reused_after_browsers_were_sent_that_its_host_is_gone() {
 }
 
 #[test]
-fn points_are_those_of_the_host_that_the_page_knows_by_the_index() {
+fn points_are_those_of_the_host_that_the_dashboard_knows_by_the_index() {
     let mut fleet = Fleet::new(1);
     fleet.receive(analysis("a", 1, 1.0), 1);
     let series = |fleet: &Fleet, number| {

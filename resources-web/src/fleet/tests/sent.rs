@@ -205,7 +205,7 @@ fn an_update_of_a_host_takes_at_most_60_bytes() {
 }
 
 #[test]
-fn a_page_gets_an_analysis_that_has_no_percentage() {
+fn a_dashboard_gets_an_analysis_that_has_no_percentage() {
     let mut fleet = Fleet::new(1);
     let body = Bytes::from_static(br#"{"cpu_result":"HIGH"}"#);
     let (analysis, body) = Analysis::decode_received("a.analysis", &body, 5).unwrap();
@@ -217,7 +217,7 @@ fn a_page_gets_an_analysis_that_has_no_percentage() {
 }
 
 #[test]
-fn a_page_gets_no_null_for_a_field_that_does_not_apply() {
+fn a_dashboard_gets_no_null_for_a_field_that_does_not_apply() {
     let mut fleet = Fleet::new(1);
     let mut sent = json_of(analysis("a", 1_000, 2.0));
     let expected = sent.clone();

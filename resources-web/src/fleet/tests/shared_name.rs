@@ -9,7 +9,7 @@ fn receive(fleet: &mut Fleet, run: &str, level: Level, timestamp_ms: u64, at_ms:
 }
 
 #[test]
-fn the_machine_with_the_higher_level_is_shown_whatever_its_clock() {
+fn the_host_with_the_higher_level_is_shown_whatever_its_clock() {
     for ill_ms in [1_000, 5_000_000, 9_000_000] {
         let mut fleet = Fleet::new(1);
         assert_eq!(receive(&mut fleet, "well", Level::Low, 5_000_000, 0), "well");
@@ -21,7 +21,7 @@ fn the_machine_with_the_higher_level_is_shown_whatever_its_clock() {
 }
 
 #[test]
-fn machines_with_one_level_do_not_take_turns() {
+fn hosts_with_one_level_do_not_take_turns() {
     let mut fleet = Fleet::new(1);
     for at_ms in [0, 1_000, 2_000] {
         assert_eq!(receive(&mut fleet, "one", Level::Low, at_ms, at_ms), "one");
@@ -30,7 +30,7 @@ fn machines_with_one_level_do_not_take_turns() {
 }
 
 #[test]
-fn the_other_machine_is_shown_once_the_shown_one_is_late() {
+fn the_other_host_is_shown_once_the_shown_one_is_late() {
     let mut fleet = Fleet::new(1);
     receive(&mut fleet, "ill", Level::High, 0, 0);
     assert_eq!(receive(&mut fleet, "well", Level::Low, 5_000, 5_000), "ill");

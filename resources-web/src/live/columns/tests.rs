@@ -15,7 +15,7 @@ fn columns_of(live: &Arc<Live>, names: &[&str]) -> Columns {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_page_gets_all_values_and_then_those_that_change() {
+async fn a_dashboard_gets_all_values_and_then_those_that_change() {
     let live = Arc::new(live(Duration::ZERO));
     let lists = json!([containers(&[("db", "ok", 5), ("web", "ok", 9), ("a{", "ok", 1)])]);
     live.receive_now("a", 1, json!({"lists": lists, "uptime_seconds": 1}));
@@ -45,7 +45,7 @@ async fn values_in_another_unit_are_not_compared() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn the_task_ends_with_its_page() {
+async fn the_task_ends_with_its_dashboard() {
     let live = Arc::new(live(Duration::ZERO));
     let mut columns = columns_of(&live, &["cpu"]);
     next(&mut columns).await;
@@ -70,8 +70,8 @@ async fn a_rest_follows_a_turn_that_was_given_up() {
     live.state().fleet = crate::fleet::Fleet::new(100);
     (0..100).for_each(|host| live.receive_now(&format!("h{host}"), 1, json!({})));
     sleep(SEND_EVERY).await;
-    let (page, _messages) = mpsc::channel(1);
-    let mut task = Box::pin(send_changes(&live, Table::new(vec!["cpu".into()]), &page));
+    let (dashboard, _messages) = mpsc::channel(1);
+    let mut task = Box::pin(send_changes(&live, Table::new(vec!["cpu".into()]), &dashboard));
     assert!(futures_util::FutureExt::now_or_never(&mut task).is_none());
     sleep(MAX_REST).await;
     drop(task);

@@ -147,7 +147,7 @@ async fn a_heartbeat_is_sent_after_five_seconds_without_a_message() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_browser_that_answers_no_ping_is_disconnected() {
+async fn a_browser_that_responds_to_no_ping_is_disconnected() {
     let mut browser = connect();
     let started = Instant::now();
     let mut pings = 0;
@@ -164,7 +164,7 @@ async fn a_browser_that_answers_no_ping_is_disconnected() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_browser_that_answers_pings_stays_connected() {
+async fn a_browser_that_responds_to_pings_stays_connected() {
     let mut browser = connect();
     let started = Instant::now();
     while started.elapsed() < Duration::from_secs(300) {
@@ -200,7 +200,7 @@ async fn an_invalid_message_ends_the_connection_with_the_reason() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_stop_closes_the_connection_and_waits_for_the_answer() {
+async fn a_stop_closes_the_connection_and_waits_for_the_response() {
     let mut browser = connect();
     assert_eq!(browser.snapshot().await["type"], "snapshot");
     browser.stop.cancel();

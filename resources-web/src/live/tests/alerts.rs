@@ -26,12 +26,12 @@ fn alert(number: u64, state: AlertState) -> Event {
 }
 
 /// A dashboard that reads a snapshot, and then the journal.
-struct Page {
+struct Dashboard {
     view: View,
     cursor: u64,
 }
 
-impl Page {
+impl Dashboard {
     fn join(live: &Live) -> Self {
         // Drop the cached snapshot, which would have fewer alerts.
         live.state().snapshot = None;
@@ -71,9 +71,9 @@ fn steps() -> impl Strategy<Value = Vec<Step>> {
 proptest! {
     /// This holds whenever a dashboard connects, between any changes and messages.
     #[test]
-    fn every_page_ends_with_all_active_alerts(steps in steps()) {
+    fn every_dashboard_ends_with_all_active_alerts(steps in steps()) {
         let live = live(Duration::ZERO);
-        let mut pages = Vec::new();
+        let mut dashboards = Vec::new();
         for step in steps.into_iter().chain([Step::Join, Step::Push]) {
             match step {
                 Step::Raise(number) => {
@@ -83,13 +83,13 @@ proptest! {
                     live.change_alerts(|board| board.apply(alert(number, AlertState::Cleared), 1));
                 }
                 Step::Push => live.push_alerts(1),
-                Step::Join => pages.push(Page::join(&live)),
+                Step::Join => dashboards.push(Dashboard::join(&live)),
             }
         }
         let all = live.alerts(|board| board.snapshot(1));
-        for page in &mut pages {
-            page.read_on(&live);
-            let shown = page.view.alerts();
+        for dashboard in &mut dashboards {
+            dashboard.read_on(&live);
+            let shown = dashboard.view.alerts();
             prop_assert_eq!(&shown.active, &all.active);
             prop_assert_eq!((shown.count, shown.total), (all.count, all.total));
             prop_assert_eq!(&shown.hosts, &all.hosts);

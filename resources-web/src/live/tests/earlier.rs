@@ -48,7 +48,7 @@ fn every_sample_is_kept_and_browsers_get_one_row_without_the_earlier_bytes() {
 }
 
 #[test]
-fn only_a_page_that_shows_a_host_gets_the_values_between_its_details() {
+fn only_a_dashboard_that_shows_a_host_gets_the_values_between_its_details() {
     let live = live(Duration::ZERO);
     let loads = |known, now_ms| {
         let (revision, detail) = live.detail_on_screen("a", known, now_ms).unwrap();

@@ -69,7 +69,7 @@ fn a_change_of_reach_alone_counts_from_its_list() {
 }
 
 #[test]
-fn no_list_vouches_for_the_time_before_its_machine_started() {
+fn no_list_vouches_for_the_time_before_its_host_started() {
     let mut stored = Stored::new(100 * DAY_S);
     let mut body = listing("p", 100 * DAY_S, &[("shop", "ok", 0)]);
     body["uptime_seconds"] = 60.into();

@@ -74,7 +74,7 @@ async fn a_browser_that_never_catches_up_is_sent_its_details_once_a_second() {
     }
     browser.send_look(&[0], &["a"]).await;
     let looked_at = Instant::now();
-    let mut answers = Vec::new();
+    let mut responses = Vec::new();
     let mut timestamp_ms = 20;
     while looked_at.elapsed() < Duration::from_secs(10) {
         // The browser reads one message while two more are appended.
@@ -84,15 +84,15 @@ async fn a_browser_that_never_catches_up_is_sent_its_details_once_a_second() {
         sleep(Duration::from_millis(100)).await;
         let message = browser.next().await;
         if matches!(message["type"].as_str(), Some("points" | "detail")) {
-            answers.push((looked_at.elapsed(), message));
+            responses.push((looked_at.elapsed(), message));
         }
     }
     let first = |kind: &str| {
-        let (after, _) = answers.iter().find(|(_, answer)| answer["type"] == kind).unwrap();
+        let (after, _) = responses.iter().find(|(_, response)| response["type"] == kind).unwrap();
         after.as_millis()
     };
-    assert!(first("points") <= 1_500 && first("detail") <= 1_500, "{answers:?}");
-    let details = answers.iter().filter(|(_, answer)| answer["type"] == "detail").count();
+    assert!(first("points") <= 1_500 && first("detail") <= 1_500, "{responses:?}");
+    let details = responses.iter().filter(|(_, response)| response["type"] == "detail").count();
     assert!((8..=20).contains(&details), "{details} in ten seconds");
 }
 
@@ -112,8 +112,8 @@ async fn the_last_look_within_200_ms_counts() {
         browser.send_look(&[0], &[host]).await;
     }
     // As only the last look counts, the row never left the screen.
-    let answer = browser.next().await;
-    assert_eq!((&answer["type"], &answer["host"]), (&json!("detail"), &json!("e")));
+    let response = browser.next().await;
+    assert_eq!((&response["type"], &response["host"]), (&json!("detail"), &json!("e")));
     assert_eq!(sent_at.elapsed().as_millis() / 10, 20);
     assert_eq!(browser.next().await["type"], "heartbeat", "nothing else");
 }
