@@ -18,7 +18,7 @@ use futures_util::future::OptionFuture;
 use resources_core::bus::{Bus, CatchUp, Delivery, Source, Start};
 use resources_core::service::{Failure, now_ms, within};
 use resources_core::telemetry::metrics;
-use resources_history::alerts::Store;
+use resources_history::alerts::AlertStore;
 use resources_history::{History, OpenError, Reader};
 use tokio::time::{Instant, MissedTickBehavior, interval, sleep, sleep_until};
 use tokio_util::sync::CancellationToken;
@@ -56,7 +56,7 @@ const FLUSH_TIMEOUT: Duration = Duration::from_secs(2);
 /// and must show alerts also while they cannot be written.
 #[derive(Debug)]
 pub(crate) struct AlertsFeed {
-    store: Store,
+    store: AlertStore,
     reader: Reader,
     start: Start,
 }
@@ -68,7 +68,7 @@ impl AlertsFeed {
         board: &mut Board,
         now_ms: u64,
     ) -> Result<(Self, Reader), OpenError> {
-        let (store, reader) = Store::open(history)?;
+        let (store, reader) = AlertStore::open(history)?;
         let stored =
             store.restore(now_ms).map_err(|source| reader.database().read_error(source))?;
         let start = stored.position.map_or(Start::First, Start::After);

@@ -33,7 +33,7 @@ pub(crate) struct Places {
     pub(crate) quorums: Arc<Quorums>,
     pub(crate) jobs: ReportedJobs,
     /// Why no result can reach this server, if that is so.
-    pub(crate) closed: Option<&'static str>,
+    pub(crate) blocked_reason: Option<&'static str>,
     /// Since when this server has its link to the broker.
     pub(crate) linked_ms: u64,
     pub(crate) now_ms: u64,
@@ -41,10 +41,11 @@ pub(crate) struct Places {
 
 impl Places {
     /// Why `location` has no vote; `None` while it has one.
-    pub(crate) fn no_vote<'a>(&self, location: &'a LocationState) -> Option<&'a str> {
-        let is_late = location.heard.is_none_or(|heard| heard.late_ms <= self.now_ms);
+    pub(crate) fn no_vote_reason<'a>(&self, location: &'a LocationState) -> Option<&'a str> {
+        let is_late =
+            location.last_sample.is_none_or(|last_sample| last_sample.late_ms <= self.now_ms);
         match location.cached.unknown() {
-            _ if self.closed.is_some() => self.closed,
+            _ if self.blocked_reason.is_some() => self.blocked_reason,
             Some(UnknownReason::Silent) => Some("the location is offline"),
             _ if is_late => Some("the location's results are late"),
             Some(UnknownReason::Error) => location.cached.list.error.as_deref(),
@@ -56,7 +57,7 @@ impl Places {
     /// Until when a location is awaited. A location that is late but not offline may just be slower
     /// to return than the others.
     fn awaited_until_ms(&self, location: &LocationState) -> Option<u64> {
-        let late_ms = location.heard?.late_ms;
+        let late_ms = location.last_sample?.late_ms;
         let is_silent = location.cached.unknown() == Some(UnknownReason::Silent);
         let until_ms = late_ms.max(self.linked_ms).saturating_add(LOCATION_WAIT_MS);
         (!is_silent && (late_ms..until_ms).contains(&self.now_ms)).then_some(until_ms)
@@ -71,7 +72,7 @@ impl Places {
     /// The next time at which a verdict may change without a message: a location becomes late or is
     /// no longer awaited, or a job's verdict expires.
     pub(crate) fn next_late_ms(&self) -> Option<u64> {
-        let late_ms = self.all.iter().filter_map(|location| Some(location.heard?.late_ms));
+        let late_ms = self.all.iter().filter_map(|location| Some(location.last_sample?.late_ms));
         let awaited_ms = self.all.iter().filter_map(|location| self.awaited_until_ms(location));
         late_ms
             .chain(awaited_ms)
@@ -88,7 +89,7 @@ impl Places {
             && self.all.iter().zip(&other.all).all(|(one, two)| {
                 one.host == two.host
                     && Arc::ptr_eq(&one.cached.list, &two.cached.list)
-                    && self.no_vote(one) == other.no_vote(two)
+                    && self.no_vote_reason(one) == other.no_vote_reason(two)
                     && self.awaited_until_ms(one) == other.awaited_until_ms(two)
             })
     }
@@ -115,8 +116,8 @@ impl Places {
         let Some(check) = check.filter(|check| check.verdict == Verdict::Down) else {
             return false;
         };
-        let heard = self.all.iter().filter(|location| self.no_vote(location).is_none());
-        let counted = heard.filter_map(|location| {
+        let voting = self.all.iter().filter(|location| self.no_vote_reason(location).is_none());
+        let counted = voting.filter_map(|location| {
             let item = location.cached.list.items.iter().find(|item| &*item.name == name)?;
             let is_pending = item.facts.contains_key(FAILURES);
             Some(if is_pending {
@@ -135,19 +136,19 @@ impl Places {
     /// location lists the check.
     pub(crate) fn hold_ms(&self, name: &str) -> Option<u64> {
         let items = self.all.iter().flat_map(|location| &location.cached.list.items);
-        let own_ms = |item: &Item| item.facts.get(HOLD_MS).and_then(|ms| ms.parse().ok());
-        let own_ms = items.filter(|item| &*item.name == name).map(own_ms).max()?;
-        Some(self.quorums.hold_ms(name).max(own_ms.unwrap_or(0)))
+        let item_hold_ms = |item: &Item| item.facts.get(HOLD_MS).and_then(|ms| ms.parse().ok());
+        let item_hold_ms = items.filter(|item| &*item.name == name).map(item_hold_ms).max()?;
+        Some(self.quorums.hold_ms(name).max(item_hold_ms.unwrap_or(0)))
     }
 
     fn join(&self, is_wanted: impl Fn(&str) -> bool) -> Vec<Check> {
         let mut by_name: BTreeMap<&str, (Vec<CheckPlace>, Vec<&Item>)> = BTreeMap::new();
         for location in &self.all {
-            let (list, no_vote) = (&*location.cached.list, self.no_vote(location));
+            let (list, no_vote_reason) = (&*location.cached.list, self.no_vote_reason(location));
             let reach = Reach::of(list);
             for item in list.items.iter().filter(|item| is_wanted(&item.name)) {
                 let (locations, items) = by_name.entry(&item.name).or_default();
-                locations.push(result(location, item, reach, no_vote));
+                locations.push(result(location, item, reach, no_vote_reason));
                 items.push(item);
             }
         }
@@ -173,10 +174,10 @@ fn result(
     location: &LocationState,
     item: &Item,
     reach: Reach,
-    no_vote: Option<&str>,
+    no_vote_reason: Option<&str>,
 ) -> CheckPlace {
     let list: &List = &location.cached.list;
-    let known = no_vote.is_none().then_some(item);
+    let known = no_vote_reason.is_none().then_some(item);
     let number = |number: Number| number.of(list, known?);
     let text = match (&item.text, item.facts.get(FAILURES)) {
         (Some(text), Some(count)) => {
@@ -187,7 +188,7 @@ fn result(
     CheckPlace {
         host: location.host.clone(),
         vote: known.map_or(Vote::Unknown, |item| Vote::of(item, reach)),
-        text: no_vote.map(Into::into).or(text),
+        text: no_vote_reason.map(Into::into).or(text),
         target: item.facts.get(TARGET).cloned(),
         since_ms: known.and_then(|item| item.since_ms),
         // A script need not say when it read its result.

@@ -34,7 +34,7 @@ const BEGIN_AGO: Duration = Duration::from_secs(2);
 
 /// After a longer outage of the link, the live subscription restarts at the present. If it
 /// continued, the missed messages would delay the newest ones.
-const MAX_BREAK_MS: u64 = 2_000;
+const MAX_OUTAGE_MS: u64 = 2_000;
 
 /// For how long after connecting the analyses may come from a backlog.
 const CATCH_UP_MS: u64 = 10_000;
@@ -127,7 +127,7 @@ struct Feed {
     handover: Option<Arc<Handover>>,
     /// The stream offset of the first live analysis, at which the replay ends.
     first_offset: Option<u64>,
-    last: Option<Last>,
+    last: Option<LastMessage>,
     /// Until this time an analysis may be old: from before startup, or from an outage of the link.
     catches_up_until_ms: u64,
     /// The earliest time that the next replayed analysis without a timestamp may be given.
@@ -137,7 +137,7 @@ struct Feed {
 }
 
 /// The last message of the live subscription.
-struct Last {
+struct LastMessage {
     receipt: Receipt,
     offset: Option<u64>,
     /// The body is kept instead of its fingerprint, which is needed only after an outage of the
@@ -147,13 +147,13 @@ struct Last {
 }
 
 /// The result of applying a valid live message.
-struct Shown {
+struct Accepted {
     /// When its sender created it.
     timestamp_ms: u64,
     /// The decoded samples, unless the message is a removal or had missing fields filled in.
     decoded: Option<Box<AnalysisMessage>>,
     /// Why one of the message's earlier samples was skipped.
-    flaw: Option<Rejection>,
+    skipped_reason: Option<Rejection>,
 }
 
 impl Feed {
@@ -176,19 +176,19 @@ impl Feed {
     ///
     /// Our own clock shows that this host was suspended. The sender's timestamp shows it too, in
     /// case the host first read messages that arrived before it was suspended.
-    fn was_away(&self, delivery: &Delivery, now_ms: u64) -> bool {
+    fn follows_outage(&self, delivery: &Delivery, now_ms: u64) -> bool {
         self.last.as_ref().is_some_and(|last| {
             let sent_ms = delivery.timestamp_ms.unwrap_or(now_ms);
             let missed_ms = now_ms.abs_diff(last.read_ms).max(now_ms.saturating_sub(sent_ms));
-            !delivery.receipt.is_same_session(&last.receipt) && missed_ms > MAX_BREAK_MS
+            !delivery.receipt.is_same_session(&last.receipt) && missed_ms > MAX_OUTAGE_MS
         })
     }
 
     /// Restarts the live view at the present, and has `replay` read everything since the last live
     /// analysis.
     fn restart(&mut self, replay: &mut Replay) {
-        if let Some(Last { offset, body, read_ms, .. }) = self.last.take() {
-            replay.of_break(offset.map(|offset| Position::of(offset, &body)), read_ms);
+        if let Some(LastMessage { offset, body, read_ms, .. }) = self.last.take() {
+            replay.add_outage(offset.map(|offset| Position::of(offset, &body)), read_ms);
         }
         if let Some(handover) = &self.handover {
             handover.interrupt();
@@ -206,13 +206,13 @@ impl Feed {
     ) -> Option<Receipt> {
         for delivery in chunk {
             let read_ms = now_ms();
-            if self.was_away(&delivery, read_ms) {
+            if self.follows_outage(&delivery, read_ms) {
                 return None;
             }
             let (decoded, rejection) = match self.apply(&delivery, read_ms) {
-                Ok(Shown { timestamp_ms, decoded, flaw }) => {
+                Ok(Accepted { timestamp_ms, decoded, skipped_reason }) => {
                     replay.record_live_age(read_ms.saturating_sub(timestamp_ms));
-                    (decoded, flaw)
+                    (decoded, skipped_reason)
                 }
                 Err(rejection) => (None, Some(rejection)),
             };
@@ -220,7 +220,7 @@ impl Feed {
                 rejecter.reject(&delivery, rejection);
             }
             let Delivery { receipt, offset, .. } = delivery;
-            self.last = Some(Last { receipt, offset, body: delivery.body.clone(), read_ms });
+            self.last = Some(LastMessage { receipt, offset, body: delivery.body.clone(), read_ms });
             if let Some(handover) = &self.handover {
                 handover.push(Received { decoded, ..delivery.into() }, read_ms);
             }
@@ -230,7 +230,7 @@ impl Feed {
     }
 
     /// Applies a live message, with a trace span and a measurement of the time taken.
-    fn apply(&mut self, delivery: &Delivery, now_ms: u64) -> Result<Shown, Rejection> {
+    fn apply(&mut self, delivery: &Delivery, now_ms: u64) -> Result<Accepted, Rejection> {
         let (begun, span) = (Instant::now(), Span::after(delivery.trace));
         let shown = self.apply_live(delivery, now_ms);
         span.end_process(delivery, shown.as_ref().err().map(|rejection| rejection.kind().into()));
@@ -238,7 +238,7 @@ impl Feed {
         shown
     }
 
-    fn apply_live(&mut self, delivery: &Delivery, now_ms: u64) -> Result<Shown, Rejection> {
+    fn apply_live(&mut self, delivery: &Delivery, now_ms: u64) -> Result<Accepted, Rejection> {
         if self.first_offset.is_none() {
             self.first_offset = delivery.offset;
         }
@@ -247,7 +247,7 @@ impl Feed {
         }
         if is_removal(delivery) {
             let timestamp_ms = self.remove(delivery, now_ms)?;
-            return Ok(Shown { timestamp_ms, decoded: None, flaw: None });
+            return Ok(Accepted { timestamp_ms, decoded: None, skipped_reason: None });
         }
         let (message, body) =
             AnalysisMessage::decode_received(&delivery.topic, &delivery.body, now_ms)?;
@@ -263,11 +263,15 @@ impl Feed {
         let time = ReceiveTime { received_ms, read_ms: Some(now_ms) };
         let applied = self.live.apply(&message, &body, time);
         self.count_dropped(applied, delivery);
-        let flaw = message.skipped.as_ref().map(|skipped| skipped.reason.clone());
+        let skipped_reason = message.skipped.as_ref().map(|skipped| skipped.reason.clone());
         // If missing fields were filled in, history decodes the original body instead. It could not
         // fill them in the same way while it is behind.
         let is_as_sent = std::ptr::eq(body.as_ptr(), delivery.body.as_ptr());
-        Ok(Shown { timestamp_ms, decoded: is_as_sent.then(|| Box::new(message)), flaw })
+        Ok(Accepted {
+            timestamp_ms,
+            decoded: is_as_sent.then(|| Box::new(message)),
+            skipped_reason,
+        })
     }
 
     /// Applies a replayed message, which may already be known, and which was received at `since_ms`

@@ -7,13 +7,13 @@
 //! checks, and `current` is a copy of one host for readers outside the lock.
 
 mod arrival;
-mod between;
 mod cached_list;
 mod clock;
 mod current;
 mod entry;
 mod facts;
 mod host;
+mod intermediate;
 mod late;
 mod levels;
 mod lists;
@@ -35,7 +35,7 @@ pub(crate) use arrival::{Applied, ReceiveTime};
 pub(crate) use cached_list::Held;
 pub(crate) use current::{Current, Fields};
 use entry::Entry;
-pub(crate) use host::{Heard, Host, HostWithStatus, Hosts};
+pub(crate) use host::{Host, HostWithStatus, Hosts, LastSample};
 use lists::{Arrival, Lists};
 pub(crate) use recent::{RECENT_MS, RecentSamples, is_kept};
 use removed::Removed;
@@ -59,7 +59,7 @@ pub(crate) struct Fleet {
 pub(crate) struct LocationState {
     pub(crate) host: HostName,
     pub(crate) cached: Held,
-    pub(crate) heard: Option<Heard>,
+    pub(crate) last_sample: Option<LastSample>,
 }
 
 impl Fleet {
@@ -204,13 +204,13 @@ impl Fleet {
     /// Records that a dashboard shows `host` in detail.
     pub(crate) fn mark_shown(&mut self, host: &str, now_ms: u64) {
         if let Some((_, entry)) = self.table.find_mut(host) {
-            entry.between.mark_shown(now_ms);
+            entry.intermediate.mark_shown(now_ms);
         }
     }
 
     /// The samples of a shown host between the revision `known` and its latest one.
     pub(crate) fn samples_after(&self, host: &str, known: u64) -> Vec<Arc<Analysis>> {
-        self.table.get(host).map(|entry| entry.between.after(known)).unwrap_or_default()
+        self.table.get(host).map(|entry| entry.intermediate.after(known)).unwrap_or_default()
     }
 
     /// A number that changes whenever anything about `host` does.
@@ -474,8 +474,8 @@ impl Fleet {
 
     /// The last sample of the host's tracker; `None` for an unknown host, and for one that only
     /// scripts report.
-    pub(crate) fn heard(&self, host: &str) -> Option<Heard> {
-        Some(self.table.get(host).filter(|entry| !entry.has_only_figures())?.latest().heard())
+    pub(crate) fn last_sample(&self, host: &str) -> Option<LastSample> {
+        Some(self.table.get(host).filter(|entry| !entry.has_only_figures())?.latest().last_sample())
     }
 
     /// The hosts that run checks, sorted by name. This does not visit other hosts.
@@ -483,7 +483,7 @@ impl Fleet {
         let location = |(host, cached): (&HostName, &Held)| LocationState {
             host: host.clone(),
             cached: cached.clone(),
-            heard: self.heard(host.as_str()),
+            last_sample: self.last_sample(host.as_str()),
         };
         self.lists.of_checks().map(location).collect()
     }

@@ -323,16 +323,23 @@ impl Live {
     /// A snapshot of all locations at `now_ms`, from which verdicts are computed without the lock.
     pub(crate) fn places(&self, now_ms: u64) -> Places {
         let linked_ms = self.states.link.borrow().up_since_ms();
-        let (closed, state) = (self.closed_way(), self.state());
+        let (blocked_reason, state) = (self.blocked_reason(), self.state());
         let (all, quorums) = (state.fleet.locations(), state.alerts.quorums());
         let is_off = state.alerts.alerting().state == AlertingState::Off;
         let jobs = ReportedJobs {
             all: state.alerts.jobs(),
-            closed: closed
+            blocked_reason: blocked_reason
                 .filter(|_| linked_ms.is_none())
                 .or(is_off.then_some("the observer is down")),
         };
-        Places { all, quorums, jobs, closed, linked_ms: linked_ms.unwrap_or_default(), now_ms }
+        Places {
+            all,
+            quorums,
+            jobs,
+            blocked_reason,
+            linked_ms: linked_ms.unwrap_or_default(),
+            now_ms,
+        }
     }
 
     pub(crate) fn results(&self) -> MutexGuard<'_, LatestResults> {
@@ -340,7 +347,7 @@ impl Live {
     }
 
     /// Why no sample can reach this server, if a reason is known.
-    pub(crate) fn closed_way(&self) -> Option<&'static str> {
+    pub(crate) fn blocked_reason(&self) -> Option<&'static str> {
         if self.states.link.borrow().state != LinkState::Up {
             return Some("the hub has no connection to its broker");
         }

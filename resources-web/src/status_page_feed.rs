@@ -37,7 +37,7 @@ const HOST_HOLD_MS: u64 = 5 * 60_000;
 
 /// The part of the status page's content that does not come from history.
 #[derive(Debug, Clone, PartialEq)]
-struct Present {
+struct CurrentStates {
     file: Arc<StatusFile>,
     news: News,
     /// One for each entry, without uptime and outages.
@@ -82,7 +82,7 @@ impl Feed {
         let mut events = self.state.live.changes();
         let started = Instant::now();
         let mut is_reloaded = false;
-        let mut shown: Option<Present> = None;
+        let mut shown: Option<CurrentStates> = None;
         let mut due = started;
         // History is written a moment after an event. So each event is followed by a second
         // comparison, and each change by a second rendering.
@@ -100,15 +100,15 @@ impl Feed {
             };
             events.mark_unchanged();
             let began = Instant::now();
-            let present = self.present(file).await;
+            let current = self.current_states(file).await;
             // After startup, locations and hosts need a moment to report.
-            if present.news != News::Away && (is_reloaded || began >= started + MAX_RENDER_INTERVAL)
+            if current.news != News::Away && (is_reloaded || began >= started + MAX_RENDER_INTERVAL)
             {
-                self.log_missing(&present.file);
+                self.log_missing(&current.file);
             }
-            let has_changed = shown.as_ref() != Some(&present);
+            let has_changed = shown.as_ref() != Some(&current);
             if has_changed || began >= due {
-                let rendered = self.render(present.file).await;
+                let rendered = self.render(current.file).await;
                 let is_settled = !has_changed && shown.as_ref() == Some(&rendered);
                 due = if is_settled { began + MAX_RENDER_INTERVAL } else { began };
                 shown = Some(rendered);
@@ -118,7 +118,7 @@ impl Feed {
                     .clamp(MIN_RENDER_INTERVAL, MAX_RENDER_INTERVAL / 2),
             )
             .await;
-            let next_look = if had_event { began } else { due };
+            let next_check = if had_event { began } else { due };
             had_event = tokio::select! {
                 biased;
                 Ok(()) = files.changed() => {
@@ -126,12 +126,12 @@ impl Feed {
                     true
                 }
                 Ok(()) = events.changed() => true,
-                () = sleep_until(next_look) => false,
+                () = sleep_until(next_check) => false,
             };
         }
     }
 
-    async fn present(&mut self, file: Arc<StatusFile>) -> Present {
+    async fn current_states(&mut self, file: Arc<StatusFile>) -> CurrentStates {
         let now_ms = now_ms();
         let coming = now_ms..now_ms + STATUS_PLANNED_MS;
         let subjects: Vec<Subject> = file.shown().map(subject).collect();
@@ -153,13 +153,14 @@ impl Feed {
                 ..Observed::UNKNOWN
             }
         };
-        let news = if self.state.live.closed_way().is_some() { News::Away } else { News::Arriving };
-        Present { news, observed: file.shown().map(observe).collect(), file }
+        let news =
+            if self.state.live.blocked_reason().is_some() { News::Away } else { News::Arriving };
+        CurrentStates { news, observed: file.shown().map(observe).collect(), file }
     }
 
     /// Renders the page, and returns the states that it shows. They are read after history, which
     /// can take seconds, because older states would contradict the incidents.
-    async fn render(&mut self, file: Arc<StatusFile>) -> Present {
+    async fn render(&mut self, file: Arc<StatusFile>) -> CurrentStates {
         let mut uptime = BTreeMap::new();
         if self.state.history.reader().is_some() {
             let read = timeout(READ_TIMEOUT, self.read_uptime(&file)).await;
@@ -170,8 +171,8 @@ impl Feed {
                     .warn("the status page lacks uptime and new incidents", error.sentence()),
             }
         }
-        let present = self.present(file).await;
-        let Present { file, news, mut observed } = present.clone();
+        let current = self.current_states(file).await;
+        let CurrentStates { file, news, mut observed } = current.clone();
         for (subject, observed) in file.shown().map(subject).zip(&mut observed) {
             (observed.periods, observed.since_first) =
                 uptime.get(&subject).cloned().unwrap_or_default();
@@ -188,7 +189,7 @@ impl Feed {
             }
             Err(error) => self.failures.warn("cannot render the status page", &error.to_string()),
         }
-        present
+        current
     }
 
     /// Stores `published` if it has changed. A failure is retried with the next rendering.

@@ -22,11 +22,11 @@ use resources_model::jobs::PREFIX;
 
 use crate::defaults::MAX_REPORTED_OUTAGES;
 use crate::error::{ApiError, reader};
-use crate::fleet::Heard;
+use crate::fleet::LastSample;
 use crate::live::Live;
 use crate::protocol::{Period, Uptime};
 use crate::state::AppState;
-use sources::{Asked, Sources};
+use sources::{Sources, SubjectInput};
 pub(crate) use subject::{Planned, Subject};
 pub(crate) use timeline::Timeline;
 
@@ -41,16 +41,17 @@ pub(crate) fn current(state: &AppState, subject: &Subject, now_ms: u64) -> Verdi
         Subject::Check(name) => {
             live.places(now_ms).check(name).map_or(Verdict::Unknown, |check| check.verdict)
         }
-        Subject::Host(host) if heard(live, host, now_ms).is_some() => Verdict::Up,
+        Subject::Host(host) if last_sample(live, host, now_ms).is_some() => Verdict::Up,
         Subject::Host(host) if live.alerts(|board| board.is_silent(host)) => Verdict::Down,
         Subject::Host(_) => Verdict::Unknown,
     }
 }
 
 /// The newest sample of `host`, unless the host is late or no sample can reach this server.
-fn heard(live: &Live, host: &HostName, now_ms: u64) -> Option<Heard> {
-    let heard = live.fleet(|fleet| fleet.heard(host.as_str()));
-    heard.filter(|heard| now_ms < heard.late_ms && live.closed_way().is_none())
+fn last_sample(live: &Live, host: &HostName, now_ms: u64) -> Option<LastSample> {
+    let last_sample = live.fleet(|fleet| fleet.last_sample(host.as_str()));
+    last_sample
+        .filter(|last_sample| now_ms < last_sample.late_ms && live.blocked_reason().is_none())
 }
 
 /// The uptime of `subject` in every period, and its outages.
@@ -150,34 +151,34 @@ impl<'a> Pages<'a> {
                 Subject::Check(_) => (false, None),
                 Subject::Host(host) => (
                     state.live.fleet(|fleet| fleet.has(host.as_str())),
-                    heard(&state.live, host, now_ms),
+                    last_sample(&state.live, host, now_ms),
                 ),
             };
-            Asked { subject, is_shown, live, absences: Vec::new(), job: Vec::new() }
+            SubjectInput { subject, is_shown, live, absences: Vec::new(), job: Vec::new() }
         };
-        let mut asked: Vec<Asked> = self.subjects.by_ref().take(PAGE).map(ask).collect();
-        if asked.is_empty() {
+        let mut input: Vec<SubjectInput> = self.subjects.by_ref().take(PAGE).map(ask).collect();
+        if input.is_empty() {
             return Ok(None);
         }
         // This is a separate read, as alerts have their own database while history is in memory.
-        let asked = state.alerts.read(move |connection| {
-            for one in &mut asked {
+        let input = state.alerts.read(move |connection| {
+            for one in &mut input {
                 if let Subject::Host(host) = &one.subject {
                     one.absences = absences(connection, host.as_str(), from_ms)?;
                 } else if let Some(job) = one.subject.name().strip_prefix(PREFIX) {
                     one.job = job_spans(connection, job)?;
                 }
             }
-            Ok(asked)
+            Ok(input)
         });
-        let (asked, sources) = (asked.await?, Arc::clone(&self.sources));
+        let (input, sources) = (input.await?, Arc::clone(&self.sources));
         let page = self.reader.read(move |connection| {
-            let mut page = Vec::with_capacity(asked.len());
+            let mut page = Vec::with_capacity(input.len());
             let add = |subject, timeline: &Timeline| {
                 let made = make(&subject, timeline);
                 page.push((subject, made));
             };
-            sources.each_timeline(connection, asked, add)?;
+            sources.each_timeline(connection, input, add)?;
             Ok(page)
         });
         Ok(Some(page.await?))

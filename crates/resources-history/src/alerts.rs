@@ -22,7 +22,7 @@ use rusqlite::{Connection, Row, Transaction, named_params, params};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-pub use self::batch::{PendingWrites, Restored};
+pub use self::batch::{PendingWrites, RestoredAlerts};
 pub use self::entry::{Acknowledged, AlertEntry, AlertEpisode};
 pub use self::jobs::{JobSpan, job_runs, job_spans};
 pub use self::query::{Filter, Page, read_cleared, read_entry};
@@ -55,13 +55,13 @@ const COLUMNS: &str = "id, host, resource, kind, level, percentage, since_ms, ti
 
 /// The connection that writes alerts.
 #[derive(Debug)]
-pub struct Store {
+pub struct AlertStore {
     connection: Connection,
     max_cleared: u32,
     clock: SteadyClock,
 }
 
-impl Store {
+impl AlertStore {
     /// Opens the file of `history`, or an in-memory database when history has no file.
     pub fn open(history: &History) -> Result<(Self, Reader), OpenError> {
         let shared = history.reader().filter(|reader| !reader.database().is_in_memory());
@@ -79,7 +79,7 @@ impl Store {
     }
 
     /// Reads the stored alerts.
-    pub fn restore(&self, now_ms: u64) -> rusqlite::Result<Restored> {
+    pub fn restore(&self, now_ms: u64) -> rusqlite::Result<RestoredAlerts> {
         restore(&self.connection, now_ms)
     }
 
@@ -159,7 +159,7 @@ impl Store {
     }
 }
 
-fn restore(connection: &Connection, now_ms: u64) -> rusqlite::Result<Restored> {
+fn restore(connection: &Connection, now_ms: u64) -> rusqlite::Result<RestoredAlerts> {
     let active = connection
         .prepare(&format!("SELECT {COLUMNS} FROM alert WHERE cleared_ms IS NULL"))?
         .query_map([], entry)?
@@ -172,7 +172,7 @@ fn restore(connection: &Connection, now_ms: u64) -> rusqlite::Result<Restored> {
         .query_map([RESTORED_CLEARED], |row| row.get(0))?
         .collect::<Result<_, _>>()?;
     ended.reverse();
-    Ok(Restored {
+    Ok(RestoredAlerts {
         active,
         ended,
         silences: silences::read_recent(connection, now_ms)?,

@@ -94,7 +94,7 @@ impl Block {
     /// The buckets that start in the range of `steps`, oldest first. The buckets of one step are
     /// merged into one, which has the time of the first.
     pub(super) fn merged(&self, steps: &Steps) -> impl Iterator<Item = Bucket> {
-        let index = |of_ms: u64| self.times_ms.partition_point(|time_ms| *time_ms < of_ms);
+        let index = |at_ms: u64| self.times_ms.partition_point(|time_ms| *time_ms < at_ms);
         let mut rest = index(steps.range_ms.start)..index(steps.range_ms.end);
         std::iter::from_fn(move || {
             let times_ms = self.times_ms.get(rest.clone())?;

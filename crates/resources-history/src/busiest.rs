@@ -25,9 +25,9 @@ pub(super) struct BusySample {
 
 /// The busiest sample of each bucket in the open batch, by the start of the bucket.
 #[derive(Debug, Default)]
-pub(super) struct BusiestOfBatch(BTreeMap<u64, BusySample>);
+pub(super) struct PendingProcesses(BTreeMap<u64, BusySample>);
 
-impl BusiestOfBatch {
+impl PendingProcesses {
     /// Keeps the processes of a sample if it is the busiest of its bucket. Returns by how many
     /// bytes the lists grew.
     pub(super) fn add(&mut self, analysis: &Analysis) -> usize {

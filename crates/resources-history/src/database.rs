@@ -38,7 +38,7 @@ pub(crate) const FORMAT: &Format = &Format {
 };
 
 /// The tables whose rows are deleted with their host, apart from blocks and runs.
-pub(super) const TABLES_OF_HOST: [&str; 11] = [
+pub(super) const HOST_TABLES: [&str; 11] = [
     "latest",
     "facts",
     "processes",

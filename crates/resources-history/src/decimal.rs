@@ -83,7 +83,7 @@ impl Decimal {
         {
             return Self { digits, ..self };
         }
-        let (one, other, mut exponent) = self.beside(other);
+        let (one, other, mut exponent) = self.aligned_with(other);
         let mut sum = one + other;
         loop {
             match i64::try_from(sum) {
@@ -112,9 +112,9 @@ impl Decimal {
 
     /// The digits of both numbers at a common exponent, and that exponent. If one number is far
     /// smaller, it loses its last digits.
-    fn beside(self, other: Self) -> (i128, i128, i16) {
+    fn aligned_with(self, other: Self) -> (i128, i128, i16) {
         if self.exponent < other.exponent {
-            let (other, one, exponent) = other.beside(self);
+            let (other, one, exponent) = other.aligned_with(self);
             return (one, other, exponent);
         }
         if self.digits == 0 {
@@ -137,7 +137,7 @@ impl Ord for Decimal {
         if self.exponent == other.exponent {
             return self.digits.cmp(&other.digits);
         }
-        let (one, other, _) = self.beside(*other);
+        let (one, other, _) = self.aligned_with(*other);
         one.cmp(&other)
     }
 }

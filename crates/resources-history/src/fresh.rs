@@ -28,7 +28,7 @@ const HOUR_MS: u64 = HOUR_S * 1_000;
 
 /// One value of a sample.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) struct Value {
+pub(super) struct FreshValue {
     pub(super) time_ms: u64,
     pub(super) resource_id: i64,
     pub(super) value: Decimal,
@@ -50,7 +50,7 @@ pub(super) fn append(samples: &mut Vec<u8>, time_ms: u64, values: &[(i64, Decima
 pub(super) fn decode(
     hour_s: u64,
     samples: &[u8],
-    mut each: impl FnMut(Value),
+    mut each: impl FnMut(FreshValue),
 ) -> Result<(), Damaged> {
     let mut input = Input(samples);
     while !input.0.is_empty() {
@@ -58,14 +58,14 @@ pub(super) fn decode(
         while let resource_id @ 1.. = input.number()? {
             let exponent = input.signed()?.try_into().map_err(|_| Damaged)?;
             let value = Decimal { exponent, digits: input.signed()? };
-            each(Value { time_ms, resource_id: resource_id.cast_signed(), value });
+            each(FreshValue { time_ms, resource_id: resource_id.cast_signed(), value });
         }
     }
     Ok(())
 }
 
 /// Calls `each` with every value of a row that begins with the columns `hour_s` and `data`.
-pub(super) fn decode_row(row: &Row<'_>, each: impl FnMut(Value)) -> rusqlite::Result<()> {
+pub(super) fn decode_row(row: &Row<'_>, each: impl FnMut(FreshValue)) -> rusqlite::Result<()> {
     let samples = unsealed(row.get_ref(1)?.as_blob().unwrap_or_default())?;
     Ok(decode(row.get(0)?, samples, each)?)
 }
@@ -86,7 +86,7 @@ pub(super) fn read(
     host_id: i64,
     hours_s: &RangeInclusive<u64>,
     on_damage: OnDamage<'_>,
-    mut each: impl FnMut(Value),
+    mut each: impl FnMut(FreshValue),
 ) -> rusqlite::Result<()> {
     let mut statement = connection.prepare_cached(ROWS)?;
     let mut rows = statement.query((host_id, hours_s.start(), hours_s.end()))?;
@@ -118,7 +118,7 @@ mod tests {
                 let value = |(id, digits, exponent)| (id, Decimal { digits, exponent });
                 let values: Vec<_> = values.into_iter().map(value).collect();
                 append(&mut bytes, time_ms, &values);
-                expected.extend(values.into_iter().map(|(resource_id, value)| Value { time_ms, resource_id, value }));
+                expected.extend(values.into_iter().map(|(resource_id, value)| FreshValue { time_ms, resource_id, value }));
             }
             prop_assert_eq!(decode(HOUR_S, &bytes, |value| read.push(value)), Ok(()));
             prop_assert_eq!(read, expected);

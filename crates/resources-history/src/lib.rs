@@ -26,7 +26,6 @@ pub mod alerts;
 mod block;
 mod busiest;
 mod catalog;
-mod counted;
 mod custom_metrics;
 mod database;
 mod decimal;
@@ -38,6 +37,7 @@ mod fresh;
 pub mod handover;
 mod intake;
 pub mod lateness;
+mod legacy;
 mod packer;
 mod partition;
 mod pending;
@@ -48,7 +48,7 @@ mod repair;
 mod reserve;
 mod retention;
 mod rollup;
-mod rows;
+mod sequences;
 mod series;
 mod service_metrics;
 mod size;
@@ -270,7 +270,7 @@ impl Recording {
         };
         let (progress, watched_progress) = watch::channel(progress);
         let (reader, waiting_readers) =
-            Reader::beside(Arc::clone(recorder.database()), Arc::clone(recorder.pending()));
+            Reader::with_recorder(Arc::clone(recorder.database()), Arc::clone(recorder.pending()));
         let stored = Stored {
             reader: reader.clone(),
             progress: watched_progress,

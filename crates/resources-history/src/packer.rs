@@ -37,7 +37,7 @@ pub(super) struct Packer {
     waiting: BTreeMap<(u64, i64), Waiting>,
     /// Whether `waiting` includes the rows that this packer was not told about, such as those of an
     /// earlier process.
-    has_looked: bool,
+    has_scanned: bool,
 }
 
 #[derive(Debug, Default)]
@@ -55,8 +55,8 @@ impl Packer {
     }
 
     /// Makes the next step scan the table again, because rows have moved to another host.
-    pub(super) const fn look_again(&mut self) {
-        self.has_looked = false;
+    pub(super) const fn rescan(&mut self) {
+        self.has_scanned = false;
     }
 
     /// Packs one hour of one host, if the hour is over at `now_ms` and has waited for `collect_ms`.
@@ -67,9 +67,9 @@ impl Packer {
         (now_ms, collect_ms): (u64, u64),
         on_damage: OnDamage<'_>,
     ) -> rusqlite::Result<bool> {
-        if !self.has_looked {
-            unless_damaged(self.look(connection), on_damage)?;
-            self.has_looked = true;
+        if !self.has_scanned {
+            unless_damaged(self.scan(connection), on_damage)?;
+            self.has_scanned = true;
         }
         let due = self.waiting.iter_mut().find(|((hour_s, _), waiting)| {
             let is_over = hour_s + HOUR_S + GRACE_S <= now_ms / 1_000;
@@ -85,7 +85,7 @@ impl Packer {
         Ok(true)
     }
 
-    fn look(&mut self, connection: &Connection) -> rusqlite::Result<()> {
+    fn scan(&mut self, connection: &Connection) -> rusqlite::Result<()> {
         let mut next = connection.prepare(
             "SELECT host_id, hour_s FROM fresh WHERE (host_id, hour_s) >= (?1, ?2)
              ORDER BY host_id, hour_s LIMIT 1",

@@ -14,10 +14,10 @@ use super::tier::hour_s;
 pub(super) type Hours = BTreeMap<u64, Vec<u8>>;
 
 #[derive(Debug, Default)]
-pub(super) struct PendingSamples(RwLock<Batch>);
+pub(super) struct PendingSamples(RwLock<SampleBatch>);
 
 #[derive(Debug, Default)]
-pub(super) struct Batch {
+pub(super) struct SampleBatch {
     /// The batch's number, which is stored with it. It tells a reader whether the batch was
     /// committed after the reader copied it.
     pub(super) number: u64,
@@ -28,7 +28,7 @@ impl PendingSamples {
     /// The batch that follows the last one in the database.
     pub(super) fn after(connection: &Connection) -> rusqlite::Result<Self> {
         let number = last_written(connection)? + 1;
-        Ok(Self(RwLock::new(Batch { number, hosts: HashMap::new() })))
+        Ok(Self(RwLock::new(SampleBatch { number, hosts: HashMap::new() })))
     }
 
     /// Adds a sample. Returns by how many bytes the batch grew.
@@ -51,11 +51,11 @@ impl PendingSamples {
         batch.hosts.clear();
     }
 
-    pub(super) fn read(&self) -> RwLockReadGuard<'_, Batch> {
+    pub(super) fn read(&self) -> RwLockReadGuard<'_, SampleBatch> {
         self.0.read().unwrap_or_else(PoisonError::into_inner)
     }
 
-    fn write(&self) -> RwLockWriteGuard<'_, Batch> {
+    fn write(&self) -> RwLockWriteGuard<'_, SampleBatch> {
         self.0.write().unwrap_or_else(PoisonError::into_inner)
     }
 }

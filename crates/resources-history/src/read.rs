@@ -14,7 +14,7 @@ mod processes;
 mod runs;
 mod series;
 mod stack;
-mod tables;
+mod statements;
 mod usual;
 
 pub use super::alert_minutes::are_kept as is_kept_for_alert;

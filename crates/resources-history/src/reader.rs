@@ -60,12 +60,12 @@ pub enum ReadError {
 impl Reader {
     /// Reads a database without a recorder.
     pub fn new(database: Arc<Database>) -> Self {
-        Self::beside(database, Arc::default()).0
+        Self::with_recorder(database, Arc::default()).0
     }
 
     /// Reads a database together with the open batch of its recorder. The returned receiver is for
     /// the writer.
-    pub(super) fn beside(
+    pub(super) fn with_recorder(
         database: Arc<Database>,
         pending: Arc<PendingSamples>,
     ) -> (Self, mpsc::Receiver<WaitingReader>) {

@@ -22,10 +22,10 @@ use rusqlite::Connection;
 
 use super::database::{FORMAT, read_clock, read_position, write_clock, write_position};
 use super::eviction::{Cutoffs, EvictionReason, Evictor};
+use super::legacy::Migration;
 use super::packer::{COLLECT_MS, Packer};
 use super::pending::PendingSamples;
 use super::retention::{Sweep, delete_old_values};
-use super::rows::Migration;
 use super::size::{Growth, return_pages, used_bytes};
 use super::tier::Retention;
 use crate::LeftOutReason;
@@ -288,7 +288,7 @@ impl Recorder {
 
     /// Whether a sample's time is plausible: not far in the future, and within the retention of
     /// some tier.
-    fn is_possible(&mut self, timestamp_ms: u64, now_ms: u64) -> bool {
+    fn is_plausible(&mut self, timestamp_ms: u64, now_ms: u64) -> bool {
         if timestamp_ms > now_ms + MAX_AHEAD_MS {
             return false;
         }
@@ -299,7 +299,7 @@ impl Recorder {
 
     /// The current name of the host that was called `host` at `sampled_ms`; `None` if it has been
     /// removed since.
-    fn name_now<'a>(
+    fn current_name_of<'a>(
         &self,
         host: &'a str,
         sampled_ms: u64,
@@ -325,12 +325,12 @@ impl Recorder {
         let (sent_as, timestamp_ms) = (analysis.host.as_str(), analysis.timestamp_ms);
         // Check this before the sequence number is counted, as the sample may arrive again once the
         // clocks are right.
-        if !self.is_possible(timestamp_ms, now_ms) {
+        if !self.is_plausible(timestamp_ms, now_ms) {
             self.counts.impossible_times += 1;
             self.left_out.record(sent_as, LeftOutReason::ImpossibleTime, now_ms);
             return Ok(());
         }
-        let Some(name) = self.name_now(sent_as, timestamp_ms)? else { return Ok(()) };
+        let Some(name) = self.current_name_of(sent_as, timestamp_ms)? else { return Ok(()) };
         let (name, connection) = (&*name, &self.connection);
         // Measure time by the samples: a backlog replays days of hosts coming and going within
         // minutes.
@@ -399,13 +399,13 @@ impl Recorder {
         self.position = removal.position.or(self.position);
         let both = [Some(&removal.host), removal.successor.as_ref()];
         self.hosts.retain(|name, _| !both.iter().flatten().any(|host| host.as_str() == name));
-        self.packer.look_again();
+        self.packer.rescan();
         self.removal = None;
         Ok(())
     }
 
     fn commit_batch(&mut self, now_ms: u64) -> rusqlite::Result<()> {
-        write::give_ids(&self.connection, &mut self.hosts, now_ms)?;
+        write::assign_ids(&self.connection, &mut self.hosts, now_ms)?;
         let last = self.batch.last.as_ref();
         let position = last.map(|(offset, body)| Position::of(*offset, body));
         let by_ms = self.retention_now_ms(now_ms).unwrap_or(now_ms);

@@ -10,7 +10,7 @@ use super::alerts::{delete_unreadable, read_stored};
 use super::database::{FORMAT, read_clock, read_position};
 use super::encoding::Damaged;
 use super::tier::Tier;
-use super::{catalog, rows};
+use super::{catalog, legacy};
 use values::{delete_damaged, missing_blocks, read_values, series_name, time};
 
 /// The maximum number of gaps of one tier that the report lists.
@@ -58,7 +58,7 @@ fn finish(new: &Connection, old: &Connection, saved: &[Saved]) -> rusqlite::Resu
     let count =
         |table| saved.iter().filter(|one| one.table == table).map(|one| one.rows).sum::<u64>();
     let hosts: u64 = new.query_row("SELECT count(*) FROM host", [], |row| row.get(0))?;
-    let values = read.count + rows::TABLES.map(|(_, table)| count(table)).iter().sum::<u64>();
+    let values = read.count + legacy::TABLES.map(|(_, table)| count(table)).iter().sum::<u64>();
     let mut report =
         vec![format!("saved {values} values of {hosts} hosts, and {} alerts", count("alert"))];
     report.extend(lost.iter().take(MAX_LISTED).cloned());
@@ -87,7 +87,7 @@ fn finish(new: &Connection, old: &Connection, saved: &[Saved]) -> rusqlite::Resu
 
 /// The lines of the report about the gaps in one table.
 fn describe_losses(connection: &Connection, Saved { table, gaps, rows }: &Saved) -> Vec<String> {
-    let Some((tier, _)) = rows::TABLES.into_iter().find(|(_, name)| name == table) else {
+    let Some((tier, _)) = legacy::TABLES.into_iter().find(|(_, name)| name == table) else {
         let amount = if *rows == 0 { "all" } else { "some" };
         return Vec::from_iter(content(table).map(|content| format!("lost {amount} {content}")));
     };

@@ -8,23 +8,23 @@ use std::time::Duration;
 use resources_store::{begin_write, is_damage};
 use rusqlite::{Connection, OptionalExtension as _, Transaction};
 
-use super::database::TABLES_OF_HOST;
+use super::database::HOST_TABLES;
 use super::encoding::OnDamage;
 use super::partition::{Partition, SeriesId};
 use super::size::return_spare_pages;
 use super::tier::{Retention, Tier};
-use super::{alert_minutes, rows, spans};
+use super::{alert_minutes, legacy, spans};
 use crate::defaults::UPTIME_KEPT_MS;
 
 /// The maximum number of rows that one step deletes.
 pub(super) const MAX_ROWS: usize = 2_000;
 
 /// The maximum number of runs, hosts or resources that one step examines.
-const MAX_LOOKS: usize = 500;
+const MAX_VISITS: usize = 500;
 
 /// The maximum number of old series that one step examines. It is low because each may need a
 /// search through all spans of blocks.
-const MAX_SERIES_LOOKS: usize = 50;
+const MAX_SERIES_VISITS: usize = 50;
 
 /// The pause between two sweeps.
 const PAUSE_MS: u64 = 600_000;
@@ -122,7 +122,7 @@ impl Sweep {
             Stage::Runs(after) => runs(&transaction, after, now_ms, &mut deleted.runs)?,
             // Legacy rows may be the only references to a host or a resource, so wait until they
             // are migrated.
-            Stage::Series(_) if rows::exist(&transaction)? => paused,
+            Stage::Series(_) if legacy::exist(&transaction)? => paused,
             Stage::Series(after) => {
                 series(&transaction, after, retention.oldest_of_all_s(now_ms), &mut deleted.series)?
             }
@@ -215,7 +215,7 @@ fn minutes_without_alert(
     mut from: (u64, i64),
 ) -> rusqlite::Result<Stage> {
     let mut left = MAX_ROWS;
-    for _ in 0..MAX_LOOKS {
+    for _ in 0..MAX_VISITS {
         let Some(found) = Partition::AlertMinutes.next(transaction, from)? else {
             return Ok(Stage::Runs(i64::MIN));
         };
@@ -264,7 +264,7 @@ fn series(
                  SELECT 1 FROM fresh WHERE host_id = series.host_id AND hour_s <= series.hour_s)
              ORDER BY host_id, resource_id LIMIT ?4",
         )?
-        .query_map((after.0, after.1, before_s, MAX_SERIES_LOOKS), |row| row.try_into())?
+        .query_map((after.0, after.1, before_s, MAX_SERIES_VISITS), |row| row.try_into())?
         .collect::<Result<_, _>>()?;
     let mut next = Stage::Hosts(i64::MIN);
     'series: for (host_id, resource_id, hour_s) in old {
@@ -301,9 +301,7 @@ fn hosts(
         |table, id| transaction.execute(&format!("DELETE FROM {table} WHERE host_id = ?1"), [id]);
     let delete = |id| match delete.execute([id])? {
         0 => Ok(0),
-        host => {
-            TABLES_OF_HOST.iter().try_fold(host, |rows, table| Ok(rows + delete_from(table, id)?))
-        }
+        host => HOST_TABLES.iter().try_fold(host, |rows, table| Ok(rows + delete_from(table, id)?)),
     };
     let last = walk(transaction, "host", after, delete, deleted)?;
     Ok(last.map_or(Stage::Resources(i64::MIN), Stage::Hosts))
@@ -331,7 +329,7 @@ fn walk(
     let mut next = transaction
         .prepare_cached(&format!("SELECT id FROM {table} WHERE id > ?1 ORDER BY id LIMIT 1"))?;
     let mut rows = 0;
-    for _ in 0..MAX_LOOKS {
+    for _ in 0..MAX_VISITS {
         let Some(id) = next.query_row([after], |row| row.get(0)).optional()? else {
             return Ok(None);
         };

@@ -30,7 +30,7 @@ pub(super) fn periods_of(kind: &str) -> String {
 
 /// One value of one series.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct Value<'a> {
+pub(super) struct SeriesValue<'a> {
     /// The name in the table `resource`.
     pub(super) name: &'a str,
     pub(super) value: f64,
@@ -47,7 +47,7 @@ pub(super) fn each_value(
     analysis: &Analysis,
     lists: &[List],
     name: &mut String,
-    mut each: impl FnMut(Value<'_>),
+    mut each: impl FnMut(SeriesValue<'_>),
 ) {
     let mut store = |metric: Metric<'_>, every_ms: Option<u64>, remaining: &mut usize| {
         let name = if metric.name.item.is_none() {
@@ -62,9 +62,9 @@ pub(super) fn each_value(
         let unit = family.is_none_or(|kind| kind == CUSTOM_METRIC).then_some(metric.unit);
         let fits = *remaining > 0 && name.len() <= MAX_SERIES_NAME_BYTES;
         *remaining -= usize::from(fits);
-        each(Value { name, value: metric.value, unit, every_ms, fits });
+        each(SeriesValue { name, value: metric.value, unit, every_ms, fits });
     };
-    let (mut own, mut custom, mut failed) = (MAX_SERIES, Figure::MOST, MAX_LIST_SERIES);
+    let (mut built_in, mut custom, mut failed) = (MAX_SERIES, Figure::MOST, MAX_LIST_SERIES);
     // Network interfaces come last, as there may be hundreds.
     let mut traffic = Vec::new();
     Sample::from(analysis).each_metric(|metric| match metric.family.map(|family| family.kind) {
@@ -72,10 +72,10 @@ pub(super) fn each_value(
         Some("network") => traffic.push((traffic.len(), metric)),
         Some(CUSTOM_METRIC) => store(metric, None, &mut custom),
         Some(FAILED) => store(metric, None, &mut failed),
-        _ => store(metric, None, &mut own),
+        _ => store(metric, None, &mut built_in),
     });
     busiest_first(&mut traffic, &analysis.networks);
-    traffic.into_iter().for_each(|(_, metric)| store(metric, None, &mut own));
+    traffic.into_iter().for_each(|(_, metric)| store(metric, None, &mut built_in));
     for list in lists {
         let mut remaining =
             if &*list.kind == List::CHECKS { MAX_CHECK_SERIES } else { MAX_LIST_SERIES };
@@ -94,7 +94,7 @@ pub(super) fn each_value(
         |list: &&List| !list.ended && list.columns.iter().any(|it| it.part_of.is_some());
     for list in lists.iter().filter(is_stacked) {
         let (name, value) = (&periods_of(&list.kind), list.every_ms as f64);
-        each(Value { name, value, unit: None, every_ms: None, fits: true });
+        each(SeriesValue { name, value, unit: None, every_ms: None, fits: true });
     }
 }
 

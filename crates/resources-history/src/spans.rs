@@ -56,15 +56,15 @@ impl PendingSpans {
 
 /// Moves the spans of the host `other`, if given, to the host `id`. Call this before their rows in
 /// `latest` change.
-pub(super) fn take_over(
+pub(super) fn merge_host(
     connection: &Connection,
     id: i64,
     other: Option<i64>,
 ) -> rusqlite::Result<()> {
     hosts::close(connection, id)?;
     other.map_or(Ok(()), |other| {
-        hosts::take_over(connection, id, other)?;
-        checks::take_over(connection, id, other)
+        hosts::merge_host(connection, id, other)?;
+        checks::merge_host(connection, id, other)
     })
 }
 

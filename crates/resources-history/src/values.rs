@@ -11,7 +11,7 @@ use super::partition::{Partition, SeriesId};
 use super::pending::{Hours, PendingSamples, last_written};
 use super::rollup::{Bucket, Rollup, Steps, roll_up};
 use super::tier::{Tier, hour_s};
-use super::{catalog, fresh, rows};
+use super::{catalog, fresh, legacy};
 
 /// Everything that a read of values needs: a connection, the open batch, and a callback for damage.
 #[derive(Clone, Copy)]
@@ -51,8 +51,9 @@ impl<'a> View<'a> {
     /// The id of the host's next resource after the one in `after`.
     pub(super) fn next_resource(self, after: SeriesId) -> rusqlite::Result<Option<i64>> {
         // Read the legacy rows first, because they may be migrated between the two reads.
-        let of_rows = unless_damaged(rows::next_resource(self.connection, after), self.on_damage)?;
-        Ok(of_rows.flatten().into_iter().chain(catalog::next(self.connection, after)?).min())
+        let in_legacy =
+            unless_damaged(legacy::next_resource(self.connection, after), self.on_damage)?;
+        Ok(in_legacy.flatten().into_iter().chain(catalog::next(self.connection, after)?).min())
     }
 }
 
@@ -164,7 +165,7 @@ impl Values<'_> {
                 if count < limit { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
             })?;
         }
-        let read = rows::read(&self.transaction, tier, series, (&steps.range_ms, limit), each);
+        let read = legacy::read(&self.transaction, tier, series, (&steps.range_ms, limit), each);
         unless_damaged(read, self.on_damage).map(drop)
     }
 
@@ -183,7 +184,7 @@ impl Values<'_> {
         // of values in each sample.
         let mut wanted: Vec<_> = resource_ids.iter().copied().zip(0..).collect();
         wanted.sort_unstable();
-        let mut take = |fresh::Value { time_ms, resource_id, value }| {
+        let mut take = |fresh::FreshValue { time_ms, resource_id, value }| {
             let first = wanted.partition_point(|(id, _)| *id < Some(resource_id));
             for &(_, index) in wanted[first..].iter().take_while(|(id, _)| *id == Some(resource_id))
             {

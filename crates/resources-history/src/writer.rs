@@ -140,7 +140,7 @@ impl Writer {
                 }
                 () = sleep_until(due), if self.recorder.has_batch() => {
                     let deadline = self.opened_at + COMMIT_INTERVAL;
-                    if due < deadline && self.can_put_off_commit() {
+                    if due < deadline && self.can_delay_commit() {
                         due = deadline.min(Instant::now() + self.batch_time);
                         // History is not behind: readers see the batch.
                         self.set_waiting(!chunks.is_empty());
@@ -167,7 +167,7 @@ impl Writer {
 
     /// Delaying commits spares the disk. That is pointless for an in-memory database, and it would
     /// hold up the sweep, which runs only between batches.
-    fn can_put_off_commit(&mut self) -> bool {
+    fn can_delay_commit(&mut self) -> bool {
         !self.recorder.is_in_memory()
             && self.started_at.elapsed() >= STARTUP
             && !self.recorder.has_large_batch()
@@ -211,8 +211,8 @@ impl Writer {
         .await?;
         let took = begun.elapsed();
         METRICS.write_seconds.observe(took.as_secs_f64());
-        let of_fleet = BATCH_TIME_PER_HOST.saturating_mul(hosts).min(MAX_BATCH_TIME_FOR_HOSTS);
-        self.batch_time = batch_time(took, &BATCH_TIME).max(of_fleet);
+        let for_hosts = BATCH_TIME_PER_HOST.saturating_mul(hosts).min(MAX_BATCH_TIME_FOR_HOSTS);
+        self.batch_time = batch_time(took, &BATCH_TIME).max(for_hosts);
         self.progress.send_modify(|progress| {
             progress.newest_ms = newest_ms.max(progress.newest_ms);
             progress.is_waiting = false;

@@ -56,12 +56,12 @@ pub(crate) fn copy(from: &Connection, to: &Connection, table: &str) -> rusqlite:
     if table == "sqlite_sequence" {
         to.execute("DELETE FROM sqlite_sequence", [])?;
     }
-    let (values, columns) = (marks(columns.len()), columns.join(", "));
+    let (values, columns) = (placeholders(columns.len()), columns.join(", "));
     let insert = to.prepare(&format!("REPLACE INTO {table} ({columns}) VALUES ({values})"))?;
     Copier { from, insert, key, columns, saved }.run()
 }
 
-fn marks(count: usize) -> String {
+fn placeholders(count: usize) -> String {
     vec!["?"; count].join(", ")
 }
 
@@ -88,17 +88,17 @@ impl Copier<'_> {
             if self.saved.gaps.iter().any(|gap| gap.after == last) {
                 return Ok(self.saved);
             }
-            let behind =
-                self.find_behind(last.as_ref()).filter(|_| self.saved.gaps.len() < MAX_GAPS);
+            let after_gap =
+                self.find_after_gap(last.as_ref()).filter(|_| self.saved.gaps.len() < MAX_GAPS);
             let lower = last.iter().map(|key| (">", key));
-            let bounds: Vec<_> = lower.chain(behind.iter().map(|key| ("<=", key))).collect();
+            let bounds: Vec<_> = lower.chain(after_gap.iter().map(|key| ("<=", key))).collect();
             let mut before = None;
             self.scan(&bounds, "DESC", &mut before)?;
             self.saved.gaps.push(Gap { after: last, before });
-            if behind.is_none() {
+            if after_gap.is_none() {
                 return Ok(self.saved);
             }
-            last = behind;
+            last = after_gap;
         }
     }
 
@@ -112,7 +112,7 @@ impl Copier<'_> {
     ) -> rusqlite::Result<bool> {
         let (key, length) = (self.key.join(", "), self.key.len());
         let conditions =
-            bounds.iter().map(|(sign, _)| format!("({key}) {sign} ({})", marks(length)));
+            bounds.iter().map(|(sign, _)| format!("({key}) {sign} ({})", placeholders(length)));
         let conditions: Vec<_> = conditions.chain(["true".to_owned()]).collect();
         let order: Vec<_> = self.key.iter().map(|column| format!("{column} {order}")).collect();
         let sql = format!(
@@ -148,14 +148,14 @@ impl Copier<'_> {
     }
 
     /// The key of a readable row after the damage that follows `last`.
-    fn find_behind(&self, last: Option<&Key>) -> Option<Key> {
+    fn find_after_gap(&self, last: Option<&Key>) -> Option<Key> {
         let start = [Value::Null];
         let last = last.map_or(&start[..], Vec::as_slice);
         (0..last.len()).rev().find_map(|column| {
             let sql = format!(
                 "SELECT {key} FROM {table} WHERE ({}) > ({}) ORDER BY {key} LIMIT 1",
                 self.key[..=column].join(", "),
-                marks(column + 1),
+                placeholders(column + 1),
                 key = self.key.join(", "),
                 table = self.saved.table,
             );

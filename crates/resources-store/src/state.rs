@@ -52,7 +52,7 @@ pub struct State {
     displaced: Option<Displaced>,
     /// Whether the copy in memory has all rows of the file. An incomplete copy must not be written
     /// back.
-    is_whole: bool,
+    is_complete: bool,
     /// When to try the file again; `None` before the first attempt.
     retry_at: Option<Instant>,
 }
@@ -80,7 +80,7 @@ impl State {
                 format,
                 large,
                 displaced: None,
-                is_whole: true,
+                is_complete: true,
                 retry_at: None,
             }
         };
@@ -91,12 +91,13 @@ impl State {
                 if error.lacks_room() || (error.is_disk_failure() && path.is_file()) =>
             {
                 let file = open_without_writing(path, format);
-                let (memory, is_whole) = in_memory(file.as_ref(), format, large).map_err(failed)?;
+                let (memory, is_complete) =
+                    in_memory(file.as_ref(), format, large).map_err(failed)?;
                 let mut state = new(memory, None);
                 if error.lacks_room() {
                     state.displace(Displaced::DiskFull);
                 } else {
-                    state.is_whole = is_whole;
+                    state.is_complete = is_complete;
                     state.displace(Displaced::unwritable(&error));
                 }
                 Ok(state)
@@ -146,8 +147,8 @@ impl State {
         } else {
             return Err(error);
         };
-        let (memory, is_whole) = in_memory(Some(&self.connection), self.format, self.large)?;
-        (self.connection, self.is_whole) = (memory, is_whole || cause == Displaced::DiskFull);
+        let (memory, is_complete) = in_memory(Some(&self.connection), self.format, self.large)?;
+        (self.connection, self.is_complete) = (memory, is_complete || cause == Displaced::DiskFull);
         self.displace(cause);
         work(&mut self.connection)
     }
@@ -168,7 +169,7 @@ impl State {
     /// Writes the state back once its disk accepts it again. Call this every few seconds.
     pub fn return_to_file(&mut self, now: Instant) {
         let (Some(Displaced::DiskFull | Displaced::Unwritable(_)), Location::File(path), true) =
-            (&self.displaced, &self.location, self.is_whole)
+            (&self.displaced, &self.location, self.is_complete)
         else {
             return;
         };
@@ -234,19 +235,19 @@ fn in_memory(
     format: &Format,
     large: &[&str],
 ) -> rusqlite::Result<(Connection, bool)> {
-    let (mut memory, mut is_whole) = (Connection::open_in_memory()?, file.is_some());
+    let (mut memory, mut is_complete) = (Connection::open_in_memory()?, file.is_some());
     memory.pragma_update(None, "temp_store", "MEMORY")?;
     update_tables(&memory, format)?;
     if let Some(file) = file {
         let transaction = memory.transaction()?;
         for table in salvage::tables(&transaction)? {
             if !large.contains(&table.as_str()) {
-                is_whole &= salvage::copy(file, &transaction, &table)?.gaps.is_empty();
+                is_complete &= salvage::copy(file, &transaction, &table)?.gaps.is_empty();
             }
         }
         transaction.commit()?;
     }
-    Ok((memory, is_whole))
+    Ok((memory, is_complete))
 }
 
 #[cfg(test)]

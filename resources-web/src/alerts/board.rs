@@ -22,7 +22,7 @@ use resources_core::contract::{
     SilenceMessage,
 };
 use resources_history::alerts::{
-    Filter, MAX_AHEAD_MS, PendingWrites, Restored, dismissed_items, display_name, is_paused,
+    Filter, MAX_AHEAD_MS, PendingWrites, RestoredAlerts, dismissed_items, display_name, is_paused,
 };
 use resources_model::alert_subject::AlertSubject;
 use resources_store::is_new_stream;
@@ -75,7 +75,7 @@ impl Board {
     // Reading the stream
 
     /// Takes the state from the database. Without a stored position, the board starts to catch up.
-    pub(crate) fn restore(&mut self, stored: Restored, now_ms: u64) {
+    pub(crate) fn restore(&mut self, stored: RestoredAlerts, now_ms: u64) {
         self.now_ms = now_ms;
         for silence in stored.silences {
             self.newest_ms = self.newest_ms.max(silence.timestamp_ms);

@@ -5,7 +5,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use resources_core::bus::Backoff;
 use resources_core::service::{Failure, now_ms};
 use resources_history::Reader;
-use resources_history::alerts::Store;
+use resources_history::alerts::AlertStore;
 use rusqlite::ErrorCode;
 use tokio::time::Instant;
 
@@ -17,7 +17,7 @@ use crate::protocol::AlertsStatus;
 /// newer changes.
 pub(super) struct Writer {
     live: Arc<Live>,
-    store: Arc<Mutex<Store>>,
+    store: Arc<Mutex<AlertStore>>,
     /// Gives access to the database, to record damage.
     reader: Reader,
     has_changes: bool,
@@ -31,7 +31,7 @@ pub(super) struct Writer {
 }
 
 impl Writer {
-    pub(super) fn new(store: Store, reader: Reader, live: Arc<Live>) -> Self {
+    pub(super) fn new(store: AlertStore, reader: Reader, live: Arc<Live>) -> Self {
         Self {
             live,
             reader,
@@ -126,7 +126,7 @@ impl Writer {
     /// Runs `work` on a thread where it may block.
     async fn with_store<T: Send + 'static>(
         &self,
-        work: impl FnOnce(&mut Store) -> T + Send + 'static,
+        work: impl FnOnce(&mut AlertStore) -> T + Send + 'static,
     ) -> Result<T, Failure> {
         let store = Arc::clone(&self.store);
         tokio::task::spawn_blocking(move || {

@@ -14,7 +14,7 @@ use crate::protocol::{Check, CheckJob, CheckResult};
 pub(crate) struct ReportedJobs {
     pub(crate) all: Arc<Jobs>,
     /// Why no report can reach this server, if that is so.
-    pub(crate) closed: Option<&'static str>,
+    pub(crate) blocked_reason: Option<&'static str>,
 }
 
 impl ReportedJobs {
@@ -26,7 +26,7 @@ impl ReportedJobs {
     /// Whether these jobs give the same checks at `now_ms` as `other` does at `other_ms`.
     pub(super) fn is_same(&self, now_ms: u64, other: &Self, other_ms: u64) -> bool {
         Arc::ptr_eq(&self.all, &other.all)
-            && self.closed == other.closed
+            && self.blocked_reason == other.blocked_reason
             && self.ends_ms().all(|end_ms| (end_ms <= now_ms) == (end_ms <= other_ms))
     }
 
@@ -48,7 +48,7 @@ impl ReportedJobs {
         let has_run_out = job.valid_until_ms().is_some_and(|end_ms| end_ms <= now_ms);
         let overdue =
             has_run_out.then_some("pings do not reach the observer; see the web server's log");
-        let unknown_reason = self.closed.or(overdue).filter(|_| !job.is_paused);
+        let unknown_reason = self.blocked_reason.or(overdue).filter(|_| !job.is_paused);
         Check {
             name: [PREFIX, &job.name].concat().into(),
             display_name: Some(

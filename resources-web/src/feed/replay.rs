@@ -64,7 +64,7 @@ impl Replay {
 
     /// Extends the replay to an outage of the link: everything after `last`, which was read at
     /// `last_ms`.
-    pub(super) fn of_break(&mut self, last: Option<Position>, last_ms: u64) {
+    pub(super) fn add_outage(&mut self, last: Option<Position>, last_ms: u64) {
         let Some(last) = last else { return };
         if let Stage::Over = self.stage {
             self.start = Start::After(last);

@@ -5,11 +5,11 @@ use resources_core::contract::{AnalysedSample, Analysis, Labels, Level};
 use resources_history::LatestCustomMetrics;
 
 use super::arrival::{Applied, Insertion, ReceiveTime};
-use super::between::Between;
 use super::clock::ClockOffset;
 use super::current::Current;
 use super::facts::Facts;
 use super::host::{Age, Host};
+use super::intermediate::IntermediateSamples;
 use super::lists::Lists;
 use super::points::Points;
 use super::recent::{Recent, RecentSamples, Sample};
@@ -38,7 +38,7 @@ pub(super) struct Entry {
     introduced_in: u64,
     points: Points,
     recent: Recent,
-    pub(super) between: Between,
+    pub(super) intermediate: IntermediateSamples,
     facts: Facts,
     custom_metrics: LatestCustomMetrics,
     /// Whether `latest` comes from a script, because the host has no tracker.
@@ -73,7 +73,7 @@ impl Entry {
             introduced_in: 0,
             points: Points::default(),
             recent: Recent::default(),
-            between: Between::default(),
+            intermediate: IntermediateSamples::default(),
             facts: Facts::default(),
             custom_metrics: LatestCustomMetrics::default(),
             has_only_figures: false,
@@ -180,7 +180,7 @@ impl Entry {
         revision: u64,
     ) {
         let analysis = &sample.analysis;
-        self.between.push(sample, revision, time.received_ms);
+        self.intermediate.push(sample, revision, time.received_ms);
         self.points.push_newest(analysis.timestamp_ms, analysis.cpu_percentage);
         self.recent.push_newest(Sample::of(analysis));
         self.metrics = row_metrics(analysis, time.received_ms);

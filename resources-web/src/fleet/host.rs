@@ -117,7 +117,7 @@ pub(crate) struct Host {
 
 /// The newest sample of a host's tracker.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct Heard {
+pub(crate) struct LastSample {
     /// By the host's clock.
     pub(crate) timestamp_ms: u64,
     pub(crate) interval_ms: Option<u64>,
@@ -166,8 +166,8 @@ impl Host {
         &self.host
     }
 
-    pub(super) fn heard(&self) -> Heard {
-        Heard {
+    pub(super) fn last_sample(&self) -> LastSample {
+        LastSample {
             timestamp_ms: self.timestamp_ms,
             interval_ms: self.interval_ms,
             uptime_seconds: self.uptime_seconds,

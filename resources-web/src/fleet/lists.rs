@@ -228,9 +228,10 @@ impl Lists {
 
     /// The bytes that one more list of `host` may take.
     fn bytes_left(&self, host: &HostName) -> usize {
-        let of_host = self.by_host.get(host).into_iter().flatten().map(|cached| cached.bytes).sum();
+        let host_bytes =
+            self.by_host.get(host).into_iter().flatten().map(|cached| cached.bytes).sum();
         let left = MAX_FLEET_LIST_BYTES.saturating_sub(self.bytes);
-        left.min(MAX_HOST_LIST_BYTES.saturating_sub(of_host)).max(MIN_LIST_BYTES)
+        left.min(MAX_HOST_LIST_BYTES.saturating_sub(host_bytes)).max(MIN_LIST_BYTES)
     }
 
     /// Removes and returns the lists that `host` sampled until `until_ms`.

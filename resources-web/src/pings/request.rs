@@ -109,7 +109,8 @@ fn find<'a, 'b>(
     jobs: &'a Jobs,
 ) -> Result<(&'a Arc<JobStatus>, Option<&'b str>), ApiError> {
     let token = digest(&SHA256, token.as_bytes());
-    let has_token = |job: &&Arc<JobStatus>| job.token.is_some_and(|own| own == token.as_ref());
+    let has_token =
+        |job: &&Arc<JobStatus>| job.token.is_some_and(|stored| stored == token.as_ref());
     let mut candidates = jobs.values().filter(has_token);
     let (first, is_shared) = (candidates.next().ok_or_else(no_job)?, candidates.next().is_some());
     let named = |name: &str| jobs.get(name).filter(has_token).ok_or_else(no_job);

@@ -80,27 +80,27 @@ impl PipelineWatch {
 
     async fn watch(&self) {
         let mut arrivals = self.arrivals.0.subscribe();
-        let mut observer = QueueObserver::new(&self.bus);
+        let mut probe = QueueProbe::new(&self.bus);
         let started_ms = self.pipeline.borrow().since_ms;
-        let mut looked_at = Instant::now();
+        let mut inspected_at = Instant::now();
         loop {
             let last = *arrivals.borrow_and_update();
             if let Some(last) = last
                 && last.at.elapsed() < QUIET
             {
-                observer.close().await;
+                probe.close().await;
                 self.update((PipelineState::Flowing, None), last.received_ms);
                 // Thousands may arrive each second, so sleep until this one is old instead of
                 // waking for each.
                 sleep_until(last.at + QUIET).await;
                 continue;
             }
-            let quiet_since = last.map_or(looked_at, |last| last.at.max(looked_at));
+            let quiet_since = last.map_or(inspected_at, |last| last.at.max(inspected_at));
             if timeout_at(quiet_since + QUIET, arrivals.changed()).await.is_ok() {
                 continue;
             }
-            let queue = observer.look().await;
-            looked_at = Instant::now();
+            let queue = probe.inspect().await;
+            inspected_at = Instant::now();
             if !arrivals.has_changed().unwrap_or(true) {
                 let is_early =
                     last.is_some_and(|last| last.at.elapsed() < last.interval * INTERVALS);
@@ -121,19 +121,19 @@ impl PipelineWatch {
 }
 
 /// Inspects the queue of measures, over a connection that it keeps open between inspections.
-struct QueueObserver<'a> {
+struct QueueProbe<'a> {
     bus: &'a Bus,
     inspector: Option<Inspector>,
     /// Whether the missing permission to inspect the queue has been logged.
     is_denial_logged: bool,
 }
 
-impl<'a> QueueObserver<'a> {
+impl<'a> QueueProbe<'a> {
     const fn new(bus: &'a Bus) -> Self {
         Self { bus, inspector: None, is_denial_logged: false }
     }
 
-    async fn look(&mut self) -> MeasureQueue {
+    async fn inspect(&mut self) -> MeasureQueue {
         if self.bus.inspectable().is_none() {
             return MeasureQueue::InProcess;
         }

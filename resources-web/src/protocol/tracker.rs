@@ -32,8 +32,8 @@ pub enum Tracker {
 impl Tracker {
     /// Compares two versions; `None` if `version` is invalid, and therefore unknown.
     pub(crate) fn compare(version: &str, server_version: &str) -> Option<Self> {
-        let own = Version::parse(version).ok().filter(|_| version.len() <= MAX_VERSION_BYTES)?;
-        let is_older = own.cmp_precedence(&Version::parse(server_version).ok()?).is_lt();
+        let parsed = Version::parse(version).ok().filter(|_| version.len() <= MAX_VERSION_BYTES)?;
+        let is_older = parsed.cmp_precedence(&Version::parse(server_version).ok()?).is_lt();
         let version = version.into();
         Some(if is_older { Self::Outdated { version } } else { Self::Current { version } })
     }

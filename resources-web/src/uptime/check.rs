@@ -8,12 +8,12 @@ use resources_core::checks::{Verdict, Vote, agree};
 use resources_core::contract::HostName;
 use resources_history::spans::CheckSpan;
 
-use super::timeline::{Failure, Piece};
+use super::timeline::{Downtime, Segment};
 use crate::checks::{NO_CAUSE, is_failure};
 
 /// A time in which a location had one vote.
 #[derive(Debug, Clone)]
-pub(super) struct Voting<'a> {
+pub(super) struct VoteInterval<'a> {
     time: Range<u64>,
     vote: Vote,
     /// Whether the vote counts only when another location has a vote too.
@@ -23,7 +23,7 @@ pub(super) struct Voting<'a> {
 
 /// A time in which no target responded to a location.
 #[derive(Debug, Clone)]
-pub(super) struct Cut {
+pub(super) struct CutOffInterval {
     time: Range<u64>,
     /// The time of the first list that reported it.
     first_ms: u64,
@@ -33,13 +33,13 @@ pub(super) struct Cut {
 }
 
 /// The times in which a location was cut off, in order, from the `spans` of the whole location.
-pub(super) fn cuts(mut spans: Vec<CheckSpan>) -> Vec<Cut> {
+pub(super) fn cuts(mut spans: Vec<CheckSpan>) -> Vec<CutOffInterval> {
     spans.sort_unstable_by_key(|span| (span.since_ms, span.first_ms));
-    let mut cuts: Vec<Cut> = Vec::new();
+    let mut cuts: Vec<CutOffInterval> = Vec::new();
     let mut add = |time: Range<u64>, first_ms, cut: &CheckSpan| {
         let only_confirms = cut.cause.is_none();
         let start = time.start.max(cuts.last().map_or(0, |last| last.time.end));
-        cuts.extend((start <= time.end).then_some(Cut {
+        cuts.extend((start <= time.end).then_some(CutOffInterval {
             time: start..time.end,
             first_ms,
             only_confirms,
@@ -66,10 +66,10 @@ pub(super) fn cuts(mut spans: Vec<CheckSpan>) -> Vec<Cut> {
 
 /// The votes of one location on one check, in order. Where `spans` overlap, the later list wins, so
 /// a confirmed failure also covers the time of its retries.
-pub(super) fn votes<'a>(spans: &'a [CheckSpan], cuts: &[Cut]) -> Vec<Voting<'a>> {
+pub(super) fn votes<'a>(spans: &'a [CheckSpan], cuts: &[CutOffInterval]) -> Vec<VoteInterval<'a>> {
     let mut newest_first: Vec<&CheckSpan> = spans.iter().collect();
     newest_first.sort_unstable_by_key(|span| std::cmp::Reverse((span.last_ms, span.since_ms)));
-    let mut parts: Vec<Voting<'a>> = Vec::with_capacity(spans.len());
+    let mut parts: Vec<VoteInterval<'a>> = Vec::with_capacity(spans.len());
     for span in newest_first {
         let until_ms = match parts.last() {
             Some(next) if next.span.first_ms <= span.stale_ms => next.time.start,
@@ -79,7 +79,7 @@ pub(super) fn votes<'a>(spans: &'a [CheckSpan], cuts: &[Cut]) -> Vec<Voting<'a>>
         if span.from_ms <= span.last_ms
             && parts.last().is_none_or(|it| span.from_ms < it.time.start)
         {
-            parts.push(Voting {
+            parts.push(VoteInterval {
                 time: span.from_ms..until_ms,
                 vote: span.vote,
                 only_confirms: false,
@@ -88,29 +88,29 @@ pub(super) fn votes<'a>(spans: &'a [CheckSpan], cuts: &[Cut]) -> Vec<Voting<'a>>
         }
     }
     let mut votes = Vec::with_capacity(parts.len());
-    let mut heard_until_ms = 0;
+    let mut covered_until_ms = 0;
     for part in parts.into_iter().rev() {
-        let has_all_lists = part.span.first_ms <= heard_until_ms;
-        heard_until_ms = part.span.stale_ms;
+        let has_all_lists = part.span.first_ms <= covered_until_ms;
+        covered_until_ms = part.span.stale_ms;
         if part.vote == Vote::Down {
             add_failure(&mut votes, &part, has_all_lists, cuts);
         } else {
             votes.push(part);
         }
     }
-    votes.retain(|voting| !voting.time.is_empty());
+    votes.retain(|interval| !interval.time.is_empty());
     votes
 }
 
 /// Adds a `failure`, split so that its vote is `CutOff` while its location was cut off.
 /// `has_all_lists` means that no list is missing before the failure's first one.
 fn add_failure<'a>(
-    votes: &mut Vec<Voting<'a>>,
-    failure: &Voting<'a>,
+    votes: &mut Vec<VoteInterval<'a>>,
+    failure: &VoteInterval<'a>,
     has_all_lists: bool,
-    cuts: &[Cut],
+    cuts: &[CutOffInterval],
 ) {
-    let (Voting { time, span, .. }, mut done_ms) = (failure, failure.time.start);
+    let (VoteInterval { time, span, .. }, mut done_ms) = (failure, failure.time.start);
     let first = cuts.partition_point(|cut| cut.time.end < time.start.max(span.first_ms));
     for cut in cuts[first..].iter().take_while(|cut| cut.time.start < time.end) {
         // When a location is cut off, its checks fail one after the other. If no list reported this
@@ -119,8 +119,8 @@ fn add_failure<'a>(
         let from_ms = if began_with_it { done_ms } else { cut.time.start.max(done_ms) };
         let ended_with_it = span.last_ms <= cut.time.end;
         let until_ms = if ended_with_it { time.end } else { cut.time.end.clamp(from_ms, time.end) };
-        votes.push(Voting { time: done_ms..from_ms, ..*failure });
-        votes.push(Voting {
+        votes.push(VoteInterval { time: done_ms..from_ms, ..*failure });
+        votes.push(VoteInterval {
             time: from_ms..until_ms,
             vote: Vote::CutOff,
             only_confirms: cut.only_confirms,
@@ -128,54 +128,57 @@ fn add_failure<'a>(
         });
         done_ms = until_ms;
     }
-    votes.push(Voting { time: done_ms..time.end, ..*failure });
+    votes.push(VoteInterval { time: done_ms..time.end, ..*failure });
 }
 
 /// The verdict of `locations`, which are sorted by name, at each time.
-pub(super) fn pieces(
-    locations: &[(&HostName, Vec<Voting<'_>>)],
+pub(super) fn segments(
+    locations: &[(&HostName, Vec<VoteInterval<'_>>)],
     needed: Option<NonZeroU16>,
-) -> Vec<Piece> {
+) -> Vec<Segment> {
     let mut changes = Vec::new();
     for (at, (_, votes)) in locations.iter().enumerate() {
-        for voting in votes {
-            changes.extend([(voting.time.start, at, Some(voting)), (voting.time.end, at, None)]);
+        for interval in votes {
+            changes
+                .extend([(interval.time.start, at, Some(interval)), (interval.time.end, at, None)]);
         }
     }
     // The sort is stable, so at equal times a vote ends before the next one begins.
     changes.sort_by_key(|(time_ms, ..)| *time_ms);
-    let mut now: Vec<Option<&Voting<'_>>> = vec![None; locations.len()];
-    let mut pieces: Vec<Piece> = Vec::new();
+    let mut now: Vec<Option<&VoteInterval<'_>>> = vec![None; locations.len()];
+    let mut segments: Vec<Segment> = Vec::new();
     for pair in changes.windows(2) {
-        let [(from_ms, at, voting), (until_ms, ..)] = *pair else { continue };
-        now[at] = voting;
-        let mut known = now.iter().flatten().filter(|voting| voting.vote != Vote::Unknown);
+        let [(from_ms, at, interval), (until_ms, ..)] = *pair else { continue };
+        now[at] = interval;
+        let mut known = now.iter().flatten().filter(|interval| interval.vote != Vote::Unknown);
         let is_unconfirmed =
             known.next().is_some_and(|it| it.only_confirms) && known.next().is_none();
         if from_ms == until_ms || is_unconfirmed {
             continue;
         }
-        let failure = match agree(now.iter().flatten().map(|voting| voting.vote), needed) {
+        let failure = match agree(now.iter().flatten().map(|interval| interval.vote), needed) {
             Verdict::Up => None,
             Verdict::Down => Some(failure(locations.iter().map(|(host, _)| *host).zip(&now))),
             _ => continue,
         };
-        match pieces.last_mut() {
+        match segments.last_mut() {
             Some(last) if last.time.end == from_ms && last.failure == failure => {
                 last.time.end = until_ms;
             }
-            _ => pieces.push(Piece { time: from_ms..until_ms, failure }),
+            _ => segments.push(Segment { time: from_ms..until_ms, failure }),
         }
     }
-    pieces
+    segments
 }
 
 /// The locations among `votes` that fail, and the cause at the one that failed first.
-fn failure<'a>(votes: impl Iterator<Item = (&'a HostName, &'a Option<&'a Voting<'a>>)>) -> Failure {
-    let voting = votes.filter_map(|(host, voting)| Some((host, (*voting)?)));
-    let failing: Vec<_> = voting.filter(|(_, voting)| is_failure(voting.vote)).collect();
+fn failure<'a>(
+    votes: impl Iterator<Item = (&'a HostName, &'a Option<&'a VoteInterval<'a>>)>,
+) -> Downtime {
+    let interval = votes.filter_map(|(host, interval)| Some((host, (*interval)?)));
+    let failing: Vec<_> = interval.filter(|(_, interval)| is_failure(interval.vote)).collect();
     let first = failing.iter().min_by_key(|(_, it)| (it.vote == Vote::CutOff, it.span.since_ms));
-    let cause = first.and_then(|(_, voting)| voting.span.cause.as_deref());
+    let cause = first.and_then(|(_, interval)| interval.span.cause.as_deref());
     let locations = failing.iter().map(|(host, _)| (*host).clone()).collect();
-    Failure { cause: cause.unwrap_or(NO_CAUSE).into(), locations }
+    Downtime { cause: cause.unwrap_or(NO_CAUSE).into(), locations }
 }

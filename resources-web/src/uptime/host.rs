@@ -8,8 +8,8 @@ use std::ops::Range;
 use resources_history::alerts::Absence;
 use resources_history::spans::HostSpan;
 
-use super::timeline::{Failure, Piece};
-use crate::fleet::Heard;
+use super::timeline::{Downtime, Segment};
+use crate::fleet::LastSample;
 
 /// A host's uptime is in whole seconds, so its boot may look this much later than it was.
 const BOOT_ERROR_MS: u64 = 2_000;
@@ -20,33 +20,33 @@ const MAX_PENDING_MS: u64 = 35_000;
 
 /// The segments of a host with these `spans`, in order. `live` is its newest sample, unless the
 /// host is late.
-pub(super) fn pieces(
+pub(super) fn segments(
     mut spans: Vec<HostSpan>,
     mut absences: Vec<Absence>,
-    live: Option<Heard>,
+    live: Option<LastSample>,
     now_ms: u64,
-) -> Vec<Piece> {
-    if let Some(heard) = live {
-        continue_until_now(&mut spans, heard, now_ms);
+) -> Vec<Segment> {
+    if let Some(last_sample) = live {
+        continue_until_now(&mut spans, last_sample, now_ms);
     }
     // When an offline alert and a stopped alert begin together, the stopped alert names the cause.
     absences.sort_unstable_by_key(|one| (one.from_ms, !one.is_stopped, one.until_ms.is_none()));
     absences.dedup_by_key(|one| (one.from_ms, one.is_stopped));
-    let mut pieces = Vec::new();
+    let mut segments = Vec::new();
     for (at, span) in spans.iter().enumerate() {
-        pieces.push(Piece { time: span.from_ms..span.until_ms, failure: None });
+        segments.push(Segment { time: span.from_ms..span.until_ms, failure: None });
         let next = spans.get(at + 1);
         let gap = span.until_ms..next.map_or(now_ms, |next| next.from_ms);
         match next.and_then(|next| next.booted_ms) {
             Some(booted_ms) if is_boot_after(span, booted_ms) => {
-                pieces.push(down(gap.start..booted_ms, "restarted"));
+                segments.push(down(gap.start..booted_ms, "restarted"));
             }
             // The host did not reboot, so it kept running, but its state in the gap is unknown.
             Some(_) => {}
-            None => add_absences(&mut pieces, gap, span.late_ms(), &absences),
+            None => add_absences(&mut segments, gap, span.late_ms(), &absences),
         }
     }
-    pieces
+    segments
 }
 
 const fn is_boot_after(span: &HostSpan, booted_ms: u64) -> bool {
@@ -54,8 +54,8 @@ const fn is_boot_after(span: &HostSpan, booted_ms: u64) -> bool {
 }
 
 /// A host that is not late is up until now, also in the seconds that history has not written yet.
-fn continue_until_now(spans: &mut Vec<HostSpan>, heard: Heard, now_ms: u64) {
-    let Heard { timestamp_ms, interval_ms, uptime_seconds, .. } = heard;
+fn continue_until_now(spans: &mut Vec<HostSpan>, last_sample: LastSample, now_ms: u64) {
+    let LastSample { timestamp_ms, interval_ms, uptime_seconds, .. } = last_sample;
     let sample = HostSpan::of_sample(timestamp_ms, interval_ms, uptime_seconds);
     // Spans that begin later are from before the host's clock was set back, or were written a
     // moment ago.
@@ -73,7 +73,7 @@ fn continue_until_now(spans: &mut Vec<HostSpan>, heard: Heard, now_ms: u64) {
 }
 
 /// Adds the parts of a `gap` that offline alerts cover. The host was late from `late_ms` on.
-fn add_absences(pieces: &mut Vec<Piece>, gap: Range<u64>, late_ms: u64, absences: &[Absence]) {
+fn add_absences(segments: &mut Vec<Segment>, gap: Range<u64>, late_ms: u64, absences: &[Absence]) {
     let mut done_ms = gap.start;
     for absence in absences.iter().take_while(|absence| absence.from_ms < gap.end) {
         let until_ms = absence.until_ms.unwrap_or(gap.end).min(gap.end);
@@ -87,11 +87,11 @@ fn add_absences(pieces: &mut Vec<Piece>, gap: Range<u64>, late_ms: u64, absences
         let from_ms =
             if absence.from_ms <= late_ms { done_ms } else { absence.from_ms.max(done_ms) };
         let cause = if absence.is_stopped { "tracker stopped" } else { "sends nothing" };
-        pieces.push(down(from_ms..until_ms, cause));
+        segments.push(down(from_ms..until_ms, cause));
         done_ms = until_ms;
     }
 }
 
-fn down(time: Range<u64>, cause: &str) -> Piece {
-    Piece { time, failure: Some(Failure { cause: cause.into(), locations: Vec::new() }) }
+fn down(time: Range<u64>, cause: &str) -> Segment {
+    Segment { time, failure: Some(Downtime { cause: cause.into(), locations: Vec::new() }) }
 }

@@ -13,19 +13,19 @@ use resources_history::spans::{self, CheckSpan, HostSpan, WHOLE_LOCATION};
 use rusqlite::Connection;
 
 use super::subject::{Planned, Subject};
-use super::timeline::{Failure, Piece, Timeline};
+use super::timeline::{Downtime, Segment, Timeline};
 use super::{check, host};
 use crate::checks::{NO_CAUSE, Places};
-use crate::fleet::Heard;
+use crate::fleet::LastSample;
 
 /// The data about one subject from the live view and the database of alerts.
 #[derive(Debug)]
-pub(super) struct Asked {
+pub(super) struct SubjectInput {
     pub(super) subject: Subject,
     /// Whether the host is in the fleet.
     pub(super) is_shown: bool,
     /// The newest sample, if the subject is a host that is not late.
-    pub(super) live: Option<Heard>,
+    pub(super) live: Option<LastSample>,
     pub(super) absences: Vec<Absence>,
     /// Empty unless the subject is a job.
     pub(super) job: Vec<JobSpan>,
@@ -62,16 +62,23 @@ impl Sources {
                 }
             };
             location.cached.list.items.iter().for_each(|item| add(&item.name, None));
-            let Some(heard) = location.heard.filter(|_| locations.no_vote(location).is_none())
+            let Some(last_sample) =
+                location.last_sample.filter(|_| locations.no_vote_reason(location).is_none())
             else {
                 continue;
             };
-            let sample = HostSpan::of_sample(heard.timestamp_ms, None, heard.uptime_seconds);
+            let sample =
+                HostSpan::of_sample(last_sample.timestamp_ms, None, last_sample.uptime_seconds);
             let taken = (location.cached.timestamp_ms, sample.booted_ms);
             // The newest list is valid until now, whatever the clock of its location says.
-            spans::each_span(&location.cached.list, taken, heard.interval_ms, |name, span| {
-                add(name, Some(CheckSpan { last_ms: u64::MAX, ..span }));
-            });
+            spans::each_span(
+                &location.cached.list,
+                taken,
+                last_sample.interval_ms,
+                |name, span| {
+                    add(name, Some(CheckSpan { last_ms: u64::MAX, ..span }));
+                },
+            );
         }
         let mut undecided = HashMap::new();
         for location in locations.awaited() {
@@ -92,25 +99,26 @@ impl Sources {
     pub(super) fn each_timeline(
         &self,
         connection: &Connection,
-        asked: Vec<Asked>,
+        input: Vec<SubjectInput>,
         mut each: impl FnMut(Subject, &Timeline),
     ) -> rusqlite::Result<()> {
         let mut cuts = HashMap::new();
-        for Asked { subject, is_shown, live, absences, job } in asked {
+        for SubjectInput { subject, is_shown, live, absences, job } in input {
             let alerted = absences.iter().map(|it| it.from_ms..it.until_ms.unwrap_or(u64::MAX));
             let alerted = alerted.collect();
-            let pieces = match &subject {
-                Subject::Check(_) if !job.is_empty() => Some(job_pieces(&job)),
+            let segments = match &subject {
+                Subject::Check(_) if !job.is_empty() => Some(job_segments(&job)),
                 Subject::Check(name) => self.of_check(connection, name, &mut cuts)?,
                 Subject::Host(host) => {
                     let id = host_id(connection, host.as_str())?;
                     let spans = id.map(|id| spans::host_spans(connection, id, self.time.start));
                     let spans = spans.transpose()?.or_else(|| is_shown.then(Vec::new));
-                    spans.map(|spans| host::pieces(spans, absences, live, self.time.end))
+                    spans.map(|spans| host::segments(spans, absences, live, self.time.end))
                 }
             };
-            if let Some(pieces) = pieces {
-                let mut timeline = Timeline::new(pieces, self.planned.of(&subject), self.time.end);
+            if let Some(segments) = segments {
+                let mut timeline =
+                    Timeline::new(segments, self.planned.of(&subject), self.time.end);
                 timeline.alerted = alerted;
                 each(subject, &timeline);
             }
@@ -122,8 +130,8 @@ impl Sources {
         &self,
         connection: &Connection,
         name: &str,
-        cuts: &mut HashMap<HostName, Vec<check::Cut>>,
-    ) -> rusqlite::Result<Option<Vec<Piece>>> {
+        cuts: &mut HashMap<HostName, Vec<check::CutOffInterval>>,
+    ) -> rusqlite::Result<Option<Vec<Segment>>> {
         let listing = self.live.get(name).into_iter().flat_map(BTreeMap::keys);
         let mut ids: BTreeMap<HostName, _> = listing.map(|host| (host.clone(), None)).collect();
         for (id, host) in spans::locations_of(connection, name)? {
@@ -141,13 +149,14 @@ impl Sources {
             .iter()
             .map(|(spans, host)| (host, check::votes(spans, &cuts[host])))
             .collect();
-        let mut pieces = check::pieces(&votes, self.quorums.needed(name));
+        let mut segments = check::segments(&votes, self.quorums.needed(name));
         if let Some(&listed_ms) = self.undecided.get(name) {
             // These failures are a majority only because other locations have not reported.
-            while pieces.pop_if(|it| it.failure.is_some() && it.time.start >= listed_ms).is_some() {
+            while segments.pop_if(|it| it.failure.is_some() && it.time.start >= listed_ms).is_some()
+            {
             }
         }
-        Ok((!votes.is_empty()).then_some(pieces))
+        Ok((!votes.is_empty()).then_some(segments))
     }
 
     /// The stored spans of a check at a location, plus the live one.
@@ -167,12 +176,15 @@ impl Sources {
 }
 
 /// The segments of a job with these `spans`, which are in order.
-fn job_pieces(spans: &[JobSpan]) -> Vec<Piece> {
+fn job_segments(spans: &[JobSpan]) -> Vec<Segment> {
     let next_ms = spans.iter().skip(1).map(|next| next.since_ms).chain([u64::MAX]);
-    let piece = |(span, next_ms): (&JobSpan, u64)| {
+    let segment = |(span, next_ms): (&JobSpan, u64)| {
         let cause = span.cause.as_deref().unwrap_or(NO_CAUSE).into();
-        let failure = (!span.is_up?).then_some(Failure { cause, locations: Vec::new() });
-        Some(Piece { time: span.since_ms..next_ms.min(span.until_ms.unwrap_or(next_ms)), failure })
+        let failure = (!span.is_up?).then_some(Downtime { cause, locations: Vec::new() });
+        Some(Segment {
+            time: span.since_ms..next_ms.min(span.until_ms.unwrap_or(next_ms)),
+            failure,
+        })
     };
-    spans.iter().zip(next_ms).filter_map(piece).collect()
+    spans.iter().zip(next_ms).filter_map(segment).collect()
 }

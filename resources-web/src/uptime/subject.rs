@@ -69,8 +69,8 @@ impl Planned {
         let hosts: HashSet<&str> = subjects.iter().map(Subject::silenced_host).collect();
         let mut planned = Self::default();
         for one in maintenance(connection, time, |host| hosts.contains(host))? {
-            let of_host = planned.0.entry(one.host.as_str().into()).or_default();
-            of_host.entry(one.resource.clone()).or_default().push(one);
+            let by_resource = planned.0.entry(one.host.as_str().into()).or_default();
+            by_resource.entry(one.resource.clone()).or_default().push(one);
         }
         Ok(planned)
     }

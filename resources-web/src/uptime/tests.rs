@@ -14,11 +14,11 @@ use rusqlite::Connection;
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
-use super::sources::{Asked, Sources};
+use super::sources::{Sources, SubjectInput};
 use super::subject::{Planned, Subject};
-use super::timeline::{Failure, Piece, Timeline};
+use super::timeline::{Downtime, Segment, Timeline};
 use crate::checks::Places;
-use crate::fleet::Heard;
+use crate::fleet::LastSample;
 use crate::protocol::{Outage, Period, Times};
 
 /// Tests count seconds from here.
@@ -114,27 +114,28 @@ impl Stored {
     }
 
     /// `None` for an unknown subject.
-    fn read(&self, asked: Asked, period: Period) -> Option<(Times, Vec<Outage>)> {
+    fn read(&self, input: SubjectInput, period: Period) -> Option<(Times, Vec<Outage>)> {
         let time = period.start_ms(at(self.now_s))..at(self.now_s);
         let sources = Sources::new(time, Planned::default(), &Places::default(), |_| true);
         let mut found = None;
         let read = |_, it: &Timeline| found = Some((it.total(period), it.outages(period)));
-        sources.each_timeline(&self.connect(), vec![asked], read).unwrap();
+        sources.each_timeline(&self.connect(), vec![input], read).unwrap();
         found
     }
 
     fn check(&self, name: &str) -> Summary {
-        summary(self.read(asked(Subject::Check(name.into())), Period::Year).unwrap())
+        summary(self.read(input(Subject::Check(name.into())), Period::Year).unwrap())
     }
 
-    fn host(&self, host: &str, absences: &[Absence], live: Option<Heard>) -> Summary {
-        let asked = Asked { absences: absences.into(), live, ..asked(Subject::Host(name(host))) };
-        summary(self.read(asked, Period::Year).unwrap())
+    fn host(&self, host: &str, absences: &[Absence], live: Option<LastSample>) -> Summary {
+        let input =
+            SubjectInput { absences: absences.into(), live, ..input(Subject::Host(name(host))) };
+        summary(self.read(input, Period::Year).unwrap())
     }
 }
 
-const fn asked(subject: Subject) -> Asked {
-    Asked { subject, is_shown: false, live: None, absences: Vec::new(), job: Vec::new() }
+const fn input(subject: Subject) -> SubjectInput {
+    SubjectInput { subject, is_shown: false, live: None, absences: Vec::new(), job: Vec::new() }
 }
 
 /// The seconds up and down, and the outages from the oldest on.
@@ -154,29 +155,29 @@ fn summary((times, outages): (Times, Vec<Outage>)) -> Summary {
     (times.up_ms / 1_000, times.down_ms / 1_000, outages.join("; "))
 }
 
-fn piece(seconds: Range<u64>, cause: Option<&str>) -> Piece {
-    let failure = cause.map(|cause| Failure { cause: cause.into(), locations: Vec::new() });
-    Piece { time: at(seconds.start)..at(seconds.end), failure }
+fn segment(seconds: Range<u64>, cause: Option<&str>) -> Segment {
+    let failure = cause.map(|cause| Downtime { cause: cause.into(), locations: Vec::new() });
+    Segment { time: at(seconds.start)..at(seconds.end), failure }
 }
 
 #[test]
 fn one_millisecond_down_in_a_year_is_not_100_percent() {
     let now_s = 365 * DAY_S;
-    let mut pieces = vec![piece(0..now_s, None), piece(0..now_s, Some("refused"))];
-    (pieces[0].time.end, pieces[1].time.start) = (at(now_s) - 1, at(now_s) - 1);
-    let timeline = Timeline::new(pieces, Vec::new(), at(now_s));
+    let mut segments = vec![segment(0..now_s, None), segment(0..now_s, Some("refused"))];
+    (segments[0].time.end, segments[1].time.start) = (at(now_s) - 1, at(now_s) - 1);
+    let timeline = Timeline::new(segments, Vec::new(), at(now_s));
     assert_eq!(Period::ALL.map(|period| timeline.total(period).percent), [Some(99.999); 4]);
-    let never_down = Timeline::new(vec![piece(0..1, None)], Vec::new(), at(1));
+    let never_down = Timeline::new(vec![segment(0..1, None)], Vec::new(), at(1));
     assert_eq!(never_down.total(Period::Day).percent, Some(100.0));
     assert_eq!(Timeline::new(Vec::new(), Vec::new(), at(1)).total(Period::Day).percent, None);
 }
 
 #[test]
 fn maintenance_and_unknown_time_count_as_neither_and_bars_add_up() {
-    let pieces = vec![piece(0..3_000, None), piece(3_000..6_000, Some("refused"))];
+    let segments = vec![segment(0..3_000, None), segment(3_000..6_000, Some("refused"))];
     let planned = [(4_000, 4_500), (2_000, 3_500), (4_200, 5_000), (DAY_S - 10, DAY_S + 99)];
     let planned = planned.map(|(from_s, until_s)| at(from_s)..at(until_s));
-    let timeline = Timeline::new(pieces, planned.into(), at(DAY_S));
+    let timeline = Timeline::new(segments, planned.into(), at(DAY_S));
     let (total, outages) = (timeline.total(Period::Day), timeline.outages(Period::Day));
     assert_eq!((total.maintenance_ms, total.percent), (2_510_000, Some(57.142)));
     assert_eq!(total.unknown_ms, (DAY_S - 6_010) * 1_000);
@@ -192,26 +193,26 @@ fn maintenance_and_unknown_time_count_as_neither_and_bars_add_up() {
 
 #[test]
 fn only_a_short_unknown_time_does_not_split_an_outage() {
-    let pieces = vec![
-        piece(0..10, Some("refused")),
-        piece(40..50, Some("timed out")),
-        piece(50..51, None),
-        piece(51..60, Some("status 503")),
-        piece(400..500, Some("refused")),
+    let segments = vec![
+        segment(0..10, Some("refused")),
+        segment(40..50, Some("timed out")),
+        segment(50..51, None),
+        segment(51..60, Some("status 503")),
+        segment(400..500, Some("refused")),
     ];
-    let timeline = Timeline::new(pieces, Vec::new(), at(500));
+    let timeline = Timeline::new(segments, Vec::new(), at(500));
     let found = summary((timeline.total(Period::Day), timeline.outages(Period::Day)));
     assert_eq!(found, (1, 129, "0-50 refused; 51-60 status 503; 400- refused".into()));
 }
 
 #[test]
 fn an_incident_needs_an_alert_or_its_whole_hold() {
-    let pieces =
+    let segments =
         [(0, 5), (20, 25), (40, 70), (90, 95)].into_iter().flat_map(|(from_s, until_s)| {
-            [piece(from_s..until_s, Some("refused")), piece(until_s..until_s + 1, None)]
+            [segment(from_s..until_s, Some("refused")), segment(until_s..until_s + 1, None)]
         });
     // Nothing is known after the last failure.
-    let mut timeline = Timeline::new(pieces.take(7).collect(), Vec::new(), at(500));
+    let mut timeline = Timeline::new(segments.take(7).collect(), Vec::new(), at(500));
     timeline.alerted.push(at(22)..at(26));
     assert_eq!(timeline.incidents(30_000, false), [(at(40), Some(at(70))), (at(20), Some(at(25)))]);
     assert_eq!(timeline.incidents(0, false)[0], (at(90), None));

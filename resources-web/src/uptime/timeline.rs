@@ -10,14 +10,14 @@ use crate::protocol::{Outage, Period, PeriodUptime, Times};
 
 /// A time in which a check or host was up, or down.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) struct Piece {
+pub(super) struct Segment {
     pub(super) time: Range<u64>,
     /// `None` when the subject was up.
-    pub(super) failure: Option<Failure>,
+    pub(super) failure: Option<Downtime>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) struct Failure {
+pub(super) struct Downtime {
     pub(super) cause: Box<str>,
     pub(super) locations: Vec<HostName>,
 }
@@ -27,7 +27,7 @@ pub(super) struct Failure {
 #[derive(Debug)]
 pub(crate) struct Timeline {
     /// In order, and outside maintenance.
-    pieces: Vec<Piece>,
+    segments: Vec<Segment>,
     /// In order, without overlaps.
     maintenance: Vec<Range<u64>>,
     /// When the first segment began, even if that was during maintenance.
@@ -40,7 +40,7 @@ pub(crate) struct Timeline {
 impl Timeline {
     /// `segments` must be in order and must not overlap. The maintenance times in `planned` may
     /// overlap.
-    pub(super) fn new(pieces: Vec<Piece>, mut planned: Vec<Range<u64>>, now_ms: u64) -> Self {
+    pub(super) fn new(segments: Vec<Segment>, mut planned: Vec<Range<u64>>, now_ms: u64) -> Self {
         planned.sort_unstable_by_key(|time| time.start);
         let mut maintenance: Vec<Range<u64>> = Vec::new();
         for time in planned.into_iter().filter(|time| !time.is_empty()) {
@@ -49,19 +49,19 @@ impl Timeline {
                 _ => maintenance.push(time),
             }
         }
-        let first_ms = pieces.first().map(|piece| piece.time.start);
-        let mut outside = Vec::with_capacity(pieces.len());
-        for Piece { time, failure } in pieces {
+        let first_ms = segments.first().map(|segment| segment.time.start);
+        let mut outside = Vec::with_capacity(segments.len());
+        for Segment { time, failure } in segments {
             let (mut from_ms, until_ms) = (time.start, time.end.min(now_ms));
             let first = maintenance.partition_point(|one| one.end <= from_ms);
             for one in maintenance[first..].iter().take_while(|one| one.start < until_ms) {
-                outside.push(Piece { time: from_ms..one.start, failure: failure.clone() });
+                outside.push(Segment { time: from_ms..one.start, failure: failure.clone() });
                 from_ms = one.end;
             }
-            outside.push(Piece { time: from_ms..until_ms, failure });
+            outside.push(Segment { time: from_ms..until_ms, failure });
         }
-        outside.retain(|piece| !piece.time.is_empty());
-        Self { pieces: outside, maintenance, first_ms, alerted: Vec::new(), now_ms }
+        outside.retain(|segment| !segment.time.is_empty());
+        Self { segments: outside, maintenance, first_ms, alerted: Vec::new(), now_ms }
     }
 
     pub(crate) fn uptime(&self, period: Period) -> PeriodUptime {
@@ -88,10 +88,12 @@ impl Timeline {
     fn times(&self, time: Range<u64>) -> Times {
         let overlap = |other: &Range<u64>| other.end.min(time.end) - other.start.max(time.start);
         let mut times = Times::default();
-        let first = self.pieces.partition_point(|piece| piece.time.end <= time.start);
-        for piece in self.pieces[first..].iter().take_while(|piece| piece.time.start < time.end) {
-            let sum = if piece.failure.is_some() { &mut times.down_ms } else { &mut times.up_ms };
-            *sum += overlap(&piece.time);
+        let first = self.segments.partition_point(|segment| segment.time.end <= time.start);
+        for segment in
+            self.segments[first..].iter().take_while(|segment| segment.time.start < time.end)
+        {
+            let sum = if segment.failure.is_some() { &mut times.down_ms } else { &mut times.up_ms };
+            *sum += overlap(&segment.time);
         }
         let first = self.maintenance.partition_point(|one| one.end <= time.start);
         let planned = self.maintenance[first..].iter().take_while(|one| one.start < time.end);
@@ -106,8 +108,8 @@ impl Timeline {
 
     /// Whether the last known state is down, with no maintenance since.
     fn was_last_down(&self) -> bool {
-        let last = self.pieces.last().filter(|piece| piece.failure.is_some());
-        last.is_some_and(|piece| self.times(piece.time.end..self.now_ms).maintenance_ms == 0)
+        let last = self.segments.last().filter(|segment| segment.failure.is_some());
+        last.is_some_and(|segment| self.times(segment.time.end..self.now_ms).maintenance_ms == 0)
     }
 
     /// The start and end of each outage that lasted `hold_ms` or had an alert, the newest first.
@@ -133,10 +135,10 @@ impl Timeline {
         let mut outages: Vec<Outage> = Vec::new();
         // The end of the previous segment, if that was down.
         let mut down_until_ms = None;
-        for Piece { time, failure } in self.pieces.iter().filter(|it| it.time.end > start_ms) {
+        for Segment { time, failure } in self.segments.iter().filter(|it| it.time.end > start_ms) {
             let before_ms =
                 std::mem::replace(&mut down_until_ms, failure.as_ref().map(|_| time.end));
-            let Some(Failure { cause, locations }) = failure else { continue };
+            let Some(Downtime { cause, locations }) = failure else { continue };
             let goes_on = before_ms.is_some_and(|end_ms| {
                 time.start == end_ms
                     || (time.start - end_ms <= OUTAGE_BRIDGE_MS

@@ -52,7 +52,7 @@ impl PendingWrites {
 
 /// The stored state with which a server continues.
 #[derive(Debug, Default)]
-pub struct Restored {
+pub struct RestoredAlerts {
     pub active: Vec<AlertEntry>,
     /// The ids of the last cleared alerts, oldest first.
     pub ended: Vec<Box<str>>,

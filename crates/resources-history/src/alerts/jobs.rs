@@ -136,8 +136,9 @@ pub(super) fn delete_old(connection: &Connection, now_ms: u64) -> rusqlite::Resu
         [now_ms.saturating_sub(UPTIME_KEPT_MS)],
     )?;
     let oldest_ms = now_ms.saturating_sub(REMOVED_JOB_RUNS_KEPT_MS);
-    let of_removed = "DELETE FROM job_run WHERE at_ms < ?1 AND name NOT IN (SELECT name FROM job)";
-    connection.execute(of_removed, [oldest_ms]).map(drop)
+    let delete_removed =
+        "DELETE FROM job_run WHERE at_ms < ?1 AND name NOT IN (SELECT name FROM job)";
+    connection.execute(delete_removed, [oldest_ms]).map(drop)
 }
 
 #[cfg(test)]

@@ -43,11 +43,11 @@ pub fn read_cleared(connection: &Connection, page: &Page) -> rusqlite::Result<Ve
     let Page { filter, after, limit } = page;
     let (after_ms, after_id) = after.as_ref().map_or((LATEST_MS, ""), |(ms, id)| (*ms, id));
     // SQLite uses the index on `host` only when the comparison is not part of an `OR`.
-    let of_host = if filter.host.is_some() { "host = :host" } else { ":host IS NULL" };
+    let host_condition = if filter.host.is_some() { "host = :host" } else { ":host IS NULL" };
     connection
         .prepare_cached(&format!(
             "SELECT {COLUMNS} FROM alert
-             WHERE {of_host} AND cleared_ms >= :from_ms
+             WHERE {host_condition} AND cleared_ms >= :from_ms
                  AND (cleared_ms, id) < (:after_ms, :after_id)
                  AND (:resource IS NULL OR resource = :resource)
                  AND (:kind IS NULL OR kind = :kind)

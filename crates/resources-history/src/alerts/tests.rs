@@ -28,7 +28,7 @@ fn ended(id: &str, cleared_ms: u64) -> AlertEntry {
     .worded()
 }
 
-fn write(store: &mut Store, entry: AlertEntry) {
+fn write(store: &mut AlertStore, entry: AlertEntry) {
     let mut pending = PendingWrites::default();
     pending.entries.insert(entry.id.clone(), entry);
     store.write(&pending, None).unwrap();
@@ -36,9 +36,9 @@ fn write(store: &mut Store, entry: AlertEntry) {
 
 #[test]
 fn year_old_alerts_are_deleted_unless_the_clock_is_wrong() {
-    let (mut store, _reader) = Store::open(&History::off()).unwrap();
+    let (mut store, _reader) = AlertStore::open(&History::off()).unwrap();
     let now_ms = resources_core::service::now_ms();
-    let ids = |store: &Store| -> Vec<Box<str>> {
+    let ids = |store: &AlertStore| -> Vec<Box<str>> {
         let page = Page { filter: Filter::default(), after: None, limit: 10 };
         let found = read_cleared(&store.connection, &page).unwrap();
         found.into_iter().map(|entry| entry.id).collect()
@@ -63,7 +63,8 @@ fn cleared_alerts_are_renamed_and_deleted_with_their_host() {
     let limits = Limits { max_hosts: 10, ..Limits::default() };
     let mut recorder = Recorder::open(&Location::File(file.clone()), limits).unwrap();
     let connection = Connection::open(file).unwrap();
-    let mut store = Store { connection, max_cleared: MAX_CLEARED, clock: SteadyClock::default() };
+    let mut store =
+        AlertStore { connection, max_cleared: MAX_CLEARED, clock: SteadyClock::default() };
     let now_ms = resources_core::service::now_ms();
     let removed_ms = now_ms - 10_000;
     let mut remove = |host: &str, successor: Option<&str>, timestamp_ms| {
@@ -73,7 +74,7 @@ fn cleared_alerts_are_renamed_and_deleted_with_their_host() {
         recorder.receive(&format!("{host}.removal"), &body.into(), None, now_ms).unwrap();
         recorder.commit(now_ms).unwrap();
     };
-    let host_of = |store: &Store, id| {
+    let host_of = |store: &AlertStore, id| {
         let found = read_entry(&store.connection, id).unwrap();
         found.map(|entry| entry.host.to_string())
     };
@@ -84,7 +85,7 @@ fn cleared_alerts_are_renamed_and_deleted_with_their_host() {
     // The alert of another host, which has the old name now.
     write(&mut store, ended("other", removed_ms + 2));
     remove("web", Some("shop"), removed_ms);
-    let hosts = |store: &Store| ["before", "active", "other"].map(|id| host_of(store, id));
+    let hosts = |store: &AlertStore| ["before", "active", "other"].map(|id| host_of(store, id));
     let [web, shop] = ["web", "shop"].map(|name| Some(name.to_owned()));
     assert_eq!(hosts(&store), [shop.clone(), web.clone(), web.clone()]);
     write(&mut store, cleared("active"));

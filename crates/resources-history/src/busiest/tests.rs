@@ -16,7 +16,7 @@ fn process(name: &str) -> Value {
 
 #[test]
 fn a_sample_without_a_cpu_usage_gives_way_to_one_that_has_it() {
-    let mut busiest = BusiestOfBatch::default();
+    let mut busiest = PendingProcesses::default();
     let mut sample = analysis(0, 0.0, process("unknown"));
     sample.cpu_percentage = f64::NAN;
     busiest.add(&sample);
@@ -26,7 +26,7 @@ fn a_sample_without_a_cpu_usage_gives_way_to_one_that_has_it() {
 
 #[test]
 fn each_bucket_has_the_processes_of_its_busiest_sample() {
-    let mut busiest = BusiestOfBatch::default();
+    let mut busiest = PendingProcesses::default();
     let added = [
         (600_000, 5.0, process("first")),
         (700_000, 50.0, process("peak \"é\"")),
@@ -51,7 +51,7 @@ fn a_list_is_bounded_by_its_size() {
             let memory_bytes = 1_u64 << 40;
             json!({"pid": pid, "name": name, "cpu_percentage": 0.5, "memory_bytes": memory_bytes})
         };
-        let mut busiest = BusiestOfBatch::default();
+        let mut busiest = PendingProcesses::default();
         busiest.add(&analysis(0, 1.0, (0..200).map(process).collect()));
         decoded(&busiest.0[&0].list).unwrap().len()
     };

@@ -43,10 +43,10 @@ pub fn series(
         series.every_ms.map(|every_ms| tier.bucket_ms(grid.start_ms.saturating_sub(3 * every_ms)))
     };
     let Some(earliest_ms) = all.iter().filter_map(since_ms).min() else { return Ok(Some(all)) };
-    let of_lists: Vec<_> = ids.iter().zip(&all).map(|(id, one)| one.every_ms.and(*id)).collect();
+    let list_ids: Vec<_> = ids.iter().zip(&all).map(|(id, one)| one.every_ms.and(*id)).collect();
     let mut last = vec![Bucket::default(); all.len()];
     let before = Steps::of_each_bucket(earliest_ms..grid.start_ms);
-    values.each(tier, &of_lists, &before, |index, bucket| match &mut last[index] {
+    values.each(tier, &list_ids, &before, |index, bucket| match &mut last[index] {
         (last_ms, rollup) if *last_ms == bucket.0 => rollup.merge(&bucket.1),
         last if last.0 < bucket.0 => *last = bucket,
         _ => {}

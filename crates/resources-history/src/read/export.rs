@@ -6,7 +6,7 @@ use rusqlite::{Connection, OptionalExtension as _};
 
 use super::plan::Range;
 use super::series::{describe, resource_name};
-use super::tables;
+use super::statements;
 use crate::database::resource_id;
 use crate::rollup::{Bucket, Rollup};
 use crate::tier::Tier;
@@ -41,7 +41,7 @@ impl Hosts {
         match self {
             Self::These(hosts) => Ok(hosts.next()),
             Self::After(last) => {
-                let mut statement = connection.prepare_cached(tables::NEXT_HOST)?;
+                let mut statement = connection.prepare_cached(statements::NEXT_HOST)?;
                 let next: Option<(i64, Box<str>)> =
                     statement.query_row([*last], |row| row.try_into()).optional()?;
                 if let Some((id, _)) = next {

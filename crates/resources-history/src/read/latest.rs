@@ -7,7 +7,7 @@ use bytes::Bytes;
 use resources_core::contract::{HostName, List};
 use rusqlite::{Connection, OptionalExtension as _, Row, params};
 
-use super::tables;
+use super::statements;
 use crate::LatestFigure;
 
 /// The last analysis of one host.
@@ -29,7 +29,7 @@ pub fn latest(
     sampled_ms: &Range<u64>,
     limit: usize,
 ) -> rusqlite::Result<Vec<Latest>> {
-    let mut statement = connection.prepare_cached(tables::LATEST)?;
+    let mut statement = connection.prepare_cached(statements::LATEST)?;
     statement
         .query_map(params![after, sampled_ms.start, sampled_ms.end, limit], read_latest)?
         .collect()
@@ -41,7 +41,7 @@ pub fn latest_of(
     hosts: &[HostName],
     until_ms: u64,
 ) -> rusqlite::Result<Vec<Latest>> {
-    let mut statement = connection.prepare_cached(tables::LATEST_OF_HOST)?;
+    let mut statement = connection.prepare_cached(statements::LATEST_OF_HOST)?;
     let read = |host: &HostName| {
         statement.query_row(params![host.as_str(), until_ms], read_latest).optional().transpose()
     };
@@ -110,5 +110,5 @@ pub fn lists(
 
 /// Each removed host, with the time until which its samples are skipped, and its successor.
 pub fn removed(connection: &Connection) -> rusqlite::Result<Vec<(String, u64, Option<String>)>> {
-    connection.prepare_cached(tables::REMOVED)?.query_map([], |row| row.try_into())?.collect()
+    connection.prepare_cached(statements::REMOVED)?.query_map([], |row| row.try_into())?.collect()
 }

@@ -128,9 +128,9 @@ fn plan(range: Range, retention: &Retention, now_ms: u64) -> (Tier, Grid, usize)
     let step_ms = length_ms.div_ceil(MAX_COLUMNS).next_multiple_of(tier.width_ms());
     let from_ms = tier.bucket_ms(range.from_ms);
     let before = past_ms.min(from_ms) / step_ms;
-    let [first, own] = [before, (range.to_ms - from_ms).div_ceil(step_ms)]
+    let [first, in_range] = [before, (range.to_ms - from_ms).div_ceil(step_ms)]
         .map(|it| usize::try_from(it).unwrap_or(0));
-    (tier, Grid { start_ms: from_ms - before * step_ms, step_ms, columns: first + own }, first)
+    (tier, Grid { start_ms: from_ms - before * step_ms, step_ms, columns: first + in_range }, first)
 }
 
 #[derive(Debug, Clone, Copy, Default)]
@@ -161,7 +161,7 @@ fn rounded(value: f64) -> f64 {
 
 /// The score, the median and the peak of a metric whose range begins at the column `first`.
 fn score(cells: &[Mean], first: usize) -> Option<[f64; 3]> {
-    let (past, own) = cells.split_at(first);
+    let (past, in_range) = cells.split_at(first);
     let mut past: Vec<f64> = past.iter().filter_map(|cell| cell.value()).collect();
     if past.is_empty() {
         return None;
@@ -169,11 +169,12 @@ fn score(cells: &[Mean], first: usize) -> Option<[f64; 3]> {
     let count = past.len() as f64;
     let mean = past.iter().sum::<f64>() / count;
     let deviation = (past.iter().map(|value| (value - mean).powi(2)).sum::<f64>() / count).sqrt();
-    let older = past.len().saturating_sub((own.len() * BASELINE_LENGTHS).max(MIN_BASELINE_COLUMNS));
+    let older =
+        past.len().saturating_sub((in_range.len() * BASELINE_LENGTHS).max(MIN_BASELINE_COLUMNS));
     let baseline = &mut past[older..];
     let median = *baseline.select_nth_unstable_by(baseline.len() / 2, f64::total_cmp).1;
     let distance = |value: &f64| (value - median).abs();
-    let peak = own
+    let peak = in_range
         .iter()
         .filter_map(|cell| cell.value())
         .max_by(|one, other| distance(one).total_cmp(&distance(other)))?;

@@ -6,7 +6,7 @@ use rusqlite::{Connection, Error, params};
 use serde::Serialize;
 
 use super::plan::Range;
-use super::tables;
+use super::statements;
 use crate::busiest::{WIDTH_S, decoded};
 use crate::database::host_id;
 use crate::decimal::Decimal;
@@ -34,7 +34,7 @@ pub fn busiest(
     let Some(host_id) = host_id(connection, host)? else { return Ok(None) };
     let from_s = range.from_ms / 1_000;
     let (first_s, to_s) = (from_s - from_s % WIDTH_S, range.to_ms.div_ceil(1_000));
-    let mut statement = connection.prepare_cached(tables::PROCESSES)?;
+    let mut statement = connection.prepare_cached(statements::PROCESSES)?;
     let rows = statement.query_map(params![host_id, first_s, to_s], |row| {
         let (timestamp_ms, cpu, list): (_, _, String) = row.try_into()?;
         let processes = decoded(&list)

@@ -5,7 +5,7 @@ use rusqlite::params;
 use serde::Serialize;
 
 use super::plan::Range;
-use super::tables;
+use super::statements;
 use crate::database::resource_id;
 use crate::rollup::Steps;
 use crate::tier::Tier;
@@ -63,7 +63,7 @@ impl Runs {
         )?;
         let counted = counts[0].max(counts[1]);
         let named: Vec<(i64, Box<str>)> = connection
-            .prepare_cached(tables::RUNS)?
+            .prepare_cached(statements::RUNS)?
             .query_map(params![host_id, MAX_RUNS + 1], |row| row.try_into())?
             .collect::<Result<_, _>>()?;
         let mut truncated = named.len() > MAX_RUNS;
@@ -71,7 +71,7 @@ impl Runs {
         let mut runs = Vec::new();
         for (id, run) in named.into_iter().take(MAX_RUNS) {
             let mut sequences: Vec<(u64, u64)> = connection
-                .prepare_cached(tables::TAKEN)?
+                .prepare_cached(statements::TAKEN)?
                 .query_map(params![id, remaining + 1], |row| row.try_into())?
                 .collect::<Result<_, _>>()?;
             truncated |= sequences.len() > remaining;

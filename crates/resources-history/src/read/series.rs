@@ -3,13 +3,13 @@
 use resources_core::contract::HostName;
 use rusqlite::{Connection, OptionalExtension as _};
 
-use super::tables;
+use super::statements;
 use crate::database::host_id;
 use crate::defaults::MAX_METRIC_NAMES_IN_ANSWER;
 use crate::encoding::unless_damaged;
 use crate::series::{INTERNAL, unit_of_family};
 use crate::values::View;
-use crate::{HostSeries, SkippedValues, StoredSeries, catalog, rows};
+use crate::{HostSeries, SkippedValues, StoredSeries, catalog, legacy};
 
 /// The unit and period of the series `resource`; `ids` are those of its host and its name.
 pub(super) fn describe(
@@ -17,7 +17,7 @@ pub(super) fn describe(
     ids: (i64, i64),
     resource: &str,
 ) -> rusqlite::Result<StoredSeries> {
-    let mut statement = connection.prepare_cached(tables::DESCRIPTION)?;
+    let mut statement = connection.prepare_cached(statements::DESCRIPTION)?;
     let stored = statement.query_row(ids, |row| row.try_into()).optional()?;
     let (unit, every_ms) =
         stored.unwrap_or_else(|| (unit_of_family(resource).map(Into::into), None));
@@ -32,7 +32,7 @@ pub fn series_of_host(view: View<'_>, host: HostName) -> rusqlite::Result<Option
     let mut last = 0;
     while ids.len() <= MAX_METRIC_NAMES_IN_ANSWER
         && let Some(Some(id)) =
-            unless_damaged(rows::next_resource(&connection, (host_id, last)), view.on_damage)?
+            unless_damaged(legacy::next_resource(&connection, (host_id, last)), view.on_damage)?
     {
         if !ids.contains(&id) {
             ids.push(id);
@@ -49,7 +49,7 @@ pub fn series_of_host(view: View<'_>, host: HostName) -> rusqlite::Result<Option
         }
     }
     series.sort_unstable_by(|one, other| one.resource.cmp(&other.resource));
-    let skipped = connection.prepare_cached(tables::SKIPPED)?.query_row([host_id], |row| {
+    let skipped = connection.prepare_cached(statements::SKIPPED)?.query_row([host_id], |row| {
         let (resource, count, timestamp_ms) = row.try_into()?;
         Ok(SkippedValues { resource, count, timestamp_ms })
     });
@@ -61,7 +61,7 @@ pub(super) fn resource_name(
     connection: &Connection,
     id: i64,
 ) -> rusqlite::Result<Option<Box<str>>> {
-    let mut find = connection.prepare_cached(tables::RESOURCE_NAME)?;
+    let mut find = connection.prepare_cached(statements::RESOURCE_NAME)?;
     let name: Option<Box<str>> = find.query_row([id], |row| row.get(0)).optional()?;
     Ok(name.filter(|name| !name.starts_with(INTERNAL)))
 }

@@ -8,7 +8,7 @@ use rusqlite::Connection;
 use super::columns::Series;
 use super::plan::Grid;
 use super::series::describe;
-use super::tables;
+use super::statements;
 use crate::StoredSeries;
 use crate::database::resource_id;
 use crate::defaults::{ITEMS_IN_STACK, MAX_METRIC_NAMES_IN_ANSWER};
@@ -32,9 +32,9 @@ pub fn stack(
 ) -> rusqlite::Result<Vec<Series>> {
     let Some(values) = view.of(host)? else { return Ok(Vec::new()) };
     let Some(host_id) = values.host_id else { return Ok(Vec::new()) };
-    let of_others = format!("{kind}:*:{column}");
-    let mut statement = view.connection.prepare_cached(tables::SERIES_LIKE)?;
-    let wanted = (host_id, hour_s(grid.start_ms), &of_others, MAX_METRIC_NAMES_IN_ANSWER);
+    let others_name = format!("{kind}:*:{column}");
+    let mut statement = view.connection.prepare_cached(statements::SERIES_LIKE)?;
+    let wanted = (host_id, hour_s(grid.start_ms), &others_name, MAX_METRIC_NAMES_IN_ANSWER);
     let found = statement.query_map(wanted, |row| row.try_into())?;
     let mut found: Vec<(i64, Box<str>)> = found.collect::<Result<_, _>>()?;
     // Among equal peaks the older name wins, so that a new item changes no chart.
@@ -57,7 +57,7 @@ pub fn stack(
         // An item may be named `*`, and must not be mistaken for the sum.
         let rank = |(name, cells): &(&str, Vec<Rollup>)| {
             let peaks = cells.iter().filter(|cell| has_values(cell)).map(|cell| cell.maximum);
-            peaks.max().filter(|_| *name != of_others)
+            peaks.max().filter(|_| *name != others_name)
         };
         largest.sort_by_cached_key(|one| std::cmp::Reverse(rank(one)));
         let named = largest.iter().take(ITEMS_IN_STACK).filter(|one| rank(one).is_some()).count();
@@ -66,7 +66,7 @@ pub fn stack(
         }
     }
     if others.iter().any(has_values) {
-        largest.push((&of_others, others));
+        largest.push((&others_name, others));
     }
     let Some((id, name)) = found.first() else { return Ok(Vec::new()) };
     let StoredSeries { unit, every_ms, .. } = describe(view.connection, (host_id, *id), name)?;

@@ -2,7 +2,7 @@ use rusqlite::{Connection, params};
 
 use super::*;
 use crate::values::View;
-use crate::{Tier, catalog, fresh, partition, rows};
+use crate::{Tier, catalog, fresh, legacy, partition};
 
 const MINUTE_S: u64 = 60;
 
@@ -28,7 +28,7 @@ fn database() -> Connection {
         }
     }
     // The other host keeps the rows of an older format.
-    rows::migrate_host(&mut connection, 2, &|error| panic!("{error}")).unwrap();
+    legacy::migrate_host(&mut connection, 2, &|error| panic!("{error}")).unwrap();
     connection
 }
 
@@ -200,15 +200,15 @@ fn no_statement_reads_a_table_from_end_to_end() {
         partition::BLOCK,
         fresh::ROWS,
         catalog::NEXT,
-        tables::NEXT_HOST,
-        tables::RESOURCE_NAME,
-        tables::DESCRIPTION,
-        tables::SERIES_LIKE,
-        tables::SKIPPED,
-        tables::RUNS,
-        tables::TAKEN,
-        tables::PROCESSES,
-        tables::LATEST,
+        statements::NEXT_HOST,
+        statements::RESOURCE_NAME,
+        statements::DESCRIPTION,
+        statements::SERIES_LIKE,
+        statements::SKIPPED,
+        statements::RUNS,
+        statements::TAKEN,
+        statements::PROCESSES,
+        statements::LATEST,
     ];
     let of_uptime = crate::spans::statements().chain(crate::alerts::uptime::STATEMENTS);
     for sql in all.into_iter().chain(of_uptime) {
@@ -226,6 +226,9 @@ fn no_statement_reads_a_table_from_end_to_end() {
             "{sql}: {steps:?}"
         );
         let sorts = steps.iter().any(|step| step.contains("TEMP B-TREE"));
-        assert!(!sorts || sql == tables::RUNS, "only the runs of one host are sorted: {steps:?}");
+        assert!(
+            !sorts || sql == statements::RUNS,
+            "only the runs of one host are sorted: {steps:?}"
+        );
     }
 }

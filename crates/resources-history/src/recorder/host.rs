@@ -7,11 +7,11 @@ use bytes::Bytes;
 use resources_core::contract::{Analysis, List};
 use rusqlite::{Connection, OptionalExtension as _};
 
-use super::series::SeriesOfHost;
-use crate::busiest::BusiestOfBatch;
-use crate::counted::{Counted, Range};
+use super::series::SeriesCache;
+use crate::busiest::PendingProcesses;
 use crate::defaults::MAX_SERIES_NAME_BYTES;
 use crate::retention::Deleted;
+use crate::sequences::{SequenceRange, SequenceSet};
 use crate::spans::PendingSpans;
 use crate::{LatestCustomMetrics, SkippedValues};
 
@@ -26,9 +26,9 @@ pub(super) struct Host {
     pub(super) id: Option<i64>,
     /// Whether the batch has a sample of this host.
     pub(super) in_batch: bool,
-    pub(super) series: SeriesOfHost,
+    pub(super) series: SeriesCache,
     pub(super) runs: HashMap<Box<str>, Run>,
-    pub(super) busiest: BusiestOfBatch,
+    pub(super) busiest: PendingProcesses,
     /// The newest analysis of the batch, with the time of its sample.
     pub(super) latest: Option<(u64, Bytes)>,
     /// The newest analysis of the batch that has labels and system facts, with the time of its
@@ -52,9 +52,9 @@ pub(super) struct Run {
     pub(super) id: Option<i64>,
     pub(super) in_batch: bool,
     /// The sequence numbers in the database.
-    pub(super) stored: Counted,
+    pub(super) stored: SequenceSet,
     /// The sequence numbers in the database and in the batch.
-    pub(super) counted: Counted,
+    pub(super) counted: SequenceSet,
 }
 
 impl Host {
@@ -178,12 +178,12 @@ impl Run {
 }
 
 /// Reads which sequences of a run are counted.
-pub(super) fn read_counted(connection: &Connection, run_id: i64) -> rusqlite::Result<Counted> {
+pub(super) fn read_counted(connection: &Connection, run_id: i64) -> rusqlite::Result<SequenceSet> {
     let mut rows = connection
         .prepare_cached("SELECT first, last FROM taken WHERE run_id = ?1 ORDER BY first")?;
     let ranges = rows.query_map([run_id], |row| {
         let (first, last) = row.try_into()?;
-        Ok(Range { first, last })
+        Ok(SequenceRange { first, last })
     })?;
-    Ok(Counted::from_ranges(ranges.collect::<Result<_, _>>()?))
+    Ok(SequenceSet::from_ranges(ranges.collect::<Result<_, _>>()?))
 }

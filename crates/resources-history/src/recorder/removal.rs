@@ -8,10 +8,10 @@ use rusqlite::{Connection, OptionalExtension as _, Transaction};
 
 use super::MAX_AHEAD_MS;
 use super::host::read_counted;
-use crate::database::{TABLES_OF_HOST, host_id, write_position};
+use crate::database::{HOST_TABLES, host_id, write_position};
 use crate::encoding::OnDamage;
+use crate::legacy::migrate_host;
 use crate::partition::Partition;
-use crate::rows::migrate_host;
 use crate::spans;
 
 /// The maximum number of blocks that one transaction moves or deletes, so that alerts can be
@@ -217,7 +217,7 @@ fn remove_cleared(
 
 /// Deletes all rows of a host other than its blocks.
 fn delete(transaction: &Transaction<'_>, id: i64) -> rusqlite::Result<()> {
-    for table in TABLES_OF_HOST {
+    for table in HOST_TABLES {
         transaction.execute(&format!("DELETE FROM {table} WHERE host_id = ?1"), [id])?;
     }
     for sql in [
@@ -238,7 +238,7 @@ fn rename(
     successor: &HostName,
     successor_id: Option<i64>,
 ) -> rusqlite::Result<()> {
-    spans::take_over(transaction, id, successor_id)?;
+    spans::merge_host(transaction, id, successor_id)?;
     // These analyses have the old name in them.
     transaction.execute("DELETE FROM latest WHERE host_id = ?1", [id])?;
     transaction.execute("DELETE FROM facts WHERE host_id = ?1", [id])?;
@@ -249,7 +249,7 @@ fn rename(
             (successor_id, id),
         )?;
         // Where both names have a row, the new name's row wins.
-        for table in TABLES_OF_HOST {
+        for table in HOST_TABLES {
             let take = format!("UPDATE OR REPLACE {table} SET host_id = ?2 WHERE host_id = ?1");
             transaction.execute(&take, (successor_id, id))?;
         }
@@ -263,7 +263,7 @@ fn rename(
 /// Moves the runs of a host to the host `into`. If both have the same run, its sequence numbers are
 /// merged.
 fn move_runs(transaction: &Transaction<'_>, id: i64, into: i64) -> rusqlite::Result<()> {
-    let of_both: Vec<(i64, i64)> = transaction
+    let shared_runs: Vec<(i64, i64)> = transaction
         .prepare(
             "SELECT one.id, other.id FROM run AS one
              JOIN run AS other ON other.host_id = ?2 AND other.name = one.name
@@ -271,7 +271,7 @@ fn move_runs(transaction: &Transaction<'_>, id: i64, into: i64) -> rusqlite::Res
         )?
         .query_map((id, into), |row| row.try_into())?
         .collect::<Result<_, _>>()?;
-    for (run, into_run) in of_both {
+    for (run, into_run) in shared_runs {
         let mut counted = read_counted(transaction, into_run)?;
         counted.merge(&read_counted(transaction, run)?);
         transaction.execute("DELETE FROM taken WHERE run_id IN (?1, ?2)", (run, into_run))?;

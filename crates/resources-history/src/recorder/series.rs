@@ -8,7 +8,7 @@ use rusqlite::Connection;
 use crate::database::id_of;
 use crate::decimal::Decimal;
 use crate::defaults::MAX_CHECK_SERIES;
-use crate::series::{Value, each_value};
+use crate::series::{SeriesValue, each_value};
 use crate::tier::hour_s;
 
 /// A series is dropped from the cache after this long without a value, by the times of its host's
@@ -19,9 +19,9 @@ const UNUSED_MS: u64 = 600_000;
 const MAX_CACHED: usize = 4_096 + MAX_CHECK_SERIES;
 
 #[derive(Debug, Default)]
-pub(super) struct SeriesOfHost {
+pub(super) struct SeriesCache {
     /// Sorted by name. A hash table would take twice the memory.
-    all: Vec<Series>,
+    all: Vec<CachedSeries>,
     /// The number of the current sample, which shows when one sample names a series twice.
     sample: u64,
     /// When the current sample was taken, by the host's clock.
@@ -29,7 +29,7 @@ pub(super) struct SeriesOfHost {
 }
 
 #[derive(Debug)]
-pub(super) struct Series {
+pub(super) struct CachedSeries {
     name: Box<str>,
     /// The id in the table `resource`.
     pub(super) id: i64,
@@ -62,8 +62,8 @@ pub(super) struct SampleBuffer {
     pub(super) values: Vec<(i64, Decimal)>,
 }
 
-impl SeriesOfHost {
-    pub(super) fn iter(&self) -> impl Iterator<Item = &Series> {
+impl SeriesCache {
+    pub(super) fn iter(&self) -> impl Iterator<Item = &CachedSeries> {
         self.all.iter()
     }
 
@@ -101,13 +101,13 @@ impl SeriesOfHost {
     fn add(
         &mut self,
         connection: &Connection,
-        value: Value<'_>,
+        value: SeriesValue<'_>,
         now_ms: u64,
     ) -> rusqlite::Result<Option<i64>> {
         let hour_s = hour_s(self.timestamp_ms);
         let found = self.all.binary_search_by(|series| (*series.name).cmp(value.name));
         if let Err(index) = found {
-            let series = Series {
+            let series = CachedSeries {
                 name: value.name.into(),
                 id: id_of(connection, "resource", value.name)?,
                 hour_s,
@@ -159,7 +159,7 @@ impl SeriesOfHost {
     }
 }
 
-impl Series {
+impl CachedSeries {
     /// Takes the unit and period of a value, unless a newer value is known. A known time in the
     /// future does not count as newer, because it came from a wrong clock that has since been
     /// corrected.

@@ -7,9 +7,9 @@ use rusqlite::{Connection, Transaction};
 
 use super::host::{Host, MAX_KINDS};
 use super::hosts::Hosts;
-use crate::counted::changes;
 use crate::database::id_of;
-use crate::pending::{Batch, Hours, write_batch_number};
+use crate::pending::{Hours, SampleBatch, write_batch_number};
+use crate::sequences::changes;
 use crate::tier::{Retention, Tier};
 use crate::{LatestFigure, SkippedValues, catalog, fresh};
 
@@ -19,7 +19,7 @@ use crate::{LatestFigure, SkippedValues, catalog, fresh};
 ///
 /// `query_one` runs each statement to its end, which commits it. So no id is kept for a row that
 /// did not fit on the disk.
-pub(super) fn give_ids(
+pub(super) fn assign_ids(
     connection: &Connection,
     hosts: &mut Hosts,
     now_ms: u64,
@@ -46,7 +46,7 @@ pub(super) fn give_ids(
 pub(super) fn samples(
     transaction: &Transaction<'_>,
     hosts: &Hosts,
-    batch: &Batch,
+    batch: &SampleBatch,
 ) -> rusqlite::Result<()> {
     for (host_id, host, hours) in in_order(hosts, batch) {
         for (hour_s, samples) in hours {
@@ -60,7 +60,10 @@ pub(super) fn samples(
 }
 
 /// The hosts with samples in the batch, sorted by the ids that `assign_ids` has set.
-pub(super) fn in_order<'a>(hosts: &'a Hosts, batch: &'a Batch) -> Vec<(i64, &'a Host, &'a Hours)> {
+pub(super) fn in_order<'a>(
+    hosts: &'a Hosts,
+    batch: &'a SampleBatch,
+) -> Vec<(i64, &'a Host, &'a Hours)> {
     let with_id = |(name, hours)| {
         let host: &Host = hosts.by_name.get(name)?;
         Some((host.id?, host, hours))

@@ -14,7 +14,7 @@ use crate::{block, fresh};
 
 /// The result of scanning the tables `block` and `fresh`.
 #[derive(Default)]
-pub(super) struct Read {
+pub(super) struct ScannedValues {
     pub(super) count: u64,
     /// Each series with the last hour in which it may have a value.
     pub(super) series: BTreeMap<SeriesId, u64>,
@@ -22,8 +22,8 @@ pub(super) struct Read {
     pub(super) damaged: Vec<(&'static str, i64)>,
 }
 
-pub(super) fn read_values(connection: &Connection) -> rusqlite::Result<Read> {
-    let mut read = Read::default();
+pub(super) fn read_values(connection: &Connection) -> rusqlite::Result<ScannedValues> {
+    let mut read = ScannedValues::default();
     let mut record = |series, hour_s: u64, count| {
         read.count += count;
         read.series
@@ -51,7 +51,7 @@ pub(super) fn read_values(connection: &Connection) -> rusqlite::Result<Read> {
             damaged.push(("fresh", row.get(2)?));
         }
     }
-    Ok(Read { damaged, ..read })
+    Ok(ScannedValues { damaged, ..read })
 }
 
 /// Deletes these rows, and describes what each held.

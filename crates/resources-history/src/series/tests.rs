@@ -4,7 +4,7 @@ fn series(body: &str) -> Vec<(String, f64)> {
     let analysis = Analysis::decode("a.analysis", body.as_bytes()).unwrap();
     let mut all = Vec::new();
     let lists = List::all_of_body(body.as_bytes());
-    each_value(&analysis, &lists, &mut String::new(), |Value { name, value, .. }| {
+    each_value(&analysis, &lists, &mut String::new(), |SeriesValue { name, value, .. }| {
         all.push((name.to_owned(), value));
     });
     all

@@ -197,7 +197,7 @@ fn names_at(connection: &Connection, host_id: i64) -> rusqlite::Result<Vec<Box<s
     Ok(names)
 }
 
-pub(super) fn take_over(connection: &Connection, id: i64, other: i64) -> rusqlite::Result<()> {
+pub(super) fn merge_host(connection: &Connection, id: i64, other: i64) -> rusqlite::Result<()> {
     for name in names_at(connection, other)? {
         for span in check_spans(connection, other, &name, 0)? {
             span.write(connection, id, &name)?;
@@ -215,9 +215,9 @@ pub(super) fn delete_old(
     let mut names = names_at(connection, host_id)?;
     if names.len() > MAX_CHECKS_WITH_SPANS {
         let mut newest = connection.prepare_cached(NEWEST)?;
-        let mut heard = Vec::with_capacity(names.len());
+        let mut by_last_list = Vec::with_capacity(names.len());
         for name in names {
-            heard.push((
+            by_last_list.push((
                 newest
                     .query_row((host_id, &name), CheckSpan::of_row)
                     .optional()?
@@ -225,12 +225,12 @@ pub(super) fn delete_old(
                 name,
             ));
         }
-        heard.sort_unstable();
-        for (_, name) in heard.drain(..heard.len() - MAX_CHECKS_WITH_SPANS) {
+        by_last_list.sort_unstable();
+        for (_, name) in by_last_list.drain(..by_last_list.len() - MAX_CHECKS_WITH_SPANS) {
             rows +=
                 connection.prepare_cached(DELETE)?.execute((host_id, name, i64::MAX, i64::MAX))?;
         }
-        names = heard.into_iter().map(|(_, name)| name).collect();
+        names = by_last_list.into_iter().map(|(_, name)| name).collect();
     }
     for name in names {
         let mut delete = connection.prepare_cached(DELETE)?;

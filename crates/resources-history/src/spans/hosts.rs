@@ -194,7 +194,7 @@ fn merge(connection: &Connection, host_id: i64, mut span: HostSpan) -> rusqlite:
     put(connection, host_id, span, false)
 }
 
-pub(super) fn take_over(connection: &Connection, id: i64, other: i64) -> rusqlite::Result<()> {
+pub(super) fn merge_host(connection: &Connection, id: i64, other: i64) -> rusqlite::Result<()> {
     let spans = host_spans(connection, other, 0)?;
     delete(connection, other, 0..LATEST_MS)?;
     spans.into_iter().try_for_each(|span| merge(connection, id, span))

@@ -3,7 +3,7 @@
 use resources_core::bus::Position;
 
 use super::*;
-use crate::alerts::{Store, read_entry};
+use crate::alerts::{AlertStore, read_entry};
 use crate::database::FORMAT;
 use crate::{OpenError, REPAIR, Reader, Recording};
 
@@ -129,7 +129,7 @@ fn a_database_of_version_2_keeps_all_of_its_data() {
 
     let (_recording, history) = Recording::open(&dir.location(), LIMITS).unwrap();
     let restored =
-        Store::open(&history).unwrap().0.restore(resources_core::service::now_ms()).unwrap();
+        AlertStore::open(&history).unwrap().0.restore(resources_core::service::now_ms()).unwrap();
     let raised = restored.active.iter().find(|alert| &*alert.id == "raised").unwrap();
     assert_eq!((raised.host.as_str(), raised.repeat), ("db-1", Some(2)));
     assert_eq!(restored.silences[0].silence.reason.as_deref(), Some("The backup runs."));

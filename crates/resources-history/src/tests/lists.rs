@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 
 use super::*;
 use crate::HostSeries;
-use crate::database::{FORMAT, TABLES_OF_HOST};
+use crate::database::{FORMAT, HOST_TABLES};
 use crate::defaults::{MAX_LIST_SERIES, MAX_SERIES};
 use crate::read::Grid;
 
@@ -251,7 +251,7 @@ fn the_newest_list_and_the_units_follow_a_rename_and_leave_with_a_removal() {
     );
     assert_eq!(units(&dir, "b")["job:0:size"], "B");
     remove("b", json!({"host": "b", "timestamp_ms": at_ms + 2}));
-    for table in TABLES_OF_HOST {
+    for table in HOST_TABLES {
         assert_eq!(number(&dir.connect(), &format!("SELECT count(*) FROM {table}")), 0, "{table}");
     }
 }

@@ -193,7 +193,7 @@ fn dashboards_are_sent_the_silences_of_hosts_without_alerts() {
     };
     let mut board = Board::default();
     let silences = vec![silence("stored", "db", 0, 200).into()];
-    board.restore(Restored { silences, ..Restored::default() }, 10);
+    board.restore(RestoredAlerts { silences, ..RestoredAlerts::default() }, 10);
     assert!(board.snapshot(10).silences.is_empty());
     board.has_caught_up();
     assert_eq!(listed(board.take_update(1, 10)), ["db 1"]);
@@ -268,7 +268,7 @@ fn a_clock_years_ahead_does_no_lasting_harm() {
 #[test]
 fn dashboards_see_no_alert_before_the_whole_past_is_read() {
     let mut board = Board::default();
-    board.restore(Restored::default(), 0);
+    board.restore(RestoredAlerts::default(), 0);
     let over = raised("a", "web", 5);
     board.apply(event(over.clone()), 10);
     let nothing = (Some(Vec::new()), 0, 0, AlertsStatus::Reading);
@@ -486,7 +486,7 @@ proptest! {
         let ended = ended.into_iter().map(|entry| entry.id).collect();
         let mut next = Board::default();
         let (silences, position) = (silences.into_values().collect(), Some(Position::of(0, b"")));
-        next.restore(Restored { active, ended, silences, position, ..Restored::default() }, now_ms);
+        next.restore(RestoredAlerts { active, ended, silences, position, ..RestoredAlerts::default() }, now_ms);
         prop_assert_eq!(next.snapshot(0), all);
     }
 }

@@ -89,12 +89,12 @@ async fn after_a_break_it_reads_what_was_missed_and_what_it_had_not_read() {
     let first = replay.next().await;
     assert!(replay.continues(&first, Some(2)).await);
     // The live view has read 2 and 3, and restarts at 6.
-    replay.of_break(Some(Position::of(3, b"3")), 7);
+    replay.add_outage(Some(Position::of(3, b"3")), 7);
     // The replay continues with the messages from before startup.
     let expected = [(1, false), (2, false), (3, false), (4, true), (5, true)];
     assert_eq!(read(&mut replay, 6).await, expected);
     // The live view has read 6, and restarts at 9.
-    replay.of_break(Some(Position::of(6, b"6")), 8);
+    replay.add_outage(Some(Position::of(6, b"6")), 8);
     assert_eq!(replay.since_ms(), 8);
     assert_eq!(read(&mut replay, 9).await, [(7, true), (8, true)]);
     bus.close().await;

@@ -106,6 +106,6 @@ async fn the_queue_of_a_real_broker_shows_whether_analyzers_are_away() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_broker_that_does_not_respond_is_unreachable() {
     let bus = open_bus("amqp://127.0.0.1:1/", "resources");
-    let mut observer = QueueObserver::new(&bus);
-    assert_eq!(observer.look().await, MeasureQueue::Unreachable);
+    let mut probe = QueueProbe::new(&bus);
+    assert_eq!(probe.inspect().await, MeasureQueue::Unreachable);
 }

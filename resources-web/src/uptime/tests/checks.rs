@@ -84,6 +84,6 @@ fn results_of_a_clock_that_was_ahead_give_way_to_later_ones() {
     stored.now_s = 3 * DAY_S;
     stored.write([listing("p", 3 * DAY_S, &[("shop", "ok", 200)])]);
     assert_eq!(stored.check("shop"), (3 * DAY_S - 200, 0, String::new()));
-    let (day, _) = stored.read(asked(Subject::Check("shop".into())), Period::Day).unwrap();
+    let (day, _) = stored.read(input(Subject::Check("shop".into())), Period::Day).unwrap();
     assert_eq!(day.up_ms, DAY_S * 1_000);
 }

@@ -58,9 +58,10 @@ fn a_live_host_is_up_until_now_unless_history_lags() {
     stored.write(samples(0..11, Some(0)));
     let mut up_s = |sampled_s: u64, now_s| {
         let (interval_ms, uptime_seconds) = (Some(1_000), Some(sampled_s));
-        let heard = Heard { timestamp_ms: at(sampled_s), interval_ms, uptime_seconds, late_ms: 0 };
+        let last_sample =
+            LastSample { timestamp_ms: at(sampled_s), interval_ms, uptime_seconds, late_ms: 0 };
         stored.now_s = now_s;
-        stored.host("a", &[], Some(heard)).0
+        stored.host("a", &[], Some(last_sample)).0
     };
     assert_eq!(up_s(30, 31), 31);
     assert_eq!(up_s(30, 90), 90, "its clock is a minute behind");

@@ -20,9 +20,9 @@ fn a_renamed_location_keeps_its_uptime_and_a_removed_one_loses_it() {
     stored.write([sample("new", 52, None)]);
     assert_eq!(stored.host("new", &[], None).0, 52);
     assert_eq!(stored.check("shop"), (0, 48, "0-48 status 503 @new".into()));
-    assert_eq!(stored.read(asked(Subject::Host(name("old"))), Period::Day), None);
+    assert_eq!(stored.read(input(Subject::Host(name("old"))), Period::Day), None);
 
     remove(&mut stored, "new", None, 60);
     assert_eq!((stored.count("host_span"), stored.count("check_span")), (0, 0));
-    assert_eq!(stored.read(asked(Subject::Check("shop".into())), Period::Day), None);
+    assert_eq!(stored.read(input(Subject::Check("shop".into())), Period::Day), None);
 }

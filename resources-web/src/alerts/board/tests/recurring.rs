@@ -1,7 +1,7 @@
 //! Tests alerts that stay open between episodes, and alerts that get worse.
 
 use resources_history::History;
-use resources_history::alerts::{Store, absences, read_begun, read_entry, read_episodes};
+use resources_history::alerts::{AlertStore, absences, read_begun, read_entry, read_episodes};
 use serde_json::{Value, json};
 
 use super::*;
@@ -20,7 +20,7 @@ fn offline(progress: Value, is_update: bool) -> Event {
 async fn uptime_and_history_get_every_episode_however_they_are_batched_or_repeated() {
     for batch in [1, 2, 3, 7, 21] {
         let (mut board, (mut store, reader)) =
-            (Board::default(), Store::open(&History::off()).unwrap());
+            (Board::default(), AlertStore::open(&History::off()).unwrap());
         for revision in 0..21_u64 {
             let (latest_ms, has_ended) = (revision / 2 * 100, revision % 2 == 1);
             let ended_ms = has_ended.then_some(latest_ms + 10);

@@ -7,7 +7,7 @@ pub(super) const MAX_RANGES: usize = 1024;
 
 /// Consecutive sequence numbers.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) struct Range {
+pub(super) struct SequenceRange {
     pub(super) first: u64,
     /// Inclusive.
     pub(super) last: u64,
@@ -18,46 +18,46 @@ pub(super) struct Range {
 /// With more than [`MAX_RANGES`] ranges the lowest gap is closed, and its samples are skipped if
 /// they still arrive.
 #[derive(Debug, Default, Clone, PartialEq, Eq)]
-pub(super) struct Counted(
+pub(super) struct SequenceSet(
     /// Sorted; the ranges neither overlap nor touch.
-    Vec<Range>,
+    Vec<SequenceRange>,
 );
 
-impl Counted {
+impl SequenceSet {
     /// Takes sorted ranges, as [`ranges`](Self::ranges) returns them.
-    pub(super) fn from_ranges(ranges: Vec<Range>) -> Self {
+    pub(super) fn from_ranges(ranges: Vec<SequenceRange>) -> Self {
         Self(ranges)
     }
 
-    pub(super) fn ranges(&self) -> &[Range] {
+    pub(super) fn ranges(&self) -> &[SequenceRange] {
         &self.0
     }
 
     pub(super) fn contains(&self, sequence: u64) -> bool {
-        let behind = self.0.partition_point(|range| range.first <= sequence);
-        self.0[..behind].last().is_some_and(|range| sequence <= range.last)
+        let following = self.0.partition_point(|range| range.first <= sequence);
+        self.0[..following].last().is_some_and(|range| sequence <= range.last)
     }
 
     /// Adds `sequence`, which is below 2^53. Returns `None` if it was already counted. Otherwise
     /// returns how many missing sequence numbers were given up because their gap had to be closed.
     pub(super) fn insert(&mut self, sequence: u64) -> Option<u64> {
         // The index of the first range that begins after `sequence`.
-        let behind = self.0.partition_point(|range| range.first <= sequence);
-        let before = behind.checked_sub(1);
+        let following = self.0.partition_point(|range| range.first <= sequence);
+        let before = following.checked_sub(1);
         if before.is_some_and(|before| sequence <= self.0[before].last) {
             return None;
         }
         let before = before.filter(|before| self.0[*before].last + 1 == sequence);
-        let next = self.0.get(behind).filter(|next| next.first == sequence + 1).copied();
+        let next = self.0.get(following).filter(|next| next.first == sequence + 1).copied();
         match (before, next) {
             (Some(before), Some(next)) => {
                 self.0[before].last = next.last;
-                self.0.remove(behind);
+                self.0.remove(following);
             }
             (Some(before), None) => self.0[before].last = sequence,
-            (None, Some(_)) => self.0[behind].first = sequence,
+            (None, Some(_)) => self.0[following].first = sequence,
             (None, None) => {
-                self.0.insert(behind, Range { first: sequence, last: sequence });
+                self.0.insert(following, SequenceRange { first: sequence, last: sequence });
                 return Some(self.close_lowest_gap_when_full());
             }
         }
@@ -95,10 +95,10 @@ impl Counted {
 /// The changes that turn the stored rows of `before` into those of `after`: the `first` of each row
 /// to delete, and the ranges to insert, each of which replaces a row with the same `first`.
 pub(super) fn changes<'a>(
-    before: &'a Counted,
-    after: &'a Counted,
-) -> (impl Iterator<Item = u64> + 'a, impl Iterator<Item = Range> + 'a) {
-    let find = |ranges: &[Range], first: u64| {
+    before: &'a SequenceSet,
+    after: &'a SequenceSet,
+) -> (impl Iterator<Item = u64> + 'a, impl Iterator<Item = SequenceRange> + 'a) {
+    let find = |ranges: &[SequenceRange], first: u64| {
         ranges.binary_search_by_key(&first, |range| range.first).ok().map(|found| ranges[found])
     };
     let deleted = before

@@ -12,7 +12,7 @@ use resources_core::contract::{AnalysedSample, Analysis, Earlier};
 const SHOWN_INTERVALS: u64 = 3;
 
 #[derive(Debug, Default)]
-pub(super) struct Between {
+pub(super) struct IntermediateSamples {
     /// When a dashboard was last sent a `detail` message, by the server's clock.
     shown_ms: Option<u64>,
     /// Oldest first, each with the revision at which it was applied. The last is the host's latest
@@ -20,7 +20,7 @@ pub(super) struct Between {
     samples: VecDeque<(u64, Arc<Analysis>)>,
 }
 
-impl Between {
+impl IntermediateSamples {
     pub(super) const fn mark_shown(&mut self, now_ms: u64) {
         self.shown_ms = Some(now_ms);
     }

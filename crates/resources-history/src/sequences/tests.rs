@@ -4,13 +4,13 @@ use proptest::prelude::*;
 
 use super::*;
 
-fn ranges(counted: &Counted) -> Vec<(u64, u64)> {
+fn ranges(counted: &SequenceSet) -> Vec<(u64, u64)> {
     counted.ranges().iter().map(|range| (range.first, range.last)).collect()
 }
 
 #[test]
 fn ranges_grow_at_both_ends_and_merge() {
-    let mut counted = Counted::default();
+    let mut counted = SequenceSet::default();
     let inserted = [5, 7, 6, 6, 4, 9, 0].map(|sequence| counted.insert(sequence).is_some());
     assert_eq!(inserted, [true, true, true, false, true, true, true]);
     assert_eq!(ranges(&counted), [(0, 0), (4, 7), (9, 9)]);
@@ -18,14 +18,14 @@ fn ranges_grow_at_both_ends_and_merge() {
 
 #[test]
 fn a_run_full_of_gaps_closes_the_lowest() {
-    let mut counted = Counted::default();
+    let mut counted = SequenceSet::default();
     let limit = u64::try_from(MAX_RANGES).unwrap();
     for gap in 0..limit {
         assert_eq!(counted.insert(gap * 3), Some(0));
     }
     assert_eq!(counted.insert(limit * 3), Some(2), "the missing sequences are lost");
     assert_eq!(counted.ranges().len(), MAX_RANGES);
-    assert_eq!(counted.ranges()[0], Range { first: 0, last: 3 });
+    assert_eq!(counted.ranges()[0], SequenceRange { first: 0, last: 3 });
     assert_eq!(counted.insert(1), None, "the gap is closed");
     assert_eq!(counted.insert(4), Some(0), "the next one is not");
 }
@@ -54,7 +54,7 @@ fn sequences() -> impl Strategy<Value = Vec<u64>> {
 proptest! {
     #[test]
     fn it_equals_a_set(sequences in sequences()) {
-        let mut counted = Counted::default();
+        let mut counted = SequenceSet::default();
         let mut set = BTreeSet::new();
         for sequence in sequences {
             prop_assert_eq!(counted.insert(sequence).is_some(), set.insert(sequence));
@@ -69,7 +69,7 @@ proptest! {
     #[test]
     fn merged_ranges_equal_the_union(one in sequences(), other in sequences()) {
         let counted = |sequences: &[u64]| {
-            let mut counted = Counted::default();
+            let mut counted = SequenceSet::default();
             for sequence in sequences {
                 counted.insert(*sequence);
             }
@@ -85,7 +85,7 @@ proptest! {
         sequences in sequences(), at in any::<prop::sample::Index>()
     ) {
         let split = at.index(sequences.len() + 1);
-        let mut counted = Counted::default();
+        let mut counted = SequenceSet::default();
         for sequence in &sequences[..split] {
             counted.insert(*sequence);
         }
