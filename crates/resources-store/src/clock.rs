@@ -66,7 +66,7 @@ mod tests {
     }
 
     #[test]
-    fn a_downtime_is_caught_up_in_as_long_again() {
+    fn catching_up_after_a_downtime_takes_as_long_as_the_downtime() {
         let mut clock = SteadyClock::at(NOW_MS);
         let days = (10..=21).map(|day| (clock.follow(NOW_MS + day * DAY_MS) - NOW_MS) / DAY_MS);
         assert!(days.eq([0, 2, 4, 6, 8, 10, 12, 14, 16, 18, 20, 21]));

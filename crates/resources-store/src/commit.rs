@@ -133,7 +133,7 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn a_request_waits_only_for_a_running_service_that_puts_off_commits() {
+    async fn a_request_waits_only_for_a_running_service_that_delays_commits() {
         let directory = tempfile::tempdir().unwrap();
         let database = directory.path().join("state.sqlite");
         request_commit(&database).unwrap();

@@ -105,7 +105,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_warning_comes_first_then_deleting_then_the_limit_of_the_broker() {
+    fn the_warning_precedes_eviction_which_precedes_the_broker_limit() {
         for (total_bytes, broker_limit) in
             [(20 * MB, 0), (40 * GB, 0), (16 * GB, GB), (4_000 * GB, GB)]
         {

@@ -27,7 +27,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_parameter_is_a_session_and_a_number() {
+    fn the_resume_parameter_is_a_session_and_a_number() {
         let resume = Resume { session: "5d0c".into(), number: 17 };
         assert_eq!("5d0c.17".parse(), Ok(resume));
         for bad in ["", "5d0c", "5d0c.", "5d0c.-1", "5d0c.x", ".99999999999999999999"] {

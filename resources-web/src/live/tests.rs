@@ -234,7 +234,7 @@ async fn a_browser_resumes_as_far_back_as_the_journal_reaches() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn batches_keep_their_distance_and_the_first_leaves_at_once() {
+async fn batches_are_a_push_interval_apart_and_the_first_is_sent_at_once() {
     let mut broadcast = Broadcast::start(Duration::from_millis(100));
     let live = Arc::clone(&broadcast.live);
     let (started, now) = (Instant::now(), now_ms());
@@ -255,7 +255,7 @@ async fn batches_keep_their_distance_and_the_first_leaves_at_once() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn without_an_interval_every_change_leaves_at_once() {
+async fn without_an_interval_every_change_is_sent_at_once() {
     let mut broadcast = Broadcast::start(Duration::ZERO);
     let started = Instant::now();
     for timestamp_ms in 1..=3 {

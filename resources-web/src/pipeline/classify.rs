@@ -53,7 +53,7 @@ mod tests {
     }
 
     #[test]
-    fn the_queue_says_whether_analyzers_are_away() {
+    fn the_queue_says_whether_analyzers_are_down() {
         for (queue, expected) in [
             (MeasureQueue::Unreachable, (Unknown, None)),
             (MeasureQueue::Hidden, (Hidden, None)),
@@ -76,7 +76,7 @@ mod tests {
     }
 
     #[test]
-    fn a_slow_host_delays_no_fault_that_the_queue_shows() {
+    fn a_slow_host_delays_no_failure_that_the_queue_shows() {
         assert_eq!(classify(queue(1, 1), true), (Stalled, Some(1)));
         assert_eq!(classify(queue(1, 0), true), (NoAnalyzer, Some(1)));
         assert_eq!(classify(MeasureQueue::Unreachable, true), (Unknown, None));

@@ -89,7 +89,7 @@ mod tests {
     }
 
     #[test]
-    fn anything_else_is_an_error_with_its_reason() {
+    fn an_invalid_look_is_an_error_with_its_reason() {
         for bad in [
             "",
             "look",

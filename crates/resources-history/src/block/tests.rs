@@ -88,7 +88,7 @@ proptest! {
     }
 
     #[test]
-    fn a_changed_byte_is_noticed_and_causes_no_panic_behind_the_checksum(
+    fn a_changed_byte_is_noticed_and_causes_no_panic_even_with_a_valid_checksum(
         buckets in buckets(), at: prop::sample::Index, change in 1_u8..,
     ) {
         let mut bytes = encode(Tier::TenSeconds, START_S, &buckets);

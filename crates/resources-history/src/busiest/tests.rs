@@ -15,7 +15,7 @@ fn process(name: &str) -> Value {
 }
 
 #[test]
-fn a_sample_without_a_cpu_usage_gives_way_to_one_that_has_it() {
+fn a_sample_without_a_cpu_usage_is_replaced_by_one_that_has_it() {
     let mut busiest = PendingProcesses::default();
     let mut sample = analysis(0, 0.0, process("unknown"));
     sample.cpu_percentage = f64::NAN;
@@ -45,7 +45,7 @@ fn each_bucket_has_the_processes_of_its_busiest_sample() {
 }
 
 #[test]
-fn a_list_is_bounded_by_its_size() {
+fn a_list_of_processes_is_limited_in_size() {
     let listed = |name: &str| {
         let process = |pid: u64| {
             let memory_bytes = 1_u64 << 40;

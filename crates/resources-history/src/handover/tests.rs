@@ -17,7 +17,7 @@ fn joined() -> Handover {
 }
 
 #[test]
-fn history_joins_behind_a_message_that_both_have_whatever_offsets_are_skipped() {
+fn history_joins_after_a_message_that_both_have_whatever_offsets_are_skipped() {
     let handover = Handover::default();
     for offset in [3, 7, 8, 20] {
         handover.push(message(offset, "old stream"), 0);

@@ -53,7 +53,7 @@ fn sequences() -> impl Strategy<Value = Vec<u64>> {
 
 proptest! {
     #[test]
-    fn it_equals_a_set(sequences in sequences()) {
+    fn a_sequence_set_equals_a_plain_set(sequences in sequences()) {
         let mut counted = SequenceSet::default();
         let mut set = BTreeSet::new();
         for sequence in sequences {

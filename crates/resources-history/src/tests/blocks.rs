@@ -31,7 +31,7 @@ fn three_hours(dir: &TestDirectory) -> u64 {
 }
 
 #[test]
-fn a_sample_is_read_at_once_and_once_on_its_whole_way() {
+fn a_sample_is_readable_at_once_and_counts_once_at_every_stage() {
     let mut recorder = Recorder::open(&Location::Memory, LIMITS).unwrap();
     let at_ms = this_hour_ms() + 1_234;
     recorder.receive_sample(&Sample::of("a", 0, at_ms), 0);

@@ -33,7 +33,7 @@ fn every_sample_counts_once_and_the_stored_analyses_have_one_sample_each() {
 }
 
 #[test]
-fn a_retry_goes_on_at_the_sample_that_failed() {
+fn a_retry_continues_at_the_sample_that_failed() {
     let (dir, now) = (TestDirectory::new(), now_ms());
     let mut recorder = dir.recorder();
     let unnumbered = |ago_ms| Sample { run: None, ..Sample::of("a", 0, now - ago_ms) };

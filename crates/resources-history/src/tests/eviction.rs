@@ -63,7 +63,7 @@ fn history_above_its_limit_loses_only_as_much_as_it_has_to() {
 }
 
 #[test]
-fn hours_that_are_over_are_packed_before_anything_is_deleted() {
+fn finished_hours_are_packed_before_anything_is_deleted() {
     let dir = TestDirectory::new();
     let now = this_hour_ms();
     let mut recorder = dir.recorder();
@@ -80,7 +80,7 @@ fn hours_that_are_over_are_packed_before_anything_is_deleted() {
 }
 
 #[test]
-fn growth_is_known_from_the_second_half_hour_on() {
+fn growth_is_known_once_two_sizes_are_recorded() {
     let dir = TestDirectory::new();
     let (mut recorder, connection) = (dir.recorder(), dir.connect());
     let half_ms = this_hour_ms() + HOUR_MS / 2;

@@ -26,7 +26,7 @@ fn a_closed_recorder_leaves_the_database_and_its_lock() {
 }
 
 #[test]
-fn a_second_server_on_the_same_file_is_refused() {
+fn a_second_server_on_the_same_file_is_rejected() {
     let dir = TestDirectory::new();
     let first = dir.recorder();
     let second = Recorder::open(&dir.location(), LIMITS).unwrap_err();
@@ -37,7 +37,7 @@ fn a_second_server_on_the_same_file_is_refused() {
 }
 
 #[test]
-fn a_foreign_or_newer_file_is_refused_and_not_changed() {
+fn a_foreign_or_newer_file_is_rejected_and_not_changed() {
     let database = |application_id: u32, version: u32| {
         let dir = TestDirectory::new();
         drop(dir.recorder());
@@ -180,7 +180,7 @@ fn tables_that_were_half_written_when_the_server_was_killed_are_written_again() 
 }
 
 #[test]
-fn a_damaged_database_is_refused_and_not_changed_until_it_is_repaired() {
+fn a_damaged_database_is_rejected_and_not_changed_until_it_is_repaired() {
     let whole = {
         let dir = TestDirectory::new();
         let mut recorder = dir.recorder();

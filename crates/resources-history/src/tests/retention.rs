@@ -170,7 +170,7 @@ fn a_step_deletes_a_bounded_number_of_blocks() {
 }
 
 #[test]
-fn a_series_stays_while_it_has_samples_that_are_not_packed() {
+fn a_series_is_kept_while_it_has_samples_that_are_not_packed() {
     let dir = TestDirectory::new();
     let mut recorder = dir.recorder();
     let now = now_ms();

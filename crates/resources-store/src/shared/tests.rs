@@ -4,7 +4,7 @@ const FORMAT: SharedFormat =
     SharedFormat { application_id: 7, versions: &["CREATE TABLE a (b INTEGER);"] };
 
 #[test]
-fn two_connections_see_the_changes_of_each_other() {
+fn two_connections_see_each_others_changes() {
     let dir = tempfile::tempdir().unwrap();
     let path = dir.path().join("new/shared.sqlite");
     let [one, two] = [(); 2].map(|()| open_shared(&path, &FORMAT).unwrap());
@@ -30,7 +30,7 @@ fn opening_waits_for_a_slow_change() {
 }
 
 #[test]
-fn many_may_create_it_at_the_same_time() {
+fn many_connections_may_create_the_file_at_the_same_time() {
     let dir = tempfile::tempdir().unwrap();
     let path = dir.path().join("shared.sqlite");
     std::thread::scope(|scope| {

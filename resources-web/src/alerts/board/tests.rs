@@ -66,7 +66,7 @@ fn ids(board: &Board) -> Vec<&str> {
 }
 
 #[test]
-fn an_alert_is_active_from_raised_to_cleared_and_never_again() {
+fn a_cleared_alert_is_not_raised_again_by_a_duplicate() {
     let mut board = Board::default();
     let alert = raised("a", "web", 5);
     board.apply(event(alert.clone()), 10);
@@ -161,7 +161,7 @@ fn the_latest_acknowledgement_counts_whatever_their_order() {
 }
 
 #[test]
-fn a_silence_holds_for_its_time_and_may_be_ended_early() {
+fn a_silence_applies_during_its_time_and_may_be_ended_early() {
     let mut board = Board::default();
     board.apply(event(raised("a", "web", 5)), 10);
     board.apply(Event::Silence(silence("s", "web", 20, 100).into()), 10);
@@ -266,7 +266,7 @@ fn a_clock_years_ahead_does_no_lasting_harm() {
 }
 
 #[test]
-fn dashboards_see_no_alert_before_the_whole_past_is_read() {
+fn dashboards_see_no_alert_while_the_board_catches_up() {
     let mut board = Board::default();
     board.restore(RestoredAlerts::default(), 0);
     let over = raised("a", "web", 5);
@@ -288,7 +288,7 @@ fn dashboards_see_no_alert_before_the_whole_past_is_read() {
 }
 
 #[test]
-fn an_alert_that_is_among_the_newest_again_is_published() {
+fn an_alert_is_sent_when_it_is_among_the_newest_again() {
     let mut board = Board::default();
     let alerts: Vec<Alert> = (0..=MAX_ACTIVE as u64)
         .map(|number| raised(&format!("{number:04}"), &format!("web-{number}"), number))

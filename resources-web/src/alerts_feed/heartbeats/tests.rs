@@ -43,7 +43,7 @@ fn the_configuration_error_of_an_analyzer_is_shown_and_is_no_heartbeat() {
 }
 
 #[test]
-fn off_names_the_arrival_of_the_last_heartbeat_and_keeps_its_targets() {
+fn the_state_off_has_the_arrival_time_of_the_last_heartbeat_and_keeps_its_targets() {
     let now = Instant::now();
     let mut heartbeats = linked(now);
     heartbeats.receive(heartbeat(), now, 7);
@@ -73,7 +73,7 @@ fn without_the_broker_alerting_is_unknown_until_a_new_heartbeat_or_the_wait_for_
 }
 
 #[test]
-fn a_break_of_the_link_does_not_end_off() {
+fn alerting_stays_off_after_an_outage_of_the_link() {
     let now = Instant::now();
     let mut heartbeats = linked(now);
     heartbeats.expire(now + FIRST_HEARTBEAT_TIMEOUT);

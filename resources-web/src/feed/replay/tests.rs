@@ -17,7 +17,7 @@ async fn bus_with(count: u64) -> Bus {
 }
 
 #[tokio::test]
-async fn it_ends_where_the_live_view_begins() {
+async fn the_replay_ends_where_the_live_view_begins() {
     let bus = bus_with(3).await;
     let mut replay = Replay::of_recent_minutes(&bus);
     replay.begin();
@@ -33,7 +33,7 @@ async fn it_ends_where_the_live_view_begins() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn it_waits_two_seconds_for_the_live_view() {
+async fn the_replay_waits_two_seconds_for_the_live_view() {
     let bus = bus_with(1).await;
     let mut replay = Replay::of_recent_minutes(&bus);
     assert!(replay.next().now_or_never().is_none(), "it waits");
@@ -44,7 +44,7 @@ async fn it_waits_two_seconds_for_the_live_view() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_clock_that_is_ahead_does_not_start_it_early() {
+async fn a_clock_that_is_ahead_does_not_start_the_replay_early() {
     let bus = bus_with(1).await;
     let mut replay = Replay::of_recent_minutes(&bus);
     for number in 0..1_000 {
@@ -73,7 +73,7 @@ async fn a_slow_replay_reads_everything() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn after_a_break_it_reads_what_was_missed_and_what_it_had_not_read() {
+async fn after_an_outage_the_replay_reads_both_missed_and_unread_analyses() {
     let bus = bus_with(10).await;
     let mut replay = Replay::of_recent_minutes(&bus);
     let read = async |replay: &mut Replay, live_offset| {

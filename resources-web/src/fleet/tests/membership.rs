@@ -26,7 +26,7 @@ fn hosts_unseen_for_long_are_forgotten_and_free_their_slots() {
 }
 
 #[test]
-fn a_host_of_history_replaces_nothing_newer() {
+fn a_host_restored_from_history_replaces_nothing_newer() {
     let mut fleet = Fleet::new(2);
     let restore = |fleet: &mut Fleet, analysis: Analysis| {
         let body = serde_json::to_vec(&analysis).unwrap().into();

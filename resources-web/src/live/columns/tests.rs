@@ -64,7 +64,7 @@ async fn a_text_with_many_wildcards_is_only_a_name() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_rest_follows_a_turn_that_was_given_up() {
+async fn a_rest_follows_a_cancelled_turn() {
     let live = live(Duration::ZERO);
     // More hosts than are read without a pause.
     live.state().fleet = crate::fleet::Fleet::new(100);

@@ -16,7 +16,7 @@ fn read(url: &str, body: &[u8]) -> Result<Ping, u16> {
 }
 
 #[test]
-fn both_protocols_have_their_meaning() {
+fn the_urls_of_both_protocols_give_the_right_signal() {
     use Signal::{Failure, Log, Start, Success};
     for (url, expected) in [
         ("/ping/secret-of-a", Ok(("a", Success))),

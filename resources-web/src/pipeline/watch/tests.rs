@@ -44,7 +44,7 @@ async fn analyses_have_stopped_three_seconds_after_the_last() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_slow_host_keeps_it_flowing_for_three_of_its_intervals() {
+async fn a_slow_host_keeps_the_pipeline_flowing_for_three_of_its_intervals() {
     let (arrivals, mut pipeline, task) = watched();
     arrivals.record(1, Some(20_000));
     until(&mut pipeline, PipelineState::Flowing).await;
@@ -54,7 +54,7 @@ async fn a_slow_host_keeps_it_flowing_for_three_of_its_intervals() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn the_queue_of_a_real_broker_shows_whether_analyzers_are_away() {
+async fn the_queue_of_a_real_broker_shows_whether_analyzers_are_down() {
     let url = tokio::task::spawn_blocking(shared_broker).await.unwrap();
     let exchange = unique_exchange();
     let bus = open_bus(url, &exchange);

@@ -3,7 +3,7 @@
 use super::*;
 
 #[test]
-fn a_failure_takes_back_the_time_of_its_retry() {
+fn a_failure_includes_the_time_of_its_retry() {
     let mut stored = Stored::new(100);
     stored.write([
         listing("p", 22, &[("shop", "ok", 0)]),
@@ -56,7 +56,7 @@ fn being_cut_off_does_not_hide_an_earlier_outage() {
 }
 
 #[test]
-fn a_change_of_reach_alone_counts_from_its_list() {
+fn being_cut_off_counts_from_the_first_list_that_reports_it() {
     let mut stored = Stored::new(200);
     stored.write([
         listing("p", 10, &[("a", "answered", 0), ("b", "failed", 0)]),
@@ -69,7 +69,7 @@ fn a_change_of_reach_alone_counts_from_its_list() {
 }
 
 #[test]
-fn no_list_vouches_for_the_time_before_its_host_started() {
+fn no_list_covers_the_time_before_its_host_started() {
     let mut stored = Stored::new(100 * DAY_S);
     let mut body = listing("p", 100 * DAY_S, &[("shop", "ok", 0)]);
     body["uptime_seconds"] = 60.into();
@@ -78,7 +78,7 @@ fn no_list_vouches_for_the_time_before_its_host_started() {
 }
 
 #[test]
-fn results_of_a_clock_that_was_ahead_give_way_to_later_ones() {
+fn results_of_a_clock_that_was_ahead_are_replaced_by_later_ones() {
     let mut stored = Stored::new(0);
     stored.write([listing("p", 3_700, &[("shop", "failed", 3_600)])]);
     stored.now_s = 3 * DAY_S;
