@@ -110,7 +110,8 @@ impl Places {
         self.join(|other| other == name).pop()
     }
 
-    /// Whether the check `name` is down, but its alert still waits for its `hold` or its `failures`.
+    /// Whether the check `name` is down, but its alert still waits for its `hold` or its
+    /// `failures`.
     pub(crate) fn is_pending(&self, name: &str) -> bool {
         let check = self.join(|other| other == name).pop();
         let Some(check) = check.filter(|check| check.verdict == Verdict::Down) else {
@@ -170,6 +171,7 @@ impl Places {
     }
 }
 
+/// The result of one check at one location.
 fn result(
     location: &LocationState,
     item: &Item,
@@ -205,6 +207,7 @@ fn result(
     }
 }
 
+/// Combines the results of all locations. `awaited` more locations may still vote that it is up.
 fn joined(
     name: &str,
     locations: Vec<CheckPlace>,
@@ -254,6 +257,7 @@ pub(crate) const fn is_failure(vote: Vote) -> bool {
     matches!(vote, Vote::Down | Vote::CutOff)
 }
 
+/// Why a check with this `verdict` is not up.
 fn cause(
     locations: &[CheckPlace],
     verdict: Verdict,

@@ -121,6 +121,7 @@ fn subscribe(bus: &Bus) -> Subscription {
     bus.subscribe(Source::Analyses(Start::Ago(BEGIN_AGO)), PREFETCH)
 }
 
+/// Applies the messages of the live subscription and of the replay to the fleet.
 struct Feed {
     live: Arc<Live>,
     arrivals: Arc<Arrivals>,

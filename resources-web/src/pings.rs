@@ -25,6 +25,7 @@ use crate::live::Live;
 use crate::protocol::AlertsStatus;
 use crate::seldom_log::SeldomLog;
 
+/// The rate limits of all jobs, and the publisher of their pings.
 #[derive(Debug, Default)]
 pub(crate) struct Pings {
     /// The publisher is isolated, as the credentials may lack the permission for pings. A hub
@@ -92,7 +93,8 @@ impl Pings {
         allowances.take(job, PING_PERIOD, PING_PERIOD * PING_BURST)
     }
 
-    /// Replaces the output of a job that has sent too much, as that would push alerts out of their stream.
+    /// Replaces the output of a job that has sent too much, as that would push alerts out of their
+    /// stream.
     pub(crate) fn limit_output(&self, ping: &mut Ping) {
         let Some(Output(text)) = &mut ping.output else { return };
         let cost = OUTPUT_TIME_PER_BYTE * u32::try_from(text.len()).unwrap_or(u32::MAX);

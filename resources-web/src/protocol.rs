@@ -32,7 +32,7 @@
 //! | code of a close | cause |
 //! |---|---|
 //! | 1001 | the server stops |
-//! | 1008 | no answer to two pings, which are 20 s apart; or a message that is no look, or over 16 KiB |
+//! | 1008 | no response to two pings, 20 s apart; or a message that is not a look, or over 16 KiB |
 //! | 4401 | the visitor has to sign in, was signed out, or has another role |
 //! | none | sending one message took more than 10 s |
 
@@ -292,7 +292,8 @@ pub struct Changes {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(test, ts(as = "Option<Vec<(u32, u64, u16)>>", optional))]
     pub points: Vec<(u32, u64, u16)>,
-    /// `true` when an item of any host came, went or got another state or text. Values do not count.
+    /// `true` when an item of any host came, went or got another state or text. Values do not
+    /// count.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     #[cfg_attr(test, ts(as = "Option<bool>", optional))]
     pub items_changed: bool,
@@ -307,7 +308,8 @@ pub struct Info {
     /// What people call it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub display_name: Option<Box<str>>,
-    /// Longest time between two messages, as the tracker promises it; 1000 applies when it is absent.
+    /// Longest time between two messages, as the tracker promises it; 1000 applies when it is
+    /// absent.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(test, schemars(range(min = 1)))]
     pub interval_ms: Option<u64>,
@@ -375,8 +377,8 @@ pub struct Detail<A = Analysis> {
     /// Time between samples; absent unless that is less than `interval_ms` of `analysis`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub sample_interval_ms: Option<u64>,
-    /// With `sample_interval_ms`: the samples between the last `detail` of this host and `analysis`,
-    /// oldest first.
+    /// With `sample_interval_ms`: the samples between the last `detail` of this host and
+    /// `analysis`, oldest first.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub between: Option<Vec<SampleValues>>,
     /// Its system; the tracker sends it about once a minute.

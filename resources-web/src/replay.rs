@@ -1,6 +1,7 @@
 //! Replays a threshold over history, to tell how often it would have raised an alert.
 //!
-//! `sources` finds the stored series behind each metric, `steps` reads them, and `resources-rules` counts.
+//! `sources` finds the stored series behind each metric, `steps` reads them, and `resources-rules`
+//! counts.
 
 mod sources;
 mod steps;

@@ -28,11 +28,12 @@ use crate::uptime::{self, Pages, Planned, Subject, Timeline};
 /// States are shown without uptime when history takes longer.
 const READ_TIMEOUT: Duration = Duration::from_secs(15);
 
-/// The pause after a rendering is at least this many times as long as the rendering, so that a large page
-/// with a flapping check takes a bounded share of a core.
+/// The pause after a rendering is at least this many times as long as the rendering, so that a
+/// large page with a flapping check takes a bounded share of a core.
 const PAUSE_FACTOR: u32 = 4;
 
-/// A host's outage that raised no alert, such as a quick reboot, is an incident only from this length on.
+/// A host's outage that raised no alert, such as a quick reboot, is an incident only from this
+/// length on.
 const HOST_HOLD_MS: u64 = 5 * 60_000;
 
 /// The part of the status page's content that does not come from history.
@@ -47,6 +48,7 @@ struct CurrentStates {
 /// The uptime in each period, and since the first result.
 type Uptimes = (Vec<PeriodUptime>, Option<PeriodUptime>);
 
+/// The state that the rendering task keeps between two renderings.
 struct Feed {
     state: Arc<AppState>,
     failures: SeldomLog,

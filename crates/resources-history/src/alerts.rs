@@ -212,6 +212,7 @@ fn write_episode(connection: &Connection, host: &str, entry: &AlertEntry) -> rus
     uptime::write_absence(connection, host, entry.kind, &episode)
 }
 
+/// Stores an alert under the current name of its host, or deletes it if that host was removed.
 fn write_entry(transaction: &Transaction<'_>, entry: &AlertEntry) -> rusqlite::Result<()> {
     let host = match entry.cleared_ms {
         // An active alert keeps the host name that its messages use, until it clears.

@@ -30,7 +30,8 @@ pub const LIST_DELAY_MS: u64 = 5_000;
 /// `--history-keep-raw`, `-10s`, `-1m` and `-1h`: for how many days each tier is kept.
 pub(crate) const HISTORY_DAYS: [u64; 4] = [3, 1, 14, 730];
 
-/// An alert keeps the samples that concern it from this long before its start until this long after it.
+/// An alert keeps the samples that concern it from this long before its start until this long after
+/// it.
 pub const ALERT_MINUTES_MS: u64 = 600_000;
 
 /// Only this many alerts about one resource keep their samples each day.

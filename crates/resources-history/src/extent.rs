@@ -60,7 +60,8 @@ pub struct LeftOut {
 pub enum LeftOutReason {
     /// Whole samples: `--max-hosts` other hosts are sending.
     TooManyHosts,
-    /// Whole samples: they are more than a day ahead of the server's clock, or older than history is kept.
+    /// Whole samples: they are more than a day ahead of the server's clock, or older than history
+    /// is kept.
     ImpossibleTime,
     /// Single values: the sample or one of its lists has too many, or their names are too long.
     TooManyValues,

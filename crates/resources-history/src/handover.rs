@@ -140,8 +140,8 @@ impl Handover {
 }
 
 impl Queue {
-    /// The limits are halved while history is behind. Otherwise it would join with a full queue, and
-    /// fall behind with the next message.
+    /// The limits are halved while history is behind. Otherwise it would join with a full queue,
+    /// and fall behind with the next message.
     fn is_over_limit(&self, now_ms: u64) -> bool {
         let halvings = u8::from(!self.is_joined);
         self.messages.front().is_some_and(|(read_ms, _)| {

@@ -13,6 +13,7 @@ use super::tier::hour_s;
 /// The samples of one host by the start of their hour, as `fresh` encodes them.
 pub(super) type Hours = BTreeMap<u64, Vec<u8>>;
 
+/// The open batch, behind the lock that the recorder and the readers share.
 #[derive(Debug, Default)]
 pub(super) struct PendingSamples(RwLock<SampleBatch>);
 

@@ -57,7 +57,7 @@ const MAX_MESSAGES: u64 = 100_000;
 /// demand.
 const MAX_RANGES: usize = 250_000;
 
-/// How long packing may take at a time when the database in memory is full.
+/// How long packing may take at a time when an in-memory database is full.
 const MAX_PACKING_TIME: Duration = Duration::from_secs(1);
 
 /// The configured limits of history.

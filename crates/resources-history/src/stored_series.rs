@@ -28,7 +28,8 @@ pub struct StoredSeries {
     /// The unit of its newest value; empty for a plain number, absent when it is unknown.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub unit: Option<Box<str>>,
-    /// The period of its list. Values that are less than three periods apart have no gap between them.
+    /// The period of its list. Values that are less than three periods apart have no gap between
+    /// them.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub every_ms: Option<u64>,
     /// The start of the hour of its newest value, such as when a removed container last ran.

@@ -3,7 +3,7 @@
 CREATE TABLE series (
     host_id INTEGER NOT NULL,
     resource_id INTEGER NOT NULL,
-    timestamp_ms INTEGER NOT NULL,  -- of a sample that described it so
+    timestamp_ms INTEGER NOT NULL,  -- of the sample that had this unit and period
     unit TEXT NOT NULL,             -- empty for a plain number
     every_ms INTEGER,
     PRIMARY KEY (host_id, resource_id)
@@ -26,7 +26,7 @@ CREATE TABLE list (
 -- The last sample of each host that had values left out, for each reason.
 CREATE TABLE skipped (
     host_id INTEGER NOT NULL,
-    is_too_large INTEGER NOT NULL,  -- otherwise there was no room for their series
+    is_too_large INTEGER NOT NULL,  -- otherwise there were too many series
     timestamp_ms INTEGER NOT NULL,
     resource TEXT NOT NULL,         -- the name of the first
     count INTEGER NOT NULL,

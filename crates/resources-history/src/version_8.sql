@@ -2,7 +2,7 @@
 
 -- The buckets of one series in one span of time. `history/block` defines the encoding.
 CREATE TABLE block (
-    width_s INTEGER NOT NULL,  -- of the buckets; 0 for every sample, -1 for those that an alert keeps
+    width_s INTEGER NOT NULL,  -- of the buckets; 0 for raw samples, -1 for those that alerts keep
     start_s INTEGER NOT NULL,
     host_id INTEGER NOT NULL,
     resource_id INTEGER NOT NULL,

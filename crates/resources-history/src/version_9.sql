@@ -6,7 +6,7 @@ CREATE TABLE host_span (
     from_ms INTEGER NOT NULL,
     until_ms INTEGER NOT NULL,
     hold_ms INTEGER NOT NULL,  -- a sample up to this long after the end continues it
-    booted_ms INTEGER,         -- by its first sample
+    booted_ms INTEGER,         -- according to its first sample
     is_open INTEGER NOT NULL,  -- whether it goes on until the host's row in `latest`
     PRIMARY KEY (host_id, from_ms)
 ) STRICT, WITHOUT ROWID;
@@ -16,10 +16,10 @@ INSERT INTO host_span SELECT host_id, timestamp_ms, timestamp_ms, 5000, NULL, 0 
 -- A time in which a check has one vote at one location.
 CREATE TABLE check_span (
     host_id INTEGER NOT NULL,
-    name TEXT NOT NULL,         -- empty for a time in which all checks of the place fail
-    since_ms INTEGER NOT NULL,  -- as its lists have it
+    name TEXT NOT NULL,         -- empty for a time in which all checks of the location fail
+    since_ms INTEGER NOT NULL,  -- of the item in its lists
     vote INTEGER NOT NULL,      -- 0 unknown, 1 up, 2 down, 3 cut off
-    from_ms INTEGER NOT NULL,   -- the same, but not before the boot
+    from_ms INTEGER NOT NULL,   -- since_ms, but not before the boot
     first_ms INTEGER NOT NULL,  -- of its first list
     last_ms INTEGER NOT NULL,   -- of its last list
     stale_ms INTEGER NOT NULL,  -- when that list became stale

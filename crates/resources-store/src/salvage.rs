@@ -65,6 +65,7 @@ fn placeholders(count: usize) -> String {
     vec!["?"; count].join(", ")
 }
 
+/// Copies one table. `key` has the names of its key columns.
 struct Copier<'a> {
     from: &'a Connection,
     insert: Statement<'a>,

@@ -46,8 +46,8 @@ pub struct State {
     database: Option<Database>,
     location: Location,
     format: &'static Format,
-    /// Tables that are too large for memory. They begin empty there, and their new rows are added to
-    /// the file later.
+    /// Tables that are too large for memory. They begin empty there, and their new rows are added
+    /// to the file later.
     large: &'static [&'static str],
     displaced: Option<Displaced>,
     /// Whether the copy in memory has all rows of the file. An incomplete copy must not be written

@@ -23,6 +23,7 @@ const REPEATS_WITHIN_MS: u64 = 120_000;
 #[derive(Debug, Default, Serialize, Deserialize)]
 pub(crate) struct LatestResults(BTreeMap<Box<str>, Strip>);
 
+/// The latest results of one check.
 #[derive(Debug, Default, Serialize, Deserialize)]
 struct Strip {
     /// The oldest first.
@@ -114,7 +115,8 @@ mod tests {
 
     use super::*;
 
-    /// Records `shop` at `now_s`. Each location has a vote, and the second in which its attempt began.
+    /// Records `shop` at `now_s`. Each location has a vote, and the second in which its attempt
+    /// began.
     fn record(results: &mut LatestResults, now_s: u64, verdict: &str, votes: &[(&str, u64)]) {
         let locations = votes.iter().zip(1..).map(|((vote, attempt_s), number)| {
             let attempt_ms = (*vote != "unknown").then_some(attempt_s * 1_000);

@@ -106,6 +106,7 @@ async fn restore_alerted(
     }
 }
 
+/// One pass over the hosts in history. `is_last` means that history has caught up.
 async fn restore(
     reader: &Reader,
     live: &Live,

@@ -44,8 +44,8 @@ pub(crate) struct HostWithStatus<'a> {
     /// What people call it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) display_name: Option<&'a str>,
-    /// `true` while it has an alert of kind `silent` or `stopped`. The other fields are then the last
-    /// known ones.
+    /// `true` while it has an alert of kind `silent` or `stopped`. The other fields are then the
+    /// last known ones.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub(crate) silent: bool,
     /// Its tracker; absent while its version is unknown.

@@ -162,6 +162,7 @@ impl Lists {
         is_dropped
     }
 
+    /// Replaces the list of its kind, within the limits on kinds and memory.
     fn store(&mut self, host: &HostName, mut list: List, arrival: Arrival, is_derived: bool) {
         if !is_derived && self.find(host, &list.kind).is_none() && !self.admit_kind(host) {
             if list.ended || arrival.live_ms.is_none() {
@@ -338,6 +339,7 @@ fn expiry_ms(cached: &Held) -> u64 {
     at_ms.checked_next_multiple_of(EXPIRY_STEP_MS).unwrap_or(u64::MAX)
 }
 
+/// The list of services that `failed_services` implies.
 fn services(failed: &[FailedService], interval_ms: u64) -> List {
     let mut list = List::new(SERVICE, interval_ms.clamp(DERIVED_EVERY_MS, List::LONGEST_PERIOD_MS));
     list.title = Some("Services".into());

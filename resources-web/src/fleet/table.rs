@@ -11,6 +11,7 @@ use resources_core::contract::HostName;
 use super::entry::Entry;
 use crate::protocol::Changes;
 
+/// The entries of all hosts, and which of them have unsent changes.
 #[derive(Debug, Default)]
 pub(super) struct HostTable {
     /// The index of every host. The map is ordered, because every list of hosts is sorted by name.

@@ -79,8 +79,8 @@ impl End {
     }
 }
 
-/// Serves one browser until either side ends the connection, or `signed_out` completes. It continues
-/// after `resume` if it can.
+/// Serves one browser until either side ends the connection, or `signed_out` completes. It
+/// continues after `resume` if it can.
 pub(crate) async fn serve<S, E>(
     mut socket: S,
     live: Arc<Live>,

@@ -17,6 +17,7 @@ use crate::protocol::CheckCounts;
 /// two snapshots to one browser, so a browser that fell behind always gets a newer one.
 pub(super) const MAX_SNAPSHOT_AGE: Duration = Duration::from_millis(500);
 
+/// The fleet and the board, with the messages that browsers were sent about them.
 #[derive(Debug)]
 pub(super) struct State {
     pub(super) fleet: Fleet,

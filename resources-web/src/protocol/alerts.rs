@@ -272,7 +272,8 @@ pub struct Silence {
     /// What the public status page says about the maintenance.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub notice: Option<Box<str>>,
-    /// When the running or next occurrence begins. Only for a silence that repeats or has not begun.
+    /// When the running or next occurrence begins. Only for a silence that repeats or has not
+    /// begun.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub next_from_ms: Option<u64>,
     /// When that occurrence ends.

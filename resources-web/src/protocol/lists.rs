@@ -41,7 +41,8 @@ pub enum UnknownReason {
     Error,
 }
 
-/// The items and lists of one host that need attention. Its checks do not count, but their list does.
+/// The items and lists of one host that need attention. Its checks do not count, but their list
+/// does.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
 pub struct ItemCounts {
@@ -63,11 +64,11 @@ pub struct FleetItems {
     pub server_time_ms: u64,
     /// How many items match, whatever the limit.
     pub total: usize,
-    /// The first of them by `sort`; then failed, warning, unknown, ok, without a state; then by kind,
-    /// host and name.
-    /// With `group` in the request, group after group.
+    /// The first of them by `sort`; then failed, warning, unknown, ok, without a state; then by
+    /// kind, host and name. With `group` in the request, group after group.
     pub items: Vec<FleetItem>,
-    /// With `group` in the request, the groups of `items`: that with the worst item first, then by name.
+    /// With `group` in the request, the groups of `items`: that with the worst item first, then by
+    /// name.
     #[serde(default)]
     pub groups: Vec<ItemGroup>,
     /// Every host with a matching item, whatever the limit; sorted by name.

@@ -11,8 +11,8 @@ pub struct Login {
     pub state: LoginState,
     /// Whether this browser signed in, and can sign out.
     pub can_sign_out: bool,
-    /// Whether it can also sign out all other browsers of the user. With a link it cannot, as others
-    /// may have the same one.
+    /// Whether it can also sign out all other browsers of the user. With a link it cannot, as
+    /// others may have the same one.
     pub can_sign_out_everywhere: bool,
     /// The name of the user, or of the link.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -27,15 +27,15 @@ pub struct Login {
     /// intended.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub open_to_others: Option<bool>,
-    /// The text of the button that leads to the OpenID Connect provider; only while they have to sign
-    /// in, at a server that has one.
+    /// The text of the button that leads to the OpenID Connect provider; only while they have to
+    /// sign in, at a server that has one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub sso_label: Option<String>,
     /// How to get HTTPS; only while others could read a password on its way to this server.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub https_remedy: Option<Remedy>,
-    /// What this server lacks, so that the dashboard offers nothing that cannot work; absent while they
-    /// have to sign in.
+    /// What this server lacks, so that the dashboard offers nothing that cannot work; absent while
+    /// they have to sign in.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(test, ts(as = "Option<Vec<Lack>>", optional))]
     pub lacks: Vec<Lack>,

@@ -33,7 +33,8 @@ pub struct Look {
     /// Hosts shown in detail, by name; at most 8.
     #[cfg_attr(test, schemars(length(max = MAX_DETAILS)))]
     pub detail: Vec<Box<str>>,
-    /// Metrics shown of all hosts, by name or by a pattern such as `container:*:memory`; at most 16.
+    /// Metrics shown of all hosts, by name or by a pattern such as `container:*:memory`; at
+    /// most 16.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(test, ts(as = "Option<Vec<Box<str>>>", optional))]
     pub metrics: Vec<Box<str>>,

@@ -8,7 +8,8 @@ use serde::{Deserialize, Serialize};
 
 use super::machines::NewOffer;
 
-/// A request. Its response is a `Result` of the type that the variant names, or a [`MachineRefusal`].
+/// A request. Its response is a `Result` of the type that the variant names, or a
+/// [`MachineRefusal`].
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case", deny_unknown_fields)]
 pub enum MachineRequest {

@@ -64,17 +64,19 @@ pub struct NewOffer {
     /// Declines the inspector, which runs as root.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub no_inspector: Option<bool>,
-    /// Has the host send the last log lines of failed units and containers. That needs the inspector.
+    /// Has the host send the last log lines of failed units and containers. That needs the
+    /// inspector.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub failure_logs: Option<bool>,
     /// Takes a name that is in use: this is the host that sends under it, or replaces it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub replace: Option<bool>,
-    /// Finishes a rename after which the host sends under its new name already. There is no install command.
+    /// Finishes a rename after which the host sends under its new name already. There is no install
+    /// command.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub merge: Option<bool>,
-    /// Asks for the command that upgrades trackers. It works on any number of hosts, so the offer stays
-    /// `ready` until it ends. Only `address` and `relay` can be given with it.
+    /// Asks for the command that upgrades trackers. It works on any number of hosts, so the offer
+    /// stays `ready` until it ends. Only `address` and `relay` can be given with it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub upgrade: Option<bool>,
 }
@@ -99,7 +101,8 @@ pub struct Offer {
     /// The hub's address in the install commands. If it is unknown, they have `HUB` instead.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub address: Option<String>,
-    /// The hub's TCP ports that the host must reach: the installer's and the broker's. Absent with the relay.
+    /// The hub's TCP ports that the host must reach: the installer's and the broker's. Absent with
+    /// the relay.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ports: Option<[u16; 2]>,
     /// Whether the install commands use the relay.
@@ -177,7 +180,8 @@ pub struct NewRemoval {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
 pub struct RemovedMachine {
-    /// Whether it had a login, which has ended now. If not, it comes back unless its tracker is stopped.
+    /// Whether it had a login, which has ended now. If not, it comes back unless its tracker is
+    /// stopped.
     pub has_lost_login: bool,
     /// Why some of what the dashboard had set for it is still there.
     #[serde(default, skip_serializing_if = "Option::is_none")]

@@ -44,7 +44,8 @@ pub struct MetricColumns {
     pub units: Vec<Option<Box<str>>>,
     /// Whether it replaces all earlier values. Otherwise it has the hosts whose values changed.
     pub replaces: bool,
-    /// Hosts with a value for each name; `null` when it is unknown. A pattern has its highest match.
+    /// Hosts with a value for each name; `null` when it is unknown. A pattern has its highest
+    /// match.
     pub hosts: Vec<(HostName, Vec<Option<f64>>)>,
 }
 

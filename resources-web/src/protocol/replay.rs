@@ -32,8 +32,8 @@ pub struct LimitReplay {
     pub truncated: bool,
     /// Whether the count is an estimate, as it rests partly on averages in place of single samples.
     pub is_coarse: bool,
-    /// Whether values were worked out from a percentage or a load, with the size or the cores that the
-    /// host has now.
+    /// Whether values were worked out from a percentage or a load, with the size or the cores that
+    /// the host has now.
     pub is_estimated: bool,
     /// Whether a matching metric was skipped because history does not store it.
     pub lacks_history: bool,

@@ -115,7 +115,8 @@ pub struct CheckImport {
     pub left_out: usize,
     /// What was left out, and what applies to several entries.
     pub notes: Vec<String>,
-    /// The environment variables that the file uses. Replace them by their values, and send it again.
+    /// The environment variables that the file uses. Replace them by their values, and send it
+    /// again.
     pub variables: Vec<String>,
 }
 
@@ -130,7 +131,8 @@ pub struct ImportedEntry {
     pub name: String,
     /// Its name in the other tool.
     pub title: String,
-    /// Its settings, with the file's secrets. Absent if they name a file or an environment variable.
+    /// Its settings, with the file's secrets. Absent if they name a file or an environment
+    /// variable.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(test, ts(type = "Record<string, unknown>", optional))]
     pub table: Option<Value>,

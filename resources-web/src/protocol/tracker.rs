@@ -1,4 +1,5 @@
-//! Compares the version of a tracker with the hub's. The dashboard and `doctor` only show the result.
+//! Compares the version of a tracker with the hub's. The dashboard and `doctor` only show the
+//! result.
 
 use semver::Version;
 use serde::{Deserialize, Serialize};

@@ -25,7 +25,7 @@ fn constants() -> String {
         ("PROTOCOL", u64::from(PROTOCOL), "Version of the protocol."),
         ("MAX_TIME_MS", MAX_TIME_MS, "The latest time in a message or a request."),
         ("MAX_HOST_BYTES", MAX_HOST_BYTES as u64, "Most characters of the name of a host."),
-        ("MAX_ACTIVE", MAX_ACTIVE as u64, "Most active alerts that a page is sent."),
+        ("MAX_ACTIVE", MAX_ACTIVE as u64, "The maximum number of active alerts sent."),
         ("MAX_LOOK_ROWS", look::MAX_ROWS as u64, "Most rows in one `look`."),
         ("MAX_LOOK_DETAILS", look::MAX_DETAILS as u64, "Most hosts in detail in one `look`."),
         ("MAX_LOOK_METRICS", look::MAX_METRICS as u64, "Most metrics in one `look`."),
@@ -63,7 +63,7 @@ fn constants() -> String {
     ] {
         text += &format!("\n/** {comment} */\nexport const {name} = {value};\n");
     }
-    text += "\n/** The figures of a row, in the order of their bits in the mask. */\n";
+    text += "\n/** The metrics of a row, in the order of their bits in the mask. */\n";
     text += "export const ROW_FIELDS = [\n";
     for field in Field::ALL {
         let name = serde_json::to_value(field).unwrap();

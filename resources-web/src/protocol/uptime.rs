@@ -70,7 +70,8 @@ pub struct Check {
     pub job: Option<super::CheckJob>,
 }
 
-/// One attempt of a check, or a change of its verdict. With several locations, one round of attempts.
+/// One attempt of a check, or a change of its verdict. With several locations, one round of
+/// attempts.
 #[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
 pub struct CheckResult {

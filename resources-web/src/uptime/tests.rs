@@ -42,8 +42,8 @@ fn sample(host: &str, seconds: u64, booted_s: Option<u64>) -> Value {
     })
 }
 
-/// The name of a check, its state, and since when. A failure is `timed out`, or `status 503` in the state
-/// `answered`.
+/// The name of a check, its state, and since when. A failure is `timed out`, or `status 503` in the
+/// state `answered`.
 type Listed<'a> = (&'a str, &'a str, u64);
 
 /// A sample with a list that is stale after 36 s.

@@ -16,6 +16,7 @@ pub(super) struct Segment {
     pub(super) failure: Option<Downtime>,
 }
 
+/// Why a subject was down, and for a check at which locations.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Downtime {
     pub(super) cause: Box<str>,

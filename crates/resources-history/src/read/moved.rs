@@ -39,7 +39,8 @@ pub struct MovedMetrics {
     pub start_ms: u64,
     /// The time between two values.
     pub step_ms: u64,
-    /// The highest score first. A metric is left out if it did not move, or has no values before the range.
+    /// The highest score first. A metric is left out if it did not move, or has no values before
+    /// the range.
     pub metrics: Vec<MovedMetric>,
 }
 
@@ -51,7 +52,8 @@ pub struct MovedMetric {
     pub resource: Box<str>,
     /// Its unit; empty for a plain number.
     pub unit: Box<str>,
-    /// The distance from `before` to `peak`, in standard deviations of the day before; at most a million.
+    /// The distance from `before` to `peak`, in standard deviations of the day before; at most a
+    /// million.
     pub score: f64,
     /// Its median before the range.
     pub before: f64,
@@ -133,6 +135,7 @@ fn plan(range: Range, retention: &Retention, now_ms: u64) -> (Tier, Grid, usize)
     (tier, Grid { start_ms: from_ms - before * step_ms, step_ms, columns: first + in_range }, first)
 }
 
+/// The running average of one column.
 #[derive(Debug, Clone, Copy, Default)]
 struct Mean {
     mean: f32,

@@ -21,8 +21,8 @@ use crate::values::{Values, View};
 /// How many cells are in memory at a time: 128 series of a typical chart.
 const CELLS_AT_A_TIME: usize = 128 * 1024;
 
-/// The series `<kind>:<item>:<column>` with the highest peaks in `grid`, the highest first. Then, if
-/// there are more, the sum of the others as `<kind>:*:<column>`.
+/// The series `<kind>:<item>:<column>` with the highest peaks in `grid`, the highest first. Then,
+/// if there are more, the sum of the others as `<kind>:*:<column>`.
 pub fn stack(
     view: View<'_>,
     tier: Tier,

@@ -144,7 +144,8 @@ enum Then {
 /// The time since the first hour, and the value.
 type Timed = (u64, f64);
 
-/// Times within three hours and values of many sizes, and an order of their arrival with repetitions.
+/// Times within three hours and values of many sizes, and an order of their arrival with
+/// repetitions.
 fn arrivals() -> impl Strategy<Value = (Vec<Timed>, Vec<(usize, Then)>)> {
     let time_ms = prop_oneof![0..3 * HOUR_MS, HOUR_MS - 300..HOUR_MS + 300];
     let value =

@@ -7,8 +7,8 @@ use crate::size::used_bytes;
 
 const HOSTS: [&str; 3] = ["a", "b", "c"];
 
-/// A file of format 4 that was last written at `now_ms`. The first host has more minutes than a step
-/// moves.
+/// A file of format 4 that was last written at `now_ms`. The first host has more minutes than a
+/// step moves.
 fn released(now_ms: u64) -> TestDirectory {
     let dir = TestDirectory::new();
     let connection = dir.connect();

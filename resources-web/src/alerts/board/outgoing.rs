@@ -21,6 +21,7 @@ use crate::protocol::{Acknowledged, AlertEntry};
 /// The maximum number of remembered removals. The oldest is evicted.
 const MAX_REMOVALS: usize = 10_000;
 
+/// The removals and the lost stream for which messages may have to be published.
 #[derive(Debug, Default)]
 pub(super) struct Outgoing {
     /// The successor of each removed host, and the time of its last removal.

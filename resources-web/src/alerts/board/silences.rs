@@ -21,6 +21,7 @@ pub(super) struct Silences {
     dropped: u64,
 }
 
+/// A silence that the board knows, with its current occurrence.
 #[derive(Debug)]
 pub(super) struct Known {
     pub(super) message: SilenceMessage,

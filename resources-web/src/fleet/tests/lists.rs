@@ -1,3 +1,5 @@
+//! Tests which lists the fleet keeps, and when their items are unknown.
+
 use resources_core::contract::{ItemState, List};
 
 use super::*;
