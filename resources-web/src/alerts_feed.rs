@@ -117,7 +117,7 @@ impl AlertsFeed {
                     receive(&live, &chunk, catch_up.is_some(), &mut rejecter);
                     if catch_up.as_mut().is_some_and(|catch_up| catch_up.ends_with(&chunk)) {
                         catch_up = None;
-                        live.change_alerts(Board::has_caught_up);
+                        live.change_alerts(Board::finish_catch_up);
                     }
                     if let Some(last) = chunk.last() {
                         writer.changed();
@@ -127,7 +127,7 @@ impl AlertsFeed {
                 }
                 Some(()) = OptionFuture::from(catch_up.as_ref().map(CatchUp::until_quiet)) => {
                     catch_up = None;
-                    live.change_alerts(Board::has_caught_up);
+                    live.change_alerts(Board::finish_catch_up);
                 }
                 Some(()) = OptionFuture::from(next_change.map(until)) => {
                     live.change_alerts(|board| board.tick(now_ms()));

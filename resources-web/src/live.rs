@@ -309,7 +309,7 @@ impl Live {
     }
 
     /// Resolves when [`missing_hosts`](Self::missing_hosts) may have a new entry.
-    pub(crate) async fn host_is_missing(&self) {
+    pub(crate) async fn until_host_is_missing(&self) {
         self.alert_without_host.notified().await;
     }
 

@@ -94,7 +94,7 @@ impl Board {
     }
 
     /// Ends catching up: from now on dashboards see the alerts.
-    pub(crate) fn has_caught_up(&mut self) {
+    pub(crate) fn finish_catch_up(&mut self) {
         self.is_catching_up = false;
         self.active.changed_hosts = self.active.hosts().cloned().collect();
         self.unsent_silences.extend(self.silences.hosts());
@@ -533,7 +533,7 @@ impl Board {
     }
 
     /// Drops the pending writes, which are now in the database.
-    pub(crate) fn written(&mut self) {
+    pub(crate) fn mark_written(&mut self) {
         self.pending = PendingWrites::default();
     }
 

@@ -65,13 +65,16 @@ async fn watch(
             shown.clone_from(&alerting);
             live.change_alerts(|board| board.set_alerting(alerting));
         }
+        let errors_expire = heartbeats.analyzer_errors.as_ref().map(|(_, at)| *at);
         tokio::select! {
             biased;
             () = stop.cancelled() => return Ok(()),
             Ok(()) = link.changed() => {}
             Ok(()) = server_errors.changed() => {}
-            Some(()) = OptionFuture::from(heartbeats.due.map(sleep_until)) => heartbeats.expire(Instant::now()),
-            Some(()) = OptionFuture::from(heartbeats.analyzer_errors.as_ref().map(|one| sleep_until(one.1))) => {
+            Some(()) = OptionFuture::from(heartbeats.due.map(sleep_until)) => {
+                heartbeats.expire(Instant::now());
+            }
+            Some(()) = OptionFuture::from(errors_expire.map(sleep_until)) => {
                 heartbeats.analyzer_errors = None;
             }
             chunk = messages.next_chunk() => {

@@ -54,7 +54,7 @@ impl SimulatedWeb {
             self.board.advance_to(delivery.position());
             self.board.apply(Event::decode(delivery).expect("a valid message"), now_ms);
         }
-        self.board.has_caught_up();
+        self.board.finish_catch_up();
         // A new position alone need not be written, just as while the real writer is busy.
         self.has_changes |= self.board.unwritten_count() > 0;
     }
@@ -73,7 +73,7 @@ impl SimulatedWeb {
     pub fn write(&mut self) {
         let Self { board, feed, has_changes, .. } = self;
         if *has_changes && feed.store.write(board.pending(), board.position()).is_ok() {
-            board.written();
+            board.mark_written();
             *has_changes = false;
         }
     }

@@ -83,7 +83,7 @@ impl Writer {
             Ok(()) => {
                 // No change is lost here, because only the task that awaits this write adds pending
                 // changes.
-                self.live.alerts(Board::written);
+                self.live.alerts(Board::mark_written);
                 self.live.alerts_written.notify_waiters();
                 self.has_changes = false;
                 self.backoff.reset();

@@ -38,7 +38,7 @@ pub(crate) async fn run(
         // restored.
         let alerted = async {
             loop {
-                live.host_is_missing().await;
+                live.until_host_is_missing().await;
                 show_alerted(reader, &live, forget_after).await;
                 tokio::time::sleep(SEARCH_PAUSE).await;
             }

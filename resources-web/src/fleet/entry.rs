@@ -273,7 +273,7 @@ impl Entry {
     }
 
     /// Marks the entry as changed. Returns `false` if it already was.
-    pub(super) fn is_newly_changed(&mut self) -> bool {
+    pub(super) fn mark_changed(&mut self) -> bool {
         !std::mem::replace(&mut self.is_changed, true)
     }
 

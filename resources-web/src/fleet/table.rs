@@ -84,7 +84,7 @@ impl HostTable {
 
     /// Includes the host at `index` in the next changes.
     pub(super) fn mark_changed(&mut self, index: u32) {
-        if self.at_mut(index).is_some_and(Entry::is_newly_changed) {
+        if self.at_mut(index).is_some_and(Entry::mark_changed) {
             self.changed.push(index);
         }
     }

@@ -195,7 +195,7 @@ fn dashboards_are_sent_the_silences_of_hosts_without_alerts() {
     let silences = vec![silence("stored", "db", 0, 200).into()];
     board.restore(RestoredAlerts { silences, ..RestoredAlerts::default() }, 10);
     assert!(board.snapshot(10).silences.is_empty());
-    board.has_caught_up();
+    board.finish_catch_up();
     assert_eq!(listed(board.take_update(1, 10)), ["db 1"]);
     board.apply(Event::Silence(silence("s", "web", 10, 100).into()), 10);
     board.apply(Event::Silence(silence("t", "web", 10, 100).into()), 10);
@@ -280,7 +280,7 @@ fn dashboards_see_no_alert_while_the_board_catches_up() {
     assert_eq!((page(&board), board.has_update()), (nothing, false));
     board.apply(event(raised("b", "db", 6)), 10);
     board.apply(event(cleared(&over, 7)), 10);
-    board.has_caught_up();
+    board.finish_catch_up();
     assert!(board.has_update());
     let update = board.take_update(1, 10);
     assert_eq!((update.changed.len(), update.cleared.len(), update.total), (1, 0, 1));
@@ -466,7 +466,7 @@ proptest! {
                     let PendingWrites { entries, silences: more, .. } = board.pending().clone();
                     written.extend(entries);
                     silences.extend(more);
-                    board.written();
+                    board.mark_written();
                 }
             }
             let expected = model(&events, now_ms);
