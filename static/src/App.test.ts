@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Alerting } from './lib/generated/Alerting';
+import type { Alerting } from './lib/generated';
 import { all, button, click, go, hash, names, one, open, pass, text } from './testing/dashboard';
 import { ALERTING, LOGINS, NOW_MS } from './testing/fixtures';
 

@@ -2,10 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { sampleCheck } from './lib/checks/sample';
-import type { Check } from './lib/generated/Check';
-import type { Checks } from './lib/generated/Checks';
-import type { HostRules } from './lib/generated/HostRules';
-import type { Threshold } from './lib/generated/Threshold';
+import type { Check, Checks, HostRules, Threshold } from './lib/generated';
 import type { Api } from './testing/api';
 import { button, click, dialog, go, names, one, open, screen, text } from './testing/dashboard';
 import { LOGINS, NOW_MS, settingsOf } from './testing/fixtures';

@@ -1,6 +1,6 @@
 <!-- The name of a host in the table, with the box that picks it, and labels without a column. -->
 <script lang="ts">
-  import type { Info } from '../lib/generated/Info';
+  import type { Info } from '../lib/generated';
   import { nameParts, titleOf } from '../lib/names';
   import { MAX_PICKED } from '../lib/picked';
   import { link } from '../lib/route.svelte';

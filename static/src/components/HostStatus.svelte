@@ -3,7 +3,7 @@
   import { alerts } from '../lib/alerts/alerts.svelte';
   import { clock } from '../lib/clock.svelte';
   import { fleet } from '../lib/fleet.svelte';
-  import type { Info } from '../lib/generated/Info';
+  import type { Info } from '../lib/generated';
   import type { HostState } from '../lib/host-state';
   import { isBackFilling } from '../lib/row-figures';
   import * as alertWords from '../lib/words/alerts';

@@ -6,8 +6,8 @@
  */
 
 import { parseJson } from './direction';
+import type { Message } from './generated';
 import { PROTOCOL } from './generated/constants';
-import type { Message } from './generated/Message';
 
 /** The server speaks another version of the protocol: waiting will not help, reloading the page may. */
 export class ProtocolError extends Error {

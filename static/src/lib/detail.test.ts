@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { readDetail, withLists } from './detail';
-import type { HeldList } from './generated/HeldList';
+import type { HeldList } from './generated';
 import { heldOf } from './lists/sample';
 
 const analysis = {

@@ -1,8 +1,6 @@
 /** Everything the server knows of one host, for the page of that host. */
 
-import type { Analysis as SentAnalysis } from './generated/Analysis';
-import type { Detail as SentDetail } from './generated/Detail';
-import type { MetricValue } from './generated/MetricValue';
+import type { Analysis as SentAnalysis, Detail as SentDetail, MetricValue } from './generated';
 
 /**
  * An analysis; without resources where the analyzer named none, and without a percentage where

@@ -3,7 +3,7 @@
 import { jobOf } from './alerts/kinds';
 import { connection } from './connection.svelte';
 import { fleet } from './fleet.svelte';
-import type { Checks } from './generated/Checks';
+import type { Checks } from './generated';
 import { Loader } from './loader.svelte';
 
 /** The fingerprint of the checks' display names, which changes far less often than their votes. */

@@ -14,8 +14,7 @@ import {
   type WantedItem,
   type WantedLabel,
 } from './filter';
-import type { AlertEntry } from './generated/AlertEntry';
-import type { Info } from './generated/Info';
+import type { AlertEntry, Info } from './generated';
 import { fitsPattern } from './glob';
 import type { Store } from './store';
 

@@ -8,7 +8,7 @@
  * listed in `problems` and ignored, so that the others still filter.
  */
 
-import type { ItemState } from './generated/ItemState';
+import type { ItemState } from './generated';
 import { withoutBraces } from './glob';
 import { GRADES, type Grade } from './levels';
 import { isItemState } from './lists/states';

@@ -3,7 +3,7 @@
 import { untrack } from 'svelte';
 import { withLists, type Detail } from './detail';
 import { FIGURES } from './figures';
-import type { Info } from './generated/Info';
+import type { Info } from './generated';
 import { GRADES, noCounts, type Counts } from './levels';
 import { POINT_NUMBERS, type Batch } from './mirror';
 import { Series } from './series';

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { leastLevels } from './alerts/colour';
 import { alertOf } from './alerts/sample';
-import type { AlertEntry } from './generated/AlertEntry';
+import type { AlertEntry } from './generated';
 import { sharedStates, stateOf } from './host-state';
 import { storeOf } from './sample';
 import { hostProblems } from './words/table';

@@ -3,7 +3,7 @@
 import type { Tone } from '../ui/tone';
 import { levelOfAlert } from './alerts/colour';
 import { isDormant } from './alerts/recurrence';
-import type { AlertEntry } from './generated/AlertEntry';
+import type { AlertEntry } from './generated';
 import type { Grade } from './levels';
 import type { Store } from './store';
 

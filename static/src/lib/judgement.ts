@@ -5,8 +5,7 @@
  * way was closed elsewhere, its silence counts from the reopening.
  */
 
-import type { Link } from './generated/Link';
-import type { Pipeline } from './generated/Pipeline';
+import type { Link, Pipeline } from './generated';
 
 /** After a reconnect, samples that are under way arrive within this time. */
 const CATCH_UP_MS = 1_500;

@@ -1,6 +1,6 @@
 /** Levels of resources, and the grades of hosts that every view shows, counts and sorts by. */
 
-import type { Level } from './generated/Level';
+import type { Level } from './generated';
 
 /** A level, or the reason why there is none to trust. A host has exactly one: see `Store.grade`. */
 export type Grade = Level | 'UNKNOWN' | 'SILENT';

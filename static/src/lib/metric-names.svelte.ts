@@ -1,7 +1,6 @@
 /** The names of the fleet's metrics, for suggestions. */
 
-import type { FleetMetric } from './generated/FleetMetric';
-import type { FleetMetrics } from './generated/FleetMetrics';
+import type { FleetMetric, FleetMetrics } from './generated';
 import { Loader } from './loader.svelte';
 
 /** The server looks at every host for a response, so a typist must pause first. */

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { MetricColumns } from './generated/MetricColumns';
+import type { MetricColumns } from './generated';
 import { merged, MetricValues } from './metric-values';
 
 const messageOf = (replaces: boolean, hosts: Record<string, number | null>): MetricColumns => ({

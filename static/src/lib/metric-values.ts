@@ -1,6 +1,6 @@
 /** The values of the metrics that the page requested of all hosts. */
 
-import type { MetricColumns } from './generated/MetricColumns';
+import type { MetricColumns } from './generated';
 
 /** One message with the effect of two, for a page that has not taken the first one yet. */
 export function merged(before: MetricColumns | undefined, next: MetricColumns): MetricColumns {

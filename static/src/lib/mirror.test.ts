@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { FIGURE, FIGURES } from './figures';
-import type { Row } from './generated/Row';
+import type { Row } from './generated';
 import { BATCH_HOSTS, Mirror, type Batch } from './mirror';
 import { changesOf, snapshotOf } from './sample';
 

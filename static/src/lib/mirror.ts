@@ -10,18 +10,20 @@
 import { AlertMirror, type ActiveAlerts } from './alerts/alert-mirror';
 import { readDetail, withLists, type Detail } from './detail';
 import { FIGURE, FIGURES } from './figures';
-import type { Changes } from './generated/Changes';
+import type {
+  Changes,
+  CheckCounts,
+  Detail as SentDetail,
+  History,
+  Info,
+  Link,
+  MetricColumns,
+  Pipeline,
+  Row,
+  Series,
+  Snapshot,
+} from './generated';
 import { POINTS_KEPT } from './generated/constants';
-import type { Detail as SentDetail } from './generated/Detail';
-import type { CheckCounts } from './generated/CheckCounts';
-import type { History } from './generated/History';
-import type { Info } from './generated/Info';
-import type { Link } from './generated/Link';
-import type { MetricColumns } from './generated/MetricColumns';
-import type { Pipeline } from './generated/Pipeline';
-import type { Row } from './generated/Row';
-import type { Series } from './generated/Series';
-import type { Snapshot } from './generated/Snapshot';
 import { merged } from './metric-values';
 import { sortByName } from './names';
 import { readPoints, readRow } from './rows';

@@ -1,6 +1,6 @@
 /** The names by which hosts are shown, and their order. */
 
-import type { Info } from './generated/Info';
+import type { Info } from './generated';
 import type { Store } from './store';
 
 export const titleOf = (info: Info | undefined): string => info?.display_name ?? info?.host ?? '';

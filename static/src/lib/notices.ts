@@ -1,7 +1,6 @@
 /** Chooses the one notice to show: the problem nearest to the page hides its consequences. */
 
-import type { Link } from './generated/Link';
-import type { Pipeline } from './generated/Pipeline';
+import type { Link, Pipeline } from './generated';
 import type { SocketState } from './socket';
 import { refusedNotice } from './words/login';
 import * as words from './words/status';

@@ -6,9 +6,8 @@
 
 import { parseMessage, ProtocolError } from './contract';
 import { restored } from './direction';
+import type { Message, PageMessage } from './generated';
 import { MAX_LOOK_DETAILS, MAX_LOOK_METRICS, MAX_LOOK_ROWS } from './generated/constants';
-import type { Message } from './generated/Message';
-import type { PageMessage } from './generated/PageMessage';
 import { Mirror } from './mirror';
 import type { FromWorker, ToWorker } from './protocol';
 import { LiveSocket } from './socket';

@@ -10,7 +10,7 @@ import {
 } from './columns';
 import { COMPARED, type ComparedName } from './filter';
 import * as format from './format';
-import type { Info } from './generated/Info';
+import type { Info } from './generated';
 import { labelText as oneLabel } from './label';
 import type { Store } from './store';
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { FIGURE, FIGURES } from './figures';
 import * as format from './format';
-import type { Row } from './generated/Row';
+import type { Row } from './generated';
 import { readPoints, readRow } from './rows';
 import { HostStore } from './store';
 

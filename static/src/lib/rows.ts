@@ -1,8 +1,7 @@
 /** Decodes rows and points of the WebSocket into figures, in one go, as there are many. */
 
 import { DEFAULT_INTERVAL_MS, DIVISOR, FIGURE, FIGURES_SENT } from './figures';
-import type { Row } from './generated/Row';
-import type { Series } from './generated/Series';
+import type { Row, Series } from './generated';
 
 const bit = (figure: number) => 1 << figure;
 

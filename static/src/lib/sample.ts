@@ -1,11 +1,8 @@
 /** Values that tests share; not part of the page. */
 
 import { FIGURE, FIGURES, type FigureName } from './figures';
-import type { Changes } from './generated/Changes';
+import type { Changes, Info, Row, Snapshot } from './generated';
 import { PROTOCOL } from './generated/constants';
-import type { Info } from './generated/Info';
-import type { Row } from './generated/Row';
-import type { Snapshot } from './generated/Snapshot';
 import type { Batch } from './mirror';
 import { HostStore } from './store';
 

@@ -4,7 +4,7 @@
  */
 
 import { DEFAULT_INTERVAL_MS, FIGURE } from './figures';
-import type { Info } from './generated/Info';
+import type { Info } from './generated';
 import { levelOfNumber, type Grade } from './levels';
 import { MetricValues } from './metric-values';
 

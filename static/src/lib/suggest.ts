@@ -12,7 +12,7 @@ import {
   withExcluded,
   type Filter,
 } from './filter';
-import type { FleetMetric } from './generated/FleetMetric';
+import type { FleetMetric } from './generated';
 import { fitsPattern } from './glob';
 import { readMetric, STATE_COLUMN } from './metrics';
 

@@ -1,6 +1,6 @@
 /** The light or dark theme: that of the system, unless the address or the user names one. */
 
-import type { Level } from './generated/Level';
+import type { Level } from './generated';
 import { parseHash } from './route';
 import { route } from './route.svelte';
 import { loadChoice, storeChoice } from './stored';

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import type { Login } from './generated/Login';
+import type { Login } from './generated';
 import { Visitor } from './visitor.svelte';
 
 let sent: { address: string; method: string; body: unknown }[];

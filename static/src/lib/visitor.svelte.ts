@@ -1,10 +1,7 @@
 /** Who looks at the page, what they may do, and signing in and out. */
 
 import { Backoff } from './backoff';
-import type { Lack } from './generated/Lack';
-import type { Login } from './generated/Login';
-import type { Remedy } from './generated/Remedy';
-import type { Role } from './generated/Role';
+import type { Lack, Login, Remedy, Role } from './generated';
 import { apiAddress, request, RequestError } from './request';
 import { loadChoice, storeChoice } from './stored';
 import * as words from './words/login';

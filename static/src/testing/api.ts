@@ -1,18 +1,20 @@
 /** The HTTP API for component tests: that of a new hub, until a test says otherwise. */
 
 import OPENAPI from '../../../docs/reference/openapi.json?raw';
-import type { AlertList } from '../lib/generated/AlertList';
-import type { Checks } from '../lib/generated/Checks';
-import type { FleetItems } from '../lib/generated/FleetItems';
-import type { FleetMetrics } from '../lib/generated/FleetMetrics';
-import type { HostChanges } from '../lib/generated/HostChanges';
-import type { HostRules } from '../lib/generated/HostRules';
-import type { HostSeries } from '../lib/generated/HostSeries';
-import type { Login } from '../lib/generated/Login';
-import type { SettingsOverview } from '../lib/generated/SettingsOverview';
-import type { Uptime } from '../lib/generated/Uptime';
+import type {
+  AlertList,
+  Checks,
+  FleetItems,
+  FleetMetrics,
+  HostChanges,
+  HostRules,
+  HostSeries,
+  Login,
+  SettingsOverview,
+  Uptime,
+} from '../lib/generated';
 import type { SentAnswer } from '../lib/host/history';
-import { alertListOf, LOGINS, enrollmentOf, metricsOf, settingsOf } from './fixtures';
+import { alertListOf, enrollmentOf, LOGINS, metricsOf, settingsOf } from './fixtures';
 import type { State } from './server';
 
 export interface ApiRequest {

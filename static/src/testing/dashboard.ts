@@ -6,7 +6,7 @@
 import { screen, within } from '@testing-library/dom';
 import { userEvent } from '@testing-library/user-event';
 import { expect, onTestFinished, vi } from 'vitest';
-import type { Login } from '../lib/generated/Login';
+import type { Login } from '../lib/generated';
 import type { Api } from './api';
 import { emulateBrowser, navigate } from './browser';
 import { HOSTS, LOGINS, NOW_MS } from './fixtures';

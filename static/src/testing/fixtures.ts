@@ -1,19 +1,21 @@
 /** Hosts, alerts, logins and settings for component tests. */
 
-import type { AlertEntry } from '../lib/generated/AlertEntry';
-import type { Alerting } from '../lib/generated/Alerting';
-import type { AlertList } from '../lib/generated/AlertList';
-import type { Analysis } from '../lib/generated/Analysis';
-import type { Detail } from '../lib/generated/Detail';
-import type { Info } from '../lib/generated/Info';
-import type { Labels } from '../lib/generated/Labels';
-import type { Level } from '../lib/generated/Level';
-import type { Login } from '../lib/generated/Login';
-import type { Machines } from '../lib/generated/Machines';
-import type { MetricValue } from '../lib/generated/MetricValue';
-import type { PartSettings } from '../lib/generated/PartSettings';
-import type { Role } from '../lib/generated/Role';
-import type { Silence } from '../lib/generated/Silence';
+import type {
+  AlertEntry,
+  Alerting,
+  AlertList,
+  Analysis,
+  Detail,
+  Info,
+  Labels,
+  Level,
+  Login,
+  Machines,
+  MetricValue,
+  PartSettings,
+  Role,
+  Silence,
+} from '../lib/generated';
 
 export const MINUTE_MS = 60_000;
 export const HOUR_MS = 60 * MINUTE_MS;

@@ -1,15 +1,17 @@
 /** A web server for component tests. What it sends has the types that are generated from the real one's. */
 
 import { FIGURE } from '../lib/figures';
-import type { AlertEntry } from '../lib/generated/AlertEntry';
-import type { Alerts } from '../lib/generated/Alerts';
-import type { Detail } from '../lib/generated/Detail';
-import type { Info } from '../lib/generated/Info';
-import type { Message } from '../lib/generated/Message';
-import type { PageMessage } from '../lib/generated/PageMessage';
-import type { Row } from '../lib/generated/Row';
-import type { Silence } from '../lib/generated/Silence';
-import type { Snapshot } from '../lib/generated/Snapshot';
+import type {
+  AlertEntry,
+  Alerts,
+  Detail,
+  Info,
+  Message,
+  PageMessage,
+  Row,
+  Silence,
+  Snapshot,
+} from '../lib/generated';
 import { snapshotOf } from '../lib/sample';
 import { Api } from './api';
 import { ALERTING, analysisOf, HOUR_MS, levelOf, metricsOf, type TestHost } from './fixtures';

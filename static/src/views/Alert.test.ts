@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { AlertEntry } from '../lib/generated/AlertEntry';
-import type { AlertReport } from '../lib/generated/AlertReport';
+import type { AlertEntry, AlertReport } from '../lib/generated';
 import { failure, type Api } from '../testing/api';
 import { all, click, link, names, one, open, text } from '../testing/dashboard';
 import {

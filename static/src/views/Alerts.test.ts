@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { AlertEntry } from '../lib/generated/AlertEntry';
-import type { NewSilence } from '../lib/generated/NewSilence';
+import type { AlertEntry, NewSilence } from '../lib/generated';
 import { failure, type Api } from '../testing/api';
 import {
   all,

@@ -28,8 +28,7 @@
   import { connection } from '../lib/connection.svelte';
   import type { CsvFile } from '../lib/csv';
   import * as format from '../lib/format';
-  import type { Check } from '../lib/generated/Check';
-  import type { Checks } from '../lib/generated/Checks';
+  import type { Check, Checks } from '../lib/generated';
   import { HoldableList } from '../lib/held-order';
   import { Hold } from '../lib/hold.svelte';
   import { exportRequests } from '../lib/host/export';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { AlertReport } from '../lib/generated/AlertReport';
+import type { AlertReport } from '../lib/generated';
 import { failure } from '../testing/api';
 import {
   all,

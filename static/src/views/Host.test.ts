@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Analysis } from '../lib/generated/Analysis';
-import type { HeldList } from '../lib/generated/HeldList';
+import type { Analysis, HeldList } from '../lib/generated';
 import { heldOf } from '../lib/lists/sample';
 import { failure, historyOf, type ApiRequest } from '../testing/api';
 import {

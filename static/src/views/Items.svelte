@@ -10,8 +10,7 @@
   import { hostTitle } from '../lib/display-names.svelte';
   import { fleet } from '../lib/fleet.svelte';
   import * as format from '../lib/format';
-  import type { ItemState } from '../lib/generated/ItemState';
-  import type { KindCounts } from '../lib/generated/KindCounts';
+  import type { ItemState, KindCounts } from '../lib/generated';
   import { loadItems } from '../lib/lists/fleet-items.svelte';
   import { fleetKinds, titleOf } from '../lib/lists/kinds';
   import * as table from '../lib/lists/rows';

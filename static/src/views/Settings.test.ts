@@ -1,11 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import type { NewOffer } from '../lib/generated/NewOffer';
-import type { Offer } from '../lib/generated/Offer';
-import type { PartSettings } from '../lib/generated/PartSettings';
-import type { Tried } from '../lib/generated/Tried';
+import type { NewOffer, Offer, PartSettings, Tried } from '../lib/generated';
 import type { Api } from '../testing/api';
 import { button, click, dialog, field, names, one, open, screen, text } from '../testing/dashboard';
-import { hostOf, HOUR_MS, LOGINS, enrollmentOf, NOW_MS, settingsOf } from '../testing/fixtures';
+import { enrollmentOf, hostOf, HOUR_MS, LOGINS, NOW_MS, settingsOf } from '../testing/fixtures';
 
 const openWithRules = (tab: string, rules: Partial<PartSettings>) =>
   open(`#/settings?tab=${tab}`, {

@@ -1,7 +1,7 @@
 <!-- Acknowledges alerts, or edits the note of an acknowledged one. -->
 <script lang="ts">
   import { acknowledge } from '../../lib/alerts/api';
-  import type { AlertEntry } from '../../lib/generated/AlertEntry';
+  import type { AlertEntry } from '../../lib/generated';
   import { ACKNOWLEDGE, alertsName, EDIT_NOTE } from '../../lib/words/alert-actions';
   import BatchDialog from './BatchDialog.svelte';
 

@@ -5,14 +5,14 @@
   import { alerts } from '../../lib/alerts/alerts.svelte';
   import { MAX_ALERTS, readAllActive } from '../../lib/alerts/api';
   import { ActiveByRule } from '../../lib/alerts/by-rule.svelte';
-  import { FEW_ALERTS, gradeOf, isOpen, ordered, oneOrFirst, ORDERS } from '../../lib/alerts/list';
+  import { FEW_ALERTS, gradeOf, isOpen, oneOrFirst, ordered, ORDERS } from '../../lib/alerts/list';
   import { clock } from '../../lib/clock.svelte';
   import { connection } from '../../lib/connection.svelte';
   import type { CsvFile } from '../../lib/csv';
   import { isEmpty } from '../../lib/filter';
   import { alertMatcher } from '../../lib/filter-match';
   import { fleet } from '../../lib/fleet.svelte';
-  import type { AlertEntry } from '../../lib/generated/AlertEntry';
+  import type { AlertEntry } from '../../lib/generated';
   import { HoldableList } from '../../lib/held-order';
   import { Hold } from '../../lib/hold.svelte';
   import { manualLink } from '../../lib/manual/link';
@@ -21,8 +21,8 @@
   import { selection } from '../../lib/selection.svelte';
   import { Form, refusal } from '../../lib/settings/form.svelte';
   import { visitor } from '../../lib/visitor.svelte';
-  import * as words from '../../lib/words/alert-list';
   import { subjectName } from '../../lib/words/alerts';
+  import * as words from '../../lib/words/alert-list';
   import { failure } from '../../lib/words/settings';
   import EmptyState from '../../ui/EmptyState.svelte';
   import FormProblem from '../../ui/FormProblem.svelte';

@@ -1,7 +1,7 @@
 <!-- What kind of problem an alert is. It loses its colour when the alert ends. -->
 <script lang="ts">
   import { badgeOf } from '../../lib/alerts/badge';
-  import type { AlertEntry } from '../../lib/generated/AlertEntry';
+  import type { AlertEntry } from '../../lib/generated';
   import Badge from '../../ui/Badge.svelte';
 
   const { alert, isOver = false }: { alert: AlertEntry; isOver?: boolean } = $props();

@@ -9,7 +9,7 @@
   import { clock } from '../../lib/clock.svelte';
   import { connection } from '../../lib/connection.svelte';
   import { fleet } from '../../lib/fleet.svelte';
-  import type { AlertEntry } from '../../lib/generated/AlertEntry';
+  import type { AlertEntry } from '../../lib/generated';
   import { Hold } from '../../lib/hold.svelte';
   import { link } from '../../lib/route.svelte';
   import * as words from '../../lib/words/alerts';

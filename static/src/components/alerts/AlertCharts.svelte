@@ -9,8 +9,7 @@
   import { clockOffsetOf, sampleIntervalMs } from '../../lib/detail';
   import { DEFAULT_INTERVAL_MS } from '../../lib/figures';
   import { fleet } from '../../lib/fleet.svelte';
-  import type { AlertEntry } from '../../lib/generated/AlertEntry';
-  import type { HostSeries } from '../../lib/generated/HostSeries';
+  import type { AlertEntry, HostSeries } from '../../lib/generated';
   import type { ProcessFigure } from '../../lib/host/busy-samples';
   import { loadCoresOf } from '../../lib/host/gauges';
   import { gapMs } from '../../lib/host/live-tail';

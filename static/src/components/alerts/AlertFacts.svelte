@@ -6,10 +6,9 @@
   import { clock } from '../../lib/clock.svelte';
   import { fleet } from '../../lib/fleet.svelte';
   import * as format from '../../lib/format';
-  import type { AlertDelivery } from '../../lib/generated/AlertDelivery';
-  import type { AlertEntry } from '../../lib/generated/AlertEntry';
-  import { dayAndTime, ROW } from '../../lib/words/alert-list';
+  import type { AlertDelivery, AlertEntry } from '../../lib/generated';
   import * as words from '../../lib/words/alerts';
+  import { dayAndTime, ROW } from '../../lib/words/alert-list';
   import { ALERT, delivery } from '../../lib/words/diagnosis';
 
   interface Props {

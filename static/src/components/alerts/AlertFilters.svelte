@@ -3,10 +3,10 @@
   import { isMachine, KINDS } from '../../lib/alerts/kinds';
   import { ORDERS } from '../../lib/alerts/list';
   import { targets } from '../../lib/alerts/targets.svelte';
-  import type { AlertEntry } from '../../lib/generated/AlertEntry';
+  import type { AlertEntry } from '../../lib/generated';
   import { route } from '../../lib/route.svelte';
-  import { FILTERS, ORDER_WORDS } from '../../lib/words/alert-list';
   import { hostName, KIND_WORDS, resourceName } from '../../lib/words/alerts';
+  import { FILTERS, ORDER_WORDS } from '../../lib/words/alert-list';
   import Icon from '../../ui/Icon.svelte';
   import Suggestions from './Suggestions.svelte';
 

@@ -7,12 +7,12 @@
 <script lang="ts">
   import { untrack } from 'svelte';
   import { MediaQuery } from 'svelte/reactivity';
-  import type { AlertEntry } from '../../lib/generated/AlertEntry';
+  import type { AlertEntry } from '../../lib/generated';
   import type { Hold } from '../../lib/hold.svelte';
   import { remPx } from '../../lib/rem.svelte';
   import { step } from '../../lib/step';
-  import { about, ROW, VIEW } from '../../lib/words/alert-list';
   import { LIST_LABEL } from '../../lib/words/alerts';
+  import { about, ROW, VIEW } from '../../lib/words/alert-list';
   import LongList from '../LongList.svelte';
   import AlertRow from './AlertRow.svelte';
 

@@ -1,7 +1,7 @@
 <!-- The top of an alert's page: what is wrong, where, and what can be done. -->
 <script lang="ts">
   import { subjectLink } from '../../lib/alerts/list';
-  import type { AlertEntry } from '../../lib/generated/AlertEntry';
+  import type { AlertEntry } from '../../lib/generated';
   import { focusNewView } from '../../lib/view-focus';
   import { visitor } from '../../lib/visitor.svelte';
   import { condition, subjectName } from '../../lib/words/alerts';

@@ -1,6 +1,6 @@
 <!-- A short list of alerts, each with its actions. -->
 <script lang="ts">
-  import type { AlertEntry } from '../../lib/generated/AlertEntry';
+  import type { AlertEntry } from '../../lib/generated';
   import AlertRow from './AlertRow.svelte';
 
   interface Props {

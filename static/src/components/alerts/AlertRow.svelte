@@ -9,11 +9,11 @@
   import { clock } from '../../lib/clock.svelte';
   import { fleet } from '../../lib/fleet.svelte';
   import * as format from '../../lib/format';
-  import type { AlertEntry } from '../../lib/generated/AlertEntry';
+  import type { AlertEntry } from '../../lib/generated';
   import { link } from '../../lib/route.svelte';
   import { visitor } from '../../lib/visitor.svelte';
-  import { COLUMNS, dayAndTime, ROW } from '../../lib/words/alert-list';
   import * as words from '../../lib/words/alerts';
+  import { COLUMNS, dayAndTime, ROW } from '../../lib/words/alert-list';
   import AlertBadge from './AlertBadge.svelte';
   import RowActions from './RowActions.svelte';
 

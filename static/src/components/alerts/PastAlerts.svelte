@@ -4,7 +4,7 @@
   import { alertsPath, MAX_ALERTS } from '../../lib/alerts/api';
   import { FEW_ALERTS } from '../../lib/alerts/list';
   import type { CsvFile } from '../../lib/csv';
-  import type { AlertList as Answer } from '../../lib/generated/AlertList';
+  import type { AlertList as Answer } from '../../lib/generated';
   import { Loader } from '../../lib/loader.svelte';
   import { route } from '../../lib/route.svelte';
   import { EMPTY, FILTERS, VIEW } from '../../lib/words/alert-list';

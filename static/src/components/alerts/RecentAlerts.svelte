@@ -2,7 +2,7 @@
 <script lang="ts">
   import { alerts } from '../../lib/alerts/alerts.svelte';
   import { alertsPath } from '../../lib/alerts/api';
-  import type { AlertList as Answer } from '../../lib/generated/AlertList';
+  import type { AlertList as Answer } from '../../lib/generated';
   import { Loader } from '../../lib/loader.svelte';
   import { link } from '../../lib/route.svelte';
   import { VIEW } from '../../lib/words/alert-list';

@@ -9,7 +9,7 @@
   import { openDismissDialog } from '../../lib/alerts/dismiss';
   import { LIST } from '../../lib/alerts/kinds';
   import { historyLink } from '../../lib/alerts/list';
-  import type { AlertEntry } from '../../lib/generated/AlertEntry';
+  import type { AlertEntry } from '../../lib/generated';
   import { metricsOfAlert } from '../../lib/limits/metrics';
   import { openLimitForm } from '../../lib/limits/open';
   import { openDialog } from '../../lib/open-dialog';

@@ -8,14 +8,14 @@
   import { targets } from '../../lib/alerts/targets.svelte';
   import { clock } from '../../lib/clock.svelte';
   import * as format from '../../lib/format';
-  import type { Silence } from '../../lib/generated/Silence';
+  import type { Silence } from '../../lib/generated';
   import { sortByName } from '../../lib/names';
   import { confirm } from '../../lib/settings/saved';
   import { loadChoice } from '../../lib/stored';
   import { visitor } from '../../lib/visitor.svelte';
+  import { moment, silenced } from '../../lib/words/alerts';
   import { BATCH, groupName, SILENCES } from '../../lib/words/alert-actions';
   import { dayAndTime, EMPTY } from '../../lib/words/alert-list';
-  import { moment, silenced } from '../../lib/words/alerts';
   import { LIST, repeats } from '../../lib/words/schedule';
   import Badge from '../../ui/Badge.svelte';
   import EmptyState from '../../ui/EmptyState.svelte';

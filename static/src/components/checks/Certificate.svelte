@@ -1,7 +1,7 @@
 <!-- The time until the certificate at these locations expires, marked when it needs renewal. -->
 <script lang="ts">
   import { certificateOf } from '../../lib/checks/checks';
-  import type { CheckPlace } from '../../lib/generated/CheckPlace';
+  import type { CheckPlace } from '../../lib/generated';
   import { certificateLeft, RENEW } from '../../lib/words/checks';
   import Badge from '../../ui/Badge.svelte';
 

@@ -4,7 +4,7 @@
   import { draftOf, kindOf, targetOf, withoutScheme } from '../../lib/checks/draft';
   import { fieldsOf, KINDS, type Kind } from '../../lib/checks/fields';
   import { hubChecks, save, type HubCheck } from '../../lib/checks/saving';
-  import type { Checks } from '../../lib/generated/Checks';
+  import type { Checks } from '../../lib/generated';
   import { Loader } from '../../lib/loader.svelte';
   import { PARTS } from '../../lib/settings/part.svelte';
   import { CHECK_FORM as WORDS, KIND_WORDS } from '../../lib/words/check-form';

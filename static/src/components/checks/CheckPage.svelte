@@ -9,15 +9,15 @@
   import { clock } from '../../lib/clock.svelte';
   import { connection } from '../../lib/connection.svelte';
   import { hostTitle } from '../../lib/display-names.svelte';
-  import type { Check } from '../../lib/generated/Check';
+  import type { Check } from '../../lib/generated';
   import { MAX_CHECK_RESULTS } from '../../lib/generated/constants';
   import { homeOf, hubJobs } from '../../lib/jobs/saving';
   import { link } from '../../lib/route.svelte';
   import { Form } from '../../lib/settings/form.svelte';
   import { focusNewView } from '../../lib/view-focus';
   import { visitor } from '../../lib/visitor.svelte';
-  import { HUB_CHECKS } from '../../lib/words/check-form';
   import * as words from '../../lib/words/checks';
+  import { HUB_CHECKS } from '../../lib/words/check-form';
   import { CSV } from '../../lib/words/common';
   import { JOB_PAGE, scheduleOf } from '../../lib/words/jobs';
   import { LOADING, NO_SERVER } from '../../lib/words/page';

@@ -3,7 +3,7 @@
   import { certificateOf, responseMs, titleOf } from '../../lib/checks/checks';
   import { clock } from '../../lib/clock.svelte';
   import * as format from '../../lib/format';
-  import type { Check } from '../../lib/generated/Check';
+  import type { Check } from '../../lib/generated';
   import { HEADINGS, placesPassing, responseTime } from '../../lib/words/checks';
   import { figuresOf } from '../../lib/words/jobs';
   import Certificate from './Certificate.svelte';

@@ -2,8 +2,7 @@
 <script lang="ts">
   import { certificateOf, passing, responseMs, targetsOf, titleOf } from '../../lib/checks/checks';
   import { clock } from '../../lib/clock.svelte';
-  import type { Check } from '../../lib/generated/Check';
-  import type { Period } from '../../lib/generated/Period';
+  import type { Check, Period } from '../../lib/generated';
   import { link } from '../../lib/route.svelte';
   import * as words from '../../lib/words/checks';
   import { activity, scheduleOf } from '../../lib/words/jobs';

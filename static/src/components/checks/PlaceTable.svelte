@@ -5,8 +5,7 @@
   import { clock } from '../../lib/clock.svelte';
   import { hostTitle } from '../../lib/display-names.svelte';
   import * as format from '../../lib/format';
-  import type { Check } from '../../lib/generated/Check';
-  import type { CheckPlace } from '../../lib/generated/CheckPlace';
+  import type { Check, CheckPlace } from '../../lib/generated';
   import { link } from '../../lib/route.svelte';
   import * as words from '../../lib/words/checks';
   import Table, { type Column } from '../../ui/Table.svelte';

@@ -3,7 +3,7 @@
   import { wholly } from '../../lib/checks/uptime';
   import { clock } from '../../lib/clock.svelte';
   import * as format from '../../lib/format';
-  import type { CheckResult } from '../../lib/generated/CheckResult';
+  import type { CheckResult } from '../../lib/generated';
   import { RESULTS } from '../../lib/words/checks';
   import Bars from '../uptime/Bars.svelte';
 

@@ -1,8 +1,7 @@
 <!-- The verdict of a check, or the vote of a location, as word, shape and colour. -->
 <script lang="ts">
   import { isSlow, VOTE_TONES } from '../../lib/checks/checks';
-  import type { CheckPlace } from '../../lib/generated/CheckPlace';
-  import type { Vote } from '../../lib/generated/Vote';
+  import type { CheckPlace, Vote } from '../../lib/generated';
   import { SLOW, VOTE_WORDS } from '../../lib/words/checks';
   import { PAUSED } from '../../lib/words/common';
   import Badge from '../../ui/Badge.svelte';

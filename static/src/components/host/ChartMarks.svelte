@@ -4,7 +4,7 @@
 -->
 <script lang="ts">
   import { marksOf } from '../../lib/alerts/marks';
-  import type { AlertEntry } from '../../lib/generated/AlertEntry';
+  import type { AlertEntry } from '../../lib/generated';
   import type { Chart } from '../../lib/host/charts';
   import type { Navigation } from '../../lib/host/navigation.svelte';
   import { axisWidthPx, RIGHT_PX } from '../../lib/host/plot-options';

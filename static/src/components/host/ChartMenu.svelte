@@ -1,7 +1,7 @@
 <!-- The menu of a chart: its thresholds, its download, and what its marks mean. -->
 <script lang="ts">
   import type { CsvFile } from '../../lib/csv';
-  import type { ResourceThresholds } from '../../lib/generated/ResourceThresholds';
+  import type { ResourceThresholds } from '../../lib/generated';
   import { resourcesOf, type Chart } from '../../lib/host/charts';
   import type { LimitLine } from '../../lib/host/limits';
   import { rangeQuery, type TimeRange } from '../../lib/host/range';

@@ -1,9 +1,9 @@
 <!-- The legend of a chart: the value at the cursor or the latest, and those over the range. -->
 <script lang="ts">
   import { alertLevelOf } from '../../lib/alerts/colour';
-  import type { AlertEntry } from '../../lib/generated/AlertEntry';
-  import type { Summary } from '../../lib/host/chart-data';
+  import type { AlertEntry } from '../../lib/generated';
   import type { Chart } from '../../lib/host/charts';
+  import type { Summary } from '../../lib/host/chart-data';
   import { figure } from '../../lib/host/units';
   import { SUMMARY } from '../../lib/words/host';
   import Table, { type Column } from '../../ui/Table.svelte';

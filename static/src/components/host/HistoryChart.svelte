@@ -4,11 +4,9 @@
   import { alertsOfChart } from '../../lib/alerts/marks';
   import type { CsvFile } from '../../lib/csv';
   import * as format from '../../lib/format';
-  import type { AlertEntry } from '../../lib/generated/AlertEntry';
-  import type { ResourceThresholds } from '../../lib/generated/ResourceThresholds';
-  import type { RuleText } from '../../lib/generated/RuleText';
-  import { firstTimeMs, nearest, stepped, summarised } from '../../lib/host/chart-data';
+  import type { AlertEntry, ResourceThresholds, RuleText } from '../../lib/generated';
   import { resourcesOf, type Chart } from '../../lib/host/charts';
+  import { firstTimeMs, nearest, stepped, summarised } from '../../lib/host/chart-data';
   import { exportRequests } from '../../lib/host/export';
   import type { HistoryAnswer } from '../../lib/host/history';
   import { HistoryLoader } from '../../lib/host/history-loader.svelte';

@@ -2,7 +2,7 @@
 <script lang="ts">
   import { ordered } from '../../lib/alerts/list';
   import { clock } from '../../lib/clock.svelte';
-  import type { AlertEntry } from '../../lib/generated/AlertEntry';
+  import type { AlertEntry } from '../../lib/generated';
   import { LIST_LABEL } from '../../lib/words/alerts';
   import AlertList from '../alerts/AlertList.svelte';
 

@@ -5,7 +5,7 @@
   import { onPaper } from '../../lib/colours';
   import { connection } from '../../lib/connection.svelte';
   import type { Detail } from '../../lib/detail';
-  import type { RuleText } from '../../lib/generated/RuleText';
+  import type { RuleText } from '../../lib/generated';
   import type { Chart } from '../../lib/host/charts';
   import { loadCoresOf } from '../../lib/host/gauges';
   import { chartOfResource } from '../../lib/host/limits';
@@ -16,8 +16,8 @@
   import { route } from '../../lib/route.svelte';
   import { theme } from '../../lib/theme.svelte';
   import * as alertWords from '../../lib/words/alerts';
-  import { failure } from '../../lib/words/settings';
   import * as words from '../../lib/words/host';
+  import { failure } from '../../lib/words/settings';
   import HistoryChart from './HistoryChart.svelte';
   import HistoryNotice from './HistoryNotice.svelte';
   import PastProcesses from './PastProcesses.svelte';

@@ -8,8 +8,7 @@
   import { clockOffsetOf, sampleIntervalMs } from '../../lib/detail';
   import { DEFAULT_INTERVAL_MS } from '../../lib/figures';
   import { fleet } from '../../lib/fleet.svelte';
-  import type { HostSeries } from '../../lib/generated/HostSeries';
-  import type { StoredSeries } from '../../lib/generated/StoredSeries';
+  import type { HostSeries, StoredSeries } from '../../lib/generated';
   import { hasOnlyCpu } from '../../lib/host/analysis';
   import { chartsOf, interfaceChartsOf, otherChartsOf, type Chart } from '../../lib/host/charts';
   import { exportRequests } from '../../lib/host/export';

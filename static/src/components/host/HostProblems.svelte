@@ -2,7 +2,7 @@
 <script lang="ts">
   import { CHECK } from '../../lib/alerts/kinds';
   import type { Detail } from '../../lib/detail';
-  import type { AlertEntry } from '../../lib/generated/AlertEntry';
+  import type { AlertEntry } from '../../lib/generated';
   import { titleOf } from '../../lib/lists/kinds';
   import { itemLink, kindLink } from '../../lib/lists/links';
   import { unalerted, worstOf } from '../../lib/lists/rows';

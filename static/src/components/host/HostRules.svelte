@@ -1,6 +1,6 @@
 <!-- When a host's alerts are raised and who is notified, in the words of the observer. -->
 <script lang="ts">
-  import type { RuleText } from '../../lib/generated/RuleText';
+  import type { RuleText } from '../../lib/generated';
   import type { RulesLoader } from '../../lib/host/rules-loader.svelte';
   import { link } from '../../lib/route.svelte';
   import { LOADING, RULES } from '../../lib/words/host';

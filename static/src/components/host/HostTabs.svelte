@@ -1,6 +1,6 @@
 <!-- The tabs of a host's page. Each kind of things that the host has gets one, by its own title. -->
 <script lang="ts">
-  import type { HeldList } from '../../lib/generated/HeldList';
+  import type { HeldList } from '../../lib/generated';
   import type { Tab } from '../../lib/host/tabs';
   import { titleOf } from '../../lib/lists/kinds';
   import { kindLink, tabLink } from '../../lib/lists/links';

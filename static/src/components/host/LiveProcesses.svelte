@@ -1,6 +1,6 @@
 <!-- The busiest processes of a host's last sample. -->
 <script lang="ts">
-  import type { Process } from '../../lib/generated/Process';
+  import type { Process } from '../../lib/generated';
   import { processesPath } from '../../lib/host/busy-samples';
   import { CSV } from '../../lib/words/common';
   import { PANELS } from '../../lib/words/host';

@@ -1,7 +1,7 @@
 <!-- Processes with their CPU and memory, sorted by either. -->
 <script lang="ts">
   import * as format from '../../lib/format';
-  import type { Process } from '../../lib/generated/Process';
+  import type { Process } from '../../lib/generated';
   import type { ProcessFigure } from '../../lib/host/busy-samples';
   import { PANELS } from '../../lib/words/host';
   import Table, { type Column } from '../../ui/Table.svelte';

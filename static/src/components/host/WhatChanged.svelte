@@ -4,15 +4,15 @@
   import { isOfRule, type Rule } from '../../lib/alerts/list';
   import { clock } from '../../lib/clock.svelte';
   import { connection } from '../../lib/connection.svelte';
-  import type { HostChanges } from '../../lib/generated/HostChanges';
+  import type { HostChanges } from '../../lib/generated';
   import { HOUR_MS, type Span } from '../../lib/host/range';
   import { pathOf } from '../../lib/host/small-chart';
   import { Loader } from '../../lib/loader.svelte';
   import { link } from '../../lib/route.svelte';
   import * as words from '../../lib/words/alerts';
   import { CHANGED } from '../../lib/words/diagnosis';
-  import { failure, SETTINGS } from '../../lib/words/settings';
   import { metricName } from '../../lib/words/metrics';
+  import { failure, SETTINGS } from '../../lib/words/settings';
   import Panel from './Panel.svelte';
 
   interface Props {

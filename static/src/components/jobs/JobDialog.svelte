@@ -3,8 +3,7 @@
   import { untrack } from 'svelte';
   import { localZone } from '../../lib/alerts/plan';
   import type { HubCheck } from '../../lib/checks/saving';
-  import type { Checks } from '../../lib/generated/Checks';
-  import type { NextRuns } from '../../lib/generated/NextRuns';
+  import type { Checks, NextRuns } from '../../lib/generated';
   import { draftOf, SCHEDULES } from '../../lib/jobs/draft';
   import { addJob, editJob, type NewUrl } from '../../lib/jobs/saving';
   import { whileTyping } from '../../lib/limits/asked';

@@ -2,9 +2,7 @@
 <script lang="ts">
   import { SvelteSet } from 'svelte/reactivity';
   import { Followed, RESULTS_EVERY_MS } from '../../lib/checks/followed.svelte';
-  import type { JobRun } from '../../lib/generated/JobRun';
-  import type { JobRuns } from '../../lib/generated/JobRuns';
-  import type { RunOutcome } from '../../lib/generated/RunOutcome';
+  import type { JobRun, JobRuns, RunOutcome } from '../../lib/generated';
   import { runTime } from '../../lib/words/checks';
   import { OUTCOME_WORDS, RUNS } from '../../lib/words/jobs';
   import { failure } from '../../lib/words/settings';

@@ -2,7 +2,7 @@
 <script lang="ts">
   import { isLoopback } from '../../lib/address';
   import { checksVersion, Followed } from '../../lib/checks/followed.svelte';
-  import type { Checks } from '../../lib/generated/Checks';
+  import type { Checks } from '../../lib/generated';
   import { cronSuffix, pingUrl } from '../../lib/jobs/draft';
   import { hubJobs, type NewUrl } from '../../lib/jobs/saving';
   import { PING_URL as WORDS } from '../../lib/words/jobs';

@@ -1,8 +1,7 @@
 <!-- All thresholds, or all levels, each with its origin. -->
 <script lang="ts">
   import { untrack } from 'svelte';
-  import type { Threshold } from '../../lib/generated/Threshold';
-  import type { ThresholdTarget as Target } from '../../lib/generated/ThresholdTarget';
+  import type { Threshold, ThresholdTarget as Target } from '../../lib/generated';
   import { save, type Topic } from '../../lib/limits/save';
   import { Loader } from '../../lib/loader.svelte';
   import { Form } from '../../lib/settings/form.svelte';

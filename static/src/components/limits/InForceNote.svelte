@@ -1,6 +1,6 @@
 <!-- What applies to a target now and where that comes from, and the more specific settings that win. -->
 <script lang="ts">
-  import type { ThresholdDetail } from '../../lib/generated/ThresholdDetail';
+  import type { ThresholdDetail } from '../../lib/generated';
   import type { Topic } from '../../lib/limits/save';
   import type { Loader } from '../../lib/loader.svelte';
   import { PARTS } from '../../lib/settings/part.svelte';

@@ -1,7 +1,7 @@
 <!-- Edits the usage from which CPU, memory, swap or a disk is Medium and High. -->
 <script lang="ts">
   import { untrack } from 'svelte';
-  import type { ThresholdTarget as Target } from '../../lib/generated/ThresholdTarget';
+  import type { ThresholdTarget as Target } from '../../lib/generated';
   import { detailOf } from '../../lib/limits/asked';
   import { numberOf, textOf } from '../../lib/limits/draft';
   import { hasLevel } from '../../lib/limits/metrics';
@@ -9,8 +9,8 @@
   import { ALL } from '../../lib/limits/scope';
   import { refusal } from '../../lib/settings/form.svelte';
   import { LEVEL, LIMIT, SCOPE, scopeName } from '../../lib/words/limits';
-  import Field from '../../ui/Field.svelte';
   import Dialog from '../../ui/Dialog.svelte';
+  import Field from '../../ui/Field.svelte';
   import InForceNote from './InForceNote.svelte';
   import ScopeField from './ScopeField.svelte';
 

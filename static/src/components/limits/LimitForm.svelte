@@ -1,8 +1,8 @@
 <!-- Edits the threshold of a metric for a host, a label or all hosts. -->
 <script lang="ts">
   import { untrack } from 'svelte';
+  import type { LimitReplay } from '../../lib/generated';
   import { MAX_HISTORY_NAMES } from '../../lib/generated/constants';
-  import type { LimitReplay } from '../../lib/generated/LimitReplay';
   import { detailOf, whileTyping } from '../../lib/limits/asked';
   import {
     draftOf,
@@ -12,8 +12,9 @@
     numberOf,
     textOf,
     valuesOf,
+    type RuleField,
+    type Typed,
   } from '../../lib/limits/draft';
-  import type { RuleField, Typed } from '../../lib/limits/draft';
   import { hasLevel } from '../../lib/limits/metrics';
   import type { LimitRequest } from '../../lib/limits/open';
   import { save } from '../../lib/limits/save';
@@ -25,8 +26,8 @@
   import * as words from '../../lib/words/limits';
   import { LIMIT } from '../../lib/words/limits';
   import { FORM } from '../../lib/words/settings';
-  import Field from '../../ui/Field.svelte';
   import Dialog from '../../ui/Dialog.svelte';
+  import Field from '../../ui/Field.svelte';
   import PartNotice from '../settings/PartNotice.svelte';
   import InForceNote from './InForceNote.svelte';
   import ReplayNote from './ReplayNote.svelte';

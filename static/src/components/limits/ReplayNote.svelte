@@ -1,6 +1,6 @@
 <!-- How often a threshold would have raised an alert in the last week, and what that count rests on. -->
 <script lang="ts">
-  import type { LimitReplay } from '../../lib/generated/LimitReplay';
+  import type { LimitReplay } from '../../lib/generated';
   import type { Loader } from '../../lib/loader.svelte';
   import { REPLAY, replayDetails, replayHeadline, type LeftOutHosts } from '../../lib/words/limits';
   import { failure } from '../../lib/words/settings';

@@ -1,6 +1,6 @@
 <!-- The lists that are facts about a host, such as a pending reboot, in one panel. -->
 <script lang="ts">
-  import type { HeldList } from '../../lib/generated/HeldList';
+  import type { HeldList } from '../../lib/generated';
   import { titleOf } from '../../lib/lists/kinds';
   import { itemLink } from '../../lib/lists/links';
   import { rowsOf } from '../../lib/lists/rows';

@@ -2,7 +2,7 @@
 <script lang="ts">
   import { onDestroy, tick } from 'svelte';
   import { CHECK, partsOf } from '../../lib/alerts/kinds';
-  import type { HeldList } from '../../lib/generated/HeldList';
+  import type { HeldList } from '../../lib/generated';
   import { hasParts } from '../../lib/lists/kinds';
   import { itemLink, kindLink } from '../../lib/lists/links';
   import { lastDayOf, type Removed } from '../../lib/lists/removed';

@@ -3,8 +3,7 @@
   import { alertLevelOf } from '../../lib/alerts/colour';
   import { openDismissDialog } from '../../lib/alerts/dismiss';
   import { hostTitle } from '../../lib/display-names.svelte';
-  import type { AlertEntry } from '../../lib/generated/AlertEntry';
-  import type { Column as ValueColumn } from '../../lib/generated/Column';
+  import type { AlertEntry, Column as ValueColumn } from '../../lib/generated';
   import { COLUMN, nextSort, type Row } from '../../lib/lists/rows';
   import { link } from '../../lib/route.svelte';
   import { visitor } from '../../lib/visitor.svelte';

@@ -1,6 +1,6 @@
 <!-- Why the items of a list are unknown or incomplete, and how to see more. -->
 <script lang="ts">
-  import type { HeldList } from '../../lib/generated/HeldList';
+  import type { HeldList } from '../../lib/generated';
   import * as words from '../../lib/words/lists';
 
   /** `nowMs` is by the host's clock. */

@@ -2,8 +2,7 @@
 <script lang="ts">
   import { flushSync } from 'svelte';
   import type { CsvFile } from '../../lib/csv';
-  import type { AlertEntry } from '../../lib/generated/AlertEntry';
-  import type { HeldList } from '../../lib/generated/HeldList';
+  import type { AlertEntry, HeldList } from '../../lib/generated';
   import { hasParts, titleOf } from '../../lib/lists/kinds';
   import { itemLink } from '../../lib/lists/links';
   import type { Removed } from '../../lib/lists/removed';

@@ -1,6 +1,6 @@
 <!-- The state of a container, a service or a drive. -->
 <script lang="ts">
-  import type { ItemState } from '../../lib/generated/ItemState';
+  import type { ItemState } from '../../lib/generated';
   import { STATE_TONES } from '../../lib/lists/states';
   import { RUNNING, STATE_WORDS } from '../../lib/words/lists';
   import Badge from '../../ui/Badge.svelte';

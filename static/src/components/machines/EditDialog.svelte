@@ -1,7 +1,7 @@
 <!-- Edits a host's display name, labels and note. -->
 <script lang="ts">
   import { fleet } from '../../lib/fleet.svelte';
-  import type { Edit } from '../../lib/generated/Edit';
+  import type { Edit } from '../../lib/generated';
   import { labelLines, readLabels } from '../../lib/machines/labels';
   import { PARTS, type Part } from '../../lib/settings/part.svelte';
   import { announce } from '../../lib/settings/saved';

@@ -1,9 +1,8 @@
 <!-- Adds or renames a host, or upgrades trackers: the command to run there, and then its effect. -->
 <script lang="ts">
   import { onMount } from 'svelte';
+  import type { NewOffer, Offer } from '../../lib/generated';
   import { MAX_HOST_BYTES } from '../../lib/generated/constants';
-  import type { NewOffer } from '../../lib/generated/NewOffer';
-  import type { Offer } from '../../lib/generated/Offer';
   import { readHostName } from '../../lib/host-name';
   import { canAddHosts } from '../../lib/machines/commands';
   import { isInstalling, isOpen, machines } from '../../lib/machines/machines.svelte';
@@ -20,8 +19,8 @@
     WRONG_NAME,
   } from '../../lib/words/machines';
   import { FORM, SETTINGS } from '../../lib/words/settings';
-  import Field from '../../ui/Field.svelte';
   import Dialog from '../../ui/Dialog.svelte';
+  import Field from '../../ui/Field.svelte';
   import ByCommand from './ByCommand.svelte';
   import NeedsBroker from './NeedsBroker.svelte';
   import OfferSteps from './OfferSteps.svelte';

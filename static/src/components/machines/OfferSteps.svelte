@@ -1,8 +1,7 @@
 <!-- The command of an offer, and how far its host has come. -->
 <script lang="ts">
   import { clock } from '../../lib/clock.svelte';
-  import type { Offer } from '../../lib/generated/Offer';
-  import type { OfferLines } from '../../lib/generated/OfferLines';
+  import type { Offer, OfferLines } from '../../lib/generated';
   import { isOpen } from '../../lib/machines/machines.svelte';
   import { manualLink } from '../../lib/manual/link';
   import { RequestError } from '../../lib/request';

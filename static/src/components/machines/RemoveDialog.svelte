@@ -1,10 +1,10 @@
 <!-- Asks before a host is removed, and says what is left to do on it. -->
 <script lang="ts">
   import { untrack } from 'svelte';
-  import { hostTitle } from '../../lib/display-names.svelte';
-  import type { RemovedMachine } from '../../lib/generated/RemovedMachine';
-  import { hostCommand } from '../../lib/machines/commands';
   import { connection } from '../../lib/connection.svelte';
+  import { hostTitle } from '../../lib/display-names.svelte';
+  import type { RemovedMachine } from '../../lib/generated';
+  import { hostCommand } from '../../lib/machines/commands';
   import { machines } from '../../lib/machines/machines.svelte';
   import { link, route } from '../../lib/route.svelte';
   import { Form } from '../../lib/settings/form.svelte';

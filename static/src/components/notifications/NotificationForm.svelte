@@ -1,8 +1,7 @@
 <!-- The dialog that adds or edits a notification channel, and tests it before it is saved. -->
 <script lang="ts">
   import { untrack } from 'svelte';
-  import type { Edit } from '../../lib/generated/Edit';
-  import type { Tried } from '../../lib/generated/Tried';
+  import type { Edit, Tried } from '../../lib/generated';
   import {
     editsOf,
     extrasOf,
@@ -24,8 +23,8 @@
     withoutTable,
   } from '../../lib/words/notifications';
   import { FORM } from '../../lib/words/settings';
-  import Field from '../../ui/Field.svelte';
   import Dialog from '../../ui/Dialog.svelte';
+  import Field from '../../ui/Field.svelte';
   import ExtraFields from './ExtraFields.svelte';
   import ScopeFields from './ScopeFields.svelte';
   import ServiceInput from './ServiceInput.svelte';

@@ -3,7 +3,7 @@
   import { clock } from '../../lib/clock.svelte';
   import { connection } from '../../lib/connection.svelte';
   import * as format from '../../lib/format';
-  import type { Tried } from '../../lib/generated/Tried';
+  import type { Tried } from '../../lib/generated';
   import {
     destinationOf,
     extrasOf,

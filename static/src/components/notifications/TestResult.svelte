@@ -1,6 +1,6 @@
 <!-- How a test notification went. It is always there, so that screen readers announce its text. -->
 <script lang="ts">
-  import type { Tried } from '../../lib/generated/Tried';
+  import type { Tried } from '../../lib/generated';
   import { SENDING, testResult } from '../../lib/words/notifications';
 
   const { result }: { result: Tried | 'sending' | undefined } = $props();

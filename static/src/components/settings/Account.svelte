@@ -1,6 +1,6 @@
 <!-- The visitor's own password and two-factor authentication. -->
 <script lang="ts">
-  import type { SecondFactorStatus } from '../../lib/generated/SecondFactorStatus';
+  import type { SecondFactorStatus } from '../../lib/generated';
   import { Loader } from '../../lib/loader.svelte';
   import { send } from '../../lib/settings/api';
   import { Form, provideForm, refusal } from '../../lib/settings/form.svelte';

@@ -1,8 +1,7 @@
 <!-- The log of all changes, each of which can be undone. -->
 <script lang="ts">
   import * as format from '../../lib/format';
-  import type { Offer } from '../../lib/generated/Offer';
-  import type { SettingsOverview } from '../../lib/generated/SettingsOverview';
+  import type { Offer, SettingsOverview } from '../../lib/generated';
   import { Loader } from '../../lib/loader.svelte';
   import { send } from '../../lib/settings/api';
   import { Form } from '../../lib/settings/form.svelte';

@@ -4,7 +4,7 @@
   import { checksVersion, Followed } from '../../lib/checks/followed.svelte';
   import { hubChecks } from '../../lib/checks/saving';
   import { connection } from '../../lib/connection.svelte';
-  import type { Checks } from '../../lib/generated/Checks';
+  import type { Checks } from '../../lib/generated';
   import { homeOf, hubJobs } from '../../lib/jobs/saving';
   import { manualLink } from '../../lib/manual/link';
   import { link } from '../../lib/route.svelte';

@@ -1,8 +1,7 @@
 <!-- Adds the first admin with the code from the server's log, and signs them in. -->
 <script lang="ts">
   import { connection } from '../../lib/connection.svelte';
-  import type { FirstAdmin } from '../../lib/generated/FirstAdmin';
-  import type { FirstAdminState } from '../../lib/generated/FirstAdminState';
+  import type { FirstAdmin, FirstAdminState } from '../../lib/generated';
   import { send } from '../../lib/settings/api';
   import { Form, provideForm, refusal } from '../../lib/settings/form.svelte';
   import { visitor } from '../../lib/visitor.svelte';

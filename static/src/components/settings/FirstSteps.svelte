@@ -2,7 +2,7 @@
 <script lang="ts">
   import { connection } from '../../lib/connection.svelte';
   import { fleet } from '../../lib/fleet.svelte';
-  import type { People } from '../../lib/generated/People';
+  import type { People } from '../../lib/generated';
   import { Loader } from '../../lib/loader.svelte';
   import { canAddHosts } from '../../lib/machines/commands';
   import { link } from '../../lib/route.svelte';

@@ -1,6 +1,6 @@
 <!-- The thresholds that raise alerts, and the levels that colour resources. -->
 <script lang="ts">
-  import type { ThresholdTarget as Target } from '../../lib/generated/ThresholdTarget';
+  import type { ThresholdTarget as Target } from '../../lib/generated';
   import { openLimitForm } from '../../lib/limits/open';
   import { manualLink } from '../../lib/manual/link';
   import { openDialog } from '../../lib/open-dialog';

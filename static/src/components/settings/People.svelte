@@ -1,7 +1,7 @@
 <!-- Users, links and tokens; on a server without users, the form for the first admin. -->
 <script lang="ts">
   import { untrack } from 'svelte';
-  import type { Person } from '../../lib/generated/Person';
+  import type { Person } from '../../lib/generated';
   import { manualLink } from '../../lib/manual/link';
   import { openDialog } from '../../lib/open-dialog';
   import { route } from '../../lib/route.svelte';

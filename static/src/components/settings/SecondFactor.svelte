@@ -1,15 +1,13 @@
 <!-- The visitor's own two-factor authentication. -->
 <script lang="ts">
   import { tick } from 'svelte';
-  import type { NewTotpKey } from '../../lib/generated/NewTotpKey';
-  import type { RecoveryCodes } from '../../lib/generated/RecoveryCodes';
-  import type { SecondFactorStatus } from '../../lib/generated/SecondFactorStatus';
+  import type { NewTotpKey, RecoveryCodes, SecondFactorStatus } from '../../lib/generated';
   import { send } from '../../lib/settings/api';
   import { Form } from '../../lib/settings/form.svelte';
   import { RECOVERY, SECOND_FACTOR, SET_UP, TURN_OFF } from '../../lib/words/second-factor';
   import Command from '../../ui/Command.svelte';
-  import Field from '../../ui/Field.svelte';
   import Dialog from '../../ui/Dialog.svelte';
+  import Field from '../../ui/Field.svelte';
   import FormProblem from '../../ui/FormProblem.svelte';
   import SectionHead from './SectionHead.svelte';
 

@@ -5,7 +5,7 @@
   import { targets } from '../../lib/alerts/targets.svelte';
   import { checksVersion, Followed } from '../../lib/checks/followed.svelte';
   import { checkTitle, hostTitle } from '../../lib/display-names.svelte';
-  import type { Checks } from '../../lib/generated/Checks';
+  import type { Checks } from '../../lib/generated';
   import { wordsTest } from '../../lib/search-words';
   import { Form, provideForm, refusal } from '../../lib/settings/form.svelte';
   import type { Part } from '../../lib/settings/part.svelte';

@@ -1,7 +1,7 @@
 <!-- The drawing of bars of uptime. It fills its parent. -->
 <script lang="ts">
   import { BAR, barPaths } from '../../lib/checks/uptime';
-  import type { Times } from '../../lib/generated/Times';
+  import type { Times } from '../../lib/generated';
 
   const { bars, slots }: { bars: readonly Times[]; slots: number } = $props();
 </script>

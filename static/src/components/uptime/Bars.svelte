@@ -1,6 +1,6 @@
 <!-- Results or spans of uptime as bars. Pointer, finger and arrow keys read a single bar. -->
 <script lang="ts" generics="Item">
-  import type { Times } from '../../lib/generated/Times';
+  import type { Times } from '../../lib/generated';
   import BarShapes from './BarShapes.svelte';
 
   interface Props {

@@ -2,8 +2,7 @@
 <script lang="ts">
   import { clock } from '../../lib/clock.svelte';
   import { hostTitle } from '../../lib/display-names.svelte';
-  import type { Outage } from '../../lib/generated/Outage';
-  import type { Uptime } from '../../lib/generated/Uptime';
+  import type { Outage, Uptime } from '../../lib/generated';
   import { OUTAGES } from '../../lib/words/uptime';
   import Table, { type Column } from '../../ui/Table.svelte';
   import Instant from '../host/Instant.svelte';

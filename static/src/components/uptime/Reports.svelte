@@ -1,7 +1,7 @@
 <!-- The entries of a menu that download uptime and outages: of `subject`, or of all checks and hosts. -->
 <script lang="ts">
   import { csvPath, type Subject } from '../../lib/checks/uptime';
-  import type { Period } from '../../lib/generated/Period';
+  import type { Period } from '../../lib/generated';
   import { apiAddress } from '../../lib/request';
   import { CSV } from '../../lib/words/uptime';
   import Icon from '../../ui/Icon.svelte';

@@ -2,7 +2,7 @@
 <script lang="ts">
   import type { Recorded } from '../../lib/checks/uptime';
   import { clock } from '../../lib/clock.svelte';
-  import type { Times } from '../../lib/generated/Times';
+  import type { Times } from '../../lib/generated';
   import { barsLabel, barTime, summary } from '../../lib/words/uptime';
   import Bars from './Bars.svelte';
 

@@ -5,7 +5,7 @@
   import { clock } from '../../lib/clock.svelte';
   import { connection } from '../../lib/connection.svelte';
   import { checkTitle, hostTitle } from '../../lib/display-names.svelte';
-  import type { Uptime } from '../../lib/generated/Uptime';
+  import type { Uptime } from '../../lib/generated';
   import { route } from '../../lib/route.svelte';
   import * as words from '../../lib/words/uptime';
   import Menu from '../../ui/Menu.svelte';

@@ -2,7 +2,7 @@
 <script lang="ts">
   import { levelOfAlert } from '../../lib/alerts/colour';
   import { isDormant } from '../../lib/alerts/recurrence';
-  import type { AlertEntry } from '../../lib/generated/AlertEntry';
+  import type { AlertEntry } from '../../lib/generated';
   import { asOf, condition, recurring, subjectName } from '../../lib/words/alerts';
   import { lasting, more } from '../../lib/words/wall';
 

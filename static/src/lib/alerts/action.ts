@@ -1,6 +1,6 @@
 /** What the dialog of alerts is to do. */
 
-import type { AlertEntry } from '../generated/AlertEntry';
+import type { AlertEntry } from '../generated';
 
 export interface AlertAction {
   readonly kind: 'acknowledge' | 'silence';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Alerts } from '../generated/Alerts';
+import type { Alerts } from '../generated';
 import { MAX_ACTIVE } from '../generated/constants';
 import { AlertMirror } from './alert-mirror';
 import { alertOf } from './sample';

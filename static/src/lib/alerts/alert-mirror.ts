@@ -3,14 +3,16 @@
  * which is bounded: a page that was slow finds the newest state, never a queue.
  */
 
-import type { AlertEntry } from '../generated/AlertEntry';
-import type { Alerting } from '../generated/Alerting';
-import type { Alerts as SentAlerts } from '../generated/Alerts';
-import type { AlertsStatus } from '../generated/AlertsStatus';
+import type {
+  AlertEntry,
+  Alerting,
+  Alerts as SentAlerts,
+  AlertsStatus,
+  EndReason,
+  Silence,
+  StorageProblem,
+} from '../generated';
 import { MAX_ACTIVE } from '../generated/constants';
-import type { EndReason } from '../generated/EndReason';
-import type { Silence } from '../generated/Silence';
-import type { StorageProblem } from '../generated/StorageProblem';
 
 /** Until the server says otherwise. */
 export const UNKNOWN_ALERTING: Alerting = { state: 'unknown', targets: [] };

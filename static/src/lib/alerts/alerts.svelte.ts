@@ -1,12 +1,14 @@
 /** The active alerts, as the page shows them. */
 
 import { fleet } from '../fleet.svelte';
-import type { AlertEntry } from '../generated/AlertEntry';
-import type { Alerting } from '../generated/Alerting';
-import type { AlertsStatus } from '../generated/AlertsStatus';
-import type { EndReason } from '../generated/EndReason';
-import type { Silence } from '../generated/Silence';
-import type { StorageProblem } from '../generated/StorageProblem';
+import type {
+  AlertEntry,
+  Alerting,
+  AlertsStatus,
+  EndReason,
+  Silence,
+  StorageProblem,
+} from '../generated';
 import { UNKNOWN_ALERTING, type ActiveAlerts } from './alert-mirror';
 import { leastLevels } from './colour';
 import { isOpen } from './list';

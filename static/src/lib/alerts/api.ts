@@ -1,9 +1,6 @@
 /** Requests about alerts: reads them, acknowledges them, and silences hosts. They throw `RequestError`. */
 
-import type { AlertEntry } from '../generated/AlertEntry';
-import type { AlertList } from '../generated/AlertList';
-import type { AlertReport } from '../generated/AlertReport';
-import type { NewLabelSilence } from '../generated/NewLabelSilence';
+import type { AlertEntry, AlertList, AlertReport, NewLabelSilence } from '../generated';
 import { apiAddress, request } from '../request';
 import { send } from '../settings/api';
 import type { Rule } from './list';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { AlertEntry } from '../generated/AlertEntry';
+import type { AlertEntry } from '../generated';
 import { badgeOf } from './badge';
 
 const alert = { id: 'a', host: 'nas', since_ms: 1, timestamp_ms: 1 };

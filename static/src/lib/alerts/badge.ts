@@ -1,7 +1,7 @@
 /** The word and tone with which an alert is badged everywhere. Pure. */
 
 import { GRADE_TONES, type Tone } from '../../ui/tone';
-import type { AlertEntry } from '../generated/AlertEntry';
+import type { AlertEntry } from '../generated';
 import { LEVEL_WORDS } from '../words/common';
 import { levelOfAlert } from './colour';
 import {

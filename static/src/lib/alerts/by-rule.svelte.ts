@@ -3,8 +3,7 @@
  * those of the rule are read over HTTP.
  */
 
-import type { AlertEntry } from '../generated/AlertEntry';
-import type { AlertList } from '../generated/AlertList';
+import type { AlertEntry, AlertList } from '../generated';
 import { Loader } from '../loader.svelte';
 import { alerts } from './alerts.svelte';
 import { alertsPath, MAX_ALERTS } from './api';

@@ -1,7 +1,6 @@
 /** The level in whose colour an alert shows, and with it the thing that it is about. Pure. */
 
-import type { AlertEntry } from '../generated/AlertEntry';
-import type { Level } from '../generated/Level';
+import type { AlertEntry, Level } from '../generated';
 import { isDormant } from './recurrence';
 import { shows } from './series';
 

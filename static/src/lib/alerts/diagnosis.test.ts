@@ -1,11 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import type { AlertEntry } from '../generated/AlertEntry';
-import type { HeldList } from '../generated/HeldList';
+import type { AlertEntry, HeldList } from '../generated';
 import { pathOf } from '../host/small-chart';
 import { formatHash, parseHash } from '../route';
 import * as words from '../words/alerts';
-import { UNKNOWN_ALERTING } from './alert-mirror';
 import { Alerts } from './alerts.svelte';
+import { UNKNOWN_ALERTING } from './alert-mirror';
 import { leastLevels } from './colour';
 import { chartsOfAlert, rangeAround } from './diagnosis';
 import { chartLink, mostUrgent, ordered } from './list';

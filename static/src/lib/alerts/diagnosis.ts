@@ -1,9 +1,7 @@
 /** Chooses the charts and time ranges that explain an alert. Pure. */
 
-import type { AlertEntry } from '../generated/AlertEntry';
+import type { AlertEntry, HeldList, StoredSeries } from '../generated';
 import { ALERT_MINUTES_MS } from '../generated/constants';
-import type { HeldList } from '../generated/HeldList';
-import type { StoredSeries } from '../generated/StoredSeries';
 import {
   chartsOf,
   interfaceChartsOf,

@@ -1,6 +1,6 @@
 /** All alerts of one host in the range of its charts: past ones from the server, active ones live. */
 
-import type { AlertEntry } from '../generated/AlertEntry';
+import type { AlertEntry } from '../generated';
 import type { Semaphore } from '../host/semaphore';
 import { Loader } from '../loader.svelte';
 import { readAlert, readAlerts, type Question } from './api';

@@ -1,7 +1,6 @@
 /** Kinds of alerts, and the hosts of those that are about no machine. */
 
-import type { AlertEntry } from '../generated/AlertEntry';
-import type { AlertKind } from '../generated/AlertKind';
+import type { AlertEntry, AlertKind } from '../generated';
 
 export const KINDS = [
   'level',

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { AlertEntry } from '../generated/AlertEntry';
+import type { AlertEntry } from '../generated';
 import {
   chartLink,
   chartRange,

@@ -1,6 +1,6 @@
 /** Selects and sorts alerts, and finds the chart range that shows one. Pure. */
 
-import type { AlertEntry } from '../generated/AlertEntry';
+import type { AlertEntry } from '../generated';
 import { ALERT_MINUTES_MS } from '../generated/constants';
 import { between, rangeQuery, type RangeQuery } from '../host/range';
 import type { Grade } from '../levels';

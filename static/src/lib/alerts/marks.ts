@@ -1,6 +1,6 @@
 /** Which alerts a chart marks, and where; alerts that are close together share a mark. Pure. */
 
-import type { AlertEntry } from '../generated/AlertEntry';
+import type { AlertEntry } from '../generated';
 import type { Span } from '../host/range';
 import { isAbout, levelOfAlert } from './colour';
 

@@ -1,8 +1,6 @@
 /** What the form says about the times of a silence, and the fields of the request for that. Pure. */
 
-import type { NewSilence } from '../generated/NewSilence';
-import type { Repeat } from '../generated/Repeat';
-import type { Weekday } from '../generated/Weekday';
+import type { NewSilence, Repeat, Weekday } from '../generated';
 import { inputValue } from '../host/times';
 import { fromTyped } from '../typed-time';
 import { PROBLEMS } from '../words/schedule';

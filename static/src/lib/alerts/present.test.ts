@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { Fleet } from '../fleet.svelte';
-import type { AlertEntry } from '../generated/AlertEntry';
+import type { AlertEntry } from '../generated';
 import { batchOf } from '../sample';
 import { presentFigure } from './present';
 import { alertOf } from './sample';

@@ -3,7 +3,7 @@
 import { metricOf } from '../detail';
 import type { Fleet } from '../fleet.svelte';
 import * as format from '../format';
-import type { AlertEntry } from '../generated/AlertEntry';
+import type { AlertEntry } from '../generated';
 import { FIGURE } from '../words/alerts';
 import { partsOf } from './kinds';
 

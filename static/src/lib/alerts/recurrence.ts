@@ -1,7 +1,6 @@
 /** The episodes of an alert whose problem keeps returning. Pure. */
 
-import type { AlertEntry } from '../generated/AlertEntry';
-import type { AlertEpisode } from '../generated/AlertEpisode';
+import type { AlertEntry, AlertEpisode } from '../generated';
 
 /** Whether an alert is active between two episodes, so that nothing is failing now. */
 export const isDormant = ({ progress, cleared_ms }: AlertEntry): boolean =>

@@ -1,6 +1,6 @@
 /** An alert that tests share; not part of the page. */
 
-import type { AlertEntry } from '../generated/AlertEntry';
+import type { AlertEntry } from '../generated';
 
 export const MINUTE_MS = 60_000;
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { Silence } from '../generated/Silence';
+import type { Silence } from '../generated';
 import { groupName } from '../words/alert-actions';
 import { grouped, hostsByLabel } from './silence-groups';
 

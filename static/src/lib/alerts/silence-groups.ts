@@ -1,7 +1,6 @@
 /** Joins the silences that one action began, so that they are shown and ended together. Pure. */
 
-import type { Info } from '../generated/Info';
-import type { Silence } from '../generated/Silence';
+import type { Info, Silence } from '../generated';
 import { labelText } from '../label';
 
 /** The hosts of each label, such as `role=db` or the tag `prod`. */

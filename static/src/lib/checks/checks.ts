@@ -1,10 +1,7 @@
 /** What the dashboard derives from a check and its locations, and the order and search of checks. Pure. */
 
 import type { Tone } from '../../ui/tone';
-import type { Check } from '../generated/Check';
-import type { CheckPlace } from '../generated/CheckPlace';
-import type { Verdict } from '../generated/Verdict';
-import type { Vote } from '../generated/Vote';
+import type { Check, CheckPlace, Verdict, Vote } from '../generated';
 import { sortByName } from '../names';
 import { wordsTest } from '../search-words';
 

@@ -5,7 +5,7 @@ import { CHECKS_HOST } from '../alerts/kinds';
 import { clock } from '../clock.svelte';
 import { connection } from '../connection.svelte';
 import { fleet } from '../fleet.svelte';
-import type { Checks } from '../generated/Checks';
+import type { Checks } from '../generated';
 import { Loader } from '../loader.svelte';
 import { apiAddress, request } from '../request';
 

@@ -1,8 +1,6 @@
 /** Has the server convert the file of another tool, and saves the chosen checks and jobs. */
 
-import type { CheckImport } from '../generated/CheckImport';
-import type { Checks } from '../generated/Checks';
-import type { ImportedEntry } from '../generated/ImportedEntry';
+import type { CheckImport, Checks, ImportedEntry } from '../generated';
 import { apiAddress, request, RequestError } from '../request';
 import { send } from '../settings/api';
 import { refusal } from '../settings/form.svelte';

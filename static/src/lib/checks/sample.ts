@@ -1,8 +1,6 @@
 /** Checks and times that tests share; not part of the page. */
 
-import type { Check } from '../generated/Check';
-import type { CheckPlace } from '../generated/CheckPlace';
-import type { Times } from '../generated/Times';
+import type { Check, CheckPlace, Times } from '../generated';
 
 /** Its places are called `p1`, `p2`… and pass, unless they say otherwise. */
 export function sampleCheck(places: Partial<CheckPlace>[], more: Partial<Check> = {}): Check {

@@ -1,6 +1,6 @@
 /** Stores the form of a check in the dashboard's settings. */
 
-import type { Checks } from '../generated/Checks';
+import type { Checks } from '../generated';
 import { send } from '../settings/api';
 import { refusal } from '../settings/form.svelte';
 import type { Part } from '../settings/part.svelte';

@@ -1,9 +1,6 @@
 /** The periods of uptime, the shapes of its bars, and the addresses of its reports. Pure. */
 
-import type { Period } from '../generated/Period';
-import type { PeriodUptime } from '../generated/PeriodUptime';
-import type { Times } from '../generated/Times';
-import type { Uptime } from '../generated/Uptime';
+import type { Period, PeriodUptime, Times, Uptime } from '../generated';
 
 export const PERIODS = ['24h', '7d', '30d', '365d'] as const satisfies Period[];
 

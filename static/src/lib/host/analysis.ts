@@ -1,9 +1,7 @@
 /** Reads shares and levels from an analysis. Pure. */
 
 import type { Analysis } from '../detail';
-import type { Disk } from '../generated/Disk';
-import type { Level } from '../generated/Level';
-import type { Usage } from '../generated/Usage';
+import type { Disk, Level, Usage } from '../generated';
 
 /** The used share in percent; `NaN` without a total. */
 export function percentageOf({ used_bytes, total_bytes }: Readonly<Usage>): number {

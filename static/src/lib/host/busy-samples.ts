@@ -1,6 +1,6 @@
 /** The busiest processes of one host in the past, as history has them. */
 
-import type { Process } from '../generated/Process';
+import type { Process } from '../generated';
 import { HOUR_MS, type Span } from './range';
 
 /** A sample with its busiest processes: see docs/reference/routes.md. */

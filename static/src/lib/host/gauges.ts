@@ -3,11 +3,7 @@
 import { alertLevelOf, withAlerts } from '../alerts/colour';
 import type { Analysis, Detail } from '../detail';
 import * as format from '../format';
-import type { AlertEntry } from '../generated/AlertEntry';
-import type { Disk } from '../generated/Disk';
-import type { Level } from '../generated/Level';
-import type { ResourceThresholds } from '../generated/ResourceThresholds';
-import type { Usage } from '../generated/Usage';
+import type { AlertEntry, Disk, Level, ResourceThresholds, Usage } from '../generated';
 import { LEVEL_WORDS } from '../words/common';
 import { GAUGES, uptime } from '../words/host';
 import { fullnessOf, levelOf, percentageOf } from './analysis';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { RuleLimit } from '../generated/RuleLimit';
+import type { RuleLimit } from '../generated';
 import { CHART_WORDS, limitLine } from '../words/host';
 import { chartsOf, plainChart } from './charts';
 import { chartOfResource, isAcross, limitLines, type RulesInForce } from './limits';

@@ -1,11 +1,10 @@
 /** Where the rules of a host raise alerts, as lines in its charts. Pure. */
 
 import { resourcesFor, shows } from '../alerts/series';
-import type { ResourceThresholds } from '../generated/ResourceThresholds';
-import type { RuleText } from '../generated/RuleText';
+import type { ResourceThresholds, RuleText } from '../generated';
 import { columnPattern, readMetric } from '../metrics';
-import type { Summary } from './chart-data';
 import { resourcesOf, type Chart } from './charts';
+import type { Summary } from './chart-data';
 
 /** The rules of a host, and what is needed to turn them into values. */
 export interface RulesInForce {

@@ -2,10 +2,10 @@
 
 import type uPlot from 'uplot';
 import { levelOfAlert } from '../alerts/colour';
-import type { AlertEntry } from '../generated/AlertEntry';
+import type { AlertEntry } from '../generated';
 import { isolated } from '../series';
-import { edgesOfStack, peaksOfStack, type ChartData } from './chart-data';
 import type { Chart, Unit } from './charts';
+import { edgesOfStack, peaksOfStack, type ChartData } from './chart-data';
 import { DASHES, faded, type ChartPalette } from './palette';
 import { HOUR_MS, type Span } from './range';
 import { axisLabels } from './times';

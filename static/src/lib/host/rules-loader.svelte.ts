@@ -1,8 +1,7 @@
 /** Keeps the alert rules of one host up to date. */
 
 import { clock } from '../clock.svelte';
-import type { HostRules } from '../generated/HostRules';
-import type { RuleText } from '../generated/RuleText';
+import type { HostRules, RuleText } from '../generated';
 import { limitsChanged } from '../limits/changed.svelte';
 import { Loader } from '../loader.svelte';
 

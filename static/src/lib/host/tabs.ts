@@ -1,7 +1,7 @@
 /** The tabs of a host's page, and which of them an address means. Pure. */
 
 import { LIST, partsOf } from '../alerts/kinds';
-import type { HeldList } from '../generated/HeldList';
+import type { HeldList } from '../generated';
 import { itemOfResource } from '../lists/item-charts';
 import type { Query } from '../route';
 import type { Chart } from './charts';

@@ -3,8 +3,7 @@
 import { untrack } from 'svelte';
 import { SvelteMap } from 'svelte/reactivity';
 import { sampleIntervalMs, type Detail } from '../detail';
-import type { HeldList } from '../generated/HeldList';
-import type { LatestFigure } from '../generated/LatestFigure';
+import type { HeldList, LatestFigure } from '../generated';
 import { valuesOfStack } from '../lists/stacks';
 import { hasHistory, isSparse, readMetric } from '../metrics';
 import { duplicatesIn } from './analysis';

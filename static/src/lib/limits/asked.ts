@@ -1,7 +1,6 @@
 /** Asks the server about a threshold while it is typed. */
 
-import type { ThresholdDetail } from '../generated/ThresholdDetail';
-import type { ThresholdTarget } from '../generated/ThresholdTarget';
+import type { ThresholdDetail, ThresholdTarget } from '../generated';
 import { Loader } from '../loader.svelte';
 import type { Topic } from './save';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { LimitReplay } from '../generated/LimitReplay';
+import type { LimitReplay } from '../generated';
 import { replayDetails, replayHeadline } from '../words/limits';
 import { draftOf, levelsWithHigh, valuesOf } from './draft';
 import { metricsOfSeries } from './metrics';

@@ -1,6 +1,6 @@
 /** The metrics whose limit a chart or an alert offers to change. Pure. */
 
-import type { AlertEntry } from '../generated/AlertEntry';
+import type { AlertEntry } from '../generated';
 import { columnPattern, readMetric } from '../metrics';
 
 /** The metrics and patterns by which limits can judge `series`, the usual one first. */

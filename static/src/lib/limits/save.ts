@@ -1,6 +1,6 @@
 /** Puts a limit and a level in force, as one step that can be undone. */
 
-import type { ThresholdTarget } from '../generated/ThresholdTarget';
+import type { ThresholdTarget } from '../generated';
 import { RequestError } from '../request';
 import { refusal } from '../settings/form.svelte';
 import { PARTS } from '../settings/part.svelte';

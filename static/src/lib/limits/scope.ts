@@ -1,6 +1,6 @@
 /** The hosts that a threshold is for. Pure. */
 
-import type { Scope } from '../generated/Scope';
+import type { Scope } from '../generated';
 
 export type { Scope };
 

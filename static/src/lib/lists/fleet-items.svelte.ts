@@ -2,7 +2,7 @@
 
 import { untrack } from 'svelte';
 import { fleet } from '../fleet.svelte';
-import type { FleetItems } from '../generated/FleetItems';
+import type { FleetItems } from '../generated';
 import { Loader } from '../loader.svelte';
 import type { RequestError } from '../request';
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { StoredSeries } from '../generated/StoredSeries';
+import type { StoredSeries } from '../generated';
 import { resourcesOf } from '../host/charts';
 import { chartsOfItem, itemOfResource } from './item-charts';
 import { heldOf } from './sample';

@@ -1,8 +1,7 @@
 /** The charts of one item of a list. An item is written `<kind>:<name>`, as in its alert. Pure. */
 
 import { LIST, partsOf } from '../alerts/kinds';
-import type { HeldList } from '../generated/HeldList';
-import type { StoredSeries } from '../generated/StoredSeries';
+import type { HeldList, StoredSeries } from '../generated';
 import { plainChart, type Chart } from '../host/charts';
 import { readMetric, STATE_COLUMN } from '../metrics';
 import { WHILE_FAILED } from '../words/lists';

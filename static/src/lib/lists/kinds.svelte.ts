@@ -1,7 +1,7 @@
 /** The kinds of things that the fleet has, such as containers and drives, for the navigation. */
 
 import { fleet } from '../fleet.svelte';
-import type { FleetItems } from '../generated/FleetItems';
+import type { FleetItems } from '../generated';
 import { Loader } from '../loader.svelte';
 import { link } from '../route.svelte';
 import { fleetKinds, titleOf } from './kinds';

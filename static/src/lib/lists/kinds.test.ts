@@ -1,6 +1,5 @@
 import { expect, it } from 'vitest';
-import type { Item } from '../generated/Item';
-import type { List } from '../generated/List';
+import type { Item, List } from '../generated';
 import { splitLists } from './kinds';
 import { removedOf } from './removed';
 import { heldOf } from './sample';

@@ -1,8 +1,7 @@
 /** Decides from the description of a list whether it gets a tab of its own. Pure. */
 
 import { CHECK } from '../alerts/kinds';
-import type { HeldList } from '../generated/HeldList';
-import type { KindCounts } from '../generated/KindCounts';
+import type { HeldList, KindCounts } from '../generated';
 
 /** What a list and the counts of its kind both tell. */
 type Description = Pick<KindCounts, 'kind' | 'title' | 'item_title' | 'columns'>;

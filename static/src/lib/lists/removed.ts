@@ -1,7 +1,6 @@
 /** The items that history has and their host no longer lists, such as removed containers. Pure. */
 
-import type { HeldList } from '../generated/HeldList';
-import type { StoredSeries } from '../generated/StoredSeries';
+import type { HeldList, StoredSeries } from '../generated';
 import { between, HOUR_MS, type TimeRange } from '../host/range';
 import { isOfList, readMetric } from '../metrics';
 import { listOf } from './item-charts';

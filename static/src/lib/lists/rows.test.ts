@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { AlertEntry } from '../generated/AlertEntry';
+import type { AlertEntry } from '../generated';
 import { itemValue, problemsOf } from '../words/lists';
 import {
   commonFacts,

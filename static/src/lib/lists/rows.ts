@@ -2,11 +2,7 @@
 
 import type { Sort } from '../../ui/sort';
 import { LIST } from '../alerts/kinds';
-import type { AlertEntry } from '../generated/AlertEntry';
-import type { Column } from '../generated/Column';
-import type { FleetItem } from '../generated/FleetItem';
-import type { HeldList } from '../generated/HeldList';
-import type { ItemState } from '../generated/ItemState';
+import type { AlertEntry, Column, FleetItem, HeldList, ItemState } from '../generated';
 import { sortByName } from '../names';
 import type { Query } from '../route';
 import { wordsTest } from '../search-words';

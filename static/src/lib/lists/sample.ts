@@ -1,8 +1,6 @@
 /** Values that tests share; not part of the page. */
 
-import type { HeldList } from '../generated/HeldList';
-import type { Item } from '../generated/Item';
-import type { List } from '../generated/List';
+import type { HeldList, Item, List } from '../generated';
 
 export function heldOf(
   items: Item[],

@@ -1,7 +1,6 @@
 /** The charts that stack the items of a list, such as the CPU of containers. Pure. */
 
-import type { HeldList } from '../generated/HeldList';
-import type { StoredSeries } from '../generated/StoredSeries';
+import type { HeldList, StoredSeries } from '../generated';
 import { MAX_LINES, plainChart, type Chart, type Line } from '../host/charts';
 import type { HistoryAnswer } from '../host/history';
 import type { TailSample } from '../host/live-tail';

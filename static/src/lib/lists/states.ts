@@ -1,7 +1,7 @@
 /** The states of the items of lists. */
 
 import type { Tone } from '../../ui/tone';
-import type { ItemState } from '../generated/ItemState';
+import type { ItemState } from '../generated';
 
 /** The worst first, as the server orders them. */
 export const ITEM_STATES = ['failed', 'warning', 'unknown', 'ok'] as const satisfies ItemState[];

@@ -1,9 +1,6 @@
 /** The hub's credentials and its install command (the offer) as reactive state, and their changes. */
 
-import type { Machines } from '../generated/Machines';
-import type { NewOffer } from '../generated/NewOffer';
-import type { Offer } from '../generated/Offer';
-import type { RemovedMachine } from '../generated/RemovedMachine';
+import type { Machines, NewOffer, Offer, RemovedMachine } from '../generated';
 import { Loader } from '../loader.svelte';
 import { apiAddress, request, RequestError } from '../request';
 import { send } from '../settings/api';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { Fleet } from '../fleet.svelte';
-import type { Tracker } from '../generated/Tracker';
+import type { Tracker } from '../generated';
 import { batchOf } from '../sample';
 import { TRACKERS } from '../words/machines';
 import { trackerHosts } from './trackers';

@@ -1,7 +1,7 @@
 /** One host of the map in words, for the tooltip and for screen readers. */
 
 import type { Alerts } from '../alerts/alerts.svelte';
-import type { Info } from '../generated/Info';
+import type { Info } from '../generated';
 import { stateOf, type HostState } from '../host-state';
 import { titleOf } from '../names';
 import { cellText, labelTexts } from '../row-figures';

@@ -1,7 +1,6 @@
 /** Notifications as the tables of the rules have them, and the edits that a form makes of them. */
 
-import type { Edit } from '../generated/Edit';
-import type { PartSettings } from '../generated/PartSettings';
+import type { Edit, PartSettings } from '../generated';
 import { refusal } from '../settings/form.svelte';
 import {
   isHidden,

@@ -1,10 +1,9 @@
 /** The logs of all parts, of people and of machines, as one list. */
 
-import type { Change } from '../generated/Change';
-import type { SettingsChanges } from '../generated/SettingsChanges';
+import type { Change, SettingsChanges } from '../generated';
 import { RequestError } from '../request';
-import { sentences } from '../words/change-sentences';
 import { CHANGES } from '../words/changes';
+import { sentences } from '../words/change-sentences';
 import { failure } from '../words/settings';
 import { send } from './api';
 

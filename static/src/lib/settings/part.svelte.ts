@@ -1,12 +1,14 @@
 /** The settings of each part as reactive state, and the ways to change them. */
 
 import { untrack } from 'svelte';
-import type { Change } from '../generated/Change';
-import type { Edit } from '../generated/Edit';
-import type { PartSettings } from '../generated/PartSettings';
-import type { SettingsPart } from '../generated/SettingsPart';
-import type { ThresholdTarget } from '../generated/ThresholdTarget';
-import type { Tried } from '../generated/Tried';
+import type {
+  Change,
+  Edit,
+  PartSettings,
+  SettingsPart,
+  ThresholdTarget,
+  Tried,
+} from '../generated';
 import { RequestError } from '../request';
 import { failure } from '../words/settings';
 import { send } from './api';

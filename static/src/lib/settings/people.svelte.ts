@@ -1,9 +1,6 @@
 /** Users, links and tokens as reactive state, and the ways to change them. */
 
-import type { AccountEdited } from '../generated/AccountEdited';
-import type { People } from '../generated/People';
-import type { Person } from '../generated/Person';
-import type { SettingsOverview } from '../generated/SettingsOverview';
+import type { AccountEdited, People, Person, SettingsOverview } from '../generated';
 import { RequestError } from '../request';
 import { failure } from '../words/settings';
 import { send } from './api';

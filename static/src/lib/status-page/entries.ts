@@ -1,6 +1,6 @@
 /** The entries and notes of the status page, as its two files have them. */
 
-import type { Edit } from '../generated/Edit';
+import type { Edit } from '../generated';
 import { isTable, valueAt } from '../settings/values';
 
 export interface Entry {

@@ -3,7 +3,7 @@
 import { checkOf, CHECKS_HOST } from '../alerts/kinds';
 import type { SilenceGroup } from '../alerts/silence-groups';
 import * as format from '../format';
-import type { AlertEntry } from '../generated/AlertEntry';
+import type { AlertEntry } from '../generated';
 import type { RequestError } from '../request';
 import { alerts, condition, hostName, silenced, subjectName } from './alerts';
 import { checks, hosts } from './common';

@@ -2,8 +2,7 @@
 
 import type { Order, Tab } from '../alerts/list';
 import * as format from '../format';
-import type { AlertEntry } from '../generated/AlertEntry';
-import type { AlertingState } from '../generated/AlertingState';
+import type { AlertEntry, AlertingState } from '../generated';
 import { alerts, condition, hostName, moment, NONE_ACTIVE, subjectName } from './alerts';
 
 export const VIEW = {

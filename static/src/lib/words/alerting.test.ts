@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Alerting } from '../generated/Alerting';
-import type { TargetStatus } from '../generated/TargetStatus';
+import type { Alerting, TargetStatus } from '../generated';
 import { alertingProblem, observerCondition, targetCondition, targetFacts } from './alerting';
 
 const MAIL: TargetStatus = { name: 'mail', kind: 'email', last_success_ms: 5, last_failure_ms: 2 };

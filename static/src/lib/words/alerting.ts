@@ -1,8 +1,7 @@
 /** What the dashboard says about the observer and its notification channels. */
 
 import * as format from '../format';
-import type { Alerting } from '../generated/Alerting';
-import type { TargetStatus } from '../generated/TargetStatus';
+import type { Alerting, TargetStatus } from '../generated';
 import type { Condition } from './status';
 
 export interface AlertingProblem {

@@ -19,11 +19,7 @@ import {
 import { isDormant } from '../alerts/recurrence';
 import { checkTitle, hostTitle } from '../display-names.svelte';
 import * as format from '../format';
-import type { AlertEntry } from '../generated/AlertEntry';
-import type { AlertingState } from '../generated/AlertingState';
-import type { AlertKind } from '../generated/AlertKind';
-import type { EndReason } from '../generated/EndReason';
-import type { Silence } from '../generated/Silence';
+import type { AlertEntry, AlertingState, AlertKind, EndReason, Silence } from '../generated';
 import { itemName, metricName } from './metrics';
 
 export const KIND_WORDS: Readonly<Record<AlertKind, string>> = {

@@ -1,8 +1,7 @@
 /** Changes of settings as sentences. */
 
 import { partsOf } from '../alerts/kinds';
-import type { Changed } from '../generated/Changed';
-import type { SettingsPart } from '../generated/SettingsPart';
+import type { Changed, SettingsPart } from '../generated';
 import { labelText } from '../label';
 import { isHidden, isTable, tableAt, valueAt, type Path } from '../settings/values';
 

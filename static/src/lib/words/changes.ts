@@ -1,6 +1,6 @@
 /** The words of the log of changes, of the files, and of the first steps. */
 
-import type { SettingsPart } from '../generated/SettingsPart';
+import type { SettingsPart } from '../generated';
 
 export const PART_WORDS: Readonly<Record<SettingsPart, string>> = {
   rules: 'Thresholds, notifications and jobs',

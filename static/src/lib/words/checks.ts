@@ -3,10 +3,7 @@
 import { passing, troubled, VERDICTS, type Certificate } from '../checks/checks';
 import { hostTitle } from '../display-names.svelte';
 import * as format from '../format';
-import type { Check } from '../generated/Check';
-import type { CheckPlace } from '../generated/CheckPlace';
-import type { CheckResult } from '../generated/CheckResult';
-import type { Vote } from '../generated/Vote';
+import type { Check, CheckPlace, CheckResult, Vote } from '../generated';
 import { withoutStop } from './common';
 
 export const VOTE_WORDS: Readonly<Record<Vote, string>> = {

@@ -2,7 +2,7 @@
 
 import { hostTitle } from '../display-names.svelte';
 import * as format from '../format';
-import type { AlertDelivery } from '../generated/AlertDelivery';
+import type { AlertDelivery } from '../generated';
 
 export const ALERT = {
   all: 'All alerts',

@@ -1,10 +1,7 @@
 /** What the dashboard says about the size of history, how far it reaches, and what it lacks. */
 
 import * as format from '../format';
-import type { HistoryExtent } from '../generated/HistoryExtent';
-import type { LeftOut } from '../generated/LeftOut';
-import type { SkippedValues } from '../generated/SkippedValues';
-import type { TierExtent } from '../generated/TierExtent';
+import type { HistoryExtent, LeftOut, SkippedValues, TierExtent } from '../generated';
 import { withoutStop } from './common';
 import { wordedDuration } from './host';
 

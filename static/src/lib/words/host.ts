@@ -1,12 +1,14 @@
 /** The words of the page of a host. */
 
 import * as format from '../format';
-import type { BlockDevice } from '../generated/BlockDevice';
-import type { HostRules } from '../generated/HostRules';
-import type { Inodes } from '../generated/Inodes';
-import type { Memory } from '../generated/Memory';
-import type { RuleLimit } from '../generated/RuleLimit';
-import type { UnreadableSource } from '../generated/UnreadableSource';
+import type {
+  BlockDevice,
+  HostRules,
+  Inodes,
+  Memory,
+  RuleLimit,
+  UnreadableSource,
+} from '../generated';
 import type { Chart, ChartWords } from '../host/charts';
 import type { Trouble } from '../host/history';
 import type { LimitLine } from '../host/limits';

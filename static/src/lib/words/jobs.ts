@@ -1,8 +1,7 @@
 /** The words of jobs: their form, their ping URL and their runs. */
 
 import * as format from '../format';
-import type { CheckJob } from '../generated/CheckJob';
-import type { RunOutcome } from '../generated/RunOutcome';
+import type { CheckJob, RunOutcome } from '../generated';
 import { moment } from './alerts';
 
 export const JOB_FORM = {

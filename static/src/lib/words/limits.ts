@@ -2,9 +2,7 @@
 
 import { hostTitle } from '../display-names.svelte';
 import * as format from '../format';
-import type { LimitReplay } from '../generated/LimitReplay';
-import type { Threshold } from '../generated/Threshold';
-import type { ThresholdTarget } from '../generated/ThresholdTarget';
+import type { LimitReplay, Threshold, ThresholdTarget } from '../generated';
 import { labelText } from '../label';
 import { isOn, numberOf, textOf } from '../limits/draft';
 import type { Topic } from '../limits/save';

@@ -1,9 +1,7 @@
 /** The words for containers, services, drives and other kinds, on a host's page and in the fleet. */
 
 import * as format from '../format';
-import type { HeldList } from '../generated/HeldList';
-import type { ItemState } from '../generated/ItemState';
-import type { UnknownReason } from '../generated/UnknownReason';
+import type { HeldList, ItemState, UnknownReason } from '../generated';
 import { titleOf } from '../lists/kinds';
 import { hosts, withoutStop } from './common';
 import { columnName } from './metrics';

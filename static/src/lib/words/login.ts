@@ -1,6 +1,6 @@
 /** What the dashboard says about signing in, and about a connection that is refused. */
 
-import type { Role } from '../generated/Role';
+import type { Role } from '../generated';
 import { withoutStop } from './common';
 import type { Notice } from './status';
 

@@ -1,9 +1,7 @@
 /** The words for adding a host, and for managing one. */
 
 import * as format from '../format';
-import type { Offer } from '../generated/Offer';
-import type { OfferStage } from '../generated/OfferStage';
-import type { Tracker } from '../generated/Tracker';
+import type { Offer, OfferStage, Tracker } from '../generated';
 import type { TrackerHosts } from '../machines/trackers';
 import { hosts } from './common';
 

@@ -1,7 +1,7 @@
 /** The words of notification channels. Those of each service are in services.json. */
 
 import { hostTitle } from '../display-names.svelte';
-import type { Tried } from '../generated/Tried';
+import type { Tried } from '../generated';
 
 export const NOTIFICATIONS = {
   heading: 'Notification channels',

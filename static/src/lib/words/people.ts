@@ -1,9 +1,7 @@
 /** What the dashboard says about users, links, tokens and the first admin. */
 
 import { count, localTime } from '../format';
-import type { FirstAdminState } from '../generated/FirstAdminState';
-import type { Person } from '../generated/Person';
-import type { Role } from '../generated/Role';
+import type { FirstAdminState, Person, Role } from '../generated';
 
 export const ROLE_NAMES: Readonly<Record<Role, string>> = {
   viewer: 'Viewer',

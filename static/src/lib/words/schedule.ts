@@ -1,8 +1,7 @@
 /** The words about silences that are planned, repeat, or are maintenance. */
 
 import * as format from '../format';
-import type { Repeat } from '../generated/Repeat';
-import type { Weekday } from '../generated/Weekday';
+import type { Repeat, Weekday } from '../generated';
 
 export const DAYS = {
   mon: 'Mon',

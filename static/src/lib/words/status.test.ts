@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Pipeline } from '../generated/Pipeline';
+import type { Pipeline } from '../generated';
 import * as words from './status';
 
 describe('the notice about the page', () => {

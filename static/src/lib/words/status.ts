@@ -1,13 +1,9 @@
 /** What the notices and the hub's status say about connections and services. */
 
-import * as format from '../format';
-import type { Alerting } from '../generated/Alerting';
-import type { AlertsStatus } from '../generated/AlertsStatus';
-import type { History } from '../generated/History';
-import type { Link } from '../generated/Link';
-import type { Pipeline } from '../generated/Pipeline';
-import type { SocketState } from '../socket';
 import type { Tone } from '../../ui/tone';
+import * as format from '../format';
+import type { Alerting, AlertsStatus, History, Link, Pipeline } from '../generated';
+import type { SocketState } from '../socket';
 import { observerCondition } from './alerting';
 import { withoutStop } from './common';
 

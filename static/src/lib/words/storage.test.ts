@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { AlertEntry } from '../generated/AlertEntry';
+import type { AlertEntry } from '../generated';
 import { storageNotices } from './storage';
 
 const own = (resource: string, note: string): AlertEntry => ({

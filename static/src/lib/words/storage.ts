@@ -1,7 +1,6 @@
 /** What the dashboard says about the hub's own disk and databases. */
 
-import type { AlertEntry } from '../generated/AlertEntry';
-import type { StorageProblem } from '../generated/StorageProblem';
+import type { AlertEntry, StorageProblem } from '../generated';
 import type { Notice } from './status';
 
 const HEADINGS: Readonly<Record<StorageProblem['kind'], string>> = {

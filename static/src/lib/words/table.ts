@@ -3,19 +3,17 @@
 import { levelOfAlert } from '../alerts/colour';
 import { isDormant } from '../alerts/recurrence';
 import {
-  SORT_SHORTCUTS,
   isLabelColumn,
   isMetricColumn,
   labelOf,
   metricOf,
+  SORT_SHORTCUTS,
   type Column,
   type FixedColumn,
   type LabelColumn,
 } from '../columns';
 import * as format from '../format';
-import type { AlertEntry } from '../generated/AlertEntry';
-import type { FleetItem } from '../generated/FleetItem';
-import type { KindCounts } from '../generated/KindCounts';
+import type { AlertEntry, FleetItem, KindCounts } from '../generated';
 import { isAboutResource, type HostState } from '../host-state';
 import type { Grade } from '../levels';
 import { MAX_PICKED } from '../picked';

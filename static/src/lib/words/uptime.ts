@@ -2,9 +2,7 @@
 
 import { lengthOf, timeIn, type Part, type Recorded } from '../checks/uptime';
 import * as format from '../format';
-import type { Outage } from '../generated/Outage';
-import type { Period } from '../generated/Period';
-import type { Times } from '../generated/Times';
+import type { Outage, Period, Times } from '../generated';
 import { moment } from './alerts';
 import { withoutStop } from './common';
 

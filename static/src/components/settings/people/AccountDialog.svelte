@@ -1,11 +1,11 @@
 <!-- Sets a password, resets a second factor, or removes an account. -->
 <script lang="ts">
-  import type { Person } from '../../../lib/generated/Person';
+  import type { Person } from '../../../lib/generated';
   import type { Accounts, Action } from '../../../lib/settings/people.svelte';
   import { visitor } from '../../../lib/visitor.svelte';
   import { CONFIRM, ROW } from '../../../lib/words/people';
-  import Field from '../../../ui/Field.svelte';
   import Dialog from '../../../ui/Dialog.svelte';
+  import Field from '../../../ui/Field.svelte';
 
   interface Props {
     person: Person;

@@ -1,7 +1,7 @@
 <!-- A user, a link or a token, and what an admin can do with it. -->
 <script lang="ts">
   import { clock } from '../../../lib/clock.svelte';
-  import type { Person } from '../../../lib/generated/Person';
+  import type { Person } from '../../../lib/generated';
   import { Form } from '../../../lib/settings/form.svelte';
   import type { Accounts, Action } from '../../../lib/settings/people.svelte';
   import { visitor } from '../../../lib/visitor.svelte';

@@ -1,13 +1,13 @@
 <!-- Adds a user, a link or a token, and shows a new secret once. -->
 <script lang="ts">
   import { untrack } from 'svelte';
-  import type { Role } from '../../../lib/generated/Role';
+  import type { Role } from '../../../lib/generated';
   import type { Accounts } from '../../../lib/settings/people.svelte';
   import { ROLE_WORDS } from '../../../lib/words/login';
   import { GROUPS, NEW } from '../../../lib/words/people';
   import Command from '../../../ui/Command.svelte';
-  import Field from '../../../ui/Field.svelte';
   import Dialog from '../../../ui/Dialog.svelte';
+  import Field from '../../../ui/Field.svelte';
 
   interface Props {
     kind: keyof typeof GROUPS;
