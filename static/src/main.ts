@@ -3,6 +3,7 @@ import App from './App.svelte';
 import { socketAddress } from './lib/address';
 import { connection } from './lib/connection.svelte';
 import { cleanField } from './lib/direction';
+import { printing } from './lib/printing.svelte';
 import { whenUnauthorized } from './lib/request';
 import { route } from './lib/route.svelte';
 import { theme } from './lib/theme.svelte';
@@ -11,6 +12,7 @@ import { isBroken, worker } from './start';
 import './ui/index.css';
 
 theme.start();
+printing.start();
 visitor.takeLink();
 // A link that is opened in a tab with this page only changes the address. This listener is the first.
 window.addEventListener('hashchange', () => {

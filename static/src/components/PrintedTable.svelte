@@ -1,12 +1,13 @@
 <!-- The hosts on paper. The list on the screen has elements only for the rows in sight. -->
 <script lang="ts">
-  import { flushSync } from 'svelte';
+  import { untrack } from 'svelte';
   import { alerts } from '../lib/alerts/alerts.svelte';
   import { clock } from '../lib/clock.svelte';
   import type { Column } from '../lib/columns';
   import { fleet } from '../lib/fleet.svelte';
   import { stateOf } from '../lib/host-state';
   import { titleOf } from '../lib/names';
+  import { printing } from '../lib/printing.svelte';
   import { route } from '../lib/route.svelte';
   import { cellText } from '../lib/row-figures';
   import { alerts as alertCount, silenceMark } from '../lib/words/alerts';
@@ -19,7 +20,7 @@
   /** About fifty sheets. A browser takes too long to lay out many more. */
   const MAX_ROWS = 2_000;
 
-  let paper: { caption: string; rows: number[] } | undefined = $state.raw();
+  const paper = $derived(printing.isActive ? untrack(captionAndRows) : undefined);
 
   const printed = $derived(
     columns
@@ -42,7 +43,7 @@
       .join(', ');
   }
 
-  function print() {
+  function captionAndRows() {
     const listed = hosts.filter((index) => fleet.store.has(index));
     const rows = [...listed.subarray(0, MAX_ROWS)];
     const caption = words.printedCaption(
@@ -51,18 +52,9 @@
       route.query.q,
       clock.serverNowMs,
     );
-    paper = { caption, rows };
-    // The browser prints right after the event.
-    flushSync();
+    return { caption, rows };
   }
 </script>
-
-<svelte:window
-  onbeforeprint={print}
-  onafterprint={() => {
-    paper = undefined;
-  }}
-/>
 
 {#if paper}
   <div>

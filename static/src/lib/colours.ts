@@ -21,16 +21,3 @@ export function readColours<Palette>(
   probe.remove();
   return palette;
 }
-
-/** Runs `act` while the page has the colours of paper, which is light. */
-export function onPaper<Result>(act: () => Result): Result {
-  const { dataset } = document.documentElement;
-  const { theme } = dataset;
-  dataset.theme = 'light';
-  try {
-    return act();
-  } finally {
-    if (theme === undefined) delete dataset.theme;
-    else dataset.theme = theme;
-  }
-}

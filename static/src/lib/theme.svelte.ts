@@ -1,6 +1,7 @@
 /** The light or dark theme: that of the system, unless the address or the user names one. */
 
 import type { Level } from './generated';
+import { printing } from './printing.svelte';
 import { parseHash } from './route';
 import { route } from './route.svelte';
 import { loadChoice, storeChoice } from './stored';
@@ -29,6 +30,11 @@ class ThemeChoice {
 
   get current(): Theme {
     return this.#chosen ?? this.#system;
+  }
+
+  /** The theme in which charts and the map are drawn. Paper is always light. */
+  get forCanvas(): Theme {
+    return printing.isActive ? 'light' : this.current;
   }
 
   /** Reads the user's choice, and follows the theme of the system. */

@@ -40,7 +40,7 @@
   const hasHistory = $derived(connection.history?.state !== 'off');
   const intervalMs = $derived(sampleIntervalMs(detail) ?? DEFAULT_INTERVAL_MS);
   const limitMs = $derived(gapMs(intervalMs, connection.pushIntervalMs));
-  const palette = $derived(readPalette(theme.current));
+  const palette = $derived(readPalette(theme.forCanvas));
 
   const timeline = new Timeline();
   const rules = new RulesLoader(() => (isLive ? host : undefined));

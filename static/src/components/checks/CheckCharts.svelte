@@ -1,10 +1,8 @@
 <!-- The response time of a check from its locations, and its phases at one of them. -->
 <script lang="ts">
-  import { flushSync } from 'svelte';
   import { CHECK } from '../../lib/alerts/kinds';
   import { drawnPlaces } from '../../lib/checks/checks';
   import { clock } from '../../lib/clock.svelte';
-  import { onPaper } from '../../lib/colours';
   import { HostLine, type Shared } from '../../lib/compare/line.svelte';
   import { connection } from '../../lib/connection.svelte';
   import { hostTitle } from '../../lib/display-names.svelte';
@@ -46,9 +44,8 @@
   );
   let width = $state(0);
   let showsPhases = $state(route.query.place !== undefined);
-  let phases: HTMLElement | undefined = $state();
-  let palette = $derived(readPalette(theme.current));
 
+  const palette = $derived(readPalette(theme.forCanvas));
   const hasHistory = $derived(connection.history?.state !== 'off');
   const figure = $derived({ id: `${CHECK}:${name}:duration`, name: ONE.charts });
   const shared: Shared = {
@@ -101,27 +98,11 @@
     connection.look({ rows: [], detail: hosts });
   });
 
-  /** The browser prints right after its event, so the chart is drawn at once. */
-  function toPaper() {
-    onPaper(() => {
-      palette = readPalette('light');
-      flushSync();
-      phases?.querySelector('[data-plot]')?.dispatchEvent(new Event('chart-to-paper'));
-    });
-  }
-
-  function toScreen() {
-    palette = readPalette(theme.current);
-    phases?.querySelector('[data-plot]')?.dispatchEvent(new Event('chart-to-screen'));
-  }
-
   function reload() {
     timeline.reload();
     chosen?.timeline.reload();
   }
 </script>
-
-<svelte:window onbeforeprint={toPaper} onafterprint={toScreen} />
 
 <div class="stack" bind:clientWidth={width}>
   {#if trouble}
@@ -134,7 +115,7 @@
   {#if places.length > lines.length}<small>{ONE.onlySome(lines.length, places.length)}</small>{/if}
 
   {#if hasPhases && chosen}
-    <details bind:open={showsPhases} bind:this={phases}>
+    <details bind:open={showsPhases}>
       <summary>{ONE.byPhase}</summary>
       {#if places.length > 1}
         <select

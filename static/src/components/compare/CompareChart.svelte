@@ -1,21 +1,21 @@
 <!-- One figure of several hosts on one chart, and as a table below it. -->
 <script lang="ts">
-  import { flushSync, type Snippet } from 'svelte';
+  import type { Snippet } from 'svelte';
   import { alerts } from '../../lib/alerts/alerts.svelte';
   import { clock } from '../../lib/clock.svelte';
   import { readColours } from '../../lib/colours';
   import { onGrid } from '../../lib/compare/grid';
-  import { MAX_PICKED } from '../../lib/picked';
   import type { HostLine, Shared } from '../../lib/compare/line.svelte';
   import { hostTitle } from '../../lib/display-names.svelte';
   import { fleet } from '../../lib/fleet.svelte';
   import * as format from '../../lib/format';
-  import { nearest, stepped, summarised } from '../../lib/host/chart-data';
   import { drawnAs } from '../../lib/host/charts';
+  import { nearest, stepped, summarised } from '../../lib/host/chart-data';
   import { readPalette } from '../../lib/host/palette';
   import { plot } from '../../lib/host/plot.svelte';
   import { rangeQuery } from '../../lib/host/range';
   import { figure as written } from '../../lib/host/units';
+  import { MAX_PICKED } from '../../lib/picked';
   import { link } from '../../lib/route.svelte';
   import { theme } from '../../lib/theme.svelte';
   import * as compareWords from '../../lib/words/compare';
@@ -23,8 +23,8 @@
   import Icon from '../../ui/Icon.svelte';
   import Table, { type Column } from '../../ui/Table.svelte';
   import CsvButton from '../CsvButton.svelte';
-  import HostBadge from '../HostBadge.svelte';
   import LineSwatch from '../host/LineSwatch.svelte';
+  import HostBadge from '../HostBadge.svelte';
 
   interface Props {
     lines: readonly HostLine[];
@@ -42,15 +42,12 @@
   const { span } = $derived(navigation);
   let cursorMs: number | undefined = $state();
   let isBroken = $state(false);
-  let isOnPaper = $state(false);
-  let element: HTMLElement;
 
   const symbol = $derived(shared.unit);
   const unit = $derived(drawnAs(figure.id, symbol));
-  const colours = $derived(isOnPaper ? 'light' : theme.current);
   const palette = $derived({
-    ...readPalette(colours),
-    lines: readColours(colours, (colour) =>
+    ...readPalette(theme.forCanvas),
+    lines: readColours(theme.forCanvas, (colour) =>
       Array.from({ length: MAX_PICKED }, (_, i) => colour(`line-${i + 1}`)),
     ),
   });
@@ -135,16 +132,7 @@
     else return;
     event.preventDefault();
   }
-
-  /** The browser prints right after its event, so the chart is drawn at once. */
-  function onprint({ type }: Event) {
-    isOnPaper = type === 'beforeprint';
-    flushSync();
-    element.dispatchEvent(new Event(isOnPaper ? 'chart-to-paper' : 'chart-to-screen'));
-  }
 </script>
-
-<svelte:window onbeforeprint={onprint} onafterprint={onprint} />
 
 {#snippet cell(line: HostLine, id: string)}
   {@const summary = summaries.get(line)}
@@ -212,7 +200,6 @@
           columnMs,
           lines.map(({ host }, i) => `${hostTitle(host)} ${atCursor[i] ?? ''}`),
         )}
-    bind:this={element}
     {onkeydown}
     onblur={() => (cursorMs = undefined)}
     {@attach plot({

@@ -1,8 +1,7 @@
 <!-- Draws a host's charts for its children, with the notices of history and the pinned moment. -->
 <script lang="ts">
-  import { flushSync, tick, untrack, type Snippet } from 'svelte';
+  import { tick, untrack, type Snippet } from 'svelte';
   import type { Episodes } from '../../lib/alerts/episodes.svelte';
-  import { onPaper } from '../../lib/colours';
   import { connection } from '../../lib/connection.svelte';
   import type { Detail } from '../../lib/detail';
   import type { RuleText } from '../../lib/generated';
@@ -59,11 +58,11 @@
   }: Props = $props();
 
   let section: HTMLElement;
-  let palette = $derived(readPalette(theme.current));
   let showsInterfaces = $state(false);
   /** The processes of a pinned moment stand opposite its chart. */
   let isPinnedAtRight = $state(false);
 
+  const palette = $derived(readPalette(theme.forCanvas));
   const trouble = $derived([...timeline.troubles.values()][0]);
   const notice = $derived.by(() => {
     const isLive = navigation.range.kind === 'last';
@@ -144,29 +143,9 @@
       navigation.reset();
     }
   }
-
-  /** Draws the canvases in the colours of paper before the browser prints them. */
-  function toPaper() {
-    onPaper(() => {
-      palette = readPalette('light');
-      flushSync();
-      notifyCharts('chart-to-paper');
-    });
-  }
-
-  function toScreen() {
-    palette = readPalette(theme.current);
-    notifyCharts('chart-to-screen');
-  }
-
-  function notifyCharts(event: 'chart-to-paper' | 'chart-to-screen') {
-    for (const chart of section.querySelectorAll('[data-plot]')) {
-      chart.dispatchEvent(new Event(event));
-    }
-  }
 </script>
 
-<svelte:window {onkeydown} onbeforeprint={toPaper} onafterprint={toScreen} />
+<svelte:window {onkeydown} />
 
 {#snippet draw(list: readonly Chart[])}
   {#each list as chart (chart.id)}

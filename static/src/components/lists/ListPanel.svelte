@@ -8,6 +8,7 @@
   import type { Removed } from '../../lib/lists/removed';
   import * as table from '../../lib/lists/rows';
   import { MAX_IN_FILE } from '../../lib/lists/states';
+  import { printing } from '../../lib/printing.svelte';
   import { wordsTest } from '../../lib/search-words';
   import { CSV } from '../../lib/words/common';
   import { PANEL, REMOVED } from '../../lib/words/lists';
@@ -43,7 +44,6 @@
   let search = $state('');
   let showsAllRows = $state(false);
   let showsAllColumns = $state(false);
-  let isOnPaper = $state(false);
   let section: HTMLElement;
 
   const list = $derived(held.list);
@@ -53,7 +53,9 @@
   const main = $derived(table.mainColumns(filled));
   const facts = $derived(table.commonFacts(all));
   const matching = $derived(table.ordered(table.found(all, search), sort));
-  const rows = $derived(showsAllRows || isOnPaper ? matching : matching.slice(0, FIRST_ROWS));
+  const rows = $derived(
+    showsAllRows || printing.isActive ? matching : matching.slice(0, FIRST_ROWS),
+  );
   const gone = $derived(removed.filter(({ kind }) => kind === list.kind));
 
   const file = (): CsvFile => ({
@@ -70,15 +72,7 @@
     // The button is gone now.
     section.querySelectorAll<HTMLElement>('[data-item] a')[FIRST_ROWS]?.focus();
   }
-
-  /** The browser prints right after its event, so all rows are drawn at once. */
-  function onprint({ type }: Event) {
-    isOnPaper = type === 'beforeprint';
-    flushSync();
-  }
 </script>
-
-<svelte:window onbeforeprint={onprint} onafterprint={onprint} />
 
 <section class="card stack" data-list={list.kind} aria-labelledby={id} bind:this={section}>
   <div class="cluster">

@@ -1,10 +1,9 @@
 <!-- Draws the cells of the map on a canvas, and keeps them up to date. -->
 <script lang="ts">
-  import { flushSync } from 'svelte';
+  import { untrack } from 'svelte';
   import { MediaQuery } from 'svelte/reactivity';
   import { alerts } from '../../lib/alerts/alerts.svelte';
   import { clock } from '../../lib/clock.svelte';
-  import { onPaper } from '../../lib/colours';
   import { fleet } from '../../lib/fleet.svelte';
   import { stateOf } from '../../lib/host-state';
   import type { Layout } from '../../lib/map/layout';
@@ -13,6 +12,7 @@
   import { readPalette, type MapPalette } from '../../lib/map/palette';
   import type { MapScreen } from '../../lib/map/screen.svelte';
   import { tileName } from '../../lib/map/tile-names';
+  import { printing } from '../../lib/printing.svelte';
   import { theme } from '../../lib/theme.svelte';
   import { ALERT_SIGN } from '../../lib/words/map';
 
@@ -29,7 +29,6 @@
 
   const contrast = new MediaQuery('(prefers-contrast: more)');
   const scale = $derived(screen.size?.scale ?? 1);
-  let painter: Painter | undefined;
 
   /** Kept here, because the painter asks for every cell each time. */
   let alertedHosts = alerts.indices;
@@ -57,49 +56,40 @@
   };
 
   $effect(() => {
-    palette = readPalette(theme.current, contrast.current, isStale);
+    const colours = readPalette(theme.forCanvas, contrast.current, isStale);
+    palette = printing.isActive ? { ...colours, ground: '#fff' } : colours;
   });
 
   function paint(canvas: HTMLCanvasElement) {
-    const own = new Painter(canvas, source);
-    painter = own;
+    const painter = new Painter(canvas, source);
     $effect(() => {
       const rem = screen.size?.space.rem;
       if (layout === undefined || palette === undefined || rem === undefined) return;
-      own.show({ layout, order, palette, rem });
+      painter.show({ layout, order, palette, rem });
+      if (!printing.isActive) return;
+      untrack(() => {
+        painter.finish();
+      });
     });
     $effect(() =>
       fleet.onChange(() => {
-        own.refresh();
+        painter.refresh();
       }),
     );
     $effect(() => {
       alertedHosts = alerts.indices;
       silencedHosts = alerts.silencedIndices;
-      own.refresh();
+      painter.refresh();
     });
     // Hosts become late with time alone.
     $effect(() => {
-      if (clock.serverNowMs > 0) own.refresh();
+      if (clock.serverNowMs > 0) painter.refresh();
     });
     return () => {
-      own.stop();
+      painter.stop();
     };
   }
-
-  /** Draws everything in the size and colours of paper before the browser prints it, and back. */
-  function print({ type }: Event) {
-    const isPrinted = type === 'beforeprint';
-    palette = isPrinted
-      ? { ...onPaper(() => readPalette('light', contrast.current, isStale)), ground: '#fff' }
-      : readPalette(theme.current, contrast.current, isStale);
-    screen.setPrinted(isPrinted);
-    flushSync();
-    painter?.finish();
-  }
 </script>
-
-<svelte:window onbeforeprint={print} onafterprint={print} />
 
 <canvas
   aria-hidden="true"

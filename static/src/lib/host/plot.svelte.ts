@@ -1,10 +1,11 @@
 /** Draws a chart with one uPlot, which is created once and then gets new data. */
 
+import { untrack } from 'svelte';
 import type { Attachment } from 'svelte/attachments';
-import { on } from 'svelte/events';
 import type uPlot from 'uplot';
 import 'uplot/dist/uPlot.min.css';
 import { inFrame, notInFrame } from '../frames';
+import { printing } from '../printing.svelte';
 import { alignedData, plotOptions, type Gestures, type Picture } from './plot-options';
 import { followPointer } from './pointer';
 
@@ -41,7 +42,6 @@ export function plot(input: PlotInput): Attachment<HTMLElement> {
     let picture: Picture | undefined;
     let cursorMs: number | undefined;
     let isGone = false;
-    let isOnPaper = false;
     let isUnderMouse = false;
 
     /** Of the cursors of all charts, only the one under the mouse sets the time. */
@@ -61,7 +61,7 @@ export function plot(input: PlotInput): Attachment<HTMLElement> {
     };
 
     const size = () =>
-      isOnPaper ? PAPER : { width: element.clientWidth, height: element.clientHeight };
+      printing.isActive ? PAPER : { width: element.clientWidth, height: element.clientHeight };
 
     const draw = () => {
       const { width, height } = size();
@@ -105,7 +105,8 @@ export function plot(input: PlotInput): Attachment<HTMLElement> {
 
     $effect(() => {
       picture = input.picture();
-      inFrame(draw);
+      if (printing.isActive) untrack(draw);
+      else inFrame(draw);
     });
 
     $effect(() => {
@@ -113,23 +114,9 @@ export function plot(input: PlotInput): Attachment<HTMLElement> {
       inFrame(point);
     });
 
-    // The browser prints right after the event, so this cannot wait for a frame.
-    const toPaper = () => {
-      isOnPaper = true;
-      draw();
-    };
-    const toScreen = () => {
-      isOnPaper = false;
-      inFrame(draw);
-    };
-    const hover = (isOver: boolean) => {
+    const stopListening = followPointer(element, timeAt, input.gestures, (isOver) => {
       isUnderMouse = isOver;
-    };
-    const stops = [
-      followPointer(element, timeAt, input.gestures, hover),
-      on(element, 'chart-to-paper', toPaper),
-      on(element, 'chart-to-screen', toScreen),
-    ];
+    });
 
     import('uplot').then(
       (module) => {
@@ -146,7 +133,7 @@ export function plot(input: PlotInput): Attachment<HTMLElement> {
       notInFrame(draw);
       notInFrame(point);
       observer.disconnect();
-      for (const stop of stops) stop();
+      stopListening();
       chart?.destroy();
     };
   };

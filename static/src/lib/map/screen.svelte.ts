@@ -1,5 +1,6 @@
 /** The size of the map on the screen, or on paper while the page is printed. */
 
+import { printing } from '../printing.svelte';
 import type { Space } from './layout';
 
 /** More device pixels per CSS pixel cannot be seen, but take time to draw. */
@@ -18,11 +19,23 @@ export interface ScreenSize {
   readonly scale: number;
 }
 
+const textSizePx = () => parseFloat(getComputedStyle(document.documentElement).fontSize);
+
+function sizeOnPaper(): ScreenSize {
+  const { width, height, scale } = PAPER;
+  const space = { width: width * scale, height: height * scale, rem: textSizePx() * scale };
+  return { space: { ...space, isCoarse: false }, scale };
+}
+
 export class MapScreen {
-  /** `undefined` until the map is on the page. */
-  size: ScreenSize | undefined = $state.raw();
+  #sizeOnScreen: ScreenSize | undefined = $state.raw();
+
+  /** The space for the map; `undefined` until it has been measured. */
+  readonly size: ScreenSize | undefined = $derived.by(() =>
+    printing.isActive ? sizeOnPaper() : this.#sizeOnScreen,
+  );
+
   #frame: HTMLElement | undefined;
-  #isPrinted = false;
   #measured: { readonly space: Space; readonly viewport: number } | undefined;
 
   /** Attach it to the frame of the map, to follow its size. */
@@ -40,22 +53,10 @@ export class MapScreen {
     };
   };
 
-  setPrinted(isPrinted: boolean): void {
-    this.#isPrinted = isPrinted;
-    this.#measured = undefined;
-    this.#measure();
-  }
-
   /** Only another width, window height or text size counts: a notice above must not resize the cells. */
   #measure(): void {
-    if (this.#frame === undefined) return;
-    const rem = parseFloat(getComputedStyle(document.documentElement).fontSize);
-    if (this.#isPrinted) {
-      const { width, height, scale } = PAPER;
-      const paper = { width: width * scale, height: height * scale, rem: rem * scale };
-      this.size = { space: { ...paper, isCoarse: false }, scale };
-      return;
-    }
+    if (this.#frame === undefined || printing.isActive) return;
+    const rem = textSizePx();
     const scale = Math.min(MAX_SCALE, window.devicePixelRatio);
     const top = this.#frame.getBoundingClientRect().top + window.scrollY;
     const viewport = window.innerHeight;
@@ -75,6 +76,6 @@ export class MapScreen {
       return;
     }
     this.#measured = { space, viewport };
-    this.size = { space, scale };
+    this.#sizeOnScreen = { space, scale };
   }
 }
