@@ -10,9 +10,9 @@
   import { fleet } from '../../lib/fleet.svelte';
   import * as format from '../../lib/format';
   import { drawnAs } from '../../lib/host/charts';
-  import { nearest, stepped, summarised } from '../../lib/host/chart-data';
+  import { nearest, summarised } from '../../lib/host/chart-data';
   import { readPalette } from '../../lib/host/palette';
-  import { plot } from '../../lib/host/plot.svelte';
+  import type { Picture } from '../../lib/host/plot-options';
   import { rangeQuery } from '../../lib/host/range';
   import { figure as written } from '../../lib/host/units';
   import { MAX_PICKED } from '../../lib/picked';
@@ -24,6 +24,7 @@
   import Table, { type Column } from '../../ui/Table.svelte';
   import CsvButton from '../CsvButton.svelte';
   import LineSwatch from '../host/LineSwatch.svelte';
+  import Plot from '../host/Plot.svelte';
   import HostBadge from '../HostBadge.svelte';
 
   interface Props {
@@ -63,7 +64,7 @@
     unit === 'percentage' &&
       data.lines.every(({ average }) => average.every((value) => (value ?? 0) < 50)),
   );
-  const picture = $derived({
+  const picture: Picture = $derived({
     chart: {
       id: 'compare',
       heading: figure.name,
@@ -110,27 +111,6 @@
     if (hasOtherUnit) return compareWords.otherUnit(unit);
     if (isUnknown) return compareWords.UNKNOWN_HOST;
     return loader.isLoading ? words.LOADING : compareWords.NO_DATA;
-  }
-
-  const STEPS: Readonly<Partial<Record<string, number>>> = {
-    ArrowLeft: -1,
-    ArrowRight: 1,
-    PageDown: -10,
-    PageUp: 10,
-    Home: -Infinity,
-    End: Infinity,
-  };
-
-  function onkeydown(event: KeyboardEvent) {
-    const { key } = event;
-    const steps = STEPS[key];
-    if (event.ctrlKey || event.metaKey || event.altKey) return;
-    if (steps !== undefined && event.shiftKey) navigation.move(Math.sign(steps) / 2);
-    else if (steps !== undefined) cursorMs = stepped(data, cursorMs ?? span.toMs, steps, span);
-    else if ('+=-'.includes(key)) navigation.scale(key === '-' ? 2 : 0.5, cursorMs);
-    else if (key === 'Escape') navigation.reset();
-    else return;
-    event.preventDefault();
   }
 </script>
 
@@ -186,37 +166,17 @@
       />
     {/if}
   </figcaption>
-  <div
-    class="plot"
-    role="slider"
-    tabindex="0"
-    aria-label={words.chartCursor(figure.name)}
-    aria-valuemin={span.fromMs}
-    aria-valuemax={span.toMs}
-    aria-valuenow={columnMs ?? span.toMs}
-    aria-valuetext={columnMs === undefined
-      ? words.NO_POINT
-      : words.cursorAt(
-          columnMs,
-          lines.map(({ host }, i) => `${hostTitle(host)} ${atCursor[i] ?? ''}`),
-        )}
-    {onkeydown}
-    onblur={() => (cursorMs = undefined)}
-    {@attach plot({
-      picture: () => picture,
-      cursorMs: () => cursorMs,
-      gestures: {
-        point: (atMs) => (cursorMs = atMs),
-        select: (oneMs, otherMs) => {
-          navigation.zoomTo(oneMs, otherMs);
-        },
-        reset: () => {
-          navigation.reset();
-        },
-      },
-      failed: () => (isBroken = true),
-    })}
-  ></div>
+  <Plot
+    {picture}
+    {navigation}
+    {cursorMs}
+    setCursor={(atMs: number | undefined) => (cursorMs = atMs)}
+    valuesAtCursor={atCursor}
+    onescape={() => {
+      navigation.reset();
+    }}
+    failed={() => (isBroken = true)}
+  />
   <Table
     caption={figure.name}
     columns={tableColumns}
@@ -230,23 +190,12 @@
 </figure>
 
 <style>
-  .plot {
-    height: 11rem;
-    overflow: hidden;
-    cursor: crosshair;
-    touch-action: pan-y;
+  figure {
+    --plot-height: 11rem;
   }
 
-  .large .plot {
-    height: clamp(14rem, 35vh, 30rem);
-  }
-
-  .plot :global(.u-select) {
-    background: color-mix(in srgb, var(--accent) 20%, transparent);
-  }
-
-  .plot :global(.u-cursor-x) {
-    border-right: 1px solid var(--ink-soft);
+  .large {
+    --plot-height: clamp(14rem, 35vh, 30rem);
   }
 
   @media (width <= 40rem) {
@@ -258,6 +207,8 @@
   /* With room, the table is beside the chart. */
   @media screen and (width > 60rem) {
     .large {
+      --plot-height: clamp(18rem, 100vh - 19rem, 60rem);
+
       display: grid;
       grid-template-columns: minmax(0, 1fr) minmax(30rem, 30%);
       column-gap: var(--padding);
@@ -266,10 +217,6 @@
 
     figcaption {
       grid-column: 1 / -1;
-    }
-
-    .large .plot {
-      height: clamp(18rem, 100vh - 19rem, 60rem);
     }
   }
 </style>

@@ -6,14 +6,14 @@
   import * as format from '../../lib/format';
   import type { AlertEntry, ResourceThresholds, RuleText } from '../../lib/generated';
   import { resourcesOf, type Chart } from '../../lib/host/charts';
-  import { firstTimeMs, nearest, stepped, summarised } from '../../lib/host/chart-data';
+  import { firstTimeMs, nearest, summarised } from '../../lib/host/chart-data';
   import { exportRequests } from '../../lib/host/export';
   import type { HistoryAnswer } from '../../lib/host/history';
   import { HistoryLoader } from '../../lib/host/history-loader.svelte';
   import { isAcross, limitLines } from '../../lib/host/limits';
   import type { Navigation } from '../../lib/host/navigation.svelte';
   import type { ChartPalette } from '../../lib/host/palette';
-  import { columnsFor, plot } from '../../lib/host/plot.svelte';
+  import { columnsFor } from '../../lib/host/plot.svelte';
   import type { Picture } from '../../lib/host/plot-options';
   import { isIn, rangeKey } from '../../lib/host/range';
   import type { Timeline } from '../../lib/host/timeline.svelte';
@@ -31,6 +31,7 @@
   import ChartMarks from './ChartMarks.svelte';
   import ChartMenu from './ChartMenu.svelte';
   import ChartTable from './ChartTable.svelte';
+  import Plot from './Plot.svelte';
 
   interface Props {
     chart: Chart;
@@ -70,7 +71,6 @@
     pin,
   }: Props = $props();
 
-  const helpId = $props.id();
   const loader = untrack(() => new HistoryLoader(timeline, outline.id));
   let width = $state(0);
   let isBroken = $state(false);
@@ -160,14 +160,6 @@
           return value === null ? words.SUMMARY.none : figure(chart.unit, value, chart.symbol);
         }),
   );
-  const cursorText = $derived(
-    cursorColumnMs === undefined
-      ? words.NO_POINT
-      : words.cursorAt(
-          cursorColumnMs,
-          chart.lines.map((line, i) => `${line.name} ${atCursor?.[i] ?? ''}`),
-        ),
-  );
 
   const metrics = $derived([
     ...new Set((pattern === undefined ? resources : [pattern]).flatMap(metricsOfSeries)),
@@ -231,51 +223,6 @@
       requests: exportRequests(host, stored, span, history),
     };
   }
-
-  const moveCursor = (fromMs: number, steps: number) => {
-    timeline.cursorMs = stepped(data, fromMs, steps, span);
-  };
-  const step = (steps: number) => () => {
-    moveCursor(cursorMs ?? span.toMs, steps);
-  };
-  const scale = (factor: number) => () => {
-    navigation.scale(factor, timeline.cursorMs);
-  };
-  const pinCursor = () => {
-    pin?.(cursorMs ?? data.timesMs.at(-1) ?? span.toMs);
-  };
-
-  const keys: Readonly<Partial<Record<string, () => void>>> = {
-    ArrowLeft: step(-1),
-    ArrowRight: step(1),
-    PageDown: step(-10),
-    PageUp: step(10),
-    Home: () => {
-      moveCursor(span.fromMs, 0);
-    },
-    End: () => {
-      moveCursor(span.toMs, 0);
-    },
-    'Shift ArrowLeft': () => {
-      navigation.move(-0.5);
-    },
-    'Shift ArrowRight': () => {
-      navigation.move(0.5);
-    },
-    Enter: pinCursor,
-    ' ': pinCursor,
-    '+': scale(0.5),
-    '=': scale(0.5),
-    '-': scale(2),
-  };
-
-  function onkeydown(event: KeyboardEvent) {
-    if (event.ctrlKey || event.metaKey || event.altKey) return;
-    const act = (event.shiftKey ? keys[`Shift ${event.key}`] : undefined) ?? keys[event.key];
-    if (act === undefined) return;
-    event.preventDefault();
-    act();
-  }
 </script>
 
 <figure class="card stack" data-chart={chart.id} data-step={answer?.stepMs}>
@@ -298,48 +245,19 @@
       {notes}
     />
   </figcaption>
-  <span id={helpId} hidden>{words.CHART_HELP}</span>
 
   <div class="frame">
-    <div
-      class="plot"
-      role="slider"
-      tabindex="0"
-      aria-label={words.chartCursor(chart.heading)}
-      aria-describedby={helpId}
-      aria-valuemin={span.fromMs}
-      aria-valuemax={span.toMs}
-      aria-valuenow={cursorColumnMs ?? span.toMs}
-      aria-valuetext={cursorText}
-      data-plot
-      bind:clientWidth={width}
-      {onkeydown}
-      onblur={() => {
-        timeline.cursorMs = undefined;
-      }}
-      {@attach plot({
-        picture: () => picture,
-        cursorMs: () => timeline.cursorMs,
-        gestures: {
-          point: (timeMs) => {
-            timeline.cursorMs = timeMs;
-          },
-          select: (oneMs, otherMs) => {
-            navigation.zoomTo(oneMs, otherMs);
-          },
-          // Read once: a new attachment would create the chart again.
-          pin: untrack(() => pin),
-          reset: () => {
-            // The two clicks have pinned a moment.
-            if (navigation.pinnedMs !== undefined) navigation.pin(undefined);
-            navigation.reset();
-          },
-        },
-        failed: () => {
-          isBroken = true;
-        },
-      })}
-    ></div>
+    <Plot
+      {picture}
+      {navigation}
+      cursorMs={timeline.cursorMs}
+      setCursor={(atMs: number | undefined) => (timeline.cursorMs = atMs)}
+      valuesAtCursor={atCursor}
+      help={words.CHART_HELP}
+      {pin}
+      failed={() => (isBroken = true)}
+      bind:width
+    />
     <ChartMarks {chart} alerts={marked} {span} nowMs={hostNowMs()} {width} {navigation} />
     {#if isBroken}
       <p class="over soft">{words.DRAWING_FAILED}</p>
@@ -354,6 +272,8 @@
 
 <style>
   figure {
+    --plot-height: clamp(10rem, 22vh, 17rem);
+
     gap: 0.25rem;
     padding-top: var(--gap-small);
     scroll-margin-block: var(--gap) var(--covered, var(--gap));
@@ -379,24 +299,6 @@
     position: relative;
   }
 
-  .plot {
-    height: clamp(10rem, 22vh, 17rem);
-    overflow: hidden;
-    border-radius: 4px;
-    scroll-margin-bottom: var(--covered, 0);
-    cursor: crosshair;
-    touch-action: pan-y pinch-zoom;
-    user-select: none;
-  }
-
-  .plot :global(.u-select) {
-    background: color-mix(in srgb, var(--accent) 20%, transparent);
-  }
-
-  .plot :global(.u-cursor-x) {
-    border-right: 1px solid var(--ink-soft);
-  }
-
   .over {
     position: absolute;
     inset: 0 0 2.5rem 3rem;
@@ -406,8 +308,8 @@
   }
 
   @media print {
-    .plot {
-      height: 170px;
+    figure {
+      --plot-height: 170px;
     }
   }
 </style>
