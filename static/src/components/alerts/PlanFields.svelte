@@ -5,6 +5,7 @@
   import { MAX_NOTE_CHARACTERS } from '../../lib/generated/constants';
   import { DAYS, FORM } from '../../lib/words/schedule';
   import Field from '../../ui/Field.svelte';
+  import SelectField from '../../ui/SelectField.svelte';
   import MomentField from '../MomentField.svelte';
 
   /** `hasUptime`: the subject is a whole host, or a check. */
@@ -30,13 +31,13 @@
   {/if}
 </fieldset>
 <div class="form-row" onchange={followBegin}>
-  <Field label={FORM.repeat} hint={plan.repeat === 'never' ? undefined : FORM.zone(localZone())}>
-    {#snippet children(attributes)}
-      <select {...attributes} bind:value={plan.repeat}>
-        {#each REPEATS as value (value)}<option {value}>{FORM.repeats[value]}</option>{/each}
-      </select>
-    {/snippet}
-  </Field>
+  <SelectField
+    label={FORM.repeat}
+    hint={plan.repeat === 'never' ? undefined : FORM.zone(localZone())}
+    options={REPEATS}
+    textOf={(repeat: Plan['repeat']) => FORM.repeats[repeat]}
+    bind:value={plan.repeat}
+  />
   {#if plan.repeat !== 'never'}
     <Field label={FORM.lastDay} type="date" bind:value={plan.lastDay} />
   {/if}

@@ -6,6 +6,8 @@
   import { isHidden } from '../../lib/settings/values';
   import { CHECK_FORM } from '../../lib/words/check-form';
   import Field from '../../ui/Field.svelte';
+  import SelectField from '../../ui/SelectField.svelte';
+  import TextAreaField from '../../ui/TextAreaField.svelte';
   import SecretField from '../settings/SecretField.svelte';
   import JsonConditions from './JsonConditions.svelte';
 
@@ -41,22 +43,14 @@
       {label}
     </label>
   {:else if input === 'choice'}
-    <Field {...common}>
-      {#snippet children(attributes)}
-        <select {...attributes} bind:value={text, type}>
-          <option value="">{CHECK_FORM.none}</option>
-          {#each field.choices ?? [] as value (value)}
-            <option {value}>{value.toUpperCase()}</option>
-          {/each}
-        </select>
-      {/snippet}
-    </Field>
+    <SelectField
+      {...common}
+      options={['', ...(field.choices ?? [])]}
+      textOf={(choice: string) => choice.toUpperCase() || CHECK_FORM.none}
+      bind:value={text, type}
+    />
   {:else if input === 'lines'}
-    <Field {...common}>
-      {#snippet children(attributes)}
-        <textarea rows="2" spellcheck="false" {...attributes} bind:value={text, type}></textarea>
-      {/snippet}
-    </Field>
+    <TextAreaField {...common} rows={2} spellcheck="false" bind:value={text, type} />
   {:else}
     <Field {...common} {placeholder} bind:value={text, type} />
   {/if}

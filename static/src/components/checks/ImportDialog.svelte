@@ -6,6 +6,7 @@
   import { IMPORT as WORDS } from '../../lib/words/check-import';
   import Dialog from '../../ui/Dialog.svelte';
   import Field from '../../ui/Field.svelte';
+  import TextAreaField from '../../ui/TextAreaField.svelte';
 
   const { closed }: { closed: (isDone: boolean) => void } = $props();
 
@@ -74,11 +75,7 @@
       <button type="button" onclick={() => input?.click()}>{WORDS.choose}</button>
       <span class="soft" role="status">{form.isBusy ? WORDS.reading : ''}</span>
     </div>
-    <Field label={WORDS.paste}>
-      {#snippet children(attributes)}
-        <textarea rows="6" spellcheck="false" {...attributes} bind:value={text}></textarea>
-      {/snippet}
-    </Field>
+    <TextAreaField label={WORDS.paste} rows={6} spellcheck="false" bind:value={text} />
   {:else}
     <p
       tabindex="-1"

@@ -5,6 +5,7 @@
   import type { Path } from '../../lib/settings/values';
   import { CONDITIONS as WORDS, OPERATORS } from '../../lib/words/check-form';
   import Field from '../../ui/Field.svelte';
+  import SelectField from '../../ui/SelectField.svelte';
 
   let { path, rows = $bindable() }: { path: Path; rows: Condition[] } = $props();
 
@@ -30,15 +31,12 @@
       placeholder="data.status"
       bind:value={row.path}
     />
-    <Field label={WORDS.operator}>
-      {#snippet children(attributes)}
-        <select {...attributes} bind:value={row.operator}>
-          {#each new Set([...Object.keys(OPERATORS), row.operator]) as value (value)}
-            <option {value}>{OPERATORS[value] ?? value}</option>
-          {/each}
-        </select>
-      {/snippet}
-    </Field>
+    <SelectField
+      label={WORDS.operator}
+      options={new Set([...Object.keys(OPERATORS), row.operator])}
+      textOf={(operator: string) => OPERATORS[operator] ?? operator}
+      bind:value={row.operator}
+    />
     {#if needsValue(row.operator)}
       <Field
         label={WORDS.value}

@@ -28,6 +28,7 @@
   import { FORM } from '../../lib/words/settings';
   import Dialog from '../../ui/Dialog.svelte';
   import Field from '../../ui/Field.svelte';
+  import SelectField from '../../ui/SelectField.svelte';
   import PartNotice from '../settings/PartNotice.svelte';
   import InForceNote from './InForceNote.svelte';
   import ReplayNote from './ReplayNote.svelte';
@@ -86,6 +87,12 @@
     const canMove = hasLevel(metric) && 'high' in levels && PARTS.levels.state?.is_present === true;
     return canMove && high !== undefined && high <= 100 && high !== levels.high ? high : undefined;
   });
+
+  function chooseMetric(chosen: string) {
+    name = chosen;
+    // Another metric may have another unit.
+    typed = {};
+  }
 
   function type(key: string, text: string) {
     typed = { ...typed, [key]: text };
@@ -148,20 +155,12 @@
       {#each names.found as one (one)}<option value={one.name}></option>{/each}
     </datalist>
   {:else if metrics.length > 1}
-    <Field label={LIMIT.metric}>
-      {#snippet children(attributes)}
-        <select
-          {...attributes}
-          bind:value={name}
-          onchange={() => {
-            // Another metric may have another unit.
-            typed = {};
-          }}
-        >
-          {#each metrics as one (one)}<option value={one}>{words.metricTitle(one)}</option>{/each}
-        </select>
-      {/snippet}
-    </Field>
+    <SelectField
+      label={LIMIT.metric}
+      options={metrics}
+      textOf={words.metricTitle}
+      bind:value={() => name, chooseMetric}
+    />
   {/if}
   {#if isFixed}
     <p>{words.SCOPE.legend} <b><bdi>{words.scopeName(scope)}</bdi></b></p>

@@ -9,6 +9,7 @@
   import { EDIT } from '../../lib/words/machines';
   import Dialog from '../../ui/Dialog.svelte';
   import Field from '../../ui/Field.svelte';
+  import TextAreaField from '../../ui/TextAreaField.svelte';
   import PartNotice from '../settings/PartNotice.svelte';
 
   const { host, closed }: { host: string; closed: () => void } = $props();
@@ -73,29 +74,23 @@
     dir="auto"
     bind:value={fields.display_name}
   />
-  <Field
+  <TextAreaField
     label={EDIT.labels}
     hint={[EDIT.hint, ...others, others.length > 0 ? EDIT.wins : ''].join(' ')}
     path={at('labels')}
-  >
-    {#snippet children(attributes)}
-      <textarea
-        {...attributes}
-        rows="3"
-        placeholder={EDIT.example}
-        autocapitalize="off"
-        spellcheck="false"
-        bind:value={fields.labels}></textarea>
-    {/snippet}
-  </Field>
-  <Field label={EDIT.note} hint={EDIT.noteHint} path={at('note')}>
-    {#snippet children(attributes)}
-      <textarea
-        {...attributes}
-        rows="3"
-        dir="auto"
-        placeholder={textIn(hosts.state?.own, 'note')}
-        bind:value={fields.note}></textarea>
-    {/snippet}
-  </Field>
+    rows={3}
+    placeholder={EDIT.example}
+    autocapitalize="off"
+    spellcheck="false"
+    bind:value={fields.labels}
+  />
+  <TextAreaField
+    label={EDIT.note}
+    hint={EDIT.noteHint}
+    path={at('note')}
+    rows={3}
+    dir="auto"
+    placeholder={textIn(hosts.state?.own, 'note')}
+    bind:value={fields.note}
+  />
 </Dialog>

@@ -4,10 +4,12 @@
   import { takesSummary, type Service } from '../../lib/notifications/services';
   import { EXTRAS } from '../../lib/words/notifications';
   import Field from '../../ui/Field.svelte';
+  import SelectField from '../../ui/SelectField.svelte';
 
   let { service, extras = $bindable() }: { service: Service; extras: Extras } = $props();
 
   const id = $props.id();
+  const periods = new Map(Object.entries(EXTRAS.periods));
 </script>
 
 {#if service.type !== 'log'}
@@ -20,19 +22,14 @@
   </div>
 {/if}
 {#if takesSummary(service)}
-  <Field
+  <SelectField
     label={EXTRAS.summary}
     path={['reaction', '*', 'summary']}
     hint={extras.summary && EXTRAS.summaryHint}
-  >
-    {#snippet children(attributes)}
-      <select {...attributes} bind:value={extras.summary}>
-        {#each Object.entries(EXTRAS.periods) as [value, name] (value)}<option {value}
-            >{name}</option
-          >{/each}
-      </select>
-    {/snippet}
-  </Field>
+    options={[...periods.keys()]}
+    textOf={(period: string) => periods.get(period) ?? period}
+    bind:value={extras.summary}
+  />
   {#if extras.summary}
     <Field
       label={EXTRAS.at}

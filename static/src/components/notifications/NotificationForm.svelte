@@ -25,6 +25,7 @@
   import { FORM } from '../../lib/words/settings';
   import Dialog from '../../ui/Dialog.svelte';
   import Field from '../../ui/Field.svelte';
+  import SelectField from '../../ui/SelectField.svelte';
   import ExtraFields from './ExtraFields.svelte';
   import ScopeFields from './ScopeFields.svelte';
   import ServiceInput from './ServiceInput.svelte';
@@ -98,13 +99,12 @@
   {closed}
 >
   {#if first === undefined}
-    <Field label={WORDS.service}>
-      {#snippet children(attributes)}
-        <select {...attributes} bind:value={() => service.type, choose}>
-          {#each SERVICES as one (one.type)}<option value={one.type}>{one.name}</option>{/each}
-        </select>
-      {/snippet}
-    </Field>
+    <SelectField
+      label={WORDS.service}
+      options={SERVICES.map(({ type }) => type)}
+      textOf={(type: string) => serviceOf(type).name}
+      bind:value={() => service.type, choose}
+    />
   {/if}
   {#each service.fields.filter((field) => !field.rare) as field (field)}
     <ServiceInput {field} bind:value={values[field.key]} />

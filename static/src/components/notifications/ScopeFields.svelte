@@ -7,6 +7,7 @@
   import { FILTER_PATH, SCOPES, type Scope } from '../../lib/notifications/scope';
   import { SCOPE } from '../../lib/words/notifications';
   import Field from '../../ui/Field.svelte';
+  import SelectField from '../../ui/SelectField.svelte';
   import Suggestions from '../alerts/Suggestions.svelte';
 
   /** `undefined` stands for routes that no single choice gives. */
@@ -40,14 +41,13 @@
   });
 </script>
 
-<Field label={SCOPE.legend} hint={kind === 'high' ? SCOPE.highHint : undefined}>
-  {#snippet children(attributes)}
-    <select {...attributes} bind:value={() => kind ?? '', choose}>
-      {#if canBeKept}<option value="">{SCOPE.kept}</option>{/if}
-      {#each offered as value (value)}<option {value}>{SCOPE.choices[value]}</option>{/each}
-    </select>
-  {/snippet}
-</Field>
+<SelectField
+  label={SCOPE.legend}
+  hint={kind === 'high' ? SCOPE.highHint : undefined}
+  options={canBeKept ? (['', ...offered] as const) : offered}
+  textOf={(choice: Scope['kind'] | '') => (choice === '' ? SCOPE.kept : SCOPE.choices[choice])}
+  bind:value={() => kind ?? '', choose}
+/>
 {#if kind === 'hosts' || kind === 'label' || kind === 'filter'}
   {@const { label, example, hint } = SCOPE.fields[kind]}
   <Field

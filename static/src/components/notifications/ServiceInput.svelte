@@ -5,6 +5,7 @@
   import type { ServiceField } from '../../lib/notifications/services';
   import { NOTIFICATION_FORM as WORDS } from '../../lib/words/notifications';
   import Field from '../../ui/Field.svelte';
+  import SelectField from '../../ui/SelectField.svelte';
   import SecretField from '../settings/SecretField.svelte';
 
   let { field, value = $bindable() }: { field: ServiceField; value: Values[string] } = $props();
@@ -35,15 +36,14 @@
     bind:value
   />
 {:else if choices}
-  <Field {label} {path} {hint}>
-    {#snippet children(attributes)}
-      <select {...attributes} bind:value={text, type}>
-        {#each new Set(['', ...choices, stored]) as choice (choice)}
-          <option value={choice}>{choice === '' ? WORDS.usual : choice}</option>
-        {/each}
-      </select>
-    {/snippet}
-  </Field>
+  <SelectField
+    {label}
+    {path}
+    {hint}
+    options={new Set(['', ...choices, stored])}
+    textOf={(choice: string) => choice || WORDS.usual}
+    bind:value={text, type}
+  />
 {:else}
   <Field {label} {path} {hint} {placeholder} required={!field.optional} bind:value={text, type} />
 {/if}

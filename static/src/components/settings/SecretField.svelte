@@ -4,6 +4,7 @@
   import { isHidden, type Hidden, type Path } from '../../lib/settings/values';
   import { FORM } from '../../lib/words/settings';
   import Field from '../../ui/Field.svelte';
+  import TextAreaField from '../../ui/TextAreaField.svelte';
 
   interface Props {
     label: string;
@@ -40,12 +41,15 @@
 </script>
 
 {#if hasLines}
-  <Field {label} {path} hint={stored ? FORM.stored : hint}>
-    {#snippet children(attributes)}
-      <textarea rows="2" spellcheck="false" {...own} {...attributes} bind:value={typed, type}
-      ></textarea>
-    {/snippet}
-  </Field>
+  <TextAreaField
+    {label}
+    {path}
+    hint={stored ? FORM.stored : hint}
+    rows={2}
+    spellcheck="false"
+    {...own}
+    bind:value={typed, type}
+  />
 {:else}
   <Field
     {label}

@@ -8,8 +8,8 @@
   import { loadIncidents, newNote, type Incident } from '../../lib/status-page/incidents';
   import { failure, FORM } from '../../lib/words/settings';
   import { NOTES as WORDS } from '../../lib/words/status-page';
-  import Field from '../../ui/Field.svelte';
   import Dialog from '../../ui/Dialog.svelte';
+  import TextAreaField from '../../ui/TextAreaField.svelte';
 
   interface Props {
     part: Part;
@@ -62,11 +62,14 @@
   {submit}
   {closed}
 >
-  <Field label={WORDS.text} path={['note', '*', 'text']} hint={WORDS.hint}>
-    {#snippet children(attributes)}
-      <textarea rows="4" required {...attributes} bind:value={text}></textarea>
-    {/snippet}
-  </Field>
+  <TextAreaField
+    label={WORDS.text}
+    path={['note', '*', 'text']}
+    hint={WORDS.hint}
+    rows={4}
+    required
+    bind:value={text}
+  />
   {#if incidents.length > 0}
     <fieldset>
       <legend>{WORDS.about}</legend>
