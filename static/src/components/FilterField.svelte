@@ -1,10 +1,10 @@
 <!-- The text of the filter, with suggestions for its last term. -->
 <script lang="ts">
   import type { Snippet } from 'svelte';
+  import { isShortcut } from '../lib/keyboard';
   import { MetricNames } from '../lib/metric-names.svelte';
   import { route } from '../lib/route.svelte';
   import { selection } from '../lib/selection.svelte';
-  import { isShortcut } from '../lib/shortcut';
   import { completed, metricsWanted, suggest } from '../lib/suggest';
   import { hosts } from '../lib/words/common';
   import * as words from '../lib/words/filter';

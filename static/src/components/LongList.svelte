@@ -6,7 +6,7 @@
   import { untrack, type Snippet } from 'svelte';
   // Takes 5 KiB and is made for Svelte 5; @tanstack/virtual-core alone takes 9.
   import { WindowVirtualizer, type WindowVirtualizerHandle } from 'virtua/svelte';
-  import { remPx } from '../lib/rem.svelte';
+  import { remPx } from '../lib/text-size.svelte';
 
   interface Props {
     /** Identifies each line, from the top. */

@@ -1,8 +1,8 @@
 <!-- Recent CPU of one host as a small chart. -->
 <script lang="ts">
-  import { DEFAULT_INTERVAL_MS } from '../lib/figures';
   import { fleet } from '../lib/fleet.svelte';
   import { levelOfNumber } from '../lib/levels';
+  import { DEFAULT_INTERVAL_MS } from '../lib/rows';
   import { sparkline } from '../lib/sparkline.svelte';
   import { theme } from '../lib/theme.svelte';
   import { CHART_LABEL } from '../lib/words/table';

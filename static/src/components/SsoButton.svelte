@@ -1,7 +1,6 @@
 <!-- Leads to the OpenID Connect provider, and says why the last sign-in there failed. -->
 <script lang="ts">
-  import { RequestError } from '../lib/request';
-  import { send } from '../lib/settings/api';
+  import { RequestError, send } from '../lib/request';
   import { failure } from '../lib/words/login';
   import { OR_LOCAL, SSO_FAILURES } from '../lib/words/sso';
 

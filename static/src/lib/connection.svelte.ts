@@ -8,9 +8,7 @@ import type { Alerting, CheckCounts, History, Link, Look, Pipeline } from './gen
 import { Judgement } from './judgement';
 import type { Batch } from './mirror';
 import { noticeOf } from './notices';
-import { Problems } from './problems';
 import type { FromWorker, ToWorker } from './protocol';
-import { Rate } from './rate';
 import type { SocketState } from './socket';
 import type { Notice } from './words/status';
 
@@ -32,17 +30,54 @@ const JUDGED_FOR_MS = 1_000;
 /** No metric has a longer name, and the server ends a connection whose look is too long. */
 const MAX_METRIC_LENGTH = 400;
 
+/** Further errors are not logged, so that a faulty server cannot fill the memory with them. */
+const MAX_LOGGED_ERRORS = 100;
+
 /** In a hidden tab only its title can be seen. */
 const HIDDEN_SETTLE_MS = 1_000;
 
 /** The server sends something at least every 5 s; a connection without a message for longer is in doubt. */
 const QUIET_MS = 6_500;
 
+/** The rate of updates is averaged over this time. */
+const RATE_WINDOW_MS = 5_000;
+
+/** A rate over a shorter time would be mostly noise. */
+const MIN_RATE_WINDOW_MS = 1_000;
+
+/**
+ * Counts events per second over the last few seconds, by the server's clock. By the browser's
+ * clock, all events that piled up while a tab was frozen would seem to happen as it wakes.
+ */
+export class Rate {
+  /** Running totals; the first is the newest one that is at least a window old. */
+  readonly #totals: { readonly atMs: number; readonly total: number }[] = [];
+
+  /** Adds the events between the time of the last call and `atMs`. */
+  add(amount: number, atMs: number): void {
+    const totals = this.#totals;
+    const last = totals.at(-1);
+    if (last !== undefined && atMs < last.atMs) totals.length = 0;
+    else if (atMs === last?.atMs) totals.pop();
+    totals.push({ atMs, total: (last?.total ?? 0) + amount });
+    while ((totals[1]?.atMs ?? Infinity) <= atMs - RATE_WINDOW_MS) totals.shift();
+  }
+
+  get perSecond(): number {
+    const [first, last] = [this.#totals[0], this.#totals.at(-1)];
+    if (first === undefined || last === undefined) return 0;
+    return (
+      ((last.total - first.total) * 1_000) / Math.max(MIN_RATE_WINDOW_MS, last.atMs - first.atMs)
+    );
+  }
+}
+
 export class Connection {
   readonly #fleet: Fleet;
   readonly #clock: Clock;
   #rate = new Rate();
-  readonly #problems = new Problems();
+  // eslint-disable-next-line svelte/prefer-svelte-reactivity -- logged, not rendered
+  readonly #loggedErrors = new Set<string>();
   readonly #judgement = new Judgement();
   #port: Port | undefined;
   #look: Look = { rows: [], detail: [] };
@@ -229,9 +264,16 @@ export class Connection {
         this.#applyInNextFrame(message.batch);
         break;
       case 'problem':
-        this.#problems.report(message.sentence);
+        this.#logOnce(message.sentence);
         break;
     }
+  }
+
+  /** Logs why a server message could not be read. The same error tends to recur every second. */
+  #logOnce(error: string): void {
+    if (this.#loggedErrors.has(error) || this.#loggedErrors.size >= MAX_LOGGED_ERRORS) return;
+    this.#loggedErrors.add(error);
+    console.warn(`cannot read a message of the server: ${error}`);
   }
 
   #settleNow(): void {

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { parseMessage } from './contract';
 import { parseJson, restored } from './direction';
+import { parseMessage } from './receiver';
 import { request } from './request';
 import { parseHash } from './route';
 

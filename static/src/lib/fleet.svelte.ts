@@ -2,10 +2,10 @@
 
 import { untrack } from 'svelte';
 import { withLists, type Detail } from './detail';
-import { FIGURES } from './figures';
 import type { Info } from './generated';
 import { GRADES, noCounts, type Counts } from './levels';
 import { POINT_NUMBERS, type Batch } from './mirror';
+import { FIGURES } from './rows';
 import { Series } from './series';
 import { HostStore, type Store } from './store';
 

@@ -1,6 +1,6 @@
 import { flushSync } from 'svelte';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { Loader, type LoaderOptions } from './loader.svelte';
+import { Loader, refresher, type LoaderOptions } from './loader.svelte';
 import { RequestError } from './request';
 
 interface Call {
@@ -12,7 +12,7 @@ interface Call {
 
 let question: string | undefined = $state();
 let calls: Call[];
-let stop: () => void;
+let stop: (() => void) | undefined;
 
 function start(options: LoaderOptions<string, string> = {}): Loader<string> {
   const read = (question: string, signal: AbortSignal) =>
@@ -35,7 +35,7 @@ beforeEach(() => {
 });
 
 afterEach(() => {
-  stop();
+  stop?.();
   vi.useRealTimers();
 });
 
@@ -86,4 +86,69 @@ it.each([
   calls[0]?.reject(new RequestError('failed', status));
   await pass(60_000);
   expect([calls.length, loader.problem?.message]).toEqual([count, 'failed']);
+});
+
+const INTERVAL_MS = 300;
+
+it('the first request is immediate, and later changes share one', async () => {
+  const read = vi.fn(() => Promise.resolve());
+  const { want } = refresher(read, INTERVAL_MS);
+  want();
+  await vi.advanceTimersByTimeAsync(0);
+  expect(read).toHaveBeenCalledTimes(1);
+  await vi.advanceTimersByTimeAsync(10 * INTERVAL_MS);
+  expect(read).toHaveBeenCalledTimes(1);
+  want();
+  want();
+  await vi.advanceTimersByTimeAsync(INTERVAL_MS);
+  expect(read).toHaveBeenCalledTimes(2);
+});
+
+it('endless changes do not delay the next request', async () => {
+  const read = vi.fn(() => Promise.resolve());
+  const { want } = refresher(read, INTERVAL_MS);
+  for (let i = 0; i < 100; i += 1) {
+    want();
+    await vi.advanceTimersByTimeAsync(INTERVAL_MS / 10);
+  }
+  expect(read.mock.calls.length).toBeGreaterThanOrEqual(9);
+});
+
+it('a change during a request leads to another one', async () => {
+  const answers: (() => void)[] = [];
+  const read = vi.fn(() => new Promise<void>((resolve) => answers.push(resolve)));
+  const { want } = refresher(read, INTERVAL_MS);
+  want();
+  await vi.advanceTimersByTimeAsync(0);
+  want();
+  await vi.advanceTimersByTimeAsync(10 * INTERVAL_MS);
+  expect(read).toHaveBeenCalledTimes(1);
+  answers[0]?.();
+  await vi.advanceTimersByTimeAsync(INTERVAL_MS);
+  expect(read).toHaveBeenCalledTimes(2);
+});
+
+it('stopping cancels the request and prevents others', async () => {
+  const signals: AbortSignal[] = [];
+  const { want, stop } = refresher((signal) => {
+    signals.push(signal);
+    return Promise.resolve();
+  }, INTERVAL_MS);
+  want();
+  await vi.advanceTimersByTimeAsync(0);
+  want();
+  stop();
+  want();
+  await vi.advanceTimersByTimeAsync(10 * INTERVAL_MS);
+  expect(signals.map(({ aborted }) => aborted)).toEqual([true]);
+});
+
+it('a reader that is stopped during its first wait sends no request', async () => {
+  const read = vi.fn(() => Promise.resolve());
+  const { want, stop } = refresher(read, INTERVAL_MS, 100);
+  want();
+  await vi.advanceTimersByTimeAsync(99);
+  stop();
+  await vi.advanceTimersByTimeAsync(INTERVAL_MS);
+  expect(read).not.toHaveBeenCalled();
 });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { FIGURE, FIGURES } from './figures';
 import type { Row } from './generated';
 import { BATCH_HOSTS, Mirror, type Batch } from './mirror';
+import { FIGURE, FIGURES } from './rows';
 import { changesOf, snapshotOf } from './sample';
 
 const TIME = 1 << FIGURE.timestampMs;

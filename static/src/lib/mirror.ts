@@ -9,7 +9,6 @@
 
 import { AlertMirror, type ActiveAlerts } from './alerts/alert-mirror';
 import { readDetail, withLists, type Detail } from './detail';
-import { FIGURE, FIGURES } from './figures';
 import type {
   Changes,
   CheckCounts,
@@ -26,7 +25,7 @@ import type {
 import { POINTS_KEPT } from './generated/constants';
 import { merged } from './metric-values';
 import { sortByName } from './names';
-import { readPoints, readRow } from './rows';
+import { FIGURE, FIGURES, readPoints, readRow } from './rows';
 import { ServerClock } from './server-clock';
 
 /** Hosts in one batch: a few milliseconds of the page's time, a whole fleet in a few frames. */

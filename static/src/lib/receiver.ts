@@ -4,16 +4,37 @@
  * longer than a page may stand still.
  */
 
-import { parseMessage, ProtocolError } from './contract';
-import { restored } from './direction';
+import { parseJson, restored } from './direction';
 import type { Message, PageMessage } from './generated';
-import { MAX_LOOK_DETAILS, MAX_LOOK_METRICS, MAX_LOOK_ROWS } from './generated/constants';
+import { MAX_LOOK_DETAILS, MAX_LOOK_METRICS, MAX_LOOK_ROWS, PROTOCOL } from './generated/constants';
 import { Mirror } from './mirror';
 import type { FromWorker, ToWorker } from './protocol';
 import { LiveSocket } from './socket';
 
 /** A page that cannot read what a server sends asks for a new snapshot only this often. */
 const RESTART_MS = 60_000;
+
+/** The server speaks another version of the protocol: waiting will not help, reloading the page may. */
+export class ProtocolError extends Error {
+  override readonly name = 'ProtocolError';
+}
+
+/**
+ * Parses one text frame, as `resources-web/src/protocol.rs` describes it. Throws `ProtocolError` if
+ * the server speaks another version of the protocol.
+ *
+ * The message types are generated from the server's, so only the version is checked. Message types
+ * and fields that a newer server adds are accepted and ignored.
+ */
+export function parseMessage(text: string): Message {
+  const message = parseJson(text) as Message;
+  if ('protocol' in message && message.protocol !== PROTOCOL) {
+    throw new ProtocolError(
+      `the server speaks protocol ${message.protocol}, this dashboard speaks ${PROTOCOL}`,
+    );
+  }
+  return message;
+}
 
 /** Where to resume after a disconnect: the last message received in a session of the server. */
 interface ResumePoint {

@@ -1,9 +1,9 @@
 /** Values that tests share; not part of the page. */
 
-import { FIGURE, FIGURES, type FigureName } from './figures';
 import type { Changes, Info, Row, Snapshot } from './generated';
 import { PROTOCOL } from './generated/constants';
 import type { Batch } from './mirror';
+import { FIGURE, FIGURES, type FigureName } from './rows';
 import { HostStore } from './store';
 
 export const UP = { state: 'up', since_ms: 0 } as const;

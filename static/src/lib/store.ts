@@ -3,10 +3,10 @@
  * and no signal per host: ten thousand updates a second cost little more than their numbers.
  */
 
-import { DEFAULT_INTERVAL_MS, FIGURE } from './figures';
 import type { Info } from './generated';
 import { levelOfNumber, type Grade } from './levels';
 import { MetricValues } from './metric-values';
+import { DEFAULT_INTERVAL_MS, FIGURE } from './rows';
 
 /** All of the same length, which doubles as hosts come: read them from the store each time. */
 export interface Columns {

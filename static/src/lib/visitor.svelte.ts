@@ -2,7 +2,7 @@
 
 import { Backoff } from './backoff';
 import type { Lack, Login, Remedy, Role } from './generated';
-import { apiAddress, request, RequestError } from './request';
+import { RequestError, send } from './request';
 import { loadChoice, storeChoice } from './stored';
 import * as words from './words/login';
 
@@ -131,7 +131,7 @@ export class Visitor {
     const signIns = this.#signIns;
     let login: Login;
     try {
-      login = (await this.#send('GET')) as Login;
+      login = await send<Login>('GET', 'session');
     } catch (error) {
       if (!(error instanceof RequestError)) throw error;
       await new Promise((resolve) => setTimeout(resolve, this.#backoff.nextMs()));
@@ -164,7 +164,7 @@ export class Visitor {
   /** Returns why that failed; empty when it did not. */
   async signOut(everywhere: boolean): Promise<string> {
     try {
-      await this.#send('DELETE', everywhere ? '?everywhere=true' : '');
+      await send('DELETE', everywhere ? 'session?everywhere=true' : 'session');
     } catch (error) {
       if (!(error instanceof RequestError)) throw error;
       return words.failure(error.status, error.sentence);
@@ -177,7 +177,7 @@ export class Visitor {
   async #signIn(proof: Readonly<Record<string, string>>): Promise<boolean> {
     this.problem = '';
     try {
-      this.#login = (await this.#send('POST', '', proof)) as Login;
+      this.#login = await send<Login>('POST', 'session', proof);
       this.#signIns += 1;
       storeChoice(keptLink(), proof.link);
       this.needsCode = false;
@@ -190,17 +190,6 @@ export class Visitor {
       else this.problem = words.failure(error.status, error.sentence);
       return false;
     }
-  }
-
-  #send(method: string, search = '', body?: unknown): Promise<unknown> {
-    const options = {
-      method,
-      ...(body !== undefined && {
-        headers: { 'content-type': 'application/json' },
-        body: JSON.stringify(body),
-      }),
-    };
-    return request(apiAddress(`session${search}`), options, fetch);
   }
 }
 

@@ -1,6 +1,5 @@
 /** A web server for component tests. What it sends has the types that are generated from the real one's. */
 
-import { FIGURE } from '../lib/figures';
 import type {
   AlertEntry,
   Alerts,
@@ -12,6 +11,7 @@ import type {
   Silence,
   Snapshot,
 } from '../lib/generated';
+import { FIGURE } from '../lib/rows';
 import { snapshotOf } from '../lib/sample';
 import { Api } from './api';
 import { ALERTING, analysisOf, HOUR_MS, levelOf, metricsOf, type TestHost } from './fixtures';

@@ -31,7 +31,7 @@ it.each([
   ['table', /<table\b/, 'ui/Table.svelte'],
   ['dialog', /<dialog\b/, 'ui/Dialog.svelte'],
   ['menu', /popovertarget/, 'ui/Menu.svelte'],
-  ['place that cancels requests', /new AbortController/, 'lib/refresher.ts'],
+  ['place that cancels requests', /new AbortController/, 'lib/loader.svelte.ts'],
 ])('there is one %s', (_what, pattern, owner) => {
   expect(filesWith(pattern)).toEqual([owner]);
 });

@@ -6,7 +6,7 @@
   import PastAlerts from '../components/alerts/PastAlerts.svelte';
   import Silences from '../components/alerts/Silences.svelte';
   import CsvButton from '../components/CsvButton.svelte';
-  import type { AlertAction } from '../lib/alerts/action';
+  import type { AlertAction } from '../lib/alerts/actions';
   import { alerts } from '../lib/alerts/alerts.svelte';
   import { oneOrFirst, TABS } from '../lib/alerts/list';
   import { connection } from '../lib/connection.svelte';

@@ -29,8 +29,7 @@
   import type { CsvFile } from '../lib/csv';
   import * as format from '../lib/format';
   import type { Check, Checks } from '../lib/generated';
-  import { HoldableList } from '../lib/held-order';
-  import { Hold } from '../lib/hold.svelte';
+  import { Hold, HoldableList } from '../lib/hold.svelte';
   import { exportRequests } from '../lib/host/export';
   import { HOUR_MS } from '../lib/host/range';
   import { manualLink } from '../lib/manual/link';

@@ -5,14 +5,14 @@
   import NoMatch from '../components/NoMatch.svelte';
   import PickedHosts from '../components/PickedHosts.svelte';
   import PrintedTable from '../components/PrintedTable.svelte';
-  import { SORT_SHORTCUTS } from '../lib/columns';
   import { clock } from '../lib/clock.svelte';
+  import { SORT_SHORTCUTS } from '../lib/columns';
   import { fleet } from '../lib/fleet.svelte';
-  import { HostOrder } from '../lib/host-order';
+  import { isShortcut } from '../lib/keyboard';
   import { parsePicked } from '../lib/picked';
   import { route } from '../lib/route.svelte';
   import { selection } from '../lib/selection.svelte';
-  import { isShortcut } from '../lib/shortcut';
+  import { HostOrder } from '../lib/sort';
   import { table } from '../lib/table.svelte';
 
   const hostOrder = new HostOrder();

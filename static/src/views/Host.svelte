@@ -2,8 +2,8 @@
 <script lang="ts">
   import HostPage from '../components/host/HostPage.svelte';
   import { fleet } from '../lib/fleet.svelte';
+  import { send } from '../lib/request';
   import { route } from '../lib/route.svelte';
-  import { send } from '../lib/settings/api';
 
   const absent = $derived(
     fleet.membership > 0 && fleet.indexOf(route.host ?? '') === undefined ? route.host : undefined,

@@ -1,17 +1,17 @@
 <!-- The fleet as a map with one cell for each host. -->
 <script lang="ts">
   import FleetMap from '../components/map/FleetMap.svelte';
-  import GroupBy from '../components/map/GroupBy.svelte';
   import NoMatch from '../components/NoMatch.svelte';
   import { alerts } from '../lib/alerts/alerts.svelte';
   import { clock } from '../lib/clock.svelte';
   import { connection } from '../lib/connection.svelte';
   import { fleet } from '../lib/fleet.svelte';
   import { Arranger } from '../lib/map/arranger.svelte';
-  import { parseGrouping, type Grouping } from '../lib/map/grouping';
+  import { parseGrouping } from '../lib/map/grouping';
   import { route } from '../lib/route.svelte';
   import { selection } from '../lib/selection.svelte';
   import { table } from '../lib/table.svelte';
+  import * as words from '../lib/words/map';
 
   const arranger = new Arranger(fleet);
   const { hold } = table;
@@ -25,7 +25,11 @@
     arranger.follow(request, clock.nowMs, clock.serverNowMs, hold.isHeld, alerts.indices);
   });
 
-  const labels = $derived([...selection.catalogue.labels.keys()].sort());
+  /** The labels to group by. They include the label in the address, even if no host has it. */
+  const labels = $derived.by(() => {
+    const chosen = grouping.startsWith('label:') ? [grouping.slice('label:'.length)] : [];
+    return [...new Set([...selection.catalogue.labels.keys(), ...chosen])].sort();
+  });
 
   /** The host whose name was typed, or else the first on the map. */
   function firstHost(): string | undefined {
@@ -73,13 +77,27 @@
   {hold}
   isStale={!fleet.isJudging}
 >
-  <GroupBy
-    {grouping}
-    {labels}
-    choose={(chosen: Grouping) => {
-      route.change({ group: chosen === 'none' ? undefined : chosen });
-    }}
-  />
+  <label class="cluster screen-only">
+    <span class="soft">{words.GROUP_BY}</span>
+    <select
+      value={grouping}
+      onchange={(event) => {
+        const { value } = event.currentTarget;
+        route.change({ group: value === 'none' ? undefined : value });
+      }}
+    >
+      <option value="none">{words.BY_NOTHING}</option>
+      <option value="level">{words.BY_LEVEL}</option>
+      <option value="name">{words.BY_NAME}</option>
+      {#if labels.length > 0}
+        <optgroup label={words.BY_LABEL}>
+          {#each labels as label (label)}
+            <option value="label:{label}">{label}</option>
+          {/each}
+        </optgroup>
+      {/if}
+    </select>
+  </label>
 </FleetMap>
 {#if arranger.current.order.length === 0 && selection.isFiltered}
   <NoMatch

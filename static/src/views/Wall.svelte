@@ -20,8 +20,7 @@
   import { selection } from '../lib/selection.svelte';
   import { focusNewView } from '../lib/view-focus';
   import { visitor } from '../lib/visitor.svelte';
-  import { layout } from '../lib/wall/layout';
-  import { worst } from '../lib/wall/worst';
+  import { layout, worst } from '../lib/wall';
   import { alertingProblem } from '../lib/words/alerting';
   import { hosts as countOfHosts, STATE_WORDS } from '../lib/words/common';
   import { OPEN_TO_OTHERS } from '../lib/words/login';

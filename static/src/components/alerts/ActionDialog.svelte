@@ -1,14 +1,29 @@
-<!-- The dialog for an action on alerts. -->
+<!-- The dialog that acknowledges or silences alerts. -->
 <script lang="ts">
-  import type { AlertAction } from '../../lib/alerts/action';
-  import AcknowledgeDialog from './AcknowledgeDialog.svelte';
+  import type { AlertAction } from '../../lib/alerts/actions';
+  import { acknowledge } from '../../lib/alerts/api';
+  import type { AlertEntry } from '../../lib/generated';
+  import { ACKNOWLEDGE, alertsName, EDIT_NOTE } from '../../lib/words/alert-actions';
+  import BatchDialog from './BatchDialog.svelte';
   import SilenceDialog from './SilenceDialog.svelte';
 
   const { action, closed }: { action: AlertAction; closed: (isDone: boolean) => void } = $props();
+
+  const { alerts } = $derived(action);
+  /** Acknowledging a single alert again edits the note of its acknowledgement. */
+  const acknowledgement = $derived(alerts.length === 1 ? alerts[0]?.acknowledged : undefined);
 </script>
 
 {#if action.kind === 'acknowledge'}
-  <AcknowledgeDialog alerts={action.alerts} {closed} />
+  <BatchDialog
+    words={acknowledgement ? EDIT_NOTE : ACKNOWLEDGE}
+    about={alertsName(alerts)}
+    note={acknowledgement?.note ?? ''}
+    needsName
+    subjects={() => alerts}
+    send={({ id }: AlertEntry, by: string, note: string | undefined) => acknowledge(id, by, note)}
+    {closed}
+  />
 {:else}
   <SilenceDialog {action} {closed} />
 {/if}

@@ -1,7 +1,7 @@
 <!-- The active alerts, open ones first, with their filters and the actions on many of them. -->
 <script lang="ts">
   import { untrack } from 'svelte';
-  import type { AlertAction } from '../../lib/alerts/action';
+  import type { AlertAction } from '../../lib/alerts/actions';
   import { alerts } from '../../lib/alerts/alerts.svelte';
   import { MAX_ALERTS, readAllActive } from '../../lib/alerts/api';
   import { ActiveByRule } from '../../lib/alerts/by-rule.svelte';
@@ -13,8 +13,7 @@
   import { alertMatcher } from '../../lib/filter-match';
   import { fleet } from '../../lib/fleet.svelte';
   import type { AlertEntry } from '../../lib/generated';
-  import { HoldableList } from '../../lib/held-order';
-  import { Hold } from '../../lib/hold.svelte';
+  import { Hold, HoldableList } from '../../lib/hold.svelte';
   import { manualLink } from '../../lib/manual/link';
   import { openDialog } from '../../lib/open-dialog';
   import { route } from '../../lib/route.svelte';

@@ -7,7 +7,6 @@
   import { clock } from '../../lib/clock.svelte';
   import { connection } from '../../lib/connection.svelte';
   import { clockOffsetOf, sampleIntervalMs } from '../../lib/detail';
-  import { DEFAULT_INTERVAL_MS } from '../../lib/figures';
   import { fleet } from '../../lib/fleet.svelte';
   import type { AlertEntry, HostSeries } from '../../lib/generated';
   import type { ProcessFigure } from '../../lib/host/busy-samples';
@@ -19,6 +18,7 @@
   import { RulesLoader } from '../../lib/host/rules-loader.svelte';
   import { Timeline } from '../../lib/host/timeline.svelte';
   import { link } from '../../lib/route.svelte';
+  import { DEFAULT_INTERVAL_MS } from '../../lib/rows';
   import { theme } from '../../lib/theme.svelte';
   import { ALERT } from '../../lib/words/diagnosis';
   import { historyTrouble } from '../../lib/words/host';

@@ -9,8 +9,8 @@
   import { MediaQuery } from 'svelte/reactivity';
   import type { AlertEntry } from '../../lib/generated';
   import type { Hold } from '../../lib/hold.svelte';
-  import { remPx } from '../../lib/rem.svelte';
-  import { step } from '../../lib/step';
+  import { step } from '../../lib/keyboard';
+  import { remPx } from '../../lib/text-size.svelte';
   import { LIST_LABEL } from '../../lib/words/alerts';
   import { about, ROW, VIEW } from '../../lib/words/alert-list';
   import LongList from '../LongList.svelte';

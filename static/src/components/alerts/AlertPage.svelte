@@ -12,6 +12,9 @@
   import type { AlertReport, Check } from '../../lib/generated';
   import { manualLink } from '../../lib/manual/link';
   import { link, route } from '../../lib/route.svelte';
+  import { focusNewView } from '../../lib/view-focus';
+  import { visitor } from '../../lib/visitor.svelte';
+  import { condition, subjectName } from '../../lib/words/alerts';
   import { dayAndTime, EMPTY, ROW } from '../../lib/words/alert-list';
   import { ALERT } from '../../lib/words/diagnosis';
   import { NO_SERVER } from '../../lib/words/page';
@@ -22,9 +25,10 @@
   import HistoryNotice from '../host/HistoryNotice.svelte';
   import WhatChanged from '../host/WhatChanged.svelte';
   import ManualLink from '../ManualLink.svelte';
+  import AlertBadge from './AlertBadge.svelte';
   import AlertCharts from './AlertCharts.svelte';
   import AlertFacts from './AlertFacts.svelte';
-  import AlertHeader from './AlertHeader.svelte';
+  import RowActions from './RowActions.svelte';
 
   const { id }: { id: string } = $props();
 
@@ -65,7 +69,23 @@
   </p>
   {#if report.problem && !report.isMissing}<HistoryNotice sentence={failure(report.problem)} />{/if}
   {#if alert}
-    <AlertHeader {alert} />
+    {@const href = subjectLink(alert)}
+    <header class="cluster">
+      <div>
+        <h2 class="view" {@attach (heading: HTMLElement) => void focusNewView(heading)}>
+          {condition(alert)}
+        </h2>
+        <p class="cluster">
+          <AlertBadge {alert} />
+          <svelte:element this={href ? 'a' : 'span'} {href}
+            ><b><bdi>{subjectName(alert)}</bdi></b></svelte:element
+          >
+        </p>
+      </div>
+      {#if alert.cleared_ms === undefined && visitor.may('operator')}
+        <div class="cluster"><RowActions {alert} isFull /></div>
+      {/if}
+    </header>
     {#if successor}
       <p class="callout"><a href={link({ alert: successor.id })}>{ALERT.successor}</a></p>
     {/if}
@@ -128,6 +148,11 @@
 </article>
 
 <style>
+  header {
+    justify-content: space-between;
+    overflow-wrap: anywhere;
+  }
+
   .episodes div {
     columns: 17rem;
     line-height: 1.8;

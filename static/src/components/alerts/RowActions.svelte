@@ -6,12 +6,12 @@
 </script>
 
 <script lang="ts">
-  import { openDismissDialog } from '../../lib/alerts/dismiss';
+  import { openDismissDialog } from '../../lib/alerts/actions';
   import { LIST } from '../../lib/alerts/kinds';
   import { historyLink } from '../../lib/alerts/list';
   import type { AlertEntry } from '../../lib/generated';
-  import { metricsOfAlert } from '../../lib/limits/metrics';
   import { openLimitForm } from '../../lib/limits/open';
+  import { metricsOfAlert } from '../../lib/limits/target';
   import { openDialog } from '../../lib/open-dialog';
   import { about, ROW } from '../../lib/words/alert-list';
   import Menu from '../../ui/Menu.svelte';

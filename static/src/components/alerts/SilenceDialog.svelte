@@ -1,7 +1,7 @@
 <!-- Silences alerts, a known host or check, or a host or label that the user names. -->
 <script lang="ts">
   import { untrack } from 'svelte';
-  import type { AlertAction } from '../../lib/alerts/action';
+  import type { AlertAction } from '../../lib/alerts/actions';
   import { silence, silenceLabel } from '../../lib/alerts/api';
   import { CHECK } from '../../lib/alerts/kinds';
   import type { Rule } from '../../lib/alerts/list';
@@ -10,8 +10,8 @@
   import { clock } from '../../lib/clock.svelte';
   import { MAX_SILENCE_MS } from '../../lib/generated/constants';
   import { refusal } from '../../lib/settings/form.svelte';
-  import { alertsName, SILENCE } from '../../lib/words/alert-actions';
   import { silenced } from '../../lib/words/alerts';
+  import { alertsName, SILENCE } from '../../lib/words/alert-actions';
   import { FORM } from '../../lib/words/schedule';
   import Field from '../../ui/Field.svelte';
   import BatchDialog from './BatchDialog.svelte';

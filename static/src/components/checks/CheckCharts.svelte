@@ -6,7 +6,6 @@
   import { HostLine, type Shared } from '../../lib/compare/line.svelte';
   import { connection } from '../../lib/connection.svelte';
   import { hostTitle } from '../../lib/display-names.svelte';
-  import { DEFAULT_INTERVAL_MS } from '../../lib/figures';
   import type { Chart } from '../../lib/host/charts';
   import { Navigation } from '../../lib/host/navigation.svelte';
   import { readPalette } from '../../lib/host/palette';
@@ -15,6 +14,7 @@
   import { Timeline } from '../../lib/host/timeline.svelte';
   import { MAX_PICKED } from '../../lib/picked';
   import { route } from '../../lib/route.svelte';
+  import { DEFAULT_INTERVAL_MS } from '../../lib/rows';
   import { theme } from '../../lib/theme.svelte';
   import { HEADINGS, ONE } from '../../lib/words/checks';
   import { historyTrouble } from '../../lib/words/host';

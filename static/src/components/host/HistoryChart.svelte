@@ -20,8 +20,8 @@
   import * as times from '../../lib/host/times';
   import { figure } from '../../lib/host/units';
   import { hoursIn, usualPath, type Usual } from '../../lib/host/usual';
-  import { metricsOfSeries } from '../../lib/limits/metrics';
   import { openLimitForm } from '../../lib/limits/open';
+  import { metricsOfSeries } from '../../lib/limits/target';
   import { linesOfStack } from '../../lib/lists/stacks';
   import { Loader } from '../../lib/loader.svelte';
   import { apiAddress, request } from '../../lib/request';

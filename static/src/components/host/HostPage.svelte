@@ -6,7 +6,6 @@
   import { clock } from '../../lib/clock.svelte';
   import { connection } from '../../lib/connection.svelte';
   import { clockOffsetOf, sampleIntervalMs } from '../../lib/detail';
-  import { DEFAULT_INTERVAL_MS } from '../../lib/figures';
   import { fleet } from '../../lib/fleet.svelte';
   import type { HostSeries, StoredSeries } from '../../lib/generated';
   import { hasOnlyCpu } from '../../lib/host/analysis';
@@ -26,6 +25,7 @@
   import { Loader } from '../../lib/loader.svelte';
   import { familyUnit, STATE_COLUMN } from '../../lib/metrics';
   import { link, route } from '../../lib/route.svelte';
+  import { DEFAULT_INTERVAL_MS } from '../../lib/rows';
   import { focusNewView } from '../../lib/view-focus';
   import { CSV } from '../../lib/words/common';
   import { skippedValues } from '../../lib/words/history';

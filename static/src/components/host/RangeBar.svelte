@@ -2,7 +2,7 @@
 <script lang="ts">
   import type { Navigation } from '../../lib/host/navigation.svelte';
   import { LENGTHS } from '../../lib/host/range';
-  import { isShortcut } from '../../lib/shortcut';
+  import { isShortcut } from '../../lib/keyboard';
   import * as words from '../../lib/words/host';
   import Icon, { type IconName } from '../../ui/Icon.svelte';
   import Menu from '../../ui/Menu.svelte';

@@ -1,12 +1,12 @@
 <!-- The metrics of a host that moved most in a range, and the alerts that began in it. -->
 <script lang="ts">
+  import { pathOf } from '../../lib/alerts/diagnosis';
   import { isMachine } from '../../lib/alerts/kinds';
   import { isOfRule, type Rule } from '../../lib/alerts/list';
   import { clock } from '../../lib/clock.svelte';
   import { connection } from '../../lib/connection.svelte';
   import type { HostChanges } from '../../lib/generated';
   import { HOUR_MS, type Span } from '../../lib/host/range';
-  import { pathOf } from '../../lib/host/small-chart';
   import { Loader } from '../../lib/loader.svelte';
   import { link } from '../../lib/route.svelte';
   import * as words from '../../lib/words/alerts';

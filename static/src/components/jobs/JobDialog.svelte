@@ -6,7 +6,7 @@
   import type { Checks, NextRuns } from '../../lib/generated';
   import { draftOf, SCHEDULES } from '../../lib/jobs/draft';
   import { addJob, editJob, type NewUrl } from '../../lib/jobs/saving';
-  import { whileTyping } from '../../lib/limits/asked';
+  import { whileTyping } from '../../lib/limits/api';
   import { Loader } from '../../lib/loader.svelte';
   import { Form } from '../../lib/settings/form.svelte';
   import { PARTS } from '../../lib/settings/part.svelte';

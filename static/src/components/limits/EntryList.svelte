@@ -2,7 +2,7 @@
 <script lang="ts">
   import { untrack } from 'svelte';
   import type { Threshold, ThresholdTarget as Target } from '../../lib/generated';
-  import { save, type Topic } from '../../lib/limits/save';
+  import { save, type Topic } from '../../lib/limits/api';
   import { Loader } from '../../lib/loader.svelte';
   import { Form } from '../../lib/settings/form.svelte';
   import { settingsOf } from '../../lib/settings/part.svelte';

@@ -1,7 +1,7 @@
 <!-- What applies to a target now and where that comes from, and the more specific settings that win. -->
 <script lang="ts">
   import type { ThresholdDetail } from '../../lib/generated';
-  import type { Topic } from '../../lib/limits/save';
+  import type { Topic } from '../../lib/limits/api';
   import type { Loader } from '../../lib/loader.svelte';
   import { PARTS } from '../../lib/settings/part.svelte';
   import { entryText, LIMIT, SCOPE, targetName } from '../../lib/words/limits';

@@ -2,11 +2,9 @@
 <script lang="ts">
   import { untrack } from 'svelte';
   import type { ThresholdTarget as Target } from '../../lib/generated';
-  import { detailOf } from '../../lib/limits/asked';
+  import { detailOf, save } from '../../lib/limits/api';
   import { numberOf, textOf } from '../../lib/limits/draft';
-  import { hasLevel } from '../../lib/limits/metrics';
-  import { save } from '../../lib/limits/save';
-  import { ALL } from '../../lib/limits/scope';
+  import { ALL, hasLevel } from '../../lib/limits/target';
   import { refusal } from '../../lib/settings/form.svelte';
   import { LEVEL, LIMIT, SCOPE, scopeName } from '../../lib/words/limits';
   import Dialog from '../../ui/Dialog.svelte';

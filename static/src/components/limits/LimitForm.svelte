@@ -3,7 +3,7 @@
   import { untrack } from 'svelte';
   import type { LimitReplay } from '../../lib/generated';
   import { MAX_HISTORY_NAMES } from '../../lib/generated/constants';
-  import { detailOf, whileTyping } from '../../lib/limits/asked';
+  import { detailOf, save, whileTyping } from '../../lib/limits/api';
   import {
     draftOf,
     FIELDS,
@@ -15,10 +15,8 @@
     type RuleField,
     type Typed,
   } from '../../lib/limits/draft';
-  import { hasLevel } from '../../lib/limits/metrics';
   import type { LimitRequest } from '../../lib/limits/open';
-  import { save } from '../../lib/limits/save';
-  import { ALL } from '../../lib/limits/scope';
+  import { ALL, hasLevel } from '../../lib/limits/target';
   import { MetricNames } from '../../lib/metric-names.svelte';
   import { Form, refusal } from '../../lib/settings/form.svelte';
   import { PARTS } from '../../lib/settings/part.svelte';

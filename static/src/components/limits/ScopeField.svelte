@@ -3,7 +3,7 @@
   import { untrack } from 'svelte';
   import { targets } from '../../lib/alerts/targets.svelte';
   import { fleet } from '../../lib/fleet.svelte';
-  import { ALL, labelScope, readScope, type Scope } from '../../lib/limits/scope';
+  import { ALL, labelScope, readScope, type Scope } from '../../lib/limits/target';
   import { SCOPE, scopeName } from '../../lib/words/limits';
   import Field from '../../ui/Field.svelte';
   import Suggestions from '../alerts/Suggestions.svelte';

@@ -1,7 +1,7 @@
 <!-- Containers, services or drives, of one host or of the fleet. A name leads to its charts. -->
 <script lang="ts">
+  import { openDismissDialog } from '../../lib/alerts/actions';
   import { alertLevelOf } from '../../lib/alerts/colour';
-  import { openDismissDialog } from '../../lib/alerts/dismiss';
   import { hostTitle } from '../../lib/display-names.svelte';
   import type { AlertEntry, Column as ValueColumn } from '../../lib/generated';
   import { COLUMN, nextSort, type Row } from '../../lib/lists/rows';

@@ -12,6 +12,7 @@
   import { visitor } from '../../lib/visitor.svelte';
   import {
     BY_COMMAND,
+    NEEDS_BROKER,
     OFFER,
     OWN_TRACKER,
     stage,
@@ -19,10 +20,10 @@
     WRONG_NAME,
   } from '../../lib/words/machines';
   import { FORM, SETTINGS } from '../../lib/words/settings';
+  import Command from '../../ui/Command.svelte';
   import Dialog from '../../ui/Dialog.svelte';
   import Field from '../../ui/Field.svelte';
   import ByCommand from './ByCommand.svelte';
-  import NeedsBroker from './NeedsBroker.svelte';
   import OfferSteps from './OfferSteps.svelte';
   import OutdatedHosts from './OutdatedHosts.svelte';
 
@@ -215,7 +216,10 @@
   {/if}
   {#if isUpgrade}<p>{TRACKERS.how}</p>{/if}
   {#if former === undefined && !isUpgrade && !canAddHosts() && !machines.state?.is_served}
-    <NeedsBroker />
+    <p>{NEEDS_BROKER.text}</p>
+    <Command command={NEEDS_BROKER.start} />
+    <p>{NEEDS_BROKER.next}</p>
+    <Command command={NEEDS_BROKER.open} />
   {:else if whyCommand}
     <ByCommand {former} {isUpgrade} why={whyCommand} />
   {:else if isHub}

@@ -15,7 +15,7 @@
   import { step } from '../../lib/map/navigate';
   import type { MapPalette } from '../../lib/map/palette';
   import { MapScreen } from '../../lib/map/screen.svelte';
-  import { nameWidth } from '../../lib/map/tile-names';
+  import { nameWidth } from '../../lib/map/tile';
   import { link } from '../../lib/route.svelte';
   import { keepWayBack } from '../../lib/way-back.svelte';
   import { STATE_WORDS } from '../../lib/words/common';

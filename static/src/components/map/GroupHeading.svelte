@@ -3,8 +3,7 @@
   import * as format from '../../lib/format';
   import { STATE_TONES } from '../../lib/host-state';
   import { GRADES } from '../../lib/levels';
-  import type { Group } from '../../lib/map/grouping';
-  import type { Tally } from '../../lib/map/tally';
+  import type { Group, Tally } from '../../lib/map/grouping';
   import { selection } from '../../lib/selection.svelte';
   import { hosts, STATE_WORDS } from '../../lib/words/common';
   import { groupName } from '../../lib/words/map';

@@ -7,11 +7,11 @@
   import { fleet } from '../../lib/fleet.svelte';
   import { stateOf } from '../../lib/host-state';
   import type { Layout } from '../../lib/map/layout';
-  import { leadingResource } from '../../lib/map/leading';
+  import { leadingResource } from '../../lib/map/look';
   import { Painter, type CellSource } from '../../lib/map/painter';
   import { readPalette, type MapPalette } from '../../lib/map/palette';
   import type { MapScreen } from '../../lib/map/screen.svelte';
-  import { tileName } from '../../lib/map/tile-names';
+  import { tileName } from '../../lib/map/tile';
   import { printing } from '../../lib/printing.svelte';
   import { theme } from '../../lib/theme.svelte';
   import { ALERT_SIGN } from '../../lib/words/map';

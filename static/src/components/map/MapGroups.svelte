@@ -3,9 +3,8 @@
   import { untrack } from 'svelte';
   import { clock } from '../../lib/clock.svelte';
   import { fleet } from '../../lib/fleet.svelte';
-  import type { Arrangement, Grouping } from '../../lib/map/grouping';
+  import { tally, type Arrangement, type Grouping } from '../../lib/map/grouping';
   import type { Layout } from '../../lib/map/layout';
-  import { tally } from '../../lib/map/tally';
   import { selection } from '../../lib/selection.svelte';
   import { groupName, tallyWords } from '../../lib/words/map';
   import GroupHeading from './GroupHeading.svelte';

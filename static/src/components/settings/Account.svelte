@@ -2,7 +2,7 @@
 <script lang="ts">
   import type { SecondFactorStatus } from '../../lib/generated';
   import { Loader } from '../../lib/loader.svelte';
-  import { send } from '../../lib/settings/api';
+  import { send } from '../../lib/request';
   import { Form, provideForm, refusal } from '../../lib/settings/form.svelte';
   import { confirm } from '../../lib/settings/saved';
   import { visitor } from '../../lib/visitor.svelte';

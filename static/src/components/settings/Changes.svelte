@@ -3,7 +3,7 @@
   import * as format from '../../lib/format';
   import type { Offer, SettingsOverview } from '../../lib/generated';
   import { Loader } from '../../lib/loader.svelte';
-  import { send } from '../../lib/settings/api';
+  import { send } from '../../lib/request';
   import { Form } from '../../lib/settings/form.svelte';
   import { readLog, type Entry } from '../../lib/settings/log';
   import { confirm } from '../../lib/settings/saved';

@@ -2,7 +2,7 @@
 <script lang="ts">
   import { connection } from '../../lib/connection.svelte';
   import type { FirstAdmin, FirstAdminState } from '../../lib/generated';
-  import { send } from '../../lib/settings/api';
+  import { send } from '../../lib/request';
   import { Form, provideForm, refusal } from '../../lib/settings/form.svelte';
   import { visitor } from '../../lib/visitor.svelte';
   import { NO_USERS } from '../../lib/words/login';

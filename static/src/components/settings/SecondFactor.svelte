@@ -2,7 +2,7 @@
 <script lang="ts">
   import { tick } from 'svelte';
   import type { NewTotpKey, RecoveryCodes, SecondFactorStatus } from '../../lib/generated';
-  import { send } from '../../lib/settings/api';
+  import { send } from '../../lib/request';
   import { Form } from '../../lib/settings/form.svelte';
   import { RECOVERY, SECOND_FACTOR, SET_UP, TURN_OFF } from '../../lib/words/second-factor';
   import Command from '../../ui/Command.svelte';

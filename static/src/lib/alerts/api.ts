@@ -1,8 +1,7 @@
 /** Requests about alerts: reads them, acknowledges them, and silences hosts. They throw `RequestError`. */
 
 import type { AlertEntry, AlertList, AlertReport, NewLabelSilence } from '../generated';
-import { apiAddress, request } from '../request';
-import { send } from '../settings/api';
+import { apiAddress, request, send } from '../request';
 import type { Rule } from './list';
 import type { Planned } from './plan';
 

@@ -1,12 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import type { AlertEntry, HeldList } from '../generated';
-import { pathOf } from '../host/small-chart';
 import { formatHash, parseHash } from '../route';
 import * as words from '../words/alerts';
 import { Alerts } from './alerts.svelte';
 import { UNKNOWN_ALERTING } from './alert-mirror';
 import { leastLevels } from './colour';
-import { chartsOfAlert, rangeAround } from './diagnosis';
+import { chartsOfAlert, pathOf, rangeAround } from './diagnosis';
 import { chartLink, mostUrgent, ordered } from './list';
 import { earlierEpisodes, latestEpisode } from './recurrence';
 import { alertOf, MINUTE_MS } from './sample';

@@ -1,8 +1,7 @@
 /** Has the server convert the file of another tool, and saves the chosen checks and jobs. */
 
 import type { CheckImport, Checks, ImportedEntry } from '../generated';
-import { apiAddress, request, RequestError } from '../request';
-import { send } from '../settings/api';
+import { apiAddress, request, RequestError, send } from '../request';
 import { refusal } from '../settings/form.svelte';
 import { PARTS } from '../settings/part.svelte';
 import { announce } from '../settings/saved';

@@ -1,7 +1,7 @@
 /** Stores the form of a check in the dashboard's settings. */
 
 import type { Checks } from '../generated';
-import { send } from '../settings/api';
+import { send } from '../request';
 import { refusal } from '../settings/form.svelte';
 import type { Part } from '../settings/part.svelte';
 import { tableAt, type Table } from '../settings/values';

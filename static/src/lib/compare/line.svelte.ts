@@ -5,9 +5,7 @@ import { clock } from '../clock.svelte';
 import { connection } from '../connection.svelte';
 import type { CsvRequest } from '../csv';
 import { metricOf, sampleIntervalMs } from '../detail';
-import { DEFAULT_INTERVAL_MS } from '../figures';
 import { fleet } from '../fleet.svelte';
-import { readHostName } from '../host-name';
 import { firstTimeMs, type ChartData } from '../host/chart-data';
 import { exportRequests } from '../host/export';
 import { HistoryLoader } from '../host/history-loader.svelte';
@@ -15,6 +13,8 @@ import { gapMs } from '../host/live-tail';
 import type { Navigation } from '../host/navigation.svelte';
 import { rangeKey } from '../host/range';
 import { Timeline } from '../host/timeline.svelte';
+import { readHostName } from '../host-name';
+import { DEFAULT_INTERVAL_MS } from '../rows';
 import { summands, type Figure } from './figures';
 
 /** What all lines of the chart share; reactive. */

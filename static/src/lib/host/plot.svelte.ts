@@ -2,12 +2,12 @@
 
 import { untrack } from 'svelte';
 import type { Attachment } from 'svelte/attachments';
+import { on as listen } from 'svelte/events';
 import type uPlot from 'uplot';
 import 'uplot/dist/uPlot.min.css';
 import { inFrame, notInFrame } from '../frames';
 import { printing } from '../printing.svelte';
-import { alignedData, plotOptions, type Gestures, type Picture } from './plot-options';
-import { followPointer } from './pointer';
+import { alignedData, MIN_DRAG_PX, plotOptions, type Gestures, type Picture } from './plot-options';
 
 /** Size of a chart on paper, whatever the size of the window. */
 const PAPER = { width: 640, height: 170 };
@@ -136,5 +136,62 @@ export function plot(input: PlotInput): Attachment<HTMLElement> {
       stopListening();
       chart?.destroy();
     };
+  };
+}
+
+/**
+ * Reports mouse and touch gestures on `element` until the returned function is called. uPlot itself
+ * handles only the mouse, and no clicks.
+ *
+ * `timeAt` converts a horizontal window coordinate to a time. `hover` is told whether a mouse is
+ * over the chart, because `:hover` stays on after a touch.
+ */
+function followPointer(
+  element: HTMLElement,
+  timeAt: (clientX: number) => number | undefined,
+  gestures: Gestures,
+  hover: (isOver: boolean) => void,
+): () => void {
+  const stops: (() => void)[] = [];
+  let downX: number | undefined;
+  const on = (
+    name: `pointer${'down' | 'move' | 'up' | 'cancel' | 'leave'}`,
+    listener: (event: PointerEvent, isMouse: boolean) => void,
+  ) => {
+    const call = (event: PointerEvent) => {
+      if (event.isPrimary) listener(event, event.pointerType === 'mouse');
+    };
+    stops.push(listen(element, name, call));
+  };
+
+  on('pointerdown', (event, isMouse) => {
+    downX = event.button === 0 ? event.clientX : undefined;
+    // Keeps the browser from sending mouse events for a tap. The page still scrolls.
+    if (!isMouse) event.preventDefault();
+  });
+  on('pointermove', (event, isMouse) => {
+    hover(isMouse);
+    if (!isMouse) gestures.point(timeAt(event.clientX));
+  });
+  on('pointerup', ({ clientX }, isMouse) => {
+    // A drag of the mouse zooms; one of a finger ends at the moment that it looked for.
+    const isChoice = downX !== undefined && (!isMouse || Math.abs(clientX - downX) < MIN_DRAG_PX);
+    downX = undefined;
+    const atMs = timeAt(clientX);
+    if (!isChoice || atMs === undefined) return;
+    if (!isMouse) gestures.point(gestures.pin ? undefined : atMs);
+    gestures.pin?.(atMs);
+  });
+  // The browser took the touch for scrolling.
+  on('pointercancel', () => {
+    gestures.point(undefined);
+  });
+  on('pointerleave', (_, isMouse) => {
+    downX = undefined;
+    hover(false);
+    if (isMouse) gestures.point(undefined);
+  });
+  return () => {
+    for (const stop of stops) stop();
   };
 }

@@ -2,7 +2,6 @@
 
 import { clock } from '../clock.svelte';
 import type { HostRules, RuleText } from '../generated';
-import { limitsChanged } from '../limits/changed.svelte';
 import { Loader } from '../loader.svelte';
 
 /** The server does not push rules, and the observer may load others at any time. */
@@ -11,6 +10,9 @@ const RELOAD_MS = 20_000;
 /** The observer reports soon after a threshold was edited, and after the first sample of a host. */
 const SOON_MS = 5_000;
 const SOON_RELOAD_MS = 500;
+
+/** When this page last changed a limit, by `performance.now()`. Charts then read their lines again. */
+export const limitsChanged = $state({ atMs: -Infinity });
 
 export class RulesLoader extends Loader<HostRules> {
   /** Loads nothing while `host` returns `undefined`. Creates effects: call it during setup. */

@@ -2,8 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { LimitReplay } from '../generated';
 import { replayDetails, replayHeadline } from '../words/limits';
 import { draftOf, levelsWithHigh, valuesOf } from './draft';
-import { metricsOfSeries } from './metrics';
-import { readScope } from './scope';
+import { metricsOfSeries, readScope } from './target';
 
 describe('the form', () => {
   it('shows the value that clears only while its limit stays', () => {

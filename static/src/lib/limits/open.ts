@@ -1,6 +1,6 @@
 import { openDialog } from '../open-dialog';
 import { PARTS } from '../settings/part.svelte';
-import type { Scope } from './scope';
+import type { Scope } from './target';
 
 export interface LimitRequest {
   /** To choose from; the first is chosen. Without any, a name is typed. */

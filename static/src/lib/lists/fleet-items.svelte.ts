@@ -1,13 +1,18 @@
 /** Loads items of the whole fleet, and again whenever the server says that they changed. */
 
 import { untrack } from 'svelte';
+import { alerts } from '../alerts/alerts.svelte';
 import { fleet } from '../fleet.svelte';
 import type { FleetItems } from '../generated';
 import { Loader } from '../loader.svelte';
 import type { RequestError } from '../request';
+import { itemProblem } from '../words/table';
 
 /** The server searches all items even for a cancelled request, so typing and scrolling must pause first. */
 const PAUSE_MS = 150;
+
+/** A request may name 64 hosts; more are rarely in sight. */
+const MAX_HOSTS = 40;
 
 /** The parameters of `GET /api/v1/items`; `undefined` means any. */
 export type ItemQuestion = Readonly<
@@ -48,4 +53,25 @@ export function followItems(
       take(result);
     });
   });
+}
+
+/**
+ * Loads the problems that have raised no alert, such as a pending reboot, for the hosts at
+ * `indices`. The live data has only their number. Returns a reactive function that describes the
+ * problems of one host. Creates effects: call it during setup.
+ */
+export function followUnalerted(indices: () => Uint32Array): (host: string) => string[] {
+  const loader = loadItems(() => {
+    const hosts = [...indices()].flatMap((index) => {
+      const { host = '', items } = fleet.store.info(index) ?? {};
+      const isAlerted = alerts.of(host).some(({ kind }) => kind === 'failed');
+      return (items?.failed || items?.warning) && !isAlerted ? host : [];
+    });
+    const host = hosts.sort().slice(0, MAX_HOSTS).join();
+    return host === '' ? undefined : { host, state: 'failed,warning', limit: 4 * MAX_HOSTS };
+  });
+  return (host) => {
+    const { items = [], kinds = [] } = loader.latest ?? {};
+    return items.filter((item) => item.host === host).map((item) => itemProblem(item, kinds));
+  };
 }

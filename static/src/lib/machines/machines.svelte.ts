@@ -2,8 +2,7 @@
 
 import type { Machines, NewOffer, Offer, RemovedMachine } from '../generated';
 import { Loader } from '../loader.svelte';
-import { apiAddress, request, RequestError } from '../request';
-import { send } from '../settings/api';
+import { apiAddress, request, RequestError, send } from '../request';
 import { failure } from '../words/settings';
 
 /** The server waits a minute for a removal. */

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { FIGURE, FIGURES } from '../figures';
 import { parseFilter } from '../filter';
+import { FIGURE, FIGURES } from '../rows';
 import { HostStore } from '../store';
 import { Arranger, type MapRequest } from './arranger.svelte';
 

@@ -1,10 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import type { Grade } from '../levels';
+import { noCounts, type Grade } from '../levels';
 import {
   arrange,
   isSameArrangement,
   namePart,
   parseGrouping,
+  tally,
   type Arrangement,
   type Described,
   type Grouping,
@@ -125,4 +126,22 @@ describe('isSameArrangement', () => {
     expect(isSameArrangement(one, arranged(hosts, 'none'))).toBe(false);
     expect(isSameArrangement(one, arranged([...hosts].reverse(), 'name'))).toBe(false);
   });
+});
+
+it('each group is counted by itself', () => {
+  const grades = ['LOW', 'UNKNOWN', 'SILENT', 'HIGH', 'LOW'] as const;
+  const tallies = tally(
+    {
+      order: Uint32Array.of(4, 2, 0, 1, 3),
+      groups: [
+        { kind: 'name', key: 'a', first: 0, end: 2 },
+        { kind: 'name', key: 'b', first: 2, end: 5 },
+      ],
+    },
+    (index) => grades[index] ?? 'LOW',
+  );
+  expect(tallies).toEqual([
+    { hosts: 2, counts: { ...noCounts(), LOW: 1, SILENT: 1 } },
+    { hosts: 3, counts: { ...noCounts(), LOW: 1, UNKNOWN: 1, HIGH: 1 } },
+  ]);
 });

@@ -1,6 +1,6 @@
-/** Puts the hosts of the map into groups and in order. Pure. */
+/** Groups and orders the hosts of the map, and counts each group's hosts by grade. */
 
-import { GRADES, type Grade } from '../levels';
+import { GRADES, noCounts, type Counts, type Grade } from '../levels';
 
 /** As in the address of the page. */
 export type Grouping = 'none' | 'level' | 'name' | `label:${string}`;
@@ -174,4 +174,18 @@ export function isSameArrangement(a: Arrangement, b: Arrangement): boolean {
     }) &&
     a.order.every((index, place) => b.order[place] === index)
   );
+}
+
+export interface Tally {
+  readonly hosts: number;
+  readonly counts: Counts;
+}
+
+/** One tally for each group, in order. */
+export function tally({ order, groups }: Arrangement, gradeOf: (index: number) => Grade): Tally[] {
+  return groups.map(({ first, end }) => {
+    const counts = noCounts();
+    for (const index of order.subarray(first, end)) counts[gradeOf(index)] += 1;
+    return { hosts: end - first, counts };
+  });
 }

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { GRADES } from '../levels';
-import { decode, LOOKS, lookOf, STEPS, tileKey } from './look';
+import { storeOf, type Figures } from '../sample';
+import { decode, leadingResource, lookOf, LOOKS, STEPS, tileKey } from './look';
 
 describe('lookOf', () => {
   it('gives each look a code that can be decoded', () => {
@@ -42,4 +43,14 @@ describe('tileKey', () => {
     expect(tileKey(look, NaN)).not.toBe(tileKey(look, 0));
     expect(tileKey(look, 10)).not.toBe(tileKey(lookOf('LOW', 10, true), 10));
   });
+});
+
+it.each<[Figures, string]>([
+  [{ level: 0, cpu: 6, disk: 40 }, 'cpu'],
+  [{ level: 2, cpu: 6, disk: 94, diskLevel: 2 }, 'disk'],
+  [{ level: 2, cpu: 76, cpuLevel: 2, memory: 85, memoryLevel: 1 }, 'cpu'],
+  [{ level: 1, cpu: 30, cpuLevel: 1, swap: 60, swapLevel: 1 }, 'swap'],
+  [{ level: 2, cpuLevel: 2 }, 'cpu'],
+])('a tile of %j names %s', (figures, resource) => {
+  expect(leadingResource(storeOf({ host: 'a', ...figures }).columns, 0)).toBe(resource);
 });

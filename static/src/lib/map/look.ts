@@ -1,8 +1,10 @@
 /**
- * The look of a cell as one small number, so that a cell is drawn again only when that changes. Pure.
+ * Decides how a host looks on the map, and encodes that as one number, so that a cell is redrawn
+ * only when the number changes.
  */
 
 import { GRADES, type Grade } from '../levels';
+import type { Columns } from '../store';
 
 export interface CellLook {
   readonly grade: Grade;
@@ -55,4 +57,21 @@ export function tileKey(look: number, percentage: number, resource = 0): number 
   // A tile shows the decimals of a small percentage only.
   const shown = percentage < 10 ? Math.round(percentage * 1e6) : Math.round(percentage) * 1e6;
   return (look * 4 + resource) * 2 ** 27 + (Number.isNaN(shown) ? UNKNOWN_MILLIONTHS : shown);
+}
+
+export const RESOURCES = ['cpu', 'memory', 'swap', 'disk'] as const;
+export type Resource = (typeof RESOURCES)[number];
+
+/** The fullest of the resources at the level of the host; the CPU when that level is low or unknown. */
+export function leadingResource(columns: Columns, index: number): Resource {
+  const level = columns.level[index] ?? NaN;
+  let leading: Resource = 'cpu';
+  let most = -1;
+  for (const resource of level > 0 ? RESOURCES : []) {
+    // Some analyses have a level without a percentage.
+    const percentage = (columns[resource][index] ?? 0) || 0;
+    if (columns[`${resource}Level`][index] !== level || percentage <= most) continue;
+    [leading, most] = [resource, percentage];
+  }
+  return leading;
 }

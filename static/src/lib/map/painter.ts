@@ -7,8 +7,7 @@ import { inFrame, notInFrame } from '../frames';
 import type { Grade } from '../levels';
 import { drawAtlas, drawSilenceMark } from './atlas';
 import type { Layout } from './layout';
-import { RESOURCES } from './leading';
-import { lookOf, LOOKS, tileKey } from './look';
+import { lookOf, LOOKS, RESOURCES, tileKey } from './look';
 import type { MapPalette } from './palette';
 import { drawName, drawTile, type Tile } from './tile';
 

@@ -1,13 +1,16 @@
-/** Draws a cell that is large enough for text. */
+/** Draws tiles: the map's cells when they are large enough to show a host's name. */
 
 import * as format from '../format';
 import { STATE_TONES, type HostState } from '../host-state';
 import type { Grade } from '../levels';
+import { nameParts } from '../names';
+import type { Store } from '../store';
+import { textWidth } from '../text-size.svelte';
 import { FRESHNESS_WORDS, STATE_WORDS } from '../words/common';
 import { COLUMN_WORDS } from '../words/table';
 import { drawAlertMark, drawSilenceMark } from './atlas';
 import { NAME_SIZE, TILE_HEIGHT } from './layout';
-import type { Resource } from './leading';
+import type { Resource } from './look';
 import type { MapPalette } from './palette';
 import { drawShape, drawStripes } from './shapes';
 
@@ -37,6 +40,15 @@ const PADDING = 0.65;
 const WORD_SIZE = 0.78;
 const RADIUS = 0.4;
 const BELL_SIZE = 0.85;
+
+/** A longer name is shortened, in units of the font's size. */
+const MAX_WIDTH = 11;
+
+/** No screen has room for the names of more hosts. */
+const MOST_NAMED = 4_000;
+
+/** This share of the names is never shortened: one long name must not cost all others theirs. */
+const WHOLE_SHARE = 0.95;
 
 /** A bell that is crossed out, in a square of 12. */
 const BELL = 'M2 9h8L9 7V5a3 3 0 0 0-6 0v2zM5 11h2M1 1l10 10';
@@ -242,4 +254,13 @@ function shorten(context: CanvasRenderingContext2D, name: string, width: number)
     else tooLong = middle;
   }
   return `${name.slice(0, fits)}…`;
+}
+
+export const tileName = (store: Store, index: number): string =>
+  nameParts(store.info(index) ?? { host: '' })[0];
+
+export function nameWidth(store: Store, order: Uint32Array): number {
+  if (order.length > MOST_NAMED) return Infinity;
+  const widths = Float32Array.from(order, (index) => textWidth(tileName(store, index), true));
+  return Math.min(MAX_WIDTH, widths.sort()[Math.floor(order.length * WHOLE_SHARE)] ?? 0);
 }

@@ -1,11 +1,10 @@
 /** The logs of all parts, of people and of machines, as one list. */
 
 import type { Change, SettingsChanges } from '../generated';
-import { RequestError } from '../request';
+import { RequestError, send } from '../request';
 import { CHANGES } from '../words/changes';
 import { sentences } from '../words/change-sentences';
 import { failure } from '../words/settings';
-import { send } from './api';
 
 export interface Entry {
   /** The route that undoes it, which also tells it from all others. */

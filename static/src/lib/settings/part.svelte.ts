@@ -9,9 +9,8 @@ import type {
   ThresholdTarget,
   Tried,
 } from '../generated';
-import { RequestError } from '../request';
+import { RequestError, send } from '../request';
 import { failure } from '../words/settings';
-import { send } from './api';
 import { announce } from './saved';
 import { valueAt, type Path, type Table } from './values';
 

@@ -1,9 +1,8 @@
 /** Users, links and tokens as reactive state, and the ways to change them. */
 
 import type { AccountEdited, People, Person, SettingsOverview } from '../generated';
-import { RequestError } from '../request';
+import { RequestError, send } from '../request';
 import { failure } from '../words/settings';
-import { send } from './api';
 import { announce } from './saved';
 
 export class Accounts {

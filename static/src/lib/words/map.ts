@@ -3,8 +3,7 @@
 import * as format from '../format';
 import type { HostState } from '../host-state';
 import { GRADES, type Grade } from '../levels';
-import type { Group } from '../map/grouping';
-import type { Tally } from '../map/tally';
+import type { Group, Tally } from '../map/grouping';
 import { hosts, STATE_WORDS } from './common';
 
 /** What to call the hosts of each grade. */

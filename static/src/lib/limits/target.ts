@@ -1,7 +1,33 @@
-/** The metrics whose limit a chart or an alert offers to change. Pure. */
+/** Describes the target of a threshold: the hosts and the metric that it applies to. */
 
-import type { AlertEntry } from '../generated';
+import type { AlertEntry, Scope } from '../generated';
 import { columnPattern, readMetric } from '../metrics';
+
+export type { Scope };
+
+export const ALL: Scope = { kind: 'all' };
+
+export const labelScope = (name: string, value: string): Scope => ({
+  kind: 'group',
+  hosts: [],
+  labels: { [name]: value },
+});
+
+/** Reads `web-1`, `role=web, zone=eu`, `web-*`, or nothing for all hosts. */
+export function readScope(typed: string): Scope {
+  const text = typed.trim();
+  if (text.includes('=')) {
+    const labels = text.split(/[,;\s]+(?=[\w./-]+\s*=)/).map((label) => {
+      const [name = '', value = ''] = label.split(/\s*=\s*(.*)/s);
+      return [name, value] as const;
+    });
+    return { kind: 'group', hosts: [], labels: Object.fromEntries(labels) };
+  }
+  if (isPattern(text)) return { kind: 'group', hosts: [text], labels: {} };
+  return text === '' ? ALL : { kind: 'host', host: text };
+}
+
+export const isPattern = (text: string): boolean => /[*?[{]/.test(text);
 
 /** The metrics and patterns by which limits can judge `series`, the usual one first. */
 export function metricsOfSeries(series: string): string[] {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { step } from './step';
+import { step } from './keyboard';
 
 const spot = { place: 5, count: 20, page: 8 };
 

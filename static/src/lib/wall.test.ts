@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { HostStore } from '../store';
-import { worst } from './worst';
+import { HostStore } from './store';
+import { layout, worst } from './wall';
 
 const NOW_MS = 1_000_000;
 
@@ -36,4 +36,18 @@ it('a host whose alert is silenced stays ahead of healthy ones', () => {
   store.columns.level[5] = 1;
   store.columns.cpu[2] = 20;
   expect(worst(indices, 2, new Set(), store, NOW_MS, new Set([19])).hosts).toEqual(['h-5', 'h-19']);
+});
+
+it('a wall has a tile for each host, up to 64', () => {
+  expect([1, 30, 200, 10_000].map((hosts) => layout(hosts, 2_520, 1_320))).toEqual([
+    { tiles: 1, columns: 1 },
+    { tiles: 30, columns: 6 },
+    { tiles: 64, columns: 8 },
+    { tiles: 64, columns: 8 },
+  ]);
+});
+
+it('a small screen has fewer tiles', () => {
+  expect(layout(200, 376, 780)).toEqual({ tiles: 16, columns: 2 });
+  expect(layout(0, 0, 0)).toEqual({ tiles: 0, columns: 1 });
 });

@@ -1,4 +1,4 @@
-/** Moves through a list of rows by keyboard. */
+/** Recognises keyboard shortcuts, and moves through the rows of a list by keyboard. */
 
 export interface ListPosition {
   /** The chosen row, from 0; −1 for none. */
@@ -21,4 +21,10 @@ export function step(key: string, { place, count, page }: ListPosition): number 
   };
   const next = Object.hasOwn(targets, key) ? targets[key] : undefined;
   return next === undefined ? undefined : Math.min(count - 1, Math.max(0, next));
+}
+
+/** Whether a key is meant for the page: pressed alone, and neither in a field nor in a dialog. */
+export function isShortcut({ ctrlKey, metaKey, altKey, target }: KeyboardEvent): boolean {
+  const isTaken = target instanceof Element && target.closest('input, select, textarea, dialog');
+  return !(ctrlKey || metaKey || altKey || isTaken);
 }

@@ -1,4 +1,4 @@
-/** The text size that the user chose, for scripts that measure in it. */
+/** Measures text for layouts that scripts compute: the user's text size, and a text's width. */
 
 import { createSubscriber } from 'svelte/reactivity';
 
@@ -19,4 +19,16 @@ const follow = createSubscriber((update) => {
 export function remPx(): number {
   follow();
   return parseFloat(getComputedStyle(document.documentElement).fontSize);
+}
+
+let context: CanvasRenderingContext2D | null | undefined;
+let family: string | undefined;
+
+/** The width in rem of a text that is one rem in size. */
+export function textWidth(text: string, isBold = false): number {
+  context ??= document.createElement('canvas').getContext('2d');
+  if (context === null) return 0.6 * text.length;
+  family ??= getComputedStyle(document.body).fontFamily;
+  context.font = `${isBold ? 600 : 400} 16px ${family}`;
+  return context.measureText(text).width / 16;
 }

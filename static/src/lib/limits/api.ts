@@ -1,12 +1,13 @@
-/** Puts a limit and a level in force, as one step that can be undone. */
+/** Reads and saves thresholds and levels through the API. One Undo reverts a whole save. */
 
-import type { ThresholdTarget } from '../generated';
+import type { ThresholdDetail, ThresholdTarget } from '../generated';
+import { limitsChanged } from '../host/rules-loader.svelte';
+import { Loader } from '../loader.svelte';
 import { RequestError } from '../request';
 import { refusal } from '../settings/form.svelte';
 import { PARTS } from '../settings/part.svelte';
 import { announce } from '../settings/saved';
 import type { Table } from '../settings/values';
-import { limitsChanged } from './changed.svelte';
 
 export type Topic = 'rules' | 'levels';
 
@@ -39,3 +40,29 @@ export async function save(
     announce(undo, change.warnings);
   }
 }
+
+const PAUSE_MS = 250;
+
+/** Loads `path` with `query`: the first time at once, and then after each pause in typing. */
+export function whileTyping<Answer>(
+  path: string,
+  query: () => Readonly<Record<string, string | object>> | false,
+): Loader<Answer> {
+  const pair = ([name, value]: [string, string | object]) =>
+    `${name}=${encodeURIComponent(typeof value === 'string' ? value : JSON.stringify(value))}`;
+  let questions = 0;
+  return new Loader(
+    () => {
+      const asked = query();
+      return asked ? `${path}?${Object.entries(asked).map(pair).join('&')}` : undefined;
+    },
+    {
+      pauseMs: () => (questions++ === 0 ? 0 : PAUSE_MS),
+      isTemporary: ({ status }) => status === undefined,
+    },
+  );
+}
+
+/** Follows the threshold of `target`, while there is one. */
+export const detailOf = (topic: Topic, target: () => ThresholdTarget | false) =>
+  whileTyping<ThresholdDetail>(`settings/${topic}/threshold`, target);

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { nextScreen, type Facts } from './first-screen';
+import { nextScreen, type Facts } from './first-screen.svelte';
 
 const ONE: Facts = { total: 1, first: 'nas', isSettled: true, isInUse: false };
 const TWO: Facts = { ...ONE, total: 2 };

@@ -1,6 +1,7 @@
-/** What the dialog of alerts is to do. */
+/** Describes the actions that operators take on alerts: acknowledge, silence and dismiss. */
 
 import type { AlertEntry } from '../generated';
+import { openDialog } from '../open-dialog';
 
 export interface AlertAction {
   readonly kind: 'acknowledge' | 'silence';
@@ -12,4 +13,10 @@ export interface AlertAction {
   readonly isMaintenance?: boolean;
   /** The label with which the field for a host or label begins. */
   readonly label?: string;
+}
+
+/** Asks whether to stop alerting on a missing item or an unknown list. */
+export async function openDismissDialog(host: string, resource: string): Promise<void> {
+  const { default: Dialog } = await import('../../components/alerts/DismissDialog.svelte');
+  await openDialog(Dialog, { host, resource });
 }

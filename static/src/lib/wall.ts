@@ -1,8 +1,8 @@
-/** Chooses and counts the hosts of the wall display. Pure. */
+/** Chooses the hosts that the wall display shows, and lays out their tiles. */
 
-import { GRADES, noCounts, urgency, type Counts } from '../levels';
-import { compareNames, titleOf } from '../names';
-import type { Store } from '../store';
+import { GRADES, noCounts, urgency, type Counts } from './levels';
+import { compareNames, titleOf } from './names';
+import type { Store } from './store';
 
 export interface Worst {
   /** The worst first; equally bad ones by name, so that tiles seldom change places. */
@@ -13,6 +13,14 @@ export interface Worst {
 
 /** Above any percentage. */
 const GRADE = 128;
+
+/** More tiles cannot be read across a room, however large the screen is. */
+const MOST_IN_LINE = 8;
+
+const SMALLEST_PX = { width: 175, height: 95 };
+
+/** Width by height of a tile that its name and figures fill best. */
+const SHAPE = 1.9;
 
 const orZero = (figure = 0) => (Number.isNaN(figure) ? 0 : figure);
 
@@ -54,4 +62,22 @@ export function worst(
   }
   taken.sort((one, other) => other.grade - one.grade || compareNames(one.title, other.title));
   return { hosts: taken.map(({ host }) => host), counts };
+}
+
+export interface Layout {
+  readonly tiles: number;
+  readonly columns: number;
+}
+
+export function layout(hosts: number, widthPx: number, heightPx: number): Layout {
+  const fitting = (share: number) => Math.max(1, Math.min(MOST_IN_LINE, Math.floor(share)));
+  const mostColumns = fitting(widthPx / SMALLEST_PX.width);
+  const tiles = Math.min(hosts, mostColumns * fitting(heightPx / SMALLEST_PX.height));
+  const size = (columns: number) =>
+    Math.min(widthPx / columns, (SHAPE * heightPx) / Math.ceil(tiles / columns));
+  let best = 1;
+  for (let columns = 2; columns <= mostColumns; columns += 1) {
+    if (size(columns) > size(best)) best = columns;
+  }
+  return { tiles, columns: best };
 }
