@@ -1,7 +1,6 @@
 <script lang="ts">
   import type { Component } from 'svelte';
   import AccountMenu from './components/AccountMenu.svelte';
-  import EmptyState from './ui/EmptyState.svelte';
   import FleetHead from './components/FleetHead.svelte';
   import HubFaults from './components/HubFaults.svelte';
   import AddButton from './components/machines/AddButton.svelte';
@@ -12,23 +11,24 @@
   import { alerts } from './lib/alerts/alerts.svelte';
   import { Backoff } from './lib/backoff';
   import { clock } from './lib/clock.svelte';
-  import { connection } from './lib/connection.svelte';
-  import { checkTitle, hostTitle } from './lib/display-names.svelte';
   import { showInTab } from './lib/favicon';
+  import { followRequested } from './lib/filter/requested.svelte';
+  import { selection } from './lib/filter/selection.svelte';
   import { firstScreen } from './lib/first-screen.svelte';
-  import { fleet } from './lib/fleet.svelte';
-  import { noCounts } from './lib/levels';
+  import { checkTitle, hostTitle } from './lib/fleet/display-names.svelte';
+  import { fleet } from './lib/fleet/fleet.svelte';
+  import { noCounts } from './lib/fleet/levels';
   import { followKinds } from './lib/lists/kinds.svelte';
-  import { followRequested } from './lib/requested.svelte';
+  import { connection } from './lib/live/connection.svelte';
+  import { SocketProblem } from './lib/live/socket-problem';
   import { link, route, type View } from './lib/route.svelte';
-  import { selection } from './lib/selection.svelte';
-  import { SocketProblem } from './lib/socket-problem';
-  import { loadChoice } from './lib/stored';
+  import { loadChoice } from './lib/storage';
   import { expectNewView } from './lib/view-focus';
   import { visitor } from './lib/visitor.svelte';
   import { STATE_WORDS } from './lib/words/common';
   import * as words from './lib/words/page';
   import { NOTICE_ACTIONS } from './lib/words/status';
+  import EmptyState from './ui/EmptyState.svelte';
   import Fleet from './views/Fleet.svelte';
 
   let table: Promise<{ default: Component }> | undefined;

@@ -1,8 +1,8 @@
 import { mount } from 'svelte';
 import App from './App.svelte';
 import { socketAddress } from './lib/address';
-import { connection } from './lib/connection.svelte';
-import { cleanField } from './lib/direction';
+import { connection } from './lib/live/connection.svelte';
+import { cleanField } from './lib/bidi';
 import { printing } from './lib/printing.svelte';
 import { whenUnauthorized } from './lib/request';
 import { route } from './lib/route.svelte';

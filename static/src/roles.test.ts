@@ -1,7 +1,7 @@
 /** What the dashboard offers to each role. The API's own tests show that the server refuses the rest. */
 
 import { describe, expect, it } from 'vitest';
-import { sampleCheck } from './lib/checks/sample';
+import { sampleCheck } from './lib/checks/fixtures';
 import type { Check, Checks, HostRules, Threshold } from './lib/generated';
 import type { Api } from './testing/api';
 import { button, click, dialog, go, names, one, open, screen, text } from './testing/dashboard';

@@ -3,7 +3,9 @@
  * code at the same time.
  */
 
-export const worker = new Worker(new URL('./lib/worker.ts', import.meta.url), { type: 'module' });
+export const worker = new Worker(new URL('./lib/live/worker.ts', import.meta.url), {
+  type: 'module',
+});
 
 /** Whether the worker failed before the page could listen for errors. */
 export let isBroken = false;

@@ -1,19 +1,19 @@
 <!-- The head of the host table and of the map: actions, urgent alerts, search and state filters. -->
 <script lang="ts">
   import { firstScreen } from '../lib/first-screen.svelte';
-  import { fleet } from '../lib/fleet.svelte';
+  import { fleet } from '../lib/fleet/fleet.svelte';
   import { trackerHosts } from '../lib/machines/trackers';
   import { link, route } from '../lib/route.svelte';
-  import { table } from '../lib/table.svelte';
+  import { table } from '../lib/table/table.svelte';
   import { visitor } from '../lib/visitor.svelte';
   import { HOST_VIEWS, NAVIGATION, outdatedTrackers } from '../lib/words/page';
   import AlertBanner from './alerts/AlertBanner.svelte';
-  import FilterActions from './FilterActions.svelte';
-  import FilterBar from './FilterBar.svelte';
+  import FilterActions from './filter/FilterActions.svelte';
+  import FilterBar from './filter/FilterBar.svelte';
   import AddButton from './machines/AddButton.svelte';
   import OrderNote from './OrderNote.svelte';
   import Summary from './Summary.svelte';
-  import TableMenu from './TableMenu.svelte';
+  import TableMenu from './table/TableMenu.svelte';
 
   const outdated = $derived(visitor.may('operator') ? trackerHosts(fleet).outdated.length : 0);
 </script>

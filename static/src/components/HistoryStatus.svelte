@@ -1,7 +1,7 @@
 <!-- The size of history, how far it reaches, and what it leaves out. -->
 <script lang="ts">
   import { clock } from '../lib/clock.svelte';
-  import { connection } from '../lib/connection.svelte';
+  import { connection } from '../lib/live/connection.svelte';
   import { Loader } from '../lib/loader.svelte';
   import { HISTORY, historyFacts, historyProblems, type HistoryReport } from '../lib/words/history';
 

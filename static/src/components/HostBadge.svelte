@@ -1,6 +1,6 @@
 <!-- The state of a host. -->
 <script lang="ts">
-  import { STATE_TONES, type HostState } from '../lib/host-state';
+  import { STATE_TONES, type HostState } from '../lib/fleet/host-state';
   import { STATE_WORDS } from '../lib/words/common';
   import Badge from '../ui/Badge.svelte';
 

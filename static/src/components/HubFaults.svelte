@@ -1,7 +1,7 @@
 <!-- The parts of the hub that have a fault, in the header. They link to the hub's status. -->
 <script lang="ts">
   import { alerts } from '../lib/alerts/alerts.svelte';
-  import { connection } from '../lib/connection.svelte';
+  import { connection } from '../lib/live/connection.svelte';
   import { link, route } from '../lib/route.svelte';
   import { LINKS, partsOf, toneOf } from '../lib/words/status';
   import Badge from '../ui/Badge.svelte';

@@ -1,6 +1,6 @@
 <!-- A thin bar under a percentage. Screen readers have the percentage itself. -->
 <script lang="ts">
-  import type { Grade } from '../lib/levels';
+  import type { Grade } from '../lib/fleet/levels';
 
   interface Props {
     /** 0–100; `NaN` leaves the bar empty. */

@@ -1,7 +1,7 @@
 <!-- A field for a time as people type it, with the browser's calendar beside it. -->
 <script lang="ts">
+  import { inputValue } from '../lib/charts/times';
   import * as format from '../lib/format';
-  import { inputValue } from '../lib/host/times';
   import { fromTyped } from '../lib/typed-time';
   import { pickInCalendar, PLACEHOLDERS } from '../lib/words/times';
   import Icon from '../ui/Icon.svelte';

@@ -1,7 +1,7 @@
 <!-- The views outside the main navigation, and the theme. -->
 <script lang="ts">
   import { firstScreen } from '../lib/first-screen.svelte';
-  import { fleet } from '../lib/fleet.svelte';
+  import { fleet } from '../lib/fleet/fleet.svelte';
   import * as format from '../lib/format';
   import type { KindLink } from '../lib/lists/kinds.svelte';
   import { link, route, type View } from '../lib/route.svelte';

@@ -1,11 +1,11 @@
 <!-- The main sections, each with a count of what is wrong. On a phone it is a bar at the bottom. -->
 <script lang="ts">
   import { alerts } from '../lib/alerts/alerts.svelte';
-  import { connection } from '../lib/connection.svelte';
   import { firstScreen } from '../lib/first-screen.svelte';
-  import { fleet } from '../lib/fleet.svelte';
+  import { fleet } from '../lib/fleet/fleet.svelte';
   import * as format from '../lib/format';
   import type { KindLink } from '../lib/lists/kinds.svelte';
+  import { connection } from '../lib/live/connection.svelte';
   import { link, route, type View } from '../lib/route.svelte';
   import { NAVIGATION } from '../lib/words/page';
   import Badge from '../ui/Badge.svelte';

@@ -3,8 +3,8 @@
   import { alerts } from '../lib/alerts/alerts.svelte';
   import { PIPELINE_HOST } from '../lib/alerts/kinds';
   import { clock } from '../lib/clock.svelte';
-  import { connection } from '../lib/connection.svelte';
-  import { fleet } from '../lib/fleet.svelte';
+  import { fleet } from '../lib/fleet/fleet.svelte';
+  import { connection } from '../lib/live/connection.svelte';
   import { link, route } from '../lib/route.svelte';
   import { visitor } from '../lib/visitor.svelte';
   import { alertingProblem, DETAILS } from '../lib/words/alerting';

@@ -1,7 +1,7 @@
 <!-- The form to sign in. -->
 <script lang="ts">
   import { onDestroy, tick } from 'svelte';
-  import { connection } from '../lib/connection.svelte';
+  import { connection } from '../lib/live/connection.svelte';
   import { focusNewView } from '../lib/view-focus';
   import { visitor } from '../lib/visitor.svelte';
   import * as words from '../lib/words/login';

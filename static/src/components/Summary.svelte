@@ -1,13 +1,13 @@
 <!-- Counts the hosts in each state that occurs. Each count is also a filter. -->
 <script lang="ts">
   import { alerts } from '../lib/alerts/alerts.svelte';
-  import { withAlerts, withLevels, withStates } from '../lib/filter';
-  import { fleet } from '../lib/fleet.svelte';
+  import { withAlerts, withLevels, withStates } from '../lib/filter/filter';
+  import { selection } from '../lib/filter/selection.svelte';
+  import { fleet } from '../lib/fleet/fleet.svelte';
+  import { STATE_TONES } from '../lib/fleet/host-state';
+  import { GRADES, type Grade } from '../lib/fleet/levels';
   import * as format from '../lib/format';
-  import { STATE_TONES } from '../lib/host-state';
-  import { GRADES, type Grade } from '../lib/levels';
   import { route } from '../lib/route.svelte';
-  import { selection } from '../lib/selection.svelte';
   import { STATE_WORDS } from '../lib/words/common';
   import * as words from '../lib/words/filter';
   import Icon from '../ui/Icon.svelte';

@@ -1,6 +1,6 @@
 /** Shows in the browser's tab how urgent things are: in its title and its icon. */
 
-import type { Counts } from './levels';
+import type { Counts } from './fleet/levels';
 import { title } from './words/page';
 
 const SIZE = 32;

@@ -1,8 +1,8 @@
 /** Decides what the address `#/` shows: the host table, or the page of the only host. */
 
 import { clock } from './clock.svelte';
-import { connection } from './connection.svelte';
-import { fleet } from './fleet.svelte';
+import { fleet } from './fleet/fleet.svelte';
+import { connection } from './live/connection.svelte';
 import type { FleetView } from './route';
 import { link, route } from './route.svelte';
 

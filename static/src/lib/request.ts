@@ -1,6 +1,6 @@
 /** Sends a request to the server over HTTP, for everything that the WebSocket does not send. */
 
-import { parseJson, restored } from './direction';
+import { parseJson, restored } from './bidi';
 
 interface Details {
   readonly field?: readonly string[];

@@ -1,6 +1,6 @@
 /** Reads and writes the hash in the address, which works under any base path. */
 
-import { disarmed, withoutMarks } from './direction';
+import { disarmed, withoutMarks } from './bidi';
 
 export const VIEWS = [
   'table',

@@ -4,7 +4,7 @@ import type { Level } from './generated';
 import { printing } from './printing.svelte';
 import { parseHash } from './route';
 import { route } from './route.svelte';
-import { loadChoice, storeChoice } from './stored';
+import { loadChoice, storeChoice } from './storage';
 
 export type Theme = 'light' | 'dark';
 

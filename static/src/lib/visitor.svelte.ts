@@ -3,7 +3,7 @@
 import { Backoff } from './backoff';
 import type { Lack, Login, Remedy, Role } from './generated';
 import { RequestError, send } from './request';
-import { loadChoice, storeChoice } from './stored';
+import { loadChoice, storeChoice } from './storage';
 import * as words from './words/login';
 
 /** Each may do what those before it may. */

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { HostStore } from './store';
+import { HostStore } from './fleet/store';
 import { layout, worst } from './wall';
 
 const NOW_MS = 1_000_000;

@@ -1,8 +1,8 @@
 /** Chooses the hosts that the wall display shows, and lays out their tiles. */
 
-import { GRADES, noCounts, urgency, type Counts } from './levels';
-import { compareNames, titleOf } from './names';
-import type { Store } from './store';
+import { GRADES, noCounts, urgency, type Counts } from './fleet/levels';
+import { compareNames, titleOf } from './fleet/names';
+import type { Store } from './fleet/store';
 
 export interface Worst {
   /** The worst first; equally bad ones by name, so that tiles seldom change places. */

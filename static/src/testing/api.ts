@@ -1,6 +1,7 @@
 /** The HTTP API for component tests: that of a new hub, until a test says otherwise. */
 
 import OPENAPI from '../../../docs/reference/openapi.json?raw';
+import type { SentAnswer } from '../lib/charts/history';
 import type {
   AlertList,
   Checks,
@@ -13,7 +14,6 @@ import type {
   SettingsOverview,
   Uptime,
 } from '../lib/generated';
-import type { SentAnswer } from '../lib/host/history';
 import { alertListOf, enrollmentOf, LOGINS, metricsOf, settingsOf } from './fixtures';
 import type { State } from './server';
 

@@ -1,8 +1,8 @@
 /** Adds to happy-dom what the dashboard expects of a browser. Nothing is laid out or drawn. */
 
 import { vi } from 'vitest';
-import { Receiver } from '../lib/receiver';
-import type { FromWorker, ToWorker } from '../lib/protocol';
+import { Receiver } from '../lib/live/receiver';
+import type { FromWorker, ToWorker } from '../lib/live/worker-messages';
 
 /** The size of every element. */
 const WIDTH_PX = 1280;
@@ -66,7 +66,7 @@ export function emulateBrowser(): () => void {
   vi.doMock('virtua/svelte', async () => ({
     WindowVirtualizer: (await import('./AllLines.svelte')).default,
   }));
-  vi.doMock('../lib/host/plot.svelte', async (original) => ({
+  vi.doMock('../lib/charts/plot.svelte', async (original) => ({
     ...(await original<object>()),
     plot: () => () => undefined,
   }));

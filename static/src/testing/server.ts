@@ -11,8 +11,8 @@ import type {
   Silence,
   Snapshot,
 } from '../lib/generated';
-import { FIGURE } from '../lib/rows';
-import { snapshotOf } from '../lib/sample';
+import { snapshotOf } from '../lib/live/fixtures';
+import { FIGURE } from '../lib/live/rows';
 import { Api } from './api';
 import { ALERTING, analysisOf, HOUR_MS, levelOf, metricsOf, type TestHost } from './fixtures';
 

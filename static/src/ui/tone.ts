@@ -1,6 +1,6 @@
 /** How good or bad a state is. Each tone has one colour and one shape. */
 
-import type { Grade } from '../lib/levels';
+import type { Grade } from '../lib/fleet/levels';
 
 /** `high` and `low` are only for the levels of resources; other things are `bad` or `good`. */
 export type Tone = 'bad' | 'high' | 'warning' | 'unknown' | 'low' | 'good';

@@ -9,10 +9,10 @@
   import type { AlertAction } from '../lib/alerts/actions';
   import { alerts } from '../lib/alerts/alerts.svelte';
   import { oneOrFirst, TABS } from '../lib/alerts/list';
-  import { connection } from '../lib/connection.svelte';
   import type { CsvFile } from '../lib/csv';
-  import { fleet } from '../lib/fleet.svelte';
+  import { fleet } from '../lib/fleet/fleet.svelte';
   import * as format from '../lib/format';
+  import { connection } from '../lib/live/connection.svelte';
   import { openDialog } from '../lib/open-dialog';
   import { route } from '../lib/route.svelte';
   import { focusNewView } from '../lib/view-focus';

@@ -3,11 +3,13 @@
   import AddCheck from '../components/checks/AddCheck.svelte';
   import CheckTable from '../components/checks/CheckTable.svelte';
   import CsvButton from '../components/CsvButton.svelte';
-  import HistoryNotice from '../components/host/HistoryNotice.svelte';
+  import HistoryNotice from '../components/HistoryNotice.svelte';
   import AddJob from '../components/jobs/AddJob.svelte';
   import OrderNote from '../components/OrderNote.svelte';
   import Reports from '../components/uptime/Reports.svelte';
   import { CHECK, jobOf } from '../lib/alerts/kinds';
+  import { exportRequests } from '../lib/charts/export';
+  import { HOUR_MS } from '../lib/charts/range';
   import {
     found,
     lastKnown,
@@ -25,13 +27,11 @@
   import { hubChecks } from '../lib/checks/saving';
   import { PERIODS } from '../lib/checks/uptime';
   import { clock } from '../lib/clock.svelte';
-  import { connection } from '../lib/connection.svelte';
   import type { CsvFile } from '../lib/csv';
   import * as format from '../lib/format';
   import type { Check, Checks } from '../lib/generated';
   import { Hold, HoldableList } from '../lib/hold.svelte';
-  import { exportRequests } from '../lib/host/export';
-  import { HOUR_MS } from '../lib/host/range';
+  import { connection } from '../lib/live/connection.svelte';
   import { manualLink } from '../lib/manual/link';
   import { openDialog } from '../lib/open-dialog';
   import { link, route } from '../lib/route.svelte';

@@ -1,27 +1,27 @@
 <!-- Several hosts on one chart. Hosts or label, figure and range are in the address. -->
 <script lang="ts">
   import { untrack } from 'svelte';
+  import RangeBar from '../components/charts/RangeBar.svelte';
   import CompareChart from '../components/compare/CompareChart.svelte';
   import HostPicker from '../components/compare/HostPicker.svelte';
-  import EmptyState from '../ui/EmptyState.svelte';
-  import HistoryNotice from '../components/host/HistoryNotice.svelte';
-  import RangeBar from '../components/host/RangeBar.svelte';
+  import HistoryNotice from '../components/HistoryNotice.svelte';
+  import { Navigation } from '../lib/charts/navigation.svelte';
+  import { columnsFor } from '../lib/charts/plot.svelte';
+  import { Timeline } from '../lib/charts/timeline.svelte';
   import { clock } from '../lib/clock.svelte';
   import { COMMON_FIGURES, figureOf, otherMetrics, type Figure } from '../lib/compare/figures';
   import { labelled, listed } from '../lib/compare/hosts';
-  import { MAX_PICKED } from '../lib/picked';
   import { HostLine, type Shared } from '../lib/compare/line.svelte';
-  import { connection } from '../lib/connection.svelte';
-  import { fleet } from '../lib/fleet.svelte';
-  import { Navigation } from '../lib/host/navigation.svelte';
-  import { columnsFor } from '../lib/host/plot.svelte';
-  import { Timeline } from '../lib/host/timeline.svelte';
+  import { fleet } from '../lib/fleet/fleet.svelte';
+  import { MAX_PICKED } from '../lib/fleet/picked';
+  import { connection } from '../lib/live/connection.svelte';
   import { familyUnit, hasHistory as isStored } from '../lib/metrics';
   import { route } from '../lib/route.svelte';
   import { focusNewView } from '../lib/view-focus';
   import * as words from '../lib/words/compare';
-  import { historyLagging, historyTrouble } from '../lib/words/host';
+  import { historyLagging, historyTrouble } from '../lib/words/host-page';
   import { MORE } from '../lib/words/page';
+  import EmptyState from '../ui/EmptyState.svelte';
 
   const timeline = new Timeline();
   const navigation = new Navigation(() => clock.serverNowMs);

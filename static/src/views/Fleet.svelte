@@ -1,19 +1,19 @@
 <!-- The fleet as a table. Filter, order, columns and picked hosts are in the address. -->
 <script lang="ts">
   import { untrack } from 'svelte';
-  import FleetTable from '../components/FleetTable.svelte';
-  import NoMatch from '../components/NoMatch.svelte';
-  import PickedHosts from '../components/PickedHosts.svelte';
-  import PrintedTable from '../components/PrintedTable.svelte';
+  import NoMatch from '../components/filter/NoMatch.svelte';
+  import FleetTable from '../components/table/FleetTable.svelte';
+  import PickedHosts from '../components/table/PickedHosts.svelte';
+  import PrintedTable from '../components/table/PrintedTable.svelte';
   import { clock } from '../lib/clock.svelte';
-  import { SORT_SHORTCUTS } from '../lib/columns';
-  import { fleet } from '../lib/fleet.svelte';
+  import { selection } from '../lib/filter/selection.svelte';
+  import { fleet } from '../lib/fleet/fleet.svelte';
+  import { parsePicked } from '../lib/fleet/picked';
   import { isShortcut } from '../lib/keyboard';
-  import { parsePicked } from '../lib/picked';
   import { route } from '../lib/route.svelte';
-  import { selection } from '../lib/selection.svelte';
-  import { HostOrder } from '../lib/sort';
-  import { table } from '../lib/table.svelte';
+  import { SORT_SHORTCUTS } from '../lib/table/columns';
+  import { HostOrder } from '../lib/table/sort';
+  import { table } from '../lib/table/table.svelte';
 
   const hostOrder = new HostOrder();
   let list: { focus: () => void };

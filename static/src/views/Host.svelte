@@ -1,7 +1,7 @@
 <!-- The page of one host, which is created again for another host. -->
 <script lang="ts">
-  import HostPage from '../components/host/HostPage.svelte';
-  import { fleet } from '../lib/fleet.svelte';
+  import HostPage from '../components/host-page/HostPage.svelte';
+  import { fleet } from '../lib/fleet/fleet.svelte';
   import { send } from '../lib/request';
   import { route } from '../lib/route.svelte';
 

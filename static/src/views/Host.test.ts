@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Analysis, HeldList } from '../lib/generated';
-import { heldOf } from '../lib/lists/sample';
+import { heldOf } from '../lib/lists/fixtures';
 import { failure, historyOf, type ApiRequest } from '../testing/api';
 import {
   all,

@@ -1,14 +1,13 @@
 <!-- The containers, services or drives of all hosts. Kind, filters and order are in the address. -->
 <script lang="ts">
   import CsvButton from '../components/CsvButton.svelte';
-  import HistoryNotice from '../components/host/HistoryNotice.svelte';
+  import HistoryNotice from '../components/HistoryNotice.svelte';
   import ItemTable from '../components/lists/ItemTable.svelte';
   import ItemText from '../components/lists/ItemText.svelte';
   import { CHECK } from '../lib/alerts/kinds';
   import { clock } from '../lib/clock.svelte';
-  import { connection } from '../lib/connection.svelte';
-  import { hostTitle } from '../lib/display-names.svelte';
-  import { fleet } from '../lib/fleet.svelte';
+  import { hostTitle } from '../lib/fleet/display-names.svelte';
+  import { fleet } from '../lib/fleet/fleet.svelte';
   import * as format from '../lib/format';
   import type { ItemState, KindCounts } from '../lib/generated';
   import { loadItems } from '../lib/lists/fleet-items.svelte';
@@ -21,6 +20,7 @@
     shownState,
     STATE_TONES,
   } from '../lib/lists/states';
+  import { connection } from '../lib/live/connection.svelte';
   import { link, route } from '../lib/route.svelte';
   import { focusNewView } from '../lib/view-focus';
   import { CSV } from '../lib/words/common';

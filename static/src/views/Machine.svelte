@@ -1,9 +1,9 @@
 <!-- The first screen while there is one host: its page, and how to add another. -->
 <script lang="ts">
-  import HostPage from '../components/host/HostPage.svelte';
+  import HostPage from '../components/host-page/HostPage.svelte';
   import AddButton from '../components/machines/AddButton.svelte';
   import { firstScreen } from '../lib/first-screen.svelte';
-  import { fleet } from '../lib/fleet.svelte';
+  import { fleet } from '../lib/fleet/fleet.svelte';
   import { visitor } from '../lib/visitor.svelte';
   import { moreHosts } from '../lib/words/page';
 

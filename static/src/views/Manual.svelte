@@ -4,7 +4,7 @@
   import ManualContents from '../components/manual/ManualContents.svelte';
   import ManualPage from '../components/manual/ManualPage.svelte';
   import ManualResults from '../components/manual/ManualResults.svelte';
-  import { connection } from '../lib/connection.svelte';
+  import { connection } from '../lib/live/connection.svelte';
   import { manualLink } from '../lib/manual/link';
   import { movedLink } from '../lib/manual/moved';
   import { route } from '../lib/route.svelte';

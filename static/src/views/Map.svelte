@@ -1,16 +1,16 @@
 <!-- The fleet as a map with one cell for each host. -->
 <script lang="ts">
+  import NoMatch from '../components/filter/NoMatch.svelte';
   import FleetMap from '../components/map/FleetMap.svelte';
-  import NoMatch from '../components/NoMatch.svelte';
   import { alerts } from '../lib/alerts/alerts.svelte';
   import { clock } from '../lib/clock.svelte';
-  import { connection } from '../lib/connection.svelte';
-  import { fleet } from '../lib/fleet.svelte';
+  import { selection } from '../lib/filter/selection.svelte';
+  import { fleet } from '../lib/fleet/fleet.svelte';
+  import { connection } from '../lib/live/connection.svelte';
   import { Arranger } from '../lib/map/arranger.svelte';
   import { parseGrouping } from '../lib/map/grouping';
   import { route } from '../lib/route.svelte';
-  import { selection } from '../lib/selection.svelte';
-  import { table } from '../lib/table.svelte';
+  import { table } from '../lib/table/table.svelte';
   import * as words from '../lib/words/map';
 
   const arranger = new Arranger(fleet);

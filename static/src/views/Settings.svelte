@@ -1,7 +1,7 @@
 <!-- Everything that can be changed, in tabs. Each visitor gets those that their role may use. -->
 <script lang="ts">
   import type { Component } from 'svelte';
-  import { connection } from '../lib/connection.svelte';
+  import { connection } from '../lib/live/connection.svelte';
   import { link, route } from '../lib/route.svelte';
   import { focusNewView } from '../lib/view-focus';
   import { visitor } from '../lib/visitor.svelte';

@@ -4,7 +4,7 @@
   import ManualLink from '../components/ManualLink.svelte';
   import { alerts } from '../lib/alerts/alerts.svelte';
   import { clock } from '../lib/clock.svelte';
-  import { connection } from '../lib/connection.svelte';
+  import { connection } from '../lib/live/connection.svelte';
   import { manualLink } from '../lib/manual/link';
   import { focusNewView } from '../lib/view-focus';
   import { targetCondition, targetFacts, TARGETS } from '../lib/words/alerting';

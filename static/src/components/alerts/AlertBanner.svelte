@@ -7,10 +7,10 @@
   import { mostUrgent } from '../../lib/alerts/list';
   import { presentFigure } from '../../lib/alerts/present';
   import { clock } from '../../lib/clock.svelte';
-  import { connection } from '../../lib/connection.svelte';
-  import { fleet } from '../../lib/fleet.svelte';
+  import { fleet } from '../../lib/fleet/fleet.svelte';
   import type { AlertEntry } from '../../lib/generated';
   import { Hold } from '../../lib/hold.svelte';
+  import { connection } from '../../lib/live/connection.svelte';
   import { link } from '../../lib/route.svelte';
   import * as words from '../../lib/words/alerts';
   import AlertBadge from './AlertBadge.svelte';

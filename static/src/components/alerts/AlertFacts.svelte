@@ -4,7 +4,7 @@
   import { presentFigure } from '../../lib/alerts/present';
   import { latestEpisode } from '../../lib/alerts/recurrence';
   import { clock } from '../../lib/clock.svelte';
-  import { fleet } from '../../lib/fleet.svelte';
+  import { fleet } from '../../lib/fleet/fleet.svelte';
   import * as format from '../../lib/format';
   import type { AlertDelivery, AlertEntry } from '../../lib/generated';
   import * as words from '../../lib/words/alerts';

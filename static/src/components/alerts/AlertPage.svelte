@@ -8,8 +8,8 @@
   import { earlierEpisodes, startOf } from '../../lib/alerts/recurrence';
   import { checksVersion, Followed } from '../../lib/checks/followed.svelte';
   import { clock } from '../../lib/clock.svelte';
-  import { connection } from '../../lib/connection.svelte';
   import type { AlertReport, Check } from '../../lib/generated';
+  import { connection } from '../../lib/live/connection.svelte';
   import { manualLink } from '../../lib/manual/link';
   import { link, route } from '../../lib/route.svelte';
   import { focusNewView } from '../../lib/view-focus';
@@ -22,8 +22,8 @@
   import Command from '../../ui/Command.svelte';
   import EmptyState from '../../ui/EmptyState.svelte';
   import CheckCharts from '../checks/CheckCharts.svelte';
-  import HistoryNotice from '../host/HistoryNotice.svelte';
-  import WhatChanged from '../host/WhatChanged.svelte';
+  import HistoryNotice from '../HistoryNotice.svelte';
+  import WhatChanged from '../host-page/WhatChanged.svelte';
   import ManualLink from '../ManualLink.svelte';
   import AlertBadge from './AlertBadge.svelte';
   import AlertCharts from './AlertCharts.svelte';

@@ -7,7 +7,7 @@
   import { presentFigure } from '../../lib/alerts/present';
   import { startOf } from '../../lib/alerts/recurrence';
   import { clock } from '../../lib/clock.svelte';
-  import { fleet } from '../../lib/fleet.svelte';
+  import { fleet } from '../../lib/fleet/fleet.svelte';
   import * as format from '../../lib/format';
   import type { AlertEntry } from '../../lib/generated';
   import { link } from '../../lib/route.svelte';

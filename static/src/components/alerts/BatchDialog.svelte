@@ -5,7 +5,7 @@
   import { MAX_BY_CHARACTERS, MAX_NOTE_CHARACTERS } from '../../lib/generated/constants';
   import { refusal } from '../../lib/settings/form.svelte';
   import { confirm } from '../../lib/settings/saved';
-  import { loadChoice, storeChoice } from '../../lib/stored';
+  import { loadChoice, storeChoice } from '../../lib/storage';
   import { visitor } from '../../lib/visitor.svelte';
   import { BATCH, NO_NAME } from '../../lib/words/alert-actions';
   import Dialog from '../../ui/Dialog.svelte';

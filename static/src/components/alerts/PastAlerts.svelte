@@ -10,7 +10,7 @@
   import { EMPTY, FILTERS, VIEW } from '../../lib/words/alert-list';
   import { failure } from '../../lib/words/settings';
   import EmptyState from '../../ui/EmptyState.svelte';
-  import HistoryNotice from '../host/HistoryNotice.svelte';
+  import HistoryNotice from '../HistoryNotice.svelte';
   import AlertFilters from './AlertFilters.svelte';
   import AlertList from './AlertList.svelte';
 

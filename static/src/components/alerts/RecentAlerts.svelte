@@ -7,7 +7,7 @@
   import { link } from '../../lib/route.svelte';
   import { VIEW } from '../../lib/words/alert-list';
   import { failure } from '../../lib/words/settings';
-  import HistoryNotice from '../host/HistoryNotice.svelte';
+  import HistoryNotice from '../HistoryNotice.svelte';
   import AlertList from './AlertList.svelte';
 
   const MOST = 5;

@@ -7,11 +7,11 @@
   import { grouped, type SilenceGroup } from '../../lib/alerts/silence-groups';
   import { targets } from '../../lib/alerts/targets.svelte';
   import { clock } from '../../lib/clock.svelte';
+  import { sortByName } from '../../lib/fleet/names';
   import * as format from '../../lib/format';
   import type { Silence } from '../../lib/generated';
-  import { sortByName } from '../../lib/names';
   import { confirm } from '../../lib/settings/saved';
-  import { loadChoice } from '../../lib/stored';
+  import { loadChoice } from '../../lib/storage';
   import { visitor } from '../../lib/visitor.svelte';
   import { moment, silenced } from '../../lib/words/alerts';
   import { BATCH, groupName, SILENCES } from '../../lib/words/alert-actions';
@@ -19,7 +19,7 @@
   import { LIST, repeats } from '../../lib/words/schedule';
   import Badge from '../../ui/Badge.svelte';
   import EmptyState from '../../ui/EmptyState.svelte';
-  import HistoryNotice from '../host/HistoryNotice.svelte';
+  import HistoryNotice from '../HistoryNotice.svelte';
 
   interface Props {
     /** Lists only the silences of this host, and shows nothing while it has none. */

@@ -3,8 +3,8 @@
   import { untrack } from 'svelte';
   import { nearest } from '../../lib/alerts/nearest';
   import { targets } from '../../lib/alerts/targets.svelte';
+  import { readLabel } from '../../lib/fleet/label';
   import * as format from '../../lib/format';
-  import { readLabel } from '../../lib/label';
   import { refusal } from '../../lib/settings/form.svelte';
   import { TARGET } from '../../lib/words/alert-actions';
   import Field from '../../ui/Field.svelte';

@@ -1,28 +1,28 @@
 <!-- The response time of a check from its locations, and its phases at one of them. -->
 <script lang="ts">
   import { CHECK } from '../../lib/alerts/kinds';
+  import type { Chart } from '../../lib/charts/charts';
+  import { Navigation } from '../../lib/charts/navigation.svelte';
+  import { readPalette } from '../../lib/charts/palette';
+  import { columnsFor } from '../../lib/charts/plot.svelte';
+  import type { TimeRange } from '../../lib/charts/range';
+  import { Timeline } from '../../lib/charts/timeline.svelte';
   import { drawnPlaces } from '../../lib/checks/checks';
   import { clock } from '../../lib/clock.svelte';
   import { HostLine, type Shared } from '../../lib/compare/line.svelte';
-  import { connection } from '../../lib/connection.svelte';
-  import { hostTitle } from '../../lib/display-names.svelte';
-  import type { Chart } from '../../lib/host/charts';
-  import { Navigation } from '../../lib/host/navigation.svelte';
-  import { readPalette } from '../../lib/host/palette';
-  import { columnsFor } from '../../lib/host/plot.svelte';
-  import type { TimeRange } from '../../lib/host/range';
-  import { Timeline } from '../../lib/host/timeline.svelte';
-  import { MAX_PICKED } from '../../lib/picked';
+  import { hostTitle } from '../../lib/fleet/display-names.svelte';
+  import { MAX_PICKED } from '../../lib/fleet/picked';
+  import { connection } from '../../lib/live/connection.svelte';
+  import { DEFAULT_INTERVAL_MS } from '../../lib/live/rows';
   import { route } from '../../lib/route.svelte';
-  import { DEFAULT_INTERVAL_MS } from '../../lib/rows';
   import { theme } from '../../lib/theme.svelte';
   import { HEADINGS, ONE } from '../../lib/words/checks';
-  import { historyTrouble } from '../../lib/words/host';
+  import { historyTrouble } from '../../lib/words/host-page';
   import { columnName } from '../../lib/words/metrics';
+  import HistoryChart from '../charts/HistoryChart.svelte';
+  import RangeBar from '../charts/RangeBar.svelte';
   import CompareChart from '../compare/CompareChart.svelte';
-  import HistoryChart from '../host/HistoryChart.svelte';
-  import HistoryNotice from '../host/HistoryNotice.svelte';
-  import RangeBar from '../host/RangeBar.svelte';
+  import HistoryNotice from '../HistoryNotice.svelte';
 
   interface Props {
     name: string;

@@ -7,11 +7,11 @@
   import { checksVersion, Followed, RESULTS_EVERY_MS } from '../../lib/checks/followed.svelte';
   import { hubChecks } from '../../lib/checks/saving';
   import { clock } from '../../lib/clock.svelte';
-  import { connection } from '../../lib/connection.svelte';
-  import { hostTitle } from '../../lib/display-names.svelte';
+  import { hostTitle } from '../../lib/fleet/display-names.svelte';
   import type { Check } from '../../lib/generated';
   import { MAX_CHECK_RESULTS } from '../../lib/generated/constants';
   import { homeOf, hubJobs } from '../../lib/jobs/saving';
+  import { connection } from '../../lib/live/connection.svelte';
   import { link } from '../../lib/route.svelte';
   import { Form } from '../../lib/settings/form.svelte';
   import { focusNewView } from '../../lib/view-focus';
@@ -27,8 +27,8 @@
   import Icon from '../../ui/Icon.svelte';
   import Silences from '../alerts/Silences.svelte';
   import CsvButton from '../CsvButton.svelte';
-  import HistoryNotice from '../host/HistoryNotice.svelte';
-  import HostAlerts from '../host/HostAlerts.svelte';
+  import HistoryNotice from '../HistoryNotice.svelte';
+  import HostAlerts from '../host-page/HostAlerts.svelte';
   import JobRuns from '../jobs/JobRuns.svelte';
   import Origin from '../settings/Origin.svelte';
   import PartNotice from '../settings/PartNotice.svelte';

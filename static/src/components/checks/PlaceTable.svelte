@@ -3,7 +3,7 @@
   import { CHECK } from '../../lib/alerts/kinds';
   import { certificateOf } from '../../lib/checks/checks';
   import { clock } from '../../lib/clock.svelte';
-  import { hostTitle } from '../../lib/display-names.svelte';
+  import { hostTitle } from '../../lib/fleet/display-names.svelte';
   import * as format from '../../lib/format';
   import type { Check, CheckPlace } from '../../lib/generated';
   import { link } from '../../lib/route.svelte';

@@ -2,29 +2,29 @@
 <script lang="ts">
   import type { Snippet } from 'svelte';
   import { alerts } from '../../lib/alerts/alerts.svelte';
+  import { drawnAs } from '../../lib/charts/charts';
+  import { nearest, summarised } from '../../lib/charts/chart-data';
+  import { readPalette } from '../../lib/charts/palette';
+  import type { Picture } from '../../lib/charts/plot-options';
+  import { rangeQuery } from '../../lib/charts/range';
+  import { figure as written } from '../../lib/charts/units';
   import { clock } from '../../lib/clock.svelte';
   import { readColours } from '../../lib/colours';
   import { onGrid } from '../../lib/compare/grid';
   import type { HostLine, Shared } from '../../lib/compare/line.svelte';
-  import { hostTitle } from '../../lib/display-names.svelte';
-  import { fleet } from '../../lib/fleet.svelte';
+  import { hostTitle } from '../../lib/fleet/display-names.svelte';
+  import { fleet } from '../../lib/fleet/fleet.svelte';
+  import { MAX_PICKED } from '../../lib/fleet/picked';
   import * as format from '../../lib/format';
-  import { drawnAs } from '../../lib/host/charts';
-  import { nearest, summarised } from '../../lib/host/chart-data';
-  import { readPalette } from '../../lib/host/palette';
-  import type { Picture } from '../../lib/host/plot-options';
-  import { rangeQuery } from '../../lib/host/range';
-  import { figure as written } from '../../lib/host/units';
-  import { MAX_PICKED } from '../../lib/picked';
   import { link } from '../../lib/route.svelte';
   import { theme } from '../../lib/theme.svelte';
   import * as compareWords from '../../lib/words/compare';
-  import * as words from '../../lib/words/host';
+  import * as words from '../../lib/words/host-page';
   import Icon from '../../ui/Icon.svelte';
   import Table, { type Column } from '../../ui/Table.svelte';
+  import LineSwatch from '../charts/LineSwatch.svelte';
+  import Plot from '../charts/Plot.svelte';
   import CsvButton from '../CsvButton.svelte';
-  import LineSwatch from '../host/LineSwatch.svelte';
-  import Plot from '../host/Plot.svelte';
   import HostBadge from '../HostBadge.svelte';
 
   interface Props {

@@ -1,9 +1,9 @@
 <!-- Adds hosts to the comparison, by their names or by a label. -->
 <script lang="ts">
   import { labelled, readHosts, suggestions } from '../../lib/compare/hosts';
-  import { MAX_PICKED } from '../../lib/picked';
-  import { fleet } from '../../lib/fleet.svelte';
-  import { hostTitle } from '../../lib/display-names.svelte';
+  import { hostTitle } from '../../lib/fleet/display-names.svelte';
+  import { fleet } from '../../lib/fleet/fleet.svelte';
+  import { MAX_PICKED } from '../../lib/fleet/picked';
   import { route } from '../../lib/route.svelte';
   import { focusNewView } from '../../lib/view-focus';
   import { ADD } from '../../lib/words/compare';

@@ -10,8 +10,8 @@
   import Icon from '../../ui/Icon.svelte';
   import Table, { type Column } from '../../ui/Table.svelte';
   import type { Tone } from '../../ui/tone';
-  import HistoryNotice from '../host/HistoryNotice.svelte';
-  import Instant from '../host/Instant.svelte';
+  import HistoryNotice from '../HistoryNotice.svelte';
+  import Instant from '../Instant.svelte';
 
   interface Props {
     job: string;

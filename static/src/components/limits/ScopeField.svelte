@@ -2,7 +2,7 @@
 <script lang="ts">
   import { untrack } from 'svelte';
   import { targets } from '../../lib/alerts/targets.svelte';
-  import { fleet } from '../../lib/fleet.svelte';
+  import { fleet } from '../../lib/fleet/fleet.svelte';
   import { ALL, labelScope, readScope, type Scope } from '../../lib/limits/target';
   import { SCOPE, scopeName } from '../../lib/words/limits';
   import Field from '../../ui/Field.svelte';

@@ -7,7 +7,7 @@
   import { MAX_IN_FILE } from '../../lib/lists/states';
   import { PANEL } from '../../lib/words/lists';
   import { columnName } from '../../lib/words/metrics';
-  import Panel from '../host/Panel.svelte';
+  import Panel from '../host-page/Panel.svelte';
   import ItemText from './ItemText.svelte';
   import ListNotices from './ListNotices.svelte';
   import StateBadge from './StateBadge.svelte';

@@ -2,7 +2,7 @@
 <script lang="ts">
   import { openDismissDialog } from '../../lib/alerts/actions';
   import { alertLevelOf } from '../../lib/alerts/colour';
-  import { hostTitle } from '../../lib/display-names.svelte';
+  import { hostTitle } from '../../lib/fleet/display-names.svelte';
   import type { AlertEntry, Column as ValueColumn } from '../../lib/generated';
   import { COLUMN, nextSort, type Row } from '../../lib/lists/rows';
   import { link } from '../../lib/route.svelte';

@@ -2,6 +2,7 @@
 <script lang="ts">
   import { flushSync } from 'svelte';
   import type { CsvFile } from '../../lib/csv';
+  import { wordsTest } from '../../lib/filter/search-words';
   import type { AlertEntry, HeldList } from '../../lib/generated';
   import { hasParts, titleOf } from '../../lib/lists/kinds';
   import { itemLink } from '../../lib/lists/links';
@@ -9,7 +10,6 @@
   import * as table from '../../lib/lists/rows';
   import { MAX_IN_FILE } from '../../lib/lists/states';
   import { printing } from '../../lib/printing.svelte';
-  import { wordsTest } from '../../lib/search-words';
   import { CSV } from '../../lib/words/common';
   import { PANEL, REMOVED } from '../../lib/words/lists';
   import Menu from '../../ui/Menu.svelte';

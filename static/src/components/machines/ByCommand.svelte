@@ -1,8 +1,8 @@
 <!-- The command that adds, renames or upgrades a host, where the dashboard cannot. -->
 <script lang="ts">
-  import { connection } from '../../lib/connection.svelte';
+  import { readHostName } from '../../lib/fleet/host-name';
   import { MAX_HOST_BYTES } from '../../lib/generated/constants';
-  import { readHostName } from '../../lib/host-name';
+  import { connection } from '../../lib/live/connection.svelte';
   import { hostCommand } from '../../lib/machines/commands';
   import { link } from '../../lib/route.svelte';
   import { visitor } from '../../lib/visitor.svelte';

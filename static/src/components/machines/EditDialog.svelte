@@ -1,6 +1,6 @@
 <!-- Edits a host's display name, labels and note. -->
 <script lang="ts">
-  import { fleet } from '../../lib/fleet.svelte';
+  import { fleet } from '../../lib/fleet/fleet.svelte';
   import type { Edit } from '../../lib/generated';
   import { labelLines, readLabels } from '../../lib/machines/labels';
   import { PARTS, type Part } from '../../lib/settings/part.svelte';

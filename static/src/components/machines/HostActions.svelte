@@ -2,7 +2,7 @@
 <script lang="ts">
   import { onMount, type Snippet } from 'svelte';
   import { alerts } from '../../lib/alerts/alerts.svelte';
-  import { hostTitle } from '../../lib/display-names.svelte';
+  import { hostTitle } from '../../lib/fleet/display-names.svelte';
   import { Form } from '../../lib/settings/form.svelte';
   import { PARTS } from '../../lib/settings/part.svelte';
   import { valueAt } from '../../lib/settings/values';

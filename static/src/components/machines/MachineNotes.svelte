@@ -1,8 +1,8 @@
 <!-- On a host's page: that its alerts are paused or its tracker is outdated, and its note. -->
 <script lang="ts">
   import { alerts } from '../../lib/alerts/alerts.svelte';
-  import { connection } from '../../lib/connection.svelte';
-  import { fleet } from '../../lib/fleet.svelte';
+  import { fleet } from '../../lib/fleet/fleet.svelte';
+  import { connection } from '../../lib/live/connection.svelte';
   import { trackerOf } from '../../lib/machines/trackers';
   import { settingsOf } from '../../lib/settings/part.svelte';
   import { visitor } from '../../lib/visitor.svelte';

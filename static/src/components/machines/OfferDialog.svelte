@@ -1,9 +1,9 @@
 <!-- Adds or renames a host, or upgrades trackers: the command to run there, and then its effect. -->
 <script lang="ts">
   import { onMount } from 'svelte';
+  import { readHostName } from '../../lib/fleet/host-name';
   import type { NewOffer, Offer } from '../../lib/generated';
   import { MAX_HOST_BYTES } from '../../lib/generated/constants';
-  import { readHostName } from '../../lib/host-name';
   import { canAddHosts } from '../../lib/machines/commands';
   import { isInstalling, isOpen, machines } from '../../lib/machines/machines.svelte';
   import { link, route } from '../../lib/route.svelte';

@@ -2,11 +2,11 @@
 <script lang="ts">
   import { SvelteSet } from 'svelte/reactivity';
   import { alerts } from '../../lib/alerts/alerts.svelte';
-  import { connection } from '../../lib/connection.svelte';
-  import { hostTitle } from '../../lib/display-names.svelte';
-  import { fleet } from '../../lib/fleet.svelte';
+  import { hostTitle } from '../../lib/fleet/display-names.svelte';
+  import { fleet } from '../../lib/fleet/fleet.svelte';
+  import { sortByName } from '../../lib/fleet/names';
+  import { connection } from '../../lib/live/connection.svelte';
   import { trackerHosts, trackerOf } from '../../lib/machines/trackers';
-  import { sortByName } from '../../lib/names';
   import { TRACKERS } from '../../lib/words/machines';
   import Badge from '../../ui/Badge.svelte';
 

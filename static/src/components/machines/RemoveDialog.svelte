@@ -1,9 +1,9 @@
 <!-- Asks before a host is removed, and says what is left to do on it. -->
 <script lang="ts">
   import { untrack } from 'svelte';
-  import { connection } from '../../lib/connection.svelte';
-  import { hostTitle } from '../../lib/display-names.svelte';
+  import { hostTitle } from '../../lib/fleet/display-names.svelte';
   import type { RemovedMachine } from '../../lib/generated';
+  import { connection } from '../../lib/live/connection.svelte';
   import { hostCommand } from '../../lib/machines/commands';
   import { machines } from '../../lib/machines/machines.svelte';
   import { link, route } from '../../lib/route.svelte';

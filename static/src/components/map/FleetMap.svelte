@@ -6,7 +6,7 @@
   import type { Snippet } from 'svelte';
   import { alerts } from '../../lib/alerts/alerts.svelte';
   import { clock } from '../../lib/clock.svelte';
-  import { fleet } from '../../lib/fleet.svelte';
+  import { fleet } from '../../lib/fleet/fleet.svelte';
   import { inFrame, notInFrame } from '../../lib/frames';
   import type { Hold } from '../../lib/hold.svelte';
   import type { Arrangement, Grouping } from '../../lib/map/grouping';
@@ -17,7 +17,7 @@
   import { MapScreen } from '../../lib/map/screen.svelte';
   import { nameWidth } from '../../lib/map/tile';
   import { link } from '../../lib/route.svelte';
-  import { keepWayBack } from '../../lib/way-back.svelte';
+  import { keepWayBack } from '../../lib/scroll-restoration.svelte';
   import { STATE_WORDS } from '../../lib/words/common';
   import { KEYS, MAP } from '../../lib/words/map';
   import MapCanvas from './MapCanvas.svelte';

@@ -1,10 +1,10 @@
 <!-- The heading of a group on the map, with its hosts by level. -->
 <script lang="ts">
+  import { selection } from '../../lib/filter/selection.svelte';
+  import { STATE_TONES } from '../../lib/fleet/host-state';
+  import { GRADES } from '../../lib/fleet/levels';
   import * as format from '../../lib/format';
-  import { STATE_TONES } from '../../lib/host-state';
-  import { GRADES } from '../../lib/levels';
   import type { Group, Tally } from '../../lib/map/grouping';
-  import { selection } from '../../lib/selection.svelte';
   import { hosts, STATE_WORDS } from '../../lib/words/common';
   import { groupName } from '../../lib/words/map';
   import Shape from '../../ui/Shape.svelte';

@@ -4,8 +4,8 @@
   import { MediaQuery } from 'svelte/reactivity';
   import { alerts } from '../../lib/alerts/alerts.svelte';
   import { clock } from '../../lib/clock.svelte';
-  import { fleet } from '../../lib/fleet.svelte';
-  import { stateOf } from '../../lib/host-state';
+  import { fleet } from '../../lib/fleet/fleet.svelte';
+  import { stateOf } from '../../lib/fleet/host-state';
   import type { Layout } from '../../lib/map/layout';
   import { leadingResource } from '../../lib/map/look';
   import { Painter, type CellSource } from '../../lib/map/painter';

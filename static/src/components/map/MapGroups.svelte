@@ -2,10 +2,10 @@
 <script lang="ts">
   import { untrack } from 'svelte';
   import { clock } from '../../lib/clock.svelte';
-  import { fleet } from '../../lib/fleet.svelte';
+  import { selection } from '../../lib/filter/selection.svelte';
+  import { fleet } from '../../lib/fleet/fleet.svelte';
   import { tally, type Arrangement, type Grouping } from '../../lib/map/grouping';
   import type { Layout } from '../../lib/map/layout';
-  import { selection } from '../../lib/selection.svelte';
   import { groupName, tallyWords } from '../../lib/words/map';
   import GroupHeading from './GroupHeading.svelte';
 

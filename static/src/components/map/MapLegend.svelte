@@ -1,11 +1,11 @@
 <!-- The legend of the map, drawn with the same functions as its cells. -->
 <script lang="ts">
-  import { GRADES } from '../../lib/levels';
+  import { selection } from '../../lib/filter/selection.svelte';
+  import { GRADES } from '../../lib/fleet/levels';
   import { drawCell } from '../../lib/map/atlas';
   import { lookOf } from '../../lib/map/look';
   import type { MapPalette } from '../../lib/map/palette';
   import { link } from '../../lib/route.svelte';
-  import { selection } from '../../lib/selection.svelte';
   import { STATE_WORDS } from '../../lib/words/common';
   import { COLOURS, LATE, LEGEND, MORE_CPU, WITH_ALERTS, WITH_SILENCE } from '../../lib/words/map';
 

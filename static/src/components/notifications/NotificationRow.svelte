@@ -1,9 +1,9 @@
 <!-- One notification channel in the list: where it sends to, what it gets, and how its deliveries fare. -->
 <script lang="ts">
   import { clock } from '../../lib/clock.svelte';
-  import { connection } from '../../lib/connection.svelte';
   import * as format from '../../lib/format';
   import type { Tried } from '../../lib/generated';
+  import { connection } from '../../lib/live/connection.svelte';
   import {
     destinationOf,
     extrasOf,

@@ -2,7 +2,7 @@
 <script lang="ts">
   import { untrack } from 'svelte';
   import { targets } from '../../lib/alerts/targets.svelte';
-  import { readLabel } from '../../lib/label';
+  import { readLabel } from '../../lib/fleet/label';
   import { manualLink } from '../../lib/manual/link';
   import { FILTER_PATH, SCOPES, type Scope } from '../../lib/notifications/scope';
   import { SCOPE } from '../../lib/words/notifications';

@@ -3,9 +3,9 @@
   import { targetOf } from '../../lib/checks/draft';
   import { checksVersion, Followed } from '../../lib/checks/followed.svelte';
   import { hubChecks } from '../../lib/checks/saving';
-  import { connection } from '../../lib/connection.svelte';
   import type { Checks } from '../../lib/generated';
   import { homeOf, hubJobs } from '../../lib/jobs/saving';
+  import { connection } from '../../lib/live/connection.svelte';
   import { manualLink } from '../../lib/manual/link';
   import { link } from '../../lib/route.svelte';
   import { Form } from '../../lib/settings/form.svelte';

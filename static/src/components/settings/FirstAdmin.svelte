@@ -1,7 +1,7 @@
 <!-- Adds the first admin with the code from the server's log, and signs them in. -->
 <script lang="ts">
-  import { connection } from '../../lib/connection.svelte';
   import type { FirstAdmin, FirstAdminState } from '../../lib/generated';
+  import { connection } from '../../lib/live/connection.svelte';
   import { send } from '../../lib/request';
   import { Form, provideForm, refusal } from '../../lib/settings/form.svelte';
   import { visitor } from '../../lib/visitor.svelte';

@@ -1,14 +1,14 @@
 <!-- The steps that a new hub can take, until they are done or hidden. -->
 <script lang="ts">
-  import { connection } from '../../lib/connection.svelte';
-  import { fleet } from '../../lib/fleet.svelte';
+  import { fleet } from '../../lib/fleet/fleet.svelte';
   import type { People } from '../../lib/generated';
+  import { connection } from '../../lib/live/connection.svelte';
   import { Loader } from '../../lib/loader.svelte';
   import { canAddHosts } from '../../lib/machines/commands';
   import { link } from '../../lib/route.svelte';
   import { settingsOf } from '../../lib/settings/part.svelte';
   import { tableAt } from '../../lib/settings/values';
-  import { storeChoice } from '../../lib/stored';
+  import { storeChoice } from '../../lib/storage';
   import { visitor } from '../../lib/visitor.svelte';
   import { STEPS } from '../../lib/words/changes';
   import Icon from '../../ui/Icon.svelte';

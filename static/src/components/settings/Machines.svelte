@@ -2,16 +2,16 @@
 <script lang="ts">
   import { untrack } from 'svelte';
   import { alerts } from '../../lib/alerts/alerts.svelte';
-  import { connection } from '../../lib/connection.svelte';
-  import { hostTitle } from '../../lib/display-names.svelte';
-  import { fleet } from '../../lib/fleet.svelte';
+  import { wordsTest } from '../../lib/filter/search-words';
+  import { hostTitle } from '../../lib/fleet/display-names.svelte';
+  import { fleet } from '../../lib/fleet/fleet.svelte';
+  import { sortByName } from '../../lib/fleet/names';
+  import { connection } from '../../lib/live/connection.svelte';
   import { labelLines } from '../../lib/machines/labels';
   import { machines } from '../../lib/machines/machines.svelte';
   import { trackerHosts, trackerOf } from '../../lib/machines/trackers';
   import { manualLink } from '../../lib/manual/link';
-  import { sortByName } from '../../lib/names';
   import { link, route } from '../../lib/route.svelte';
-  import { wordsTest } from '../../lib/search-words';
   import { settingsOf } from '../../lib/settings/part.svelte';
   import { tableAt } from '../../lib/settings/values';
   import { visitor } from '../../lib/visitor.svelte';

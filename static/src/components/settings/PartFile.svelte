@@ -1,7 +1,7 @@
 <!-- The file of one part: where it is, and its text. -->
 <script lang="ts">
   import { onMount } from 'svelte';
-  import { disarmed } from '../../lib/direction';
+  import { disarmed } from '../../lib/bidi';
   import { apiAddress } from '../../lib/request';
   import type { Part } from '../../lib/settings/part.svelte';
   import { FILES, PART_WORDS } from '../../lib/words/changes';

@@ -4,9 +4,9 @@
   import { jobOf } from '../../lib/alerts/kinds';
   import { targets } from '../../lib/alerts/targets.svelte';
   import { checksVersion, Followed } from '../../lib/checks/followed.svelte';
-  import { checkTitle, hostTitle } from '../../lib/display-names.svelte';
+  import { wordsTest } from '../../lib/filter/search-words';
+  import { checkTitle, hostTitle } from '../../lib/fleet/display-names.svelte';
   import type { Checks } from '../../lib/generated';
-  import { wordsTest } from '../../lib/search-words';
   import { Form, provideForm, refusal } from '../../lib/settings/form.svelte';
   import type { Part } from '../../lib/settings/part.svelte';
   import { valueAt } from '../../lib/settings/values';

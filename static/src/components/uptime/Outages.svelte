@@ -1,11 +1,11 @@
 <!-- The outages of a check or host, newest first. -->
 <script lang="ts">
   import { clock } from '../../lib/clock.svelte';
-  import { hostTitle } from '../../lib/display-names.svelte';
+  import { hostTitle } from '../../lib/fleet/display-names.svelte';
   import type { Outage, Uptime } from '../../lib/generated';
   import { OUTAGES } from '../../lib/words/uptime';
   import Table, { type Column } from '../../ui/Table.svelte';
-  import Instant from '../host/Instant.svelte';
+  import Instant from '../Instant.svelte';
 
   const { uptime }: { uptime: Uptime } = $props();
 

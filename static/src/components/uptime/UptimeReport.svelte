@@ -3,13 +3,13 @@
   import { Followed } from '../../lib/checks/followed.svelte';
   import { recorded, timeIn, uptimePath, wholly, type Subject } from '../../lib/checks/uptime';
   import { clock } from '../../lib/clock.svelte';
-  import { connection } from '../../lib/connection.svelte';
-  import { checkTitle, hostTitle } from '../../lib/display-names.svelte';
+  import { checkTitle, hostTitle } from '../../lib/fleet/display-names.svelte';
   import type { Uptime } from '../../lib/generated';
+  import { connection } from '../../lib/live/connection.svelte';
   import { route } from '../../lib/route.svelte';
   import * as words from '../../lib/words/uptime';
   import Menu from '../../ui/Menu.svelte';
-  import HistoryNotice from '../host/HistoryNotice.svelte';
+  import HistoryNotice from '../HistoryNotice.svelte';
   import BarShapes from './BarShapes.svelte';
   import Outages from './Outages.svelte';
   import Reports from './Reports.svelte';

@@ -2,11 +2,11 @@
 <script lang="ts">
   import { alerts } from '../../lib/alerts/alerts.svelte';
   import { isDormant } from '../../lib/alerts/recurrence';
-  import { hostTitle } from '../../lib/display-names.svelte';
-  import { fleet } from '../../lib/fleet.svelte';
+  import { hostTitle } from '../../lib/fleet/display-names.svelte';
+  import { fleet } from '../../lib/fleet/fleet.svelte';
+  import { stateOf } from '../../lib/fleet/host-state';
+  import { levelOfNumber } from '../../lib/fleet/levels';
   import * as format from '../../lib/format';
-  import { stateOf } from '../../lib/host-state';
-  import { levelOfNumber } from '../../lib/levels';
   import { alerts as countOfAlerts, silenceMark } from '../../lib/words/alerts';
   import { FRESHNESS_WORDS, STATE_WORDS } from '../../lib/words/common';
   import { FIGURES } from '../../lib/words/wall';

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { Alerts } from '../generated';
 import { MAX_ACTIVE } from '../generated/constants';
 import { AlertMirror } from './alert-mirror';
-import { alertOf } from './sample';
+import { alertOf } from './fixtures';
 
 const ON = { state: 'on' } as const;
 

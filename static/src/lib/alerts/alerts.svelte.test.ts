@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { UNKNOWN_ALERTING } from './alert-mirror';
 import { Alerts } from './alerts.svelte';
-import { alertOf } from './sample';
+import { UNKNOWN_ALERTING } from './alert-mirror';
+import { alertOf } from './fixtures';
 
 it('alerts are unknown until the server has read them, and then found by host', () => {
   const alerts = new Alerts();

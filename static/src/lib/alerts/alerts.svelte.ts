@@ -1,6 +1,6 @@
 /** The active alerts, as the page shows them. */
 
-import { fleet } from '../fleet.svelte';
+import { fleet } from '../fleet/fleet.svelte';
 import type {
   AlertEntry,
   Alerting,

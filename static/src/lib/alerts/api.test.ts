@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { acknowledge, endSilence, readAlerts, silence } from './api';
-import { alertOf } from './sample';
+import { alertOf } from './fixtures';
 
 let sent: { address: string; method: string; body: unknown }[];
 let answer: () => Response | Promise<Response>;

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { figuresOf, storeOf } from '../sample';
+import { figuresOf, storeOf } from '../live/fixtures';
 import { alertLevelOf, leastLevels, levelOfAlert } from './colour';
-import { alertOf } from './sample';
+import { alertOf } from './fixtures';
 
 const LOAD = alertOf({ resource: 'load' });
 delete LOAD.level;

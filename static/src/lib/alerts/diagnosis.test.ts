@@ -6,9 +6,9 @@ import { Alerts } from './alerts.svelte';
 import { UNKNOWN_ALERTING } from './alert-mirror';
 import { leastLevels } from './colour';
 import { chartsOfAlert, pathOf, rangeAround } from './diagnosis';
+import { alertOf, MINUTE_MS } from './fixtures';
 import { chartLink, mostUrgent, ordered } from './list';
 import { earlierEpisodes, latestEpisode } from './recurrence';
-import { alertOf, MINUTE_MS } from './sample';
 
 describe('a recurring alert', () => {
   const recurrence = { episodes: 12, first_ms: 0, latest_ms: 500 };

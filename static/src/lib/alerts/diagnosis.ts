@@ -1,18 +1,18 @@
 /** Chooses the charts and time ranges that explain an alert. Pure. */
 
-import type { AlertEntry, HeldList, StoredSeries } from '../generated';
-import { ALERT_MINUTES_MS } from '../generated/constants';
 import {
   chartsOf,
   interfaceChartsOf,
   otherChartsOf,
   resourcesOf,
   type Chart,
-} from '../host/charts';
-import { between, type Span, type TimeRange } from '../host/range';
+} from '../charts/charts';
+import { between, type Span, type TimeRange } from '../charts/range';
+import type { AlertEntry, HeldList, StoredSeries } from '../generated';
+import { ALERT_MINUTES_MS } from '../generated/constants';
 import { chartsOfItem, itemOfResource } from '../lists/item-charts';
 import { familyUnit } from '../metrics';
-import { CHART_WORDS } from '../words/host';
+import { CHART_WORDS } from '../words/host-page';
 import { metricName } from '../words/metrics';
 import { isAbout } from './colour';
 

@@ -1,7 +1,7 @@
 /** All alerts of one host in the range of its charts: past ones from the server, active ones live. */
 
+import type { Semaphore } from '../charts/semaphore';
 import type { AlertEntry } from '../generated';
-import type { Semaphore } from '../host/semaphore';
 import { Loader } from '../loader.svelte';
 import { readAlert, readAlerts, type Question } from './api';
 import { ActiveByRule } from './by-rule.svelte';

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { AlertEntry } from '../generated';
+import { alertOf, MINUTE_MS } from './fixtures';
 import {
   chartLink,
   chartRange,
@@ -11,7 +12,6 @@ import {
   ORDERS,
   type Order,
 } from './list';
-import { alertOf, MINUTE_MS } from './sample';
 
 const NOW_MS = 1_000 * MINUTE_MS;
 const ids = (list: readonly AlertEntry[], order: Order) =>

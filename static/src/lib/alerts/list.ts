@@ -1,10 +1,10 @@
 /** Selects and sorts alerts, and finds the chart range that shows one. Pure. */
 
+import { between, rangeQuery, type RangeQuery } from '../charts/range';
+import type { Grade } from '../fleet/levels';
+import { compareNames } from '../fleet/names';
 import type { AlertEntry } from '../generated';
 import { ALERT_MINUTES_MS } from '../generated/constants';
-import { between, rangeQuery, type RangeQuery } from '../host/range';
-import type { Grade } from '../levels';
-import { compareNames } from '../names';
 import { formatHash, type Query } from '../route';
 import { levelOfAlert } from './colour';
 import { CHECK, checkOf, CUT_OFF, isMachine, LIST } from './kinds';

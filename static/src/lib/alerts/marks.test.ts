@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { alertOf } from './fixtures';
 import { alertsOfChart, marksOf } from './marks';
-import { alertOf } from './sample';
 
 const SPAN = { fromMs: 1_000, toMs: 2_000 };
 

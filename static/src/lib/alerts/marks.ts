@@ -1,7 +1,7 @@
 /** Which alerts a chart marks, and where; alerts that are close together share a mark. Pure. */
 
+import type { Span } from '../charts/range';
 import type { AlertEntry } from '../generated';
-import type { Span } from '../host/range';
 import { isAbout, levelOfAlert } from './colour';
 
 /** One mark on a chart; its ends are shares of the range shown. */

@@ -1,7 +1,7 @@
 /** What the form says about the times of a silence, and the fields of the request for that. Pure. */
 
+import { inputValue } from '../charts/times';
 import type { NewSilence, Repeat, Weekday } from '../generated';
-import { inputValue } from '../host/times';
 import { fromTyped } from '../typed-time';
 import { PROBLEMS } from '../words/schedule';
 import { unreadableTime } from '../words/times';

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { Fleet } from '../fleet.svelte';
+import { Fleet } from '../fleet/fleet.svelte';
 import type { AlertEntry } from '../generated';
-import { batchOf } from '../sample';
+import { batchOf } from '../live/fixtures';
+import { alertOf } from './fixtures';
 import { presentFigure } from './present';
-import { alertOf } from './sample';
 
 function present(more: Partial<AlertEntry>, nowMs = 1_000, judgedFromMs = 0) {
   const fleet = new Fleet();

@@ -1,7 +1,7 @@
 /** The present figure of what an alert is about. The alert has that of its last message. */
 
-import { metricOf } from '../detail';
-import type { Fleet } from '../fleet.svelte';
+import { metricOf } from '../fleet/detail';
+import type { Fleet } from '../fleet/fleet.svelte';
 import * as format from '../format';
 import type { AlertEntry } from '../generated';
 import { FIGURE } from '../words/alerts';

@@ -1,7 +1,7 @@
 /** Joins the silences that one action began, so that they are shown and ended together. Pure. */
 
+import { labelText } from '../fleet/label';
 import type { Info, Silence } from '../generated';
-import { labelText } from '../label';
 
 /** The hosts of each label, such as `role=db` or the tag `prod`. */
 export type HostsByLabel = ReadonlyMap<string, readonly string[]>;

@@ -1,9 +1,9 @@
 /** The hosts and labels that pickers offer. They are collected only while somebody reads them. */
 
-import { connection } from '../connection.svelte';
-import { hostTitle } from '../display-names.svelte';
-import { fleet } from '../fleet.svelte';
-import { readHostName } from '../host-name';
+import { hostTitle } from '../fleet/display-names.svelte';
+import { fleet } from '../fleet/fleet.svelte';
+import { readHostName } from '../fleet/host-name';
+import { connection } from '../live/connection.svelte';
 import { hostName } from '../words/alerts';
 import { alerts } from './alerts.svelte';
 import { CHECKS_HOST, isMachine, PIPELINE_HOST } from './kinds';

@@ -1,10 +1,10 @@
 /** What the dashboard repeats of the hub. Its Rust tests read the same files. */
 
 import { expect, it } from 'vitest';
-import { parseFilter } from '../filter';
-import { matcher } from '../filter-match';
+import { parseFilter } from '../filter/filter';
+import { matcher } from '../filter/match';
 import { amount } from '../format';
-import { storeOf } from '../sample';
+import { storeOf } from '../live/fixtures';
 import { filters, hosts } from './filters.json';
 import quantities from './quantities.json';
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { certificateOf, drawnPlaces, found, lastKnown, responseMs, worstFirst } from './checks';
-import { sampleCheck } from './sample';
+import { sampleCheck } from './fixtures';
 
 it('checks are ordered by how bad they are, then by name', () => {
   const checks = [

@@ -1,9 +1,9 @@
 /** What the dashboard derives from a check and its locations, and the order and search of checks. Pure. */
 
 import type { Tone } from '../../ui/tone';
+import { wordsTest } from '../filter/search-words';
+import { sortByName } from '../fleet/names';
 import type { Check, CheckPlace, Verdict, Vote } from '../generated';
-import { sortByName } from '../names';
-import { wordsTest } from '../search-words';
 
 /** The worst first. */
 export const VERDICTS = ['down', 'unknown', 'up'] as const satisfies Verdict[];

@@ -3,9 +3,9 @@
 import { alerts } from '../alerts/alerts.svelte';
 import { CHECKS_HOST } from '../alerts/kinds';
 import { clock } from '../clock.svelte';
-import { connection } from '../connection.svelte';
-import { fleet } from '../fleet.svelte';
+import { fleet } from '../fleet/fleet.svelte';
 import type { Checks } from '../generated';
+import { connection } from '../live/connection.svelte';
 import { Loader } from '../loader.svelte';
 import { apiAddress, request } from '../request';
 

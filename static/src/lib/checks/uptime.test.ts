@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { sampleTimes } from './sample';
+import { sampleTimes } from './fixtures';
 import { barPaths, csvPath, recorded, uptimePath, wholly } from './uptime';
 
 /** The heights of the shapes of each part that has any. */

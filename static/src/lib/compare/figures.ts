@@ -1,7 +1,7 @@
 /** The metrics by which hosts can be compared. Pure. */
 
+import { sortByName } from '../fleet/names';
 import { isMetricName } from '../metrics';
-import { sortByName } from '../names';
 import { FIGURE_WORDS } from '../words/compare';
 import { metricName } from '../words/metrics';
 

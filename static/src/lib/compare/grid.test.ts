@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { ChartData } from '../host/chart-data';
+import type { ChartData } from '../charts/chart-data';
 import { onGrid } from './grid';
 
 const host = (timesMs: number[], average: (number | null)[]): ChartData => ({

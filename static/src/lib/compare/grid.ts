@@ -1,7 +1,7 @@
 /** Puts the lines of several hosts, each with its own times, on one time axis. Pure. */
 
-import type { ChartData } from '../host/chart-data';
-import type { Span } from '../host/range';
+import type { ChartData } from '../charts/chart-data';
+import type { Span } from '../charts/range';
 
 /** Samples are mostly a second apart, so narrower columns would show nothing more. */
 const MIN_STEP_MS = 500;

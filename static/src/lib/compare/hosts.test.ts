@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { HostStore } from '../store';
+import { HostStore } from '../fleet/store';
 import { labelled, listed, suggestions } from './hosts';
 
 const store = new HostStore();

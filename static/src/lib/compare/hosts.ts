@@ -1,8 +1,8 @@
 /** Which hosts are compared. Pure. */
 
-import { readLabel } from '../label';
-import { labelTexts } from '../row-figures';
-import type { Store } from '../store';
+import { readLabel } from '../fleet/label';
+import type { Store } from '../fleet/store';
+import { labelTexts } from '../table/cells';
 
 const MAX_SUGGESTIONS = 20;
 

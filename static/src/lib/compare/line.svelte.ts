@@ -1,20 +1,20 @@
 /** The line of one compared host: its history, joined with its live samples. */
 
 import { untrack } from 'svelte';
+import { firstTimeMs, type ChartData } from '../charts/chart-data';
+import { exportRequests } from '../charts/export';
+import { HistoryLoader } from '../charts/history-loader.svelte';
+import { gapMs } from '../charts/live-tail';
+import type { Navigation } from '../charts/navigation.svelte';
+import { rangeKey } from '../charts/range';
+import { Timeline } from '../charts/timeline.svelte';
 import { clock } from '../clock.svelte';
-import { connection } from '../connection.svelte';
 import type { CsvRequest } from '../csv';
-import { metricOf, sampleIntervalMs } from '../detail';
-import { fleet } from '../fleet.svelte';
-import { firstTimeMs, type ChartData } from '../host/chart-data';
-import { exportRequests } from '../host/export';
-import { HistoryLoader } from '../host/history-loader.svelte';
-import { gapMs } from '../host/live-tail';
-import type { Navigation } from '../host/navigation.svelte';
-import { rangeKey } from '../host/range';
-import { Timeline } from '../host/timeline.svelte';
-import { readHostName } from '../host-name';
-import { DEFAULT_INTERVAL_MS } from '../rows';
+import { metricOf, sampleIntervalMs } from '../fleet/detail';
+import { fleet } from '../fleet/fleet.svelte';
+import { readHostName } from '../fleet/host-name';
+import { connection } from '../live/connection.svelte';
+import { DEFAULT_INTERVAL_MS } from '../live/rows';
 import { summands, type Figure } from './figures';
 
 /** What all lines of the chart share; reactive. */

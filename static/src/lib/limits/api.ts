@@ -1,7 +1,7 @@
 /** Reads and saves thresholds and levels through the API. One Undo reverts a whole save. */
 
 import type { ThresholdDetail, ThresholdTarget } from '../generated';
-import { limitsChanged } from '../host/rules-loader.svelte';
+import { limitsChanged } from '../host-page/rules-loader.svelte';
 import { Loader } from '../loader.svelte';
 import { RequestError } from '../request';
 import { refusal } from '../settings/form.svelte';

@@ -2,7 +2,7 @@
 
 import { untrack } from 'svelte';
 import { alerts } from '../alerts/alerts.svelte';
-import { fleet } from '../fleet.svelte';
+import { fleet } from '../fleet/fleet.svelte';
 import type { FleetItems } from '../generated';
 import { Loader } from '../loader.svelte';
 import type { RequestError } from '../request';

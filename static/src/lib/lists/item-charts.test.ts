@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
+import { resourcesOf } from '../charts/charts';
 import type { StoredSeries } from '../generated';
-import { resourcesOf } from '../host/charts';
+import { heldOf } from './fixtures';
 import { chartsOfItem, itemOfResource } from './item-charts';
-import { heldOf } from './sample';
 
 const LISTS = [
   heldOf([

@@ -1,8 +1,8 @@
 /** The charts of one item of a list. An item is written `<kind>:<name>`, as in its alert. Pure. */
 
 import { LIST, partsOf } from '../alerts/kinds';
+import { plainChart, type Chart } from '../charts/charts';
 import type { HeldList, StoredSeries } from '../generated';
-import { plainChart, type Chart } from '../host/charts';
 import { readMetric, STATE_COLUMN } from '../metrics';
 import { WHILE_FAILED } from '../words/lists';
 import { columnName } from '../words/metrics';

@@ -1,6 +1,6 @@
 /** The kinds of things that the fleet has, such as containers and drives, for the navigation. */
 
-import { fleet } from '../fleet.svelte';
+import { fleet } from '../fleet/fleet.svelte';
 import type { FleetItems } from '../generated';
 import { Loader } from '../loader.svelte';
 import { link } from '../route.svelte';

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import type { Item, List } from '../generated';
+import { heldOf } from './fixtures';
 import { splitLists } from './kinds';
 import { removedOf } from './removed';
-import { heldOf } from './sample';
 
 const OK: Item[] = [{ name: 'a', state: 'ok' }];
 const TWO = [{ name: 'x' }, { name: 'y' }];

@@ -1,7 +1,7 @@
 /** The items that history has and their host no longer lists, such as removed containers. Pure. */
 
+import { between, HOUR_MS, type TimeRange } from '../charts/range';
 import type { HeldList, StoredSeries } from '../generated';
-import { between, HOUR_MS, type TimeRange } from '../host/range';
 import { isOfList, readMetric } from '../metrics';
 import { listOf } from './item-charts';
 

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import type { AlertEntry } from '../generated';
 import { itemValue, problemsOf } from '../words/lists';
+import { heldOf } from './fixtures';
 import {
   commonFacts,
   filledColumns,
@@ -14,7 +15,6 @@ import {
   worstOf,
   type Row,
 } from './rows';
-import { heldOf } from './sample';
 
 const HELD = heldOf([
   { name: 'web-10', state: 'ok', values: [5] },

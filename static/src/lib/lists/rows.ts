@@ -2,10 +2,10 @@
 
 import type { Sort } from '../../ui/sort';
 import { LIST } from '../alerts/kinds';
+import { wordsTest } from '../filter/search-words';
+import { sortByName } from '../fleet/names';
 import type { AlertEntry, Column, FleetItem, HeldList, ItemState } from '../generated';
-import { sortByName } from '../names';
 import type { Query } from '../route';
-import { wordsTest } from '../search-words';
 import { itemOfResource } from './item-charts';
 import { ITEM_STATES, shownState } from './states';
 

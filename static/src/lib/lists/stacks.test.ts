@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { edgesOfStack, joinedStack, peaksOfStack } from '../host/chart-data';
-import type { HistoryAnswer } from '../host/history';
-import type { TailSample } from '../host/live-tail';
-import { heldOf } from './sample';
+import { edgesOfStack, joinedStack, peaksOfStack } from '../charts/chart-data';
+import type { HistoryAnswer } from '../charts/history';
+import type { TailSample } from '../charts/live-tail';
+import { heldOf } from './fixtures';
 import { linesOfStack, stacksOf, valuesOfStack } from './stacks';
 
 const PATTERN = 'vm:*:cpu';

@@ -1,11 +1,11 @@
 /** The charts that stack the items of a list, such as the CPU of containers. Pure. */
 
+import { MAX_LINES, plainChart, type Chart, type Line } from '../charts/charts';
+import type { HistoryAnswer } from '../charts/history';
+import type { TailSample } from '../charts/live-tail';
+import { sortByName } from '../fleet/names';
 import type { HeldList, StoredSeries } from '../generated';
-import { MAX_LINES, plainChart, type Chart, type Line } from '../host/charts';
-import type { HistoryAnswer } from '../host/history';
-import type { TailSample } from '../host/live-tail';
 import { columnPattern, readMetric } from '../metrics';
-import { sortByName } from '../names';
 import { STACK } from '../words/lists';
 
 /** A chart for each column that is part of something, if it has items now or had some. */

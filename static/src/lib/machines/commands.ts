@@ -1,6 +1,6 @@
 /** The commands for a hub that takes no requests of the page. */
 
-import { connection } from '../connection.svelte';
+import { connection } from '../live/connection.svelte';
 import { visitor } from '../visitor.svelte';
 import { BY_COMMAND } from '../words/machines';
 

@@ -1,6 +1,6 @@
 /** A host's labels as the text of a field, one per line. A tag is a label without a value. */
 
-import { labelText, readLabel } from '../label';
+import { labelText, readLabel } from '../fleet/label';
 import { refusal } from '../settings/form.svelte';
 import type { Path, Table } from '../settings/values';
 import { EDIT } from '../words/machines';

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { Fleet } from '../fleet.svelte';
+import { Fleet } from '../fleet/fleet.svelte';
 import type { Tracker } from '../generated';
-import { batchOf } from '../sample';
+import { batchOf } from '../live/fixtures';
 import { TRACKERS } from '../words/machines';
 import { trackerHosts } from './trackers';
 

@@ -1,6 +1,6 @@
 /** The hosts by the state of their tracker. The server has compared the versions. */
 
-import type { Fleet } from '../fleet.svelte';
+import type { Fleet } from '../fleet/fleet.svelte';
 import type { Tracker } from '../generated';
 
 type Hosts = Pick<Fleet, 'membership' | 'store' | 'indexOf'>;

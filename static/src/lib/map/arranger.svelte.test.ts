@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { parseFilter } from '../filter';
-import { FIGURE, FIGURES } from '../rows';
-import { HostStore } from '../store';
+import { parseFilter } from '../filter/filter';
+import { HostStore } from '../fleet/store';
+import { FIGURE, FIGURES } from '../live/rows';
 import { Arranger, type MapRequest } from './arranger.svelte';
 
 /** A fleet whose hosts and levels a test sets. */

@@ -1,10 +1,10 @@
 /** Arranges the hosts on the map, and follows the fleet at a pace that people can follow. */
 
 import { untrack } from 'svelte';
-import { followsAlerts, followsFigures, isEmpty, type Filter } from '../filter';
-import { matcher } from '../filter-match';
-import type { Fleet } from '../fleet.svelte';
-import { NameRanks } from '../names';
+import { followsAlerts, followsFigures, isEmpty, type Filter } from '../filter/filter';
+import { matcher } from '../filter/match';
+import type { Fleet } from '../fleet/fleet.svelte';
+import { NameRanks } from '../fleet/names';
 import { arrange, isSameArrangement, type Arrangement, type Grouping } from './grouping';
 
 /** What the user asked for; the same object until that changes. */

@@ -7,7 +7,7 @@
  */
 
 import { GRADE_TONES } from '../../ui/tone';
-import type { Grade } from '../levels';
+import type { Grade } from '../fleet/levels';
 import { decode, LOOKS } from './look';
 import type { MapPalette } from './palette';
 import { drawShape, drawStripes } from './shapes';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { noCounts, type Grade } from '../levels';
+import { noCounts, type Grade } from '../fleet/levels';
 import {
   arrange,
   isSameArrangement,

@@ -1,6 +1,6 @@
 /** Groups and orders the hosts of the map, and counts each group's hosts by grade. */
 
-import { GRADES, noCounts, type Counts, type Grade } from '../levels';
+import { GRADES, noCounts, type Counts, type Grade } from '../fleet/levels';
 
 /** As in the address of the page. */
 export type Grouping = 'none' | 'level' | 'name' | `label:${string}`;

@@ -1,11 +1,11 @@
 /** One host of the map in words, for the tooltip and for screen readers. */
 
 import type { Alerts } from '../alerts/alerts.svelte';
+import { stateOf, type HostState } from '../fleet/host-state';
+import { titleOf } from '../fleet/names';
+import type { Store } from '../fleet/store';
 import type { Info } from '../generated';
-import { stateOf, type HostState } from '../host-state';
-import { titleOf } from '../names';
-import { cellText, labelTexts } from '../row-figures';
-import type { Store } from '../store';
+import { cellText, labelTexts } from '../table/cells';
 import { alerts as alertCount, silenceMark } from '../words/alerts';
 import { STATE_WORDS } from '../words/common';
 import { COLUMN_WORDS, hostProblems } from '../words/table';

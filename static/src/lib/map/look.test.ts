@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { GRADES } from '../levels';
-import { storeOf, type Figures } from '../sample';
+import { GRADES } from '../fleet/levels';
+import { storeOf, type Figures } from '../live/fixtures';
 import { decode, leadingResource, lookOf, LOOKS, STEPS, tileKey } from './look';
 
 describe('lookOf', () => {

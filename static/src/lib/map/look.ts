@@ -3,8 +3,8 @@
  * only when the number changes.
  */
 
-import { GRADES, type Grade } from '../levels';
-import type { Columns } from '../store';
+import { GRADES, type Grade } from '../fleet/levels';
+import type { Columns } from '../fleet/store';
 
 export interface CellLook {
   readonly grade: Grade;

@@ -3,8 +3,8 @@
  * look different now, a few milliseconds per frame.
  */
 
+import type { Grade } from '../fleet/levels';
 import { inFrame, notInFrame } from '../frames';
-import type { Grade } from '../levels';
 import { drawAtlas, drawSilenceMark } from './atlas';
 import type { Layout } from './layout';
 import { lookOf, LOOKS, RESOURCES, tileKey } from './look';

@@ -1,7 +1,7 @@
 /** The colours and the font of the map. */
 
 import { readColours } from '../colours';
-import type { Grade } from '../levels';
+import type { Grade } from '../fleet/levels';
 import type { Theme } from '../theme.svelte';
 
 export interface MapPalette {

@@ -1,10 +1,10 @@
 /** Draws tiles: the map's cells when they are large enough to show a host's name. */
 
+import { STATE_TONES, type HostState } from '../fleet/host-state';
+import type { Grade } from '../fleet/levels';
+import { nameParts } from '../fleet/names';
+import type { Store } from '../fleet/store';
 import * as format from '../format';
-import { STATE_TONES, type HostState } from '../host-state';
-import type { Grade } from '../levels';
-import { nameParts } from '../names';
-import type { Store } from '../store';
 import { textWidth } from '../text-size.svelte';
 import { FRESHNESS_WORDS, STATE_WORDS } from '../words/common';
 import { COLUMN_WORDS } from '../words/table';

@@ -1,6 +1,6 @@
 /** Which alerts a notification gets: the choice in the form, and the filter of its route. */
 
-import { readLabel } from '../label';
+import { readLabel } from '../fleet/label';
 import { refusal } from '../settings/form.svelte';
 import { SCOPE } from '../words/notifications';
 

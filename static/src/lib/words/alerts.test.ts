@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
+import { alertOf } from '../alerts/fixtures';
 import { KINDS } from '../alerts/kinds';
-import { alertOf } from '../alerts/sample';
-import { dayAndTime, listed } from './alert-list';
 import * as words from './alerts';
+import { dayAndTime, listed } from './alert-list';
 
 const ofHost = { id: 'a', host: 'web-1', since_ms: 1, timestamp_ms: 1 };
 

@@ -17,7 +17,7 @@ import {
   SHARED_NAME,
 } from '../alerts/kinds';
 import { isDormant } from '../alerts/recurrence';
-import { checkTitle, hostTitle } from '../display-names.svelte';
+import { checkTitle, hostTitle } from '../fleet/display-names.svelte';
 import * as format from '../format';
 import type { AlertEntry, AlertingState, AlertKind, EndReason, Silence } from '../generated';
 import { itemName, metricName } from './metrics';

@@ -1,8 +1,8 @@
 /** Changes of settings as sentences. */
 
 import { partsOf } from '../alerts/kinds';
+import { labelText } from '../fleet/label';
 import type { Changed, SettingsPart } from '../generated';
-import { labelText } from '../label';
 import { isHidden, isTable, tableAt, valueAt, type Path } from '../settings/values';
 
 const isSame = (one: unknown, other: unknown) =>

@@ -1,7 +1,7 @@
 /** The words of the view of all checks, and of the page of one. */
 
 import { passing, troubled, VERDICTS, type Certificate } from '../checks/checks';
-import { hostTitle } from '../display-names.svelte';
+import { hostTitle } from '../fleet/display-names.svelte';
 import * as format from '../format';
 import type { Check, CheckPlace, CheckResult, Vote } from '../generated';
 import { withoutStop } from './common';

@@ -1,9 +1,9 @@
 /** Words that several parts of the dashboard share. */
 
+import type { HostState } from '../fleet/host-state';
+import type { Grade } from '../fleet/levels';
+import type { Freshness } from '../fleet/store';
 import * as format from '../format';
-import type { HostState } from '../host-state';
-import type { Grade } from '../levels';
-import type { Freshness } from '../store';
 
 export const LEVEL_WORDS: Readonly<Record<Grade, string>> = {
   SILENT: 'Offline',

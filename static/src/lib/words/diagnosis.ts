@@ -1,6 +1,6 @@
 /** The words of an alert's own view, and of "What else changed". */
 
-import { hostTitle } from '../display-names.svelte';
+import { hostTitle } from '../fleet/display-names.svelte';
 import * as format from '../format';
 import type { AlertDelivery } from '../generated';
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { parseFilter } from '../filter';
+import { parseFilter } from '../filter/filter';
 import * as words from './filter';
 
 it('hosts that are not fresh are counted in one sentence', () => {

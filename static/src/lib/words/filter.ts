@@ -1,9 +1,9 @@
 /** The words of the filter, and of the counts that are filters too. */
 
-import { COMPARED, type FilterProblem } from '../filter';
+import { COMPARED, type FilterProblem } from '../filter/filter';
+import type { UnknownLabel } from '../filter/suggest';
+import type { Grade } from '../fleet/levels';
 import * as format from '../format';
-import type { Grade } from '../levels';
-import type { UnknownLabel } from '../suggest';
 import { hosts, withoutStop } from './common';
 
 export const GRADE_EXPLANATIONS: Readonly<Partial<Record<Grade, string>>> = {

@@ -3,7 +3,7 @@
 import * as format from '../format';
 import type { HistoryExtent, LeftOut, SkippedValues, TierExtent } from '../generated';
 import { withoutStop } from './common';
-import { wordedDuration } from './host';
+import { wordedDuration } from './host-page';
 
 /** The answer of `GET /api/v1/history` while history is on, as far as the page shows it. */
 export interface HistoryReport extends HistoryExtent {

@@ -1,9 +1,9 @@
 /** The words of thresholds and levels: their forms, and their tab of the settings. */
 
-import { hostTitle } from '../display-names.svelte';
+import { hostTitle } from '../fleet/display-names.svelte';
+import { labelText } from '../fleet/label';
 import * as format from '../format';
 import type { LimitReplay, Threshold, ThresholdTarget } from '../generated';
-import { labelText } from '../label';
 import type { Topic } from '../limits/api';
 import { isOn, numberOf, textOf } from '../limits/draft';
 import { isPattern, type Scope } from '../limits/target';

@@ -1,8 +1,8 @@
 /** The words of the fleet map. */
 
+import type { HostState } from '../fleet/host-state';
+import { GRADES, type Grade } from '../fleet/levels';
 import * as format from '../format';
-import type { HostState } from '../host-state';
-import { GRADES, type Grade } from '../levels';
 import type { Group, Tally } from '../map/grouping';
 import { hosts, STATE_WORDS } from './common';
 

@@ -1,6 +1,6 @@
 /** The words of notification channels. Those of each service are in services.json. */
 
-import { hostTitle } from '../display-names.svelte';
+import { hostTitle } from '../fleet/display-names.svelte';
 import type { Tried } from '../generated';
 
 export const NOTIFICATIONS = {

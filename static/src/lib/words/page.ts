@@ -1,8 +1,8 @@
 /** The words of the navigation, and of views without content. */
 
 import { isLoopback } from '../address';
+import type { Counts } from '../fleet/levels';
 import * as format from '../format';
-import type { Counts } from '../levels';
 import { checks } from './common';
 
 /**

@@ -3,7 +3,7 @@
 import type { Tone } from '../../ui/tone';
 import * as format from '../format';
 import type { Alerting, AlertsStatus, History, Link, Pipeline } from '../generated';
-import type { SocketState } from '../socket';
+import type { SocketState } from '../live/socket';
 import { observerCondition } from './alerting';
 import { withoutStop } from './common';
 

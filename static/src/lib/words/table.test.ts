@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { storeOf } from '../sample';
+import { storeOf } from '../live/fixtures';
 import * as words from './table';
 
 it('a late host says for how long it has sent nothing', () => {

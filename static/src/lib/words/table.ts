@@ -2,6 +2,12 @@
 
 import { levelOfAlert } from '../alerts/colour';
 import { isDormant } from '../alerts/recurrence';
+import { isAboutResource, type HostState } from '../fleet/host-state';
+import type { Grade } from '../fleet/levels';
+import { MAX_PICKED } from '../fleet/picked';
+import type { Columns, Store } from '../fleet/store';
+import * as format from '../format';
+import type { AlertEntry, FleetItem, KindCounts } from '../generated';
 import {
   isLabelColumn,
   isMetricColumn,
@@ -11,13 +17,7 @@ import {
   type Column,
   type FixedColumn,
   type LabelColumn,
-} from '../columns';
-import * as format from '../format';
-import type { AlertEntry, FleetItem, KindCounts } from '../generated';
-import { isAboutResource, type HostState } from '../host-state';
-import type { Grade } from '../levels';
-import { MAX_PICKED } from '../picked';
-import type { Columns, Store } from '../store';
+} from '../table/columns';
 import { condition } from './alerts';
 import { hosts, LEVEL_WORDS } from './common';
 import { itemName, metricName } from './metrics';

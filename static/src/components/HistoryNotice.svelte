@@ -1,0 +1,16 @@
+<!-- Explains why history or another part of the data is missing or behind. -->
+<script lang="ts">
+  import { TRY_AGAIN } from '../lib/words/host-page';
+
+  interface Props {
+    sentence: string;
+    /** Adds a button, for problems without automatic retries. */
+    retry?: (() => void) | undefined;
+  }
+  const { sentence, retry }: Props = $props();
+</script>
+
+<p class="callout cluster">
+  <span role="status">{sentence}</span>
+  {#if retry}<button type="button" class="small" onclick={retry}>{TRY_AGAIN}</button>{/if}
+</p>

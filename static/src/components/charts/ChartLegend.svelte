@@ -1,0 +1,80 @@
+<!-- What the marks in a chart mean: its thresholds and its usual range. -->
+<script lang="ts">
+  import type { Chart } from '../../lib/charts/charts';
+  import type { LimitLine } from '../../lib/charts/limits';
+  import { DASHES } from '../../lib/charts/palette';
+  import * as words from '../../lib/words/host-page';
+
+  interface Props {
+    chart: Chart;
+    limits: readonly LimitLine[];
+    /** Explains the band of the usual range, if the chart has one. */
+    usual: string | undefined;
+    /** Opens the threshold form; `undefined` for those who may not edit. */
+    change: ((metric: string) => void) | undefined;
+  }
+  const { chart, limits, usual, change }: Props = $props();
+</script>
+
+{#if limits.length > 0 || usual}
+  <div class="cluster">
+    {#each limits as limit (`${limit.isBelow} ${limit.value}`)}
+      <small title={limit.text}>
+        {#if limit.names.length === 0}
+          <span class="dashes"></span>
+        {:else}
+          {#each limit.lines as line (line)}
+            <span class="arrow" style:background="var(--line-{(line % DASHES.length) + 1})"></span>
+          {/each}
+        {/if}
+        {#if change}
+          <button
+            type="button"
+            class="link"
+            onclick={() => {
+              change(limit.metric);
+            }}>{words.LIMITS.label(chart, limit)}</button
+          >
+        {:else}
+          {words.LIMITS.label(chart, limit)}
+        {/if}
+      </small>
+    {/each}
+    {#if usual}<small title={usual}><span class="band"></span>{words.USUAL}</small>{/if}
+  </div>
+{/if}
+
+<style>
+  div {
+    gap: 0 var(--gap);
+  }
+
+  small {
+    display: flex;
+    gap: 0.35rem;
+    align-items: center;
+    min-height: 1.5rem;
+    overflow-wrap: anywhere;
+  }
+
+  span {
+    flex: none;
+    width: 1.375rem;
+    print-color-adjust: exact;
+  }
+
+  .dashes {
+    border-top: 1px dashed var(--high);
+  }
+
+  .arrow {
+    width: 0.45rem;
+    height: 0.6rem;
+    clip-path: polygon(0 50%, 100% 0, 100% 100%);
+  }
+
+  .band {
+    height: 0.7rem;
+    background: color-mix(in srgb, var(--ink-soft) 20%, transparent);
+  }
+</style>

@@ -1,0 +1,90 @@
+<!-- The menu of a chart: its thresholds, its download, and what its marks mean. -->
+<script lang="ts">
+  import { resourcesOf, type Chart } from '../../lib/charts/charts';
+  import type { LimitLine } from '../../lib/charts/limits';
+  import { rangeQuery, type TimeRange } from '../../lib/charts/range';
+  import type { CsvFile } from '../../lib/csv';
+  import type { ResourceThresholds } from '../../lib/generated';
+  import { link } from '../../lib/route.svelte';
+  import { CSV } from '../../lib/words/common';
+  import * as words from '../../lib/words/host-page';
+  import Menu from '../../ui/Menu.svelte';
+  import CsvButton from '../CsvButton.svelte';
+
+  interface Props {
+    chart: Chart;
+    host: string;
+    range: TimeRange;
+    limits: readonly LimitLine[];
+    thresholds: readonly ResourceThresholds[];
+    cores: number | undefined;
+    /** Opens the threshold form; `undefined` for those who may not edit. */
+    change: ((metric?: string) => void) | undefined;
+    /** `undefined` until history has answered. */
+    file: (() => CsvFile) | undefined;
+    /** Sentences about how the chart is drawn. */
+    notes: readonly string[];
+  }
+  const { chart, host, range, limits, thresholds, cores, change, file, notes }: Props = $props();
+
+  const series = $derived(resourcesOf(chart));
+  const resource = $derived(series.length === 1 && !chart.stack ? series[0] : undefined);
+
+  /** Where its series turn red, if that is before their alert. */
+  function earlierRed({ value, isBelow, lines }: LimitLine): number | undefined {
+    const own = lines.flatMap((line) => chart.lines[line]?.parts ?? []);
+    const highs = thresholds.filter((one) => own.includes(one.resource)).map(({ high }) => high);
+    return !isBelow && Math.min(...highs) < value ? Math.min(...highs) : undefined;
+  }
+</script>
+
+<Menu label={words.optionsOf(chart.heading)} class="quiet small">
+  {#each limits as limit (`${limit.isBelow} ${limit.value}`)}
+    {@const text = words.limitLine(chart, limit, cores)}
+    {#if change}
+      <button
+        type="button"
+        title={limit.text}
+        onclick={() => {
+          change(limit.metric);
+        }}><span>{words.LIMITS.change}<br /><small>{text}</small></span></button
+      >
+    {:else}
+      <p title={limit.text}>{text}</p>
+    {/if}
+  {:else}
+    {#if change}
+      <button
+        type="button"
+        onclick={() => {
+          change();
+        }}>{words.LIMITS.set}</button
+      >
+    {/if}
+  {/each}
+  {#if resource !== undefined}
+    <a href={link('compare', { ...rangeQuery(range), hosts: host, resource })}
+      >{words.METRIC.compare}</a
+    >
+  {/if}
+  {#if file}<CsvButton what={chart.heading} text={CSV.label(chart.heading)} {file} />{/if}
+  <hr />
+  <div class="stack">
+    {#each new Set(limits.map(earlierRed)) as red (red)}
+      {#if red !== undefined}
+        <small data-red
+          ><a href={link('settings', { tab: 'limits' })}>{words.LIMITS.red(red)}</a></small
+        >
+      {/if}
+    {/each}
+    {#each notes as note (note)}<small>{note}</small>{/each}
+    {#if resource !== undefined}<small>{words.METRIC.name} <code>{resource}</code></small>{/if}
+  </div>
+</Menu>
+
+<style>
+  .stack {
+    gap: 0.35rem;
+    max-width: 20rem;
+  }
+</style>

@@ -1,0 +1,315 @@
+<!-- One chart over time, with its alerts and its figures as a table. -->
+<script lang="ts">
+  import { untrack } from 'svelte';
+  import { alertsOfChart } from '../../lib/alerts/marks';
+  import { resourcesOf, type Chart } from '../../lib/charts/charts';
+  import { firstTimeMs, nearest, summarised } from '../../lib/charts/chart-data';
+  import { exportRequests } from '../../lib/charts/export';
+  import type { HistoryAnswer } from '../../lib/charts/history';
+  import { HistoryLoader } from '../../lib/charts/history-loader.svelte';
+  import { isAcross, limitLines } from '../../lib/charts/limits';
+  import type { Navigation } from '../../lib/charts/navigation.svelte';
+  import type { ChartPalette } from '../../lib/charts/palette';
+  import { columnsFor } from '../../lib/charts/plot.svelte';
+  import type { Picture } from '../../lib/charts/plot-options';
+  import { isIn, rangeKey } from '../../lib/charts/range';
+  import type { Timeline } from '../../lib/charts/timeline.svelte';
+  import * as times from '../../lib/charts/times';
+  import { figure } from '../../lib/charts/units';
+  import { hoursIn, usualPath, type Usual } from '../../lib/charts/usual';
+  import type { CsvFile } from '../../lib/csv';
+  import * as format from '../../lib/format';
+  import type { AlertEntry, ResourceThresholds, RuleText } from '../../lib/generated';
+  import { openLimitForm } from '../../lib/limits/open';
+  import { metricsOfSeries } from '../../lib/limits/target';
+  import { linesOfStack } from '../../lib/lists/stacks';
+  import { Loader } from '../../lib/loader.svelte';
+  import { apiAddress, request } from '../../lib/request';
+  import { visitor } from '../../lib/visitor.svelte';
+  import * as words from '../../lib/words/host-page';
+  import ChartKey from './ChartLegend.svelte';
+  import ChartMarks from './ChartMarks.svelte';
+  import ChartMenu from './ChartMenu.svelte';
+  import ChartTable from './ChartTable.svelte';
+  import Plot from './Plot.svelte';
+
+  interface Props {
+    chart: Chart;
+    host: string;
+    timeline: Timeline;
+    navigation: Navigation;
+    /** Up to when there can be history, by the host's clock. */
+    hostNowMs: () => number;
+    intervalMs: number;
+    /** Between live samples further apart than this is a gap. */
+    limitMs: number;
+    thresholds: readonly ResourceThresholds[];
+    palette: ChartPalette;
+    hasHistory: boolean;
+    /** All alerts of the host. */
+    alerts: readonly AlertEntry[];
+    /** Their limits are drawn. */
+    rules?: readonly RuleText[];
+    cores?: number | undefined;
+    /** Called when a click, a tap or Enter chose a moment. */
+    pin?: (atMs: number) => void;
+  }
+  const {
+    chart: outline,
+    host,
+    timeline,
+    navigation,
+    hostNowMs,
+    intervalMs,
+    limitMs,
+    thresholds,
+    palette,
+    hasHistory,
+    alerts,
+    rules = [],
+    cores,
+    pin,
+  }: Props = $props();
+
+  const loader = untrack(() => new HistoryLoader(timeline, outline.id));
+  let width = $state(0);
+  let isBroken = $state(false);
+
+  const answer = $derived(loader.answer);
+  const range = $derived(navigation.range);
+  const span = $derived(navigation.span);
+  const points = $derived(width === 0 ? 0 : navigation.pointsFor(columnsFor(width)));
+  const resources = $derived(resourcesOf(outline));
+  const pattern = $derived(outline.stack?.pattern);
+  const stacked = $derived(
+    pattern !== undefined && range.kind === 'last' ? timeline.sparseTails.get(pattern) : undefined,
+  );
+  const stackLines = $derived(
+    pattern === undefined ? undefined : linesOfStack(pattern, answer, stacked ?? []),
+  );
+  const chart = $derived(stackLines ? { ...outline, lines: stackLines } : outline);
+  /** Changes when history has to be loaded again, which a range that only moves on does not need. */
+  const question = $derived(
+    hasHistory && points > 0
+      ? [timeline.generation, rangeKey(range), points, ...resources].join(' ')
+      : undefined,
+  );
+
+  const data = $derived.by(() => {
+    if (pattern !== undefined && stackLines !== undefined) {
+      const lines = stackLines.map((line) => line.parts);
+      return timeline.dataOfStack(pattern, lines, answer, stacked ?? []);
+    }
+    const lines = chart.lines.map((line) => line.parts);
+    return timeline.dataOf(lines, answer, range.kind === 'last', limitMs);
+  });
+  /** The band waits for the lines, which matter more. */
+  const usualQuestion = $derived(
+    answer === undefined || chart.stack ? undefined : (usualPath(host, chart, span) ?? undefined),
+  );
+  // The chart is complete without its band, so a failure is neither shown nor retried.
+  const band = new Loader<Usual>(() => usualQuestion, {
+    read: (path, signal) =>
+      timeline.semaphore.run(
+        signal,
+        () => request(apiAddress(path), { signal }, fetch) as Promise<Usual>,
+      ),
+    isTemporary: () => false,
+  });
+  const usual = $derived(usualQuestion ? hoursIn(band.latest?.hours ?? [], span) : []);
+  const isRaw = $derived(answer?.tier === 'raw' && answer.stepMs <= intervalMs);
+  const summaries = $derived(chart.lines.map((_, i) => summarised(data, i, span)));
+  /** An item of a stack that is gone has no latest value. */
+  const areGone = $derived(
+    data.lines.map(({ average }) => chart.stack !== undefined && average.at(-1) === null),
+  );
+  const isEmpty = $derived(summaries.every((summary) => summary === null));
+  const marked = $derived(
+    alertsOfChart(alerts, chart.stack ? [chart.stack.partOf] : resources, span),
+  );
+  const limits = $derived(
+    limitLines(outline, { rules, thresholds, cores, duplicates: timeline.duplicates }),
+  );
+  const across = $derived(limits.filter((limit) => isAcross(limit, summaries)));
+  const pinnedMs = $derived.by(() => {
+    const atMs = navigation.pinnedMs;
+    return atMs !== undefined && isIn(span, atMs) ? atMs : undefined;
+  });
+  const picture: Picture = $derived({
+    chart,
+    data,
+    span,
+    thresholds: across.map(({ value }) => value),
+    limitMarks: limits.flatMap(({ value, names, lines }) =>
+      names.length === 0 ? [] : lines.map((line) => ({ value, line })),
+    ),
+    palette,
+    alerts: marked,
+    usual,
+    pinnedMs,
+  });
+
+  const cursorMs = $derived(timeline.cursorMs ?? pinnedMs);
+  const cursorColumn = $derived(cursorMs === undefined ? -1 : nearest(data.timesMs, cursorMs));
+  const cursorColumnMs = $derived(data.timesMs[cursorColumn]);
+  const atCursor = $derived(
+    cursorMs === undefined
+      ? undefined
+      : chart.lines.map((_, i) => {
+          const value = data.lines[i]?.average[cursorColumn] ?? null;
+          return value === null ? words.SUMMARY.none : figure(chart.unit, value, chart.symbol);
+        }),
+  );
+
+  const metrics = $derived([
+    ...new Set((pattern === undefined ? resources : [pattern]).flatMap(metricsOfSeries)),
+  ]);
+  const change = $derived(
+    rules.length > 0 && metrics.length > 0 && visitor.may('operator') ? editThreshold : undefined,
+  );
+
+  function editThreshold(first = metrics[0] ?? '') {
+    const all = [first, ...metrics.filter((one) => one !== first)];
+    void openLimitForm({ metrics: all, scope: { kind: 'host', host } });
+  }
+
+  const usualNote = $derived(
+    usual.length > 0
+      ? words.usualBand(chart.lines.length > 1 ? chart.lines[0]?.name : undefined)
+      : undefined,
+  );
+  const notes = $derived(
+    [
+      answer && words.resolution(answer.stepMs, isRaw, chart.stack !== undefined),
+      usualNote,
+      chart.lines.some(({ parts, isOthers }) => parts.length > 1 && !isOthers) &&
+        words.SUMMARY.ofSum,
+      matchMedia('(pointer: coarse)').matches ? words.TOUCH_HELP : words.CHART_HELP,
+    ].filter((note) => typeof note === 'string'),
+  );
+
+  $effect(() => {
+    for (const series of resources) timeline.follow(series);
+    if (pattern !== undefined) timeline.followStack(pattern);
+  });
+
+  loader.follow(
+    () => question,
+    () => {
+      const { fromMs } = navigation.wholeSpan;
+      // The span ends at a round time, which may be in the future.
+      const toMs = Math.max(fromMs + 1, Math.min(span.toMs, hostNowMs()));
+      return { host, resources, stack: pattern, fromMs, toMs, points };
+    },
+  );
+
+  $effect(() => (loader.isLoading ? navigation.noteLoading() : undefined));
+
+  $effect(() => {
+    if (hasHistory && answer === undefined) return;
+    // With its alert, the time in which a host was offline stays in sight.
+    navigation.noteFirst(Math.min(firstTimeMs(data), ...alerts.map(({ since_ms }) => since_ms)));
+  });
+
+  $effect(() => {
+    if (answer) timeline.resolution = answer;
+  });
+
+  function file(history: HistoryAnswer): CsvFile {
+    // The sum of the other items of a stack is no stored metric.
+    const stored = [...history.series.keys()].filter((name) => name !== pattern);
+    return {
+      name: `${host} ${chart.heading}`,
+      requests: exportRequests(host, stored, span, history),
+    };
+  }
+</script>
+
+<figure class="card stack" data-chart={chart.id} data-step={answer?.stepMs}>
+  <figcaption>
+    <h3>{chart.heading}</h3>
+    <small>
+      {#if cursorColumnMs !== undefined}
+        {format.recentTime(cursorColumnMs, Date.now())} ({times.utcClock(cursorColumnMs)})
+      {/if}
+    </small>
+    <ChartMenu
+      {chart}
+      {host}
+      {range}
+      {limits}
+      {thresholds}
+      {cores}
+      {change}
+      file={answer && (() => file(answer))}
+      {notes}
+    />
+  </figcaption>
+
+  <div class="frame">
+    <Plot
+      {picture}
+      {navigation}
+      cursorMs={timeline.cursorMs}
+      setCursor={(atMs: number | undefined) => (timeline.cursorMs = atMs)}
+      valuesAtCursor={atCursor}
+      help={words.CHART_HELP}
+      {pin}
+      failed={() => (isBroken = true)}
+      bind:width
+    />
+    <ChartMarks {chart} alerts={marked} {span} nowMs={hostNowMs()} {width} {navigation} />
+    {#if isBroken}
+      <p class="over soft">{words.DRAWING_FAILED}</p>
+    {:else if isEmpty}
+      <p class="over soft">{loader.isLoading ? words.LOADING : words.NOTHING_IN_RANGE}</p>
+    {/if}
+  </div>
+
+  <ChartKey {chart} {limits} usual={usualNote} {change} />
+  {#if chart.lines.length > 0}<ChartTable {chart} {summaries} {areGone} {atCursor} {alerts} />{/if}
+</figure>
+
+<style>
+  figure {
+    --plot-height: clamp(10rem, 22vh, 17rem);
+
+    gap: 0.25rem;
+    padding-top: var(--gap-small);
+    scroll-margin-block: var(--gap) var(--covered, var(--gap));
+    break-inside: avoid;
+  }
+
+  figcaption {
+    display: flex;
+    gap: var(--gap-small);
+    align-items: center;
+  }
+
+  /* Never a second line: the chart would move under the pointer. */
+  small {
+    flex: 1 1 0;
+    overflow: hidden;
+    text-align: right;
+    text-overflow: ellipsis;
+    white-space: nowrap;
+  }
+
+  .frame {
+    position: relative;
+  }
+
+  .over {
+    position: absolute;
+    inset: 0 0 2.5rem 3rem;
+    display: grid;
+    place-content: center;
+    pointer-events: none;
+  }
+
+  @media print {
+    figure {
+      --plot-height: 170px;
+    }
+  }
+</style>

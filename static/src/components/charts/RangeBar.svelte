@@ -1,0 +1,114 @@
+<!-- The one control for the time range of charts: presets, from and to, stepping and zooming. -->
+<script lang="ts">
+  import type { Navigation } from '../../lib/charts/navigation.svelte';
+  import { LENGTHS } from '../../lib/charts/range';
+  import { isShortcut } from '../../lib/keyboard';
+  import * as words from '../../lib/words/host-page';
+  import Icon, { type IconName } from '../../ui/Icon.svelte';
+  import Menu from '../../ui/Menu.svelte';
+  import RangeFields from './RangeFields.svelte';
+  import TimeField from './TimeField.svelte';
+
+  interface Props {
+    navigation: Navigation;
+    /** Adds "What ran at", which a digit typed anywhere on the page begins. */
+    hasMoments?: boolean;
+  }
+  const { navigation, hasMoments = false }: Props = $props();
+
+  let control: HTMLElement;
+  let timeField: { focus: () => void } | undefined = $state();
+
+  const { range, span, isGrowing } = $derived(navigation);
+  const text = $derived.by(() => {
+    if (range.kind === 'between') return words.shortSpan(span.fromMs, span.toMs);
+    return isGrowing ? words.GROWING : words.LENGTH_WORDS[range.length].long;
+  });
+
+  const STEPS: [IconName, label: string, method: 'move' | 'scale', amount: number][] = [
+    ['left', words.ZOOM.earlier, 'move', -0.5],
+    ['minus', words.ZOOM.out, 'scale', 2],
+    ['add', words.ZOOM.in, 'scale', 0.5],
+    ['right', words.ZOOM.later, 'move', 0.5],
+  ];
+
+  function openOnDigit(event: KeyboardEvent) {
+    if (!hasMoments || !/^\d$/.test(event.key) || !isShortcut(event)) return;
+    control.querySelector<HTMLElement>('[aria-expanded="false"]')?.click();
+    // The browser then types the digit into the field.
+    timeField?.focus();
+  }
+</script>
+
+<svelte:document onkeydown={openOnDigit} />
+
+<div class="cluster screen-only" bind:this={control}>
+  {#if navigation.canReset}
+    <button
+      type="button"
+      class="quiet"
+      title={words.ZOOM.resetLong}
+      onclick={() => {
+        navigation.reset();
+      }}>{words.ZOOM.reset}</button
+    >
+  {/if}
+  <Menu label={words.timeRange(text)} class="">
+    {#snippet button()}<Icon name="clock" />{text}<Icon name="down" />{/snippet}
+    {#snippet children(close: () => void)}
+      <div class="presets" role="group" aria-label={words.RANGES}>
+        {#each LENGTHS as length (length)}
+          <button
+            type="button"
+            aria-pressed={range.kind === 'last' && range.length === length && !isGrowing}
+            title={words.LENGTH_WORDS[length].long}
+            onclick={() => {
+              navigation.choose({ kind: 'last', length });
+              close();
+            }}>{words.LENGTH_WORDS[length].short}</button
+          >
+        {/each}
+      </div>
+      <div class="steps" role="group" aria-label={words.ZOOM.group}>
+        {#each STEPS as [icon, label, method, amount] (icon)}
+          <button
+            type="button"
+            class="quiet"
+            aria-label={label}
+            title={label}
+            disabled={icon === 'right' && range.kind === 'last'}
+            onclick={() => {
+              navigation[method](amount);
+            }}><Icon name={icon} /></button
+          >
+        {/each}
+      </div>
+      <hr />
+      <RangeFields {navigation} done={close} />
+      {#if hasMoments}
+        <hr />
+        <TimeField {navigation} done={close} bind:this={timeField} />
+      {/if}
+    {/snippet}
+  </Menu>
+</div>
+<p>{words.span(span.fromMs, span.toMs)} ({words.spanUtc(span.fromMs, span.toMs)})</p>
+
+<style>
+  [role='group'] {
+    display: grid;
+    grid-template-columns: repeat(3, 1fr);
+    gap: 0.35rem;
+  }
+
+  div.steps {
+    grid-template-columns: repeat(4, 1fr);
+    padding-block: 0;
+  }
+
+  @media screen {
+    p {
+      display: none;
+    }
+  }
+</style>

@@ -1,0 +1,59 @@
+<!-- Leads the charts to a typed time, and pins it. -->
+<script lang="ts">
+  import type { Navigation } from '../../lib/charts/navigation.svelte';
+  import { fromTyped } from '../../lib/typed-time';
+  import { TIME_FIELD as words } from '../../lib/words/host-page';
+  import { unreadableTime } from '../../lib/words/times';
+
+  const { navigation, done }: { navigation: Navigation; done: () => void } = $props();
+
+  const id = $props.id();
+  let input: HTMLInputElement;
+  let text = $state('');
+  let problem = $state('');
+
+  export function focus() {
+    input.focus();
+  }
+
+  function onsubmit(event: SubmitEvent) {
+    event.preventDefault();
+    const { nowMs } = navigation;
+    const atMs = fromTyped(text, nowMs);
+    if (atMs === null || atMs > nowMs) {
+      problem = atMs === null ? unreadableTime(text) : words.future(text);
+      input.select();
+      return;
+    }
+    navigation.goTo(atMs);
+    done();
+  }
+</script>
+
+<form class="form-field" {onsubmit}>
+  <label for={id}>{words.label}</label>
+  <div class="cluster">
+    <input
+      {id}
+      placeholder={words.example}
+      autocomplete="off"
+      enterkeyhint="go"
+      aria-invalid={problem !== ''}
+      bind:this={input}
+      bind:value={text}
+      oninput={() => (problem = '')}
+    />
+    <button type="submit">{words.go}</button>
+  </div>
+  {#if problem}<p class="form-problem" role="alert">{problem}</p>{/if}
+</form>
+
+<style>
+  form {
+    width: 18.5rem;
+  }
+
+  input {
+    flex: 1 1 0;
+  }
+</style>

@@ -1,0 +1,101 @@
+<!-- The search for hosts, its problems, and how many hosts match. -->
+<script lang="ts">
+  import type { Snippet } from 'svelte';
+  import { COMPARED, requestedMetrics } from '../../lib/filter/filter';
+  import { itemProblems } from '../../lib/filter/requested.svelte';
+  import { selection } from '../../lib/filter/selection.svelte';
+  import { unknownLabel } from '../../lib/filter/suggest';
+  import { fleet } from '../../lib/fleet/fleet.svelte';
+  import { manualLink } from '../../lib/manual/link';
+  import * as words from '../../lib/words/filter';
+  import Menu from '../../ui/Menu.svelte';
+  import ManualLink from '../ManualLink.svelte';
+  import FilterField from './FilterField.svelte';
+
+  interface Props {
+    /** The number of matches, when the view lists something other than hosts. */
+    listed?: string;
+    /** Controls beside that number. */
+    children?: Snippet;
+  }
+  const { listed, children }: Props = $props();
+
+  /** The number of matches is read aloud only for this long after typing, as it changes all the time. */
+  const READ_ALOUD_MS = 1_500;
+
+  let isSuggesting = $state(false);
+  let isTyping = $state(false);
+  let typing: ReturnType<typeof setTimeout> | undefined;
+
+  function typed() {
+    isTyping = true;
+    clearTimeout(typing);
+    typing = setTimeout(() => {
+      isTyping = false;
+    }, READ_ALOUD_MS);
+  }
+
+  const problem = $derived.by(() => {
+    const { filter } = selection;
+    const [unreadable] = filter.problems;
+    if (unreadable !== undefined) return words.filterProblem(unreadable);
+    const [failure] = itemProblems.values();
+    if (failure !== undefined) return words.itemsFailed(failure.sentence);
+    const missing = requestedMetrics(filter).find(
+      (name) => fleet.version > 0 && fleet.store.metrics.unit(name) === null,
+    );
+    if (missing !== undefined) return words.unknownMetric(missing);
+    if (filter.labels.length + filter.excluded.length === 0 || !fleet.known) return undefined;
+    const unknown = unknownLabel(filter, selection.catalogue);
+    return unknown && words.unknownLabel(unknown);
+  });
+
+  const silence = $derived(
+    fleet.isJudging ? words.silentHosts(fleet.late, fleet.counts.SILENT) : '',
+  );
+</script>
+
+<div class="cluster" role="search">
+  <FilterField problemId={problem && 'filter-problem'} bind:isSuggesting {typed}>
+    <Menu label={words.FILTER.help} class="quiet small">
+      {#snippet button()}?{/snippet}
+      <dl>
+        {#each words.FILTER.examples as [example, meaning] (example)}
+          <dt><code>{example}</code></dt>
+          <dd class="soft">{meaning}</dd>
+        {/each}
+      </dl>
+      <p class="soft">{words.FILTER.figures(Object.keys(COMPARED))} {words.FILTER.keys}</p>
+      <ManualLink href={manualLink('reference/search')} topic="search" />
+    </Menu>
+  </FilterField>
+
+  <!-- The state filters show the same counts, unless there is a search. -->
+  <p
+    role="status"
+    aria-live={isTyping ? 'polite' : 'off'}
+    class="listed soft"
+    class:unseen={listed === undefined && !selection.isFiltered}
+  >
+    {listed ?? words.listed(selection.indices.length, fleet.total)}
+  </p>
+  {#if listed === undefined}<p role="status" class="unseen">{silence}</p>{/if}
+  {@render children?.()}
+  {#if problem}
+    <!-- A term that can still be completed is no error yet. -->
+    <p id="filter-problem" class="form-problem" role="alert" hidden={isSuggesting}>{problem}</p>
+  {/if}
+</div>
+
+<style>
+  .form-problem {
+    flex-basis: 100%;
+  }
+
+  dl {
+    display: grid;
+    grid-template-columns: 1fr 1fr;
+    gap: 0.2rem var(--padding);
+    font-size: var(--text-small);
+  }
+</style>

@@ -1,0 +1,214 @@
+<!-- The text of the filter, with suggestions for its last term. -->
+<script lang="ts">
+  import type { Snippet } from 'svelte';
+  import { selection } from '../../lib/filter/selection.svelte';
+  import { completed, metricsWanted, suggest } from '../../lib/filter/suggest';
+  import { isShortcut } from '../../lib/keyboard';
+  import { MetricNames } from '../../lib/metric-names.svelte';
+  import { route } from '../../lib/route.svelte';
+  import { hosts } from '../../lib/words/common';
+  import * as words from '../../lib/words/filter';
+  import Icon from '../../ui/Icon.svelte';
+
+  interface Props {
+    /** The id of the element that says what is wrong with the text. */
+    problemId: string | undefined;
+    /** Whether suggestions are shown. */
+    isSuggesting: boolean;
+    typed: () => void;
+    children: Snippet;
+  }
+  let { problemId, isSuggesting = $bindable(), typed, children }: Props = $props();
+
+  let input: HTMLInputElement;
+  /** The text for which suggestions are wanted. One from the address, as after Back, gets none. */
+  let wantedFor: string | undefined = $state();
+  /** By its term, as the suggestions change with the fleet. */
+  let activeTerm: string | undefined = $state();
+
+  const text = $derived(route.query.q ?? '');
+  const metrics = new MetricNames(() => (wantedFor === text ? metricsWanted(text) : undefined));
+  const suggestions = $derived(
+    wantedFor === text ? suggest(text, selection.catalogue, metrics.found) : [],
+  );
+  const active = $derived(suggestions.findIndex(({ term }) => term === activeTerm));
+  const isOpen = $derived(suggestions.length > 0);
+
+  $effect(() => {
+    isSuggesting = isOpen;
+  });
+
+  function type(q: string, wantsSuggestions: boolean) {
+    route.change({ q }, 'replace');
+    // Losing the focus closes the suggestions, so they must not open without it.
+    wantedFor = wantsSuggestions && document.activeElement === input ? q : undefined;
+    activeTerm = undefined;
+    typed();
+  }
+
+  function accept(term: string) {
+    const next = completed(text, term);
+    type(next, !next.endsWith(' '));
+  }
+
+  function close() {
+    wantedFor = undefined;
+    activeTerm = undefined;
+  }
+
+  function onkeydown(event: KeyboardEvent) {
+    const { key } = event;
+    if (event.isComposing) return;
+    if (key === 'Enter') {
+      const term = suggestions[active]?.term;
+      if (term !== undefined) accept(term);
+      else if (selection.isFiltered && problemId === undefined) selection.results?.openFirst();
+      if (term === undefined) close();
+    } else if (key === 'Escape' && isOpen) {
+      close();
+    } else if (isOpen && (key === 'ArrowDown' || key === 'ArrowUp')) {
+      // The text itself is a stop between the last suggestion and the first.
+      const stops = suggestions.length + 1;
+      activeTerm = suggestions[(active + stops + (key === 'ArrowUp' ? -1 : 1)) % stops]?.term;
+    } else if (key === 'ArrowDown') {
+      if (event.altKey) wantedFor = text;
+      else selection.results?.focusFirst();
+    } else {
+      return;
+    }
+    event.preventDefault();
+  }
+
+  function focusOnSlash(event: KeyboardEvent) {
+    if (event.key !== '/' || !isShortcut(event)) return;
+    event.preventDefault();
+    input.focus();
+    input.select();
+  }
+</script>
+
+<svelte:document onkeydown={focusOnSlash} />
+
+<div class="field">
+  <Icon name="search" />
+  <input
+    id="filter"
+    type="search"
+    role="combobox"
+    aria-label={words.FILTER.label}
+    aria-keyshortcuts="/"
+    aria-autocomplete="list"
+    aria-expanded={isOpen}
+    aria-controls={isOpen ? 'suggestions' : undefined}
+    aria-activedescendant={active < 0 ? undefined : `suggestion-${active}`}
+    aria-invalid={problemId !== undefined}
+    aria-describedby={problemId}
+    placeholder={words.FILTER.placeholder}
+    autocomplete="off"
+    autocapitalize="off"
+    spellcheck="false"
+    bind:this={input}
+    value={text}
+    oninput={({ currentTarget: { value, selectionStart } }) => {
+      // Only the last term is completed, and only once it is begun.
+      type(value, selectionStart === value.length && /\S$/.test(value));
+    }}
+    onclick={() => {
+      wantedFor = /\S$/.test(text) ? undefined : text;
+    }}
+    onblur={close}
+    {onkeydown}
+  />
+  {@render children()}
+  {#if isOpen}
+    <!-- The focus stays in the input, which has the keys. -->
+    <ul
+      class="card"
+      id="suggestions"
+      role="listbox"
+      aria-label={words.FILTER.suggestions}
+      onmousedown={(event) => {
+        event.preventDefault();
+      }}
+    >
+      {#each suggestions as { term, hosts: count }, at (at)}
+        <!-- svelte-ignore a11y_click_events_have_key_events -->
+        <li
+          id="suggestion-{at}"
+          role="option"
+          aria-selected={at === active}
+          onclick={() => {
+            accept(term);
+          }}
+        >
+          <span>{term}</span>
+          {#if count !== undefined}<small>{hosts(count)}</small>{/if}
+        </li>
+      {/each}
+    </ul>
+  {/if}
+</div>
+
+<style>
+  .field {
+    position: relative;
+    display: flex;
+    flex: 1 1 12rem;
+    align-items: center;
+
+    > :global(:is(svg, button)) {
+      position: absolute;
+      color: var(--ink-soft);
+    }
+
+    > :global(svg) {
+      left: 0.6rem;
+    }
+
+    > :global(button) {
+      right: 0.2rem;
+    }
+
+    @media (width > 40rem) {
+      max-width: 22rem;
+    }
+  }
+
+  input {
+    width: 100%;
+    padding-inline: 2rem;
+  }
+
+  ul {
+    position: absolute;
+    inset: calc(100% + 0.3rem) 0 auto;
+    z-index: 3;
+    margin: 0;
+    padding: 0.3rem;
+    box-shadow: var(--shadow);
+  }
+
+  li {
+    display: flex;
+    gap: var(--padding);
+    align-items: baseline;
+    justify-content: space-between;
+    padding: 0.3rem 0.6rem;
+    overflow-wrap: anywhere;
+    border-radius: var(--radius-small);
+    cursor: pointer;
+  }
+
+  li:hover {
+    background: var(--track);
+  }
+
+  li[aria-selected='true'] {
+    outline: 2px solid var(--accent);
+    outline-offset: -2px;
+  }
+
+  small {
+    flex: none;
+  }
+</style>

@@ -1,0 +1,23 @@
+<!-- Shown when no host matches the filter, with a button that resets it. -->
+<script lang="ts">
+  import { route } from '../../lib/route.svelte';
+  import * as words from '../../lib/words/filter';
+  import EmptyState from '../../ui/EmptyState.svelte';
+
+  interface Props {
+    /** Takes the focus from the button, which is gone once hosts are listed. */
+    focus: () => void;
+  }
+  const { focus }: Props = $props();
+</script>
+
+<EmptyState heading={words.NO_MATCH.heading} text={words.NO_MATCH.text}>
+  <button
+    type="button"
+    class="primary"
+    onclick={() => {
+      route.change({ q: undefined });
+      focus();
+    }}>{words.NO_MATCH.action}</button
+  >
+</EmptyState>

@@ -1,0 +1,105 @@
+<!-- The name of the host, its state, its labels, and the controls of its page. -->
+<script lang="ts">
+  import type { Snippet } from 'svelte';
+  import { alerts } from '../../lib/alerts/alerts.svelte';
+  import { clock } from '../../lib/clock.svelte';
+  import type { Detail } from '../../lib/fleet/detail';
+  import { hostTitle } from '../../lib/fleet/display-names.svelte';
+  import { fleet } from '../../lib/fleet/fleet.svelte';
+  import { stateOf } from '../../lib/fleet/host-state';
+  import type { Freshness } from '../../lib/fleet/store';
+  import { route } from '../../lib/route.svelte';
+  import * as words from '../../lib/words/host-page';
+  import Badge from '../../ui/Badge.svelte';
+  import Icon from '../../ui/Icon.svelte';
+  import HostBadge from '../HostBadge.svelte';
+  import Instant from '../Instant.svelte';
+  import MachineNotes from '../machines/MachineNotes.svelte';
+
+  interface Props {
+    host: string;
+    detail: Detail | null;
+    /** `undefined` while the host cannot be judged. */
+    freshness: Freshness | undefined;
+    hasWayBack: boolean;
+    /** The controls. */
+    children: Snippet;
+  }
+  const { host, detail, freshness, hasWayBack, children }: Props = $props();
+
+  const TONES = { late: 'warning', silent: 'bad', unknown: 'unknown' } as const;
+
+  const state = $derived(freshness ?? 'unknown');
+  const title = $derived(hostTitle(host));
+  const back = $derived(words.BACK[route.fleetView === 'alerts' ? 'alerts' : 'hosts']);
+  const index = $derived(fleet.indexOf(host));
+  const health = $derived.by(() => {
+    if (alerts.paused.has(host)) return 'paused';
+    if (index === undefined || state !== 'fresh') return undefined;
+    const grade = fleet.store.grade(index, clock.serverNowMs);
+    return stateOf(fleet.store, index, grade, () => alerts.of(host));
+  });
+</script>
+
+<header class="cluster">
+  <div class="cluster">
+    {#if hasWayBack}
+      <a class="button quiet screen-only" href={route.fleetLink} aria-label={back} title={back}
+        ><Icon name="left" /></a
+      >
+    {/if}
+    <h2 class="view"><bdi>{title}</bdi></h2>
+    {#if title !== host}<span class="soft" title={words.HOST_NAME}>{host}</span>{/if}
+    {#if health}<HostBadge state={health} />{/if}
+    <span role="status" data-freshness={state}>
+      {#if state === 'fresh'}
+        <small>{words.HOST_FRESHNESS.fresh}</small>
+      {:else}
+        <Badge tone={TONES[state]}
+          >{detail || freshness ? words.HOST_FRESHNESS[state] : words.NO_DATA}</Badge
+        >
+      {/if}
+    </span>
+    {#each Object.entries(detail?.labels ?? {}) as [name, value] (name)}
+      <Badge title={words.LABEL}>{value === '' ? name : `${name}=${value}`}</Badge>
+    {/each}
+  </div>
+  <div class="cluster controls">{@render children()}</div>
+</header>
+{#if detail && state !== 'fresh'}
+  <p class="soft" data-last-sample>
+    {words.LAST_SAMPLE}
+    <Instant atMs={detail.received_ms} />
+    {#if freshness}
+      {words.overdue(clock.serverNowMs - detail.received_ms, detail.analysis.interval_ms)}
+    {/if}
+  </p>
+{/if}
+<MachineNotes {host} />
+
+<style>
+  header {
+    align-items: start;
+
+    > :first-child {
+      flex: 1 1 20rem;
+      min-width: 0;
+      min-height: var(--control-height);
+    }
+  }
+
+  .button {
+    margin-inline: -0.6rem -0.4rem;
+  }
+
+  @media (width <= 40rem) {
+    .controls {
+      flex: 1;
+      justify-content: end;
+
+      > :global(div:first-child) {
+        margin-right: auto;
+      }
+    }
+  }
+</style>

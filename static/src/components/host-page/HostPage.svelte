@@ -1,0 +1,345 @@
+<!-- The page of one host: what is wrong, gauges and charts, and tabs for everything else. -->
+<script lang="ts">
+  import { untrack, type Snippet } from 'svelte';
+  import { alerts } from '../../lib/alerts/alerts.svelte';
+  import { Episodes } from '../../lib/alerts/episodes.svelte';
+  import { chartsOf, interfaceChartsOf, otherChartsOf, type Chart } from '../../lib/charts/charts';
+  import { exportRequests } from '../../lib/charts/export';
+  import { HistoryLoader } from '../../lib/charts/history-loader.svelte';
+  import { gapMs } from '../../lib/charts/live-tail';
+  import { Navigation } from '../../lib/charts/navigation.svelte';
+  import { Timeline } from '../../lib/charts/timeline.svelte';
+  import { clock } from '../../lib/clock.svelte';
+  import { clockOffsetOf, sampleIntervalMs } from '../../lib/fleet/detail';
+  import { fleet } from '../../lib/fleet/fleet.svelte';
+  import type { HostSeries, StoredSeries } from '../../lib/generated';
+  import { hasOnlyCpu } from '../../lib/host-page/analysis';
+  import { RulesLoader } from '../../lib/host-page/rules-loader.svelte';
+  import {
+    chartsOn,
+    kindOf,
+    placeOfResource,
+    tabOf,
+    TOPICS,
+    type Tab,
+  } from '../../lib/host-page/tabs';
+  import { chartsOfItem, listOf } from '../../lib/lists/item-charts';
+  import { splitLists, titleOf } from '../../lib/lists/kinds';
+  import { tabLink } from '../../lib/lists/links';
+  import { lastDayOf, removedOf } from '../../lib/lists/removed';
+  import { stacksOf } from '../../lib/lists/stacks';
+  import { connection } from '../../lib/live/connection.svelte';
+  import { DEFAULT_INTERVAL_MS } from '../../lib/live/rows';
+  import { Loader } from '../../lib/loader.svelte';
+  import { familyUnit, STATE_COLUMN } from '../../lib/metrics';
+  import { link, route } from '../../lib/route.svelte';
+  import { focusNewView } from '../../lib/view-focus';
+  import { CSV } from '../../lib/words/common';
+  import { skippedValues } from '../../lib/words/history';
+  import * as words from '../../lib/words/host-page';
+  import { REMOVED } from '../../lib/words/lists';
+  import { metricName } from '../../lib/words/metrics';
+  import { NO_SERVER } from '../../lib/words/page';
+  import EmptyState from '../../ui/EmptyState.svelte';
+  import Silences from '../alerts/Silences.svelte';
+  import RangeBar from '../charts/RangeBar.svelte';
+  import CsvButton from '../CsvButton.svelte';
+  import HistoryNotice from '../HistoryNotice.svelte';
+  import FactLists from '../lists/FactLists.svelte';
+  import ItemHeader from '../lists/ItemHeader.svelte';
+  import ListPanel from '../lists/ListPanel.svelte';
+  import RemovedItems from '../lists/RemovedItems.svelte';
+  import HostActions from '../machines/HostActions.svelte';
+  import UptimeReport from '../uptime/UptimeReport.svelte';
+  import Gauges from './Gauges.svelte';
+  import HostCharts from './HostCharts.svelte';
+  import HostHeader from './HostHeader.svelte';
+  import HostProblems from './HostProblems.svelte';
+  import HostRules from './HostRules.svelte';
+  import HostTabs from './HostTabs.svelte';
+  import LivePanels from './LivePanels.svelte';
+  import LiveProcesses from './LiveProcesses.svelte';
+
+  interface Props {
+    host: string;
+    /** Whether it is the only host, whose page is the first screen. */
+    isAlone?: boolean;
+    /** Drawn in the header. */
+    actions?: Snippet | undefined;
+  }
+  const { host, isAlone = false, actions }: Props = $props();
+
+  /** Values that history skipped longer ago are no present problem. */
+  const SKIPPED_FOR_MS = 3_600_000;
+
+  const detail = $derived(fleet.detail(host));
+  const isLive = $derived(Boolean(detail));
+  const index = $derived(fleet.membership === 0 ? undefined : fleet.store.indexOf(host));
+  const freshness = $derived.by(() => {
+    if (!connection.isOpen) return undefined;
+    if (alerts.silent.has(host)) return 'silent';
+    if (index === undefined || !fleet.isJudging) return undefined;
+    return fleet.store.freshness(index, clock.serverNowMs);
+  });
+  const isFresh = $derived(freshness === 'fresh');
+  const intervalMs = $derived(
+    sampleIntervalMs(detail) ??
+      (index === undefined ? undefined : fleet.store.columns.intervalMs[index]) ??
+      DEFAULT_INTERVAL_MS,
+  );
+  const limitMs = $derived(gapMs(intervalMs, connection.pushIntervalMs));
+  const hasHistory = $derived(connection.history?.state !== 'off');
+
+  const timeline = new Timeline();
+  const episodes = untrack(() => new Episodes(host, timeline.semaphore));
+  const rules = new RulesLoader(() => (isLive ? host : undefined));
+
+  // Of a host that the server does not know, only history can say whether it ever existed.
+  const probe = new HistoryLoader(timeline, 'probe');
+  probe.follow(
+    () => (detail === null && hasHistory ? String(timeline.generation) : undefined),
+    () => ({ host, resources: ['cpu'], fromMs: Date.now() - 60_000, toMs: Date.now(), points: 1 }),
+  );
+  const exists = $derived(isLive || probe.answer !== undefined);
+  /** A host with only an alert, such as one that never sent a sample, is known by that alert. */
+  const isUnknown = $derived(
+    detail === null &&
+      alerts.countOf(host) === 0 &&
+      (!hasHistory || [...timeline.troubles.values()][0]?.trouble === 'unknown'),
+  );
+
+  const lists = $derived(detail?.lists ?? []);
+  const inHistory = new Loader<HostSeries>(
+    () => (hasHistory && exists ? `hosts/${encodeURIComponent(host)}/series` : undefined),
+    // An item that has just gone may be newer than the last response.
+    { version: () => [timeline.generation, ...lists.map(({ list }) => list.items.length)].join() },
+  );
+  const stored = $derived(inHistory.answer?.series ?? []);
+  const removed = $derived(isLive ? removedOf(lists, stored) : []);
+  const { things, facts } = $derived(splitLists(lists, removed));
+
+  /** The series that the host sends; those in its history while it sends none. */
+  const units = $derived.by(() => {
+    if (detail || timeline.units.size > 0) return timeline.units;
+    // One chart is enough to name a problem with history.
+    const known: readonly StoredSeries[] = inHistory.answer?.series ?? [{ resource: 'cpu' }];
+    return new Map(known.map(({ resource, unit }) => [resource, unit ?? familyUnit(resource)]));
+  });
+  const series = $derived([...units.keys()]);
+  const stacks = $derived(stacksOf(lists, stored));
+  const ownCharts = $derived.by(() => {
+    const special = chartsOf(series, words.CHART_WORDS, timeline.duplicates);
+    return [...special, ...otherChartsOf(units, special, metricName)];
+  });
+  /** Stacks follow the charts of CPU and memory, which they explain. */
+  const charts = $derived(
+    ownCharts.toSpliced(
+      ownCharts.findLastIndex(({ id, topic }) => topic === 'cpu' && id !== 'load') + 1,
+      0,
+      ...stacks,
+    ),
+  );
+
+  const named = $derived(tabOf(route.query, charts, isLive));
+  const kind = $derived(named === 'lists' ? kindOf(route.query) : undefined);
+  const item = $derived(named === 'lists' ? route.query.item : undefined);
+  const thing = $derived(listOf(kind ?? '', things));
+  const tab = $derived(kind !== undefined && !thing && isLive ? 'system' : named);
+  const isOn = (wanted: Tab) => item === undefined && (tab === wanted || tab === 'all');
+  const removedItem = $derived(removed.find((one) => `${one.kind}:${one.name}` === item));
+  const shownCharts = $derived.by(() => {
+    if (item !== undefined) {
+      // The header has its state, so its numbers come before its availability.
+      const isState = ({ id }: Chart) => Number(id.endsWith(`:${STATE_COLUMN}`));
+      return chartsOfItem(item, lists, stored).sort((a, b) => isState(a) - isState(b));
+    }
+    if (tab !== 'lists') return chartsOn(tab, charts);
+    return stacks.filter(({ stack }) => !kind || stack?.pattern.startsWith(`${kind}:`));
+  });
+  const hasCharts = $derived(exists && shownCharts.length > 0);
+
+  // Samples have the time of the host's clock, so a range that ends now ends by that clock.
+  const clockOffsetMs = $derived(clockOffsetOf(detail));
+  const navigation = new Navigation(
+    () => clock.serverNowMs + clockOffsetMs,
+    () => removedItem && lastDayOf(removedItem),
+  );
+  const nowMs = $derived(Math.floor(navigation.nowMs / 1_000) * 1_000);
+  const skipped = $derived(inHistory.answer?.skipped);
+
+  let page: HTMLElement | undefined = $state();
+
+  // The link of an alert names only its resource. The address gets the place of its chart.
+  $effect(() => {
+    const { resource, tab: given } = route.query;
+    if (resource === undefined || given !== undefined || charts.length + lists.length === 0) return;
+    const place = placeOfResource(resource, charts, lists);
+    untrack(() => {
+      if (place) route.change(place, 'replace');
+    });
+  });
+
+  $effect(() => {
+    connection.look({ rows: [], detail: [host] });
+  });
+
+  const hasAnswer = $derived(detail !== undefined);
+  $effect(() => {
+    if (!hasAnswer || page === undefined) return;
+    // An address with a resource scrolls to its chart instead.
+    const preventScroll = untrack(() => (route.query.resource ?? route.query.at) !== undefined);
+    void focusNewView(page.querySelector('h2'), { preventScroll });
+  });
+
+  $effect(() => {
+    const newest = detail;
+    untrack(() => {
+      if (newest) timeline.take(newest, limitMs);
+    });
+  });
+</script>
+
+{#snippet print()}
+  <button
+    type="button"
+    onclick={() => {
+      window.print();
+    }}>{words.MENU.print}</button
+  >
+{/snippet}
+
+<div class="host stack" bind:this={page}>
+  {#if detail === undefined && connection.hasNoServer}
+    <EmptyState heading={NO_SERVER.heading} text={words.NO_SERVER} />
+  {:else if detail === undefined}
+    <EmptyState {...words.LOADING_HOST(host)} quiet />
+  {:else if isUnknown}
+    {@const unknown = words.UNKNOWN_HOST(host)}
+    <EmptyState heading={unknown.heading} text={unknown.text}>
+      <a class="button primary" href={link('table')}>{unknown.action}</a>
+    </EmptyState>
+  {:else}
+    <HostHeader {host} {detail} {freshness} hasWayBack={!isAlone}>
+      {#if hasCharts}<RangeBar {navigation} hasMoments />{/if}
+      {#if tab === 'all'}{@render print()}{/if}
+      {@render actions?.()}
+      <HostActions {host}>
+        {#if isLive}<a href={tabLink({ tab: 'rules' })}>{words.MENU.rules}</a>{/if}
+        <a href={link('alerts', { show: 'history', host })}>{words.MENU.pastAlerts}</a>
+        <hr />
+        {#if timeline.resolution}
+          {@const { resolution } = timeline}
+          <CsvButton
+            what={words.MENU.allMetrics}
+            text={CSV.label(words.MENU.allMetrics)}
+            file={() => ({
+              name: host,
+              requests: exportRequests(host, undefined, navigation.span, resolution),
+            })}
+          />
+        {/if}
+        <a href={tabLink({ tab: 'all' })}>{words.TAB_WORDS.all}</a>
+        {@render print()}
+      </HostActions>
+    </HostHeader>
+    <HostTabs
+      current={tab}
+      {kind}
+      topics={TOPICS.filter((topic) => chartsOn(topic, charts).length > 0)}
+      {things}
+      facts={isLive ? facts : undefined}
+    />
+
+    {#if isOn('overview')}
+      <HostProblems {detail} alerts={episodes.active} />
+      <Silences {host} ended={() => page?.querySelector('h2')?.focus()} />
+      {#if detail}<Gauges {detail} {isFresh} />{/if}
+      {#if detail && hasOnlyCpu(detail.analysis) && lists.length === 0 && charts.length <= 1}
+        <p class="soft">
+          {words.PANELS[detail.analysis.cpu_percentage === undefined ? 'onlyLevel' : 'onlyCpu']}
+        </p>
+      {/if}
+    {/if}
+    {#if !detail}<p class="soft">{words.NO_SAMPLE_SINCE_START}</p>{/if}
+
+    {#if item !== undefined}
+      <ItemHeader
+        {host}
+        {item}
+        held={listOf(kind ?? '', lists)}
+        removed={removedItem}
+        tabTitle={thing ? titleOf(thing.list) : words.TAB_WORDS.system}
+        hasCharts={hasCharts || inHistory.isLoading}
+        {isFresh}
+        {nowMs}
+      />
+    {:else if isOn('lists')}
+      {#each thing ? [thing] : things as held (held.list.kind)}
+        <ListPanel {host} {held} {removed} alerts={episodes.active} {isFresh} {nowMs} />
+      {/each}
+    {/if}
+
+    {#if hasCharts}
+      {#if skipped && nowMs - skipped.timestamp_ms < SKIPPED_FOR_MS}
+        <HistoryNotice sentence={skippedValues(skipped)} />
+      {/if}
+      <HostCharts
+        {host}
+        {detail}
+        charts={shownCharts}
+        interfaceCharts={isOn('network') ? interfaceChartsOf(series, words.CHART_WORDS) : []}
+        {timeline}
+        {navigation}
+        {episodes}
+        rules={rules.rules}
+        {intervalMs}
+        {limitMs}
+        {isFresh}
+        {hasHistory}
+      >
+        {#if detail?.processes?.length && (isOn('overview') || isOn('cpu'))}
+          <LiveProcesses {host} processes={detail.processes} {isFresh} />
+        {/if}
+      </HostCharts>
+    {:else if !exists && timeline.troubles.size > 0}
+      {@const [{ trouble, message } = { trouble: 'failed', message: '' } as const] =
+        timeline.troubles.values()}
+      <HistoryNotice sentence={words.historyTrouble(trouble, message, false)} />
+    {/if}
+
+    {#if isOn('uptime')}<UptimeReport subject={{ host }} condition={freshness === 'silent'} />{/if}
+
+    {#if detail && item === undefined}
+      <LivePanels {detail} {tab} {isFresh}>
+        {#if facts.length > 0 && (isOn('system') || (isOn('lists') && !thing))}
+          <FactLists {host} lists={facts} {isFresh} {nowMs} />
+        {/if}
+      </LivePanels>
+      {#if isOn('system')}
+        <RemovedItems
+          heading={REMOVED.others}
+          removed={removed.filter((one) => !listOf(one.kind, things))}
+          isMixed
+        />
+      {/if}
+      {#if isOn('rules')}
+        <HostRules loader={rules} />
+      {:else if isAlone && tab === 'overview' && rules.answer}
+        <p class="soft screen-only" data-rules-summary>
+          <a href={tabLink({ tab: 'rules' })}>{words.TAB_WORDS.rules}</a>: {words.rulesSummary(
+            rules.answer,
+          )}
+        </p>
+      {/if}
+      <small class="printed">{words.printedAt(clock.nowMs)}</small>
+    {/if}
+  {/if}
+</div>
+
+<style>
+  @media screen {
+    .printed {
+      display: none;
+    }
+  }
+</style>

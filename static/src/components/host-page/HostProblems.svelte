@@ -1,0 +1,59 @@
+<!-- What is wrong with a host, each problem once: its alerts, then what has raised none yet. -->
+<script lang="ts">
+  import { CHECK } from '../../lib/alerts/kinds';
+  import type { Detail } from '../../lib/fleet/detail';
+  import type { AlertEntry } from '../../lib/generated';
+  import { titleOf } from '../../lib/lists/kinds';
+  import { itemLink, kindLink } from '../../lib/lists/links';
+  import { unalerted, worstOf } from '../../lib/lists/rows';
+  import * as words from '../../lib/words/host-page';
+  import { PROBLEMS_LABEL, problemsOf } from '../../lib/words/lists';
+  import HistoryNotice from '../HistoryNotice.svelte';
+  import StateBadge from '../lists/StateBadge.svelte';
+  import HostAlerts from './HostAlerts.svelte';
+
+  const { detail, alerts }: { detail: Detail | null; alerts: readonly AlertEntry[] } = $props();
+
+  const lists = $derived(detail?.lists ?? []);
+  // The header says once that a host is offline, and a check that is down is not this host's problem.
+  const problems = $derived(
+    unalerted(lists, alerts).filter(({ list, unknown }) =>
+      unknown ? unknown !== 'silent' : list.kind !== CHECK,
+    ),
+  );
+</script>
+
+<HostAlerts {alerts} />
+{#if problems.length > 0}
+  <ul class="card entries" aria-label={PROBLEMS_LABEL}>
+    {#each problems as held (held.list.kind)}
+      {@const { kind, items, omitted, item_title } = held.list}
+      {@const only = items.length === 1 && !held.unknown && !omitted ? items[0] : undefined}
+      <li>
+        <p class="cluster">
+          <StateBadge state={worstOf([held])} />
+          {#if only}
+            <a href={itemLink(kind, only.name)}>{item_title} <bdi>{only.name}</bdi></a>
+            <span class="soft">{only.text}</span>
+          {:else}
+            <a href={kindLink(kind)}>{titleOf(held.list)}</a>
+            <span class="soft">{problemsOf(held)}</span>
+          {/if}
+        </p>
+      </li>
+    {/each}
+  </ul>
+{/if}
+{#each detail?.unreadable ?? [] as source, place (place)}
+  <HistoryNotice sentence={words.unreadable(source)} />
+{/each}
+
+<style>
+  li {
+    padding-block: var(--gap-small);
+  }
+
+  a {
+    font-weight: 550;
+  }
+</style>

@@ -1,0 +1,70 @@
+<!-- The tabs of a host's page. Each kind of things that the host has gets one, by its own title. -->
+<script lang="ts">
+  import type { HeldList } from '../../lib/generated';
+  import type { Tab } from '../../lib/host-page/tabs';
+  import { titleOf } from '../../lib/lists/kinds';
+  import { kindLink, tabLink } from '../../lib/lists/links';
+  import { worstOf } from '../../lib/lists/rows';
+  import { STATE_TONES } from '../../lib/lists/states';
+  import { METRICS, TAB_WORDS, TABS_LABEL } from '../../lib/words/host-page';
+  import { STATE_WORDS } from '../../lib/words/lists';
+  import Tabs from '../../ui/Tabs.svelte';
+
+  interface Props {
+    current: Tab;
+    /** On the tab `lists`. */
+    kind: string | undefined;
+    /** The parts of Metrics that have charts. */
+    topics: readonly Tab[];
+    things: readonly HeldList[];
+    /** The lists under System; `undefined` without a live host. */
+    facts: readonly HeldList[] | undefined;
+  }
+  const { current, kind, topics, things, facts }: Props = $props();
+
+  function markOf(lists: readonly HeldList[] = []) {
+    const state = worstOf(lists);
+    const count = lists.flatMap(({ list }) =>
+      list.items.filter((one) => one.state === state),
+    ).length;
+    return state && { tone: STATE_TONES[state], meaning: STATE_WORDS[state], count };
+  }
+
+  const plain = (tab: Tab) => ({
+    text: TAB_WORDS[tab],
+    href: tabLink(tab === 'overview' ? {} : { tab }),
+    isCurrent: tab === current,
+  });
+
+  const isOnMetrics = $derived(topics.includes(current));
+  const tabs = $derived([
+    plain('overview'),
+    ...things.map((held) => ({
+      text: titleOf(held.list),
+      href: kindLink(held.list.kind),
+      isCurrent: current === 'lists' && kind === held.list.kind,
+      mark: markOf([held]),
+    })),
+    ...topics.slice(0, 1).map((tab) => ({ ...plain(tab), text: METRICS, isCurrent: isOnMetrics })),
+    plain('uptime'),
+    ...(facts ? [{ ...plain('system'), mark: markOf(facts) }] : []),
+    // The actions menu leads to these.
+    ...(current === 'rules' || current === 'all' ? [plain(current)] : []),
+  ]);
+</script>
+
+<Tabs label={TABS_LABEL} {tabs} />
+{#if isOnMetrics && topics.length > 1}
+  <nav class="segmented" aria-label={METRICS}>
+    {#each topics.map(plain) as { text, href, isCurrent } (href)}
+      <a class="button" {href} aria-current={isCurrent ? 'page' : undefined}>{text}</a>
+    {/each}
+  </nav>
+{/if}
+
+<style>
+  nav {
+    flex-wrap: wrap;
+    justify-self: start;
+  }
+</style>

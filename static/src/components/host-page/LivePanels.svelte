@@ -1,0 +1,247 @@
+<!-- The metrics of the last sample that belong on a tab. What the host does not send has no panel. -->
+<script lang="ts">
+  import type { Snippet } from 'svelte';
+  import { alerts } from '../../lib/alerts/alerts.svelte';
+  import { withAlerts } from '../../lib/alerts/colour';
+  import { celsius } from '../../lib/charts/units';
+  import { clock } from '../../lib/clock.svelte';
+  import type { CsvFile } from '../../lib/csv';
+  import type { Detail } from '../../lib/fleet/detail';
+  import * as format from '../../lib/format';
+  import { fullnessOf, levelOf, percentageOf } from '../../lib/host-page/analysis';
+  import type { Tab } from '../../lib/host-page/tabs';
+  import * as words from '../../lib/words/host-page';
+  import Table, { type Column } from '../../ui/Table.svelte';
+  import Meter from '../Meter.svelte';
+  import Facts from './Facts.svelte';
+  import Panel from './Panel.svelte';
+
+  interface Props {
+    detail: Detail;
+    tab: Tab;
+    isFresh: boolean;
+    /** Further panels. */
+    children: Snippet;
+  }
+  const { detail, tab, isFresh, children }: Props = $props();
+
+  const isOn = (wanted: Tab) => tab === wanted || tab === 'all';
+
+  const analysis = $derived(detail.analysis);
+  const cores = $derived(analysis.cores_percentage ?? []);
+  const modes = $derived(analysis.cpu_modes_percentage);
+  const disks = $derived(analysis.disks ?? []);
+  const devices = $derived(analysis.block_devices ?? []);
+  const networks = $derived(analysis.networks ?? []);
+  const temperatures = $derived(analysis.temperatures ?? []);
+  const figures = $derived(detail.figures ?? []);
+  const memories = $derived(
+    [
+      { name: words.PANELS.memory, resource: 'memory', usage: analysis.memory },
+      { name: words.PANELS.swap, resource: 'swap', usage: analysis.swap },
+    ].flatMap(({ usage, ...rest }) => (usage === undefined ? [] : [{ ...rest, usage }])),
+  );
+
+  const shownLevel = (resource: string) =>
+    withAlerts(levelOf(analysis, resource), alerts.of(analysis.host), resource);
+
+  /** The metrics of this host whose names fit `pattern`. */
+  const file = (heading: string, pattern: RegExp): CsvFile => ({
+    name: `${analysis.host} ${heading}`,
+    requests: [[`hosts/${encodeURIComponent(analysis.host)}`]],
+    rows: Object.keys(detail.metrics ?? {}).filter((name) => pattern.test(name)),
+  });
+
+  const columnsOf = (headings: readonly string[]): Column<readonly string[]>[] =>
+    headings.map((heading, i) => ({
+      id: heading,
+      heading,
+      kind: i === 0 ? 'name' : 'number',
+      text: (cells: readonly string[]) => cells[i] ?? '',
+    }));
+</script>
+
+{#snippet table(heading: string, pattern: RegExp, headings: string[], rows: string[][])}
+  <Panel {heading} what={words.PANELS.tableOf(heading)} file={() => file(heading, pattern)}>
+    <Table caption={heading} columns={columnsOf(headings)} {rows} />
+  </Panel>
+{/snippet}
+
+<!-- Mount points and labels of sensors may repeat, so the lists below have no keys. -->
+<!-- eslint-disable svelte/require-each-key -->
+<section aria-label={isFresh ? words.DETAILS : words.LAST_KNOWN_DETAILS} class:soft={!isFresh}>
+  {#if isOn('other') && figures.length > 0}
+    {@render table(
+      words.PANELS.figures,
+      /^figure:/,
+      [words.PANELS.figure, words.PANELS.value, words.PANELS.measured],
+      figures.map(({ name, value, unit, timestamp_ms }) => [
+        name,
+        format.amount(value, unit),
+        words.ago(clock.serverNowMs + detail.clock_offset_ms - timestamp_ms),
+      ]),
+    )}
+  {/if}
+
+  {#if isOn('cpu') && cores.length > 0}
+    <Panel heading={words.PANELS.cores} wide={cores.length > 8}>
+      <ul class="cores">
+        {#each cores as percentage, i}
+          <li>
+            <span class="soft">{words.PANELS.core(i)}</span>
+            <b>{format.wholePercentage(percentage)}</b>
+            <Meter {percentage} />
+          </li>
+        {/each}
+      </ul>
+    </Panel>
+  {/if}
+
+  {#if isOn('cpu') && modes}
+    <Panel heading={words.PANELS.cpuTime}>
+      <dl>
+        <dt>{words.CHART_WORDS.user}</dt>
+        <dd>{format.percentage(modes.user)}</dd>
+        <dt>{words.CHART_WORDS.system}</dt>
+        <dd>{format.percentage(modes.system)}</dd>
+        <dt>{words.CHART_WORDS.iowait}</dt>
+        <dd>{format.percentage(modes.iowait)}</dd>
+        <dt>{words.CHART_WORDS.steal}</dt>
+        <dd>{format.percentage(modes.steal)}</dd>
+      </dl>
+    </Panel>
+  {/if}
+
+  {#if isOn('cpu') && memories.length > 0}
+    <Panel heading={analysis.swap ? words.PANELS.memoryAndSwap : words.PANELS.memory}>
+      <ul class="usages">
+        {#each memories as { name, resource, usage }}
+          {@const parts = words.memoryParts(usage)}
+          <li>
+            <span>{name}</span>
+            <span class="soft">{format.usedOfTotal(usage.used_bytes, usage.total_bytes)}</span>
+            <b>{format.percentage(percentageOf(usage))}</b>
+            <Meter percentage={percentageOf(usage)} level={shownLevel(resource)} />
+            {#if parts !== ''}<small>{parts}</small>{/if}
+          </li>
+        {/each}
+      </ul>
+    </Panel>
+  {/if}
+
+  {#if isOn('disks') && disks.length > 0}
+    <Panel heading={words.PANELS.disks}>
+      <ul class="usages">
+        {#each disks as disk}
+          {@const level = shownLevel(`disk:${disk.mount_point}`)}
+          <li>
+            <span class="cut" title={disk.mount_point}>{disk.mount_point}</span>
+            <span class="soft">{format.usedOfTotal(disk.used_bytes, disk.total_bytes)}</span>
+            <b>{format.percentage(fullnessOf(disk))}</b>
+            <Meter percentage={fullnessOf(disk)} {level} />
+            {#if disk.inodes}<small>{words.inodes(disk.inodes)}</small>{/if}
+          </li>
+        {/each}
+      </ul>
+    </Panel>
+  {/if}
+
+  {#if isOn('disks') && devices.length > 0}
+    <Panel heading={words.PANELS.blockDevices}>
+      <ul class="usages">
+        {#each devices as device}
+          <li>
+            <span class="cut" title={device.name}>{device.name}</span>
+            <span class="soft">{words.PANELS.busy}</span>
+            <b>{format.percentage(device.busy_percentage)}</b>
+            <Meter percentage={device.busy_percentage} />
+            <small>{words.diskTraffic(device)}</small>
+          </li>
+        {/each}
+      </ul>
+    </Panel>
+  {/if}
+
+  {#if isOn('network') && networks.length > 0}
+    {@render table(
+      words.PANELS.networks,
+      /^network:.+:(received|transmitted)$/,
+      [words.PANELS.interfaceName, words.PANELS.received, words.PANELS.transmitted],
+      networks.map((network) => [
+        network.interface,
+        format.rate(network.received_bytes_per_second),
+        format.rate(network.transmitted_bytes_per_second),
+      ]),
+    )}
+  {/if}
+
+  {#if isOn('other') && temperatures.length > 0}
+    {@render table(
+      words.PANELS.temperatures,
+      /^temperature:/,
+      [words.PANELS.sensor, words.PANELS.celsius],
+      temperatures.map((sensor) => [sensor.label, celsius(sensor.celsius)]),
+    )}
+  {/if}
+
+  {#if isOn('system')}<Facts {detail} />{/if}
+  {@render children()}
+</section>
+
+<style>
+  section {
+    display: grid;
+    grid-template-columns: repeat(auto-fill, minmax(min(100%, 21rem), 1fr));
+    gap: var(--gap);
+    align-items: start;
+
+    &:not(:has(:global(*))) {
+      display: none;
+    }
+
+    @media print {
+      grid-template-columns: 1fr 1fr;
+    }
+  }
+
+  ul {
+    display: grid;
+    gap: 0.55rem 1.1rem;
+    margin: 0;
+    padding: 0;
+    list-style: none;
+  }
+
+  .cores {
+    grid-template-columns: repeat(auto-fill, minmax(6.5rem, 1fr));
+  }
+
+  li {
+    display: grid;
+    align-items: baseline;
+    gap: 0.1rem 0.6rem;
+  }
+
+  .cores li {
+    grid-template-columns: 1fr auto;
+  }
+
+  .usages li {
+    grid-template-columns: minmax(0, 1fr) auto minmax(3.2rem, auto);
+  }
+
+  li > :global(.track),
+  small {
+    grid-column: 1 / -1;
+  }
+
+  b {
+    text-align: right;
+  }
+
+  .cut {
+    overflow: hidden;
+    text-overflow: ellipsis;
+    white-space: nowrap;
+  }
+</style>

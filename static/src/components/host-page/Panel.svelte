@@ -1,0 +1,65 @@
+<!-- A card with a heading, and the style of the facts in it. -->
+<script lang="ts">
+  import type { Snippet } from 'svelte';
+  import type { CsvFile } from '../../lib/csv';
+  import { CSV } from '../../lib/words/common';
+  import { optionsOf } from '../../lib/words/host-page';
+  import Menu from '../../ui/Menu.svelte';
+  import CsvButton from '../CsvButton.svelte';
+
+  interface Props {
+    heading: string;
+    /** Whether it fills the whole width. */
+    wide?: boolean;
+    /** Adds a menu with a download of `what`. */
+    file?: (() => CsvFile) | undefined;
+    what?: string;
+    /** Drawn beside the heading. */
+    action?: Snippet;
+    children: Snippet;
+  }
+  const { heading, wide = false, file, what = heading, action, children }: Props = $props();
+</script>
+
+<section class="card" class:wide>
+  <div class="cluster">
+    {#if file}
+      <Menu label={optionsOf(what)} class="quiet small">
+        <CsvButton {what} text={CSV.label(what)} {file} />
+      </Menu>
+    {/if}
+    {@render action?.()}
+  </div>
+  <h3>{heading}</h3>
+  {@render children()}
+</section>
+
+<style>
+  section {
+    break-inside: avoid;
+
+    :global(dl) {
+      display: grid;
+      grid-template-columns: fit-content(45%) minmax(0, 1fr);
+      gap: 0.3rem var(--padding);
+      overflow-wrap: anywhere;
+    }
+
+    :global(dt) {
+      color: var(--ink-soft);
+    }
+  }
+
+  .wide {
+    grid-column: 1 / -1;
+  }
+
+  .cluster {
+    float: right;
+    margin-top: -0.15rem;
+  }
+
+  h3 {
+    margin-bottom: var(--gap-small);
+  }
+</style>

@@ -1,0 +1,140 @@
+<!-- The metrics of a host that moved most in a range, and the alerts that began in it. -->
+<script lang="ts">
+  import { pathOf } from '../../lib/alerts/diagnosis';
+  import { isMachine } from '../../lib/alerts/kinds';
+  import { isOfRule, type Rule } from '../../lib/alerts/list';
+  import { HOUR_MS, type Span } from '../../lib/charts/range';
+  import { clock } from '../../lib/clock.svelte';
+  import type { HostChanges } from '../../lib/generated';
+  import { connection } from '../../lib/live/connection.svelte';
+  import { Loader } from '../../lib/loader.svelte';
+  import { link } from '../../lib/route.svelte';
+  import * as words from '../../lib/words/alerts';
+  import { CHANGED } from '../../lib/words/diagnosis';
+  import { metricName } from '../../lib/words/metrics';
+  import { failure, SETTINGS } from '../../lib/words/settings';
+  import Panel from './Panel.svelte';
+
+  interface Props {
+    host: string;
+    span: Span;
+    /** The problem whose alerts are left out. */
+    except?: Rule;
+  }
+  const { host, span, except }: Props = $props();
+
+  /** The server refuses a longer range. */
+  const MAX_DAYS = 31;
+  /** Ranking is costly, so ranges that somebody only steps through are not requested. */
+  const SETTLE_MS = 300;
+  const REFRESH_MS = 30_000;
+  /** An alert is raised some time after its problem began. Later, the response no longer changes. */
+  const FINAL_AFTER_MS = HOUR_MS / 4;
+
+  const { fromMs, toMs } = $derived(span);
+  const path = $derived(`hosts/${encodeURIComponent(host)}/changes?from=${fromMs}&to=${toMs}`);
+  const round = $derived(
+    Math.floor(Math.min(clock.serverNowMs, toMs + FINAL_AFTER_MS) / REFRESH_MS),
+  );
+  const obstacle = $derived.by(() => {
+    if (connection.history?.state === 'off') return CHANGED.off;
+    return toMs - fromMs > MAX_DAYS * 24 * HOUR_MS ? CHANGED.tooLong(MAX_DAYS) : '';
+  });
+  const moment = (atMs: number) => words.moment(atMs, clock.serverNowMs);
+
+  const loader = new Loader<HostChanges>(() => (obstacle ? undefined : path), {
+    version: () => round,
+    pauseMs: SETTLE_MS,
+  });
+  const changes = $derived(loader.answer);
+</script>
+
+<Panel heading={CHANGED.heading}>
+  <p class="soft">
+    {obstacle || CHANGED.about(moment(fromMs), toMs < clock.serverNowMs ? moment(toMs) : undefined)}
+  </p>
+  {#if loader.problem}
+    <p>{failure(loader.problem)}</p>
+  {:else if changes}
+    {@const { metrics, start_ms, step_ms } = changes}
+    {@const others = changes.alerts.filter((alert) => !except || !isOfRule(alert, except))}
+    {#if metrics.length > 0}
+      {@const first = Math.floor((fromMs - start_ms) / step_ms)}
+      <ul class="metrics">
+        {#each metrics as { resource, unit, before, peak, values } (resource)}
+          <li data-moved={resource}>
+            <a href={link({ host }, { from: String(start_ms), to: String(toMs), resource })}
+              >{metricName(resource)}</a
+            >
+            <span title={CHANGED.moveHint}>{CHANGED.move(before, peak, unit)}</span>
+            <svg viewBox="0 -0.1 {values.length} 1.2" preserveAspectRatio="none" aria-hidden="true">
+              <rect x={first} y="-0.1" width={values.length} height="1.2" />
+              <path d={pathOf(values)} />
+            </svg>
+          </li>
+        {/each}
+      </ul>
+    {:else if isMachine(host)}
+      <p>{CHANGED.noMetrics}</p>
+    {/if}
+    {#if others.length > 0}
+      <h4>{CHANGED.alerts}</h4>
+      <ul class="others">
+        {#each others as alert (alert.id)}
+          <li>
+            <a href={link({ alert: alert.id })}
+              >{words.subjectName(alert)}: {words.condition(alert)}</a
+            >,
+            {words.recurring(alert, clock.serverNowMs) || moment(alert.since_ms)}
+          </li>
+        {/each}
+      </ul>
+    {:else}
+      <p>{CHANGED.noAlerts}</p>
+    {/if}
+  {:else if !obstacle}
+    <p>{SETTINGS.loading}</p>
+  {/if}
+</Panel>
+
+<style>
+  p:not(.soft),
+  h4,
+  ul {
+    margin: 0.6rem 0 0;
+    padding: 0;
+    overflow-wrap: anywhere;
+    list-style: none;
+  }
+
+  .metrics {
+    display: grid;
+    grid-template-columns: repeat(auto-fill, minmax(max(9rem, 22%), 1fr));
+    gap: 0.75rem 1rem;
+  }
+
+  .metrics li {
+    display: grid;
+    align-content: end;
+  }
+
+  .others {
+    max-height: 15rem;
+    overflow: auto;
+    line-height: 1.8;
+  }
+
+  svg {
+    width: 100%;
+    height: 2.5rem;
+    fill: var(--track);
+  }
+
+  path {
+    fill: none;
+    stroke: var(--line-1);
+    stroke-width: 2;
+    stroke-linecap: round;
+    vector-effect: non-scaling-stroke;
+  }
+</style>

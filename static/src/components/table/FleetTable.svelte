@@ -1,0 +1,263 @@
+<!--
+  The list of hosts: a table, or cards on a phone.
+
+  Only the rows in sight are rendered, so the focus stays on the whole list, and the list handles the
+  keyboard itself.
+-->
+<script lang="ts">
+  import { selection } from '../../lib/filter/selection.svelte';
+  import { fleet } from '../../lib/fleet/fleet.svelte';
+  import { togglePicked } from '../../lib/fleet/picked';
+  import { MAX_LOOK_ROWS } from '../../lib/generated/constants';
+  import { step } from '../../lib/keyboard';
+  import { followUnalerted } from '../../lib/lists/fleet-items.svelte';
+  import { connection } from '../../lib/live/connection.svelte';
+  import { route } from '../../lib/route.svelte';
+  import { keepWayBack } from '../../lib/scroll-restoration.svelte';
+  import { cardHeightRem, GAP_REM, layOutTable, LINE_REM } from '../../lib/table/layout';
+  import { LiveRows } from '../../lib/table/live-rows';
+  import { table } from '../../lib/table/table.svelte';
+  import { remPx, textWidth } from '../../lib/text-size.svelte';
+  import * as words from '../../lib/words/table';
+  import LongList from '../LongList.svelte';
+  import HostRow from './HostRow.svelte';
+  import SortHeading from './SortHeading.svelte';
+
+  interface Props {
+    /** Indices of the hosts to list, in order. */
+    hosts: Uint32Array;
+    /** The hosts that are picked for a comparison. */
+    picked: readonly string[];
+  }
+  const { hosts, picked }: Props = $props();
+
+  /** On both sides of a row. */
+  const PADDING_REM = 2.2;
+
+  /** The bar of picked hosts, and a phone's navigation, each cover this much of the window. */
+  const BAR_REM = 4;
+
+  const { hold } = table;
+  const id = $props.id();
+  const rows = new LiveRows(fleet);
+  let grid: HTMLElement;
+  let list: { scrollTo: (line: number, align?: 'center') => void };
+
+  let width = $state(0);
+  let headHeight = $state(0);
+  let linesInSight: readonly [number, number] = $state.raw([0, -1]);
+
+  const { columns, isCards } = $derived(table);
+  const layout = $derived(
+    layOutTable(columns, selection.catalogue, width / remPx() - PADDING_REM, textWidth),
+  );
+  const shown = $derived(isCards ? columns.filter((column) => column !== 'labels') : layout.shown);
+  const lineRem = $derived(isCards ? cardHeightRem(columns) : LINE_REM);
+  const coveredRem = $derived((picked.length > 0 ? BAR_REM : 0) + (isCards ? BAR_REM : 0));
+  const selected = $derived.by(() => {
+    const name = route.query.selected;
+    return name === undefined ? undefined : fleet.indexOf(name);
+  });
+  const inSight = $derived(hosts.subarray(linesInSight[0], linesInSight[1] + 1));
+
+  const unalerted = followUnalerted(() => inSight);
+
+  $effect(() => rows.start());
+
+  $effect(() => {
+    // Follows `membership`, as the indices may stand for other hosts.
+    if (fleet.membership === 0) return;
+    // Sorted, so that rows that only change places need no new request.
+    const looked = Array.from(inSight.filter((index) => fleet.store.has(index)).sort());
+    connection.look({ rows: looked.slice(0, MAX_LOOK_ROWS), detail: [] });
+  });
+
+  $effect(() => {
+    table.hidden = isCards ? [] : layout.hidden;
+  });
+
+  keepWayBack(
+    'table',
+    () => grid,
+    () => {
+      const place = selected === undefined ? -1 : hosts.indexOf(selected);
+      if (place > 0) list.scrollTo(place, 'center');
+    },
+  );
+
+  $effect(() =>
+    selection.connect({
+      openFirst: () => {
+        open(hosts[0]);
+      },
+      focusFirst: () => {
+        focus();
+        select(0);
+      },
+    }),
+  );
+
+  export function focus() {
+    grid.focus({ preventScroll: true });
+  }
+
+  function select(place: number) {
+    const index = hosts[place];
+    const name = index === undefined ? undefined : fleet.store.info(index)?.host;
+    if (name === undefined) return;
+    route.change({ selected: name }, 'replace');
+    list.scrollTo(place);
+  }
+
+  function open(index: number | undefined) {
+    const name = index === undefined ? undefined : fleet.store.info(index)?.host;
+    if (name === undefined) return;
+    route.change({ selected: name }, 'replace');
+    route.go({ host: name });
+  }
+
+  function pick(host: string | undefined) {
+    if (host === undefined) return;
+    route.change({ hosts: togglePicked(picked, host), selected: host }, 'replace');
+    // A click leaves the focus in a row, which is gone after scrolling.
+    focus();
+  }
+
+  function onkeydown(event: KeyboardEvent) {
+    if (event.ctrlKey || event.metaKey || event.altKey) return;
+    if (event.key === 'Enter' || event.key === ' ') {
+      // The filter may hide the selected host.
+      if (selected === undefined || !hosts.includes(selected)) return;
+      event.preventDefault();
+      if (event.key === 'Enter') open(selected);
+      else pick(route.query.selected);
+      return;
+    }
+    const page = Math.max(1, Math.floor(window.innerHeight / (lineRem * remPx())) - 2);
+    const from = selected === undefined ? -1 : hosts.indexOf(selected);
+    const place = step(event.key, { place: from, count: hosts.length, page });
+    if (place === undefined) return;
+    event.preventDefault();
+    select(place);
+  }
+
+  /** A click on a label filters, elsewhere on a row it opens the host. Links can open a new tab. */
+  function onclick(event: MouseEvent) {
+    if (!(event.target instanceof Element) || event.ctrlKey || event.metaKey || event.shiftKey)
+      return;
+    if (event.target.closest('label') !== null) return;
+    const q = event.target.getAttribute('data-filter');
+    if (q !== null) {
+      event.preventDefault();
+      route.change({ q });
+      focus();
+      window.scrollTo(0, 0);
+      return;
+    }
+    const row = event.target.closest<HTMLElement>('[data-index]');
+    if (row === null || window.getSelection()?.isCollapsed === false) return;
+    event.preventDefault();
+    open(Number(row.dataset.index));
+  }
+</script>
+
+<p class="unseen" id="{id}-keys">{words.TABLE_KEYS}</p>
+<div
+  class="card screen-only"
+  bind:clientWidth={width}
+  style:--template={layout.template}
+  style:--column-gap="{GAP_REM}rem"
+>
+  <div class="head not-on-phone" bind:clientHeight={headHeight}>
+    {#each shown as column (column)}<SortHeading {column} />{/each}
+  </div>
+
+  <div
+    class="body"
+    role="grid"
+    tabindex="0"
+    aria-label={words.TABLE_LABEL}
+    aria-describedby="{id}-keys"
+    aria-rowcount={hosts.length}
+    aria-colcount={shown.length}
+    aria-activedescendant={selected !== undefined && inSight.includes(selected)
+      ? `${id}-${selected}`
+      : undefined}
+    bind:this={grid}
+    {onkeydown}
+    {onclick}
+    onchange={({ target }) => {
+      if (target instanceof HTMLInputElement) pick(target.value);
+    }}
+    {@attach hold.byPointer}
+    {@attach hold.byKeyboard}
+  >
+    <LongList
+      bind:this={list}
+      bind:inSight={linesInSight}
+      keys={Array.from(hosts)}
+      {lineRem}
+      coveredTop={headHeight}
+      coveredBottom={coveredRem * remPx()}
+    >
+      {#snippet line(at: number)}
+        {@const index = hosts[at] ?? -1}
+        {#if fleet.store.has(index)}
+          <HostRow
+            {index}
+            place={at}
+            id="{id}-{index}"
+            columns={shown}
+            hasLabels={columns.includes('labels')}
+            {picked}
+            {rows}
+            {unalerted}
+            isSelected={index === selected}
+          />
+        {:else}
+          <div class="removed soft" role="row">
+            <span role="gridcell">{words.HOST_REMOVED}</span>
+          </div>
+        {/if}
+      {/snippet}
+    </LongList>
+  </div>
+</div>
+
+<style>
+  /* Unlike `hidden`, this leaves the headings sticky. */
+  .card {
+    padding: 0;
+    overflow: clip;
+  }
+
+  .head {
+    position: sticky;
+    top: 0;
+    z-index: 1;
+    display: grid;
+    grid-template-columns: var(--template);
+    column-gap: var(--column-gap);
+    align-items: center;
+    height: 2.35rem;
+    padding-inline: var(--padding);
+    background: var(--surface-raised);
+    border-bottom: 1px solid var(--line);
+  }
+
+  /* Hides the line above the first row. */
+  .body {
+    margin-top: -1px;
+    outline: none;
+  }
+
+  .card:has(.body:focus-visible) {
+    outline: 2px solid var(--accent);
+  }
+
+  .removed {
+    height: var(--line-height);
+    padding: var(--padding);
+    border-top: 1px solid var(--line);
+  }
+</style>

@@ -1,0 +1,108 @@
+<!-- The name of a host in the table, with the box that picks it, and labels without a column. -->
+<script lang="ts">
+  import { nameParts, titleOf } from '../../lib/fleet/names';
+  import { MAX_PICKED } from '../../lib/fleet/picked';
+  import type { Info } from '../../lib/generated';
+  import { link } from '../../lib/route.svelte';
+  import { PICKED } from '../../lib/words/table';
+  import LabelValue from './LabelValue.svelte';
+
+  interface Props {
+    info: Info;
+    /** Whether a label is shown with the name. */
+    showsLabel: (name: string, value: string) => boolean;
+    picked: readonly string[];
+  }
+  const { info, showsLabel, picked }: Props = $props();
+
+  const { host } = $derived(info);
+  const [name, domain] = $derived(nameParts(info));
+  const labels = $derived(Object.entries(info.labels ?? {}).filter((one) => showsLabel(...one)));
+  const isPicked = $derived(picked.includes(host));
+</script>
+
+<div role="rowheader">
+  <label title={PICKED.pick(titleOf(info))}>
+    <input
+      type="checkbox"
+      tabindex="-1"
+      aria-label={PICKED.pick(titleOf(info))}
+      value={host}
+      checked={isPicked}
+      disabled={!isPicked && picked.length >= MAX_PICKED}
+    />
+  </label>
+  <a href={link({ host })} title={host} tabindex="-1" dir="auto"><b>{name}</b>{domain}</a>
+  {#if labels.length > 0}
+    <span
+      >{#each labels as [name, value] (name)}<LabelValue {name} {value} />{/each}</span
+    >
+  {/if}
+</div>
+
+<style>
+  div {
+    position: relative;
+    display: grid;
+    place-content: center start;
+    justify-items: start;
+    height: 100%;
+    padding-left: 1.6rem;
+  }
+
+  /* Larger than the box: a click beside that would open the host. */
+  label {
+    position: absolute;
+    inset: 0 auto 0 -1rem;
+    display: grid;
+    place-content: center;
+    width: 2.4rem;
+    padding-left: 0.4rem;
+    cursor: pointer;
+  }
+
+  a {
+    max-width: 100%;
+    overflow: hidden;
+    color: var(--ink-soft);
+    text-decoration: none;
+    text-overflow: ellipsis;
+    white-space: nowrap;
+  }
+
+  a:hover b {
+    text-decoration: underline;
+  }
+
+  b {
+    color: var(--ink);
+  }
+
+  /* Labels without room wrap out of sight. */
+  span {
+    display: flex;
+    flex-wrap: wrap;
+    gap: 0.25rem;
+    max-width: 100%;
+    height: 1.25rem;
+    overflow: hidden;
+  }
+
+  @media (width <= 40rem) {
+    div {
+      display: flex;
+      grid-column: 1 / -1;
+      gap: var(--gap-small);
+      align-items: center;
+      padding: 0 1.6rem 0 0;
+    }
+
+    label {
+      inset: -0.5rem -0.6rem -0.5rem auto;
+    }
+
+    span {
+      flex: 1;
+    }
+  }
+</style>

@@ -1,0 +1,251 @@
+<!-- One host in the table: a row, or a card on a phone. -->
+<script lang="ts">
+  import { alerts } from '../../lib/alerts/alerts.svelte';
+  import { alertLevelOf } from '../../lib/alerts/colour';
+  import { clock } from '../../lib/clock.svelte';
+  import { fleet } from '../../lib/fleet/fleet.svelte';
+  import { stateOf } from '../../lib/fleet/host-state';
+  import { levelOfNumber } from '../../lib/fleet/levels';
+  import { cellText, type ValueColumn } from '../../lib/table/cells';
+  import {
+    isLabelColumn,
+    isMetricColumn,
+    isNumber,
+    isUsage,
+    labelColumn,
+    labelOf,
+    metricOf,
+    type Column,
+    type LabelColumn,
+  } from '../../lib/table/columns';
+  import type { LiveRows } from '../../lib/table/live-rows';
+  import { LEVEL_WORDS } from '../../lib/words/common';
+  import * as words from '../../lib/words/table';
+  import Meter from '../Meter.svelte';
+  import HostName from './HostName.svelte';
+  import HostStatus from './HostStatus.svelte';
+  import LabelValue from './LabelValue.svelte';
+  import Sparkline from './Sparkline.svelte';
+
+  interface Props {
+    /** Index of the host in the store. */
+    index: number;
+    /** Position in the whole list, from 0. */
+    place: number;
+    id: string;
+    columns: readonly (Column | LabelColumn)[];
+    /** Whether labels without a column are shown with the name. */
+    hasLabels: boolean;
+    /** The hosts that are picked for a comparison. */
+    picked: readonly string[];
+    rows: LiveRows;
+    isSelected: boolean;
+    /** The problems of a host that have no alert. */
+    unalerted: (host: string) => string[];
+  }
+  const { index, place, id, columns, hasLabels, picked, rows, isSelected, unalerted }: Props =
+    $props();
+
+  /** The series whose alerts colour a column. */
+  const SERIES: Partial<Record<ValueColumn, string>> = {
+    load: 'load_1m',
+    received: 'network:',
+    sent: 'network:',
+    temperature: 'temperature:',
+    uptime: 'uptime',
+  };
+
+  let samples = $state(0);
+  $effect(() =>
+    rows.follow(index, () => {
+      samples += 1;
+    }),
+  );
+
+  /** The store is not reactive. Reading it through this object follows the host's samples. */
+  const live = $derived({
+    store: fleet.store,
+    tick: samples + fleet.membership,
+    isJudging: fleet.isJudging,
+  });
+  const info = $derived(live.store.info(index) ?? { host: '' });
+  const raised = $derived(alerts.of(info.host));
+  const freshness = $derived(live.store.freshness(index, clock.serverNowMs));
+  const grade = $derived(live.store.grade(index, clock.serverNowMs));
+  const hostState = $derived(stateOf(live.store, index, grade, () => raised));
+  const named = $derived(unalerted(info.host));
+  const problems = $derived(
+    words.hostProblems(live.store, index, hostState, raised, clock.serverNowMs, named),
+  );
+
+  const showsLabel = (name: string, value: string) =>
+    hasLabels && (value === '' || !columns.includes(labelColumn(name)));
+
+  function textOf(column: ValueColumn): string {
+    // Metrics arrive apart from samples.
+    if (isMetricColumn(column) && fleet.version === 0) return '';
+    return cellText(live.store, index, column, column === 'age' ? clock.serverNowMs : NaN);
+  }
+
+  const levelOf = (column: 'cpu' | 'memory' | 'swap' | 'disk') =>
+    levelOfNumber(live.store.columns[`${column}Level`][index]);
+
+  function titleOf(column: ValueColumn): string | undefined {
+    if (column === 'uptime' && info.booted_ms !== undefined) return words.upSince(info.booted_ms);
+    if (isUsage(column)) return words.raisedLevel(column, levelOf(column));
+    return column === 'age' ? words.sampleTimes(live.store.columns, index) : undefined;
+  }
+</script>
+
+{#snippet value(column: ValueColumn, text: string)}
+  {#if text === ''}
+    <span class="soft" aria-hidden="true">–</span><span class="unseen">{words.NOT_SENT}</span>
+  {:else if isLabelColumn(column)}
+    <LabelValue name={labelOf(column)} value={text} />
+  {:else if isUsage(column)}
+    {@const level = levelOf(column)}
+    <span class="figure">{text}</span>
+    <span class="unseen">{LEVEL_WORDS[level]}</span>
+    {#if column === 'memory' && info.memory_total_bytes !== undefined}
+      <small class="total not-on-phone">{words.ofBytes(info.memory_total_bytes)}</small>
+    {/if}
+    <Meter percentage={live.store.columns[column][index] ?? NaN} {level} />
+  {:else}
+    {@const series = isMetricColumn(column) ? metricOf(column) : SERIES[column]}
+    {@const level = series === undefined ? undefined : alertLevelOf(raised, series)}
+    <span class="figure" data-alert-level={level}>{text}</span>
+    {#if level}<span class="unseen">{LEVEL_WORDS[level]}</span>{/if}
+  {/if}
+{/snippet}
+
+<div
+  {id}
+  class="row"
+  class:stale={freshness !== 'fresh' || !live.isJudging || hostState === 'paused'}
+  role="row"
+  tabindex="-1"
+  aria-rowindex={place + 1}
+  aria-selected={isSelected}
+  data-host={info.host}
+  data-index={index}
+  data-level={grade}
+  data-freshness={freshness}
+>
+  {#each columns as column (column)}
+    {#if column === 'name'}
+      <HostName {info} {showsLabel} {picked} />
+    {:else if column === 'level'}
+      <HostStatus {info} state={hostState} {problems} />
+    {:else if column === 'chart'}
+      <div role="gridcell" class="chart" data-cell="chart">
+        <Sparkline {index} tick={live.tick} />
+      </div>
+    {:else}
+      <div
+        role="gridcell"
+        class="value"
+        class:number={isNumber(column)}
+        data-cell={column}
+        title={titleOf(column)}
+      >
+        <!-- Screen readers do not read the column heading with a cell. -->
+        <small class="label">{words.heading(column)}</small>
+        {@render value(column, textOf(column))}
+      </div>
+    {/if}
+  {/each}
+</div>
+
+<style>
+  .row {
+    display: grid;
+    grid-template-columns: var(--template);
+    column-gap: var(--column-gap);
+    align-items: center;
+    height: var(--line-height);
+    padding-inline: var(--padding);
+    /* Nothing in a row affects the layout outside it, so the browser updates each row by itself. */
+    contain: strict;
+    border-top: 1px solid var(--line);
+    cursor: pointer;
+  }
+
+  .row:hover {
+    background: var(--surface-raised);
+  }
+
+  .row[aria-selected='true'] {
+    background: color-mix(in srgb, var(--accent) 7%, var(--surface));
+    box-shadow: inset 3px 0 var(--accent);
+  }
+
+  .value {
+    white-space: nowrap;
+  }
+
+  .value > :global(.track) {
+    margin-top: 0.2rem;
+  }
+
+  .figure {
+    font-weight: 500;
+  }
+
+  [data-alert-level='MEDIUM'] {
+    color: var(--medium);
+  }
+
+  [data-alert-level='HIGH'] {
+    color: var(--high);
+  }
+
+  .chart {
+    height: 2rem;
+  }
+
+  /* Old figures are paler, but still readable. Old good news must not look good. */
+  .stale .figure {
+    color: var(--ink-soft);
+  }
+
+  .stale:not([data-level='SILENT']) :global(.badge),
+  .stale :is(.chart, :global(.track)) {
+    filter: grayscale(1);
+  }
+
+  @media (width > 40rem) {
+    .label {
+      position: absolute;
+      clip-path: inset(50%);
+    }
+
+    .number {
+      text-align: right;
+    }
+
+    [data-cell^='label:'] {
+      display: flex;
+    }
+  }
+
+  /* The heights add up to `cardHeightRem`. */
+  @media (width <= 40rem) {
+    .row {
+      grid-template: 1.25rem 1.8rem / repeat(4, minmax(0, 1fr));
+      grid-auto-rows: 2.5rem;
+      padding: 0.3rem var(--gap);
+      font-size: var(--text-small);
+      line-height: 1.2;
+    }
+
+    .row :global(b) {
+      font-size: var(--text);
+    }
+
+    .label {
+      display: block;
+      overflow: hidden;
+      text-overflow: ellipsis;
+    }
+  }
+</style>

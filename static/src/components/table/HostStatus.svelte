@@ -1,0 +1,91 @@
+<!-- The status cell of a host: its state, its alerts and silences, and what is wrong. -->
+<script lang="ts">
+  import { alerts } from '../../lib/alerts/alerts.svelte';
+  import { clock } from '../../lib/clock.svelte';
+  import { fleet } from '../../lib/fleet/fleet.svelte';
+  import type { HostState } from '../../lib/fleet/host-state';
+  import type { Info } from '../../lib/generated';
+  import { isBackFilling } from '../../lib/table/cells';
+  import * as alertWords from '../../lib/words/alerts';
+  import * as words from '../../lib/words/table';
+  import HostBadge from '../HostBadge.svelte';
+
+  interface Props {
+    info: Info;
+    state: HostState;
+    problems: readonly string[];
+  }
+  const { info, state, problems }: Props = $props();
+
+  const alertCount = $derived(alerts.countOf(info.host));
+  const silences = $derived(alerts.silencesOf(info.host));
+</script>
+
+<div role="gridcell" data-cell="level">
+  <HostBadge {state} />
+  <span class="marks">
+    {#if alertCount > 0}
+      <small class="alerts" title={alertWords.ofHost(alertCount, alerts.of(info.host))}
+        >{alertWords.alerts(alertCount)}</small
+      >
+    {/if}
+    {#if silences.length > 0}
+      <small title={alertWords.silenceLines(silences, clock.serverNowMs)}
+        >{alertWords.silenceMark(silences)}</small
+      >
+    {/if}
+    {#if fleet.isJudging && isBackFilling(info.late_ms, clock.serverNowMs)}
+      <small title={words.backFilling(info.late_samples)}>{words.BACK_FILLING}</small>
+    {/if}
+  </span>
+  <span class="problems" title={problems.slice(0, 10).join('\n')}>
+    {#each problems.slice(0, 2) as problem, place (place)}<span>{problem}</span>{/each}
+  </span>
+</div>
+
+<style>
+  div {
+    display: grid;
+    grid-template-columns: minmax(5.6rem, auto) minmax(0, 1fr);
+    column-gap: var(--gap-small);
+    place-items: center start;
+    overflow: hidden;
+    white-space: nowrap;
+  }
+
+  .marks {
+    display: flex;
+    grid-area: 2 / 1;
+    gap: var(--gap-small);
+    padding-left: 0.4rem;
+  }
+
+  .problems {
+    grid-area: 1 / 2 / 3;
+    max-width: 100%;
+    font-size: var(--text-small);
+  }
+
+  .problems span {
+    display: block;
+    overflow: hidden;
+    text-overflow: ellipsis;
+  }
+
+  @media (width <= 40rem) {
+    div {
+      grid-column: 1 / -1;
+      grid-template-columns: auto minmax(0, 1fr) auto;
+    }
+
+    .marks {
+      grid-area: 1 / 3;
+      padding: 0;
+    }
+
+    .problems {
+      grid-row: 1;
+      line-height: 1.1;
+    }
+  }
+</style>

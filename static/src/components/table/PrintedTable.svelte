@@ -1,0 +1,81 @@
+<!-- The hosts on paper. The list on the screen has elements only for the rows in sight. -->
+<script lang="ts">
+  import { untrack } from 'svelte';
+  import { alerts } from '../../lib/alerts/alerts.svelte';
+  import { clock } from '../../lib/clock.svelte';
+  import { fleet } from '../../lib/fleet/fleet.svelte';
+  import { stateOf } from '../../lib/fleet/host-state';
+  import { titleOf } from '../../lib/fleet/names';
+  import { printing } from '../../lib/printing.svelte';
+  import { route } from '../../lib/route.svelte';
+  import { cellText } from '../../lib/table/cells';
+  import type { Column } from '../../lib/table/columns';
+  import { alerts as alertCount, silenceMark } from '../../lib/words/alerts';
+  import { STATE_WORDS } from '../../lib/words/common';
+  import * as words from '../../lib/words/table';
+  import Table from '../../ui/Table.svelte';
+
+  const { hosts, columns }: { hosts: Uint32Array; columns: readonly Column[] } = $props();
+
+  /** About fifty sheets. A browser takes too long to lay out many more. */
+  const MAX_ROWS = 2_000;
+
+  const paper = $derived(printing.isActive ? untrack(captionAndRows) : undefined);
+
+  const printed = $derived(
+    columns
+      .filter((id) => id !== 'chart')
+      .map((id) => ({ id, heading: words.heading(id), text: (index: number) => text(index, id) })),
+  );
+
+  function text(index: number, column: Exclude<Column, 'chart'>): string {
+    const { store } = fleet;
+    const { serverNowMs } = clock;
+    const info = store.info(index) ?? { host: '' };
+    if (column === 'name') return titleOf(info);
+    if (column !== 'level') return cellText(store, index, column, serverNowMs) || '–';
+    const [raised, count] = [alerts.of(info.host), alerts.countOf(info.host)];
+    const state = stateOf(store, index, store.grade(index, serverNowMs), () => raised);
+    const [problem] = words.hostProblems(store, index, state, raised, serverNowMs);
+    const silence = silenceMark(alerts.silencesOf(info.host));
+    return [STATE_WORDS[state], problem, count > 0 && alertCount(count), silence]
+      .filter(Boolean)
+      .join(', ');
+  }
+
+  function captionAndRows() {
+    const listed = hosts.filter((index) => fleet.store.has(index));
+    const rows = [...listed.subarray(0, MAX_ROWS)];
+    const caption = words.printedCaption(
+      rows.length,
+      listed.length,
+      route.query.q,
+      clock.serverNowMs,
+    );
+    return { caption, rows };
+  }
+</script>
+
+{#if paper}
+  <div>
+    <p>{paper.caption}</p>
+    <Table caption={words.TABLE_LABEL} columns={printed} rows={paper.rows} isCompact />
+  </div>
+{/if}
+
+<style>
+  div {
+    --text-small: 7.5pt;
+    --gap-small: 3pt;
+
+    @media screen {
+      display: none;
+    }
+  }
+
+  div :global(:is([data-column='name'], [data-column='level'], [data-column='labels'])) {
+    min-width: 7em;
+    white-space: normal;
+    overflow-wrap: anywhere;
+  }
+</style>

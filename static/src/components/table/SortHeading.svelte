@@ -1,0 +1,68 @@
+<!-- The heading of a column. A click sorts by it, another one reverses the order. -->
+<script lang="ts">
+  import { isNumber, isSortKey, type Column, type LabelColumn } from '../../lib/table/columns';
+  import { table } from '../../lib/table/table.svelte';
+  import * as words from '../../lib/words/table';
+  import Icon from '../../ui/Icon.svelte';
+
+  const { column }: { column: Column | LabelColumn } = $props();
+
+  const direction = $derived(column === table.sortKey ? table.direction : undefined);
+</script>
+
+<div
+  class:number={isNumber(column)}
+  title={words.explanation(column)}
+  data-column={column}
+  data-order={direction}
+>
+  {#if isSortKey(column)}
+    <button
+      type="button"
+      class="bare"
+      aria-label={words.sortBy(column, direction)}
+      onclick={() => {
+        table.sortBy(column);
+      }}
+    >
+      <span>{words.heading(column)}</span>
+      {#if direction}<Icon name={direction === 'ascending' ? 'up' : 'down'} />{/if}
+    </button>
+  {:else}
+    {words.heading(column)}
+  {/if}
+</div>
+
+<style>
+  div {
+    font-size: var(--text-small);
+    line-height: 1.15;
+    color: var(--ink-soft);
+  }
+
+  /* Above the names, not their boxes. */
+  [data-column='name'] {
+    padding-left: 1.6rem;
+  }
+
+  .number {
+    text-align: right;
+  }
+
+  button {
+    gap: 0.15rem;
+    max-width: 100%;
+  }
+
+  button:hover,
+  [data-order] {
+    color: var(--ink);
+  }
+
+  /* The name of a metric may take two lines. */
+  span {
+    max-height: 2.3em;
+    overflow: hidden;
+    text-overflow: ellipsis;
+  }
+</style>

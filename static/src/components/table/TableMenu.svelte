@@ -1,0 +1,110 @@
+<!-- The download, the order and the columns of the host table. -->
+<script lang="ts">
+  import type { CsvFile } from '../../lib/csv';
+  import { selection } from '../../lib/filter/selection.svelte';
+  import { fleet } from '../../lib/fleet/fleet.svelte';
+  import {
+    COLUMNS,
+    isMetricColumn,
+    isSortKey,
+    labelColumn,
+    metricOf,
+    type Column,
+  } from '../../lib/table/columns';
+  import { table } from '../../lib/table/table.svelte';
+  import { CSV } from '../../lib/words/common';
+  import * as words from '../../lib/words/table';
+  import Icon from '../../ui/Icon.svelte';
+  import Menu from '../../ui/Menu.svelte';
+  import CsvButton from '../CsvButton.svelte';
+  import MetricField from './MetricField.svelte';
+
+  const { columns, hidden, sortKey, direction } = $derived(table);
+  const labels = $derived([...selection.catalogue.labels.keys()].map(labelColumn));
+  const keys = $derived(new Set([...COLUMNS, ...columns, ...labels, sortKey].filter(isSortKey)));
+
+  /** Metrics that were removed keep their boxes, which have the focus then. */
+  let removed: readonly Column[] = $state.raw([]);
+  const metrics = $derived([...new Set([...columns, ...removed])].filter(isMetricColumn).sort());
+
+  function toggle(column: Column) {
+    removed = metrics;
+    table.choose(
+      columns.includes(column) ? columns.filter((other) => other !== column) : [...columns, column],
+    );
+  }
+
+  function file(): CsvFile {
+    const metric = columns.filter(isMetricColumn).map(metricOf);
+    const rows = Array.from(table.listed?.() ?? [], (index) => fleet.store.info(index)?.host ?? '');
+    return { name: 'hosts', requests: [['hosts', { metric }]], rows };
+  }
+</script>
+
+<Menu label={words.TABLE_MENU.label}>
+  <CsvButton what={CSV.hosts} text={words.TABLE_MENU.download} {file} />
+  <hr />
+  <div class="cluster">
+    <label for="sort-key"><b>{words.SORT.label}</b></label>
+    <select
+      id="sort-key"
+      value={sortKey}
+      onchange={({ currentTarget: { value } }) => {
+        if (isSortKey(value)) table.sortBy(value);
+      }}
+    >
+      {#each keys as key (key)}<option value={key}>{words.heading(key)}</option>{/each}
+    </select>
+    <button
+      type="button"
+      aria-label={words.SORT.reverse(direction)}
+      title={words.SORT.reverse(direction)}
+      onclick={() => {
+        table.sortBy(sortKey);
+      }}><Icon name={direction === 'ascending' ? 'up' : 'down'} /></button
+    >
+  </div>
+  <div>
+    <fieldset>
+      <legend>{words.TABLE_MENU.columns}</legend>
+      {#each [...COLUMNS.slice(1), ...metrics] as column (column)}
+        <label class="form-choice" title={words.explanation(column)}>
+          <input
+            type="checkbox"
+            checked={columns.includes(column)}
+            onchange={() => {
+              toggle(column);
+            }}
+          />
+          {words.heading(column)}
+        </label>
+      {/each}
+    </fieldset>
+    {#if hidden.length > 0}<small>{words.TABLE_MENU.hidden(hidden.map(words.heading))}</small>{/if}
+  </div>
+  <div><MetricField /></div>
+  <hr />
+  <button
+    type="button"
+    onclick={() => {
+      table.choose(table.defaults);
+    }}>{words.TABLE_MENU.reset}</button
+  >
+</Menu>
+
+<style>
+  div {
+    width: 19rem;
+    max-width: 100%;
+  }
+
+  select {
+    flex: 1 1 0;
+  }
+
+  fieldset {
+    display: grid;
+    grid-template-columns: 1fr 1fr;
+    row-gap: 0;
+  }
+</style>

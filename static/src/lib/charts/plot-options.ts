@@ -1,0 +1,376 @@
+/** The uPlot options of a chart: scales, axes, lines with their bands, limits, alerts. */
+
+import type uPlot from 'uplot';
+import { levelOfAlert } from '../alerts/colour';
+import { isolated } from '../fleet/series';
+import type { AlertEntry } from '../generated';
+import type { Chart, Unit } from './charts';
+import { edgesOfStack, peaksOfStack, type ChartData } from './chart-data';
+import { DASHES, faded, type ChartPalette } from './palette';
+import { HOUR_MS, type Span } from './range';
+import { axisLabels } from './times';
+import { axisFigure } from './units';
+import type { UsualHour } from './usual';
+
+/** Everything that a chart draws; a new object for each change. */
+export interface Picture {
+  readonly chart: Omit<Chart, 'topic'>;
+  readonly data: ChartData;
+  readonly span: Span;
+  /** The values at which rules raise alerts, drawn across the chart. */
+  readonly thresholds: readonly number[];
+  /** The limits of single lines, marked at the right edge in the colour of each. */
+  readonly limitMarks?: readonly { readonly value: number; readonly line: number }[];
+  readonly palette: ChartPalette;
+  /** Alerts whose time is shaded; active ones end with the chart. */
+  readonly alerts: readonly AlertEntry[];
+  /** The usual range of the first line, in the hours of the span that have one. */
+  readonly usual: readonly UsualHour[];
+  readonly pinnedMs?: number | undefined;
+}
+
+/** Actions of the pointer in a chart. */
+export interface Gestures {
+  /** The pointer is at a time; `undefined` when it has left. */
+  readonly point: (instantMs: number | undefined) => void;
+  readonly select: (oneMs: number, otherMs: number) => void;
+  readonly reset: () => void;
+  /** A click or a tap chose a time. Without this, a tap leaves the cursor there. */
+  readonly pin?: ((instantMs: number) => void) | undefined;
+}
+
+/** uPlot series for each line: maximum and minimum, with the band between them, and average. */
+const SERIES_PER_LINE = 3;
+
+/** A line that is shorter than this is drawn as a dot. */
+const DOT_PX = 4;
+
+/** Room at the right of the lines, in CSS pixels. */
+export const RIGHT_PX = 26;
+
+export function axisWidthPx(unit: Unit): number {
+  switch (unit) {
+    case 'rate':
+    case 'plain':
+      return 78;
+    case 'operations':
+      return 62;
+    default:
+      return 46;
+  }
+}
+
+/** A drag shorter than this is a click. */
+export const MIN_DRAG_PX = 5;
+
+/** Room for a label of the time axis. */
+const MINUTE_LABEL_PX = 62;
+const SECOND_LABEL_PX = 84;
+
+/** Bytes are written in powers of 1024, so only these steps of an axis have round labels. */
+const BYTE_STEPS = Array.from({ length: 54 }, (_, power) => 2 ** power);
+
+/** Above 100 %, so that a line there has its whole width. */
+const TOP_PERCENTAGE = 102;
+
+/** An axis grows at most this many times to show a limit; more would flatten the lines. */
+const MAX_STRETCH = 3;
+
+/** Areas of a stack do not overlap, so they can be strong. */
+const STACK_OPACITY = 0.55;
+
+/** The outline of the maxima, without which a band of one column's width could hardly be seen. */
+const PEAK_OPACITY = 0.45;
+
+/** The band of a line is its range; in a stack it reaches down to the line below. */
+export function alignedData({ chart, data }: Picture): uPlot.AlignedData {
+  if (!chart.stack) {
+    const columns = data.lines.flatMap((line) => [line.maximum, line.minimum, line.average]);
+    return [data.timesMs, ...columns] as uPlot.AlignedData;
+  }
+  const edges = edgesOfStack(data);
+  const columns = peaksOfStack(data, edges).flatMap((peaks, i) => [
+    edges[i],
+    edges[i - 1] ?? peaks.map((value) => (value === null ? null : 0)),
+    peaks,
+  ]);
+  return [data.timesMs, ...columns] as uPlot.AlignedData;
+}
+
+export function plotOptions(
+  picture: () => Picture,
+  size: { width: number; height: number },
+  gestures: Gestures,
+): uPlot.Options {
+  const { chart } = picture();
+  // The bands of many lines overlap.
+  const opacity = chart.stack ? STACK_OPACITY : chart.lines.length > 2 ? 0.13 : 0.22;
+  const ink = () => picture().palette.ink;
+  const grid = { stroke: () => picture().palette.grid, width: 1 };
+  return {
+    ...size,
+    ms: 1,
+    legend: { show: false },
+    padding: [8, RIGHT_PX, 0, 0],
+    scales: {
+      x: {
+        time: true,
+        range: () => [picture().span.fromMs, picture().span.toMs],
+      },
+      y: {
+        range: (_, lowest, highest) =>
+          valueRange(chart.unit, lowest, highest, picture().usual, picture().thresholds),
+      },
+    },
+    axes: [
+      {
+        stroke: ink,
+        grid,
+        ticks: { show: false },
+        font: picture().palette.font,
+        size: (_, labels: readonly string[] | null) =>
+          labels?.some((label) => label.includes('\n')) === true ? 40 : 24,
+        gap: 6,
+        // Labels with seconds are wider, and come when half a minute has room for one.
+        space: (_, _axis, fromMs, toMs, widthPx) =>
+          (30_000 * widthPx) / (toMs - fromMs) < MINUTE_LABEL_PX
+            ? MINUTE_LABEL_PX
+            : SECOND_LABEL_PX,
+        values: (_, splits, _axis, _space, stepMs) => axisLabels(splits, stepMs),
+      },
+      {
+        stroke: ink,
+        grid,
+        ticks: { show: false },
+        font: picture().palette.font,
+        size: axisWidthPx(chart.unit),
+        gap: 6,
+        space: 30,
+        ...(chart.symbol === 'B' && { incrs: BYTE_STEPS }),
+        values: (_, splits) =>
+          splits.map((value) => axisFigure(chart.unit, value, picture().chart.symbol)),
+      },
+    ],
+    series: [{}, ...chart.lines.flatMap((_, i) => lineSeries(picture, i))],
+    bands: chart.lines.map((_, i) => ({
+      series: [1 + i * SERIES_PER_LINE, 2 + i * SERIES_PER_LINE],
+      fill: () => faded(colourOf(picture(), i), opacity),
+    })),
+    cursor: {
+      y: false,
+      drag: { x: true, y: false, setScale: false, dist: MIN_DRAG_PX },
+      points: {
+        size: 7,
+        width: 2,
+        stroke: (_, index) => colourOf(picture(), lineOf(index)),
+        fill: () => picture().palette.surface,
+      },
+      // Only the average has a dot at the cursor, not the edges of the band.
+      dataIdx: (_, index, closest) => (isAverage(index) ? closest : null),
+      bind: {
+        dblclick: () => () => {
+          gestures.reset();
+          return null;
+        },
+      },
+    },
+    hooks: {
+      drawAxes: [
+        (plot) => {
+          drawUsual(plot, picture());
+          drawAlerts(plot, picture());
+          drawThresholds(plot, picture());
+          drawLimitMarks(plot, picture());
+          drawPin(plot, picture());
+        },
+      ],
+      setCursor: [
+        (plot) => {
+          // uPlot calls this for new data too, which moves the time under a resting mouse.
+          const { left = -1 } = plot.cursor;
+          if (left >= 0) gestures.point(plot.posToVal(left, 'x'));
+        },
+      ],
+      setSelect: [
+        (plot) => {
+          const { left, width } = plot.select;
+          if (width < MIN_DRAG_PX) return;
+          gestures.select(plot.posToVal(left, 'x'), plot.posToVal(left + width, 'x'));
+          plot.setSelect({ left: 0, top: 0, width: 0, height: 0 }, false);
+        },
+      ],
+    },
+  };
+}
+
+function lineSeries(picture: () => Picture, index: number): uPlot.Series[] {
+  const colour = () => colourOf(picture(), index);
+  const isStacked = picture().chart.stack !== undefined;
+  const edge: uPlot.Series = { width: 0, points: { show: false } };
+  return [
+    isStacked ? edge : { ...edge, width: 1, stroke: () => faded(colour(), PEAK_OPACITY) },
+    edge,
+    {
+      width: isStacked ? 1.25 : 1.5,
+      stroke: colour,
+      dash: isStacked ? [] : [...(DASHES[index % DASHES.length] ?? [])],
+      points: {
+        show: true,
+        size: DOT_PX,
+        width: 0,
+        fill: colour,
+        filter: (plot, seriesIndex) => {
+          const px = (column: number) => plot.valToPos(plot.data[0][column] ?? NaN, 'x');
+          const isTiny = (first: number, last: number) => px(last) - px(first) < DOT_PX;
+          return isolated(Array.from(plot.data[seriesIndex] ?? []), isTiny);
+        },
+      },
+    },
+  ];
+}
+
+function colourOf({ chart, palette }: Picture, line: number): string {
+  if (chart.lines[line]?.isOthers) return palette.ink;
+  return palette.lines[line % palette.lines.length] ?? palette.ink;
+}
+
+function isAverage(seriesIndex: number): boolean {
+  return seriesIndex % SERIES_PER_LINE === 0;
+}
+
+function lineOf(seriesIndex: number): number {
+  return Math.max(0, Math.ceil(seriesIndex / SERIES_PER_LINE) - 1);
+}
+
+/**
+ * The range of the vertical axis. It includes the usual range, limits that are near, and zero except
+ * for temperatures.
+ */
+export function valueRange(
+  unit: Unit,
+  lowest: number | null,
+  highest: number | null,
+  usual: readonly UsualHour[] = [],
+  limits: readonly number[] = [],
+): [number, number] {
+  const [bottom, top] = rangeOfLines(unit, lowest, highest, usual);
+  const near = limits.filter((limit) => Math.abs(limit - bottom) <= MAX_STRETCH * (top - bottom));
+  if (unit === 'percentage') return [bottom, top];
+  return [Math.min(bottom, ...near), Math.max(top, ...near.map((limit) => limit * 1.05))];
+}
+
+function rangeOfLines(
+  unit: Unit,
+  lowest: number | null,
+  highest: number | null,
+  usual: readonly UsualHour[],
+): [number, number] {
+  const top = Math.max(0, highest ?? 0, ...usual.map(({ high }) => high)) * 1.1;
+  switch (unit) {
+    case 'percentage':
+      return [0, TOP_PERCENTAGE];
+    case 'load':
+      return [0, Math.max(1, top)];
+    case 'rate':
+      return [0, Math.max(1_000, top)];
+    case 'operations':
+      return [0, Math.max(10, top)];
+    case 'plain': {
+      const bottom = Math.min(0, lowest ?? 0, ...usual.map(({ low }) => low)) * 1.1;
+      return [bottom, top === bottom ? 1 : top];
+    }
+    case 'celsius': {
+      const middle = ((lowest ?? 40) + (highest ?? 40)) / 2;
+      const half = Math.max(10, (((highest ?? 40) - (lowest ?? 40)) / 2) * 1.2);
+      return [Math.floor(middle - half), Math.ceil(middle + half)];
+    }
+  }
+}
+
+/** Shades the usual range of each hour, behind everything else. */
+function drawUsual(plot: uPlot, { usual, palette, span }: Picture): void {
+  const { ctx } = plot;
+  const at = (value: number, scale: 'x' | 'y') => Math.round(plot.valToPos(value, scale, true));
+  ctx.save();
+  ctx.fillStyle = faded(palette.ink, 0.13);
+  for (const { timestamp_ms, low, high } of usual) {
+    const left = at(Math.max(span.fromMs, timestamp_ms), 'x');
+    const right = at(Math.min(span.toMs, timestamp_ms + HOUR_MS), 'x');
+    const top = at(high, 'y');
+    ctx.fillRect(left, top, right - left, at(low, 'y') - top);
+  }
+  ctx.restore();
+}
+
+/** Shades the time of each alert, with a line where it was raised and where it was cleared. */
+function drawAlerts(plot: uPlot, { alerts, palette, span }: Picture): void {
+  const { ctx, bbox } = plot;
+  const at = (atMs: number) => Math.round(plot.valToPos(atMs, 'x', true));
+  const line = Math.max(1, Math.round(window.devicePixelRatio));
+  ctx.save();
+  for (const alert of alerts) {
+    const [{ since_ms, cleared_ms }, level] = [alert, levelOfAlert(alert)];
+    const colour =
+      level === 'HIGH' ? palette.high : level === 'MEDIUM' ? palette.medium : palette.ink;
+    const left = at(Math.max(span.fromMs, since_ms));
+    const right = at(Math.min(span.toMs, cleared_ms ?? span.toMs));
+    ctx.fillStyle = faded(colour, 0.1);
+    ctx.fillRect(left, bbox.top, Math.max(line, right - left), bbox.height);
+    ctx.fillStyle = faded(colour, 0.8);
+    if (since_ms > span.fromMs) ctx.fillRect(left, bbox.top, line, bbox.height);
+    if (cleared_ms !== undefined && cleared_ms < span.toMs) {
+      ctx.fillRect(right, bbox.top, line, bbox.height);
+    }
+  }
+  ctx.restore();
+}
+
+function drawThresholds(plot: uPlot, { thresholds, palette }: Picture): void {
+  const { ctx, bbox } = plot;
+  const ratio = window.devicePixelRatio;
+  ctx.save();
+  ctx.lineWidth = ratio;
+  ctx.setLineDash([4 * ratio, 4 * ratio]);
+  ctx.strokeStyle = faded(palette.high, 0.75);
+  for (const value of thresholds) {
+    const y = Math.round(plot.valToPos(value, 'y', true));
+    if (y < bbox.top || y > bbox.top + bbox.height) continue;
+    ctx.beginPath();
+    ctx.moveTo(bbox.left, y + 0.5);
+    ctx.lineTo(bbox.left + bbox.width, y + 0.5);
+    ctx.stroke();
+  }
+  ctx.restore();
+}
+
+/** Arrows that point at the chart. Those of one value stand side by side, as far as there is room. */
+function drawLimitMarks(plot: uPlot, picture: Picture): void {
+  const { ctx, bbox } = plot;
+  const size = 6 * window.devicePixelRatio;
+  const marks = picture.limitMarks ?? [];
+  ctx.save();
+  marks.forEach(({ value, line }, i) => {
+    const y = plot.valToPos(value, 'y', true);
+    if (y < bbox.top || y > bbox.top + bbox.height) return;
+    const place = marks.slice(0, i).filter((other) => other.value === value).length;
+    const x = bbox.left + bbox.width + size * (place + 0.3);
+    ctx.fillStyle = colourOf(picture, line);
+    ctx.beginPath();
+    ctx.moveTo(x, y);
+    ctx.lineTo(x + size, y - size * 0.7);
+    ctx.lineTo(x + size, y + size * 0.7);
+    ctx.fill();
+  });
+  ctx.restore();
+}
+
+function drawPin(plot: uPlot, { pinnedMs, palette }: Picture): void {
+  if (pinnedMs === undefined) return;
+  const { ctx, bbox } = plot;
+  const half = Math.round(window.devicePixelRatio);
+  ctx.save();
+  ctx.fillStyle = palette.ink;
+  const x = Math.round(plot.valToPos(pinnedMs, 'x', true));
+  ctx.fillRect(x - half, bbox.top, 2 * half, bbox.height);
+  ctx.restore();
+}

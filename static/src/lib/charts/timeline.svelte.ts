@@ -1,0 +1,260 @@
+/** The state that all charts of one host share: live samples, cursor, and problems with history. */
+
+import { untrack } from 'svelte';
+import { SvelteMap } from 'svelte/reactivity';
+import { sampleIntervalMs, type Detail } from '../fleet/detail';
+import type { HeldList, LatestFigure } from '../generated';
+import { duplicatesIn } from '../host-page/analysis';
+import type { BusySample } from '../host-page/busy-samples';
+import { valuesOfStack } from '../lists/stacks';
+import { hasHistory, isSparse, readMetric } from '../metrics';
+import { joined, joinedSparse, joinedStack, type ChartData } from './chart-data';
+import type { Resolution } from './export';
+import type { HistoryAnswer, HistoryError } from './history';
+import {
+  isContinued,
+  LiveTail,
+  MAX_SAMPLES,
+  mergedTails,
+  sampleOf,
+  type Numbered,
+  type TailSample,
+} from './live-tail';
+import { Semaphore } from './semaphore';
+
+const MAX_REQUESTS = 3;
+
+/** The most series that get charts by themselves. Those of lists get them on request. */
+const MAX_SERIES = 256;
+
+/** After this many live samples, history is loaded again, which has them rolled up by then. */
+const RELOAD_AFTER_SAMPLES = 600;
+
+/** Least time between two loads of history. */
+const MIN_RELOAD_MS = 10_000;
+
+/** A late sample is in history after this long. */
+const WRITTEN_AFTER_MS = 2_000;
+
+/** 20 minutes of a tracker that lists its processes every ten seconds. */
+const MAX_BUSY_SAMPLES = 120;
+
+/** 20 minutes of a list that comes every five seconds. Each may have hundreds of values. */
+const MAX_STACKED = 240;
+
+type Metrics = NonNullable<Detail['metrics']>;
+
+export class Timeline {
+  /** That of the chart which was loaded last. */
+  resolution: Resolution | undefined = $state.raw();
+  readonly semaphore = new Semaphore(MAX_REQUESTS);
+  readonly #tail = new LiveTail();
+  #newest: Numbered | undefined;
+  #hasTakenFigures = false;
+  #samplesSinceReload = 0;
+  #stackedSinceReload = 0;
+  #reloadedMs = Date.now();
+  #lateSamples: number | undefined;
+  /** When history first, and last, got samples that the charts lack. */
+  #outdated: { readonly sinceMs: number; lastMs: number } | undefined;
+
+  /** The time at which all charts have their cursor. */
+  cursorMs: number | undefined = $state();
+  /** Samples since the page was opened; a new list for each. */
+  tail: readonly TailSample[] = $state.raw([]);
+  /** Samples with processes since the page was opened: more than history keeps. */
+  busySamples: readonly BusySample[] = $state.raw([]);
+  /** Series with history that the host has sent, with their units; only grows, so that charts stay. */
+  // eslint-disable-next-line svelte/prefer-svelte-reactivity -- replaced as a whole
+  units: ReadonlyMap<string, string> = $state.raw(new Map());
+  readonly series: readonly string[] = $derived([...this.units.keys()]);
+  /** Values of scripts and lists since the page was opened, by series: each comes at its own times. */
+  readonly sparseTails = new SvelteMap<string, readonly TailSample[]>();
+  #lists: readonly HeldList[] = $state.raw([]);
+  /** Interfaces whose traffic others count, too. */
+  duplicates: readonly string[] = $state.raw([]);
+  /** Grows when history has to be loaded again. */
+  generation = $state(0);
+  /** Why charts have no history, by chart. */
+  readonly troubles = new SvelteMap<string, HistoryError>();
+
+  /** Takes the newest detail of the host. Samples further apart than `limitMs` have a gap. */
+  take(detail: Detail, limitMs: number): void {
+    const { metrics = {}, late_samples: lateSamples } = detail;
+    // Only history has the samples that came late.
+    if (this.#lateSamples !== undefined && lateSamples > this.#lateSamples) this.#markOutdated();
+    this.#lateSamples = lateSamples;
+    this.#lists = detail.lists ?? [];
+    this.#takeFigures(detail.figures ?? []);
+    this.#addSeries(metrics);
+    this.#addSamples(detail, limitMs);
+    if (this.#isReloadDue()) this.reload();
+  }
+
+  /** Keeps the live values of a series of a list. Call this in an effect: lists have too many to keep all. */
+  follow(series: string): void {
+    const held = this.#listOf(series);
+    const value = held?.metrics[series]?.value;
+    if (held === undefined || value === undefined) return;
+    untrack(() => {
+      this.#addSparse(series, sampleOf(held.timestamp_ms, series, value));
+    });
+  }
+
+  /** The same for all series of a stack, which are kept together under its pattern. */
+  followStack(pattern: string): void {
+    const held = this.#listOf(pattern);
+    if (held === undefined || held.unknown !== undefined) return;
+    untrack(() => {
+      const timestampMs = held.timestamp_ms;
+      if (this.sparseTails.get(pattern)?.at(-1)?.timestampMs === timestampMs) return;
+      this.#addSparse(pattern, { timestampMs, values: valuesOfStack(pattern, held) }, MAX_STACKED);
+      // History must have the oldest ones before they are dropped here.
+      this.#stackedSinceReload += 1;
+      if (this.#stackedSinceReload === MAX_STACKED - 10) this.#markOutdated();
+    });
+  }
+
+  /** The data of the lines of a stack: their history, then the live samples of `tail`. */
+  dataOfStack(
+    pattern: string,
+    lines: readonly (readonly string[])[],
+    answer: HistoryAnswer | undefined,
+    tail: readonly TailSample[],
+  ): ChartData {
+    return joinedStack(lines, answer, tail, untrack(() => this.#listOf(pattern))?.list.every_ms);
+  }
+
+  /** The data of lines, each the sum of some series: their history, then their live values. */
+  dataOf(
+    lines: readonly (readonly string[])[],
+    answer: HistoryAnswer | undefined,
+    isLive: boolean,
+    limitMs: number,
+  ): ChartData {
+    const series = lines[0]?.[0] ?? '';
+    if (!isSparse(series)) return joined(lines, answer, isLive ? this.tail : [], limitMs);
+    const tails = lines.flat().map((one) => (isLive ? this.sparseTails.get(one) : undefined) ?? []);
+    const everyMs = this.#listOf(series)?.list.every_ms;
+    return tails.length === 1
+      ? joinedSparse(series, answer, tails.flat(), everyMs)
+      : joinedStack(lines, answer, mergedTails(tails), everyMs);
+  }
+
+  #listOf(series: string): HeldList | undefined {
+    return this.#lists.find(({ list }) => series.startsWith(`${list.kind}:`));
+  }
+
+  #takeFigures(figures: readonly LatestFigure[]): void {
+    for (const { name, value, timestamp_ms } of figures) {
+      const series = `figure:${name}`;
+      if (!this.sparseTails.has(series)) {
+        if (this.sparseTails.size >= MAX_SERIES) continue;
+        // A script may begin with older values, which only history has.
+        if (this.#hasTakenFigures) this.#markOutdated();
+      }
+      this.#addSparse(series, sampleOf(timestamp_ms, series, value));
+    }
+    this.#hasTakenFigures = true;
+  }
+
+  #addSparse(series: string, sample: TailSample, most = MAX_SAMPLES): void {
+    const { timestampMs } = sample;
+    const tail = this.sparseTails.get(series) ?? [];
+    if (tail.at(-1)?.timestampMs === timestampMs) return;
+    const earlier = tail.filter((one) => one.timestampMs < timestampMs);
+    this.sparseTails.set(series, [...earlier, sample].slice(-most));
+  }
+
+  #addSamples(detail: Detail, limitMs: number): void {
+    const { analysis, metrics = {}, between = [] } = detail;
+    const { run, timestamp_ms, sequence, cpu_percentage = NaN, processes = [] } = analysis;
+    // An effect may run again for the same detail.
+    if (timestamp_ms === this.#newest?.timestamp_ms) return;
+    const interval_ms = sampleIntervalMs(detail);
+    // The first detail has only the newest sample of its message. History gets the others soon.
+    const unseenMs =
+      this.#newest === undefined ? (analysis.interval_ms ?? 0) - (interval_ms ?? 0) : 0;
+    if (unseenMs > 0) this.#markOutdated();
+    for (const { values, ...numbers } of between) {
+      this.#add({ ...numbers, run, interval_ms }, Object.entries(values), limitMs, 0);
+    }
+    const values = Object.entries(metrics).map(([name, { value }]) => [name, value] as const);
+    this.#add({ timestamp_ms, sequence, run, interval_ms }, values, limitMs, unseenMs);
+    this.tail = [...this.#tail.samples];
+    if (processes.length > 0) {
+      const sample = { timestamp_ms, cpu_percentage, processes };
+      this.busySamples = [...this.busySamples, sample].slice(-MAX_BUSY_SAMPLES);
+    }
+    this.duplicates = duplicatesIn(analysis, this.duplicates);
+  }
+
+  #add(
+    sample: Numbered,
+    values: readonly (readonly [name: string, value: number])[],
+    limitMs: number,
+    unseenMs: number,
+  ): void {
+    const continuity = this.#tail.add(
+      {
+        timestampMs: sample.timestamp_ms,
+        // eslint-disable-next-line svelte/prefer-svelte-reactivity -- never changed
+        values: new Map(values),
+        isContinued: isContinued(this.#newest, sample, limitMs),
+        ...(unseenMs > 0 && { unseenMs }),
+      },
+      limitMs,
+    );
+    if (continuity === 'duplicate') return;
+    this.#newest = sample;
+    this.#samplesSinceReload += 1;
+    if (continuity !== 'next' || this.#samplesSinceReload === RELOAD_AFTER_SAMPLES) {
+      this.#markOutdated();
+    }
+  }
+
+  #markOutdated(): void {
+    const nowMs = Date.now();
+    if (this.#outdated === undefined) this.#outdated = { sinceMs: nowMs, lastMs: nowMs };
+    else this.#outdated.lastMs = nowMs;
+  }
+
+  #isReloadDue(): boolean {
+    if (this.#outdated === undefined) return false;
+    const nowMs = Date.now();
+    return (
+      nowMs - this.#outdated.sinceMs >= WRITTEN_AFTER_MS &&
+      nowMs - this.#reloadedMs >= MIN_RELOAD_MS
+    );
+  }
+
+  /** Lets all charts load their history again. */
+  reload(): void {
+    this.generation += 1;
+    this.#samplesSinceReload = 0;
+    this.#stackedSinceReload = 0;
+    const nowMs = Date.now();
+    this.#reloadedMs = nowMs;
+    // Samples of the last moments may not be written yet, and need another load.
+    const isWritten =
+      this.#outdated === undefined || nowMs - this.#outdated.lastMs >= WRITTEN_AFTER_MS;
+    this.#outdated = isWritten ? undefined : { sinceMs: nowMs, lastMs: nowMs };
+  }
+
+  #addSeries(metrics: Metrics): void {
+    const news = Object.entries(metrics).filter(([name, { unit }]) =>
+      this.units.has(name)
+        ? this.units.get(name) !== unit
+        : this.units.size < MAX_SERIES && hasHistory(name),
+    );
+    if (news.length === 0) return;
+    // Interfaces come last and by traffic, as in history: of hundreds only some have room.
+    const rank = ([name, { value }]: (typeof news)[number]) =>
+      readMetric(name).kind === 'network' ? value : Number.MAX_VALUE;
+    const added = news
+      .sort((a, b) => rank(b) - rank(a))
+      .map(([name, { unit }]) => [name, unit] as const);
+    // eslint-disable-next-line svelte/prefer-svelte-reactivity -- replaced as a whole
+    this.units = new Map([...new Map([...this.units, ...added])].slice(0, MAX_SERIES));
+  }
+}

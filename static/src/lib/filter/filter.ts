@@ -1,0 +1,420 @@
+/**
+ * The filter for hosts: reads its text into terms, and writes terms.
+ *
+ * `level:high cpu>80 state:silent has:alerts role:web web-1,web-2 fra item:nginx`: a host must match
+ * all terms. Any metric can be compared, as in `container:db:memory>2GiB`.
+ * `-term` and `!term` match the hosts that `term` does not match.
+ * Several levels or states, and values with commas between them, mean any of them. Unreadable terms are
+ * listed in `problems` and ignored, so that the others still filter.
+ */
+
+import { GRADES, type Grade } from '../fleet/levels';
+import type { Columns, Freshness } from '../fleet/store';
+import type { ItemState } from '../generated';
+import { isItemState } from '../lists/states';
+import { isMetricName } from '../metrics';
+import { withoutBraces } from './glob';
+
+/** The metrics that every row has, by their names in the filter. The server sends others on request. */
+export const COMPARED = {
+  cpu: 'cpu',
+  memory: 'memory',
+  swap: 'swap',
+  disk: 'disk',
+  load: 'load',
+  received: 'receivedBps',
+  sent: 'transmittedBps',
+  temperature: 'temperature',
+} as const satisfies Record<string, keyof Columns>;
+
+export type ComparedName = keyof typeof COMPARED;
+export type Operator = '>' | '>=' | '<' | '<=' | '=';
+
+/** Why a term could not be read, or is ambiguous; `filterProblem` in `words/filter.ts` explains it. */
+export interface FilterProblem {
+  readonly term: string;
+  readonly kind:
+    | 'unknown-metric'
+    | 'item'
+    | 'level'
+    | 'state'
+    | 'has'
+    | 'number'
+    | 'prefix'
+    | 'operator'
+    | 'label'
+    | 'name'
+    | 'negation';
+}
+
+export interface Comparison {
+  /** A `ComparedName`, or the name of any metric. */
+  readonly metric: string;
+  readonly operator: Operator;
+  readonly limit: number;
+}
+
+export interface WantedLabel {
+  readonly name: string;
+  /** Any of these, in lower case; an empty list means any value at all. */
+  readonly values: readonly string[];
+}
+
+/** Items that a host must have one of; `undefined` means any. */
+export interface WantedItem {
+  readonly kind: string | undefined;
+  /** A part of the name, in lower case. */
+  readonly name: string | undefined;
+  readonly state: ItemState | undefined;
+}
+
+export interface Filter {
+  /**
+   * Parts of a name or beginnings of a label's value, in lower case. With `*` for any text or `?` for
+   * one character, the whole must match. Any of several with commas between them, or in braces:
+   * `web-{1,2}`.
+   */
+  readonly names: readonly string[];
+  /** The same for names alone: `host:db`, or `"db"`. */
+  readonly hosts: readonly string[];
+  readonly hasAlerts: boolean;
+  /** Any of these; an empty list means all. */
+  readonly levels: readonly Grade[];
+  readonly states: readonly Freshness[];
+  readonly comparisons: readonly Comparison[];
+  readonly labels: readonly WantedLabel[];
+  readonly items: readonly WantedItem[];
+  /** A filter for each negated term; a host must match none. Negated levels are not in `levels`. */
+  readonly excluded: readonly Filter[];
+  readonly problems: readonly FilterProblem[];
+}
+
+const STATES: readonly Freshness[] = ['fresh', 'late', 'silent'];
+const COMPARISON = /^([\w./-]+):?(>=|<=|>|<|=)(.*)$/;
+/** The name has an item, which may have any character; blanks need quotes. */
+const COMPARISON_OF_ITEM = /^([\w.-]+:.+?)(>=|<=|>|<|=)([^"'<>=]*)$/;
+const ITEM = /^(?:([\w.-]+):)?(.*?)(?:=(\w*))?$/;
+const KEYED = /^([\w./-]+)[:=](.*)$/;
+/** A label with one of these names, or that of a figure, needs `label:` before it. */
+const FIELDS = ['level', 'state', 'has', 'label', 'host', 'name', 'item'];
+export const HAS_ALERTS = 'has:alerts';
+/** Quoted and unquoted pieces without white space between them. */
+const TERM = /(?:"[^"]*"?|'[^']*'|[^\s"])+/g;
+
+/** Text in quotes, which stays as it is, and blanks that do not separate terms: `cpu > 80 %`. */
+const LOOSE = /"[^"]*"?|'[^']*'|\s*(>=|<=|==|[≥≤><=])\s*|([:,])\s+|\s+(?=%)/g;
+const EXACT: Readonly<Partial<Record<string, string>>> = { '≥': '>=', '≤': '<=', '==': '=' };
+
+/** Before a negated term. */
+export const NEGATION = /^[-!]/;
+
+/** The characters of names and of most display names, and wildcards. */
+const NAME = /^[\w.*? '&+#\P{ASCII}-]*$/u;
+
+/** Prefixes of units: `10M` is ten million, and `2GiB` is 2 × 1024³. */
+const PREFIXES = ['', 'k', 'm', 'g', 't'];
+
+export function parseFilter(text: string): Filter {
+  const terms = termsOf(text);
+  const filter = parseTerms(terms.filter((term) => !NEGATION.test(term)));
+  const problems = [...filter.problems];
+  const excluded: Filter[] = [];
+  let { levels } = filter;
+  for (const term of terms.filter((one) => NEGATION.test(one))) {
+    const negated = parseTerms([term.slice(1)]);
+    const rest = (levels.length > 0 ? levels : GRADES).filter(
+      (one) => !negated.levels.includes(one),
+    );
+    if (isEmpty(negated)) problems.push({ term, kind: negated.problems[0]?.kind ?? 'negation' });
+    else if (negated.levels.length === 0) excluded.push(negated);
+    // As other levels, because the counts above the list show them, and alerts have their own.
+    else if (rest.length > 0) levels = rest;
+    else excluded.push({ ...negated, levels: GRADES });
+  }
+  return { ...filter, levels, excluded, problems };
+}
+
+function parseTerms(terms: readonly string[]): Filter {
+  const names: string[] = [];
+  const hosts: string[] = [];
+  let hasAlerts = false;
+  const levels = new Set<Grade>();
+  const states = new Set<Freshness>();
+  const comparisons: Comparison[] = [];
+  const labels: WantedLabel[] = [];
+  const items: WantedItem[] = [];
+  const problems: FilterProblem[] = [];
+
+  for (const term of terms) {
+    const complain = (kind: FilterProblem['kind']) => problems.push({ term, kind });
+    const addName = (quoted: string, list: string[]) => {
+      const name = unquoted(quoted).toLowerCase();
+      if (!alternatives(name).every((one) => NAME.test(one))) complain('name');
+      else if (name !== '') list.push(name);
+    };
+    const addItem = (quoted: string, problem: FilterProblem['kind']) => {
+      const item = parseItem(quoted);
+      if (item === undefined) complain(problem);
+      else items.push(item);
+    };
+    // A term in quotes is always a name.
+    if (/^(?:"|'.*')/.test(term)) {
+      addName(term, hosts);
+      continue;
+    }
+    const comparison = parseComparison(term);
+    if (comparison !== undefined) {
+      if (typeof comparison === 'string') complain(comparison);
+      else comparisons.push(comparison);
+      if (
+        typeof comparison !== 'string' &&
+        !isCompared(comparison.metric) &&
+        /\d[mgt]$/i.test(term)
+      )
+        complain('prefix');
+      continue;
+    }
+    const keyed = KEYED.exec(term);
+    if (keyed !== null) {
+      const [, key = '', quoted = ''] = keyed;
+      const value = unquoted(quoted);
+      switch (key.toLowerCase()) {
+        case 'level':
+          if (!addWords(withKeys(value).toUpperCase(), GRADES, levels)) complain('level');
+          break;
+        case 'state':
+          if (!addWords(withKeys(value).toLowerCase(), STATES, states)) complain('state');
+          break;
+        case 'has':
+          if (/^alerts?$/i.test(value)) hasAlerts = true;
+          else addItem(isItemState(value.toLowerCase()) ? `=${value}` : '', 'has');
+          break;
+        case 'item':
+          addItem(quoted, 'item');
+          break;
+        case 'label': {
+          const label = parseLabel(quoted);
+          if (label === undefined) complain('label');
+          else labels.push(label);
+          break;
+        }
+        case 'host':
+        case 'name':
+          addName(quoted, hosts);
+          break;
+        default:
+          if (isCompared(key.toLowerCase())) complain('operator');
+          else labels.push({ name: key, values: quoted === '' ? [] : valuesOf(quoted) });
+      }
+      continue;
+    }
+    addName(term, names);
+  }
+  return {
+    names,
+    hosts,
+    hasAlerts,
+    levels: [...levels],
+    states: [...states],
+    comparisons,
+    labels,
+    items,
+    excluded: [],
+    problems,
+  };
+}
+
+/** Whether a filter lets every host through. */
+export function isEmpty(filter: Filter): boolean {
+  const { names, hosts, hasAlerts, levels, states, comparisons, labels, items } = filter;
+  const lists = [names, hosts, levels, states, comparisons, labels, items, filter.excluded];
+  return !hasAlerts && lists.every((terms) => terms.length === 0);
+}
+
+/** Whether new samples can change which hosts match. */
+export function followsFigures({ levels, states, comparisons, items, excluded }: Filter): boolean {
+  const own = levels.length + states.length + comparisons.length + items.length;
+  return own > 0 || excluded.some(followsFigures);
+}
+
+/** Whether alerts can change which hosts match. */
+export const followsAlerts = (filter: Filter): boolean =>
+  withExcluded(filter).some(({ hasAlerts }) => hasAlerts);
+
+/** A filter and those of its negated terms. */
+export const withExcluded = (filter: Filter): Filter[] => [filter, ...filter.excluded];
+
+/** The metrics of a filter that rows do not have. */
+export function requestedMetrics(filter: Filter): string[] {
+  const comparisons = withExcluded(filter).flatMap((one) => one.comparisons);
+  return comparisons.map(({ metric }) => metric).filter((metric) => !isCompared(metric));
+}
+
+/** The items of a filter that the server must search for. Each host brings its own counts of problems. */
+export function requestedItems(filter: Filter): WantedItem[] {
+  const items = withExcluded(filter).flatMap((one) => one.items);
+  return items.filter((item) => countedState(item) === undefined);
+}
+
+/** The state of a term such as `has:failed`, which asks for nothing but a problem. */
+export function countedState({ kind, name, state }: WantedItem) {
+  return (kind ?? name) === undefined && state !== 'ok' ? state : undefined;
+}
+
+/** Identifies the hosts with such an item in the store. */
+export const itemKey = ({ kind, name, state }: WantedItem): string =>
+  JSON.stringify([kind, name, state]);
+
+/** The term for a label or a tag, or without a value its beginning. */
+export function labelTerm(name: string, value?: string): string {
+  if (value === '') return `label:${name}`;
+  const isField = FIELDS.includes(name.toLowerCase()) || isCompared(name.toLowerCase());
+  const start = isField ? `label:${name}=` : `${name}:`;
+  if (value === undefined || /^[\w./-]+$/.test(value)) return start + (value ?? '');
+  // A value cannot have quotes, so any character may stand in their places.
+  return `${start}"${value.replace(/["'“”„]/g, '?')}"`;
+}
+
+/** The beginning of the term that compares a metric. */
+export function metricTerm(name: string): string {
+  const [, kind = '', rest = ''] = /^([^:]*:?)(.*)$/s.exec(name) ?? [];
+  return `${kind}${quotedIfNeeded(rest)}>`;
+}
+
+/** A text as part of a term. */
+export function quotedIfNeeded(text: string): string {
+  if (/^[\w./:@-]*$/.test(text)) return text;
+  return text.includes('"') ? `'${text}'` : `"${text}"`;
+}
+
+/** The filter's text with this value of a label in place of others. */
+export function withLabel(text: string, name: string, value: string): string {
+  const others = termsOf(text).filter((term) => parseFilter(term).labels[0]?.name !== name);
+  return [...others, labelTerm(name, value)].join(' ');
+}
+
+/** The filter's text with or without `has:alerts`. */
+export function withAlerts(text: string, hasAlerts: boolean): string {
+  return withTerm(text, 'has', hasAlerts ? ['alerts'] : []);
+}
+
+/** The filter's text with other levels; all other terms stay as typed. */
+export function withLevels(text: string, levels: readonly Grade[]): string {
+  return withTerm(
+    text,
+    'level',
+    levels.map((level) => level.toLowerCase()),
+  );
+}
+
+/** The same for states. */
+export function withStates(text: string, states: readonly Freshness[]): string {
+  return withTerm(text, 'state', states);
+}
+
+function withTerm(text: string, key: string, values: readonly string[]): string {
+  const keyOf = (term: string) => KEYED.exec(term.replace(NEGATION, ''))?.[1]?.toLowerCase();
+  const others = termsOf(text).filter((term) => keyOf(term) !== key);
+  const own = `${key}:${values.join(',').replace('silent', 'offline')}`;
+  return (values.length > 0 ? [own, ...others] : others).join(' ');
+}
+
+/** The page says "offline" where messages and rules say `silent`. A filter accepts both. */
+const withKeys = (words: string) => words.replace(/offline/gi, 'silent');
+
+/** The terms of a filter, without blanks in them unless these are in quotes. */
+function termsOf(text: string): string[] {
+  const tidy = text
+    .replace(/[“”„]/g, '"')
+    .replace(LOOSE, (whole: string, operator?: string, separator?: string) => {
+      if (operator !== undefined) return EXACT[operator] ?? operator;
+      return separator ?? (/^["']/.test(whole) ? whole : '');
+    });
+  return (tidy.match(TERM) ?? []).map(fromRoute);
+}
+
+const RISING = ['low', 'medium', 'high'];
+
+/** A term as notification routes spell it, such as `labels.role!=db|web`, in the search’s own spelling. */
+function fromRoute(term: string): string {
+  const [, side, equal, level = ''] = /^level([<>])(=?)(low|medium|high)$/i.exec(term) ?? [];
+  if (side !== undefined) {
+    const at = RISING.indexOf(level.toLowerCase());
+    return `level:${RISING.filter((_, one) => (one === at ? equal === '=' : one > at === (side === '>'))).join()}`;
+  }
+  const [, minus, label, field, not, values = ''] =
+    /^([-!])?(labels\.)?([\w./-]+)(!)?=(.*)$/.exec(term) ?? [];
+  if (field === undefined) return term;
+  // Behind `labels.`, a comma is part of the value.
+  const kept = (one: string) => (label && /^[^"{]*,/.test(one) ? `"${one}"` : one);
+  const all = (values.match(/(?:"[^"]*"?|'[^']*'|[^|])+/g) ?? []).map(kept);
+  return `${!minus === !not ? '' : '-'}${label ? 'label:' : ''}${field}=${all.join()}`;
+}
+
+function addWords<T extends string>(text: string, allowed: readonly T[], found: Set<T>): boolean {
+  const words = text.split(',').filter((word) => word !== '');
+  if (words.length === 0 || !words.every((word) => (allowed as readonly string[]).includes(word))) {
+    return false;
+  }
+  for (const word of words) found.add(word as T);
+  return true;
+}
+
+function parseLabel(text: string): WantedLabel | undefined {
+  const mark = text.indexOf('=');
+  const name = unquoted(mark < 0 ? text : text.slice(0, mark));
+  if (name === '') return undefined;
+  return { name, values: mark < 0 ? [] : valuesOf(text.slice(mark + 1)) };
+}
+
+function valuesOf(quoted: string): string[] {
+  const text = quoted.toLowerCase();
+  if (unquoted(text) === text) return alternatives(text);
+  // In quotes, a comma is part of the value.
+  return (text.match(/(?:"[^"]*"?|'[^']*'|[^,])+/g) ?? []).map(unquoted);
+}
+
+/** `undefined` for a term that is no comparison, such as `role=db`. */
+function parseComparison(term: string): Comparison | FilterProblem['kind'] | undefined {
+  const [, quoted = '', operator, limitText = ''] =
+    COMPARISON.exec(term) ?? COMPARISON_OF_ITEM.exec(term) ?? [];
+  if (operator === undefined) return undefined;
+  const hasItem = quoted.includes(':');
+  const metric = hasItem ? quoted.replace(/"([^"]*)"|'([^']*)'/g, '$1$2') : quoted.toLowerCase();
+  const limit = parseLimit(limitText);
+  if (hasItem && FIELDS.includes(quoted.replace(/:.*/, '').toLowerCase())) return undefined;
+  if (operator === '=' && !isCompared(metric) && (!hasItem || limit === undefined))
+    return undefined;
+  if (!isCompared(metric) && !isMetricName(metric)) return 'unknown-metric';
+  return limit === undefined ? 'number' : { metric, operator: operator as Operator, limit };
+}
+
+function parseLimit(text: string): number | undefined {
+  const [, digits, prefix = '', binary] =
+    /^(-?\d+(?:\.\d+)?)(?:([kmgt])(i)?)?(?:%|°c|bps|(?:bit|b)?(?:\/s)?)$/i.exec(text) ?? [];
+  if (digits === undefined) return undefined;
+  const factor = (binary ? 1024 : 1000) ** PREFIXES.indexOf(prefix.toLowerCase());
+  return (Number(digits) * factor) / (/bit/i.test(text) || text.endsWith('bps') ? 8 : 1);
+}
+
+/** `nginx`, `container:db`, `container:db=failed`, `service:=failed` */
+function parseItem(text: string): WantedItem | undefined {
+  const [, kind, quoted = '', word] = ITEM.exec(text) ?? [];
+  const name = quoted.replace(/"([^"]*)"?|'([^']*)'/g, '$1$2').toLowerCase() || undefined;
+  const state = word?.toLowerCase();
+  if (state !== undefined && !isItemState(state)) return undefined;
+  return (kind ?? name ?? state) === undefined ? undefined : { kind, name, state };
+}
+
+export function isCompared(name: string): name is ComparedName {
+  return Object.hasOwn(COMPARED, name);
+}
+
+function unquoted(text: string): string {
+  return text.replace(/'([^']*)'/g, '$1').replaceAll('"', '');
+}
+
+/** Each text that one stands for: `web-1,web-2`, and `web-{1,2}` for the same. */
+export function alternatives(text: string): string[] {
+  return withoutBraces(text).flatMap((one) => one.split(','));
+}

@@ -1,0 +1,191 @@
+/** Matches hosts and alerts against a filter. */
+
+import { checkOf, isMachine } from '../alerts/kinds';
+import { checkTitle } from '../fleet/display-names.svelte';
+import type { Store } from '../fleet/store';
+import type { AlertEntry, Info } from '../generated';
+import {
+  alternatives,
+  COMPARED,
+  countedState,
+  isCompared,
+  itemKey,
+  requestedItems,
+  type Comparison,
+  type Filter,
+  type WantedItem,
+  type WantedLabel,
+} from './filter';
+import { fitsPattern } from './glob';
+
+/**
+ * Returns a function that matches hosts by index; create it once for many hosts. `alerted` has the
+ * hosts with active alerts. Without it, as in a list of alerts, all hosts match `has:alerts`.
+ */
+export function matcher(
+  filter: Filter,
+  store: Store,
+  serverNowMs: number,
+  alerted?: ReadonlySet<number>,
+): (index: number) => boolean {
+  const { levels } = filter;
+  const hosts = filter.hosts.map(nameTest);
+  const names = filter.names.map((wanted) => [nameTest(wanted), valueTest(wanted)] as const);
+  const comparisons = filter.comparisons.map((one) => comparisonTest(one, store));
+  const items = filter.items.map((item) => itemTest(item, store));
+  const excluded = filter.excluded.map((one) => matcher(one, store, serverNowMs, alerted));
+  return (index) => {
+    if (excluded.some((matches) => matches(index))) return false;
+    if (levels.length > 0 && !levels.includes(store.grade(index, serverNowMs))) return false;
+    if (filter.hasAlerts && alerted?.has(index) === false) return false;
+    if (!comparisons.every((holds) => holds(index))) return false;
+    if (!items.every((has) => has(store.info(index)))) return false;
+    if (filter.states.length > 0) {
+      if (!filter.states.includes(store.freshness(index, serverNowMs))) return false;
+    }
+    if (names.length + hosts.length + filter.labels.length === 0) return true;
+    const info = store.info(index);
+    if (info === undefined) return false;
+    const own = [info.host.toLowerCase()];
+    if (info.display_name !== undefined) own.push(info.display_name.toLowerCase());
+    return (
+      hosts.every((fits) => own.some(fits)) &&
+      names.every(
+        ([fits, fitsValue]) =>
+          own.some(fits) ||
+          Object.entries(info.labels ?? {}).some(([tag, value]) => fitsValue(value || tag)),
+      ) &&
+      filter.labels.every((label) => hasLabel(info, label))
+    );
+  };
+}
+
+/**
+ * Returns a function that matches alerts by their own host, also one that is not in the fleet. Its
+ * answer is `undefined` when that depends on labels, which are not known of such a host, or on a search
+ * for items that the server has not answered. The alert of a check matches by the name of the check.
+ */
+export function alertMatcher(filter: Filter, store: Store, serverNowMs: number): AlertTest {
+  const matches = termsMatcher({ ...filter, excluded: [] }, store, serverNowMs);
+  const excluded = filter.excluded.map((one) => termsMatcher(one, store, serverNowMs));
+  return (alert) => {
+    const [answer, answers] = [matches(alert), excluded.map((test) => test(alert))];
+    if (answer === false || answers.includes(true)) return false;
+    // A check has no labels, so no negated label leaves its alert out.
+    return answers.includes(undefined) && isMachine(alert.host) ? undefined : answer;
+  };
+}
+
+type AlertTest = (alert: Pick<AlertEntry, 'host' | 'resource'>) => boolean | undefined;
+
+/** `alertMatcher` for a filter without negated terms. */
+function termsMatcher(filter: Filter, store: Store, serverNowMs: number): AlertTest {
+  const open = requestedItems(filter).filter((item) => !store.owners.has(itemKey(item)));
+  const items = filter.items.filter((item) => !open.includes(item));
+  const matches = matcher({ ...filter, items }, store, serverNowMs);
+  const names = [...filter.names, ...filter.hosts].map(nameTest);
+  const allows = <T>(wanted: readonly T[], one: T) => wanted.length === 0 || wanted.includes(one);
+  return (alert) => {
+    const { host } = alert;
+    const index = store.indexOf(host);
+    if (index !== undefined) return matches(index) && (open.length === 0 ? true : undefined);
+    const isSilent = store.isSilent(host);
+    const check = checkOf(alert);
+    const own = check === undefined ? [host] : [check, checkTitle(check)];
+    const mayMatch =
+      names.every((fits) => own.some((name) => fits(name.toLowerCase()))) &&
+      allows(filter.levels, isSilent ? 'SILENT' : 'UNKNOWN') &&
+      allows(filter.states, isSilent ? 'silent' : 'late') &&
+      filter.comparisons.length + filter.items.length === 0;
+    return mayMatch && filter.labels.length > 0 ? undefined : mayMatch;
+  };
+}
+
+/** The host whose name is in the filter: in full, or else up to its first dot. */
+export function namedHost({ names, hosts }: Filter, store: Store): number | undefined {
+  const typed = [...names, ...hosts];
+  if (typed.length === 0) return undefined;
+  const short: number[] = [];
+  for (const index of store.all()) {
+    const { host = '', display_name = '' } = store.info(index) ?? {};
+    const name = host.toLowerCase();
+    if (typed.includes(name) || typed.includes(display_name.toLowerCase())) return index;
+    if (typed.includes(shortName(name))) short.push(index);
+  }
+  // `db-1` names neither of `db-1.fra` and `db-1.ams`, but still fits them better than `db-10`.
+  return short[0];
+}
+
+const isPattern = (text: string) => /[*?]/.test(text);
+
+function shortName(name: string): string {
+  const dot = name.indexOf('.');
+  return dot < 0 ? name : name.slice(0, dot);
+}
+
+function nameTest(wanted: string): (name: string) => boolean {
+  const all = alternatives(wanted).filter((one) => one !== '');
+  const tests = all.map((one) => {
+    if (isPattern(one)) {
+      return (name: string) => fitsPattern(one, name) || fitsPattern(one, shortName(name));
+    }
+    if (all.length === 1 || !/\d$/.test(one)) return (name: string) => name.includes(one);
+    // A list means these hosts: `web-1,web-2` is without `web-10`.
+    const whole = new RegExp(`${one.replace(/\W/g, '\\$&')}(?!\\d)`);
+    return (name: string) => whole.test(name);
+  });
+  return (name) => tests.some((fits) => fits(name));
+}
+
+/** Many hosts share a value, so each is tested once. */
+function valueTest(wanted: string): (value: string) => boolean {
+  const patterns = alternatives(wanted)
+    .filter((one) => one !== '')
+    .map((one) => (isPattern(one) ? one : `${one}*`));
+  const tested = new Map<string, boolean>();
+  return (value) => {
+    let fits = tested.get(value);
+    if (fits === undefined) {
+      fits = patterns.some((pattern) => fitsPattern(pattern, value.toLowerCase()));
+      tested.set(value, fits);
+    }
+    return fits;
+  };
+}
+
+function itemTest(item: WantedItem, store: Store): (info: Info | undefined) => boolean {
+  const state = countedState(item);
+  if (state === undefined) {
+    const owners = store.owners.get(itemKey(item));
+    return (info) => owners?.has(info?.host ?? '') === true;
+  }
+  // An unknown list may have no item with a state.
+  return (info) =>
+    Boolean(info?.items?.[state]) || (state === 'unknown' && Boolean(info?.items?.unknown_lists));
+}
+
+function comparisonTest({ metric, operator, limit }: Comparison, store: Store) {
+  const column = isCompared(metric) ? store.columns[COMPARED[metric]] : undefined;
+  // A 32-bit column holds 12.3 only roughly, so the limit is rounded in the same way.
+  const rounded = column instanceof Float32Array ? Math.fround(limit) : limit;
+  const at = (index: number) =>
+    column ? (column[index] ?? NaN) : store.metrics.value(metric, store.info(index)?.host ?? '');
+  switch (operator) {
+    case '>':
+      return (index: number) => at(index) > rounded;
+    case '>=':
+      return (index: number) => at(index) >= rounded;
+    case '<':
+      return (index: number) => at(index) < rounded;
+    case '<=':
+      return (index: number) => at(index) <= rounded;
+    case '=':
+      return (index: number) => at(index) === rounded;
+  }
+}
+
+function hasLabel({ labels }: Info, { name, values }: WantedLabel): boolean {
+  if (labels === undefined || !Object.hasOwn(labels, name)) return false;
+  const value = labels[name]?.toLowerCase() ?? '';
+  return values.length === 0 || values.some((wanted) => fitsPattern(wanted, value));
+}

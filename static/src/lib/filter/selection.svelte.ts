@@ -1,0 +1,69 @@
+/** The hosts that match the filter in the address, for every view of the fleet. */
+
+import { untrack } from 'svelte';
+import { alerts } from '../alerts/alerts.svelte';
+import { clock } from '../clock.svelte';
+import { fleet } from '../fleet/fleet.svelte';
+import { sharedStates } from '../fleet/host-state';
+import { route } from '../route.svelte';
+import { catalogueOf, type Catalogue } from './catalogue';
+import { followsAlerts, isEmpty, parseFilter, type Filter } from './filter';
+import { matcher, namedHost } from './match';
+
+/** What the keys of the filter do with the results of a view. */
+export interface Results {
+  openFirst(): void;
+  focusFirst(): void;
+}
+
+class Selection {
+  /** By itself, so that other changes of the address do not filter again. */
+  readonly #text: string = $derived(route.query.q ?? '');
+  #results: Results | undefined;
+
+  readonly filter: Filter = $derived(parseFilter(this.#text));
+  readonly isFiltered: boolean = $derived(!isEmpty(this.filter));
+  /** Matching hosts, unsorted; follows `fleet.version`. */
+  readonly indices: Uint32Array = $derived.by(() => {
+    const { filter } = this;
+    if (fleet.version === 0) return new Uint32Array(0);
+    const serverNowMs = untrack(() => clock.serverNowMs);
+    const alerted = followsAlerts(filter) ? alerts.indices : undefined;
+    const matches = matcher(filter, fleet.store, serverNowMs, alerted);
+    const all = Uint32Array.from(fleet.store.all());
+    return this.isFiltered ? all.filter(matches) : all;
+  });
+  /** The index of the host whose name was typed in full. */
+  readonly named: number | undefined = $derived(
+    fleet.membership > 0 ? namedHost(this.filter, fleet.store) : undefined,
+  );
+  /** Read again only when hosts come, go or get other labels. */
+  readonly catalogue: Catalogue = $derived(
+    fleet.membership > 0 ? catalogueOf(fleet.store) : { labels: new Map(), longestName: '' },
+  );
+
+  /** What to call the hosts of each grade, in the whole fleet; follows `fleet.version`. */
+  readonly gradeStates = $derived.by(() => {
+    const all = fleet.version > 0 ? fleet.store.all() : [];
+    return sharedStates(
+      fleet.store,
+      all,
+      untrack(() => clock.serverNowMs),
+      (host) => alerts.of(host),
+    );
+  });
+
+  get results(): Results | undefined {
+    return this.#results;
+  }
+
+  /** Connects the filter to the results of a view, until the returned function is called. */
+  connect(results: Results): () => void {
+    this.#results = results;
+    return () => {
+      if (this.#results === results) this.#results = undefined;
+    };
+  }
+}
+
+export const selection = new Selection();

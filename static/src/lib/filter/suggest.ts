@@ -1,0 +1,172 @@
+/** Helps to write a filter: completes its last term, and checks its labels against the fleet. Pure. */
+
+import type { FleetMetric } from '../generated';
+import { readMetric, STATE_COLUMN } from '../metrics';
+import type { Catalogue } from './catalogue';
+import {
+  COMPARED,
+  HAS_ALERTS,
+  isEmpty,
+  labelTerm,
+  metricTerm,
+  NEGATION,
+  quotedIfNeeded,
+  withExcluded,
+  type Filter,
+} from './filter';
+import { fitsPattern } from './glob';
+
+export interface Suggestion {
+  /** A whole term, or the beginning of one, such as `role:` or `cpu>`. */
+  readonly term: string;
+  /** The number of hosts with this label or metric. */
+  readonly hosts?: number;
+}
+
+const MAX_SUGGESTIONS = 8;
+
+const FIELDS = [
+  'level:',
+  'state:',
+  HAS_ALERTS,
+  'item:',
+  ...Object.keys(COMPARED).map((name) => `${name}>`),
+];
+
+const VALUES = [
+  ...['high', 'medium', 'low', 'unknown', 'offline'].map((level) => `level:${level}`),
+  ...['offline', 'late', 'fresh'].map((state) => `state:${state}`),
+  HAS_ALERTS,
+  ...['failed', 'warning', 'unknown'].map((state) => `has:${state}`),
+];
+
+/** The term that is being typed. A blank in open quotes does not end it. */
+const lastTerm = (text: string) =>
+  (text.match(/(?:"[^"]*"?|[^\s"])+|\s+/g)?.at(-1) ?? '').trimStart();
+
+/** A shorter term is more often the beginning of a host's name than of a metric's. */
+const MIN_METRIC_LENGTH = 3;
+
+/** The text by which to ask the server for the metrics that `suggest` needs; it changes seldom. */
+export function metricsWanted(text: string): string | undefined {
+  const typed = lastTerm(text).replace(NEGATION, '').replace(/["']/g, '');
+  if (typed.length < MIN_METRIC_LENGTH || /[<>=]/.test(typed)) return undefined;
+  return /^item:/i.test(typed) ? `:${STATE_COLUMN}` : typed.slice(0, typed.lastIndexOf(':') + 1);
+}
+
+/** Metrics that begin with `typed`, or only their kinds before a colon is typed; or items. */
+function ofMetrics(typed: string, metrics: readonly FleetMetric[]): Suggestion[] {
+  if (typed.length < MIN_METRIC_LENGTH) return [];
+  if (typed.startsWith('item:')) {
+    return metrics.flatMap(({ name, hosts }) => {
+      const { kind, item = '', column } = readMetric(name);
+      const fits = `${kind}:${item}`.toLowerCase().includes(typed.slice('item:'.length));
+      const term = `item:${kind}:${quotedIfNeeded(item)}`;
+      return fits && column === STATE_COLUMN ? [{ term, hosts }] : [];
+    });
+  }
+  return metrics
+    .filter(({ name }) => name.toLowerCase().startsWith(typed))
+    .map(({ name, hosts }) =>
+      name.includes(':') && !typed.includes(':')
+        ? { term: name.slice(0, name.indexOf(':') + 1) }
+        : { term: metricTerm(name), hosts },
+    );
+}
+
+/** Terms that could replace the last one of `text`, the best first. */
+export function suggest(
+  text: string,
+  catalogue: Catalogue,
+  metrics: readonly FleetMetric[] = [],
+): Suggestion[] {
+  const typed = lastTerm(text).toLowerCase();
+  const [sign = ''] = NEGATION.exec(typed) ?? [];
+  const found = completions(typed.slice(sign.length), catalogue, metrics);
+  // The count would be that of the hosts that are left out.
+  return sign === '' ? found : found.map(({ term }) => ({ term: sign + term }));
+}
+
+const isTag = (values: ReadonlyMap<string, number>) => values.size === 1 && values.has('');
+
+function completions(
+  typed: string,
+  { labels }: Catalogue,
+  metrics: readonly FleetMetric[],
+): Suggestion[] {
+  const [, field, start = ''] =
+    /^(?:label:)?(?:([^:=]+)[:=])?(.*)$/.exec(typed.replaceAll('"', '')) ?? [];
+  const names = [...labels].flatMap(([name, values]) => (isTag(values) ? [] : labelTerm(name)));
+  const isBegun = field !== undefined || start !== '';
+  const fields = field === undefined ? [...names, ...FIELDS] : [];
+  const terms = [
+    ...fields.filter((term) => term.replace('label:', '').toLowerCase().startsWith(start)),
+    ...VALUES.filter((term) => isBegun && term.includes(`${field ?? ''}:${start}`)),
+  ];
+  const ranked: { term: string; hosts: number; rank: number }[] = [];
+  for (const [name, values] of isBegun ? labels : []) {
+    if (field !== undefined && field !== name.toLowerCase()) continue;
+    for (const [value, hosts] of values) {
+      const rank = rankOf((value || name).toLowerCase(), start);
+      if (rank >= 0) ranked.push({ term: labelTerm(name, value), hosts, rank });
+    }
+  }
+  ranked.sort((a, b) => a.rank - b.rank || b.hosts - a.hosts);
+  const unique = new Map<string, Suggestion>();
+  for (const one of [
+    ...terms.map((term) => ({ term })),
+    ...ranked.slice(0, MAX_SUGGESTIONS + 1),
+    ...ofMetrics(typed.replace(/["']/g, ''), metrics),
+  ]) {
+    if (one.term.toLowerCase() !== typed && !unique.has(one.term)) unique.set(one.term, one);
+  }
+  return [...unique.values()].slice(0, MAX_SUGGESTIONS);
+}
+
+/** 0 for the beginning of a value, 1 for a part, 2 for an abbreviation (`db` of `database`), else -1. */
+function rankOf(value: string, typed: string): number {
+  if (value.startsWith(typed)) return 0;
+  if (typed.length > 1 && value.includes(typed)) return 1;
+  const mayFit = value.startsWith(typed.charAt(0)) && /^[a-z]+$/.test(typed);
+  return mayFit && fitsPattern(typed.replace(/./g, '$&*'), value) ? 2 : -1;
+}
+
+/** `text` with a suggestion in place of its last term. A whole term gets a blank for the next one. */
+export function completed(text: string, term: string): string {
+  const before = text.slice(0, text.length - lastTerm(text).length);
+  return `${before}${term}${/[:=>]$/.test(term) ? '' : ' '}`;
+}
+
+/** A label in a filter that no host has. */
+export interface UnknownLabel {
+  readonly name: string;
+  /** Absent when the name is unknown. */
+  readonly value?: string;
+  /** The names or values that hosts have instead. */
+  readonly known: readonly string[];
+}
+
+export function unknownLabel(filter: Filter, { labels }: Catalogue): UnknownLabel | undefined {
+  for (const { name, values } of withExcluded(filter).flatMap((one) => one.labels)) {
+    const known = [...(labels.get(name)?.keys() ?? [])];
+    if (known.length === 0) return { name, known: [...labels.keys()] };
+    const isKnown = (wanted: string) => known.some((one) => fitsPattern(wanted, one.toLowerCase()));
+    if (values.length > 0 && !values.some(isKnown)) return { name, value: values.join(), known };
+  }
+  return undefined;
+}
+
+/** `role=db` or a tag, spelled as hosts have it, when the filter is this label and nothing else. */
+export function onlyLabel(filter: Filter, { labels }: Catalogue): string | undefined {
+  const [label, ...others] = filter.labels;
+  if (label === undefined || filter.problems.length > 0) return undefined;
+  if (!isEmpty({ ...filter, labels: others })) return undefined;
+  const known = labels.get(label.name);
+  if (known && isTag(known) && label.values.length === 0) return label.name;
+  if (label.values.length !== 1) return undefined;
+  const values = [...(known?.keys() ?? [])].filter(
+    (value) => value.toLowerCase() === label.values[0],
+  );
+  // With `db` and `DB` in the fleet, either one would stand for fewer hosts than are listed.
+  return values.length === 1 ? `${label.name}=${values.join()}` : undefined;
+}

@@ -1,0 +1,43 @@
+import { expect, it } from 'vitest';
+import type { HeldList } from '../generated';
+import { heldOf } from '../lists/fixtures';
+import { readDetail, withLists } from './detail';
+
+const analysis = {
+  host: 'web',
+  cpu_result: 'LOW',
+  level: 'LOW',
+  timestamp_ms: 1,
+  cpu_percentage: 12.5,
+} as const;
+
+it('fills in what the server leaves out before a live sample', () => {
+  expect(readDetail({ server_time_ms: 9, host: 'web', received_ms: 2, analysis })).toEqual({
+    server_time_ms: 9,
+    host: 'web',
+    received_ms: 2,
+    clock_offset_ms: 0,
+    late_samples: 0,
+    dropped_samples: 0,
+    analysis: { ...analysis, resources: [] },
+  });
+});
+
+it('has no detail of a host that the server does not know', () => {
+  expect(readDetail({ server_time_ms: 9, host: 'ghost', analysis: null })).toBeNull();
+});
+
+it('keeps the lists that did not change, and drops those that ended', () => {
+  const [a, b, newA] = ['a', 'b', 'a'].map((kind) => heldOf([], {}, { kind })) as [
+    HeldList,
+    HeldList,
+    HeldList,
+  ];
+  const detailOf = (list_kinds: string[], ...lists: HeldList[]) =>
+    readDetail({ server_time_ms: 9, host: 'web', analysis, list_kinds, lists });
+  const first = withLists(undefined, detailOf(['a', 'b'], a, b));
+  expect(withLists(first, detailOf(['a', 'b']))?.lists).toBe(first?.lists);
+  const changed = withLists(first, detailOf(['a', 'b'], newA))?.lists;
+  expect([changed?.[0] === newA, changed?.[1] === b]).toEqual([true, true]);
+  expect(withLists(first, detailOf(['b']))?.lists).toEqual([b]);
+});

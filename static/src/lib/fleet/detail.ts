@@ -1,0 +1,63 @@
+/** Everything the server knows of one host, for the page of that host. */
+
+import type { Analysis as SentAnalysis, Detail as SentDetail, MetricValue } from '../generated';
+
+/**
+ * An analysis; without resources where the analyzer named none, and without a percentage where
+ * another client sent the level of the CPU alone.
+ */
+export type Analysis = Omit<SentAnalysis, 'cpu_percentage'> &
+  Partial<Pick<SentAnalysis, 'cpu_percentage'>> &
+  Required<Pick<SentAnalysis, 'resources'>>;
+
+/** Fields that the server leaves out while they are unknown have their neutral value here. */
+export type Detail = Omit<SentDetail, 'analysis'> &
+  Required<
+    Pick<SentDetail, 'received_ms' | 'clock_offset_ms' | 'late_samples' | 'dropped_samples'>
+  > & { readonly analysis: Analysis };
+
+/** `null` for a host that the server does not know. */
+export function readDetail(sent: SentDetail): Detail | null {
+  if (sent.analysis === null) return null;
+  return {
+    received_ms: sent.server_time_ms,
+    clock_offset_ms: 0,
+    late_samples: 0,
+    dropped_samples: 0,
+    ...sent,
+    analysis: { resources: [], ...sent.analysis },
+  };
+}
+
+/** The server sends only the lists that changed: this adds the others from the detail before. */
+export function withLists(before: Detail | null | undefined, next: Detail | null): Detail | null {
+  if (next?.list_kinds === undefined) return next;
+  const known = [...(next.lists ?? []), ...(before?.lists ?? [])];
+  const lists = next.list_kinds.flatMap(
+    (kind) => known.find(({ list }) => list.kind === kind) ?? [],
+  );
+  // The same array spares the panels from being drawn again.
+  const old = before?.lists ?? [];
+  const isSame = old.length === lists.length && lists.every((held, i) => held === old[i]);
+  return { ...next, lists: isSame ? old : lists };
+}
+
+/** The time between samples of a host, which may send several in one message. */
+export function sampleIntervalMs(detail: Detail | null | undefined): number | undefined {
+  return detail?.sample_interval_ms ?? detail?.analysis.interval_ms;
+}
+
+/** The present value of any metric of a host. */
+export function metricOf(detail: Detail | null | undefined, name: string): MetricValue | undefined {
+  const sources = [detail, ...(detail?.lists ?? [])].map((one) => one?.metrics ?? {});
+  return sources.find((metrics) => Object.hasOwn(metrics, name))?.[name];
+}
+
+/** Smaller clock offsets are ignored: delays of messages look the same. */
+const MIN_CLOCK_OFFSET_MS = 1_000;
+
+/** How far the host's clock is ahead of the server's. */
+export function clockOffsetOf(detail: Detail | null | undefined): number {
+  const offsetMs = detail?.clock_offset_ms ?? 0;
+  return Math.abs(offsetMs) > MIN_CLOCK_OFFSET_MS ? offsetMs : 0;
+}

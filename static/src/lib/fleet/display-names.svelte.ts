@@ -1,0 +1,29 @@
+/** What hosts and checks are called on the screen. Addresses and filters use their names. */
+
+import { jobOf } from '../alerts/kinds';
+import type { Checks } from '../generated';
+import { connection } from '../live/connection.svelte';
+import { Loader } from '../loader.svelte';
+import { fleet } from './fleet.svelte';
+
+/** The fingerprint of the checks' display names, which changes far less often than their votes. */
+const fingerprint = $derived(connection.checks.names);
+
+let checks: Loader<Checks> | undefined;
+$effect.root(() => {
+  checks = new Loader(() => 'checks', { version: () => fingerprint });
+});
+
+const checkNames = $derived(
+  new Map(checks?.answer?.checks.map((check) => [check.name, check.display_name])),
+);
+
+/** The host's display name, or else its name. Reactive. */
+export function hostTitle(name: string): string {
+  const index = fleet.indexOf(name);
+  return (index === undefined ? undefined : fleet.store.info(index)?.display_name) ?? name;
+}
+
+/** The check's display name, or else its name. Reactive. */
+export const checkTitle = (name: string): string =>
+  (fingerprint === undefined ? undefined : checkNames.get(name)) ?? jobOf(name) ?? name;

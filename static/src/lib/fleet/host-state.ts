@@ -1,0 +1,68 @@
+/** Says whether a host is fine and, if not, what is wrong. Pure. */
+
+import type { Tone } from '../../ui/tone';
+import { levelOfAlert } from '../alerts/colour';
+import { isDormant } from '../alerts/recurrence';
+import type { AlertEntry } from '../generated';
+import type { Grade } from './levels';
+import type { Store } from './store';
+
+/** Refines a grade: only resources are `high` or `medium`, other things have `failed` or a `warning`. */
+export const STATE_TONES = {
+  offline: 'bad',
+  failed: 'bad',
+  high: 'high',
+  highOrFailed: 'high',
+  unknown: 'unknown',
+  paused: 'unknown',
+  warning: 'warning',
+  medium: 'warning',
+  ok: 'good',
+} as const satisfies Record<string, Tone>;
+
+export type HostState = keyof typeof STATE_TONES;
+
+/** The state of a group of hosts with one grade, but various causes. */
+export const GRADE_STATES: Readonly<Record<Grade, HostState>> = {
+  SILENT: 'offline',
+  HIGH: 'highOrFailed',
+  UNKNOWN: 'unknown',
+  MEDIUM: 'warning',
+  LOW: 'ok',
+};
+
+const RESOURCE_KINDS: readonly AlertEntry['kind'][] = ['level', 'flapping', 'filling', 'unusual'];
+
+export const isAboutResource = ({ kind }: AlertEntry): boolean => RESOURCE_KINDS.includes(kind);
+
+/** Returns the active alerts of a host. */
+export type AlertsOf = (host: string) => readonly AlertEntry[];
+
+export function stateOf(store: Store, index: number, grade: Grade, alertsOf: AlertsOf): HostState {
+  const { host = '', items } = store.info(index) ?? {};
+  if (grade === 'UNKNOWN' && store.paused.has(host)) return 'paused';
+  // Without the server or the broker, the last sample says nothing about now.
+  if (grade === 'LOW' && store.judgedFromMs === Infinity) return 'unknown';
+  if (grade !== 'HIGH' && grade !== 'MEDIUM') return GRADE_STATES[grade];
+  const others = alertsOf(host).filter((alert) => !isAboutResource(alert) && !isDormant(alert));
+  if (grade === 'HIGH')
+    return others.some((one) => levelOfAlert(one) === grade) ? 'failed' : 'high';
+  return others.length > 0 || items?.failed || items?.warning ? 'warning' : 'medium';
+}
+
+/** Names each grade by the state of its hosts, as long as they all have the same. */
+export function sharedStates(
+  store: Store,
+  indices: Iterable<number>,
+  serverNowMs: number,
+  alertsOf: AlertsOf,
+): Record<Grade, HostState> {
+  const found: Partial<Record<Grade, HostState>> = {};
+  for (const index of indices) {
+    const grade = store.grade(index, serverNowMs);
+    if (found[grade] === GRADE_STATES[grade]) continue;
+    const state = stateOf(store, index, grade, alertsOf);
+    found[grade] = (found[grade] ?? state) === state ? state : GRADE_STATES[grade];
+  }
+  return { ...GRADE_STATES, ...found };
+}

@@ -1,0 +1,79 @@
+import { describe, expect, it } from 'vitest';
+import { figuresOf, storeOf } from '../live/fixtures';
+import { HostStore } from './store';
+
+describe('the store', () => {
+  it('finds hosts by index and by name', () => {
+    const store = storeOf({ host: 'a', cpu: 12.5, level: 2 }, { host: 'b' });
+    expect([store.size, store.indexOf('b'), store.info(0)?.host]).toEqual([2, 1, 'a']);
+    expect(store.columns.cpu[0]).toBe(12.5);
+    expect(store.columns.level[0]).toBe(2);
+    expect(store.columns.memory[1]).toBeNaN();
+    expect([...store.all()]).toEqual([0, 1]);
+  });
+
+  it('gives the index of a removed host to another', () => {
+    const store = storeOf({ host: 'a', cpu: 50 });
+    store.remove(0);
+    expect([store.size, store.has(0), store.indexOf('a')]).toEqual([0, false, undefined]);
+    store.setInfo(0, { host: 'b' });
+    expect(store.columns.cpu[0]).toBeNaN();
+    expect(store.indexOf('b')).toBe(0);
+  });
+
+  it('ignores figures of an unknown host', () => {
+    const store = new HostStore();
+    store.setFigures(3, figuresOf({ cpu: 1 }), 0);
+    expect(store.size).toBe(0);
+  });
+
+  it('keeps all figures as it grows', () => {
+    const store = storeOf({ host: 'a', cpu: 50 });
+    store.setInfo(5_000, { host: 'far' });
+    expect(store.columns.cpu).toHaveLength(8_192);
+    expect(store.columns.cpu[0]).toBe(50);
+  });
+
+  it('has the promised interval, else the measured one, else a second', () => {
+    const store = storeOf(
+      { host: 'a', promisedIntervalMs: 250, seenIntervalMs: 900 },
+      { host: 'b', seenIntervalMs: 5_000 },
+      { host: 'c' },
+    );
+    expect(Array.from(store.columns.intervalMs.subarray(0, 3))).toEqual([250, 5_000, 1_000]);
+  });
+});
+
+describe('freshness', () => {
+  it('ends after three intervals, but only the observer calls a host silent', () => {
+    const store = storeOf(
+      { host: 'a', receivedMs: 0, promisedIntervalMs: 1_000 },
+      { host: 'slow', receivedMs: 0, promisedIntervalMs: 5_000 },
+    );
+    const at = (ms: number) => [store.freshness(0, ms), store.freshness(1, ms)];
+    expect(at(3_000)).toEqual(['fresh', 'fresh']);
+    expect(at(3_001)).toEqual(['late', 'fresh']);
+    expect(at(15_000)).toEqual(['late', 'fresh']);
+    expect(at(86_400_000)).toEqual(['late', 'late']);
+    store.silent = new Set(['slow']);
+    expect(at(3_001)).toEqual(['late', 'silent']);
+  });
+
+  it('counts silence only from when hosts can be judged', () => {
+    const store = storeOf({ host: 'a', receivedMs: 0 });
+    store.judgedFromMs = 100_000;
+    expect(store.freshness(0, 103_000)).toBe('fresh');
+    expect(store.freshness(0, 104_000)).toBe('late');
+    store.judgedFromMs = Infinity;
+    expect(store.freshness(0, 104_000)).toBe('fresh');
+  });
+});
+
+it('old figures keep a host high, but never low or medium', () => {
+  const store = storeOf(
+    ...[0, 1, 2, NaN].map((level) => ({ host: `h${level}`, level, receivedMs: 0 })),
+  );
+  const at = (ms: number) => [...store.all()].map((index) => store.grade(index, ms));
+  expect(at(0)).toEqual(['LOW', 'MEDIUM', 'HIGH', 'UNKNOWN']);
+  expect(at(4_000)).toEqual(['UNKNOWN', 'UNKNOWN', 'HIGH', 'UNKNOWN']);
+});

@@ -1,0 +1,266 @@
+/**
+ * The current state of every host, as plain columns by the index of the host. No object per update
+ * and no signal per host: ten thousand updates a second cost little more than their numbers.
+ */
+
+import type { Info } from '../generated';
+import { DEFAULT_INTERVAL_MS, FIGURE } from '../live/rows';
+import { levelOfNumber, type Grade } from './levels';
+import { MetricValues } from './metric-values';
+
+/** All of the same length, which doubles as hosts come: read them from the store each time. */
+export interface Columns {
+  /** 0 LOW, 1 MEDIUM, 2 HIGH, and at least that of a raised alert. `NaN` for none, here and below. */
+  readonly level: Float32Array;
+  /** Percentages. */
+  readonly cpu: Float32Array;
+  readonly memory: Float32Array;
+  readonly swap: Float32Array;
+  /** The fullest disk. */
+  readonly disk: Float32Array;
+  /** Over one minute. */
+  readonly load: Float32Array;
+  /** Bytes per second, all interfaces. */
+  readonly receivedBps: Float64Array;
+  readonly transmittedBps: Float64Array;
+  /** The hottest sensor, degrees Celsius. */
+  readonly temperature: Float32Array;
+  readonly cpuLevel: Float32Array;
+  readonly memoryLevel: Float32Array;
+  readonly swapLevel: Float32Array;
+  readonly diskLevel: Float32Array;
+  /** When the newest sample was taken, by the host's clock. */
+  readonly timestampMs: Float64Array;
+  /** When the server received it, by the server's clock. */
+  readonly receivedMs: Float64Array;
+  /** Time between messages: as promised, else as measured, else a second. */
+  readonly intervalMs: Float64Array;
+}
+
+export type Freshness = 'fresh' | 'late' | 'silent';
+
+/** After this many intervals without a message a host is late. */
+export const LATE_INTERVALS = 3;
+
+export interface Store {
+  readonly columns: Columns;
+  /** The other metrics that filter and table need. */
+  readonly metrics: Pick<MetricValues, 'value' | 'unit'>;
+  /** The hosts with an item of the filter, by `itemKey`; no entry until the server has answered. */
+  readonly owners: ReadonlyMap<string, ReadonlySet<string>>;
+  /** Names of the hosts about which the observer raises no alert. */
+  readonly paused: ReadonlySet<string>;
+  /** Silence counts from here on, by the server's clock; `Infinity` while no samples can arrive. */
+  readonly judgedFromMs: number;
+  /** Number of hosts. */
+  readonly size: number;
+  has(index: number): boolean;
+  info(index: number): Info | undefined;
+  indexOf(host: string): number | undefined;
+  /** Indices of all hosts. */
+  all(): Iterable<number>;
+  /**
+   * How fresh the figures of a host are. Only the observer calls a host silent. No host is late while
+   * the way from the hosts to this page is broken elsewhere: see `Fleet.isJudging`.
+   */
+  freshness(index: number, serverNowMs: number): Freshness;
+  /** The level of a host, unless it is silent, or its figures are too old or too few to call it well. */
+  grade(index: number, serverNowMs: number): Grade;
+  /** Whether the observer calls a host silent, be it in the fleet or not. */
+  isSilent(host: string): boolean;
+}
+
+const LEVEL_COLUMNS = ['level', 'cpuLevel', 'memoryLevel', 'swapLevel', 'diskLevel'] as const;
+
+/** The store with its methods to write. */
+export class HostStore implements Store {
+  #columns = makeColumns(64);
+  #infos: (Info | undefined)[] = [];
+  readonly #byName = new Map<string, number>();
+  #size = 0;
+  readonly metrics = new MetricValues();
+  readonly owners = new Map<string, ReadonlySet<string>>();
+  judgedFromMs = -Infinity;
+  /** Silence counts up to here, by the server's clock: later samples could not have arrived yet. */
+  judgedUntilMs = Infinity;
+  /** Names of the hosts that the observer calls silent. */
+  silent: ReadonlySet<string> = new Set();
+  paused: ReadonlySet<string> = new Set();
+
+  /** What alerts make of the `LEVEL_COLUMNS` of their hosts. */
+  #leastLevels: ReadonlyMap<string, readonly number[]> = new Map();
+  /** The analyzer's levels of those hosts, by index, for the time after their alerts. */
+  readonly #analysed = new Map<number, readonly number[]>();
+
+  get columns(): Columns {
+    return this.#columns;
+  }
+
+  get size(): number {
+    return this.#size;
+  }
+
+  has(index: number): boolean {
+    return this.#infos[index] !== undefined;
+  }
+
+  info(index: number): Info | undefined {
+    return this.#infos[index];
+  }
+
+  indexOf(host: string): number | undefined {
+    return this.#byName.get(host);
+  }
+
+  /** In the order in which the hosts came, which for a snapshot is that of their names. */
+  all(): Iterable<number> {
+    return this.#byName.values();
+  }
+
+  freshness(index: number, serverNowMs: number): Freshness {
+    if (this.silent.size > 0 && this.isSilent(this.#infos[index]?.host ?? '')) return 'silent';
+    const untilMs = Math.min(serverNowMs, this.judgedUntilMs);
+    const fromMs = Math.max(this.#columns.receivedMs[index] ?? NaN, this.judgedFromMs);
+    const silenceMs = untilMs - fromMs;
+    const intervalMs = this.#columns.intervalMs[index] ?? DEFAULT_INTERVAL_MS;
+    return silenceMs > LATE_INTERVALS * intervalMs ? 'late' : 'fresh';
+  }
+
+  grade(index: number, serverNowMs: number): Grade {
+    const freshness = this.freshness(index, serverNowMs);
+    if (freshness === 'silent') return 'SILENT';
+    // Nothing watches it, so it is neither well nor alarming.
+    if (this.paused.size > 0 && this.paused.has(this.#infos[index]?.host ?? '')) return 'UNKNOWN';
+    const level = levelOfNumber(this.#columns.level[index]);
+    // Old bad news still counts; old good news does not.
+    if (freshness === 'late' && level !== 'HIGH') return 'UNKNOWN';
+    // A failed service or drive shows at once; its alert, if any, makes the host HIGH.
+    const items = this.#infos[index]?.items;
+    return level === 'LOW' && (items?.failed || items?.warning) ? 'MEDIUM' : level;
+  }
+
+  isSilent(host: string): boolean {
+    return this.silent.has(host);
+  }
+
+  /** Adds a host, or replaces what rarely changes about it. */
+  setInfo(index: number, info: Info): void {
+    if (index >= this.#columns.level.length) this.#grow(index);
+    const before = this.#infos[index];
+    if (before === undefined) {
+      this.#size += 1;
+      erase(this.#columns, index);
+      this.#analysed.delete(index);
+    } else if (before.host !== info.host) {
+      this.#byName.delete(before.host);
+    }
+    this.#infos[index] = info;
+    this.#byName.set(info.host, index);
+  }
+
+  remove(index: number): void {
+    const info = this.#infos[index];
+    if (info === undefined) return;
+    this.#infos[index] = undefined;
+    if (this.#byName.get(info.host) === index) this.#byName.delete(info.host);
+    this.#size -= 1;
+  }
+
+  /** Copies the figures of a host, in the order of `FIGURE`, from a block that holds many hosts. */
+  setFigures(index: number, figures: Float64Array, start: number): void {
+    if (!this.has(index)) return;
+    const columns = this.#columns;
+    const at = (figure: number) => figures[start + figure] ?? NaN;
+    const finest = (fine: number, rounded: number) => at(Number.isNaN(at(fine)) ? rounded : fine);
+    columns.timestampMs[index] = at(FIGURE.timestampMs);
+    columns.receivedMs[index] = at(FIGURE.receivedMs);
+    columns.level[index] = at(FIGURE.level);
+    columns.cpu[index] = finest(FIGURE.fineCpu, FIGURE.cpu);
+    columns.memory[index] = finest(FIGURE.fineMemory, FIGURE.memory);
+    columns.swap[index] = finest(FIGURE.fineSwap, FIGURE.swap);
+    columns.disk[index] = finest(FIGURE.fineDisk, FIGURE.disk);
+    columns.load[index] = finest(FIGURE.fineLoad, FIGURE.load);
+    columns.receivedBps[index] = finest(FIGURE.fineReceived, FIGURE.receivedBps);
+    columns.transmittedBps[index] = finest(FIGURE.fineTransmitted, FIGURE.transmittedBps);
+    columns.temperature[index] = finest(FIGURE.fineTemperature, FIGURE.temperature);
+    columns.cpuLevel[index] = at(FIGURE.cpuLevel);
+    columns.memoryLevel[index] = at(FIGURE.memoryLevel);
+    columns.swapLevel[index] = at(FIGURE.swapLevel);
+    columns.diskLevel[index] = at(FIGURE.diskLevel);
+    const promisedMs = at(FIGURE.promisedIntervalMs);
+    const seenMs = at(FIGURE.seenIntervalMs);
+    columns.intervalMs[index] = promisedMs || seenMs || DEFAULT_INTERVAL_MS;
+    if (this.#leastLevels.size > 0) this.#lift(index);
+  }
+
+  /** Lifts the levels of hosts to those of their alerts. Returns the hosts whose levels may differ now. */
+  setLeastLevels(levels: ReadonlyMap<string, readonly number[]>): Set<number> {
+    const before = [...this.#analysed.keys()];
+    for (const [index, analysed] of this.#analysed) {
+      LEVEL_COLUMNS.forEach((name, i) => (this.#columns[name][index] = analysed[i] ?? NaN));
+    }
+    this.#analysed.clear();
+    this.#leastLevels = levels;
+    for (const host of levels.keys()) this.#lift(this.indexOf(host) ?? -1);
+    return new Set([...before, ...this.#analysed.keys()].filter((index) => this.has(index)));
+  }
+
+  #lift(index: number): void {
+    const least = this.#leastLevels.get(this.#infos[index]?.host ?? '');
+    if (!least?.[0]) return;
+    const analysed = LEVEL_COLUMNS.map((name) => this.#columns[name][index] ?? NaN);
+    this.#analysed.set(index, analysed);
+    LEVEL_COLUMNS.forEach((name, i) => {
+      const level = least[i] ?? 0;
+      if (level > ((analysed[i] ?? 0) || 0)) this.#columns[name][index] = level;
+    });
+  }
+
+  /** Takes over the content of another store, which must not be used afterwards. */
+  replaceBy(other: HostStore): void {
+    this.#columns = other.#columns;
+    this.#infos = other.#infos;
+    this.#size = other.#size;
+    this.#byName.clear();
+    for (const [name, index] of other.#byName) this.#byName.set(name, index);
+    this.#analysed.clear();
+    this.setLeastLevels(this.#leastLevels);
+  }
+
+  #grow(index: number): void {
+    let length = this.#columns.level.length;
+    while (length <= index) length *= 2;
+    const grown = makeColumns(length);
+    for (const name of Object.keys(grown) as (keyof Columns)[]) {
+      grown[name].set(this.#columns[name]);
+    }
+    this.#columns = grown;
+  }
+}
+
+function makeColumns(length: number): Columns {
+  return {
+    level: new Float32Array(length),
+    cpu: new Float32Array(length),
+    memory: new Float32Array(length),
+    swap: new Float32Array(length),
+    disk: new Float32Array(length),
+    load: new Float32Array(length),
+    receivedBps: new Float64Array(length),
+    transmittedBps: new Float64Array(length),
+    temperature: new Float32Array(length),
+    cpuLevel: new Float32Array(length),
+    memoryLevel: new Float32Array(length),
+    swapLevel: new Float32Array(length),
+    diskLevel: new Float32Array(length),
+    timestampMs: new Float64Array(length),
+    receivedMs: new Float64Array(length),
+    intervalMs: new Float64Array(length),
+  };
+}
+
+/** Clears the figures of the host that had this index before. */
+function erase(columns: Columns, index: number): void {
+  for (const column of Object.values(columns) as Columns[keyof Columns][]) column[index] = NaN;
+  columns.intervalMs[index] = DEFAULT_INTERVAL_MS;
+}

@@ -1,0 +1,60 @@
+/** The busiest processes of one host in the past, as history has them. */
+
+import { HOUR_MS, type Span } from '../charts/range';
+import type { Process } from '../generated';
+
+/** A sample with its busiest processes: see docs/reference/routes.md. */
+export interface BusySample {
+  readonly timestamp_ms: number;
+  readonly cpu_percentage: number;
+  readonly processes: readonly Process[];
+}
+
+/** What processes can be sorted by. */
+export type ProcessFigure = 'cpu_percentage' | 'memory_bytes';
+
+/** History keeps one sample of every five minutes. */
+const KEPT_EVERY_MS = 300_000;
+
+/** A third of the longest span that the server answers. */
+const DAY_MS = 24 * HOUR_MS;
+
+/** About half a pixel of a chart, as a share of its range. */
+const REACH = 1 / 600;
+
+/** How far from a moment a sample is still drawn at the same place of a chart. */
+function reachMs({ fromMs, toMs }: Span): number {
+  return Math.min(DAY_MS, (toMs - fromMs) * REACH);
+}
+
+/** The span to read for a moment in a chart of any length. Moments close together share one. */
+export function spanAround(atMs: number, shown: Span): Span {
+  const blockMs = Math.min(DAY_MS, Math.max(HOUR_MS, shown.toMs - shown.fromMs));
+  const marginMs = Math.ceil(Math.max(KEPT_EVERY_MS, reachMs(shown)));
+  const startMs = Math.floor(atMs / blockMs) * blockMs;
+  return { fromMs: startMs - marginMs, toMs: startMs + blockMs + marginMs };
+}
+
+export const processesPath = (host: string) => `hosts/${encodeURIComponent(host)}/processes`;
+
+/** The path of the busiest sample of every five minutes of a span. */
+export const samplesPath = (host: string, { fromMs, toMs }: Span) =>
+  `${processesPath(host)}?from=${Math.max(0, Math.floor(fromMs))}&to=${Math.ceil(toMs)}`;
+
+/**
+ * The sample for a moment in a chart: the busiest of those at that place, which explains the peak
+ * drawn there, or else the nearest within five minutes.
+ */
+export function sampleAt(
+  samples: readonly BusySample[],
+  atMs: number,
+  shown: Span,
+): BusySample | undefined {
+  const distance = ({ timestamp_ms }: BusySample) => Math.abs(timestamp_ms - atMs);
+  const within = (limitMs: number) =>
+    samples.filter((one) => distance(one) <= limitMs).sort((a, b) => distance(a) - distance(b));
+  return (
+    within(reachMs(shown)).sort((a, b) => b.cpu_percentage - a.cpu_percentage)[0] ??
+    within(KEPT_EVERY_MS)[0]
+  );
+}

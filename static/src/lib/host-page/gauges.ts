@@ -1,0 +1,93 @@
+/** The gauges at the top of the page of a host. Pure. */
+
+import { alertLevelOf, withAlerts } from '../alerts/colour';
+import type { Analysis, Detail } from '../fleet/detail';
+import * as format from '../format';
+import type { AlertEntry, Disk, Level, ResourceThresholds, Usage } from '../generated';
+import { LEVEL_WORDS } from '../words/common';
+import { GAUGES, uptime } from '../words/host-page';
+import { fullnessOf, levelOf, percentageOf } from './analysis';
+
+export interface Gauge {
+  readonly id: string;
+  readonly name: string;
+  readonly value: string;
+  readonly note: string;
+  /** How far its bar is filled, 0–100; a value without a maximum has no bar. */
+  readonly filled?: number;
+  readonly level?: Level | 'UNKNOWN' | undefined;
+  /** Why it is Medium or High by its usage. Without it, an alert is the reason. */
+  readonly reason?: string | undefined;
+}
+
+export function coresOf({ system, analysis }: Detail): number | undefined {
+  return system?.cores ?? analysis.cores_percentage?.length;
+}
+
+/** The cores that the load of a host counts against; none when it may be that of an outer machine. */
+export function loadCoresOf(detail: Detail): number | undefined {
+  return detail.shared_load ? undefined : coresOf(detail);
+}
+
+/** A gauge for each figure that the host sends, in the colour of its level or of its raised alert. */
+export function gaugesOf(
+  analysis: Analysis,
+  cores: number | undefined,
+  isLoadShared = false,
+  alerts: readonly AlertEntry[] = [],
+  thresholds: readonly ResourceThresholds[] = [],
+): Gauge[] {
+  const { cpu_percentage: cpu, load_average: load, uptime_seconds: seconds } = analysis;
+  const share = (id: string, name: string, filled: number, note: string, resource = id): Gauge => {
+    const own = levelOf(analysis, resource);
+    const level = withAlerts(own, alerts, resource);
+    const gauge = { id, name, filled, note, level, value: format.wholePercentage(filled) };
+    if (level !== own || (own !== 'MEDIUM' && own !== 'HIGH')) return gauge;
+    const levels = thresholds.find((one) => one.resource === resource);
+    const [word, from] = [LEVEL_WORDS[own], own === 'HIGH' ? levels?.high : levels?.medium];
+    return { ...gauge, reason: from === undefined ? word : GAUGES.levelFrom(word, from) };
+  };
+  const size = (usage: Usage) => format.usedOfTotal(usage.used_bytes, usage.total_bytes);
+  const gauges: Gauge[] = [];
+  if (cpu !== undefined) gauges.push(share('cpu', GAUGES.cpu, cpu, GAUGES.cores(cores)));
+  for (const id of ['memory', 'swap'] as const) {
+    const usage = analysis[id];
+    if (usage?.total_bytes) gauges.push(share(id, GAUGES[id], percentageOf(usage), size(usage)));
+  }
+  const hasAlert = ({ mount_point }: Disk) => (alertLevelOf(alerts, `disk:${mount_point}`) ? 1 : 0);
+  const [disk] = (analysis.disks ?? [])
+    .filter((one) => fullnessOf(one) >= 0)
+    .toSorted((a, b) => hasAlert(b) - hasAlert(a) || fullnessOf(b) - fullnessOf(a));
+  if (disk) {
+    const [mount, filled] = [disk.mount_point, fullnessOf(disk)];
+    const note = filled > percentageOf(disk) ? GAUGES.ofInodes : size(disk);
+    gauges.push(share('disk', GAUGES.disk(mount), filled, note, `disk:${mount}`));
+  }
+  if (load) {
+    gauges.push({
+      id: 'load',
+      name: GAUGES.load,
+      value: format.load(load[0]),
+      note: isLoadShared ? GAUGES.sharedLoad : GAUGES.earlierLoad(load[1], load[2]),
+      level: alertLevelOf(alerts, 'load_1m'),
+      // Full when every core has work.
+      ...(!isLoadShared && cores && { filled: Math.min(100, (load[0] / cores) * 100) }),
+    });
+  }
+  const networks = (analysis.networks ?? []).filter(({ duplicate }) => !duplicate);
+  if (networks.length > 0) {
+    const total = (way: 'received' | 'transmitted') =>
+      format.rate(networks.reduce((sum, one) => sum + one[`${way}_bytes_per_second`], 0));
+    gauges.push({
+      id: 'network',
+      name: GAUGES.network,
+      value: total('received'),
+      note: GAUGES.transmitted(total('transmitted')),
+      level: alertLevelOf(alerts, 'network:'),
+    });
+  }
+  if (seconds !== undefined) {
+    gauges.push({ id: 'uptime', name: GAUGES.uptime, value: uptime(seconds), note: '' });
+  }
+  return gauges;
+}

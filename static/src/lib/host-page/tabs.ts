@@ -1,0 +1,54 @@
+/** The tabs of a host's page, and which of them an address means. Pure. */
+
+import { LIST, partsOf } from '../alerts/kinds';
+import type { Chart } from '../charts/charts';
+import { chartOfResource } from '../charts/limits';
+import type { HeldList } from '../generated';
+import { itemOfResource } from '../lists/item-charts';
+import type { Query } from '../route';
+
+/** The parts of the tab Metrics. */
+export const TOPICS = ['cpu', 'disks', 'network', 'other'] as const;
+
+/** The values of `tab` in the address. `all` has the content of all others, for printing. */
+const TABS = ['overview', ...TOPICS, 'lists', 'uptime', 'system', 'rules', 'all'] as const;
+export type Tab = (typeof TABS)[number];
+
+/** Of many disks the overview has the first chart. */
+const IN_OVERVIEW = ['cpu', 'memory', 'load', 'network', 'disk-traffic', 'disks-0'];
+
+export function chartsOn(tab: Tab, charts: readonly Chart[]): readonly Chart[] {
+  if (tab === 'all') return charts;
+  return charts.filter(({ id, topic, stack }) =>
+    tab === 'overview' ? stack !== undefined || IN_OVERVIEW.includes(id) : topic === tab,
+  );
+}
+
+/** The tab of an address. Without a live host there are only charts and uptime. */
+export function tabOf(query: Query, charts: readonly Chart[], isLive: boolean): Tab {
+  const tab = TABS.find((one) => one === query.tab) ?? 'overview';
+  if (TOPICS.some((topic) => topic === tab) && chartsOn(tab, charts).length === 0)
+    return 'overview';
+  const needsHost = tab === 'system' || tab === 'rules' || (tab === 'lists' && !query.item);
+  return needsHost && !isLive ? 'overview' : tab;
+}
+
+/** The kind that an address on the tab `lists` names, directly or by an item or an alert. */
+export function kindOf({ item, kind, resource = '' }: Query): string | undefined {
+  if (item !== undefined) return partsOf(item)[0];
+  const [family, part] = partsOf(resource);
+  return kind ?? (family === LIST ? part : undefined);
+}
+
+/** The tab and the item that show the resource of an alert; `undefined` for the overview. */
+export function placeOfResource(
+  resource: string,
+  charts: readonly Chart[],
+  lists: readonly HeldList[],
+): Query | undefined {
+  const chart = chartOfResource(charts, resource);
+  if (chart) return IN_OVERVIEW.includes(chart.id) ? undefined : { tab: chart.topic };
+  const item = itemOfResource(resource, lists);
+  if (item !== undefined) return { tab: 'lists', item };
+  return resource.startsWith(`${LIST}:`) ? { tab: 'lists' } : undefined;
+}

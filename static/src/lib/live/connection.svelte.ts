@@ -1,0 +1,334 @@
+/** The page's end of the connection: its state, and batches applied at the page's pace. */
+
+import { alerts } from '../alerts/alerts.svelte';
+import { clock, type Clock } from '../clock.svelte';
+import { fleet, type Fleet } from '../fleet/fleet.svelte';
+import * as format from '../format';
+import type { Alerting, CheckCounts, History, Link, Look, Pipeline } from '../generated';
+import type { Notice } from '../words/status';
+import { Judgement } from './judgement';
+import type { Batch } from './mirror';
+import { noticeOf } from './notices';
+import type { SocketState } from './socket';
+import type { FromWorker, ToWorker } from './worker-messages';
+
+/** The worker, or a stand-in for it in a test. */
+export interface Port {
+  postMessage(message: ToWorker): void;
+  onmessage: ((event: MessageEvent<FromWorker>) => void) | null;
+}
+
+/** Time between two looks, so that scrolling does not ask for every row it passes. */
+const LOOK_MS = 100;
+
+/**
+ * For this long after the newest message hosts can still be judged: when nothing arrives at all, the
+ * connection may be at fault and not the hosts.
+ */
+const JUDGED_FOR_MS = 1_000;
+
+/** No metric has a longer name, and the server ends a connection whose look is too long. */
+const MAX_METRIC_LENGTH = 400;
+
+/** Further errors are not logged, so that a faulty server cannot fill the memory with them. */
+const MAX_LOGGED_ERRORS = 100;
+
+/** In a hidden tab only its title can be seen. */
+const HIDDEN_SETTLE_MS = 1_000;
+
+/** The server sends something at least every 5 s; a connection without a message for longer is in doubt. */
+const QUIET_MS = 6_500;
+
+/** The rate of updates is averaged over this time. */
+const RATE_WINDOW_MS = 5_000;
+
+/** A rate over a shorter time would be mostly noise. */
+const MIN_RATE_WINDOW_MS = 1_000;
+
+/**
+ * Counts events per second over the last few seconds, by the server's clock. By the browser's
+ * clock, all events that piled up while a tab was frozen would seem to happen as it wakes.
+ */
+export class Rate {
+  /** Running totals; the first is the newest one that is at least a window old. */
+  readonly #totals: { readonly atMs: number; readonly total: number }[] = [];
+
+  /** Adds the events between the time of the last call and `atMs`. */
+  add(amount: number, atMs: number): void {
+    const totals = this.#totals;
+    const last = totals.at(-1);
+    if (last !== undefined && atMs < last.atMs) totals.length = 0;
+    else if (atMs === last?.atMs) totals.pop();
+    totals.push({ atMs, total: (last?.total ?? 0) + amount });
+    while ((totals[1]?.atMs ?? Infinity) <= atMs - RATE_WINDOW_MS) totals.shift();
+  }
+
+  get perSecond(): number {
+    const [first, last] = [this.#totals[0], this.#totals.at(-1)];
+    if (first === undefined || last === undefined) return 0;
+    return (
+      ((last.total - first.total) * 1_000) / Math.max(MIN_RATE_WINDOW_MS, last.atMs - first.atMs)
+    );
+  }
+}
+
+export class Connection {
+  readonly #fleet: Fleet;
+  readonly #clock: Clock;
+  #rate = new Rate();
+  // eslint-disable-next-line svelte/prefer-svelte-reactivity -- logged, not rendered
+  readonly #loggedErrors = new Set<string>();
+  readonly #judgement = new Judgement();
+  #port: Port | undefined;
+  #look: Look = { rows: [], detail: [] };
+  #metrics: readonly string[] = [];
+  #lookTimer: ReturnType<typeof setTimeout> | undefined;
+  #lookedAtMs = -Infinity;
+  #receivedAtMs = -Infinity;
+  #newestServerMs = -Infinity;
+
+  state: SocketState = $state.raw({ phase: 'connecting' });
+  /** Whether this page was ever connected: losing a server differs from never finding one. */
+  wasOpen = $state(false);
+  /** Whether the last completed attempt to connect failed. */
+  #hasFailed = $state(false);
+  /** Why a server that answers gives this page no WebSocket; empty when that is unknown. */
+  socketProblem = $state('');
+  /** Whether this browser has a network at all, as far as it knows. */
+  online = $state(true);
+  /** Whether the connection is open, but without a message for longer than the server ever waits. */
+  isQuiet = $state(false);
+  /** The last known state of the link between server and broker. */
+  link: Link | undefined = $state.raw();
+  /** The last known state of the server's history. */
+  history: History | undefined = $state.raw();
+  /** The last known state of the way from trackers to the server. */
+  pipeline: Pipeline | undefined = $state.raw();
+  /** The last known counts of checks; another object whenever a vote may have changed. */
+  checks: CheckCounts = $state.raw({ revision: 0, up: 0, down: 0, unknown: 0 });
+  /** Least time between two messages with changes. */
+  pushIntervalMs = $state(0);
+  /** The command that adds a host; empty if there is none. */
+  addHostCommand = $state('');
+  serverVersion = $state('');
+  updatesPerSecond = $state(0);
+  /** Whether the worker could not be started, or broke off. */
+  broken = $state(false);
+
+  constructor(fleet: Fleet, clock: Clock) {
+    this.#fleet = fleet;
+    this.#clock = clock;
+  }
+
+  get isOpen(): boolean {
+    return this.state.phase === 'open';
+  }
+
+  /** Whether the connection is open and messages arrive over it. */
+  get isReceiving(): boolean {
+    return this.isOpen && !this.isQuiet;
+  }
+
+  /** Whether the server cannot be reached, also while another attempt runs. */
+  get hasNoServer(): boolean {
+    return this.#hasFailed || this.broken;
+  }
+
+  /** Without a host no figure can be old, unless the page does not know whether there is a host. */
+  get isLive(): boolean {
+    const { isJudging, total, known } = this.#fleet;
+    return isJudging || (total === 0 && (known ? this.isOpen : !this.hasNoServer));
+  }
+
+  get hasChecks(): boolean {
+    return this.checks.up + this.checks.down + this.checks.unknown > 0;
+  }
+
+  /** Whether alerts are raised now: unknown while the server cannot say so. */
+  get alerting(): Alerting {
+    const { alerting } = alerts;
+    return this.isReceiving ? alerting : { ...alerting, state: 'unknown' };
+  }
+
+  /** The problem between hosts and page; `null` when there is none. */
+  get notice(): Notice | null {
+    const { online, broken, state, isQuiet, wasOpen, socketProblem, link, pipeline } = this;
+    const hasHosts = this.#fleet.total > 0;
+    const { nowMs } = this.#clock;
+    return noticeOf({
+      online,
+      broken,
+      state,
+      isQuiet,
+      wasOpen,
+      socketProblem,
+      link,
+      pipeline,
+      hasHosts,
+      nowMs,
+    });
+  }
+
+  start(port: Port, address: string): void {
+    this.#port = port;
+    port.onmessage = (event) => {
+      this.#take(event.data);
+    };
+    port.postMessage({ kind: 'start', address });
+  }
+
+  /**
+   * Replaces what is on the screen: the fleet gets points of these rows, and details of these hosts.
+   * Sent a few times a second at most, and again after a reconnect. Indices change with snapshots:
+   * look again when `fleet.membership` grows.
+   */
+  look(look: Look): void {
+    this.#look = look;
+    if (this.#lookTimer !== undefined) return;
+    const waitMs = Math.max(0, this.#lookedAtMs + LOOK_MS - Date.now());
+    this.#lookTimer = setTimeout(() => {
+      this.#lookTimer = undefined;
+      this.#lookedAtMs = Date.now();
+      const { rows, detail } = this.#look;
+      this.#fleet.lookAt(rows, detail);
+      const { generation } = this.#fleet;
+      const metrics = this.#metrics.length > 0 && { metrics: this.#metrics };
+      this.#port?.postMessage({ kind: 'look', generation, rows, detail, ...metrics });
+    }, waitMs);
+  }
+
+  /** Replaces the metrics of which the fleet gets the values of all hosts. */
+  lookAtMetrics(names: readonly string[]): void {
+    this.#metrics = names.filter(
+      (name, place) => names.indexOf(name) === place && name.length <= MAX_METRIC_LENGTH,
+    );
+    this.look(this.#look);
+  }
+
+  /** Ends a wait between two attempts to connect. */
+  retryNow(): void {
+    this.#port?.postMessage({ kind: 'nudge' });
+  }
+
+  /**
+   * Reconnects at once when the network is back or the tab comes to the front, until the returned
+   * function is called.
+   */
+  retryWhenBack(): () => void {
+    this.online = navigator.onLine;
+    const retry = () => {
+      this.online = navigator.onLine;
+      if (this.online && !document.hidden) this.retryNow();
+    };
+    window.addEventListener('online', retry);
+    window.addEventListener('offline', retry);
+    document.addEventListener('visibilitychange', retry);
+    return () => {
+      window.removeEventListener('online', retry);
+      window.removeEventListener('offline', retry);
+      document.removeEventListener('visibilitychange', retry);
+    };
+  }
+
+  /** Call this after each tick of the clock. */
+  settle(): void {
+    const { nowMs, serverNowMs } = this.#clock;
+    this.isQuiet = this.isOpen && nowMs - this.#receivedAtMs > QUIET_MS;
+    this.updatesPerSecond = this.isReceiving ? Number(format.number(this.#rate.perSecond, 0)) : 0;
+    const judgedFromMs = this.#judgement.fromMs(
+      this.isReceiving,
+      this.link,
+      this.pipeline,
+      serverNowMs,
+    );
+    this.#fleet.settle(nowMs, serverNowMs, judgedFromMs, this.#newestServerMs + JUDGED_FOR_MS);
+  }
+
+  #take(message: FromWorker): void {
+    switch (message.kind) {
+      case 'state':
+        this.state = message.state;
+        if (message.state.phase === 'waiting') {
+          // A server that asks somebody to sign in can be reached.
+          this.#hasFailed = message.state.why !== 'signed-out';
+        }
+        if (this.isOpen) {
+          this.wasOpen = true;
+          this.#hasFailed = false;
+          this.#receivedAtMs = Date.now();
+        }
+        this.#settleIfHidden(true);
+        break;
+      case 'batch':
+        this.#receivedAtMs = Date.now();
+        this.#applyInNextFrame(message.batch);
+        break;
+      case 'problem':
+        this.#logOnce(message.sentence);
+        break;
+    }
+  }
+
+  /** Logs why a server message could not be read. The same error tends to recur every second. */
+  #logOnce(error: string): void {
+    if (this.#loggedErrors.has(error) || this.#loggedErrors.size >= MAX_LOGGED_ERRORS) return;
+    this.#loggedErrors.add(error);
+    console.warn(`cannot read a message of the server: ${error}`);
+  }
+
+  #settleNow(): void {
+    this.#clock.tick();
+    this.settle();
+  }
+
+  /** The clock of a hidden tab ticks once a minute, but its title must stay right. */
+  #settleIfHidden(atOnce: boolean): void {
+    const isDue = atOnce || Date.now() - this.#clock.nowMs >= HIDDEN_SETTLE_MS;
+    if (isDue && document.hidden) this.#settleNow();
+  }
+
+  /** At once in a hidden tab, which has no frames. */
+  #applyInNextFrame(batch: Batch): void {
+    let done = false;
+    const apply = () => {
+      if (done) return;
+      done = true;
+      document.removeEventListener('visibilitychange', apply);
+      this.#apply(batch);
+    };
+    if (document.hidden) {
+      apply();
+    } else {
+      // A tab hidden just now would wait for its frame for as long as it stays hidden.
+      document.addEventListener('visibilitychange', apply);
+      requestAnimationFrame(apply);
+    }
+  }
+
+  #apply(batch: Batch): void {
+    this.#clock.offsetMs = batch.clockOffsetMs;
+    this.#newestServerMs = batch.newestServerMs;
+    // The samples between the last connection and a new snapshot were never sent.
+    if (batch.generation !== this.#fleet.generation) this.#rate = new Rate();
+    this.#rate.add(batch.arrived, batch.newestServerMs);
+    if (batch.link !== undefined) this.link = batch.link;
+    if (batch.history !== undefined) this.history = batch.history;
+    if (batch.pipeline !== undefined) this.pipeline = batch.pipeline;
+    if (batch.checks !== undefined) this.checks = batch.checks;
+    if (batch.pushIntervalMs !== undefined) this.pushIntervalMs = batch.pushIntervalMs;
+    if (batch.addHostCommand !== undefined) this.addHostCommand = batch.addHostCommand;
+    if (batch.serverVersion !== undefined) this.serverVersion = batch.serverVersion;
+    if (batch.alerts !== undefined) alerts.take(batch.alerts);
+    this.#fleet.takeSilent(alerts.silent);
+    if (batch.alerts !== undefined) this.#fleet.takeLeastLevels(alerts.leastLevels);
+    this.#fleet.takePaused(alerts.paused);
+    const wasKnown = this.#fleet.known;
+    this.#fleet.apply(batch);
+    // The first list must not wait for the clock's next tick.
+    if (!wasKnown && this.#fleet.known) this.#settleNow();
+    this.#settleIfHidden((batch.link ?? batch.pipeline) !== undefined);
+    this.#port?.postMessage({ kind: 'applied' });
+  }
+}
+
+export const connection = new Connection(fleet, clock);

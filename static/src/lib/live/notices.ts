@@ -1,0 +1,41 @@
+/** Chooses the one notice to show: the problem nearest to the page hides its consequences. */
+
+import type { Link, Pipeline } from '../generated';
+import { refusedNotice } from '../words/login';
+import * as words from '../words/status';
+import type { SocketState } from './socket';
+
+export interface PageState {
+  /** Whether this browser has a network at all. */
+  readonly online: boolean;
+  /** Whether the worker could not be started. */
+  readonly broken: boolean;
+  readonly state: SocketState;
+  /** Whether the connection is open, but without a message for too long. */
+  readonly isQuiet: boolean;
+  readonly wasOpen: boolean;
+  /** Why a server that answers gives this page no WebSocket; empty or absent when that is unknown. */
+  readonly socketProblem?: string;
+  readonly link: Link | undefined;
+  readonly pipeline: Pipeline | undefined;
+  /** Whether the fleet has any host. */
+  readonly hasHosts: boolean;
+  readonly nowMs: number;
+}
+
+/** `null` when nothing is wrong as far as the page knows. */
+export function noticeOf(page: PageState): words.Notice | null {
+  const { broken, online, state, isQuiet, wasOpen, link, pipeline, hasHosts, nowMs } = page;
+  if (broken) return words.BROKEN;
+  const isOpen = state.phase === 'open';
+  // A network may be gone long before a connection over it counts as broken.
+  if (!online && (!isOpen || isQuiet)) return words.OFFLINE;
+  if (!isOpen && page.socketProblem) return refusedNotice(page.socketProblem);
+  if (!isOpen) return words.pageNotice(state, wasOpen, nowMs);
+  if (isQuiet) return words.QUIET;
+  const brokerNotice = words.brokerNotice(link);
+  // Without any host, the empty page explains how to start a tracker.
+  const hasNoTracker = !hasHosts && (pipeline?.state === 'idle' || pipeline?.state === 'unknown');
+  if (brokerNotice !== null || hasNoTracker) return brokerNotice;
+  return words.pipelineNotice(pipeline, nowMs);
+}

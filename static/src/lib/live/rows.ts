@@ -1,0 +1,121 @@
+/**
+ * Defines the fields of a host's row, and decodes the rows and points that the WebSocket sends.
+ *
+ * The metrics of one host are a row of numbers, both on the wire and between the worker and the
+ * main thread. A field's number is its bit in the mask of a message. Rows are decoded in a single
+ * pass, because a large fleet sends thousands of them.
+ */
+
+import type { Row, Series } from '../generated';
+
+export const FIGURE = {
+  timestampMs: 0,
+  receivedMs: 1,
+  level: 2,
+  cpu: 3,
+  memory: 4,
+  swap: 5,
+  disk: 6,
+  load: 7,
+  receivedBps: 8,
+  transmittedBps: 9,
+  temperature: 10,
+  cpuLevel: 11,
+  memoryLevel: 12,
+  swapLevel: 13,
+  diskLevel: 14,
+  /** A small value with three significant digits; while present, it replaces the rounded one. */
+  fineCpu: 15,
+  fineMemory: 16,
+  fineSwap: 17,
+  fineDisk: 18,
+  fineLoad: 19,
+  fineReceived: 20,
+  fineTransmitted: 21,
+  fineTemperature: 22,
+  /** As the tracker promises it; comes with the host, not with its figures. */
+  promisedIntervalMs: 23,
+  /** As measured, for hosts that promise none. */
+  seenIntervalMs: 24,
+} as const;
+
+export type FigureName = keyof typeof FIGURE;
+
+/** Figures of one host, and so the distance between two hosts in a block. */
+export const FIGURES = 25;
+
+/** Figures that a message can hold: all but the intervals. */
+export const FIGURES_SENT = 23;
+
+/** Messages hold whole numbers: divided by this, each becomes the figure. */
+export const DIVISOR: readonly number[] = [
+  1, 1, 1, 10, 10, 10, 10, 100, 1, 1, 1, 1, 1, 1, 1, 1e6, 1e6, 1e6, 1e6, 1e6, 1e6, 1e6, 1e6,
+];
+
+/** Interval assumed for a host that promises none, before its second sample. */
+export const DEFAULT_INTERVAL_MS = 1_000;
+
+const bit = (figure: number) => 1 << figure;
+
+const MASK_END = bit(FIGURES_SENT);
+
+/** How quickly the measured interval of a host that promises none follows a change. */
+const INTERVAL_WEIGHT = 0.25;
+
+/**
+ * Applies one row, `[index, mask, value, …]`, to the figures of its host, which begin at `start`.
+ * Figures that only a newer server knows come last, and are ignored.
+ */
+export function readRow(
+  row: Row,
+  figures: Float64Array,
+  start: number,
+  serverTimeMs: number,
+): void {
+  const bits = row[1] % MASK_END;
+  let next = 2;
+  const time = start + FIGURE.timestampMs;
+  const beforeMs = figures[time] ?? NaN;
+  if ((bits & bit(FIGURE.timestampMs)) !== 0) {
+    const value = row[next] ?? NaN;
+    next += 1;
+    if (Number.isNaN(beforeMs)) figures[time] = value;
+    else {
+      figures[time] = beforeMs + value;
+      measureInterval(figures, start + FIGURE.seenIntervalMs, value);
+    }
+  } else {
+    const promisedMs = figures[start + FIGURE.promisedIntervalMs] ?? NaN;
+    figures[time] = beforeMs + (Number.isNaN(promisedMs) ? DEFAULT_INTERVAL_MS : promisedMs);
+  }
+  let delayMs = 0;
+  if ((bits & bit(FIGURE.receivedMs)) !== 0) {
+    delayMs = row[next] ?? 0;
+    next += 1;
+  }
+  figures[start + FIGURE.receivedMs] = serverTimeMs - delayMs;
+  for (let figure: number = FIGURE.level; figure < FIGURES_SENT; figure += 1) {
+    if ((bits & bit(figure)) === 0) continue;
+    figures[start + figure] = (row[next] ?? NaN) / (DIVISOR[figure] ?? 1);
+    next += 1;
+  }
+}
+
+function measureInterval(figures: Float64Array, at: number, stepMs: number): void {
+  if (stepMs <= 0) return;
+  const seenMs = figures[at] ?? NaN;
+  figures[at] = Number.isNaN(seenMs) ? stepMs : seenMs + INTERVAL_WEIGHT * (stepMs - seenMs);
+}
+
+/**
+ * Reads `[timestamp_ms, cpu_tenths, step_ms, cpu_tenths, …]`; the answer has times and percentages
+ * in turn.
+ */
+export function readPoints(series: Series): number[] {
+  let timestampMs = 0;
+  return series.map((value, i) => {
+    if (i % 2 === 1) return value / 10;
+    timestampMs += value;
+    return timestampMs;
+  });
+}

@@ -1,0 +1,138 @@
+/**
+ * Keeps a WebSocket connected: a broken connection is replaced after a growing wait.
+ *
+ * It runs in the worker, where timers are not slowed down when the tab is in the background.
+ */
+
+import { Backoff } from '../backoff';
+
+/** A connection without a message for this long is broken; the server sends one at least every 5 s. */
+export const SILENCE_MS = 15_000;
+
+/** The code with which the server closes a connection when somebody has to sign in. */
+const SIGN_IN_CODE = 4401;
+
+/** After a connection of this length, the next failure counts as the first. */
+const HEALTHY_MS = 10_000;
+
+export type SocketState =
+  | { readonly phase: 'connecting' }
+  /** After the first message; a handshake alone does not count. */
+  | { readonly phase: 'open' }
+  | { readonly phase: 'waiting'; readonly retryAtMs: number; readonly why: Failure };
+
+/** Why the last connection ended. Browsers do not distinguish refused from unreachable. */
+export type Failure = 'lost' | 'unreachable' | 'silent' | 'incompatible' | 'signed-out';
+
+export interface SocketListener {
+  message(text: string): void;
+  state(state: SocketState): void;
+}
+
+export class LiveSocket {
+  readonly #address: () => string;
+  readonly #listener: SocketListener;
+  readonly #backoff: Backoff;
+  #socket: WebSocket | null = null;
+  #phase: SocketState['phase'] = 'waiting';
+  #openedAtMs = 0;
+  #receivedAtMs = 0;
+  #retryTimer: ReturnType<typeof setTimeout> | undefined;
+  #silenceTimer: ReturnType<typeof setTimeout> | undefined;
+
+  /** `address` is called for each attempt. */
+  constructor(address: () => string, listener: SocketListener, backoff = new Backoff()) {
+    this.#address = address;
+    this.#listener = listener;
+    this.#backoff = backoff;
+  }
+
+  start(): void {
+    this.#connect();
+  }
+
+  /**
+   * Connects now instead of after the wait, because the network is back, the tab came to the front, or
+   * the user asked. A connection that became silent while the machine slept is replaced.
+   */
+  nudge(): void {
+    if (this.#phase === 'waiting') {
+      this.#connect();
+    } else if (Date.now() - this.#receivedAtMs >= SILENCE_MS) {
+      this.#drop();
+      this.#connect();
+    }
+  }
+
+  /** Ends this connection, and waits before the next one. */
+  fail(why: Failure): void {
+    const healthy = this.#phase === 'open' && Date.now() - this.#openedAtMs >= HEALTHY_MS;
+    if (healthy) this.#backoff.reset();
+    this.#drop();
+    const waitMs = this.#backoff.nextMs();
+    this.#retryTimer = setTimeout(() => {
+      this.#connect();
+    }, waitMs);
+    this.#enter({ phase: 'waiting', retryAtMs: Date.now() + waitMs, why });
+  }
+
+  /** Returns whether there was an open connection to send the text on. */
+  send(text: string): boolean {
+    if (this.#phase !== 'open' || this.#socket === null) return false;
+    this.#socket.send(text);
+    return true;
+  }
+
+  /** Ends the connection for good. */
+  stop(): void {
+    this.#drop();
+    this.#phase = 'waiting';
+  }
+
+  #connect(): void {
+    clearTimeout(this.#retryTimer);
+    this.#enter({ phase: 'connecting' });
+    this.#restartSilenceTimer();
+    const socket = new WebSocket(this.#address());
+    this.#socket = socket;
+    // A dropped socket may still have events, which must not affect its successor.
+    socket.onmessage = (event: MessageEvent<unknown>) => {
+      if (socket === this.#socket) this.#receive(event.data);
+    };
+    socket.onclose = ({ code }: CloseEvent) => {
+      if (socket !== this.#socket) return;
+      if (code === SIGN_IN_CODE) this.fail('signed-out');
+      else this.fail(this.#phase === 'open' ? 'lost' : 'unreachable');
+    };
+  }
+
+  #receive(data: unknown): void {
+    this.#restartSilenceTimer();
+    if (this.#phase !== 'open') {
+      this.#openedAtMs = this.#receivedAtMs;
+      this.#enter({ phase: 'open' });
+    }
+    if (typeof data === 'string') this.#listener.message(data);
+  }
+
+  #restartSilenceTimer(): void {
+    this.#receivedAtMs = Date.now();
+    clearTimeout(this.#silenceTimer);
+    this.#silenceTimer = setTimeout(() => {
+      this.fail('silent');
+    }, SILENCE_MS);
+  }
+
+  #drop(): void {
+    clearTimeout(this.#retryTimer);
+    clearTimeout(this.#silenceTimer);
+    const socket = this.#socket;
+    this.#socket = null;
+    socket?.close();
+  }
+
+  #enter(state: SocketState): void {
+    this.#phase = state.phase;
+    this.#listener.state(state);
+  }
+}

@@ -1,0 +1,12 @@
+/** The worker: connects the receiver to the page. */
+
+import { Receiver } from './receiver';
+import type { ToWorker } from './worker-messages';
+
+const receiver = new Receiver((message, moved) => {
+  self.postMessage(message, { transfer: moved });
+});
+
+self.onmessage = (event: MessageEvent<ToWorker>) => {
+  receiver.take(event.data);
+};

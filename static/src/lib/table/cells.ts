@@ -1,0 +1,71 @@
+/** Reads the cells of the host table from the store. */
+
+import { COMPARED, type ComparedName } from '../filter/filter';
+import { labelText as oneLabel } from '../fleet/label';
+import type { Store } from '../fleet/store';
+import * as format from '../format';
+import type { Info } from '../generated';
+import {
+  isLabelColumn,
+  isMetricColumn,
+  labelOf,
+  metricOf,
+  type Column,
+  type LabelColumn,
+} from './columns';
+
+/** A host is back-filling for this long after a late sample; the server reports them every 10 s. */
+const BACK_FILLING_MS = 15_000;
+
+const FORMATS: Readonly<Record<ComparedName, (value: number) => string>> = {
+  cpu: format.percentage,
+  memory: format.percentage,
+  swap: format.percentage,
+  disk: format.percentage,
+  load: format.load,
+  received: format.rate,
+  sent: format.rate,
+  temperature: format.temperature,
+};
+
+/** The columns whose cells are a single value. */
+export type ValueColumn = Exclude<Column | LabelColumn, 'name' | 'level' | 'chart'>;
+
+/** The text of a cell; empty when the host does not report it. Only `age` needs the time. */
+export function cellText(
+  store: Store,
+  index: number,
+  column: ValueColumn,
+  serverNowMs = NaN,
+): string {
+  const { columns, metrics } = store;
+  const info = store.info(index);
+  const write = (value = NaN, how = format.age) => (Number.isNaN(value) ? '' : how(value));
+  if (column === 'labels') return labelText(info);
+  if (column === 'age') return write(serverNowMs - (columns.receivedMs[index] ?? NaN));
+  if (column === 'uptime')
+    return write((columns.timestampMs[index] ?? NaN) - (info?.booted_ms ?? NaN));
+  if (isLabelColumn(column)) return labelValue(info, labelOf(column));
+  if (!isMetricColumn(column)) return write(columns[COMPARED[column]][index], FORMATS[column]);
+  const name = metricOf(column);
+  return write(metrics.value(name, info?.host ?? ''), (value) =>
+    format.amount(value, metrics.unit(name) ?? ''),
+  );
+}
+
+/** The labels of a host as `role=web`, and its tags as `prod`. */
+export const labelTexts = (info: Info | undefined): string[] =>
+  Object.entries(info?.labels ?? {}).map(([name, value]) => oneLabel(name, value));
+
+export const labelText = (info: Info | undefined): string => labelTexts(info).join(' ');
+
+/** Empty when the host does not have this label. */
+export function labelValue(info: Info | undefined, name: string): string {
+  const labels = info?.labels ?? {};
+  return Object.hasOwn(labels, name) ? (labels[name] ?? '') : '';
+}
+
+/** Whether older samples of a host are arriving. */
+export function isBackFilling(lateMs: number | undefined, serverNowMs: number): boolean {
+  return lateMs !== undefined && serverNowMs - lateMs <= BACK_FILLING_MS;
+}

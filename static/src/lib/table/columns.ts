@@ -1,0 +1,176 @@
+/** The columns of the table, their widths, and how the table is sorted by them. */
+
+import { COMPARED } from '../filter/filter';
+import type { Columns } from '../fleet/store';
+
+/** The columns that every table can have. */
+export const COLUMNS = [
+  'name',
+  'level',
+  'cpu',
+  'chart',
+  'memory',
+  'swap',
+  'disk',
+  'load',
+  'received',
+  'sent',
+  'temperature',
+  'uptime',
+  'age',
+  'labels',
+] as const;
+export type FixedColumn = (typeof COLUMNS)[number];
+
+/** The column of any metric, whose values the server sends on request. */
+export type MetricColumn = `metric:${string}`;
+export type Column = FixedColumn | MetricColumn;
+
+export const metricColumn = (name: string): MetricColumn => `metric:${name}`;
+export const metricOf = (column: MetricColumn): string => column.slice('metric:'.length);
+export const isMetricColumn = (text: string): text is MetricColumn => /^metric:./s.test(text);
+
+/** More would not fit, and the filter may need metrics, too. */
+export const MAX_METRIC_COLUMNS = 8;
+
+/** The column of one label. Choosing `labels` shows as many of them as have room. */
+export type LabelColumn = `label:${string}`;
+
+export const labelColumn = (name: string): LabelColumn => `label:${name}`;
+export const labelOf = (column: LabelColumn): string => column.slice('label:'.length);
+export const isLabelColumn = (text: string): text is LabelColumn => text.startsWith('label:');
+
+/** A percentage with a bar. */
+export const isUsage = (column: string): column is 'cpu' | 'memory' | 'swap' | 'disk' =>
+  ['cpu', 'memory', 'swap', 'disk'].includes(column);
+
+/** A plain value, which is aligned to the right. */
+export const isNumber = (column: string): boolean =>
+  !isUsage(column) && !isLabelColumn(column) && !['name', 'level', 'chart'].includes(column);
+
+/** The first letter of each is a key that sorts by it. */
+export const SORT_SHORTCUTS = ['cpu', 'memory', 'disk'] as const;
+
+/** What a list can be sorted by. */
+export type SortKey = Exclude<Column, 'chart'> | LabelColumn;
+export type Direction = 'ascending' | 'descending';
+
+export const DEFAULT_COLUMNS: readonly Column[] = [
+  'name',
+  'level',
+  'cpu',
+  'chart',
+  'memory',
+  'disk',
+  'load',
+  'received',
+  'labels',
+];
+
+/** A card has room for four values in a line. */
+export const CARD_COLUMNS = DEFAULT_COLUMNS.filter((one) => one !== 'load' && one !== 'received');
+
+/** The least width of a column in rem, and its share of the width that is left. */
+interface Width {
+  readonly least: number;
+  readonly share: number;
+}
+
+export const WIDTHS: Readonly<Record<FixedColumn, Width>> = {
+  name: { least: 8, share: 12.5 },
+  level: { least: 7.5, share: 21 },
+  cpu: { least: 4.8, share: 5 },
+  chart: { least: 6, share: 6 },
+  memory: { least: 8, share: 6 },
+  swap: { least: 4.5, share: 3 },
+  disk: { least: 4.8, share: 5 },
+  load: { least: 3.5, share: 1 },
+  received: { least: 5.5, share: 1 },
+  sent: { least: 5.5, share: 1 },
+  temperature: { least: 4, share: 1 },
+  uptime: { least: 4.5, share: 1 },
+  age: { least: 4, share: 1 },
+  labels: { least: 9, share: 14 },
+};
+
+export const widthOfColumn = (column: Column): Width =>
+  isMetricColumn(column) ? { least: 7.5, share: 4 } : WIDTHS[column];
+
+/** Where the store has the figures of a column; the other columns are sorted in their own way. */
+export const SORT_COLUMN: Readonly<Partial<Record<SortKey, keyof Columns>>> = COMPARED;
+
+export function isSortKey(text: string | undefined): text is SortKey {
+  return isColumn(text) ? text !== 'chart' : isLabelColumn(text ?? '');
+}
+
+function isColumn(text: string | undefined): text is Column {
+  return COLUMNS.some((column) => column === text) || isMetricColumn(text ?? '');
+}
+
+/** The direction that puts the hosts with the most load or trouble first. */
+export function firstDirection(key: SortKey): Direction {
+  return key === 'name' || key === 'uptime' || key.startsWith('label') ? 'ascending' : 'descending';
+}
+
+/** Reads columns from the address; the name always comes first. Without a known column: the default. */
+export function parseColumns(
+  text: string | undefined,
+  defaults = DEFAULT_COLUMNS,
+): readonly Column[] {
+  const named = (text ?? '').split(',').map((one) => one.replace(/%2C|%25/g, decodeURIComponent));
+  const chosen = inOrder(named);
+  return text === undefined || chosen.length === 1 ? defaults : chosen;
+}
+
+/** Metrics stand behind the other values, in the order in which they were chosen. */
+function inOrder(named: readonly string[]): Column[] {
+  const metrics = [...new Set(named)].filter(isMetricColumn).slice(0, MAX_METRIC_COLUMNS);
+  return COLUMNS.flatMap((column) => [
+    ...(column === 'age' ? metrics : []),
+    ...(column === 'name' || named.includes(column) ? [column] : []),
+  ]);
+}
+
+/** Writes columns for the address; `undefined` for the default. */
+export function formatColumns(
+  columns: readonly Column[],
+  defaults = DEFAULT_COLUMNS,
+): string | undefined {
+  // The name of a metric may have commas.
+  const text = inOrder(columns)
+    .map((column) => column.replace(/[,%]/g, encodeURIComponent))
+    .join(',');
+  return text === defaults.join(',') ? undefined : text;
+}
+
+/** The columns that fit into a width, in rem: the least important are left out first. */
+export function fitting(columns: readonly Column[], widthRem: number, gapRem: number): Column[] {
+  const fits: Column[] = [];
+  let taken = 0;
+  // A metric is there only because somebody chose it.
+  const byImportance = BY_IMPORTANCE.toSpliced(2, 0, ...columns.filter(isMetricColumn));
+  for (const column of byImportance.filter((one) => columns.includes(one))) {
+    taken += widthOfColumn(column).least + gapRem;
+    if (taken - gapRem > widthRem && fits.length > 0) break;
+    fits.push(column);
+  }
+  return columns.filter((column) => fits.includes(column));
+}
+
+/** The most important first. */
+const BY_IMPORTANCE: readonly Column[] = [
+  'name',
+  'level',
+  'cpu',
+  'memory',
+  'age',
+  'disk',
+  'load',
+  'chart',
+  'received',
+  'sent',
+  'temperature',
+  'swap',
+  'uptime',
+  'labels',
+];

@@ -1,0 +1,90 @@
+/** Sizes of the rows and cards of the table, in rem, for scripts and style sheets. */
+
+import type { Catalogue } from '../filter/catalogue';
+import {
+  fitting,
+  labelColumn,
+  widthOfColumn,
+  WIDTHS,
+  type Column,
+  type LabelColumn,
+} from './columns';
+
+/** Height of a row. */
+export const LINE_REM = 3.25;
+
+/** Room between two columns. */
+export const GAP_REM = 1;
+
+/** Height of a card without figures: name, status and padding. */
+const CARD_REM = 1.25 + 1.8 + 0.7;
+
+const CARD_LINE_REM = 2.5;
+const FIGURES_IN_A_LINE = 4;
+
+/** Labels get columns only when the status has this much extra room to say what is wrong. */
+const STATUS_REM = 16;
+
+/** The box that picks a host, before its name. */
+const PICK_REM = 1.6;
+
+/** One very long text must not push all figures out of the table. */
+const MAX_NAME_REM = 32;
+const MAX_LABEL_REM = 12;
+
+/** Measures a text of one rem in size. */
+export type TextWidth = (text: string, isBold?: boolean) => number;
+
+export interface TableLayout {
+  readonly shown: readonly (Column | LabelColumn)[];
+  /** Chosen columns without room. */
+  readonly hidden: readonly Column[];
+  /** `grid-template-columns` of a row. */
+  readonly template: string;
+}
+
+/** The width in which the name of every host is whole. */
+function nameRem({ longestName }: Catalogue, widthOf: TextWidth): number {
+  const needed = PICK_REM + 0.95 * widthOf(longestName, true);
+  return Math.min(MAX_NAME_REM, Math.max(WIDTHS.name.least, Math.ceil(needed * 2) / 2));
+}
+
+/** Room goes to the names first, then to the figures, then to a column for each label. */
+export function layOutTable(
+  columns: readonly Column[],
+  catalogue: Catalogue,
+  widthRem: number,
+  widthOf: TextWidth,
+): TableLayout {
+  const name = nameRem(catalogue, widthOf);
+  const chosen = columns.filter((column) => column !== 'labels');
+  const figures = fitting(chosen, widthRem - name + WIDTHS.name.least, GAP_REM);
+  const hidden = chosen.filter((column) => !figures.includes(column));
+  const shown: (Column | LabelColumn)[] = [...figures];
+  const tracks: string[] = [];
+  let room = widthRem + GAP_REM - STATUS_REM;
+  for (const column of figures) {
+    const least = column === 'name' ? name : widthOfColumn(column).least;
+    room -= least + GAP_REM;
+    tracks.push(`minmax(${least}rem, ${widthOfColumn(column).share}fr)`);
+  }
+  for (const [label, values] of columns.includes('labels') ? catalogue.labels : []) {
+    const longest = [...values.keys()].reduce((a, b) => (b.length > a.length ? b : a), '');
+    // A tag has no values.
+    if (longest === '') continue;
+    // A value has padding, a heading the arrow of the order.
+    const needed = Math.max(0.8 * widthOf(longest) + 0.7, 0.8 * widthOf(label, true) + 0.9);
+    const least = Math.min(MAX_LABEL_REM, Math.ceil(needed * 10) / 10);
+    room -= least + GAP_REM;
+    if (room < 0) break;
+    shown.push(labelColumn(label));
+    tracks.push(`minmax(${least}rem, 3fr)`);
+  }
+  return { shown, hidden, template: tracks.join(' ') };
+}
+
+/** Height of a card with these columns. */
+export function cardHeightRem(columns: readonly Column[]): number {
+  const figures = columns.filter((column) => !['name', 'level', 'labels'].includes(column)).length;
+  return CARD_REM + Math.ceil(figures / FIGURES_IN_A_LINE) * CARD_LINE_REM;
+}

@@ -1,0 +1,122 @@
+/** Sorts the hosts of the table by a column, unless their order is frozen. */
+
+import { urgency } from '../fleet/levels';
+import { NameRanks } from '../fleet/names';
+import type { Store } from '../fleet/store';
+import { HoldableList } from '../hold.svelte';
+import { labelText, labelValue } from './cells';
+import {
+  isLabelColumn,
+  isMetricColumn,
+  labelOf,
+  metricOf,
+  SORT_COLUMN,
+  type Direction,
+  type LabelColumn,
+  type SortKey,
+} from './columns';
+
+/**
+ * Sorts a copy of `indices`. Equal hosts are in the order of their names, so that they do not keep
+ * changing places; hosts without the figure come last in either direction.
+ */
+export function sorted(
+  indices: Uint32Array,
+  key: SortKey,
+  direction: Direction,
+  store: Store,
+  ranks: Uint32Array,
+  serverNowMs: number,
+): Uint32Array {
+  const sign = direction === 'ascending' ? 1 : -1;
+  const rank = (index: number) => ranks[index] ?? 0;
+  if (key === 'name') return indices.toSorted((a, b) => sign * (rank(a) - rank(b)));
+  const figures = figuresOf(indices, key, store, serverNowMs);
+  return indices.toSorted((a, b) => {
+    const [left, right] = [figures[a] ?? NaN, figures[b] ?? NaN];
+    if (left === right) return rank(a) - rank(b);
+    if (Number.isNaN(left)) return Number.isNaN(right) ? rank(a) - rank(b) : 1;
+    if (Number.isNaN(right)) return -1;
+    return sign * (left - right);
+  });
+}
+
+/** The figure of each host, by index; read only once, however often hosts are compared. */
+function figuresOf(
+  indices: Uint32Array,
+  key: Exclude<SortKey, 'name'>,
+  store: Store,
+  serverNowMs: number,
+): Float64Array {
+  const figures = new Float64Array(store.columns.level.length);
+  if (key === 'labels' || isLabelColumn(key)) {
+    const texts = Array.from(indices, (index) =>
+      key === 'labels' ? labelText(store.info(index)) : labelValue(store.info(index), labelOf(key)),
+    );
+    const ranks = new Map([...new Set(texts)].sort().map((text, rank) => [text, rank]));
+    indices.forEach((index, i) => {
+      const text = texts[i];
+      figures[index] = text ? (ranks.get(text) ?? NaN) : NaN;
+    });
+  } else {
+    const figure = figureOf(key, store, serverNowMs);
+    for (const index of indices) figures[index] = figure(index);
+  }
+  return figures;
+}
+
+function figureOf(
+  key: Exclude<SortKey, 'name' | 'labels' | LabelColumn>,
+  store: Store,
+  serverNowMs: number,
+): (index: number) => number {
+  const { columns } = store;
+  // The earlier the time, the larger the age or uptime.
+  if (key === 'age') return (index) => -(columns.receivedMs[index] ?? NaN);
+  if (key === 'uptime') return (index) => -(store.info(index)?.booted_ms ?? NaN);
+  if (isMetricColumn(key)) {
+    const metric = metricOf(key);
+    return (index) => store.metrics.value(metric, store.info(index)?.host ?? '');
+  }
+  const name = SORT_COLUMN[key];
+  if (name === undefined) return (index) => urgency(store.grade(index, serverNowMs));
+  const column = columns[name];
+  return (index) => column[index] ?? NaN;
+}
+
+/** A removed host keeps its row while the order is held. Indices from here on stand for no host. */
+const REMOVED = 2 ** 31;
+
+export interface ListRequest {
+  readonly sortKey: SortKey;
+  readonly direction: Direction;
+  /** The filter's text. */
+  readonly filter: string;
+  /** The host whose name was typed: `db-1` comes before a busier `db-10`. */
+  readonly first?: number | undefined;
+}
+
+export class HostOrder {
+  readonly #ranks = new NameRanks();
+  /** By name: a new snapshot of the fleet may give the indices to other hosts. */
+  readonly #names = new HoldableList<string>((name) => name);
+
+  /** Indices of `hosts` in the order to list them in. */
+  next(
+    hosts: Uint32Array,
+    request: ListRequest,
+    isHeld: boolean,
+    store: Store,
+    serverNowMs: number,
+  ): Uint32Array {
+    const { sortKey, direction, filter, first } = request;
+    const order = sorted(hosts, sortKey, direction, store, this.#ranks.of(store), serverNowMs);
+    if (first !== undefined && order.includes(first)) {
+      order.copyWithin(1, 0, order.indexOf(first))[0] = first;
+    }
+    const names = Array.from(order, (index) => store.info(index)?.host ?? '');
+    const listed = this.#names.next(names, `${sortKey} ${direction} ${filter}`, isHeld);
+    if (listed === names) return order;
+    return Uint32Array.from(listed, (name, place) => store.indexOf(name) ?? REMOVED + place);
+  }
+}

@@ -1,0 +1,70 @@
+/** The order and the columns of the table: from the address, or else as the user chose them last. */
+
+import { MediaQuery } from 'svelte/reactivity';
+import { Hold } from '../hold.svelte';
+import { route } from '../route.svelte';
+import { loadChoice, storeChoice } from '../storage';
+import {
+  CARD_COLUMNS,
+  DEFAULT_COLUMNS,
+  firstDirection,
+  formatColumns,
+  isSortKey,
+  parseColumns,
+  type Column,
+  type Direction,
+  type SortKey,
+} from './columns';
+
+class Table {
+  readonly #phone = new MediaQuery('(width <= 40rem)');
+  #storedOrder = $state.raw({ sort: loadChoice('sort'), order: loadChoice('order') });
+  #storedColumns = $state(loadChoice('columns'));
+  /** Column and direction belong together: they never come from different sources. */
+  readonly #order = $derived(
+    (route.query.sort ?? route.query.order) === undefined ? this.#storedOrder : route.query,
+  );
+
+  /** The listed hosts in their order, while the table is shown. */
+  listed: (() => ArrayLike<number>) | undefined;
+  /** Holds the order while the list is in use. */
+  readonly hold = new Hold();
+  readonly sortKey: SortKey = $derived(isSortKey(this.#order.sort) ? this.#order.sort : 'level');
+  readonly direction: Direction = $derived.by(() => {
+    const { order } = this.#order;
+    return order === 'ascending' || order === 'descending' ? order : firstDirection(this.sortKey);
+  });
+  /** By itself, so that other changes of the address make no new list of columns. */
+  readonly #columnsText = $derived(route.query.columns ?? this.#storedColumns);
+  /** As in the style sheet: a phone shows cards. */
+  readonly isCards = $derived(this.#phone.current);
+  readonly defaults = $derived(this.isCards ? CARD_COLUMNS : DEFAULT_COLUMNS);
+  readonly columns: readonly Column[] = $derived(parseColumns(this.#columnsText, this.defaults));
+  /** Chosen columns without room. */
+  hidden: readonly Column[] = $state.raw([]);
+
+  /** Without a direction, sorting by the same column again reverses the order. */
+  sortBy(key: SortKey, direction?: Direction): void {
+    const reversed = this.direction === 'ascending' ? 'descending' : 'ascending';
+    const next = orderQuery(key, direction ?? (key === this.sortKey ? reversed : undefined));
+    // The back button must find the present order in the address, as the stored one changes now.
+    route.change(orderQuery(this.sortKey, this.direction), 'replace');
+    route.change(next);
+    this.#storedOrder = next;
+    storeChoice('sort', next.sort);
+    storeChoice('order', next.order);
+  }
+
+  choose(columns: readonly Column[]): void {
+    this.#storedColumns = formatColumns(columns, this.defaults);
+    storeChoice('columns', this.#storedColumns);
+    route.change({ columns: this.#storedColumns }, 'replace');
+  }
+}
+
+function orderQuery(sort: SortKey, direction: Direction | undefined) {
+  const order = direction === firstDirection(sort) ? undefined : direction;
+  return { sort, order };
+}
+
+export const table = new Table();

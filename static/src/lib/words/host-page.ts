@@ -1,0 +1,475 @@
+/** The words of the page of a host. */
+
+import type { Chart, ChartWords } from '../charts/charts';
+import type { Trouble } from '../charts/history';
+import type { LimitLine } from '../charts/limits';
+import type { Length } from '../charts/range';
+import { axisFigure, figure } from '../charts/units';
+import type { Freshness } from '../fleet/store';
+import * as format from '../format';
+import type {
+  BlockDevice,
+  HostRules,
+  Inodes,
+  Memory,
+  RuleLimit,
+  UnreadableSource,
+} from '../generated';
+import type { Tab } from '../host-page/tabs';
+import { withoutStop } from './common';
+
+export const LABEL = 'Label';
+export const HOST_NAME = 'Host name';
+export const BACK = { hosts: 'Back to the hosts', alerts: 'Back to the alerts' } as const;
+
+/** While the dashboard is disconnected, the age of a sample says nothing about the host. */
+export const HOST_FRESHNESS: Readonly<Record<Freshness | 'unknown', string>> = {
+  fresh: 'Live',
+  late: 'Late',
+  silent: 'Offline',
+  unknown: 'Last known',
+};
+
+export const NO_DATA = 'No data';
+export const LAST_SAMPLE = 'Last sample:';
+
+/** Follows the time of the last sample. */
+export function overdue(ageMs: number, intervalMs: number | undefined): string {
+  const every = intervalMs === undefined ? '' : `; one is due every ${format.duration(intervalMs)}`;
+  return `(${ago(ageMs)}${every})`;
+}
+
+/** This page's entries in the actions menu. */
+export const MENU = {
+  rules: 'View thresholds',
+  pastAlerts: 'Alert history',
+  allMetrics: 'all metrics',
+  print: 'Print',
+} as const;
+
+export const optionsOf = (what: string) => `Options for ${what}`;
+
+export const LOADING_HOST = (host: string) => ({ heading: `Loading ${host}…`, text: '' });
+
+export const NO_SERVER = 'The host appears here as soon as the server responds.';
+
+export const UNKNOWN_HOST = (host: string) => ({
+  heading: `No host is called ${host}`,
+  text: 'The server has no samples of it, neither live nor in its history. Check the name, and that its tracker is running.',
+  action: 'Show all hosts',
+});
+
+export const NO_SAMPLE_SINCE_START =
+  'This host sent nothing since the server started. The charts show its history; current metrics appear when it sends again.';
+
+export const RANGES = 'Quick ranges';
+
+export const timeRange = (current: string) => `Time range: ${current}`;
+
+export const LENGTH_WORDS: Readonly<Record<Length, { short: string; long: string }>> = {
+  '5m': { short: '5 min', long: 'Last 5 minutes' },
+  '15m': { short: '15 min', long: 'Last 15 minutes' },
+  '1h': { short: '1 h', long: 'Last hour' },
+  '6h': { short: '6 h', long: 'Last 6 hours' },
+  '24h': { short: '24 h', long: 'Last 24 hours' },
+  '7d': { short: '7 d', long: 'Last 7 days' },
+  '30d': { short: '30 d', long: 'Last 30 days' },
+  '1y': { short: '1 y', long: 'Last year' },
+  '2y': { short: '2 y', long: 'Last 2 years' },
+};
+
+export const ZOOM = {
+  group: 'Zoom and move',
+  in: 'Zoom in',
+  out: 'Zoom out',
+  earlier: 'Earlier',
+  later: 'Later',
+  reset: 'Reset zoom',
+  resetLong: 'Back to the range before zooming (Escape)',
+};
+
+export const GROWING = 'Recent samples';
+
+export const FREE_RANGE = {
+  from: 'From',
+  to: 'To',
+  show: 'Apply range',
+  reversed: 'The start must be before the end.',
+};
+
+export const TABS_LABEL = 'Sections of this host';
+export const METRICS = 'Metrics';
+export const TAB_WORDS: Readonly<Record<Tab, string>> = {
+  overview: 'Overview',
+  cpu: 'CPU and memory',
+  disks: 'Disks',
+  network: 'Network',
+  lists: 'Inventory',
+  other: 'Other',
+  uptime: 'Uptime',
+  system: 'System',
+  rules: 'Thresholds',
+  all: 'Full report',
+};
+
+export const CHARTS = 'Charts';
+export const NOW = 'Now';
+export const LAST_KNOWN_FIGURES = 'Last known metrics';
+
+export const DETAILS = 'Details';
+export const LAST_KNOWN_DETAILS = 'Last known details';
+
+export const unreadable = ({ problem, remedy }: UnreadableSource) =>
+  `On this host, ${problem}. To fix it, ${remedy}.`;
+
+export const GAUGES = {
+  cpu: 'CPU',
+  cores: (cores: number | undefined) => (cores ? `${cores} ${cores === 1 ? 'core' : 'cores'}` : ''),
+  memory: 'Memory',
+  swap: 'Swap',
+  disk: (mountPoint: string) => `Disk ${mountPoint}`,
+  ofInodes: 'of its inodes',
+  load: 'Load',
+  earlierLoad: (five: number, fifteen: number) =>
+    `5/15 min: ${format.load(five)} ${format.load(fifteen)}`,
+  sharedLoad: 'may be the outer host’s',
+  network: 'Network in',
+  transmitted: (rate: string) => `out ${rate}`,
+  uptime: 'Uptime',
+  /** Why a gauge is amber or red: `Medium from 25%`. */
+  levelFrom: (level: string, from: number) => `${level} from ${format.amount(from, '%')}`,
+  alert: 'Has an alert',
+};
+
+/** Rounded down so that two units are enough: `12 d 3 h`, `3 h 20 min`. */
+export function uptime(seconds: number): string {
+  const unit = seconds >= 86_400 ? 3_600 : seconds >= 60 ? 60 : 1;
+  return wordedDuration(Math.floor(seconds / unit) * unit * 1_000);
+}
+
+export const CHART_HELP =
+  'Click to see what ran then, drag to zoom, double-click to zoom back. Keys: ← → move the cursor, Enter pins it, + − zoom, Shift ← → pan, Escape resets.';
+export const TOUCH_HELP =
+  'Tap a chart or slide along it to see the values and processes at that time.';
+
+/** The heading of one of several charts of a kind. */
+const inParts = (heading: string) => (part: number, parts: number) =>
+  parts > 1 ? `${heading}, ${part} of ${parts}` : heading;
+
+export const CHART_WORDS: ChartWords = {
+  cpu: 'CPU',
+  cpuModes: 'CPU time',
+  user: 'User',
+  system: 'System',
+  iowait: 'I/O wait',
+  steal: 'Steal',
+  memoryAndSwap: 'Memory and swap',
+  memory: 'Memory',
+  swap: 'Swap',
+  memoryParts: 'Memory use',
+  used: 'Used',
+  cached: 'Cached',
+  free: 'Free',
+  load: 'Load, 1 min',
+  network: 'Network',
+  networkOf: (interfaceName) => `Network ${interfaceName}`,
+  received: 'In',
+  transmitted: 'Out',
+  diskTraffic: 'Disk I/O',
+  diskOperations: 'Disk operations',
+  read: 'Read',
+  written: 'Written',
+  busy: inParts('Disk utilization'),
+  disks: inParts('Disk usage'),
+  inodes: inParts('Inodes'),
+  temperatures: inParts('Temperatures'),
+};
+
+export const METRIC = {
+  name: 'Metric name:',
+  compare: 'Compare hosts',
+} as const;
+
+export const EACH_INTERFACE = (count: number) => `Each of the ${format.count(count)} interfaces`;
+
+export const SUMMARY = {
+  caption: (heading: string) => `${heading}: values of the range shown`,
+  line: 'Series',
+  latest: 'Latest',
+  cursor: 'At cursor',
+  minimum: 'Min',
+  average: 'Avg',
+  maximum: 'Max',
+  none: 'none',
+  ofSum:
+    'Min and Max are values that the sum of all interfaces certainly reached. Metrics > Network has the exact values of each interface.',
+};
+
+/** The value of the chart cursor for screen readers while it is nowhere. */
+export const NO_POINT = 'no point chosen';
+export const chartCursor = (heading: string) => `${heading}, chart cursor`;
+
+export const NOTHING_IN_RANGE = 'No data in this range.';
+export const LOADING = 'Loading…';
+export const DRAWING_FAILED = 'The charts could not be loaded. Reload the page.';
+export const TRY_AGAIN = 'Try again';
+
+/** Explains a threshold in a chart: `Alert from 90%`, `Swap: alert from 80%`. */
+export function limitLine(
+  { unit, symbol }: Chart,
+  { value, isBelow, names }: LimitLine,
+  cores: number | undefined,
+): string {
+  const subject = names.length === 0 ? 'Alert' : `${names.join(', ')}: alert`;
+  const amount = (one: number) =>
+    unit === 'percentage' ? format.amount(one, '%') : figure(unit, one, symbol);
+  const perCore = unit === 'load' && cores ? ` (${format.amount(value / cores)} per core)` : '';
+  return `${subject} ${isBelow ? 'below' : 'from'} ${amount(value)}${perCore}`;
+}
+
+export const LIMITS = {
+  /** `Threshold 90%`, `Swap threshold 80%` */
+  label: ({ unit, symbol }: Chart, { value, names }: LimitLine) =>
+    `${names.length === 1 ? `${names.join()} threshold` : 'Threshold'} ${axisFigure(unit, value, symbol)}`,
+  change: 'Edit threshold…',
+  set: 'Add threshold…',
+  red: (high: number) => `Shown as High from ${format.amount(high, '%')}, without an alert.`,
+} as const;
+
+export const USUAL = 'Usual range';
+
+/** Explains the band of a chart; with several lines, `line` is the one it belongs to. */
+export function usualBand(line?: string): string {
+  const of = line === undefined ? '' : ` of ${line.toLowerCase()}`;
+  return `The grey band is the usual range${of}, from the hourly averages of the last 4 weeks.`;
+}
+
+/** How much time each point of a chart covers. */
+export function resolution(stepMs: number, isRaw: boolean, isStack: boolean): string {
+  if (isRaw) return 'Every sample is shown.';
+  const width = wordedDuration(stepMs);
+  const peaks = isStack
+    ? 'A line above the areas is the peak of one series alone.'
+    : 'The band reaches from minimum to maximum.';
+  return `Each point is the average of ${width}. ${peaks}`;
+}
+
+/** An exact duration: `10 s`, `5 min`, `1 h 30 min`. */
+export function wordedDuration(milliseconds: number): string {
+  const seconds = milliseconds / 1_000;
+  if (seconds < 60) return `${Number(format.number(seconds, 2))}\u00a0s`;
+  const parts: [number, string][] = [
+    [Math.floor(seconds / 86_400), 'd'],
+    [Math.floor(seconds / 3_600) % 24, 'h'],
+    [Math.floor(seconds / 60) % 60, 'min'],
+    [Math.round(seconds % 60), 's'],
+  ];
+  return parts
+    .filter(([amount]) => amount > 0)
+    .map(([amount, unit]) => `${amount}\u00a0${unit}`)
+    .join(' ');
+}
+
+/** Why the charts have no history. */
+export function historyTrouble(trouble: Trouble, reason: string, isLive: boolean): string {
+  const live = isLive ? ' New samples are still drawn.' : '';
+  switch (trouble) {
+    case 'off':
+      return 'History is off on this server. The charts show only samples that arrive while the dashboard is open.';
+    case 'unknown':
+      return `There is no history of this host yet.${live}`;
+    case 'busy':
+      return `The server is busy with other requests for history. Retrying…${live}`;
+    case 'unreachable':
+      return `History cannot be reached. Retrying…${live}`;
+    case 'failed':
+      return `History could not be loaded: ${withoutStop(reason)}.${live}`;
+  }
+}
+
+export function historyLagging(reason: string): string {
+  return `History is behind (${withoutStop(reason)}). The charts may have gaps, which fill in later. New samples are drawn.`;
+}
+
+export function ago(ageMs: number): string {
+  return `${format.age(ageMs)} ago`;
+}
+
+/** `0.4 s ahead of the server`; a difference too small to notice counts as none. */
+export function clockOffset(offsetMs: number): string {
+  const size = Math.abs(offsetMs);
+  if (size < 50) return 'in sync with the hub';
+  return `${format.age(size)} ${offsetMs > 0 ? 'ahead of' : 'behind'} the hub`;
+}
+
+/** A larger clock offset is highlighted, because alerts and charts follow the host's clock. */
+export const CLOCK_TOLERANCE_MS = 2_000;
+
+export function samples(count: number): string {
+  return `${format.count(count)} ${count === 1 ? 'sample' : 'samples'}`;
+}
+
+export const PANELS = {
+  cores: 'CPU per core',
+  core: (index: number) => `Core ${index}`,
+  processes: 'Top processes',
+  lastProcesses: 'Last known processes',
+  pastProcesses: 'Click a chart to see what ran at that time.',
+  process: 'Process',
+  pid: 'PID',
+  cpu: 'CPU',
+  memory: 'Memory',
+  memoryAndSwap: 'Memory and swap',
+  swap: 'Swap',
+  disks: 'Disks',
+  networks: 'Network',
+  interfaceName: 'Interface',
+  received: 'In',
+  transmitted: 'Out',
+  temperatures: 'Temperatures',
+  sensor: 'Sensor',
+  celsius: 'Now',
+  cpuTime: 'CPU time',
+  blockDevices: 'Disk activity',
+  busy: 'busy',
+  tableOf: (heading: string) => `the table of ${heading.toLowerCase()}`,
+  figures: 'Custom metrics',
+  figure: 'Metric',
+  value: 'Value',
+  measured: 'Measured',
+  system: 'System',
+  tracking: 'Tracker',
+  onlyCpu:
+    'This host sends only its CPU. resources-tracker also sends memory, disks, network and more.',
+  onlyLevel: 'This host sends only the level of its CPU. The percentage is unknown.',
+};
+
+export const RULES = {
+  rules: 'When alerts are raised',
+  notifications: 'Who is notified',
+  nobody: 'Nobody, because no notification channel is set up. Alerts appear only on the dashboard.',
+  unreported:
+    'The thresholds of this host are not known yet. They appear here once alerting is on and has received a sample of it.',
+  failed: (sentence: string | undefined) =>
+    `The thresholds could not be loaded: ${withoutStop(sentence ?? 'the server cannot be reached')}. Retrying…`,
+  reported: 'Last reported:',
+  settings: 'Edit thresholds in Settings',
+};
+
+/** The thresholds that the summary of the rules names, with their units. */
+const SUMMARISED: Readonly<Partial<Record<string, readonly [name: string, unit: string]>>> = {
+  cpu: ['CPU', '%'],
+  memory: ['memory', '%'],
+  swap: ['swap', '%'],
+  disk: ['a disk', '%'],
+  load: ['load', 'per core'],
+  temperature: ['temperature', '°C'],
+};
+
+function summarisedLimit({ resource, from, from_level }: RuleLimit): string[] {
+  const [name, unit] = SUMMARISED[resource] ?? [];
+  const value = from === undefined ? from_level?.toLowerCase() : format.amount(from, unit);
+  return name === undefined || value === undefined ? [] : [`${name} from ${value}`];
+}
+
+/** `alerts for CPU from 90%, memory from 90%. Nobody is notified.` */
+export function rulesSummary({ rules, notifications, timestamp_ms }: HostRules): string {
+  if (timestamp_ms === undefined) return 'none reported yet.';
+  if (rules.some(({ name }) => name === 'paused')) return 'none, as this host is paused.';
+  const limits = rules.flatMap(({ limit }) => (limit ? summarisedLimit(limit) : []));
+  const alerts =
+    limits.length === 0
+      ? 'no threshold for CPU, memory or disks'
+      : `alerts for ${limits.join(', ')}`;
+  return `${alerts}.${notifications.length === 0 ? ' Nobody is notified.' : ''}`;
+}
+
+/** The memory that is not in use: `cached 7.5 GiB · free 2.0 GiB`. */
+export function memoryParts({ cached_bytes, free_bytes }: Memory): string {
+  const parts = [
+    cached_bytes === undefined ? [] : [`cached ${format.bytes(cached_bytes)}`],
+    free_bytes === undefined ? [] : [`free ${format.bytes(free_bytes)}`],
+  ];
+  return parts.flat().join(' · ');
+}
+
+/** `6% of 6,553,600 inodes` */
+export function inodes({ used, total }: Inodes): string {
+  const percentage = total > 0 ? (used / total) * 100 : NaN;
+  return `${format.wholePercentage(percentage)} of ${format.count(total)} inodes`;
+}
+
+/** `reads 197 kB/s, 12.0/s · writes 1.4 MB/s, 85.5/s` */
+export function diskTraffic(device: BlockDevice): string {
+  const both = (bytes: number, count: number) =>
+    `${format.rate(bytes)}, ${format.perSecond(count)}`;
+  const reads = both(device.read_bytes_per_second, device.reads_per_second);
+  const writes = both(device.written_bytes_per_second, device.writes_per_second);
+  return `reads ${reads} · writes ${writes}`;
+}
+
+export const PAST = {
+  heading: (atMs: number) => `Processes at ${SHORT_TIME.format(atMs)}`,
+  cpu: (percentage: number) => `CPU was at ${format.wholePercentage(percentage)}`,
+  processes: 'the processes at that time',
+  unpin: 'Back to now',
+  none: 'No processes are stored for this time. By default history keeps them for 14 days.',
+  off: 'History is off, so no processes are stored for this time.',
+  failed: (sentence: string | undefined) =>
+    `The processes could not be loaded: ${withoutStop(sentence ?? 'the server cannot be reached')}.`,
+};
+
+export const TIME_FIELD = {
+  label: 'What ran at',
+  example: '03:00 or 2h ago',
+  go: 'Go',
+  future: (text: string) => `${text} is in the future. Enter an earlier time.`,
+};
+
+export const FACTS = {
+  os: 'Operating system',
+  kernel: 'Kernel',
+  cpuModel: 'CPU',
+  cores: 'Cores',
+  trackerVersion: 'Tracker version',
+  booted: 'Last boot',
+  memory: 'Memory',
+  noSystem: 'Not received yet. The tracker sends it about once a minute.',
+  sampled: 'Last sample',
+  received: 'Received',
+  interval: 'Sample interval',
+  sendPeriod: 'Send interval',
+  clock: 'Clock',
+  late: 'Late samples',
+  dropped: 'Dropped samples',
+  run: 'Run ID',
+  sequence: 'Sequence',
+};
+
+/** The time and figures at the cursor, for screen readers. */
+export function cursorAt(instantMs: number, figures: readonly string[]): string {
+  return [format.localTime(instantMs), ...figures].join(', ');
+}
+
+export function printedAt(instantMs: number): string {
+  return `Printed ${format.localTime(instantMs)} (${format.utcTime(instantMs)})`;
+}
+
+/** The range of the charts: `20 Nov 2026, 18:20:11 – 20 Nov 2026, 19:20:11`. */
+export function span(fromMs: number, toMs: number): string {
+  return `${format.localTime(fromMs)} – ${format.localTime(toMs)}`;
+}
+
+const SHORT_TIME = new Intl.DateTimeFormat(undefined, {
+  month: 'short',
+  day: 'numeric',
+  hour: 'numeric',
+  minute: '2-digit',
+});
+
+/** `20 Nov, 18:20 – 19:20` */
+export const shortSpan = (fromMs: number, toMs: number) => SHORT_TIME.formatRange(fromMs, toMs);
+
+export function spanUtc(fromMs: number, toMs: number): string {
+  return `${format.utcTime(fromMs)} – ${format.utcTime(toMs)}`;
+}
