@@ -10,7 +10,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 /** Debian's scripts on the PATH change the user and the data folder; these do not. */
 const SCRIPT_FOLDERS = ['/usr/lib/rabbitmq/bin', '/opt/rabbitmq/sbin'];
 
-const START_LIMIT_MS = 180_000;
+const START_TIMEOUT_MS = 180_000;
 
 const USER = 'guest';
 
@@ -82,7 +82,7 @@ export class Broker {
       env: this.#environment(),
       stdio: ['pipe', 'ignore', 'inherit'],
     });
-    const deadline = Date.now() + START_LIMIT_MS;
+    const deadline = Date.now() + START_TIMEOUT_MS;
     // No event says that the port of another process is open.
     while (!(await answers(this.#ports[0]))) {
       if (Date.now() > deadline) {

@@ -21,7 +21,7 @@ const MONTH = [
 const FIRST_DAY = [[20 * MINUTE, 5000]];
 
 /** Optimised programs store a month within a minute; a debug build takes much longer. */
-const LOAD_LIMIT_MS = 20 * MINUTE;
+const LOAD_TIMEOUT_MS = 20 * MINUTE;
 
 /**
  * Starts a hub with its data in `folder`, or continues the one that is there. `hosts` beyond the
@@ -68,7 +68,7 @@ export async function startDemo({ folder, hosts = 10, month = true, interval = 1
     for (let i = past.length - 1; i >= 0; i--) await publish(past[i], i, fleet);
     const oldest = `hosts/nas/history?resource=cpu&points=1&from=${past[0].time}&to=${past[1].time}`;
     const isStored = async () => (await hub.api('GET', oldest)).series[0].average[0] !== null;
-    await until(isStored, LOAD_LIMIT_MS);
+    await until(isStored, LOAD_TIMEOUT_MS);
   }
   if (hosts > fleet.length) {
     const args = ['--interval', `${interval}ms`, '--all-lists'];

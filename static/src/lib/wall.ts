@@ -47,11 +47,11 @@ export function worst(
     scores[i] = (2 * rank + (withAlerts?.has(index) ? 1 : 0)) * GRADE + percentage;
   });
   // Sorting bare numbers is cheap; only the few hosts above the limit are sorted by name.
-  const limit = scores.toSorted().at(-most) ?? 0;
+  const cutoff = scores.toSorted().at(-most) ?? 0;
   const taken: { host: string; title: string; grade: number }[] = [];
-  for (const isAtLimit of [false, true]) {
+  for (const isAtCutoff of [false, true]) {
     scores.forEach((score, i) => {
-      if (taken.length === most || !(isAtLimit ? score === limit : score > limit)) return;
+      if (taken.length === most || !(isAtCutoff ? score === cutoff : score > cutoff)) return;
       const info = store.info(indices[i] ?? -1);
       taken.push({
         host: info?.host ?? '',

@@ -51,7 +51,7 @@
   const RESULTS = 30;
 
   const part = PARTS.checks;
-  let limit = $state(ROWS_AT_A_TIME);
+  let shownCount = $state(ROWS_AT_A_TIME);
   let field: HTMLInputElement | undefined = $state();
 
   const wanted = $derived(VERDICTS.find((one) => one === route.query.state));
@@ -88,7 +88,7 @@
       .next(matching, [wanted, text].join(), hold.isHeld)
       .flatMap(({ name }) => byName.get(name) ?? []),
   );
-  const names = $derived(listed.slice(0, limit).map(({ name }) => name));
+  const names = $derived(listed.slice(0, shownCount).map(({ name }) => name));
 
   /** A held row also stays under its heading. */
   let lifted = new Set<string>();
@@ -109,7 +109,7 @@
     () => period && `period=${period}`,
   );
   const rows = $derived(
-    listed.slice(0, limit).map((check): Check => {
+    listed.slice(0, shownCount).map((check): Check => {
       const uptime = uptimes.latest?.get(check.name)?.uptime;
       const results = strips.latest?.get(check.name)?.results ?? [];
       return { ...check, results, ...(uptime && uptime.period === period && { uptime }) };
@@ -279,7 +279,7 @@
   {/if}
   <div class="cluster">
     {#if rows.length < listed.length}
-      <button type="button" onclick={() => (limit += ROWS_AT_A_TIME)}>{words.ALL.more}</button>
+      <button type="button" onclick={() => (shownCount += ROWS_AT_A_TIME)}>{words.ALL.more}</button>
       <span class="soft">{words.ALL.listed(rows.length, listed.length)}</span>
     {/if}
     {#if paused > 0}<a href={link('settings', { tab: 'checks' })}>{words.ALL.paused(paused)}</a

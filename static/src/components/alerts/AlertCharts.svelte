@@ -39,7 +39,7 @@
   const isLive = $derived(Boolean(detail));
   const hasHistory = $derived(connection.history?.state !== 'off');
   const intervalMs = $derived(sampleIntervalMs(detail) ?? DEFAULT_INTERVAL_MS);
-  const limitMs = $derived(gapMs(intervalMs, connection.pushIntervalMs));
+  const maxGapMs = $derived(gapMs(intervalMs, connection.pushIntervalMs));
   const palette = $derived(readPalette(theme.forCanvas));
 
   const timeline = new Timeline();
@@ -66,7 +66,7 @@
   $effect(() => {
     if (!detail) return;
     untrack(() => {
-      timeline.take(detail, limitMs);
+      timeline.take(detail, maxGapMs);
     });
   });
 
@@ -91,8 +91,8 @@
         {navigation}
         hostNowMs={() => navigation.nowMs}
         {intervalMs}
-        {limitMs}
-        thresholds={detail?.thresholds ?? []}
+        {maxGapMs}
+        levelThresholds={detail?.thresholds ?? []}
         {palette}
         {hasHistory}
         alerts={[...earlier, latestEpisode(alert)]}

@@ -10,7 +10,7 @@
   import { LIST } from '../../lib/alerts/kinds';
   import { historyLink } from '../../lib/alerts/list';
   import type { AlertEntry } from '../../lib/generated';
-  import { openLimitForm } from '../../lib/limits/open';
+  import { openThresholdForm } from '../../lib/limits/open';
   import { metricsOfAlert } from '../../lib/limits/target';
   import { openDialog } from '../../lib/open-dialog';
   import { about, ROW } from '../../lib/words/alert-list';
@@ -44,7 +44,7 @@
 
 {#snippet special()}
   {#if metrics.length > 0}
-    {@render button(ROW.threshold, () => openLimitForm({ metrics, scope: { kind: 'host', host } }))}
+    {@render button(ROW.threshold, () => openThresholdForm({ metrics, scope: { kind: 'host', host } }))}
   {:else if resource.startsWith(`${LIST}:`)}
     {@render button(ROW.ignore, () => openDismissDialog(host, resource))}
   {:else if alert.item?.missing}

@@ -1,29 +1,29 @@
 <!-- What the marks in a chart mean: its thresholds and its usual range. -->
 <script lang="ts">
   import type { Chart } from '../../lib/charts/charts';
-  import type { LimitLine } from '../../lib/charts/limits';
+  import type { ThresholdLine } from '../../lib/charts/limits';
   import { DASHES } from '../../lib/charts/palette';
   import * as words from '../../lib/words/host-page';
 
   interface Props {
     chart: Chart;
-    limits: readonly LimitLine[];
+    thresholds: readonly ThresholdLine[];
     /** Explains the band of the usual range, if the chart has one. */
     usual: string | undefined;
     /** Opens the threshold form; `undefined` for those who may not edit. */
     change: ((metric: string) => void) | undefined;
   }
-  const { chart, limits, usual, change }: Props = $props();
+  const { chart, thresholds, usual, change }: Props = $props();
 </script>
 
-{#if limits.length > 0 || usual}
+{#if thresholds.length > 0 || usual}
   <div class="cluster">
-    {#each limits as limit (`${limit.isBelow} ${limit.value}`)}
-      <small title={limit.text}>
-        {#if limit.names.length === 0}
+    {#each thresholds as threshold (`${threshold.isBelow} ${threshold.value}`)}
+      <small title={threshold.text}>
+        {#if threshold.names.length === 0}
           <span class="dashes"></span>
         {:else}
-          {#each limit.lines as line (line)}
+          {#each threshold.lines as line (line)}
             <span class="arrow" style:background="var(--line-{(line % DASHES.length) + 1})"></span>
           {/each}
         {/if}
@@ -32,11 +32,11 @@
             type="button"
             class="link"
             onclick={() => {
-              change(limit.metric);
-            }}>{words.LIMITS.label(chart, limit)}</button
+              change(threshold.metric);
+            }}>{words.THRESHOLDS.label(chart, threshold)}</button
           >
         {:else}
-          {words.LIMITS.label(chart, limit)}
+          {words.THRESHOLDS.label(chart, threshold)}
         {/if}
       </small>
     {/each}

@@ -1,7 +1,7 @@
 <!-- The menu of a chart: its thresholds, its download, and what its marks mean. -->
 <script lang="ts">
   import { resourcesOf, type Chart } from '../../lib/charts/charts';
-  import type { LimitLine } from '../../lib/charts/limits';
+  import type { ThresholdLine } from '../../lib/charts/limits';
   import { rangeQuery, type TimeRange } from '../../lib/charts/range';
   import type { CsvFile } from '../../lib/csv';
   import type { ResourceThresholds } from '../../lib/generated';
@@ -15,8 +15,8 @@
     chart: Chart;
     host: string;
     range: TimeRange;
-    limits: readonly LimitLine[];
-    thresholds: readonly ResourceThresholds[];
+    thresholds: readonly ThresholdLine[];
+    levelThresholds: readonly ResourceThresholds[];
     cores: number | undefined;
     /** Opens the threshold form; `undefined` for those who may not edit. */
     change: ((metric?: string) => void) | undefined;
@@ -25,32 +25,32 @@
     /** Sentences about how the chart is drawn. */
     notes: readonly string[];
   }
-  const { chart, host, range, limits, thresholds, cores, change, file, notes }: Props = $props();
+  const { chart, host, range, thresholds, levelThresholds, cores, change, file, notes }: Props = $props();
 
   const series = $derived(resourcesOf(chart));
   const resource = $derived(series.length === 1 && !chart.stack ? series[0] : undefined);
 
   /** Where its series turn red, if that is before their alert. */
-  function earlierRed({ value, isBelow, lines }: LimitLine): number | undefined {
+  function earlierRed({ value, isBelow, lines }: ThresholdLine): number | undefined {
     const own = lines.flatMap((line) => chart.lines[line]?.parts ?? []);
-    const highs = thresholds.filter((one) => own.includes(one.resource)).map(({ high }) => high);
+    const highs = levelThresholds.filter((one) => own.includes(one.resource)).map(({ high }) => high);
     return !isBelow && Math.min(...highs) < value ? Math.min(...highs) : undefined;
   }
 </script>
 
 <Menu label={words.optionsOf(chart.heading)} class="quiet small">
-  {#each limits as limit (`${limit.isBelow} ${limit.value}`)}
-    {@const text = words.limitLine(chart, limit, cores)}
+  {#each thresholds as threshold (`${threshold.isBelow} ${threshold.value}`)}
+    {@const text = words.thresholdLine(chart, threshold, cores)}
     {#if change}
       <button
         type="button"
-        title={limit.text}
+        title={threshold.text}
         onclick={() => {
-          change(limit.metric);
-        }}><span>{words.LIMITS.change}<br /><small>{text}</small></span></button
+          change(threshold.metric);
+        }}><span>{words.THRESHOLDS.change}<br /><small>{text}</small></span></button
       >
     {:else}
-      <p title={limit.text}>{text}</p>
+      <p title={threshold.text}>{text}</p>
     {/if}
   {:else}
     {#if change}
@@ -58,7 +58,7 @@
         type="button"
         onclick={() => {
           change();
-        }}>{words.LIMITS.set}</button
+        }}>{words.THRESHOLDS.set}</button
       >
     {/if}
   {/each}
@@ -70,10 +70,10 @@
   {#if file}<CsvButton what={chart.heading} text={CSV.label(chart.heading)} {file} />{/if}
   <hr />
   <div class="stack">
-    {#each new Set(limits.map(earlierRed)) as red (red)}
+    {#each new Set(thresholds.map(earlierRed)) as red (red)}
       {#if red !== undefined}
         <small data-red
-          ><a href={link('settings', { tab: 'limits' })}>{words.LIMITS.red(red)}</a></small
+          ><a href={link('settings', { tab: 'limits' })}>{words.THRESHOLDS.red(red)}</a></small
         >
       {/if}
     {/each}

@@ -7,7 +7,7 @@
   import { exportRequests } from '../../lib/charts/export';
   import type { HistoryAnswer } from '../../lib/charts/history';
   import { HistoryLoader } from '../../lib/charts/history-loader.svelte';
-  import { isAcross, limitLines } from '../../lib/charts/limits';
+  import { isAcross, thresholdLines } from '../../lib/charts/limits';
   import type { Navigation } from '../../lib/charts/navigation.svelte';
   import type { ChartPalette } from '../../lib/charts/palette';
   import { columnsFor } from '../../lib/charts/plot.svelte';
@@ -20,7 +20,7 @@
   import type { CsvFile } from '../../lib/csv';
   import * as format from '../../lib/format';
   import type { AlertEntry, ResourceThresholds, RuleText } from '../../lib/generated';
-  import { openLimitForm } from '../../lib/limits/open';
+  import { openThresholdForm } from '../../lib/limits/open';
   import { metricsOfSeries } from '../../lib/limits/target';
   import { linesOfStack } from '../../lib/lists/stacks';
   import { Loader } from '../../lib/loader.svelte';
@@ -42,8 +42,8 @@
     hostNowMs: () => number;
     intervalMs: number;
     /** Between live samples further apart than this is a gap. */
-    limitMs: number;
-    thresholds: readonly ResourceThresholds[];
+    maxGapMs: number;
+    levelThresholds: readonly ResourceThresholds[];
     palette: ChartPalette;
     hasHistory: boolean;
     /** All alerts of the host. */
@@ -61,8 +61,8 @@
     navigation,
     hostNowMs,
     intervalMs,
-    limitMs,
-    thresholds,
+    maxGapMs,
+    levelThresholds,
     palette,
     hasHistory,
     alerts,
@@ -101,7 +101,7 @@
       return timeline.dataOfStack(pattern, lines, answer, stacked ?? []);
     }
     const lines = chart.lines.map((line) => line.parts);
-    return timeline.dataOf(lines, answer, range.kind === 'last', limitMs);
+    return timeline.dataOf(lines, answer, range.kind === 'last', maxGapMs);
   });
   /** The band waits for the lines, which matter more. */
   const usualQuestion = $derived(
@@ -127,10 +127,10 @@
   const marked = $derived(
     alertsOfChart(alerts, chart.stack ? [chart.stack.partOf] : resources, span),
   );
-  const limits = $derived(
-    limitLines(outline, { rules, thresholds, cores, duplicates: timeline.duplicates }),
+  const thresholds = $derived(
+    thresholdLines(outline, { rules, levelThresholds, cores, duplicates: timeline.duplicates }),
   );
-  const across = $derived(limits.filter((limit) => isAcross(limit, summaries)));
+  const across = $derived(thresholds.filter((threshold) => isAcross(threshold, summaries)));
   const pinnedMs = $derived.by(() => {
     const atMs = navigation.pinnedMs;
     return atMs !== undefined && isIn(span, atMs) ? atMs : undefined;
@@ -139,8 +139,8 @@
     chart,
     data,
     span,
-    thresholds: across.map(({ value }) => value),
-    limitMarks: limits.flatMap(({ value, names, lines }) =>
+    thresholdValues: across.map(({ value }) => value),
+    thresholdMarks: thresholds.flatMap(({ value, names, lines }) =>
       names.length === 0 ? [] : lines.map((line) => ({ value, line })),
     ),
     palette,
@@ -170,7 +170,7 @@
 
   function editThreshold(first = metrics[0] ?? '') {
     const all = [first, ...metrics.filter((one) => one !== first)];
-    void openLimitForm({ metrics: all, scope: { kind: 'host', host } });
+    void openThresholdForm({ metrics: all, scope: { kind: 'host', host } });
   }
 
   const usualNote = $derived(
@@ -237,8 +237,8 @@
       {chart}
       {host}
       {range}
-      {limits}
       {thresholds}
+      {levelThresholds}
       {cores}
       {change}
       file={answer && (() => file(answer))}
@@ -266,7 +266,7 @@
     {/if}
   </div>
 
-  <ChartKey {chart} {limits} usual={usualNote} {change} />
+  <ChartKey {chart} {thresholds} usual={usualNote} {change} />
   {#if chart.lines.length > 0}<ChartTable {chart} {summaries} {areGone} {atCursor} {alerts} />{/if}
 </figure>
 

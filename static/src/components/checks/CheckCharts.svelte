@@ -136,8 +136,8 @@
           {navigation}
           hostNowMs={() => clock.serverNowMs}
           intervalMs={DEFAULT_INTERVAL_MS}
-          limitMs={Infinity}
-          thresholds={[]}
+          maxGapMs={Infinity}
+          levelThresholds={[]}
           {palette}
           {hasHistory}
           alerts={[]}

@@ -75,7 +75,7 @@
     data,
     span,
     palette,
-    thresholds: [],
+    thresholdValues: [],
     alerts: [],
     usual: [],
   });

@@ -35,7 +35,7 @@
     rules: readonly RuleText[];
     intervalMs: number;
     /** Between live samples further apart than this is a gap. */
-    limitMs: number;
+    maxGapMs: number;
     isFresh: boolean;
     hasHistory: boolean;
     /** Cards that follow the charts in their grid. */
@@ -51,7 +51,7 @@
     episodes,
     rules,
     intervalMs,
-    limitMs,
+    maxGapMs,
     isFresh,
     hasHistory,
     children,
@@ -156,8 +156,8 @@
       {navigation}
       {hostNowMs}
       {intervalMs}
-      {limitMs}
-      thresholds={detail?.thresholds ?? []}
+      {maxGapMs}
+      levelThresholds={detail?.thresholds ?? []}
       {palette}
       {hasHistory}
       alerts={episodes.all}

@@ -87,7 +87,7 @@
       (index === undefined ? undefined : fleet.store.columns.intervalMs[index]) ??
       DEFAULT_INTERVAL_MS,
   );
-  const limitMs = $derived(gapMs(intervalMs, connection.pushIntervalMs));
+  const maxGapMs = $derived(gapMs(intervalMs, connection.pushIntervalMs));
   const hasHistory = $derived(connection.history?.state !== 'off');
 
   const timeline = new Timeline();
@@ -194,7 +194,7 @@
   $effect(() => {
     const newest = detail;
     untrack(() => {
-      if (newest) timeline.take(newest, limitMs);
+      if (newest) timeline.take(newest, maxGapMs);
     });
   });
 </script>
@@ -293,7 +293,7 @@
         {episodes}
         rules={rules.rules}
         {intervalMs}
-        {limitMs}
+        {maxGapMs}
         {isFresh}
         {hasHistory}
       >

@@ -35,7 +35,7 @@
   });
   const mayChange = $derived(visitor.may('operator') && part.state !== undefined && !part.isLocked);
   const columns: Column<Threshold>[] = $derived([
-    { id: 'metric', heading: words.LIMIT.metric, kind: 'name' },
+    { id: 'metric', heading: words.THRESHOLD.metric, kind: 'name' },
     {
       id: 'values',
       heading: condition,

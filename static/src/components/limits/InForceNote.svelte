@@ -4,7 +4,7 @@
   import type { Topic } from '../../lib/limits/api';
   import type { Loader } from '../../lib/loader.svelte';
   import { PARTS } from '../../lib/settings/part.svelte';
-  import { entryText, LIMIT, SCOPE, targetName } from '../../lib/words/limits';
+  import { entryText, THRESHOLD, SCOPE, targetName } from '../../lib/words/limits';
   import { failure, SETTINGS } from '../../lib/words/settings';
   import Origin from '../settings/Origin.svelte';
 
@@ -18,7 +18,7 @@
 
 <p class="soft" aria-busy={detail.isLoading} data-in-force>
   {#if now}
-    {LIMIT.inForce}
+    {THRESHOLD.current}
     {entryText(topic, now)}
     {#if targetName(now.origin) !== targetName(now.target)}({targetName(now.origin)}){/if}
     <Origin part={PARTS[topic]} source={now.source} />

@@ -6,10 +6,10 @@
   import { numberOf, textOf } from '../../lib/limits/draft';
   import { ALL, hasLevel } from '../../lib/limits/target';
   import { refusal } from '../../lib/settings/form.svelte';
-  import { LEVEL, LIMIT, SCOPE, scopeName } from '../../lib/words/limits';
+  import { LEVEL, THRESHOLD, SCOPE, scopeName } from '../../lib/words/limits';
   import Dialog from '../../ui/Dialog.svelte';
   import Field from '../../ui/Field.svelte';
-  import InForceNote from './InForceNote.svelte';
+  import CurrentValueNote from './InForceNote.svelte';
   import ScopeField from './ScopeField.svelte';
 
   /** Without `fixed`, metric and hosts are typed. */
@@ -50,7 +50,7 @@
     <p>{SCOPE.legend} <b><bdi>{scopeName(scope)}</bdi></b></p>
   {:else}
     <Field
-      label={LIMIT.metric}
+      label={THRESHOLD.metric}
       path={['metric']}
       hint={LEVEL.metricHint}
       list={id}
@@ -62,7 +62,7 @@
     <ScopeField bind:scope count={detail.latest?.hosts} />
   {/if}
   {#if hasLevel(target.metric)}
-    <InForceNote topic="levels" {detail} />
+    <CurrentValueNote topic="levels" {detail} />
   {/if}
   <div class="form-row">
     {#each KEYS as key (key)}

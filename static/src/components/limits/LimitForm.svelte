@@ -15,24 +15,24 @@
     type RuleField,
     type Typed,
   } from '../../lib/limits/draft';
-  import type { LimitRequest } from '../../lib/limits/open';
+  import type { ThresholdFormRequest } from '../../lib/limits/open';
   import { ALL, hasLevel } from '../../lib/limits/target';
   import { MetricNames } from '../../lib/metric-names.svelte';
   import { Form, refusal } from '../../lib/settings/form.svelte';
   import { PARTS } from '../../lib/settings/part.svelte';
   import type { Table } from '../../lib/settings/values';
   import * as words from '../../lib/words/limits';
-  import { LIMIT } from '../../lib/words/limits';
+  import { THRESHOLD } from '../../lib/words/limits';
   import { FORM } from '../../lib/words/settings';
   import Dialog from '../../ui/Dialog.svelte';
   import Field from '../../ui/Field.svelte';
   import SelectField from '../../ui/SelectField.svelte';
   import PartNotice from '../settings/PartNotice.svelte';
-  import InForceNote from './InForceNote.svelte';
+  import CurrentValueNote from './InForceNote.svelte';
   import ReplayNote from './ReplayNote.svelte';
   import ScopeField from './ScopeField.svelte';
 
-  const { request, closed }: { request: LimitRequest; closed: () => void } = $props();
+  const { request, closed }: { request: ThresholdFormRequest; closed: () => void } = $props();
   const { metrics, scope: first, isFixed = false } = untrack(() => request);
 
   const id = $props.id();
@@ -49,7 +49,7 @@
   const now = $derived(known?.effective.values ?? {});
   const before = $derived(known?.inherited ?? {});
   const draft = $derived(draftOf(now, typed));
-  const hasLimit = $derived([draft.raise, draft.raise_below].join('').trim() !== '');
+  const hasThreshold = $derived([draft.raise, draft.raise_below].join('').trim() !== '');
   const canSave = $derived(PARTS.rules.state !== undefined && !PARTS.rules.isLocked);
   const isTurnOffWider = $derived(known?.overrides.some(({ values }) => isOn(values)));
 
@@ -98,12 +98,12 @@
   }
 
   async function submit() {
-    if (metric === '') throw refusal(['metric'], LIMIT.noMetric);
-    if (!hasLimit && !detail.isLoading) throw refusal(['raise'], LIMIT.noLimit);
+    if (metric === '') throw refusal(['metric'], THRESHOLD.noMetric);
+    if (!hasThreshold && !detail.isLoading) throw refusal(['raise'], THRESHOLD.noThreshold);
     for (const { key, isTime } of FIELDS) {
       // The observer would read seconds, and people mostly mean minutes.
       const text = textOf(typed, key).trim();
-      if (isTime && numberOf(text)) throw refusal([key], LIMIT.bareTime(text));
+      if (isTime && numberOf(text)) throw refusal([key], THRESHOLD.bareTime(text));
     }
     const turnsOn = now.enabled === false && Object.keys(typed).length > 0;
     await save(target, {
@@ -123,7 +123,7 @@
     label={isTime ? label : words.withUnit(label, unit)}
     path={[key]}
     hint={key === 'raise' ? words.unitHint(unit) : undefined}
-    placeholder={follows ? LIMIT.automatic : undefined}
+    placeholder={follows ? THRESHOLD.automatic : undefined}
     autofocus={key === 'raise' && metrics.length > 0}
     bind:value={
       () => textOf(draft, key),
@@ -135,7 +135,7 @@
 {/snippet}
 
 <Dialog
-  heading={LIMIT.heading(metrics.length === 0 ? '' : metric)}
+  heading={THRESHOLD.heading(metrics.length === 0 ? '' : metric)}
   submit={canSave ? submit : undefined}
   {form}
   {closed}
@@ -143,9 +143,9 @@
   <PartNotice part={PARTS.rules} />
   {#if metrics.length === 0}
     <Field
-      label={LIMIT.metric}
+      label={THRESHOLD.metric}
       path={['metric']}
-      hint={LIMIT.metricHint}
+      hint={THRESHOLD.metricHint}
       list={id}
       bind:value={name}
     />
@@ -154,7 +154,7 @@
     </datalist>
   {:else if metrics.length > 1}
     <SelectField
-      label={LIMIT.metric}
+      label={THRESHOLD.metric}
       options={metrics}
       textOf={words.metricTitle}
       bind:value={() => name, chooseMetric}
@@ -169,18 +169,18 @@
       count={known?.hosts}
     />
   {/if}
-  {#if metric !== ''}<InForceNote topic="rules" {detail} />{/if}
+  {#if metric !== ''}<CurrentValueNote topic="rules" {detail} />{/if}
   <div class="form-row">
     {#each FIELDS.filter((one) => !one.isRare) as one (one.key)}{@render field(one)}{/each}
   </div>
   <!-- The preview would only repeat why a value was refused. -->
   {#if metric !== '' && !detail.problem && !(form.error && replay.problem)}
-    <ReplayNote {replay} {hasLimit} {leftOut} />
+    <ReplayNote {replay} {hasThreshold} {leftOut} />
   {/if}
   {#if newHigh !== undefined}
     <label class="form-choice">
       <input type="checkbox" bind:checked={movesColour} />
-      {LIMIT.moveColour(newHigh, words.redFrom(levels))}
+      {THRESHOLD.moveColour(newHigh, words.redFrom(levels))}
     </label>
   {/if}
   <details>
@@ -191,12 +191,12 @@
   </details>
   {#if known?.effective.is_removable && canSave}
     <button type="button" class="link" onclick={(event) => saveInstead(null, event)}
-      >{LIMIT.inherit(words.limitText(before, metric))}</button
+      >{THRESHOLD.inherit(words.thresholdText(before, metric))}</button
     >
   {/if}
 
   {#if isOn(now) && canSave && isTurnOffWider}
-    <p class="soft" id="{id}-off">{LIMIT.turnsOffNarrower}</p>
+    <p class="soft" id="{id}-off">{THRESHOLD.turnsOffNarrower}</p>
   {/if}
 
   {#snippet actions()}
@@ -204,11 +204,11 @@
       <button
         type="button"
         aria-describedby={isTurnOffWider ? `${id}-off` : undefined}
-        onclick={(event) => saveInstead({ enabled: false }, event)}>{LIMIT.turnOff}</button
+        onclick={(event) => saveInstead({ enabled: false }, event)}>{THRESHOLD.turnOff}</button
       >
     {:else if now.enabled === false && canSave}
       <button type="button" onclick={(event) => saveInstead({ enabled: true }, event)}
-        >{LIMIT.turnOn}</button
+        >{THRESHOLD.turnOn}</button
       >
     {/if}
   {/snippet}

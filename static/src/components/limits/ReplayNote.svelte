@@ -7,10 +7,10 @@
 
   interface Props {
     replay: Loader<LimitReplay>;
-    hasLimit: boolean;
+    hasThreshold: boolean;
     leftOut: LeftOutHosts;
   }
-  const { replay, hasLimit, leftOut }: Props = $props();
+  const { replay, hasThreshold, leftOut }: Props = $props();
   const { latest, answer, problem } = $derived(replay);
 </script>
 
@@ -18,7 +18,7 @@
   {#if problem !== undefined || latest === undefined}
     <p>{problem ? REPLAY.failed(failure(problem)) : REPLAY.counting}</p>
   {:else}
-    <p><strong>{replayHeadline(latest, hasLimit, leftOut)}</strong></p>
+    <p><strong>{replayHeadline(latest, hasThreshold, leftOut)}</strong></p>
     <small>{replayDetails(latest, leftOut)}</small>
   {/if}
 </div>

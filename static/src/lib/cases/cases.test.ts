@@ -14,15 +14,15 @@ it.each(quantities.written as Quantity[])('writes %d %s as %s', (value, unit, te
   expect(amount(value, unit).replace('\u00a0', ' ')).toBe(text);
 });
 
-it.each(quantities.read as Quantity[])('reads %d %s from %s', (limit, _, text) => {
-  expect(parseFilter(`figure:a>${text}`)).toMatchObject({ comparisons: [{ limit }], problems: [] });
+it.each(quantities.read as Quantity[])('reads %d %s from %s', (bound, _, text) => {
+  expect(parseFilter(`figure:a>${text}`)).toMatchObject({ comparisons: [{ bound }], problems: [] });
 });
 
 it.each(quantities.ambiguous)(
   'warns of %s, which is %d in settings and %d here',
-  (text, _, limit) => {
+  (text, _, bound) => {
     expect(parseFilter(`figure:a>${text}`)).toMatchObject({
-      comparisons: [{ limit }],
+      comparisons: [{ bound }],
       problems: [{ kind: 'prefix' }],
     });
   },

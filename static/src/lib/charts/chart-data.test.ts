@@ -212,9 +212,9 @@ describe('the data of a script', () => {
 
 describe('a host that samples less often than once a column', () => {
   /** The line of samples in these columns of 10 s. */
-  function lineOf(columns: number[], limitMs: number) {
+  function lineOf(columns: number[], maxGapMs: number) {
     const all = Array.from({ length: 40 }, (_, i) => (columns.includes(i) ? i : null));
-    return joined(CPU, answerOf({ cpu: ofAverages(...all) }), [], limitMs).lines[0]?.average;
+    return joined(CPU, answerOf({ cpu: ofAverages(...all) }), [], maxGapMs).lines[0]?.average;
   }
 
   it('has no gap between two of its samples, nor before the first', () => {

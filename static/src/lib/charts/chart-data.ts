@@ -29,22 +29,22 @@ const emptyLine = (): GrowingLine => ({ minimum: [], average: [], maximum: [], s
 
 /**
  * The data of some lines, each the sum of one or more resources. Live samples begin where history
- * ends; those further apart than `limitMs` have a gap between them, unless only the page missed some.
+ * ends; those further apart than `maxGapMs` have a gap between them, unless only the page missed some.
  */
 export function joined(
   lines: readonly (readonly string[])[],
   answer: HistoryAnswer | undefined,
   tail: readonly TailSample[],
-  limitMs: number,
+  maxGapMs: number,
 ): ChartData {
   const timesMs: number[] = [];
   const grown: GrowingLine[] = lines.map(emptyLine);
-  if (answer !== undefined) addHistory(lines, answer, limitMs, timesMs, grown);
+  if (answer !== undefined) addHistory(lines, answer, maxGapMs, timesMs, grown);
   const lastMs = timesMs.at(-1);
   // The last second has its samples already, and they may be from its very end.
   const restMs = answer !== undefined && hasSeconds(answer) ? answer.stepMs - 1 : 0;
   const historyEndMs = lastMs === undefined ? undefined : lastMs + restMs;
-  const seamMs = Math.max(limitMs, GAP_DISTANCES * (answer?.stepMs ?? 0));
+  const seamMs = Math.max(maxGapMs, GAP_DISTANCES * (answer?.stepMs ?? 0));
   let beforeMs = historyEndMs;
   let allowedMs = seamMs;
   for (const { timestampMs, values, isContinued, unseenMs = 0 } of tail) {
@@ -61,7 +61,7 @@ export function joined(
       push(line, value, value, value, value === null ? 0 : 1);
     });
     beforeMs = timestampMs;
-    allowedMs = limitMs;
+    allowedMs = maxGapMs;
   }
   return { timesMs, lines: grown };
 }
@@ -69,7 +69,7 @@ export function joined(
 function addHistory(
   lines: readonly (readonly string[])[],
   answer: HistoryAnswer,
-  limitMs: number,
+  maxGapMs: number,
   timesMs: number[],
   grown: GrowingLine[],
 ): void {
@@ -82,7 +82,7 @@ function addHistory(
   filled.forEach((end, i) => {
     const distance = distances[i] ?? 1;
     // Nor are those between two samples of a host that samples less often than once a column.
-    const isDue = (distance - 0.5) * answer.stepMs < limitMs || isRegular(distances, i);
+    const isDue = (distance - 0.5) * answer.stepMs < maxGapMs || isRegular(distances, i);
     for (let column = isDue ? end : end - distance + 1; column <= end; column += 1) {
       timesMs.push(placeMs(answer, column));
       all.forEach((parts, line) => {
@@ -223,7 +223,7 @@ function withGaps(
 ): ChartData {
   const distancesMs = points.slice(1).map(({ timeMs }, i) => timeMs - (points[i]?.timeMs ?? 0));
   const medianMs = distancesMs.toSorted((one, other) => one - other)[distancesMs.length >> 1] ?? 0;
-  const limitMs =
+  const maxGapMs =
     everyMs === undefined
       ? SCRIPT_GAP_DISTANCES * Math.max(medianMs, stepMs)
       : LIST_GAP_PERIODS * everyMs + GAP_DISTANCES * stepMs;
@@ -231,7 +231,7 @@ function withGaps(
   const lines = data.lines.map(emptyLine);
   points.forEach(({ timeMs, column, average }, i) => {
     const distanceMs = distancesMs[i - 1] ?? 0;
-    if (distanceMs > limitMs) {
+    if (distanceMs > maxGapMs) {
       timesMs.push(timeMs - distanceMs / 2);
       for (const line of lines) push(line, null, null, null, 0);
     }

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { RuleLimit } from '../generated';
-import { CHART_WORDS, limitLine } from '../words/host-page';
+import { CHART_WORDS, thresholdLine } from '../words/host-page';
 import { chartsOf, plainChart } from './charts';
-import { chartOfResource, isAcross, limitLines, type RulesInForce } from './limits';
+import { chartOfResource, isAcross, thresholdLines, type ActiveRules } from './limits';
 import { valueRange } from './plot-options';
 
 const chartsFrom = (...series: string[]) => chartsOf(series, CHART_WORDS);
@@ -11,11 +11,11 @@ const PLAIN = ['figure:free', 'service:db:memory'].map((name) =>
   plainChart(name, name, '', 'other'),
 );
 
-function legends(series: string[], limits: RuleLimit[], more: Partial<RulesInForce> = {}) {
-  const rules = limits.map((limit) => ({ name: '', text: '', limit }));
-  const inForce = { rules, thresholds: [], cores: 4, duplicates: [], ...more };
+function legends(series: string[], thresholds: RuleLimit[], more: Partial<ActiveRules> = {}) {
+  const rules = thresholds.map((threshold) => ({ name: '', text: '', limit: threshold }));
+  const activeRules = { rules, levelThresholds: [], cores: 4, duplicates: [], ...more };
   return [...chartsFrom(...series), ...PLAIN].flatMap((chart) =>
-    limitLines(chart, inForce).map((limit) => limitLine(chart, limit, inForce.cores)),
+    thresholdLines(chart, activeRules).map((threshold) => thresholdLine(chart, threshold, activeRules.cores)),
   );
 }
 
@@ -36,11 +36,11 @@ describe('the limits in a chart', () => {
   });
 
   it('are at the threshold of a level that a rule names, and not there without a rule', () => {
-    const thresholds = [{ resource: 'cpu', medium: 25, high: 75 }];
+    const levelThresholds = [{ resource: 'cpu', medium: 25, high: 75 }];
     const rule = { resource: 'cpu', from_level: 'HIGH' } as const;
-    expect(legends(['cpu'], [rule], { thresholds })).toEqual(['Alert from 75%']);
+    expect(legends(['cpu'], [rule], { levelThresholds })).toEqual(['Alert from 75%']);
     expect(legends(['cpu'], [rule])).toEqual([]);
-    expect(legends(['cpu'], [], { thresholds })).toEqual([]);
+    expect(legends(['cpu'], [], { levelThresholds })).toEqual([]);
   });
 
   it('follow the rule of a column, unless the item has its own', () => {

@@ -7,10 +7,10 @@ import { resourcesOf, type Chart } from './charts';
 import type { Summary } from './chart-data';
 
 /** The rules of a host, and what is needed to turn them into values. */
-export interface RulesInForce {
+export interface ActiveRules {
   readonly rules: readonly RuleText[];
   /** For rules that name a level. */
-  readonly thresholds: readonly ResourceThresholds[];
+  readonly levelThresholds: readonly ResourceThresholds[];
   /** A limit on load counts per core. */
   readonly cores: number | undefined;
   /** Interfaces to which the rule for all interfaces does not apply. */
@@ -18,7 +18,7 @@ export interface RulesInForce {
 }
 
 /** A horizontal line across a chart. */
-export interface LimitLine {
+export interface ThresholdLine {
   /** In the unit of the chart. */
   readonly value: number;
   readonly isBelow: boolean;
@@ -40,43 +40,43 @@ export function chartOfResource(charts: readonly Chart[], resource: string): Cha
 }
 
 /** The limits of a chart's lines, each once. A sum has none: rules judge its parts. */
-export function limitLines(chart: Chart, inForce: RulesInForce): LimitLine[] {
-  const limits: (LimitLine & { names: string[]; lines: number[] })[] = [];
+export function thresholdLines(chart: Chart, activeRules: ActiveRules): ThresholdLine[] {
+  const thresholds: (ThresholdLine & { names: string[]; lines: number[] })[] = [];
   for (const [line, { name, parts }] of chart.lines.entries()) {
-    for (const limit of parts.length === 1 ? limitsOf(parts[0] ?? '', inForce) : []) {
-      const same = limits.find((one) => one.value === limit.value && one.isBelow === limit.isBelow);
-      if (same === undefined) limits.push({ ...limit, names: [name], lines: [line] });
+    for (const threshold of parts.length === 1 ? thresholdsOf(parts[0] ?? '', activeRules) : []) {
+      const same = thresholds.find((one) => one.value === threshold.value && one.isBelow === threshold.isBelow);
+      if (same === undefined) thresholds.push({ ...threshold, names: [name], lines: [line] });
       else if (!same.lines.includes(line)) {
         same.names.push(name);
         same.lines.push(line);
       }
     }
   }
-  return limits.map((one) => (one.names.length < chart.lines.length ? one : { ...one, names: [] }));
+  return thresholds.map((one) => (one.names.length < chart.lines.length ? one : { ...one, names: [] }));
 }
 
 /**
  * Whether a limit is drawn across its chart. It is not when a line that it does not concern comes nearer
  * to it than its own lines, as it would seem to belong to that line.
  */
-export function isAcross(limit: LimitLine, summaries: readonly (Summary | null)[]): boolean {
+export function isAcross(threshold: ThresholdLine, summaries: readonly (Summary | null)[]): boolean {
   const reach = (isOwn: boolean) =>
     Math.max(
       ...summaries.map((summary, line) => {
-        if (summary === null || limit.lines.includes(line) !== isOwn) return -Infinity;
-        return limit.isBelow ? -summary.minimum : summary.maximum;
+        if (summary === null || threshold.lines.includes(line) !== isOwn) return -Infinity;
+        return threshold.isBelow ? -summary.minimum : summary.maximum;
       }),
     );
   return reach(true) >= reach(false);
 }
 
-function limitsOf(
+function thresholdsOf(
   series: string,
-  { rules, thresholds, cores, duplicates }: RulesInForce,
-): Omit<LimitLine, 'names' | 'lines'>[] {
-  const levels = thresholds.find((one) => one.resource === series);
+  { rules, levelThresholds, cores, duplicates }: ActiveRules,
+): Omit<ThresholdLine, 'names' | 'lines'>[] {
+  const levels = levelThresholds.find((one) => one.resource === series);
   const ofLevel = { LOW: 0, MEDIUM: levels?.medium, HIGH: levels?.high };
-  const ruleOf = (name: string) => rules.find(({ limit }) => limit?.resource === name);
+  const ruleOf = (name: string) => rules.find(({ limit: threshold }) => threshold?.resource === name);
   return resourcesFor(series).flatMap((resource) => {
     const { kind, item = '', column, family } = readMetric(resource);
     // The rule of a kind, such as `disk`, is for each item without a rule of its own.

@@ -36,15 +36,15 @@ describe('the live tail', () => {
   ])(
     'has no gap between samples every $intervalMs ms sent every $pushIntervalMs ms',
     ({ intervalMs, pushIntervalMs, missedMs }) => {
-      const limitMs = gapMs(intervalMs, pushIntervalMs);
+      const maxGapMs = gapMs(intervalMs, pushIntervalMs);
       const sent = new Set<number>();
       for (let nowMs = 0; nowMs < 60_000; nowMs += pushIntervalMs) {
         sent.add(Math.floor(nowMs / intervalMs) * intervalMs);
       }
       const times = [...sent];
       const distances = times.slice(1).map((time, i) => time - (times[i] ?? NaN));
-      expect(Math.max(...distances)).toBeLessThanOrEqual(limitMs);
-      expect(limitMs).toBeLessThan(missedMs);
+      expect(Math.max(...distances)).toBeLessThanOrEqual(maxGapMs);
+      expect(maxGapMs).toBeLessThan(missedMs);
     },
   );
 

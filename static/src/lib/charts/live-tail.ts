@@ -64,12 +64,12 @@ export function gapMs(intervalMs: number, pushIntervalMs: number): number {
 export function isContinued(
   before: Numbered | undefined,
   next: Numbered,
-  limitMs: number,
+  maxGapMs: number,
 ): boolean {
   if (before?.sequence === undefined || next.sequence === undefined) return false;
   const missed = next.sequence - before.sequence - 1;
   if (next.run !== before.run || missed < 1) return false;
-  return next.timestamp_ms - before.timestamp_ms - missed * (next.interval_ms ?? 0) <= limitMs;
+  return next.timestamp_ms - before.timestamp_ms - missed * (next.interval_ms ?? 0) <= maxGapMs;
 }
 
 /** How a sample relates to those before it. */
@@ -85,10 +85,10 @@ export class LiveTail {
 
   /**
    * Adds the newest sample of the host. One with an earlier time means that the host's clock was set
-   * back: later samples are dropped. `limitMs` is the result of `gapMs`; samples were missed only
+   * back: later samples are dropped. `maxGapMs` is the result of `gapMs`; samples were missed only
    * between those more than twice as far apart.
    */
-  add(sample: TailSample, limitMs: number): Continuity {
+  add(sample: TailSample, maxGapMs: number): Continuity {
     let newest = this.#samples.at(-1);
     if (newest?.timestampMs === sample.timestampMs) return 'duplicate';
     const isSetBack = newest !== undefined && newest.timestampMs > sample.timestampMs;
@@ -102,6 +102,6 @@ export class LiveTail {
     if (isSetBack) return 'clock set back';
     if (newest === undefined) return 'next';
     const distanceMs = sample.timestampMs - newest.timestampMs;
-    return distanceMs > 2 * limitMs ? 'after a gap' : 'next';
+    return distanceMs > 2 * maxGapMs ? 'after a gap' : 'next';
   }
 }

@@ -18,9 +18,9 @@ export interface Picture {
   readonly data: ChartData;
   readonly span: Span;
   /** The values at which rules raise alerts, drawn across the chart. */
-  readonly thresholds: readonly number[];
+  readonly thresholdValues: readonly number[];
   /** The limits of single lines, marked at the right edge in the colour of each. */
-  readonly limitMarks?: readonly { readonly value: number; readonly line: number }[];
+  readonly thresholdMarks?: readonly { readonly value: number; readonly line: number }[];
   readonly palette: ChartPalette;
   /** Alerts whose time is shaded; active ones end with the chart. */
   readonly alerts: readonly AlertEntry[];
@@ -119,7 +119,7 @@ export function plotOptions(
       },
       y: {
         range: (_, lowest, highest) =>
-          valueRange(chart.unit, lowest, highest, picture().usual, picture().thresholds),
+          valueRange(chart.unit, lowest, highest, picture().usual, picture().thresholdValues),
       },
     },
     axes: [
@@ -180,7 +180,7 @@ export function plotOptions(
           drawUsual(plot, picture());
           drawAlerts(plot, picture());
           drawThresholds(plot, picture());
-          drawLimitMarks(plot, picture());
+          drawThresholdMarks(plot, picture());
           drawPin(plot, picture());
         },
       ],
@@ -251,12 +251,12 @@ export function valueRange(
   lowest: number | null,
   highest: number | null,
   usual: readonly UsualHour[] = [],
-  limits: readonly number[] = [],
+  thresholds: readonly number[] = [],
 ): [number, number] {
   const [bottom, top] = rangeOfLines(unit, lowest, highest, usual);
-  const near = limits.filter((limit) => Math.abs(limit - bottom) <= MAX_STRETCH * (top - bottom));
+  const near = thresholds.filter((threshold) => Math.abs(threshold - bottom) <= MAX_STRETCH * (top - bottom));
   if (unit === 'percentage') return [bottom, top];
-  return [Math.min(bottom, ...near), Math.max(top, ...near.map((limit) => limit * 1.05))];
+  return [Math.min(bottom, ...near), Math.max(top, ...near.map((threshold) => threshold * 1.05))];
 }
 
 function rangeOfLines(
@@ -325,14 +325,14 @@ function drawAlerts(plot: uPlot, { alerts, palette, span }: Picture): void {
   ctx.restore();
 }
 
-function drawThresholds(plot: uPlot, { thresholds, palette }: Picture): void {
+function drawThresholds(plot: uPlot, { thresholdValues, palette }: Picture): void {
   const { ctx, bbox } = plot;
   const ratio = window.devicePixelRatio;
   ctx.save();
   ctx.lineWidth = ratio;
   ctx.setLineDash([4 * ratio, 4 * ratio]);
   ctx.strokeStyle = faded(palette.high, 0.75);
-  for (const value of thresholds) {
+  for (const value of thresholdValues) {
     const y = Math.round(plot.valToPos(value, 'y', true));
     if (y < bbox.top || y > bbox.top + bbox.height) continue;
     ctx.beginPath();
@@ -344,10 +344,10 @@ function drawThresholds(plot: uPlot, { thresholds, palette }: Picture): void {
 }
 
 /** Arrows that point at the chart. Those of one value stand side by side, as far as there is room. */
-function drawLimitMarks(plot: uPlot, picture: Picture): void {
+function drawThresholdMarks(plot: uPlot, picture: Picture): void {
   const { ctx, bbox } = plot;
   const size = 6 * window.devicePixelRatio;
-  const marks = picture.limitMarks ?? [];
+  const marks = picture.thresholdMarks ?? [];
   ctx.save();
   marks.forEach(({ value, line }, i) => {
     const y = plot.valToPos(value, 'y', true);

@@ -5,7 +5,7 @@ import { joined } from './chart-data';
 import { Timeline } from './timeline.svelte';
 
 const INTERVAL_MS = 1_000;
-const LIMIT_MS = 1_500;
+const MAX_GAP_MS = 1_500;
 
 describe('a timeline', () => {
   let timeline: Timeline;
@@ -53,7 +53,7 @@ describe('a timeline', () => {
       timestampsMs: [0],
       series: new Map([['cpu', cpu]]),
     };
-    const { lines } = timeline.dataOf([['cpu']], history, true, LIMIT_MS);
+    const { lines } = timeline.dataOf([['cpu']], history, true, MAX_GAP_MS);
     expect(lines[0]?.average).toEqual([0, 5, 6, 7, 8, 9, 10, 16, 17, null, null]);
   });
 
@@ -123,7 +123,7 @@ describe('a timeline', () => {
       analysis: { host: 'web-1', ...levels, timestamp_ms: timestampMs, resources: [], ...analysis },
       ...more,
     };
-    timeline.take(detail, LIMIT_MS);
+    timeline.take(detail, MAX_GAP_MS);
   }
 
   /** One sample per second. */
@@ -151,7 +151,7 @@ describe('a timeline', () => {
     take(first);
     timestampMs += 60 * INTERVAL_MS;
     take({ ...first, ...later });
-    expect(joined([['cpu']], undefined, timeline.tail, LIMIT_MS).lines[0]?.average).toEqual(
+    expect(joined([['cpu']], undefined, timeline.tail, MAX_GAP_MS).lines[0]?.average).toEqual(
       expected,
     );
   });

@@ -78,8 +78,8 @@ export class Timeline {
   /** Why charts have no history, by chart. */
   readonly troubles = new SvelteMap<string, HistoryError>();
 
-  /** Takes the newest detail of the host. Samples further apart than `limitMs` have a gap. */
-  take(detail: Detail, limitMs: number): void {
+  /** Takes the newest detail of the host. Samples further apart than `maxGapMs` have a gap. */
+  take(detail: Detail, maxGapMs: number): void {
     const { metrics = {}, late_samples: lateSamples } = detail;
     // Only history has the samples that came late.
     if (this.#lateSamples !== undefined && lateSamples > this.#lateSamples) this.#markOutdated();
@@ -87,7 +87,7 @@ export class Timeline {
     this.#lists = detail.lists ?? [];
     this.#takeFigures(detail.figures ?? []);
     this.#addSeries(metrics);
-    this.#addSamples(detail, limitMs);
+    this.#addSamples(detail, maxGapMs);
     if (this.#isReloadDue()) this.reload();
   }
 
@@ -130,10 +130,10 @@ export class Timeline {
     lines: readonly (readonly string[])[],
     answer: HistoryAnswer | undefined,
     isLive: boolean,
-    limitMs: number,
+    maxGapMs: number,
   ): ChartData {
     const series = lines[0]?.[0] ?? '';
-    if (!isSparse(series)) return joined(lines, answer, isLive ? this.tail : [], limitMs);
+    if (!isSparse(series)) return joined(lines, answer, isLive ? this.tail : [], maxGapMs);
     const tails = lines.flat().map((one) => (isLive ? this.sparseTails.get(one) : undefined) ?? []);
     const everyMs = this.#listOf(series)?.list.every_ms;
     return tails.length === 1
@@ -166,7 +166,7 @@ export class Timeline {
     this.sparseTails.set(series, [...earlier, sample].slice(-most));
   }
 
-  #addSamples(detail: Detail, limitMs: number): void {
+  #addSamples(detail: Detail, maxGapMs: number): void {
     const { analysis, metrics = {}, between = [] } = detail;
     const { run, timestamp_ms, sequence, cpu_percentage = NaN, processes = [] } = analysis;
     // An effect may run again for the same detail.
@@ -177,10 +177,10 @@ export class Timeline {
       this.#newest === undefined ? (analysis.interval_ms ?? 0) - (interval_ms ?? 0) : 0;
     if (unseenMs > 0) this.#markOutdated();
     for (const { values, ...numbers } of between) {
-      this.#add({ ...numbers, run, interval_ms }, Object.entries(values), limitMs, 0);
+      this.#add({ ...numbers, run, interval_ms }, Object.entries(values), maxGapMs, 0);
     }
     const values = Object.entries(metrics).map(([name, { value }]) => [name, value] as const);
-    this.#add({ timestamp_ms, sequence, run, interval_ms }, values, limitMs, unseenMs);
+    this.#add({ timestamp_ms, sequence, run, interval_ms }, values, maxGapMs, unseenMs);
     this.tail = [...this.#tail.samples];
     if (processes.length > 0) {
       const sample = { timestamp_ms, cpu_percentage, processes };
@@ -192,7 +192,7 @@ export class Timeline {
   #add(
     sample: Numbered,
     values: readonly (readonly [name: string, value: number])[],
-    limitMs: number,
+    maxGapMs: number,
     unseenMs: number,
   ): void {
     const continuity = this.#tail.add(
@@ -200,10 +200,10 @@ export class Timeline {
         timestampMs: sample.timestamp_ms,
         // eslint-disable-next-line svelte/prefer-svelte-reactivity -- never changed
         values: new Map(values),
-        isContinued: isContinued(this.#newest, sample, limitMs),
+        isContinued: isContinued(this.#newest, sample, maxGapMs),
         ...(unseenMs > 0 && { unseenMs }),
       },
-      limitMs,
+      maxGapMs,
     );
     if (continuity === 'duplicate') return;
     this.#newest = sample;

@@ -42,7 +42,7 @@ export class HostLine {
   }
 
   readonly #detail = $derived.by(() => fleet.detail(this.host));
-  readonly #limitMs = $derived.by(() => {
+  readonly #maxGapMs = $derived.by(() => {
     const intervalMs = fleet.store.columns.intervalMs[fleet.indexOf(this.host) ?? -1];
     const promisedMs = sampleIntervalMs(this.#detail);
     return gapMs(promisedMs ?? intervalMs ?? DEFAULT_INTERVAL_MS, connection.pushIntervalMs);
@@ -93,7 +93,7 @@ export class HostLine {
   readonly data: ChartData = $derived.by(() => {
     const isLive = this.#shared.navigation.range.kind === 'last';
     const parts = this.hasOtherUnit ? [] : this.#resources;
-    return this.timeline.dataOf([parts], this.loader.answer, isLive, this.#limitMs);
+    return this.timeline.dataOf([parts], this.loader.answer, isLive, this.#maxGapMs);
   });
 
   /** Whether neither the fleet nor history has the host. */
@@ -121,7 +121,7 @@ export class HostLine {
       const detail = this.#detail;
       if (!detail) return;
       untrack(() => {
-        this.timeline.take(detail, this.#limitMs);
+        this.timeline.take(detail, this.#maxGapMs);
       });
     });
     $effect(() => {

@@ -51,7 +51,7 @@ export interface Comparison {
   /** A `ComparedName`, or the name of any metric. */
   readonly metric: string;
   readonly operator: Operator;
-  readonly limit: number;
+  readonly bound: number;
 }
 
 export interface WantedLabel {
@@ -376,20 +376,20 @@ function valuesOf(quoted: string): string[] {
 
 /** `undefined` for a term that is no comparison, such as `role=db`. */
 function parseComparison(term: string): Comparison | FilterProblem['kind'] | undefined {
-  const [, quoted = '', operator, limitText = ''] =
+  const [, quoted = '', operator, valueText = ''] =
     COMPARISON.exec(term) ?? COMPARISON_OF_ITEM.exec(term) ?? [];
   if (operator === undefined) return undefined;
   const hasItem = quoted.includes(':');
   const metric = hasItem ? quoted.replace(/"([^"]*)"|'([^']*)'/g, '$1$2') : quoted.toLowerCase();
-  const limit = parseLimit(limitText);
+  const bound = parseQuantity(valueText);
   if (hasItem && FIELDS.includes(quoted.replace(/:.*/, '').toLowerCase())) return undefined;
-  if (operator === '=' && !isCompared(metric) && (!hasItem || limit === undefined))
+  if (operator === '=' && !isCompared(metric) && (!hasItem || bound === undefined))
     return undefined;
   if (!isCompared(metric) && !isMetricName(metric)) return 'unknown-metric';
-  return limit === undefined ? 'number' : { metric, operator: operator as Operator, limit };
+  return bound === undefined ? 'number' : { metric, operator: operator as Operator, bound };
 }
 
-function parseLimit(text: string): number | undefined {
+function parseQuantity(text: string): number | undefined {
   const [, digits, prefix = '', binary] =
     /^(-?\d+(?:\.\d+)?)(?:([kmgt])(i)?)?(?:%|°c|bps|(?:bit|b)?(?:\/s)?)$/i.exec(text) ?? [];
   if (digits === undefined) return undefined;

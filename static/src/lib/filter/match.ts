@@ -164,10 +164,10 @@ function itemTest(item: WantedItem, store: Store): (info: Info | undefined) => b
     Boolean(info?.items?.[state]) || (state === 'unknown' && Boolean(info?.items?.unknown_lists));
 }
 
-function comparisonTest({ metric, operator, limit }: Comparison, store: Store) {
+function comparisonTest({ metric, operator, bound }: Comparison, store: Store) {
   const column = isCompared(metric) ? store.columns[COMPARED[metric]] : undefined;
   // A 32-bit column holds 12.3 only roughly, so the limit is rounded in the same way.
-  const rounded = column instanceof Float32Array ? Math.fround(limit) : limit;
+  const rounded = column instanceof Float32Array ? Math.fround(bound) : bound;
   const at = (index: number) =>
     column ? (column[index] ?? NaN) : store.metrics.value(metric, store.info(index)?.host ?? '');
   switch (operator) {

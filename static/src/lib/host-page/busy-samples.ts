@@ -51,8 +51,8 @@ export function sampleAt(
   shown: Span,
 ): BusySample | undefined {
   const distance = ({ timestamp_ms }: BusySample) => Math.abs(timestamp_ms - atMs);
-  const within = (limitMs: number) =>
-    samples.filter((one) => distance(one) <= limitMs).sort((a, b) => distance(a) - distance(b));
+  const within = (maxDistanceMs: number) =>
+    samples.filter((one) => distance(one) <= maxDistanceMs).sort((a, b) => distance(a) - distance(b));
   return (
     within(reachMs(shown)).sort((a, b) => b.cpu_percentage - a.cpu_percentage)[0] ??
     within(KEPT_EVERY_MS)[0]

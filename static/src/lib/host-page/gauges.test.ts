@@ -27,8 +27,8 @@ describe('the gauges of a host', () => {
 
   it('say from which usage their level starts', () => {
     const analysis = { cpu_percentage: 34, cpu_result: 'MEDIUM', resources: [] };
-    const thresholds = [{ resource: 'cpu', medium: 25, high: 75 }];
-    const [gauge] = gaugesOf(analysis as unknown as Analysis, 1, false, [], thresholds);
+    const levelThresholds = [{ resource: 'cpu', medium: 25, high: 75 }];
+    const [gauge] = gaugesOf(analysis as unknown as Analysis, 1, false, [], levelThresholds);
     expect(gauge?.reason).toBe('Medium from 25%');
   });
 

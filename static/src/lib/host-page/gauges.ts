@@ -35,7 +35,7 @@ export function gaugesOf(
   cores: number | undefined,
   isLoadShared = false,
   alerts: readonly AlertEntry[] = [],
-  thresholds: readonly ResourceThresholds[] = [],
+  levelThresholds: readonly ResourceThresholds[] = [],
 ): Gauge[] {
   const { cpu_percentage: cpu, load_average: load, uptime_seconds: seconds } = analysis;
   const share = (id: string, name: string, filled: number, note: string, resource = id): Gauge => {
@@ -43,7 +43,7 @@ export function gaugesOf(
     const level = withAlerts(own, alerts, resource);
     const gauge = { id, name, filled, note, level, value: format.wholePercentage(filled) };
     if (level !== own || (own !== 'MEDIUM' && own !== 'HIGH')) return gauge;
-    const levels = thresholds.find((one) => one.resource === resource);
+    const levels = levelThresholds.find((one) => one.resource === resource);
     const [word, from] = [LEVEL_WORDS[own], own === 'HIGH' ? levels?.high : levels?.medium];
     return { ...gauge, reason: from === undefined ? word : GAUGES.levelFrom(word, from) };
   };

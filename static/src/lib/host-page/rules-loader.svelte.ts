@@ -12,7 +12,7 @@ const SOON_MS = 5_000;
 const SOON_RELOAD_MS = 500;
 
 /** When this page last changed a limit, by `performance.now()`. Charts then read their lines again. */
-export const limitsChanged = $state({ atMs: -Infinity });
+export const thresholdsChanged = $state({ atMs: -Infinity });
 
 export class RulesLoader extends Loader<HostRules> {
   /** Loads nothing while `host` returns `undefined`. Creates effects: call it during setup. */
@@ -27,7 +27,7 @@ export class RulesLoader extends Loader<HostRules> {
       {
         minReloadMs: SOON_RELOAD_MS,
         version: () => {
-          const sinceMs = Math.max(limitsChanged.atMs, isUnreported() ? openedMs : -Infinity);
+          const sinceMs = Math.max(thresholdsChanged.atMs, isUnreported() ? openedMs : -Infinity);
           const isSoon = performance.now() - sinceMs < SOON_MS;
           return Math.floor(clock.nowMs / (isSoon ? SOON_RELOAD_MS : RELOAD_MS));
         },

@@ -1,7 +1,7 @@
 /** Reads and saves thresholds and levels through the API. One Undo reverts a whole save. */
 
 import type { ThresholdDetail, ThresholdTarget } from '../generated';
-import { limitsChanged } from '../host-page/rules-loader.svelte';
+import { thresholdsChanged } from '../host-page/rules-loader.svelte';
 import { Loader } from '../loader.svelte';
 import { RequestError } from '../request';
 import { refusal } from '../settings/form.svelte';
@@ -27,7 +27,7 @@ export async function save(
     for (const [topic, id] of made.toReversed()) {
       await PARTS[topic].undo(id);
       made.pop();
-      limitsChanged.atMs = performance.now();
+      thresholdsChanged.atMs = performance.now();
     }
   };
   for (const topic of ['rules', 'levels'] as const) {
@@ -36,7 +36,7 @@ export async function save(
     const change = await PARTS[topic].changeThreshold(target, own).catch(atKey);
     if (change === undefined) continue;
     made.push([topic, change.id]);
-    limitsChanged.atMs = performance.now();
+    thresholdsChanged.atMs = performance.now();
     announce(undo, change.warnings);
   }
 }

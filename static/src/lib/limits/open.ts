@@ -2,7 +2,7 @@ import { openDialog } from '../open-dialog';
 import { PARTS } from '../settings/part.svelte';
 import type { Scope } from './target';
 
-export interface LimitRequest {
+export interface ThresholdFormRequest {
   /** To choose from; the first is chosen. Without any, a name is typed. */
   readonly metrics: readonly string[];
   /** One host offers itself, its labels and all hosts. Without a scope, the hosts are typed. */
@@ -12,7 +12,7 @@ export interface LimitRequest {
 }
 
 /** Loads the threshold form, and opens it. */
-export async function openLimitForm(request: LimitRequest): Promise<void> {
+export async function openThresholdForm(request: ThresholdFormRequest): Promise<void> {
   // Saving needs the revisions of both parts.
   const [{ default: Form }] = await Promise.all([
     import('../../components/limits/LimitForm.svelte'),

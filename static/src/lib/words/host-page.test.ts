@@ -6,13 +6,13 @@ const plain = (text: string) => text.replaceAll('\u00a0', ' ');
 
 describe('the summary of the rules', () => {
   it('names the main thresholds that are on, and says when nobody is notified', () => {
-    const limits = [
+    const thresholds = [
       { resource: 'cpu', from: 90 },
       { resource: 'memory', from_level: 'HIGH' as const },
       { resource: 'swap' },
       { resource: 'load', from: 2 },
     ];
-    const rules = limits.map((limit) => ({ name: '', text: '', limit }));
+    const rules = thresholds.map((threshold) => ({ name: '', text: '', limit: threshold }));
     const report = { rules, notifications: [], timestamp_ms: 0 };
     expect(plain(words.rulesSummary(report))).toBe(
       'alerts for CPU from 90%, memory from high, load from 2 per core. Nobody is notified.',

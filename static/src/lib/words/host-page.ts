@@ -2,7 +2,7 @@
 
 import type { Chart, ChartWords } from '../charts/charts';
 import type { Trouble } from '../charts/history';
-import type { LimitLine } from '../charts/limits';
+import type { ThresholdLine } from '../charts/limits';
 import type { Length } from '../charts/range';
 import { axisFigure, figure } from '../charts/units';
 import type { Freshness } from '../fleet/store';
@@ -215,9 +215,9 @@ export const DRAWING_FAILED = 'The charts could not be loaded. Reload the page.'
 export const TRY_AGAIN = 'Try again';
 
 /** Explains a threshold in a chart: `Alert from 90%`, `Swap: alert from 80%`. */
-export function limitLine(
+export function thresholdLine(
   { unit, symbol }: Chart,
-  { value, isBelow, names }: LimitLine,
+  { value, isBelow, names }: ThresholdLine,
   cores: number | undefined,
 ): string {
   const subject = names.length === 0 ? 'Alert' : `${names.join(', ')}: alert`;
@@ -227,9 +227,9 @@ export function limitLine(
   return `${subject} ${isBelow ? 'below' : 'from'} ${amount(value)}${perCore}`;
 }
 
-export const LIMITS = {
+export const THRESHOLDS = {
   /** `Threshold 90%`, `Swap threshold 80%` */
-  label: ({ unit, symbol }: Chart, { value, names }: LimitLine) =>
+  label: ({ unit, symbol }: Chart, { value, names }: ThresholdLine) =>
     `${names.length === 1 ? `${names.join()} threshold` : 'Threshold'} ${axisFigure(unit, value, symbol)}`,
   change: 'Edit threshold…',
   set: 'Add threshold…',
@@ -366,7 +366,7 @@ const SUMMARISED: Readonly<Partial<Record<string, readonly [name: string, unit: 
   temperature: ['temperature', '°C'],
 };
 
-function summarisedLimit({ resource, from, from_level }: RuleLimit): string[] {
+function summarisedThreshold({ resource, from, from_level }: RuleLimit): string[] {
   const [name, unit] = SUMMARISED[resource] ?? [];
   const value = from === undefined ? from_level?.toLowerCase() : format.amount(from, unit);
   return name === undefined || value === undefined ? [] : [`${name} from ${value}`];
@@ -376,11 +376,11 @@ function summarisedLimit({ resource, from, from_level }: RuleLimit): string[] {
 export function rulesSummary({ rules, notifications, timestamp_ms }: HostRules): string {
   if (timestamp_ms === undefined) return 'none reported yet.';
   if (rules.some(({ name }) => name === 'paused')) return 'none, as this host is paused.';
-  const limits = rules.flatMap(({ limit }) => (limit ? summarisedLimit(limit) : []));
+  const thresholds = rules.flatMap(({ limit: threshold }) => (threshold ? summarisedThreshold(threshold) : []));
   const alerts =
-    limits.length === 0
+    thresholds.length === 0
       ? 'no threshold for CPU, memory or disks'
-      : `alerts for ${limits.join(', ')}`;
+      : `alerts for ${thresholds.join(', ')}`;
   return `${alerts}.${notifications.length === 0 ? ' Nobody is notified.' : ''}`;
 }
 

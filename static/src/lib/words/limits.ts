@@ -30,16 +30,16 @@ export const SECTION = {
   remove: 'Remove',
 } as const;
 
-export const LIMIT = {
+export const THRESHOLD = {
   heading: (metric: string) =>
     metric === '' ? SECTION.rules.add : `Threshold: ${metricTitle(metric)}`,
   metric: 'Metric',
   metricHint: 'A name such as cpu_steal, or a pattern such as container:*:memory.',
   noMetric: 'Enter the name of a metric',
   automatic: 'automatic',
-  noLimit: 'Enter a value here or under “Alert below”, or turn the threshold off',
+  noThreshold: 'Enter a value here or under “Alert below”, or turn the threshold off',
   bareTime: (text: string) => `Enter the duration with its unit, such as ${text}m or ${text}s`,
-  inForce: 'Current setting:',
+  current: 'Current setting:',
   turnOn: 'Turn on',
   turnOff: 'Turn off',
   turnsOffNarrower:
@@ -125,7 +125,7 @@ function amountText(values: Table, key: string, unit: string): string {
 }
 
 /** `at or above 90% for 5m` */
-export function limitText(values: Table, metric: string): string {
+export function thresholdText(values: Table, metric: string): string {
   if (!isOn(values)) return values.enabled === false ? 'turned off' : 'no threshold';
   const sides = [
     ['at or above', 'raise'],
@@ -143,7 +143,7 @@ export const redFrom = (values: Table): string => amountText(values, 'high', '%'
 /** A threshold, or levels as `Medium from 25%, High from 75%`. */
 export const entryText = (topic: Topic, { values, target }: Threshold): string =>
   topic === 'rules'
-    ? limitText(values, target.metric)
+    ? thresholdText(values, target.metric)
     : `Medium from ${amountText(values, 'medium', '%')}, High from ${redFrom(values)}`;
 
 /** The hosts that a count leaves out for their narrower threshold. */
@@ -166,7 +166,7 @@ const isWholeWeek = ({ covered_ms, from_ms, to_ms }: LimitReplay) =>
 /** The count, or why there is none. */
 export function replayHeadline(
   replay: LimitReplay,
-  hasLimit: boolean,
+  hasThreshold: boolean,
   leftOut: LeftOutHosts,
 ): string {
   const { alerts, hosts_with_data, misfits, lacks_history, raised_ms } = replay;
@@ -185,7 +185,7 @@ export function replayHeadline(
         : 'History has no values for this metric.',
     );
   }
-  if (!hasLimit) return 'Enter a threshold to see how often it would have fired.';
+  if (!hasThreshold) return 'Enter a threshold to see how often it would have fired.';
   const time = isWholeWeek(replay)
     ? 'the last week'
     : `${format.age(replay.covered_ms)} of history`;
