@@ -28,7 +28,7 @@ describe('adding a host', () => {
   });
 
   const offer = () => stage.page.getByRole('button', { name: 'Add host' });
-  const machine = () => stage.page.getByRole('heading', { name: 'sim-0001' });
+  const host = () => stage.page.getByRole('heading', { name: 'sim-0001' });
   const link = (name) => stage.page.getByRole('link', { name, exact: true });
   const rows = () => stage.page.getByRole('grid', { name: 'Hosts' }).locator('[data-host]');
   const dialog = () => stage.page.getByRole('dialog', { name: 'Add host' });
@@ -39,7 +39,7 @@ describe('adding a host', () => {
   it('is offered first where there is one machine, also on a telephone', async () => {
     const page = await stage.useNewPage({ width: 360, height: 740 });
     await page.goto(web.url);
-    await machine().waitFor();
+    await host().waitFor();
     await stage.isAccessible('add-host-offer');
     assert.ok((await overflow(page)) <= 0);
     await offer().click();
@@ -78,7 +78,7 @@ describe('adding a host', () => {
     await page.reload();
     await rows().waitFor();
     await link('Resources').click();
-    await machine().waitFor();
+    await host().waitFor();
   });
 
   it('keeps the machine under its reader when a second one comes', async () => {
@@ -94,7 +94,7 @@ describe('adding a host', () => {
     await page.keyboard.press('Escape');
     await dialog().waitFor({ state: 'detached' });
     await until(() => offer().evaluate((one) => one === document.activeElement));
-    assert.equal(await machine().count(), 1);
+    assert.equal(await host().count(), 1);
     await link('Show all 2 hosts').click();
     await until(async () => (await rows().count()) === 2);
     await stage.picture('add-host-quiet');

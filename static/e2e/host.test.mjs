@@ -16,7 +16,7 @@ import { LiveHost, measureOf } from './hosts.mjs';
 import { contrastOnWhite, readPaper } from './paper.mjs';
 
 /** This machine, sampled four times a second. */
-const MACHINE = 'this-machine';
+const SERVER_HOST = 'this-machine';
 const INTERVAL_MS = 250;
 
 /** Hosts with every figure, with several interfaces, with CPU only, and one that stopped sending. */
@@ -40,7 +40,7 @@ describe('the page of a host', () => {
 
   before(async () => {
     const broker = brokerUrl('host');
-    const machine = ['--host', MACHINE, '--interval', `${INTERVAL_MS}ms`, '--processes-above', '0'];
+    const machine = ['--host', SERVER_HOST, '--interval', `${INTERVAL_MS}ms`, '--processes-above', '0'];
     server = stage.keep(await startAll({ brokerUrl: broker, args: machine }));
     const publisher = stage.keep(await Publisher.connect(broker));
     await publisher.measures([
@@ -87,7 +87,7 @@ describe('the page of a host', () => {
   it('draws history, and adds every sample live', async () => {
     const page = await stage.useNewPage();
     // A roll-up of 10 s is drawn in its middle, which must be in the past.
-    const samples = new URL(`api/v1/hosts/${MACHINE}/history`, server.url);
+    const samples = new URL(`api/v1/hosts/${SERVER_HOST}/history`, server.url);
     const from = String(Date.now() - 5 * MINUTE_MS);
     samples.search = new URLSearchParams({ resource: 'load_1m', points: '30', from }).toString();
     await until(async () => {
@@ -97,7 +97,7 @@ describe('the page of a host', () => {
       return series.samples.filter((count) => count > 0).length >= 2;
     });
     const openedMs = Date.now();
-    await open(MACHINE, '?range=5m');
+    await open(SERVER_HOST, '?range=5m');
     await isDrawn('cpu');
     // The page itself has no sample of before it was opened.
     await until(async () => {
@@ -121,8 +121,8 @@ describe('the page of a host', () => {
   });
 
   it('shows what this machine is and does', async () => {
-    await open(MACHINE, '?tab=all');
-    await hasHeading(MACHINE);
+    await open(SERVER_HOST, '?tab=all');
+    await hasHeading(SERVER_HOST);
     await stage.page.getByRole('status').filter({ hasText: 'Live' }).waitFor();
     for (const heading of [
       'CPU per core',

@@ -6,7 +6,7 @@
   import WallControls from '../components/wall/WallControls.svelte';
   import WallTile from '../components/wall/WallTile.svelte';
   import { alerts } from '../lib/alerts/alerts.svelte';
-  import { isMachine } from '../lib/alerts/kinds';
+  import { isRealHost } from '../lib/alerts/kinds';
   import { isOpen, ordered } from '../lib/alerts/list';
   import { isDormant } from '../lib/alerts/recurrence';
   import { clock } from '../lib/clock.svelte';
@@ -57,7 +57,7 @@
     if (!selection.isFiltered) return alerts.active;
     const matches = alertMatcher(selection.filter, fleet.store, matching.atMs);
     // An alert that may belong here is shown: nobody stands at a wall to look for it.
-    return alerts.active.filter((alert) => !isMachine(alert.host) || matches(alert) !== false);
+    return alerts.active.filter((alert) => !isRealHost(alert.host) || matches(alert) !== false);
   });
   const open = $derived(
     ordered(active, 'level', matching.atMs).filter((alert) => isOpen(alert, matching.atMs)),

@@ -1,6 +1,6 @@
 <!-- Filters alerts by host, type and resource, and sorts them; all of that is in the address. -->
 <script lang="ts">
-  import { isMachine, KINDS } from '../../lib/alerts/kinds';
+  import { isRealHost, KINDS } from '../../lib/alerts/kinds';
   import { ORDERS } from '../../lib/alerts/list';
   import { targets } from '../../lib/alerts/targets.svelte';
   import type { AlertEntry } from '../../lib/generated';
@@ -18,7 +18,7 @@
 
   const id = $props.id();
   const { host, resource } = $derived(route.query);
-  let typed = $derived(host === undefined || isMachine(host) ? (host ?? '') : hostName(host));
+  let typed = $derived(host === undefined || isRealHost(host) ? (host ?? '') : hostName(host));
 
   const resources = $derived.by(() => {
     const common = ['cpu', 'memory', 'swap', 'disk:/', resource];

@@ -3,7 +3,7 @@
   import { alerts } from '../../lib/alerts/alerts.svelte';
   import { alertPath } from '../../lib/alerts/api';
   import { changesSpan, rangeAround } from '../../lib/alerts/diagnosis';
-  import { checkOf, isMachine, jobOf } from '../../lib/alerts/kinds';
+  import { checkOf, isRealHost, jobOf } from '../../lib/alerts/kinds';
   import { chartLink, historyLink, isOfRule, subjectLink } from '../../lib/alerts/list';
   import { earlierEpisodes, startOf } from '../../lib/alerts/recurrence';
   import { checksVersion, Followed } from '../../lib/checks/followed.svelte';
@@ -55,7 +55,7 @@
     checksVersion,
   );
   const places = $derived(check.answer?.places.map(({ host }) => host) ?? []);
-  const host = $derived(alert && isMachine(alert.host) ? alert.host : undefined);
+  const host = $derived(alert && isRealHost(alert.host) ? alert.host : undefined);
 
   // The charts of a check request its locations themselves.
   $effect(() => {

@@ -14,7 +14,7 @@
   import Icon from '../../ui/Icon.svelte';
   import HostBadge from '../HostBadge.svelte';
   import Instant from '../Instant.svelte';
-  import MachineNotes from '../machines/MachineNotes.svelte';
+  import HostNotes from '../machines/MachineNotes.svelte';
 
   interface Props {
     host: string;
@@ -75,7 +75,7 @@
     {/if}
   </p>
 {/if}
-<MachineNotes {host} />
+<HostNotes {host} />
 
 <style>
   header {

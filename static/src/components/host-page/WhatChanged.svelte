@@ -1,7 +1,7 @@
 <!-- The metrics of a host that moved most in a range, and the alerts that began in it. -->
 <script lang="ts">
   import { pathOf } from '../../lib/alerts/diagnosis';
-  import { isMachine } from '../../lib/alerts/kinds';
+  import { isRealHost } from '../../lib/alerts/kinds';
   import { isOfRule, type Rule } from '../../lib/alerts/list';
   import { HOUR_MS, type Span } from '../../lib/charts/range';
   import { clock } from '../../lib/clock.svelte';
@@ -74,7 +74,7 @@
           </li>
         {/each}
       </ul>
-    {:else if isMachine(host)}
+    {:else if isRealHost(host)}
       <p>{CHANGED.noMetrics}</p>
     {/if}
     {#if others.length > 0}

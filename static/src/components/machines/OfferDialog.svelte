@@ -5,7 +5,7 @@
   import type { NewOffer, Offer } from '../../lib/generated';
   import { MAX_HOST_BYTES } from '../../lib/generated/constants';
   import { canAddHosts } from '../../lib/machines/commands';
-  import { isInstalling, isOpen, machines } from '../../lib/machines/machines.svelte';
+  import { isInstalling, isOpen, hubHosts } from '../../lib/machines/machines.svelte';
   import { link, route } from '../../lib/route.svelte';
   import { Form, refusal } from '../../lib/settings/form.svelte';
   import { PARTS } from '../../lib/settings/part.svelte';
@@ -38,7 +38,7 @@
   const form = new Form();
   let isLoaded = $state(false);
   let fields = $state(fieldsOf(undefined));
-  /** The offer of this dialog as it was made; `machines` has its steps. */
+  /** The offer of this dialog as it was made; `hubHosts` has its steps. */
   let made: Offer | undefined = $state.raw();
   /** The unused offer that this dialog has cancelled. */
   let replaced: Offer | undefined = $state.raw();
@@ -47,23 +47,23 @@
   let wantsDisplayName = false;
 
   const offer = $derived(
-    machines.state?.offer?.id === made?.id ? machines.state?.offer : undefined,
+    hubHosts.state?.offer?.id === made?.id ? hubHosts.state?.offer : undefined,
   );
   const isChanged = $derived(JSON.stringify(fields) !== JSON.stringify(fieldsOf(offer)));
   const lacksAddress = $derived(offer?.stage === 'ready' && offer.address === undefined);
   const isLive = $derived(offer?.stage === 'live');
-  const isHub = $derived(isLoaded && former !== undefined && machines.isHub(former));
+  const isHub = $derived(isLoaded && former !== undefined && hubHosts.isHub(former));
   /** A command for other values than those in the fields must not be copied. */
   const needsCommand = $derived(
     isLive ? former === undefined : !offer || !isOpen(offer) || isChanged || lacksAddress,
   );
-  const running = $derived(isWaiting && needsCommand ? machines.openOffer : undefined);
+  const running = $derived(isWaiting && needsCommand ? hubHosts.openOffer : undefined);
 
   /** Why only a command can do it; empty where the dashboard can. */
   const whyCommand = $derived.by(() => {
     if (!visitor.may('admin')) return visitor.isOpen ? BY_COMMAND.noAdmin : BY_COMMAND.notAdmin;
     if (form.error?.status === 423) return SETTINGS.locked;
-    return isLoaded && !made && machines.state?.is_served === false ? BY_COMMAND.notServed : '';
+    return isLoaded && !made && hubHosts.state?.is_served === false ? BY_COMMAND.notServed : '';
   });
 
   function fieldsOf(offer: Offer | undefined) {
@@ -129,27 +129,27 @@
   async function getCommand(mayInterrupt = false): Promise<false> {
     if (isLive) [made, fields, shownAddress] = [undefined, fieldsOf(undefined), ''];
     const wanted = asked();
-    await machines.load();
-    const open = machines.openOffer;
+    await hubHosts.load();
+    const open = hubHosts.openOffer;
     isWaiting = open !== undefined && needsConsent(open) && !mayInterrupt;
     if (isWaiting) return false;
-    if (open) await machines.cancel(open);
+    if (open) await hubHosts.cancel(open);
     replaced = open?.id === made?.id || mayInterrupt ? undefined : open;
-    show(await machines.offer(wanted));
+    show(await hubHosts.offer(wanted));
     return false;
   }
 
   onMount(async () => {
     if (!visitor.may('admin')) return;
-    await machines.load();
-    const open = machines.openOffer;
+    await hubHosts.load();
+    const open = hubHosts.openOffer;
     isLoaded = true;
     const isSameKind = (open?.asked.upgrade ?? false) === isUpgrade;
     if (open && isSameKind && open.asked.former_host === former) show(open);
-    else if (former === undefined && machines.state?.is_served) await form.run(getCommand);
+    else if (former === undefined && hubHosts.state?.is_served) await form.run(getCommand);
   });
 
-  machines.follow();
+  hubHosts.follow();
 
   /** A resumed command must not hide that it replaces a host, or sends logs. */
   const needsOptions = $derived(
@@ -215,7 +215,7 @@
     </p>
   {/if}
   {#if isUpgrade}<p>{TRACKERS.how}</p>{/if}
-  {#if former === undefined && !isUpgrade && !canAddHosts() && !machines.state?.is_served}
+  {#if former === undefined && !isUpgrade && !canAddHosts() && !hubHosts.state?.is_served}
     <p>{NEEDS_BROKER.text}</p>
     <Command command={NEEDS_BROKER.start} />
     <p>{NEEDS_BROKER.next}</p>
@@ -227,7 +227,7 @@
   {:else}
     {#if former !== undefined && !isLive}
       {@render name(OFFER.newName)}
-      {#if isLoaded && !made && !machines.login(former)}
+      {#if isLoaded && !made && !hubHosts.credentialsOf(former)}
         <p class="callout">{OWN_TRACKER.maybe}</p>
       {/if}
     {/if}
@@ -243,7 +243,7 @@
     {:else if made && !offer}
       <p role="status">{OFFER.lost}</p>
     {/if}
-    {#if machines.problem}<p class="form-problem" role="alert">{machines.problem}</p>{/if}
+    {#if hubHosts.problem}<p class="form-problem" role="alert">{hubHosts.problem}</p>{/if}
     {#if lacksAddress}{@render address(OFFER.noAddress)}{/if}
     {#if isLoaded && !isLive}
       <details {@attach openOptions}>
@@ -253,7 +253,7 @@
           {@render choice(former === undefined ? 'replace' : 'merge')}
         {/if}
         {#if !lacksAddress}{@render address(OFFER.addressHint)}{/if}
-        {#if made && machines.state?.has_relay}{@render choice('relay')}{/if}
+        {#if made && hubHosts.state?.has_relay}{@render choice('relay')}{/if}
         {#if !isUpgrade}
           {@render choice('checker')}
           {@render choice('noInspector')}
@@ -270,7 +270,7 @@
       >
     {:else if offer && isOpen(offer) && !needsCommand}
       {@const open = offer}
-      <button type="button" onclick={() => form.run(() => machines.cancel(open))}
+      <button type="button" onclick={() => form.run(() => hubHosts.cancel(open))}
         >{OFFER.revoke}</button
       >
     {/if}

@@ -5,7 +5,7 @@
   import type { RemovedMachine } from '../../lib/generated';
   import { connection } from '../../lib/live/connection.svelte';
   import { hostCommand } from '../../lib/machines/commands';
-  import { machines } from '../../lib/machines/machines.svelte';
+  import { hubHosts } from '../../lib/machines/machines.svelte';
   import { link, route } from '../../lib/route.svelte';
   import { Form } from '../../lib/settings/form.svelte';
   import { PARTS } from '../../lib/settings/part.svelte';
@@ -21,19 +21,19 @@
   let removed: RemovedMachine | undefined = $state.raw();
   let wasCluster = $state(false);
 
-  void machines.load();
+  void hubHosts.load();
 
-  const isServed = $derived(machines.state?.is_served);
-  const login = $derived(machines.login(host));
-  const aboutLogin = $derived.by(() => {
+  const isServed = $derived(hubHosts.state?.is_served);
+  const credentials = $derived(hubHosts.login(host));
+  const credentialsNote = $derived.by(() => {
     if (isServed !== true) return isServed === false ? REMOVE.notServed : '';
-    if (login) return login.is_cluster ? REMOVE.cluster : REMOVE.login;
-    return machines.isHub(host) ? REMOVE.hub : REMOVE.noLogin;
+    if (credentials) return credentials.is_cluster ? REMOVE.cluster : REMOVE.login;
+    return hubHosts.isHub(host) ? REMOVE.hub : REMOVE.noCredentials;
   });
 
   async function submit() {
-    wasCluster = login?.is_cluster === true;
-    removed = await machines.remove(host);
+    wasCluster = credentials?.is_cluster === true;
+    removed = await hubHosts.remove(host);
     for (const part of [PARTS.rules, PARTS.hosts]) void part.load();
     return false;
   }
@@ -70,7 +70,7 @@
     {/if}
   {:else}
     <p {@attach focusLast}>{REMOVE.what}</p>
-    {#if aboutLogin}<p class={login ? 'soft' : 'callout'}>{aboutLogin}</p>{/if}
+    {#if credentialsNote}<p class={credentials ? 'soft' : 'callout'}>{credentialsNote}</p>{/if}
   {/if}
   {#if isServed === false && connection.addHostCommand !== ''}
     <p class="soft">{REMOVE.byCommand}</p>

@@ -37,7 +37,7 @@
   const steps = $derived(
     [
       { word: STEPS.notified, tab: 'notifications', isDone: hasNotification, works: true },
-      { word: STEPS.machine, tab: 'machines', isDone: fleet.total > 1, works: canAddHosts() },
+      { word: STEPS.host, tab: 'machines', isDone: fleet.total > 1, works: canAddHosts() },
       // Setting up a hub makes its first user.
       { word: STEPS.user, tab: 'people', isDone: (users ?? 0) > 1, works: hasUsersFile },
     ].filter(({ works }) => works && canHaveAdmin),

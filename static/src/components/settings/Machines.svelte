@@ -8,7 +8,7 @@
   import { sortByName } from '../../lib/fleet/names';
   import { connection } from '../../lib/live/connection.svelte';
   import { labelLines } from '../../lib/machines/labels';
-  import { machines } from '../../lib/machines/machines.svelte';
+  import { hubHosts } from '../../lib/machines/machines.svelte';
   import { trackerHosts, trackerOf } from '../../lib/machines/trackers';
   import { manualLink } from '../../lib/manual/link';
   import { link, route } from '../../lib/route.svelte';
@@ -36,7 +36,7 @@
     const sending = fleet.membership > 0 ? [...fleet.store.all()] : [];
     const names = new Set([
       ...sending.map((index) => fleet.store.info(index)?.host ?? ''),
-      ...(machines.state?.logins ?? []).map(({ host }) => host),
+      ...(hubHosts.state?.logins ?? []).map(({ host }) => host),
       ...[rules, hosts].flatMap((part) => Object.keys(tableAt(part.state?.page, ['host']))),
     ]);
     const rank = (host: string) => Number(trackerOf(fleet, host)?.state !== 'outdated');
@@ -47,7 +47,7 @@
   const found = $derived(all.filter((host) => matches([host, hostTitle(host)])));
 
   $effect(() => {
-    if (visitor.may('admin')) untrack(() => void machines.load());
+    if (visitor.may('admin')) untrack(() => void hubHosts.load());
   });
 
   $effect(() => {
@@ -63,9 +63,9 @@
   {#if visitor.seesAddHostCommand}<AddButton />{/if}
 </SectionHead>
 <PartNotice part={hosts} />
-{#if machines.problem}<p class="form-problem" role="alert">{machines.problem}</p>{/if}
-{#if machines.state?.settings_problem}
-  <p class="form-problem" role="alert">{LIST.left(machines.state.settings_problem)}</p>
+{#if hubHosts.problem}<p class="form-problem" role="alert">{hubHosts.problem}</p>{/if}
+{#if hubHosts.state?.settings_problem}
+  <p class="form-problem" role="alert">{LIST.left(hubHosts.state.settings_problem)}</p>
 {/if}
 {#if summary}
   <div class="cluster">
@@ -78,7 +78,7 @@
 {/if}
 <ul class="card entries">
   {#each found.slice(0, MOST_SHOWN) as host (host)}
-    {@const isCluster = machines.login(host)?.is_cluster === true}
+    {@const isCluster = hubHosts.credentialsOf(host)?.is_cluster === true}
     {@const info = fleet.membership > 0 ? fleet.store.info(fleet.indexOf(host) ?? -1) : undefined}
     <li>
       <div class="cluster">
@@ -87,7 +87,7 @@
         {:else}
           <a href={link({ host })}><b><bdi>{hostTitle(host)}</bdi></b></a>
           {#if hostTitle(host) !== host}<small>{host}</small>{/if}
-          {#if machines.isHub(host)}<small>{LIST.hub}</small>{/if}
+          {#if hubHosts.isHub(host)}<small>{LIST.hub}</small>{/if}
           {#if info}<small>{TRACKERS.version(info.tracker)}</small>{/if}
           {#if info?.tracker?.state === 'outdated'}<Badge tone="unknown">{TRACKERS.outdated}</Badge
             >{/if}

@@ -28,7 +28,7 @@ export const PIPELINE_HOST = 'resources.pipeline';
 /** The host of alerts about checks and their certificates. */
 export const CHECKS_HOST = 'resources.checks';
 
-export const isMachine = (host: string): boolean => host !== PIPELINE_HOST && host !== CHECKS_HOST;
+export const isRealHost = (host: string): boolean => host !== PIPELINE_HOST && host !== CHECKS_HOST;
 
 /** The kind of the list of a place, and the family of the resource of a check that is down. */
 export const CHECK = 'check';

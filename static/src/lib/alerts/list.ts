@@ -7,7 +7,7 @@ import type { AlertEntry } from '../generated';
 import { ALERT_MINUTES_MS } from '../generated/constants';
 import { formatHash, type Query } from '../route';
 import { levelOfAlert } from './colour';
-import { CHECK, checkOf, CUT_OFF, isMachine, LIST } from './kinds';
+import { CHECK, checkOf, CUT_OFF, isRealHost, LIST } from './kinds';
 import { isDormant, latestEpisode, startOf } from './recurrence';
 
 export const TABS = ['active', 'history', 'silences'] as const;
@@ -132,14 +132,14 @@ export function historyLink({ host, kind, resource = '' }: AlertEntry): string {
 export function subjectLink(alert: AlertEntry, query: Query = {}): string | undefined {
   const check = checkOf(alert);
   if (check !== undefined) return formatHash({ check }, query);
-  return isMachine(alert.host) ? formatHash({ host: alert.host }, query) : undefined;
+  return isRealHost(alert.host) ? formatHash({ host: alert.host }, query) : undefined;
 }
 
 /** The address of the chart at the start of the latest episode. The hub has only a history. */
 export function chartLink(entry: AlertEntry, serverNowMs: number): string {
   const alert = latestEpisode(entry);
   const { host, since_ms, resource = '' } = alert;
-  const moment = isMachine(host) && {
+  const moment = isRealHost(host) && {
     at: String(since_ms),
     resource: resource === CUT_OFF ? `${LIST}:${CHECK}` : resource,
   };

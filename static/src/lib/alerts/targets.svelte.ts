@@ -6,7 +6,7 @@ import { readHostName } from '../fleet/host-name';
 import { connection } from '../live/connection.svelte';
 import { hostName } from '../words/alerts';
 import { alerts } from './alerts.svelte';
-import { CHECKS_HOST, isMachine, PIPELINE_HOST } from './kinds';
+import { CHECKS_HOST, isRealHost, PIPELINE_HOST } from './kinds';
 import { hostsByLabel, type HostsByLabel } from './silence-groups';
 
 class Targets {
@@ -21,7 +21,7 @@ class Targets {
   /** Those of the fleet, and those that only have an alert. */
   readonly hosts: readonly string[] = $derived([
     ...this.#infos.map(({ host }) => host),
-    ...alerts.hosts.filter((host) => isMachine(host) && fleet.indexOf(host) === undefined),
+    ...alerts.hosts.filter((host) => isRealHost(host) && fleet.indexOf(host) === undefined),
   ]);
 
   /** The hub and the checks, whose alerts belong to no host. */

@@ -1,6 +1,6 @@
 /** Matches hosts and alerts against a filter. */
 
-import { checkOf, isMachine } from '../alerts/kinds';
+import { checkOf, isRealHost } from '../alerts/kinds';
 import { checkTitle } from '../fleet/display-names.svelte';
 import type { Store } from '../fleet/store';
 import type { AlertEntry, Info } from '../generated';
@@ -72,7 +72,7 @@ export function alertMatcher(filter: Filter, store: Store, serverNowMs: number):
     const [answer, answers] = [matches(alert), excluded.map((test) => test(alert))];
     if (answer === false || answers.includes(true)) return false;
     // A check has no labels, so no negated label leaves its alert out.
-    return answers.includes(undefined) && isMachine(alert.host) ? undefined : answer;
+    return answers.includes(undefined) && isRealHost(alert.host) ? undefined : answer;
   };
 }
 

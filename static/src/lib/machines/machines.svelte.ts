@@ -15,7 +15,7 @@ export const isInstalling = ({ stage }: Offer): boolean =>
 export const isOpen = (offer: Offer): boolean =>
   offer.stage === 'preparing' || offer.stage === 'ready' || isInstalling(offer);
 
-class HubMachines {
+class HubHosts {
   /** `undefined` until it is read. */
   state: Machines | undefined = $state.raw();
   /** Why it could not be read. */
@@ -25,14 +25,14 @@ class HubMachines {
     this.state?.offer && isOpen(this.state.offer) ? this.state.offer : undefined,
   );
 
-  login(host: string) {
-    return this.state?.logins.find((login) => login.host === host);
+  credentialsOf(host: string) {
+    return this.state?.logins.find((credentials) => credentials.host === host);
   }
 
   /** Whether `host` is what the hub calls itself, with or without its domain. */
   isHub(host: string): boolean {
     const hub = this.state?.hub?.toLowerCase();
-    return [hub, hub?.split('.')[0]].includes(host.toLowerCase()) && !this.login(host);
+    return [hub, hub?.split('.')[0]].includes(host.toLowerCase()) && !this.credentialsOf(host);
   }
 
   /** A failure is reported in `problem`. */
@@ -89,4 +89,4 @@ class HubMachines {
   }
 }
 
-export const machines = new HubMachines();
+export const hubHosts = new HubHosts();

@@ -29,7 +29,7 @@ export const FILES = {
 export const STEPS = {
   heading: 'First steps',
   notified: 'Get notified',
-  machine: 'Add a host',
+  host: 'Add a host',
   user: 'Add a user',
   done: 'done',
   hide: 'Hide the first steps',

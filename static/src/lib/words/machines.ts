@@ -161,11 +161,11 @@ export const REMOVE = {
   submit: 'Remove',
   busy: 'Removing…',
   what: 'This deletes the host’s history, alerts and dashboard settings. It cannot be undone.',
-  login: 'Its credentials are revoked, so its tracker can no longer send.',
+  credentials: 'Its credentials are revoked, so its tracker can no longer send.',
   cluster:
     'The cluster’s credentials are revoked, so none of its nodes can send. Their history stays.',
   hub: `This host is the hub, whose credentials stay valid. ${RETURNS}`,
-  noLogin: `It shares its credentials with the hub or a cluster, so they stay valid. ${RETURNS}`,
+  noCredentials: `It shares its credentials with the hub or a cluster, so they stay valid. ${RETURNS}`,
   notServed: `The dashboard cannot revoke its credentials, because “resources hub serve” is not running. ${RETURNS}`,
   byCommand: 'To revoke its credentials too, run this on the hub:',
   done: (host: string) => `${host} was removed.`,
