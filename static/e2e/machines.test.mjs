@@ -172,7 +172,7 @@ describe('machines', () => {
 
   it('replaces an abandoned command, but interrupts an installation only on request', async () => {
     const token = await hub.user('token', 'other-admin', '--role', 'admin');
-    const offer = async () => (await hub.api('admin', 'GET', 'machines')).body.offer;
+    const installCommand = async () => (await hub.api('admin', 'GET', 'machines')).body.offer;
     await fetch(`${hub.url}api/v1/machines/offers`, {
       method: 'POST',
       headers: { authorization: `Bearer ${token}` },
@@ -188,7 +188,7 @@ describe('machines', () => {
     await dialog().getByLabel('New host name').fill('never');
     await button('Get command').click();
     await dialog().getByText('The installer is running on slow').waitFor();
-    assert.equal((await offer()).stage, 'fetched');
+    assert.equal((await installCommand()).stage, 'fetched');
     await button('Cancel that installation').click();
     await dialog().getByText('Run this on shop-keyboard').waitFor();
     await button('Revoke command').click();

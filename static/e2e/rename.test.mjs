@@ -93,13 +93,13 @@ describe('a rename or a removal', () => {
     until(() => storesWith(name).length === 0).catch(() => assert.deepEqual(storesWith(name), []));
 
   let tracker;
-  async function connect(offer) {
-    await post('machines/offers', offer);
+  async function connect(installCommand) {
+    await post('machines/offers', installCommand);
     await until(async () => (await get('machines')).offer.lines !== undefined);
-    const script = await fetchInstaller((await get('machines')).offer.lines.systemd, offer.host);
+    const script = await fetchInstaller((await get('machines')).offer.lines.systemd, installCommand.host);
     await tracker?.stop();
     tracker = stage.keep(await install(hub, script));
-    await until(async () => (await get('machines/changes')).changes[0]?.host === offer.host);
+    await until(async () => (await get('machines/changes')).changes[0]?.host === installCommand.host);
   }
 
   it('leaves the former name of a host in no store', async () => {

@@ -20,7 +20,7 @@
   const isStatus = $derived(route.view === 'status');
 </script>
 
-{#snippet callout({ mood, happened, why, next, command, offers }: Notice, detail = '')}
+{#snippet callout({ mood, happened, why, next, command, action }: Notice, detail = '')}
   <div class="notice callout cluster" class:bad={mood === 'bad'} data-mood={mood}>
     <p>
       <strong>{happened}</strong>
@@ -29,14 +29,14 @@
       {#if command}<code>{command}</code>{/if}
       {detail}
     </p>
-    {#if offers !== 'nothing'}
+    {#if action !== 'nothing'}
       <button
         type="button"
         class="small end"
         onclick={() => {
-          if (offers === 'retry') connection.retryNow();
+          if (action === 'retry') connection.retryNow();
           else location.reload();
-        }}>{NOTICE_ACTIONS[offers]}</button
+        }}>{NOTICE_ACTIONS[action]}</button
       >
     {/if}
   </div>

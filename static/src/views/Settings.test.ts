@@ -42,16 +42,16 @@ describe('adding a host', () => {
 
   /** A hub that has one command at a time. */
   function makeCommands(api: Api) {
-    let offer: Offer | undefined;
+    let installCommand: Offer | undefined;
     let revision = 1;
     const change = (next: Offer) => {
       revision += 1;
-      return (offer = next);
+      return (installCommand = next);
     };
     api.on('GET machines', ({ query }) =>
       query.after
         ? new Promise<never>(() => undefined)
-        : enrollmentOf({ revision, ...(offer && { offer }) }),
+        : enrollmentOf({ revision, ...(installCommand && { offer: installCommand }) }),
     );
     api.on<Offer>('POST machines/offers', ({ body }) => {
       const lines = { systemd: 'curl', docker: 'curl', launchd: 'curl', powershell: 'irm' };
@@ -63,7 +63,7 @@ describe('adding a host', () => {
       } as const;
       return change({ id: revision, asked: body as NewOffer, address: 'hub', lines, ...state });
     });
-    api.on('DELETE machines/offers/*', () => offer && change({ ...offer, stage: 'cancelled' }));
+    api.on('DELETE machines/offers/*', () => installCommand && change({ ...installCommand, stage: 'cancelled' }));
   }
 
   it('sends log lines only if its checkbox is ticked', async () => {

@@ -6,7 +6,7 @@
   const { isQuiet = false }: { isQuiet?: boolean } = $props();
 
   async function add() {
-    await (await import('./dialogs')).openOffer();
+    await (await import('./dialogs')).openInstallDialog();
     // The new host may have replaced this button by another.
     if (document.activeElement !== document.body) return;
     document.querySelector<HTMLElement>('[data-adds-machine]')?.focus();

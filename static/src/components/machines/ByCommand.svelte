@@ -6,7 +6,7 @@
   import { hostCommand } from '../../lib/machines/commands';
   import { link } from '../../lib/route.svelte';
   import { visitor } from '../../lib/visitor.svelte';
-  import { BY_COMMAND, OFFER, WRONG_NAME } from '../../lib/words/machines';
+  import { BY_COMMAND, INSTALL_COMMAND, WRONG_NAME } from '../../lib/words/machines';
   import { SETTINGS } from '../../lib/words/settings';
   import Command from '../../ui/Command.svelte';
   import Field from '../../ui/Field.svelte';
@@ -31,7 +31,7 @@
 </script>
 
 {#if !isUpgrade}<Field
-    label={former === undefined ? BY_COMMAND.name : OFFER.newName}
+    label={former === undefined ? BY_COMMAND.name : INSTALL_COMMAND.newName}
     maxlength={MAX_HOST_BYTES}
     bind:value={typed}
     onkeydown={(event: KeyboardEvent) => {

@@ -11,7 +11,7 @@
   import FormProblem from '../../ui/FormProblem.svelte';
   import Icon from '../../ui/Icon.svelte';
   import Menu from '../../ui/Menu.svelte';
-  import { openEdit, openOffer, openRemoval, openSilence } from './dialogs';
+  import { openEdit, openInstallDialog, openRemoval, openSilence } from './dialogs';
 
   interface Props {
     host: string;
@@ -63,7 +63,7 @@
     {#if mayRemove}
       {#if !isCluster}
         <hr />
-        <button type="button" onclick={() => openOffer(host)}>{ACTIONS.rename}</button>
+        <button type="button" onclick={() => openInstallDialog(host)}>{ACTIONS.rename}</button>
       {/if}
       <button type="button" class="danger" onclick={() => openRemoval(host)}
         >{ACTIONS.remove}</button

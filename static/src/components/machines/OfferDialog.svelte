@@ -13,7 +13,7 @@
   import {
     BY_COMMAND,
     NEEDS_BROKER,
-    OFFER,
+    INSTALL_COMMAND,
     OWN_TRACKER,
     stage,
     TRACKERS,
@@ -24,7 +24,7 @@
   import Dialog from '../../ui/Dialog.svelte';
   import Field from '../../ui/Field.svelte';
   import ByCommand from './ByCommand.svelte';
-  import OfferSteps from './OfferSteps.svelte';
+  import InstallSteps from './OfferSteps.svelte';
   import OutdatedHosts from './OutdatedHosts.svelte';
 
   interface Props {
@@ -39,55 +39,55 @@
   let isLoaded = $state(false);
   let fields = $state(fieldsOf(undefined));
   /** The offer of this dialog as it was made; `hubHosts` has its steps. */
-  let made: Offer | undefined = $state.raw();
+  let created: Offer | undefined = $state.raw();
   /** The unused offer that this dialog has cancelled. */
   let replaced: Offer | undefined = $state.raw();
   /** Whether another offer has kept the last request from being sent. */
   let isWaiting = $state(false);
   let wantsDisplayName = false;
 
-  const offer = $derived(
-    hubHosts.state?.offer?.id === made?.id ? hubHosts.state?.offer : undefined,
+  const installCommand = $derived(
+    hubHosts.state?.offer?.id === created?.id ? hubHosts.state?.offer : undefined,
   );
-  const isChanged = $derived(JSON.stringify(fields) !== JSON.stringify(fieldsOf(offer)));
-  const lacksAddress = $derived(offer?.stage === 'ready' && offer.address === undefined);
-  const isLive = $derived(offer?.stage === 'live');
+  const isChanged = $derived(JSON.stringify(fields) !== JSON.stringify(fieldsOf(installCommand)));
+  const lacksAddress = $derived(installCommand?.stage === 'ready' && installCommand.address === undefined);
+  const isLive = $derived(installCommand?.stage === 'live');
   const isHub = $derived(isLoaded && former !== undefined && hubHosts.isHub(former));
   /** A command for other values than those in the fields must not be copied. */
   const needsCommand = $derived(
-    isLive ? former === undefined : !offer || !isOpen(offer) || isChanged || lacksAddress,
+    isLive ? former === undefined : !installCommand || !isOpen(installCommand) || isChanged || lacksAddress,
   );
-  const running = $derived(isWaiting && needsCommand ? hubHosts.openOffer : undefined);
+  const running = $derived(isWaiting && needsCommand ? hubHosts.pendingCommand : undefined);
 
   /** Why only a command can do it; empty where the dashboard can. */
   const whyCommand = $derived.by(() => {
     if (!visitor.may('admin')) return visitor.isOpen ? BY_COMMAND.noAdmin : BY_COMMAND.notAdmin;
     if (form.error?.status === 423) return SETTINGS.locked;
-    return isLoaded && !made && hubHosts.state?.is_served === false ? BY_COMMAND.notServed : '';
+    return isLoaded && !created && hubHosts.state?.is_served === false ? BY_COMMAND.notServed : '';
   });
 
-  function fieldsOf(offer: Offer | undefined) {
+  function fieldsOf(installCommand: Offer | undefined) {
     return {
-      name: offer?.asked.host ?? '',
-      address: offer?.address ?? offer?.asked.address ?? '',
-      relay: offer?.is_relayed ?? false,
-      checker: offer?.asked.checker ?? false,
-      noInspector: offer?.asked.no_inspector ?? false,
-      failureLogs: offer?.asked.failure_logs ?? false,
-      replace: offer?.asked.replace ?? false,
-      merge: offer?.asked.merge ?? false,
+      name: installCommand?.asked.host ?? '',
+      address: installCommand?.address ?? installCommand?.asked.address ?? '',
+      relay: installCommand?.is_relayed ?? false,
+      checker: installCommand?.asked.checker ?? false,
+      noInspector: installCommand?.asked.no_inspector ?? false,
+      failureLogs: installCommand?.asked.failure_logs ?? false,
+      replace: installCommand?.asked.replace ?? false,
+      merge: installCommand?.asked.merge ?? false,
     };
   }
 
-  function asked(): NewOffer {
+  function requestedCommand(): NewOffer {
     const [host, address] = [readHostName(fields.name), fields.address.trim()];
     if (host === undefined && (former !== undefined || fields.name.trim() !== '')) {
       throw refusal(['host'], WRONG_NAME);
     }
-    if (fields.failureLogs && fields.noInspector) throw refusal([], OFFER.logsNeedInspector);
+    if (fields.failureLogs && fields.noInspector) throw refusal([], INSTALL_COMMAND.logsNeedInspector);
     // What the hub has chosen stays its choice, unless somebody changed it.
-    const relay = fields.relay === (made?.is_relayed ?? false) ? made?.asked.relay : fields.relay;
-    const isChosen = address !== shownAddress || made?.asked.address === address || relay === true;
+    const relay = fields.relay === (created?.is_relayed ?? false) ? created?.asked.relay : fields.relay;
+    const isChosen = address !== shownAddress || created?.asked.address === address || relay === true;
     return {
       ...(isUpgrade && { upgrade: true }),
       ...(host !== undefined && { host }),
@@ -105,36 +105,36 @@
   /** The address that the hub has put into the field. */
   let shownAddress = '';
 
-  function show(offer: Offer) {
-    made = offer;
+  function show(installCommand: Offer) {
+    created = installCommand;
     isWaiting = false;
-    fields = fieldsOf(offer);
+    fields = fieldsOf(installCommand);
     shownAddress = fields.address;
   }
 
   // A slow hub names its address only after the answer.
   $effect(() => {
-    if (offer?.address !== undefined && made?.address === undefined) {
-      made = offer;
-      shownAddress = offer.address;
-      fields.address ||= offer.address;
+    if (installCommand?.address !== undefined && created?.address === undefined) {
+      created = installCommand;
+      shownAddress = installCommand.address;
+      fields.address ||= installCommand.address;
     }
   });
 
   /** Hosts may be using an upgrade command, and a look at that dialog must not revoke an install command. */
   const needsConsent = (open: Offer) =>
-    isInstalling(open) || (open.id !== made?.id && (isUpgrade || open.asked.upgrade === true));
+    isInstalling(open) || (open.id !== created?.id && (isUpgrade || open.asked.upgrade === true));
 
   /** The hub has one offer at a time, so the open one is replaced. */
   async function getCommand(mayInterrupt = false): Promise<false> {
-    if (isLive) [made, fields, shownAddress] = [undefined, fieldsOf(undefined), ''];
-    const wanted = asked();
+    if (isLive) [created, fields, shownAddress] = [undefined, fieldsOf(undefined), ''];
+    const wanted = requestedCommand();
     await hubHosts.load();
-    const open = hubHosts.openOffer;
+    const open = hubHosts.pendingCommand;
     isWaiting = open !== undefined && needsConsent(open) && !mayInterrupt;
     if (isWaiting) return false;
     if (open) await hubHosts.cancel(open);
-    replaced = open?.id === made?.id || mayInterrupt ? undefined : open;
+    replaced = open?.id === created?.id || mayInterrupt ? undefined : open;
     show(await hubHosts.offer(wanted));
     return false;
   }
@@ -142,7 +142,7 @@
   onMount(async () => {
     if (!visitor.may('admin')) return;
     await hubHosts.load();
-    const open = hubHosts.openOffer;
+    const open = hubHosts.pendingCommand;
     isLoaded = true;
     const isSameKind = (open?.asked.upgrade ?? false) === isUpgrade;
     if (open && isSameKind && open.asked.former_host === former) show(open);
@@ -153,8 +153,8 @@
 
   /** A resumed command must not hide that it replaces a host, or sends logs. */
   const needsOptions = $derived(
-    offer?.stage === 'name_refused' ||
-      Object.keys(made?.asked ?? {}).some(
+    installCommand?.stage === 'name_refused' ||
+      Object.keys(created?.asked ?? {}).some(
         (key) => key !== 'upgrade' && (former === undefined || !key.endsWith('host')),
       ),
   );
@@ -170,15 +170,15 @@
 
   function leave() {
     if (isLive) for (const part of [PARTS.rules, PARTS.hosts]) void part.load();
-    if (isLive && former !== undefined && route.host === former && offer?.host !== undefined) {
-      location.replace(link({ host: offer.host }));
+    if (isLive && former !== undefined && route.host === former && installCommand?.host !== undefined) {
+      location.replace(link({ host: installCommand.host }));
     }
     closed(wantsDisplayName);
   }
 </script>
 
 {#snippet choice(key: 'relay' | 'checker' | 'noInspector' | 'failureLogs' | 'replace' | 'merge')}
-  <label class="form-choice"><input type="checkbox" bind:checked={fields[key]} />{OFFER[key]}</label
+  <label class="form-choice"><input type="checkbox" bind:checked={fields[key]} />{INSTALL_COMMAND[key]}</label
   >
 {/snippet}
 
@@ -194,24 +194,24 @@
 {/snippet}
 
 {#snippet address(hint: string)}
-  <Field label={OFFER.address} {hint} path={['address']} bind:value={fields.address} />
+  <Field label={INSTALL_COMMAND.address} {hint} path={['address']} bind:value={fields.address} />
 {/snippet}
 
 <Dialog
-  heading={isUpgrade ? TRACKERS.upgrade : former === undefined ? OFFER.add : OFFER.rename(former)}
+  heading={isUpgrade ? TRACKERS.upgrade : former === undefined ? INSTALL_COMMAND.add : INSTALL_COMMAND.rename(former)}
   submit={isLoaded && !whyCommand && !isHub && needsCommand && !running
     ? () => getCommand()
     : undefined}
-  submitLabel={isLive ? OFFER.another : OFFER.get}
+  submitLabel={isLive ? INSTALL_COMMAND.another : INSTALL_COMMAND.get}
   closeLabel={FORM.close}
   {form}
   closed={leave}
 >
-  {#if former !== undefined && !made}
-    {#if !isHub}<p>{OFFER.renameText}</p>{/if}
+  {#if former !== undefined && !created}
+    {#if !isHub}<p>{INSTALL_COMMAND.renameText}</p>{/if}
     <p>
-      {OFFER.displayName}
-      <button type="button" class="link" onclick={editInstead}>{OFFER.setDisplayName}</button>
+      {INSTALL_COMMAND.displayName}
+      <button type="button" class="link" onclick={editInstead}>{INSTALL_COMMAND.setDisplayName}</button>
     </p>
   {/if}
   {#if isUpgrade}<p>{TRACKERS.how}</p>{/if}
@@ -226,8 +226,8 @@
     <p class="callout">{OWN_TRACKER.rename}</p>
   {:else}
     {#if former !== undefined && !isLive}
-      {@render name(OFFER.newName)}
-      {#if isLoaded && !made && !hubHosts.credentialsOf(former)}
+      {@render name(INSTALL_COMMAND.newName)}
+      {#if isLoaded && !created && !hubHosts.credentialsOf(former)}
         <p class="callout">{OWN_TRACKER.maybe}</p>
       {/if}
     {/if}
@@ -235,25 +235,25 @@
       <p role="status">{stage({ stage: 'preparing' })}</p>
     {:else if running}
       <p class="callout" role="alert">
-        {isInstalling(running) ? OFFER.busy(running) : OFFER.stillValid(running)}
+        {isInstalling(running) ? INSTALL_COMMAND.busy(running) : INSTALL_COMMAND.stillValid(running)}
       </p>
-    {:else if offer && (isLive || (!isChanged && !lacksAddress))}
-      <OfferSteps {offer} />
-      {#if replaced && !isLive}<small>{OFFER.replaced(replaced)}</small>{/if}
-    {:else if made && !offer}
-      <p role="status">{OFFER.lost}</p>
+    {:else if installCommand && (isLive || (!isChanged && !lacksAddress))}
+      <InstallSteps offer={installCommand} />
+      {#if replaced && !isLive}<small>{INSTALL_COMMAND.replaced(replaced)}</small>{/if}
+    {:else if created && !installCommand}
+      <p role="status">{INSTALL_COMMAND.lost}</p>
     {/if}
     {#if hubHosts.problem}<p class="form-problem" role="alert">{hubHosts.problem}</p>{/if}
-    {#if lacksAddress}{@render address(OFFER.noAddress)}{/if}
+    {#if lacksAddress}{@render address(INSTALL_COMMAND.noAddress)}{/if}
     {#if isLoaded && !isLive}
       <details {@attach openOptions}>
-        <summary>{OFFER.options}</summary>
+        <summary>{INSTALL_COMMAND.options}</summary>
         {#if !isUpgrade}
-          {#if former === undefined}{@render name(OFFER.name, OFFER.nameHint)}{/if}
+          {#if former === undefined}{@render name(INSTALL_COMMAND.name, INSTALL_COMMAND.nameHint)}{/if}
           {@render choice(former === undefined ? 'replace' : 'merge')}
         {/if}
-        {#if !lacksAddress}{@render address(OFFER.addressHint)}{/if}
-        {#if made && hubHosts.state?.has_relay}{@render choice('relay')}{/if}
+        {#if !lacksAddress}{@render address(INSTALL_COMMAND.addressHint)}{/if}
+        {#if created && hubHosts.state?.has_relay}{@render choice('relay')}{/if}
         {#if !isUpgrade}
           {@render choice('checker')}
           {@render choice('noInspector')}
@@ -266,12 +266,12 @@
   {#snippet actions()}
     {#if running}
       <button type="button" onclick={() => form.run(() => getCommand(true))}
-        >{isInstalling(running) ? OFFER.takeOver : OFFER.revokeOther}</button
+        >{isInstalling(running) ? INSTALL_COMMAND.takeOver : INSTALL_COMMAND.revokeOther}</button
       >
-    {:else if offer && isOpen(offer) && !needsCommand}
-      {@const open = offer}
+    {:else if installCommand && isOpen(installCommand) && !needsCommand}
+      {@const open = installCommand}
       <button type="button" onclick={() => form.run(() => hubHosts.cancel(open))}
-        >{OFFER.revoke}</button
+        >{INSTALL_COMMAND.revoke}</button
       >
     {/if}
   {/snippet}

@@ -12,20 +12,20 @@
   import Shape from '../../ui/Shape.svelte';
   import ManualLink from '../ManualLink.svelte';
 
-  const { offer }: { offer: Offer } = $props();
+  const { installCommand }: { installCommand: Offer } = $props();
 
   let variant: keyof OfferLines = $state('systemd');
 
-  const isUpgrade = $derived(offer.asked.upgrade === true);
+  const isUpgrade = $derived(installCommand.asked.upgrade === true);
   /** The upgrade command for Linux finds out whether the tracker runs in Docker. */
   const variants = $derived(
     (['systemd', 'docker', 'launchd', 'powershell'] as const).filter(
       (one) => !isUpgrade || one !== 'docker',
     ),
   );
-  const minutes = $derived(Math.max(1, Math.round((offer.ends_ms - clock.serverNowMs) / 60_000)));
+  const minutes = $derived(Math.max(1, Math.round((installCommand.ends_ms - clock.serverNowMs) / 60_000)));
   const problem = $derived(
-    offer.problem && failure(new RequestError(offer.problem, undefined, offer.problem)),
+    installCommand.problem && failure(new RequestError(installCommand.problem, undefined, installCommand.problem)),
   );
 
   /** The next thing to do gets the focus, unless somebody is changing the options. */
@@ -35,10 +35,10 @@
   }
 </script>
 
-{#if offer.lines}
+{#if installCommand.lines}
   <div class="stack" {@attach focusLast}>
     <div class="cluster">
-      <p>{STEPS.run(offer)}</p>
+      <p>{STEPS.run(installCommand)}</p>
       <div class="segmented end" role="group" aria-label={STEPS.variants}>
         {#each variants as one (one)}
           <button type="button" aria-pressed={one === variant} onclick={() => (variant = one)}
@@ -47,39 +47,39 @@
         {/each}
       </div>
     </div>
-    <Command command={offer.lines[variant]} />
+    <Command command={installCommand.lines[variant]} />
     {#if STEPS.notes[variant]}
       <p>
         {STEPS.notes[variant]}
         <ManualLink href={manualLink('systems')} topic={STEPS.systems} />
       </p>
     {/if}
-    {#if offer.is_relayed}
+    {#if installCommand.is_relayed}
       <p>{STEPS.relayed}</p>
-    {:else if offer.ports}
+    {:else if installCommand.ports}
       <p data-ports>
-        {STEPS.ports} <b>{offer.ports.map(STEPS.port).join(', ')}</b>. {STEPS.noPorts}
+        {STEPS.ports} <b>{installCommand.ports.map(STEPS.port).join(', ')}</b>. {STEPS.noPorts}
       </p>
     {/if}
     <small>{isUpgrade ? STEPS.reusable(minutes) : STEPS.secret(minutes)}</small>
   </div>
-{:else if offer.stage === 'ready' || offer.stage === 'fetched'}
+{:else if installCommand.stage === 'ready' || installCommand.stage === 'fetched'}
   <p class="callout">{STEPS.hidden}</p>
 {/if}
 <!-- An upgrade stays ready; the list of its hosts shows the progress. -->
-{#if !isUpgrade || offer.stage !== 'ready'}<div class="cluster" data-stage={offer.stage}>
-    {#if offer.stage === 'live'}
+{#if !isUpgrade || installCommand.stage !== 'ready'}<div class="cluster" data-stage={installCommand.stage}>
+    {#if installCommand.stage === 'live'}
       <Shape tone="good" isColoured />
-    {:else if isOpen(offer)}
+    {:else if isOpen(installCommand)}
       <span class="waiting"></span>
     {/if}
-    <b role="status">{stage(offer)}</b>
-    {#if offer.stage === 'live' && offer.host !== undefined}
-      <p {@attach focusLast}><a href={link({ host: offer.host })}>{STEPS.open(offer.host)}</a></p>
+    <b role="status">{stage(installCommand)}</b>
+    {#if installCommand.stage === 'live' && installCommand.host !== undefined}
+      <p {@attach focusLast}><a href={link({ host: installCommand.host })}>{STEPS.open(installCommand.host)}</a></p>
     {/if}
   </div>{/if}
-{#if problem && offer.stage !== 'expired'}
-  <p class="form-problem" role="alert">{isOpen(offer) ? STEPS.refused : ''} {problem}</p>
+{#if problem && installCommand.stage !== 'expired'}
+  <p class="form-problem" role="alert">{isOpen(installCommand) ? STEPS.refused : ''} {problem}</p>
 {/if}
 
 <style>

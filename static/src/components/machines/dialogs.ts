@@ -4,7 +4,7 @@ import { openDialog } from '../../lib/open-dialog';
 import { PARTS } from '../../lib/settings/part.svelte';
 
 /** Adds a host, or renames the one that is called `former`. */
-export async function openOffer(former?: string): Promise<void> {
+export async function openInstallDialog(former?: string): Promise<void> {
   const { default: Dialog } = await import('./OfferDialog.svelte');
   const wantsDisplayName = await openDialog(Dialog, { former });
   if (wantsDisplayName && former !== undefined) await openEdit(former);

@@ -11,7 +11,7 @@
   import { CHANGES } from '../../lib/words/changes';
   import { SAVED, SECTIONS, SETTINGS } from '../../lib/words/settings';
   import FormProblem from '../../ui/FormProblem.svelte';
-  import { openOffer } from '../machines/dialogs';
+  import { openInstallDialog } from '../machines/dialogs';
   import SectionHead from './SectionHead.svelte';
 
   const AT_A_TIME = 50;
@@ -33,7 +33,7 @@
       // Renaming a host back needs a command on that host.
       const former = route.startsWith('machines/') ? answer.asked?.former_host : undefined;
       if (former === undefined) confirm(SAVED.undone);
-      else void openOffer(former);
+      else void openInstallDialog(former);
     });
   }
 </script>

@@ -17,14 +17,14 @@
 
   const id = $props.id();
   const form = provideForm(new Form());
-  let offer: FirstAdminState | undefined = $state();
+  let availability: FirstAdminState | undefined = $state();
   let code = $state('');
   let name = $state('');
   let password = $state('');
   let repeated = $state('');
 
   void form.run(async () => {
-    offer = (await send<FirstAdmin>('GET', 'first-admin')).state;
+    availability = (await send<FirstAdmin>('GET', 'first-admin')).state;
   });
 
   async function submit(event: SubmitEvent) {
@@ -40,16 +40,16 @@
   }
 </script>
 
-{#if isAlone && offer === 'users_lost'}
+{#if isAlone && availability === 'users_lost'}
   <EmptyState {...NO_USERS} />
-{:else if offer === undefined}
+{:else if availability === undefined}
   <FormProblem {form} />
 {:else}
   <form class="form card" class:alone={isAlone} aria-labelledby={id} onsubmit={submit}>
     <svelte:element this={isAlone ? 'h2' : 'h3'} {id}>
       {FIRST_ADMIN.heading}
     </svelte:element>
-    {#if offer === 'possible'}
+    {#if availability === 'possible'}
       <p>{FIRST_ADMIN.about}</p>
       <p class="soft">{FIRST_ADMIN.where}</p>
       {#each FIRST_ADMIN.places as [place, command] (place)}
@@ -87,8 +87,8 @@
         >
       </div>
     {:else}
-      {@const remedy = offer === 'needs_https' ? visitor.httpsRemedy : undefined}
-      {@const { text, command } = remedy ?? OBSTACLES[offer]}
+      {@const remedy = availability === 'needs_https' ? visitor.httpsRemedy : undefined}
+      {@const { text, command } = remedy ?? OBSTACLES[availability]}
       <p>{text}</p>
       {#if command}<Command {command} />{/if}
     {/if}

@@ -20,7 +20,7 @@
   import Badge from '../../ui/Badge.svelte';
   import Field from '../../ui/Field.svelte';
   import AddButton from '../machines/AddButton.svelte';
-  import { openOffer, openUpgrade } from '../machines/dialogs';
+  import { openInstallDialog, openUpgrade } from '../machines/dialogs';
   import HostActions from '../machines/HostActions.svelte';
   import PartNotice from './PartNotice.svelte';
   import SectionHead from './SectionHead.svelte';
@@ -54,7 +54,7 @@
     if (route.query.show !== 'new' || !visitor.seesAddHostCommand) return;
     untrack(() => {
       route.change({ show: undefined }, 'replace');
-      void openOffer();
+      void openInstallDialog();
     });
   });
 </script>

@@ -18,7 +18,7 @@
   /** For the requests outside of a dialog. */
   const form = new Form();
 
-  let offer: NewTotpKey | undefined = $state.raw();
+  let newKey: NewTotpKey | undefined = $state.raw();
   let recoveryCodes: string[] | undefined = $state.raw();
   let isRemoving = $state(false);
   let password = $state('');
@@ -31,17 +31,17 @@
       return;
     }
     await form.run(async () => {
-      offer = await send<NewTotpKey>('POST', 'second-factor/key');
+      newKey = await send<NewTotpKey>('POST', 'second-factor/key');
     });
   }
 
   async function turnOn() {
-    const proof = { password, key: offer?.key, code };
+    const proof = { password, key: newKey?.key, code };
     recoveryCodes = (await send<RecoveryCodes>('POST', 'second-factor', proof)).recovery_codes;
   }
 
   function closed() {
-    offer = undefined;
+    newKey = undefined;
     isRemoving = false;
     password = '';
     code = '';
@@ -79,18 +79,18 @@
 {/if}
 <FormProblem {form} />
 
-{#if offer}
+{#if newKey}
   <Dialog heading={SET_UP.heading} submitLabel={SET_UP.submit} submit={turnOn} {closed}>
     <p>{SET_UP.scan}</p>
     <div class="picture">
       {#await import('./QrCode.svelte') then { default: QrCode }}
-        <QrCode text={offer.uri} label={SET_UP.picture} />
+        <QrCode text={newKey.uri} label={SET_UP.picture} />
       {:catch}
         <!-- The key below is enough. -->
       {/await}
     </div>
     <p class="soft">{SET_UP.type}</p>
-    <Command command={offer.key.replace(/.{4}(?!$)/g, '$& ')} />
+    <Command command={newKey.key.replace(/.{4}(?!$)/g, '$& ')} />
     <div class="form-row">
       <Field
         label={SET_UP.code}

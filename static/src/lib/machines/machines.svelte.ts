@@ -12,8 +12,8 @@ const REMOVAL_TIMEOUT_MS = 65_000;
 export const isInstalling = ({ stage }: Offer): boolean =>
   stage === 'fetched' || stage === 'starting';
 
-export const isOpen = (offer: Offer): boolean =>
-  offer.stage === 'preparing' || offer.stage === 'ready' || isInstalling(offer);
+export const isOpen = (command: Offer): boolean =>
+  command.stage === 'preparing' || command.stage === 'ready' || isInstalling(command);
 
 class HubHosts {
   /** `undefined` until it is read. */
@@ -21,7 +21,7 @@ class HubHosts {
   /** Why it could not be read. */
   problem = $state('');
 
-  readonly openOffer = $derived(
+  readonly pendingCommand = $derived(
     this.state?.offer && isOpen(this.state.offer) ? this.state.offer : undefined,
   );
 
@@ -44,7 +44,7 @@ class HubHosts {
 
   /** Long-polls each step of the open offer. Creates effects: call it during setup. */
   follow(): void {
-    const poll = new Loader<undefined>(() => (this.openOffer ? 'machines' : undefined), {
+    const poll = new Loader<undefined>(() => (this.pendingCommand ? 'machines' : undefined), {
       minReloadMs: 0,
       read: async (path, signal): Promise<undefined> => {
         await this.#read(`${path}?after=${this.state?.revision ?? 0}`, signal);
@@ -68,8 +68,8 @@ class HubHosts {
   }
 
   /** These three throw `RequestError`. */
-  offer(asked: NewOffer): Promise<Offer> {
-    return this.#changing(send('POST', 'machines/offers', asked));
+  offer(wanted: NewOffer): Promise<Offer> {
+    return this.#changing(send('POST', 'machines/offers', wanted));
   }
 
   cancel({ id }: Offer): Promise<Offer> {

@@ -37,7 +37,7 @@ export const OPEN_TO_OTHERS = {
 /** The server answers, but this page gets no WebSocket; `problem` is the server's sentence. */
 export function refusedNotice(problem: string): Notice {
   const happened = 'The server responds, but the WebSocket for live data cannot be opened.';
-  return { mood: 'bad', happened, why: asSentence(problem), next: '', offers: 'retry' };
+  return { mood: 'bad', happened, why: asSentence(problem), next: '', action: 'retry' };
 }
 
 export const ROLE_WORDS: Readonly<Record<Role, string>> = {

@@ -18,7 +18,7 @@ export const ACTIONS = {
   paused: 'Alerts are paused for this host, even if it goes offline.',
 } as const;
 
-export const OFFER = {
+export const INSTALL_COMMAND = {
   add: 'Add host',
   rename: (host: string) => `Change the host name of ${host}`,
   renameText:
@@ -42,14 +42,14 @@ export const OFFER = {
   get: 'Get command',
   another: 'Add another host',
   revoke: 'Revoke command',
-  replaced: (offer: Offer) => `The unused command for ${subjectOf(offer)} no longer works.`,
-  busy: (offer: Offer) =>
-    `The installer is running on ${subjectOf(offer)}, and only one command is valid at a time. Try again when it has finished.`,
+  replaced: (command: Offer) => `The unused command for ${subjectOf(command)} no longer works.`,
+  busy: (command: Offer) =>
+    `The installer is running on ${subjectOf(command)}, and only one command is valid at a time. Try again when it has finished.`,
   takeOver: 'Cancel that installation',
-  stillValid: (offer: Offer) =>
-    offer.asked.upgrade
+  stillValid: (command: Offer) =>
+    command.asked.upgrade
       ? 'The upgrade command is still valid, and only one command is valid at a time. If you revoke it, a host that is being upgraded right now rolls back.'
-      : `The install command for ${subjectOf(offer)} is still valid, and only one command is valid at a time.`,
+      : `The install command for ${subjectOf(command)} is still valid, and only one command is valid at a time.`,
   revokeOther: 'Revoke it and continue',
   lost: 'This command no longer works: the hub was restarted, or a newer command replaced it.',
 } as const;
@@ -97,8 +97,8 @@ const STAGES: Readonly<Record<OfferStage, (host: string) => string>> = {
   cancelled: () => 'The command was revoked.',
 };
 
-export const stage = (offer: Pick<Offer, 'stage' | 'host'>): string =>
-  STAGES[offer.stage](offer.host ?? '');
+export const stage = (command: Pick<Offer, 'stage' | 'host'>): string =>
+  STAGES[command.stage](command.host ?? '');
 
 export const BY_COMMAND = {
   notServed:

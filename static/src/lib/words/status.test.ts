@@ -19,7 +19,7 @@ describe('the notice about the page', () => {
 
   it('offers to reload a page of another version', () => {
     const state = { phase: 'waiting', retryAtMs: 1, why: 'incompatible' } as const;
-    expect(words.pageNotice(state, true, 0)).toMatchObject({ offers: 'reload' });
+    expect(words.pageNotice(state, true, 0)).toMatchObject({ action: 'reload' });
   });
 
   it('is absent while the page is connected, and while it opens', () => {

@@ -90,7 +90,7 @@ export interface Notice {
   readonly next: string;
   /** A command that helps. */
   readonly command?: string;
-  readonly offers: 'retry' | 'reload' | 'nothing';
+  readonly action: 'retry' | 'reload' | 'nothing';
 }
 
 /** The button of a notice, by what it offers. */
@@ -101,7 +101,7 @@ export const OFFLINE: Notice = {
   mood: 'bad',
   happened: 'This browser is offline.',
   next: 'The dashboard reconnects when the network is back.',
-  offers: 'retry',
+  action: 'retry',
 };
 
 /** The connection is open as far as the browser knows, but nothing arrives. */
@@ -109,7 +109,7 @@ export const QUIET: Notice = {
   mood: 'waiting',
   happened: 'The server sends no data.',
   next: 'The dashboard reconnects if this continues.',
-  offers: 'nothing',
+  action: 'nothing',
 };
 
 /** The worker did not start, so nothing can arrive. */
@@ -117,7 +117,7 @@ export const BROKEN: Notice = {
   mood: 'bad',
   happened: 'The dashboard could not start completely.',
   next: 'Reload it. If that does not help, update the browser.',
-  offers: 'reload',
+  action: 'reload',
 };
 
 /** About the page's own connection; `null` while it is open, or not tried yet. */
@@ -127,7 +127,7 @@ export function pageNotice(state: SocketState, wasOpen: boolean, nowMs: number):
   if (state.phase === 'waiting' && state.why === 'signed-out') return null;
   const happened = wasOpen ? 'Connection to the server lost.' : 'The server cannot be reached.';
   if (state.phase === 'connecting') {
-    return { mood: 'bad', happened, next: 'Reconnecting…', offers: 'nothing' };
+    return { mood: 'bad', happened, next: 'Reconnecting…', action: 'nothing' };
   }
   const seconds = Math.max(1, Math.ceil((state.retryAtMs - nowMs) / 1_000));
   const next = `Trying again in ${seconds} s…`;
@@ -137,10 +137,10 @@ export function pageNotice(state: SocketState, wasOpen: boolean, nowMs: number):
       happened: 'The server runs a different version than this dashboard.',
       why: 'Reload to get the matching version.',
       next,
-      offers: 'reload',
+      action: 'reload',
     };
   }
-  return { mood: 'bad', happened, next, offers: 'retry' };
+  return { mood: 'bad', happened, next, action: 'retry' };
 }
 
 const BROKER_LOST = 'The server lost its connection to the broker.';
@@ -158,7 +158,7 @@ export function brokerNotice(link: Link | undefined): Notice | null {
     happened: happened[link.state] ?? BROKER_LOST,
     ...('reason' in link && { why: `Reason: ${withoutStop(link.reason)}.` }),
     next: link.state === 'down' ? 'The server keeps reconnecting.' : '',
-    offers: 'nothing',
+    action: 'nothing',
   };
 }
 
@@ -181,7 +181,7 @@ export function pipelineNotice(pipeline: Pipeline | undefined, nowMs: number): N
       happened: waiting > 0 ? `No analyzer is running: ${measures}.` : 'No analyzer is running.',
       next: 'Start one, with the URL of the broker:',
       command: START_ANALYZER,
-      offers: 'nothing',
+      action: 'nothing',
     };
   }
   const isHidden = pipeline.state === 'hidden';
@@ -191,7 +191,7 @@ export function pipelineNotice(pipeline: Pipeline | undefined, nowMs: number): N
     ...((isHidden || waiting > 0) && { why: isHidden ? HIDDEN_QUEUE : `${measures}.` }),
     next: 'To find the cause, run:',
     command: 'resources doctor',
-    offers: 'nothing',
+    action: 'nothing',
   };
 }
 

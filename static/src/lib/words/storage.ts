@@ -26,6 +26,6 @@ export function storageNotices(
     mood: kind === 'disk_low' ? 'waiting' : 'bad',
     happened: `${heading}.`,
     next: text,
-    offers: 'nothing',
+    action: 'nothing',
   }));
 }
