@@ -21,7 +21,7 @@ describe('the page under a base path', () => {
   const link = (name) => stage.page.getByRole('link', { name, exact: true });
   const pathname = () => new URL(stage.page.url()).pathname;
 
-  const figures = () => {
+  const values = () => {
     const cells = document.querySelectorAll('[data-cell="cpu"] .figure');
     return Array.from(cells, (cell) => cell.textContent).join(' ');
   };
@@ -40,7 +40,7 @@ describe('the page under a base path', () => {
     const { page } = stage;
     await page.goto(fleetAddress());
     await page.locator('[data-host] canvas').first().waitFor();
-    await stage.changes(figures);
+    await stage.changes(values);
 
     await link('Map').click();
     await page.locator('[role="listbox"] canvas').waitFor();

@@ -70,7 +70,7 @@ describe('a host in trouble', () => {
   const chart = (id) => stage.page.locator(`[data-chart="${id}"]`);
   const panel = (name) => stage.page.getByRole('heading', { name, exact: true }).locator('..');
   const alert = (hasText) => stage.page.locator('[data-alert]', { hasText });
-  const hasFigure = (id, text) =>
+  const hasValue = (id, text) =>
     chart(id).getByRole('cell', { name: text, exact: true }).first().waitFor();
 
   it('shows the cause of an alert, failed services, and its rules', async () => {
@@ -128,9 +128,9 @@ describe('a host in trouble', () => {
     await chart('figure-queue')
       .getByRole('heading', { name: `queue (${UNIT})` })
       .waitFor();
-    await hasFigure('figure-queue', '100');
+    await hasValue('figure-queue', '100');
     await publisher.measures([queue(1_234, Date.now())]);
-    await hasFigure('figure-queue', '1,234');
+    await hasValue('figure-queue', '1,234');
     await panel('Custom metrics').getByText(`1,234 ${UNIT}`).waitFor();
     await alert(`queue at 1,234 ${UNIT}`).waitFor();
     const marks = (id) => chart(id).getByRole('button', { name: /queue at/ });
@@ -159,7 +159,7 @@ describe('a host in trouble', () => {
       const [inside, outside] = await strengthsAt(page, 'cpu', '--ink-soft', places);
       return inside > outside + 0.05;
     });
-    await hasFigure('load', '0.50');
+    await hasValue('load', '0.50');
     await chartMenu(chart('load')).click();
     assert.equal(await chart('load').getByText('usual range').count(), 0);
     await stage.picture('host-explained', { fullPage: true });

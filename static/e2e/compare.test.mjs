@@ -17,7 +17,7 @@ describe('comparing hosts', () => {
   const row = (host) => stage.page.locator(`[data-compared="${host}"]`);
   const rows = () => stage.page.locator('[data-compared]');
   const says = (text) => stage.page.getByText(text).waitFor();
-  const hasFigure = (host, unit = /\d%$/) => row(host).locator('.main').getByText(unit).waitFor();
+  const hasValue = (host, unit = /\d%$/) => row(host).locator('.main').getByText(unit).waitFor();
   const picture = () => document.querySelector('[data-chart] canvas')?.toDataURL();
 
   async function add(text) {
@@ -34,7 +34,7 @@ describe('comparing hosts', () => {
       await until(() => field().evaluate((one) => one === document.activeElement));
       await page.keyboard.type(`${ONE}, ${TWO}\n`);
       actions += 1;
-      for (const host of [ONE, TWO]) await hasFigure(host);
+      for (const host of [ONE, TWO]) await hasValue(host);
       assert.equal(await hash(), `#/compare?hosts=${ONE},${TWO}`);
       assert.equal(actions, 3);
     });
@@ -51,13 +51,13 @@ describe('comparing hosts', () => {
     await page.getByRole('combobox', { name: 'Metric' }).selectOption('Network in');
     await chooseRange(page, '1 h');
     await page.reload();
-    for (const host of [TWO, THREE]) await hasFigure(host, /B\/s$/);
+    for (const host of [TWO, THREE]) await hasValue(host, /B\/s$/);
     assert.equal(await hash(), `#/compare?range=1h&hosts=${TWO},${THREE}&resource=received`);
     await until(async () => {
       await page.getByRole('slider').press('End');
       return page.getByRole('columnheader', { name: 'At cursor' }).isVisible();
     });
-    await hasFigure(TWO, /B\/s$|–/);
+    await hasValue(TWO, /B\/s$|–/);
   });
 
   it('draws eight hosts of a larger label, each in its own colour', async () => {

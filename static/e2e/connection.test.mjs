@@ -25,7 +25,7 @@ describe('the page without a server', () => {
   const hasHeading = (name) => page.getByRole('heading', { name, exact: true }).waitFor();
   const appears = (text) => signs.sentence(text).first().waitFor();
   const row = (host) => page.locator(`[data-host="${host}"]`);
-  const hasFigures = (chart) =>
+  const hasValues = (chart) =>
     page.locator(`[data-chart="${chart}"] tbody tr`).first().getByText(/\d/).nth(2).waitFor();
 
   it('says that the browser is offline', async () => {
@@ -98,7 +98,7 @@ describe('the page without a server', () => {
       if (request.url().includes('/history?')) asked += 1;
     });
     await open(`/hosts/${HOST}?range=1h`);
-    await hasFigures('disks-0');
+    await hasValues('disks-0');
     const { port } = proxy;
     await proxy.stop();
     await page.locator('[data-freshness="unknown"]', { hasText: 'Last known' }).waitFor();

@@ -56,14 +56,14 @@ describe('history on the page of a host', () => {
     // In each of three hours one sample is low and one is high.
     const firstMs = Math.floor((Date.now() - 700 * DAY_MS) / HOUR_MS) * HOUR_MS;
     const hours = [0, 1, 2].map((hour) => firstMs + hour * HOUR_MS);
-    const figures = [20, 80];
+    const values = [20, 80];
     const sample = (timestamp_ms, cpu_percentage) => ['old-host', { timestamp_ms, cpu_percentage }];
     // The newest one comes first, as from a tracker with a backlog: its clock is right.
     await publisher.measures([sample(Date.now(), 5)]);
     await publisher.measures(
-      hours.flatMap((hourMs) => figures.map((cpu, i) => sample(hourMs + i * 60_000, cpu))),
+      hours.flatMap((hourMs) => values.map((cpu, i) => sample(hourMs + i * 60_000, cpu))),
     );
-    const count = 1 + hours.length * figures.length;
+    const count = 1 + hours.length * values.length;
     await until(async () => (await samplesIn('old-host', 0, Date.now())) === count);
 
     const strengths = async (percentages) => {

@@ -312,12 +312,12 @@ describe('the page of a host', () => {
   it('has a minimum and a maximum of several interfaces together, and of each', async () => {
     await open(EDGE, '?range=6h&tab=network');
     await hasHistory(stage.page, 'network');
-    const figures = (id) => chart(id).locator('tbody tr').first().locator('td').allTextContents();
-    const together = async () => (await figures('network')).map((text) => text.trim()).join();
+    const values = (id) => chart(id).locator('tbody tr').first().locator('td').allTextContents();
+    const together = async () => (await values('network')).map((text) => text.trim()).join();
     await until(async () => (await together()) === Array(4).fill('180\u00a0kB/s').join());
     await stage.page.getByText('Each of the 2 interfaces').click();
     await hasAverage('network-eth1');
-    const [, least, , most] = await figures('network-eth1');
+    const [, least, , most] = await values('network-eth1');
     assert.match(least, /\d/);
     assert.match(most, /\d/);
   });

@@ -16,9 +16,9 @@ describe('a thousand hosts', () => {
     server = stage.keep(await startAll({ hosts: MANY - 1, args: ['--no-observer'] }));
   });
 
-  const figures = () => {
-    const figures = document.querySelectorAll('[data-cell] .figure');
-    return Array.from(figures, (figure) => figure.textContent).join(' ');
+  const values = () => {
+    const values = document.querySelectorAll('[data-cell] .figure');
+    return Array.from(values, (value) => value.textContent).join(' ');
   };
 
   it('are in the table, with elements only for those on the screen', async () => {
@@ -27,7 +27,7 @@ describe('a thousand hosts', () => {
     await page.goto(`${server.url}#/?sort=name&order=ascending`);
     await page.getByRole('status').filter({ hasText: '1,000 hosts' }).waitFor();
     assert.ok((await rows.count()) < 60, 'rows outside the screen have elements');
-    await stage.changes(figures);
+    await stage.changes(values);
     const grid = page.getByRole('grid', { name: 'Hosts' });
     // The list follows the count half a second later.
     await until(async () => (await grid.getAttribute('aria-rowcount')) === String(MANY));
@@ -36,7 +36,7 @@ describe('a thousand hosts', () => {
     const last = page.locator(`[data-host][aria-rowindex="${MANY}"]`);
     await last.waitFor();
     await last.locator('canvas').waitFor();
-    await stage.changes(figures);
+    await stage.changes(values);
     await stage.picture('table-thousand');
   });
 

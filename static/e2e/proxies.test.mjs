@@ -12,7 +12,7 @@ describe('the page behind a proxy', { concurrency: true }, () => {
     describe(name, { skip }, () => {
       const stage = useStage();
 
-      const figures = () => {
+      const values = () => {
         const cells = document.querySelectorAll('[data-cell="cpu"] .figure');
         return Array.from(cells, (cell) => cell.textContent).join(' ');
       };
@@ -33,7 +33,7 @@ describe('the page behind a proxy', { concurrency: true }, () => {
         await page.locator('[data-host] canvas').first().waitFor();
         const openedAt = performance.now();
         assert.equal(page.url().split('#')[0], proxy.url);
-        await stage.changes(figures);
+        await stage.changes(values);
         await stage.picture(`proxy-${name}-table`);
 
         await page.getByRole('link', { name: 'Map', exact: true }).click();

@@ -32,9 +32,9 @@ describe('the table', () => {
     }, name);
   }
 
-  const allFigures = () => {
-    const figures = document.querySelectorAll('[data-cell] .figure');
-    return Array.from(figures, (figure) => figure.textContent).join(' ');
+  const allValues = () => {
+    const values = document.querySelectorAll('[data-cell] .figure');
+    return Array.from(values, (value) => value.textContent).join(' ');
   };
 
   const cpu = async () => (await column('cpu')).map((text) => parseFloat(text));
@@ -44,8 +44,8 @@ describe('the table', () => {
     await until(async () => (await grid().getAttribute('aria-rowcount')) === String(HOSTS));
     await open(ONLY_FEW);
     await until(async () => (await rows().count()) === FEW);
-    await stage.changes(allFigures);
-    await stage.changes(allFigures);
+    await stage.changes(allValues);
+    await stage.changes(allValues);
     await rows().first().locator('canvas').waitFor();
     const { page } = stage;
     assert.equal(await page.locator('.notice').count(), 0);

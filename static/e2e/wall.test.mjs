@@ -65,8 +65,8 @@ describe('the wall display', () => {
     ]) {
       await open(filter);
       await until(async () => (await tiles().count()) === count && (await isFilled()));
-      const figure = tiles().locator('b').first();
-      assert.ok((await figure.evaluate((one) => parseFloat(getComputedStyle(one).fontSize))) > 24);
+      const value = tiles().locator('b').first();
+      assert.ok((await value.evaluate((one) => parseFloat(getComputedStyle(one).fontSize))) > 24);
     }
     await page.getByText('the worst 64 shown').waitFor();
     assert.equal(await page.getByRole('navigation').count(), 0);

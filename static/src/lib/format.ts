@@ -77,8 +77,8 @@ export function seconds(value: number): string {
 /** `512 B`, `6.2 GiB` */
 export function bytes(value: number): string {
   const power = bytePower(value);
-  const figure = value / 1024 ** power;
-  return `${power === 0 ? number(figure, 0) : threeDigits(figure)}${SPACE}${unit(power)}`;
+  const scaled = value / 1024 ** power;
+  return `${power === 0 ? number(scaled, 0) : threeDigits(scaled)}${SPACE}${unit(power)}`;
 }
 
 /** How often something happens: `0.4/s`, `85.5/s`, `1,234/s`. */
@@ -90,13 +90,13 @@ const RATE_UNITS = ['B/s', 'kB/s', 'MB/s', 'GB/s', 'TB/s'] as const;
 
 /** Bytes per second in powers of ten, as networks are measured: `840 B/s`, `12.4 MB/s`. */
 export function rate(bytesPerSecond: number): string {
-  let figure = bytesPerSecond;
+  let scaled = bytesPerSecond;
   let power = 0;
-  while (figure >= 999.5 && power < RATE_UNITS.length - 1) {
-    figure /= 1_000;
+  while (scaled >= 999.5 && power < RATE_UNITS.length - 1) {
+    scaled /= 1_000;
     power += 1;
   }
-  const digits = power === 0 ? number(figure, 0) : threeDigits(figure);
+  const digits = power === 0 ? number(scaled, 0) : threeDigits(scaled);
   return `${digits}${SPACE}${RATE_UNITS[power] ?? 'B/s'}`;
 }
 

@@ -22,7 +22,7 @@ const SMALLEST_PX = { width: 175, height: 95 };
 /** Width by height of a tile that its name and figures fill best. */
 const SHAPE = 1.9;
 
-const orZero = (figure = 0) => (Number.isNaN(figure) ? 0 : figure);
+const orZero = (value = 0) => (Number.isNaN(value) ? 0 : value);
 
 /**
  * The worst `most` of these hosts: `alerted` ones, then by grade. Within a grade, hosts `withAlerts`

@@ -12,7 +12,7 @@ import type {
   Snapshot,
 } from '../lib/generated';
 import { snapshotOf } from '../lib/live/fixtures';
-import { FIGURE } from '../lib/live/rows';
+import { FIELD } from '../lib/live/rows';
 import { Api } from './api';
 import { ALERTING, analysisOf, HOUR_MS, levelOf, metricsOf, type TestHost } from './fixtures';
 
@@ -145,17 +145,17 @@ function infoOf({ host, labels = {}, info }: TestHost): Info {
 function rowOf({ cpu, memory, disk }: TestHost, index: number): Row {
   const level = (percentage: number) => LEVELS.indexOf(levelOf(percentage));
   const fields: [bit: number, value: number][] = [
-    [FIGURE.timestampMs, Date.now()],
-    [FIGURE.level, level(Math.max(cpu, memory, disk))],
-    [FIGURE.cpu, 10 * cpu],
-    [FIGURE.memory, 10 * memory],
-    [FIGURE.disk, 10 * disk],
-    [FIGURE.load, 50],
-    [FIGURE.receivedBps, 90_000],
-    [FIGURE.transmittedBps, 30_000],
-    [FIGURE.cpuLevel, level(cpu)],
-    [FIGURE.memoryLevel, level(memory)],
-    [FIGURE.diskLevel, level(disk)],
+    [FIELD.timestampMs, Date.now()],
+    [FIELD.level, level(Math.max(cpu, memory, disk))],
+    [FIELD.cpu, 10 * cpu],
+    [FIELD.memory, 10 * memory],
+    [FIELD.disk, 10 * disk],
+    [FIELD.load, 50],
+    [FIELD.receivedBps, 90_000],
+    [FIELD.transmittedBps, 30_000],
+    [FIELD.cpuLevel, level(cpu)],
+    [FIELD.memoryLevel, level(memory)],
+    [FIELD.diskLevel, level(disk)],
   ];
   const mask = fields.reduce((sum, [bit]) => sum + 2 ** bit, 0);
   return [index, mask, ...fields.map(([, value]) => value)];

@@ -9,7 +9,7 @@
   import { columnsFor } from '../lib/charts/plot.svelte';
   import { Timeline } from '../lib/charts/timeline.svelte';
   import { clock } from '../lib/clock.svelte';
-  import { COMMON_FIGURES, figureOf, otherMetrics, type Figure } from '../lib/compare/figures';
+  import { COMMON_METRICS, comparedMetricOf, otherMetrics, type ComparedMetric } from '../lib/compare/figures';
   import { labelled, listed } from '../lib/compare/hosts';
   import { HostLine, type Shared } from '../lib/compare/line.svelte';
   import { fleet } from '../lib/fleet/fleet.svelte';
@@ -32,8 +32,8 @@
   const shared: Shared = {
     timeline,
     navigation,
-    get figure() {
-      return figure;
+    get metric() {
+      return metric;
     },
     get unit() {
       return unit;
@@ -62,9 +62,9 @@
   );
 
   const sent = $derived(new Set(lines.flatMap((line) => line.sent)));
-  const figure: Figure = $derived(figureOf(route.query.resource, sent));
+  const metric: ComparedMetric = $derived(comparedMetricOf(route.query.resource, sent));
   const unit: string = $derived(
-    lines.map((line) => line.unit).find((one) => one !== undefined) ?? familyUnit(figure.id),
+    lines.map((line) => line.unit).find((one) => one !== undefined) ?? familyUnit(metric.id),
   );
 
   // The row of a host says that it is unknown.
@@ -75,7 +75,7 @@
     const { history } = connection;
     const isLive = navigation.range.kind === 'last';
     if (!hasHistory) return historyTrouble('off', '', isLive);
-    if (!isStored(figure.id)) return words.liveOnly(figure.id);
+    if (!isStored(metric.id)) return words.liveOnly(metric.id);
     if (trouble !== undefined) return historyTrouble(trouble.trouble, trouble.message, isLive);
     return history?.state === 'lagging' ? historyLagging(history.reason) : '';
   });
@@ -104,15 +104,15 @@
     <HostPicker {hosts} />
     <select
       class="screen-only"
-      aria-label={words.FIGURE}
-      value={figure.id}
+      aria-label={words.METRIC}
+      value={metric.id}
       onchange={(event) => {
         route.change({ resource: event.currentTarget.value });
       }}
     >
-      {#each COMMON_FIGURES as { id, name } (id)}<option value={id}>{name}</option>{/each}
+      {#each COMMON_METRICS as { id, name } (id)}<option value={id}>{name}</option>{/each}
       <optgroup label={words.OTHER_METRICS}>
-        {#each otherMetrics(figure.id, sent) as name (name)}<option value={name}>{name}</option
+        {#each otherMetrics(metric.id, sent) as name (name)}<option value={name}>{name}</option
           >{/each}
       </optgroup>
     </select>

@@ -5,7 +5,7 @@
 <script lang="ts">
   import { alerts } from '../../lib/alerts/alerts.svelte';
   import { mostUrgent } from '../../lib/alerts/list';
-  import { presentFigure } from '../../lib/alerts/present';
+  import { currentValue } from '../../lib/alerts/present';
   import { clock } from '../../lib/clock.svelte';
   import { fleet } from '../../lib/fleet/fleet.svelte';
   import type { AlertEntry } from '../../lib/generated';
@@ -46,7 +46,7 @@
   >
     {#each shown as alert (alert.id)}
       {@const nowMs = clock.serverNowMs}
-      {@const details = words.BANNER.details(alert, presentFigure(alert, fleet, nowMs), nowMs)}
+      {@const details = words.BANNER.details(alert, currentValue(alert, fleet, nowMs), nowMs)}
       <a class="alert" href={link({ alert: alert.id })} title="{words.condition(alert)}, {details}">
         <span><b><bdi>{words.subjectName(alert)}</bdi></b>: {words.condition(alert)}</span>
         <small>{details}</small>

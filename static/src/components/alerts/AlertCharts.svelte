@@ -13,7 +13,7 @@
   import { clockOffsetOf, sampleIntervalMs } from '../../lib/fleet/detail';
   import { fleet } from '../../lib/fleet/fleet.svelte';
   import type { AlertEntry, HostSeries } from '../../lib/generated';
-  import type { ProcessFigure } from '../../lib/host-page/busy-samples';
+  import type { ProcessMetric } from '../../lib/host-page/busy-samples';
   import { loadCoresOf } from '../../lib/host-page/gauges';
   import { RulesLoader } from '../../lib/host-page/rules-loader.svelte';
   import { connection } from '../../lib/live/connection.svelte';
@@ -52,7 +52,7 @@
     () => (hasHistory ? `hosts/${encodeURIComponent(host)}/series` : undefined),
     () => timeline.generation,
   );
-  let sortedBy: ProcessFigure = $state(
+  let sortedBy: ProcessMetric = $state(
     untrack(() => (/memory|swap/.test(alert.resource ?? '') ? 'memory_bytes' : 'cpu_percentage')),
   );
 

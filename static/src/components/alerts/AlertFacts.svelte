@@ -1,7 +1,7 @@
 <!-- An alert's cause, when it started and ended, its status, and who was notified when. -->
 <script lang="ts">
   import { isSilenced } from '../../lib/alerts/list';
-  import { presentFigure } from '../../lib/alerts/present';
+  import { currentValue } from '../../lib/alerts/present';
   import { latestEpisode } from '../../lib/alerts/recurrence';
   import { clock } from '../../lib/clock.svelte';
   import { fleet } from '../../lib/fleet/fleet.svelte';
@@ -26,7 +26,7 @@
   const recurrence = $derived(words.recurrence(alert, nowMs));
   const joined = (parts: unknown[]) => parts.filter(Boolean).join(' · ');
   const cause = $derived(
-    joined([words.cause(alert), words.asOf(alert, nowMs), presentFigure(alert, fleet, nowMs)]),
+    joined([words.cause(alert), words.asOf(alert, nowMs), currentValue(alert, fleet, nowMs)]),
   );
   const status = $derived(
     joined([

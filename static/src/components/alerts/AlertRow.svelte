@@ -4,7 +4,7 @@
   import type { HTMLAttributes } from 'svelte/elements';
   import { alerts } from '../../lib/alerts/alerts.svelte';
   import { isSilenced, subjectLink } from '../../lib/alerts/list';
-  import { presentFigure } from '../../lib/alerts/present';
+  import { currentValue } from '../../lib/alerts/present';
   import { startOf } from '../../lib/alerts/recurrence';
   import { clock } from '../../lib/clock.svelte';
   import { fleet } from '../../lib/fleet/fleet.svelte';
@@ -50,7 +50,7 @@
   const joined = (parts: unknown[]) => parts.filter(Boolean).join(' · ');
   const details = $derived(
     joined([
-      presentFigure(alert, fleet, nowMs),
+      currentValue(alert, fleet, nowMs),
       words.cause(alert),
       recurrence || words.asOf(alert, nowMs),
     ]),

@@ -3,7 +3,7 @@
   import { alertLevelOf } from '../../lib/alerts/colour';
   import type { Chart } from '../../lib/charts/charts';
   import type { Summary } from '../../lib/charts/chart-data';
-  import { figure } from '../../lib/charts/units';
+  import { formatValue } from '../../lib/charts/units';
   import type { AlertEntry } from '../../lib/generated';
   import { SUMMARY } from '../../lib/words/host-page';
   import Table, { type Column } from '../../ui/Table.svelte';
@@ -23,7 +23,7 @@
   const { chart, summaries, areGone, atCursor, alerts }: Props = $props();
 
   const written = (value: number | undefined) =>
-    value === undefined ? '–' : figure(chart.unit, value, chart.symbol);
+    value === undefined ? '–' : formatValue(chart.unit, value, chart.symbol);
 
   /** A row is the index of a line. */
   const columns: Column<number>[] = $derived([

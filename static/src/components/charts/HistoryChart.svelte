@@ -15,7 +15,7 @@
   import { isIn, rangeKey } from '../../lib/charts/range';
   import type { Timeline } from '../../lib/charts/timeline.svelte';
   import * as times from '../../lib/charts/times';
-  import { figure } from '../../lib/charts/units';
+  import { formatValue } from '../../lib/charts/units';
   import { hoursIn, usualPath, type Usual } from '../../lib/charts/usual';
   import type { CsvFile } from '../../lib/csv';
   import * as format from '../../lib/format';
@@ -157,7 +157,7 @@
       ? undefined
       : chart.lines.map((_, i) => {
           const value = data.lines[i]?.average[cursorColumn] ?? null;
-          return value === null ? words.SUMMARY.none : figure(chart.unit, value, chart.symbol);
+          return value === null ? words.SUMMARY.none : formatValue(chart.unit, value, chart.symbol);
         }),
   );
 

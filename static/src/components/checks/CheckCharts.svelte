@@ -47,13 +47,13 @@
 
   const palette = $derived(readPalette(theme.forCanvas));
   const hasHistory = $derived(connection.history?.state !== 'off');
-  const figure = $derived({ id: `${CHECK}:${name}:duration`, name: ONE.charts });
+  const metric = $derived({ id: `${CHECK}:${name}:duration`, name: ONE.charts });
   const shared: Shared = {
     timeline,
     navigation,
     unit: 'ms',
-    get figure() {
-      return figure;
+    get metric() {
+      return metric;
     },
     get columns() {
       return width && columnsFor(width);

@@ -5,7 +5,7 @@
   import * as format from '../../lib/format';
   import type { Check } from '../../lib/generated';
   import { HEADINGS, placesPassing, responseTime } from '../../lib/words/checks';
-  import { figuresOf } from '../../lib/words/jobs';
+  import { jobFacts } from '../../lib/words/jobs';
   import Certificate from './Certificate.svelte';
   import Results from './Results.svelte';
 
@@ -13,18 +13,18 @@
 
   const { job, places, results = [] } = $derived(check);
   const loss = $derived(Math.max(...places.map((place) => place.loss ?? -1)));
-  const figures = $derived(
+  const facts = $derived(
     [
       [HEADINGS.response, responseTime(responseMs(check))],
       [HEADINGS.loss, loss >= 0 ? format.wholePercentage(loss) : ''],
       [HEADINGS.places, places.length > 1 ? placesPassing(check) : ''],
-      ...(job ? figuresOf(job, clock.serverNowMs) : []),
+      ...(job ? jobFacts(job, clock.serverNowMs) : []),
     ].filter(([, value]) => value),
   );
 </script>
 
 <div class="card cluster">
-  {#each figures as [heading, value] (heading)}
+  {#each facts as [heading, value] (heading)}
     <p><small>{heading}</small> <b>{value}</b></p>
   {/each}
   {#if certificateOf(places)}

@@ -39,13 +39,13 @@
   }
   const { lines, shared, remove, isSmall = false, children }: Props = $props();
 
-  const { navigation, figure, columns } = $derived(shared);
+  const { navigation, figure: metric, columns } = $derived(shared);
   const { span } = $derived(navigation);
   let cursorMs: number | undefined = $state();
   let isBroken = $state(false);
 
   const symbol = $derived(shared.unit);
-  const unit = $derived(drawnAs(figure.id, symbol));
+  const unit = $derived(drawnAs(metric.id, symbol));
   const palette = $derived({
     ...readPalette(theme.forCanvas),
     lines: readColours(theme.forCanvas, (colour) =>
@@ -67,7 +67,7 @@
   const picture: Picture = $derived({
     chart: {
       id: 'compare',
-      heading: figure.name,
+      heading: metric.name,
       unit: isCalm ? 'plain' : unit,
       symbol: isCalm ? '%' : symbol,
       lines: lines.map(({ host }) => ({ name: hostTitle(host), parts: [] })),
@@ -151,16 +151,16 @@
 
 <figure class="card" class:large={!isSmall} data-chart="compare">
   <figcaption class="cluster">
-    <h3>{figure.name}</h3>
+    <h3>{metric.name}</h3>
     <span class="soft end"
       >{isBroken ? words.DRAWING_FAILED : columnMs && format.localTime(columnMs)}</span
     >
     {@render children?.()}
     {#if lines.some(({ loader }) => loader.answer) && lines.every(({ loader, isUnknown }) => loader.answer ?? isUnknown)}
       <CsvButton
-        what={figure.name}
+        what={metric.name}
         file={() => ({
-          name: figure.id,
+          name: metric.id,
           requests: lines.flatMap((line) => line.exportRequests()),
         })}
       />
@@ -178,7 +178,7 @@
     failed={() => (isBroken = true)}
   />
   <Table
-    caption={figure.name}
+    caption={metric.name}
     columns={tableColumns}
     rows={lines}
     key={(line: HostLine) => line}

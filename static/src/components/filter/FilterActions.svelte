@@ -1,6 +1,6 @@
 <!-- Compares or silences the hosts that the filter leaves. -->
 <script lang="ts">
-  import { followsFigures } from '../../lib/filter/filter';
+  import { dependsOnSamples } from '../../lib/filter/filter';
   import { selection } from '../../lib/filter/selection.svelte';
   import { onlyLabel } from '../../lib/filter/suggest';
   import { fleet } from '../../lib/fleet/fleet.svelte';
@@ -15,7 +15,7 @@
   const hosts = $derived.by(() => {
     const { filter, indices, isFiltered } = selection;
     // A link that comes and goes with the figures would move the list.
-    if (!isFiltered || followsFigures(filter)) return '';
+    if (!isFiltered || dependsOnSamples(filter)) return '';
     if (indices.length < 2 || indices.length > MAX_PICKED) return '';
     return Array.from(indices, (index) => fleet.store.info(index)?.host)
       .sort()

@@ -65,7 +65,7 @@
           <dd class="soft">{meaning}</dd>
         {/each}
       </dl>
-      <p class="soft">{words.FILTER.figures(Object.keys(COMPARED))} {words.FILTER.keys}</p>
+      <p class="soft">{words.FILTER.metrics(Object.keys(COMPARED))} {words.FILTER.keys}</p>
       <ManualLink href={manualLink('reference/search')} topic="search" />
     </Menu>
   </FilterField>

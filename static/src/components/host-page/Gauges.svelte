@@ -24,7 +24,7 @@
 
 {#if gauges.length > 0}
   <section class="card" class:soft={!isFresh}>
-    <h3 class:unseen={isFresh}>{isFresh ? words.NOW : words.LAST_KNOWN_FIGURES}</h3>
+    <h3 class:unseen={isFresh}>{isFresh ? words.NOW : words.LAST_KNOWN_VALUES}</h3>
     <dl>
       {#each gauges as { id, name, value, note, filled, level, reason } (id)}
         {@const raised = level === 'MEDIUM' || level === 'HIGH' ? level : undefined}

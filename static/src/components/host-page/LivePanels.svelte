@@ -34,7 +34,7 @@
   const devices = $derived(analysis.block_devices ?? []);
   const networks = $derived(analysis.networks ?? []);
   const temperatures = $derived(analysis.temperatures ?? []);
-  const figures = $derived(detail.figures ?? []);
+  const customMetrics = $derived(detail.figures ?? []);
   const memories = $derived(
     [
       { name: words.PANELS.memory, resource: 'memory', usage: analysis.memory },
@@ -70,12 +70,12 @@
 <!-- Mount points and labels of sensors may repeat, so the lists below have no keys. -->
 <!-- eslint-disable svelte/require-each-key -->
 <section aria-label={isFresh ? words.DETAILS : words.LAST_KNOWN_DETAILS} class:soft={!isFresh}>
-  {#if isOn('other') && figures.length > 0}
+  {#if isOn('other') && customMetrics.length > 0}
     {@render table(
       words.PANELS.figures,
       /^figure:/,
-      [words.PANELS.figure, words.PANELS.value, words.PANELS.measured],
-      figures.map(({ name, value, unit, timestamp_ms }) => [
+      [words.PANELS.customMetric, words.PANELS.value, words.PANELS.measured],
+      customMetrics.map(({ name, value, unit, timestamp_ms }) => [
         name,
         format.amount(value, unit),
         words.ago(clock.serverNowMs + detail.clock_offset_ms - timestamp_ms),

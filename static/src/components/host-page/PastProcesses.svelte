@@ -17,7 +17,7 @@
     /** Of the charts. */
     span: Span;
     hasHistory: boolean;
-    sortedBy?: busy.ProcessFigure;
+    sortedBy?: busy.ProcessMetric;
     /** Adds a button that leaves the moment. */
     unpin?: () => void;
   }

@@ -2,17 +2,17 @@
 <script lang="ts">
   import * as format from '../../lib/format';
   import type { Process } from '../../lib/generated';
-  import type { ProcessFigure } from '../../lib/host-page/busy-samples';
+  import type { ProcessMetric } from '../../lib/host-page/busy-samples';
   import { PANELS } from '../../lib/words/host-page';
   import Table, { type Column } from '../../ui/Table.svelte';
 
   interface Props {
     processes: readonly Process[];
-    sortedBy?: ProcessFigure;
+    sortedBy?: ProcessMetric;
   }
   let { processes, sortedBy = $bindable('cpu_percentage') }: Props = $props();
 
-  const figure = (id: ProcessFigure, heading: string, write: (value: number) => string) =>
+  const metricColumn = (id: ProcessMetric, heading: string, write: (value: number) => string) =>
     ({
       id,
       heading,
@@ -24,8 +24,8 @@
   const COLUMNS: Column<Process>[] = [
     { id: 'name', heading: PANELS.process, kind: 'name', text: ({ name }: Process) => name },
     { id: 'pid', heading: PANELS.pid, kind: 'number', text: ({ pid }: Process) => String(pid) },
-    figure('cpu_percentage', PANELS.cpu, format.percentage),
-    figure('memory_bytes', PANELS.memory, format.bytes),
+    metricColumn('cpu_percentage', PANELS.cpu, format.percentage),
+    metricColumn('memory_bytes', PANELS.memory, format.bytes),
   ];
 </script>
 
@@ -34,6 +34,6 @@
   columns={COLUMNS}
   rows={processes.toSorted((one, other) => other[sortedBy] - one[sortedBy])}
   sort={{ by: sortedBy, direction: 'descending' }}
-  sortBy={(id: string) => (sortedBy = id as ProcessFigure)}
+  sortBy={(id: string) => (sortedBy = id as ProcessMetric)}
   isCompact
 />

@@ -64,7 +64,7 @@
   </p>
   {#if host.problem}<p>{host.problem}</p>{/if}
   <dl>
-    {#each host.figures as [name, value] (name)}
+    {#each host.metrics as [name, value] (name)}
       <dt class="soft">{name}</dt>
       <dd class="end">{value}</dd>
     {/each}

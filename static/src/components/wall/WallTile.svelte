@@ -9,7 +9,7 @@
   import * as format from '../../lib/format';
   import { alerts as countOfAlerts, silenceMark } from '../../lib/words/alerts';
   import { FRESHNESS_WORDS, STATE_WORDS } from '../../lib/words/common';
-  import { FIGURES } from '../../lib/words/wall';
+  import { METRIC_NAMES } from '../../lib/words/wall';
   import Meter from '../Meter.svelte';
 
   interface Props {
@@ -25,7 +25,7 @@
     const { columns } = fleet.store;
     const freshness = fleet.store.freshness(index, nowMs);
     const grade = fleet.store.grade(index, nowMs);
-    const rank = (name: keyof typeof FIGURES) => columns[`${name}Level`][index] ?? NaN;
+    const rank = (name: keyof typeof METRIC_NAMES) => columns[`${name}Level`][index] ?? NaN;
     // The figure that causes the level of the host must be in sight.
     const names = [
       'cpu',
@@ -44,7 +44,7 @@
       isAlerted:
         hasOpenAlert || (count > alerts.of(host).filter(isDormant).length && silence !== ''),
       words: count > 0 ? `${words} · ${countOfAlerts(count)}` : words,
-      figures: names.map((name) => ({
+      metrics: names.map((name) => ({
         name,
         percentage: columns[name][index] ?? NaN,
         level: freshness === 'fresh' ? levelOfNumber(rank(name)) : ('UNKNOWN' as const),
@@ -63,12 +63,12 @@
     <h3><bdi>{hostTitle(host)}</bdi></h3>
     <p>{shown.words}</p>
     {#if shown.silence}<small>{shown.silence}</small>{/if}
-    {#each shown.figures as { name, percentage, level }, i (i)}
+    {#each shown.metrics as { name, percentage, level }, i (i)}
       {@const text = format.wholePercentage(percentage)}
       <div data-level={level}>
         <b style:--characters={text.length}>{text}</b>
         <Meter {percentage} {level} />
-        {FIGURES[name]}
+        {METRIC_NAMES[name]}
       </div>
     {/each}
   </div>

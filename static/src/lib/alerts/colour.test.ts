@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { figuresOf, storeOf } from '../live/fixtures';
+import { fieldsOf, storeOf } from '../live/fixtures';
 import { alertLevelOf, leastLevels, levelOfAlert } from './colour';
 import { alertOf } from './fixtures';
 
@@ -39,7 +39,7 @@ describe('the colour of an alert', () => {
     const levels = () => [...store.columns.level.slice(0, 2)];
     expect([...store.setLeastLevels(new Map([['a', leastLevels([LOAD])]]))]).toEqual([0]);
     expect(levels()).toEqual([2, 0]);
-    store.setFigures(0, figuresOf({ level: 1 }), 0);
+    store.setFields(0, fieldsOf({ level: 1 }), 0);
     expect(levels()).toEqual([2, 0]);
     expect([...store.setLeastLevels(new Map())]).toEqual([0]);
     expect(levels()).toEqual([1, 0]);

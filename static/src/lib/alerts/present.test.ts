@@ -3,13 +3,13 @@ import { Fleet } from '../fleet/fleet.svelte';
 import type { AlertEntry } from '../generated';
 import { batchOf } from '../live/fixtures';
 import { alertOf } from './fixtures';
-import { presentFigure } from './present';
+import { currentValue } from './present';
 
 function present(more: Partial<AlertEntry>, nowMs = 1_000, judgedFromMs = 0) {
   const fleet = new Fleet();
   fleet.apply(batchOf({ 0: { host: 'web-1', cpu: 41.2, disk: 93, receivedMs: 1_000 } }));
   fleet.settle(nowMs, nowMs, judgedFromMs);
-  return presentFigure(alertOf(more), fleet, nowMs);
+  return currentValue(alertOf(more), fleet, nowMs);
 }
 
 it('the present figure is that of the resource', () => {

@@ -4,16 +4,16 @@ import { metricOf } from '../fleet/detail';
 import type { Fleet } from '../fleet/fleet.svelte';
 import * as format from '../format';
 import type { AlertEntry } from '../generated';
-import { FIGURE } from '../words/alerts';
+import { CURRENT_VALUE } from '../words/alerts';
 import { partsOf } from './kinds';
 
 /** `now 41%`; empty when the page has no fresh figure. Reactive. */
-export function presentFigure(alert: AlertEntry, fleet: Fleet, serverNowMs: number): string {
+export function currentValue(alert: AlertEntry, fleet: Fleet, serverNowMs: number): string {
   const { host, resource = '', cleared_ms } = alert;
   const index = fleet.indexOf(host);
   if (cleared_ms !== undefined || index === undefined || fleet.version === 0) return '';
   if (!fleet.isJudging || fleet.store.freshness(index, serverNowMs) !== 'fresh') return '';
-  const worded = (value = NaN, write = format.wholePercentage, words = FIGURE.now) =>
+  const worded = (value = NaN, write = format.wholePercentage, words = CURRENT_VALUE.now) =>
     Number.isNaN(value) ? '' : words(write(value));
 
   const { columns } = fleet.store;
@@ -24,11 +24,11 @@ export function presentFigure(alert: AlertEntry, fleet: Fleet, serverNowMs: numb
   const [family, mountPoint] = partsOf(resource);
   if (family !== 'disk') {
     const metric = alert.kind === 'failed' ? undefined : metricOf(fleet.detail(host), resource);
-    return metric === undefined ? '' : FIGURE.now(format.amount(metric.value, metric.unit));
+    return metric === undefined ? '' : CURRENT_VALUE.now(format.amount(metric.value, metric.unit));
   }
   // Only the page of a host knows each of its disks; other views know the fullest one.
   const disk = fleet.detail(host)?.analysis.disks?.find((one) => one.mount_point === mountPoint);
   return disk === undefined
-    ? worded(columns.disk[index], format.wholePercentage, FIGURE.fullestNow)
+    ? worded(columns.disk[index], format.wholePercentage, CURRENT_VALUE.fullestNow)
     : worded((100 * disk.used_bytes) / disk.total_bytes);
 }

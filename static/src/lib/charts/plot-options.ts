@@ -9,7 +9,7 @@ import { edgesOfStack, peaksOfStack, type ChartData } from './chart-data';
 import { DASHES, faded, type ChartPalette } from './palette';
 import { HOUR_MS, type Span } from './range';
 import { axisLabels } from './times';
-import { axisFigure } from './units';
+import { formatAxisValue } from './units';
 import type { UsualHour } from './usual';
 
 /** Everything that a chart draws; a new object for each change. */
@@ -148,7 +148,7 @@ export function plotOptions(
         space: 30,
         ...(chart.symbol === 'B' && { incrs: BYTE_STEPS }),
         values: (_, splits) =>
-          splits.map((value) => axisFigure(chart.unit, value, picture().chart.symbol)),
+          splits.map((value) => formatAxisValue(chart.unit, value, picture().chart.symbol)),
       },
     ],
     series: [{}, ...chart.lines.flatMap((_, i) => lineSeries(picture, i))],

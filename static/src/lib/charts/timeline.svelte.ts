@@ -50,7 +50,7 @@ export class Timeline {
   readonly semaphore = new Semaphore(MAX_REQUESTS);
   readonly #tail = new LiveTail();
   #newest: Numbered | undefined;
-  #hasTakenFigures = false;
+  #hasCustomMetrics = false;
   #samplesSinceReload = 0;
   #stackedSinceReload = 0;
   #reloadedMs = Date.now();
@@ -85,7 +85,7 @@ export class Timeline {
     if (this.#lateSamples !== undefined && lateSamples > this.#lateSamples) this.#markOutdated();
     this.#lateSamples = lateSamples;
     this.#lists = detail.lists ?? [];
-    this.#takeFigures(detail.figures ?? []);
+    this.#addCustomMetrics(detail.figures ?? []);
     this.#addSeries(metrics);
     this.#addSamples(detail, maxGapMs);
     if (this.#isReloadDue()) this.reload();
@@ -145,17 +145,17 @@ export class Timeline {
     return this.#lists.find(({ list }) => series.startsWith(`${list.kind}:`));
   }
 
-  #takeFigures(figures: readonly LatestFigure[]): void {
-    for (const { name, value, timestamp_ms } of figures) {
+  #addCustomMetrics(customMetrics: readonly LatestFigure[]): void {
+    for (const { name, value, timestamp_ms } of customMetrics) {
       const series = `figure:${name}`;
       if (!this.sparseTails.has(series)) {
         if (this.sparseTails.size >= MAX_SERIES) continue;
         // A script may begin with older values, which only history has.
-        if (this.#hasTakenFigures) this.#markOutdated();
+        if (this.#hasCustomMetrics) this.#markOutdated();
       }
       this.#addSparse(series, sampleOf(timestamp_ms, series, value));
     }
-    this.#hasTakenFigures = true;
+    this.#hasCustomMetrics = true;
   }
 
   #addSparse(series: string, sample: TailSample, most = MAX_SAMPLES): void {

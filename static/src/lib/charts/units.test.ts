@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { axisFigure, figure } from './units';
+import { formatAxisValue, formatValue } from './units';
 
 it.each([
   ['rate', 2_000, '2\u00a0kB/s'],
@@ -9,9 +9,9 @@ it.each([
   ['plain', 0.004, '0.004'],
   ['plain', 2e-9, '2e-9'],
 ] as const)('an axis of %s writes %d as %s', (unit, value, text) => {
-  expect(axisFigure(unit, value)).toBe(text);
+  expect(formatAxisValue(unit, value)).toBe(text);
 });
 
 it('the table of a chart keeps the digits of a small average', () => {
-  expect(figure('percentage', 0.01234)).toBe('0.0123%');
+  expect(formatValue('percentage', 0.01234)).toBe('0.0123%');
 });

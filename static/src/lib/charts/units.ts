@@ -18,7 +18,7 @@ const FORMATS: Readonly<Record<Unit, (value: number, symbol?: string) => string>
     symbol === 'ms' ? format.milliseconds(value) : format.amount(value, symbol),
 };
 
-export function figure(unit: Unit, value: number, symbol?: string): string {
+export function formatValue(unit: Unit, value: number, symbol?: string): string {
   return FORMATS[unit](value, symbol);
 }
 
@@ -38,6 +38,6 @@ const SHORT_FORMATS: Readonly<Record<Unit, (value: number, symbol?: string) => s
     symbol || Math.abs(value) < 1 ? round(format.amount(value, symbol)) : COMPACT.format(value),
 };
 
-export function axisFigure(unit: Unit, value: number, symbol?: string): string {
+export function formatAxisValue(unit: Unit, value: number, symbol?: string): string {
   return SHORT_FORMATS[unit](value, symbol);
 }

@@ -1,15 +1,15 @@
 import { expect, it } from 'vitest';
-import { figureOf, otherMetrics, summands } from './figures';
+import { comparedMetricOf, otherMetrics, summands } from './figures';
 
 it('an unknown figure in the address is the CPU', () => {
   for (const id of [undefined, 'constructor', 'disk:']) {
-    expect(figureOf(id).id).toBe('cpu');
+    expect(comparedMetricOf(id).id).toBe('cpu');
   }
 });
 
 it('any metric can be compared, also one that only its host knows', () => {
-  expect(figureOf('container:db:memory').name).toBe('Container db memory');
-  expect(figureOf('gpu', new Set(['gpu'])).id).toBe('gpu');
+  expect(comparedMetricOf('container:db:memory').name).toBe('Container db memory');
+  expect(comparedMetricOf('gpu', new Set(['gpu'])).id).toBe('gpu');
 });
 
 it('the other metrics of the hosts are offered once each', () => {

@@ -2,27 +2,27 @@
 
 import { sortByName } from '../fleet/names';
 import { isMetricName } from '../metrics';
-import { FIGURE_WORDS } from '../words/compare';
+import { COMMON_METRIC_NAMES } from '../words/compare';
 import { metricName } from '../words/metrics';
 
-export interface Figure {
+export interface ComparedMetric {
   /** Its name in the address; but for the sums of the network, that of its metric. */
   readonly id: string;
   readonly name: string;
 }
 
-const COMMON = new Map<string, string>(Object.entries(FIGURE_WORDS));
+const COMMON = new Map<string, string>(Object.entries(COMMON_METRIC_NAMES));
 
 /** More entries would make the menu slow. The address can name any other. */
 const MAX_OFFERED = 2_000;
 
 /** The metric in an address; the CPU for a text that is none, unless a host has `sent` it. */
-export function figureOf(id = '', sent: ReadonlySet<string> = new Set()): Figure {
+export function comparedMetricOf(id = '', sent: ReadonlySet<string> = new Set()): ComparedMetric {
   const name = COMMON.get(id) ?? (isMetricName(id) || sent.has(id) ? metricName(id) : undefined);
-  return name === undefined ? figureOf('cpu') : { id, name };
+  return name === undefined ? comparedMetricOf('cpu') : { id, name };
 }
 
-export const COMMON_FIGURES: readonly Figure[] = [...COMMON.keys()].map((id) => figureOf(id));
+export const COMMON_METRICS: readonly ComparedMetric[] = [...COMMON.keys()].map((id) => comparedMetricOf(id));
 
 /** The other metrics to offer: the `chosen` one, and those that the hosts have sent. */
 export function otherMetrics(chosen: string, sent: ReadonlySet<string>): string[] {

@@ -15,14 +15,14 @@ import { fleet } from '../fleet/fleet.svelte';
 import { readHostName } from '../fleet/host-name';
 import { connection } from '../live/connection.svelte';
 import { DEFAULT_INTERVAL_MS } from '../live/rows';
-import { summands, type Figure } from './figures';
+import { summands, type ComparedMetric } from './figures';
 
 /** What all lines of the chart share; reactive. */
 export interface Shared {
   /** Limits the requests of all lines, and has their troubles by host. */
   readonly timeline: Timeline;
   readonly navigation: Navigation;
-  readonly figure: Figure;
+  readonly metric: ComparedMetric;
   /** The unit of the chart: that of the first host with the figure. */
   readonly unit: string;
   readonly columns: number;
@@ -48,7 +48,7 @@ export class HostLine {
     return gapMs(promisedMs ?? intervalMs ?? DEFAULT_INTERVAL_MS, connection.pushIntervalMs);
   });
   readonly #resources = $derived.by(() =>
-    summands(this.#shared.figure.id, this.timeline.series, this.timeline.duplicates),
+    summands(this.#shared.metric.id, this.timeline.series, this.timeline.duplicates),
   );
   /** Without a known interface, any request shows whether history has the host at all. */
   readonly #asked = $derived(this.#resources.length > 0 ? this.#resources : ['cpu']);
@@ -125,7 +125,7 @@ export class HostLine {
       });
     });
     $effect(() => {
-      this.timeline.follow(this.#shared.figure.id);
+      this.timeline.follow(this.#shared.metric.id);
     });
     $effect(() => (this.loader.isLoading ? this.#shared.navigation.noteLoading() : undefined));
     $effect(() => {

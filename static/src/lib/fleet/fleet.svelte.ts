@@ -3,7 +3,7 @@
 import { untrack } from 'svelte';
 import type { Info } from '../generated';
 import { POINT_NUMBERS, type Batch } from '../live/mirror';
-import { FIGURES } from '../live/rows';
+import { FIELD_COUNT } from '../live/rows';
 import { withLists, type Detail } from './detail';
 import { GRADES, noCounts, type Counts } from './levels';
 import { Series } from './series';
@@ -139,7 +139,7 @@ export class Fleet {
         store.setInfo(index, info);
       }
       batch.indices.forEach((index, i) => {
-        store.setFigures(index, batch.figures, i * FIGURES);
+        store.setFields(index, batch.fields, i * FIELD_COUNT);
       });
       this.#changed ||= batch.indices.length > 0 || batch.gone.length > 0;
       const isSwapped = batch.complete && this.#swap(batch.generation);

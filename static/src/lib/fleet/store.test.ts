@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { figuresOf, storeOf } from '../live/fixtures';
+import { fieldsOf, storeOf } from '../live/fixtures';
 import { HostStore } from './store';
 
 describe('the store', () => {
@@ -23,7 +23,7 @@ describe('the store', () => {
 
   it('ignores figures of an unknown host', () => {
     const store = new HostStore();
-    store.setFigures(3, figuresOf({ cpu: 1 }), 0);
+    store.setFields(3, fieldsOf({ cpu: 1 }), 0);
     expect(store.size).toBe(0);
   });
 

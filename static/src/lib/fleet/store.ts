@@ -4,7 +4,7 @@
  */
 
 import type { Info } from '../generated';
-import { DEFAULT_INTERVAL_MS, FIGURE } from '../live/rows';
+import { DEFAULT_INTERVAL_MS, FIELD } from '../live/rows';
 import { levelOfNumber, type Grade } from './levels';
 import { MetricValues } from './metric-values';
 
@@ -166,29 +166,29 @@ export class HostStore implements Store {
     this.#size -= 1;
   }
 
-  /** Copies the figures of a host, in the order of `FIGURE`, from a block that holds many hosts. */
-  setFigures(index: number, figures: Float64Array, start: number): void {
+  /** Copies the figures of a host, in the order of `FIELD`, from a block that holds many hosts. */
+  setFields(index: number, fields: Float64Array, start: number): void {
     if (!this.has(index)) return;
     const columns = this.#columns;
-    const at = (figure: number) => figures[start + figure] ?? NaN;
+    const at = (field: number) => fields[start + field] ?? NaN;
     const finest = (fine: number, rounded: number) => at(Number.isNaN(at(fine)) ? rounded : fine);
-    columns.timestampMs[index] = at(FIGURE.timestampMs);
-    columns.receivedMs[index] = at(FIGURE.receivedMs);
-    columns.level[index] = at(FIGURE.level);
-    columns.cpu[index] = finest(FIGURE.fineCpu, FIGURE.cpu);
-    columns.memory[index] = finest(FIGURE.fineMemory, FIGURE.memory);
-    columns.swap[index] = finest(FIGURE.fineSwap, FIGURE.swap);
-    columns.disk[index] = finest(FIGURE.fineDisk, FIGURE.disk);
-    columns.load[index] = finest(FIGURE.fineLoad, FIGURE.load);
-    columns.receivedBps[index] = finest(FIGURE.fineReceived, FIGURE.receivedBps);
-    columns.transmittedBps[index] = finest(FIGURE.fineTransmitted, FIGURE.transmittedBps);
-    columns.temperature[index] = finest(FIGURE.fineTemperature, FIGURE.temperature);
-    columns.cpuLevel[index] = at(FIGURE.cpuLevel);
-    columns.memoryLevel[index] = at(FIGURE.memoryLevel);
-    columns.swapLevel[index] = at(FIGURE.swapLevel);
-    columns.diskLevel[index] = at(FIGURE.diskLevel);
-    const promisedMs = at(FIGURE.promisedIntervalMs);
-    const seenMs = at(FIGURE.seenIntervalMs);
+    columns.timestampMs[index] = at(FIELD.timestampMs);
+    columns.receivedMs[index] = at(FIELD.receivedMs);
+    columns.level[index] = at(FIELD.level);
+    columns.cpu[index] = finest(FIELD.fineCpu, FIELD.cpu);
+    columns.memory[index] = finest(FIELD.fineMemory, FIELD.memory);
+    columns.swap[index] = finest(FIELD.fineSwap, FIELD.swap);
+    columns.disk[index] = finest(FIELD.fineDisk, FIELD.disk);
+    columns.load[index] = finest(FIELD.fineLoad, FIELD.load);
+    columns.receivedBps[index] = finest(FIELD.fineReceived, FIELD.receivedBps);
+    columns.transmittedBps[index] = finest(FIELD.fineTransmitted, FIELD.transmittedBps);
+    columns.temperature[index] = finest(FIELD.fineTemperature, FIELD.temperature);
+    columns.cpuLevel[index] = at(FIELD.cpuLevel);
+    columns.memoryLevel[index] = at(FIELD.memoryLevel);
+    columns.swapLevel[index] = at(FIELD.swapLevel);
+    columns.diskLevel[index] = at(FIELD.diskLevel);
+    const promisedMs = at(FIELD.promisedIntervalMs);
+    const seenMs = at(FIELD.seenIntervalMs);
     columns.intervalMs[index] = promisedMs || seenMs || DEFAULT_INTERVAL_MS;
     if (this.#leastLevels.size > 0) this.#lift(index);
   }

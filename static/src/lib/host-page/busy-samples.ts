@@ -11,7 +11,7 @@ export interface BusySample {
 }
 
 /** What processes can be sorted by. */
-export type ProcessFigure = 'cpu_percentage' | 'memory_bytes';
+export type ProcessMetric = 'cpu_percentage' | 'memory_bytes';
 
 /** History keeps one sample of every five minutes. */
 const KEPT_EVERY_MS = 300_000;

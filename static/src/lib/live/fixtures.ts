@@ -4,7 +4,7 @@ import { HostStore } from '../fleet/store';
 import type { Changes, Info, Row, Snapshot } from '../generated';
 import { PROTOCOL } from '../generated/constants';
 import type { Batch } from './mirror';
-import { FIGURE, FIGURES, type FigureName } from './rows';
+import { FIELD, FIELD_COUNT, type FieldName } from './rows';
 
 export const UP = { state: 'up', since_ms: 0 } as const;
 export const FLOWING = { state: 'flowing', since_ms: 0 } as const;
@@ -31,28 +31,28 @@ export function changesOf(more: Partial<Changes>): Changes {
   return { number: 1, server_time_ms: 11_000, ...more };
 }
 
-export type Figures = Partial<Record<FigureName, number>>;
+export type FieldValues = Partial<Record<FieldName, number>>;
 
 /** All figures of a host; those not given are absent. */
-export function figuresOf(figures: Figures): Float64Array {
-  const block = new Float64Array(FIGURES).fill(NaN);
-  block[FIGURE.level] = 0;
-  for (const name of Object.keys(FIGURE) as FigureName[]) {
-    block[FIGURE[name]] = figures[name] ?? block[FIGURE[name]] ?? NaN;
+export function fieldsOf(fields: FieldValues): Float64Array {
+  const block = new Float64Array(FIELD_COUNT).fill(NaN);
+  block[FIELD.level] = 0;
+  for (const name of Object.keys(FIELD) as FieldName[]) {
+    block[FIELD[name]] = fields[name] ?? block[FIELD[name]] ?? NaN;
   }
   return block;
 }
 
-export interface SampleHost extends Figures {
+export interface SampleHost extends FieldValues {
   readonly host: string;
   readonly info?: Partial<Info>;
 }
 
 export function batchOf(hosts: Record<number, SampleHost>, more: Partial<Batch> = {}): Batch {
   const entries = Object.entries(hosts).map(([index, host]) => ({ index: Number(index), host }));
-  const figures = new Float64Array(entries.length * FIGURES);
+  const fields = new Float64Array(entries.length * FIELD_COUNT);
   entries.forEach(({ host }, i) => {
-    figures.set(figuresOf(host), i * FIGURES);
+    fields.set(fieldsOf(host), i * FIELD_COUNT);
   });
   return {
     clockOffsetMs: 0,
@@ -63,7 +63,7 @@ export function batchOf(hosts: Record<number, SampleHost>, more: Partial<Batch> 
     gone: new Uint32Array(0),
     hosts: entries.map(({ index, host }) => [index, { host: host.host, ...host.info }]),
     indices: Uint32Array.from(entries, ({ index }) => index),
-    figures,
+    fields,
     points: new Float64Array(0),
     details: [],
     ...more,
@@ -73,9 +73,9 @@ export function batchOf(hosts: Record<number, SampleHost>, more: Partial<Batch> 
 /** A store with hosts at the indices of the list. */
 export function storeOf(...hosts: SampleHost[]): HostStore {
   const store = new HostStore();
-  hosts.forEach(({ host, info, ...figures }, index) => {
+  hosts.forEach(({ host, info, ...fields }, index) => {
     store.setInfo(index, { host, ...info });
-    store.setFigures(index, figuresOf(figures), 0);
+    store.setFields(index, fieldsOf(fields), 0);
   });
   return store;
 }

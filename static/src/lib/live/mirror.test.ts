@@ -2,10 +2,10 @@ import { describe, expect, it } from 'vitest';
 import type { Row } from '../generated';
 import { changesOf, snapshotOf } from './fixtures';
 import { BATCH_HOSTS, Mirror, type Batch } from './mirror';
-import { FIGURE, FIGURES } from './rows';
+import { FIELD, FIELD_COUNT } from './rows';
 
-const TIME = 1 << FIGURE.timestampMs;
-const CPU = 1 << FIGURE.cpu;
+const TIME = 1 << FIELD.timestampMs;
+const CPU = 1 << FIELD.cpu;
 
 function mirrorOf(count: number): Mirror {
   const mirror = new Mirror();
@@ -29,7 +29,7 @@ function next(mirror: Mirror): Batch {
 }
 
 const cpus = (batch: Batch) =>
-  Array.from(batch.indices, (index, i) => [index, batch.figures[i * FIGURES + FIGURE.cpu]]);
+  Array.from(batch.indices, (index, i) => [index, batch.fields[i * FIELD_COUNT + FIELD.cpu]]);
 
 describe('the mirror', () => {
   it('hands over a whole snapshot, and then nothing', () => {
@@ -78,7 +78,7 @@ describe('the mirror', () => {
     const batch = next(mirror);
     expect(cpus(batch)).toEqual([[1, 60]]);
     expect(batch.arrived).toBe(2);
-    expect(batch.figures[FIGURE.timestampMs]).toBe(11_000);
+    expect(batch.fields[FIELD.timestampMs]).toBe(11_000);
   });
 
   it('keeps every point of a row in sight, and of no other', () => {
@@ -119,8 +119,8 @@ describe('the mirror', () => {
     const batch = next(mirror);
     expect(Array.from(batch.gone)).toEqual([0]);
     expect(batch.hosts).toEqual([[0, { host: 'other' }]]);
-    expect(batch.figures[FIGURE.timestampMs]).toBe(3_000);
-    expect(batch.figures[FIGURE.cpu]).toBeNaN();
+    expect(batch.fields[FIELD.timestampMs]).toBe(3_000);
+    expect(batch.fields[FIELD.cpu]).toBeNaN();
   });
 
   it('hands over the states that changed, and only those', () => {

@@ -25,7 +25,7 @@ import type {
   Snapshot,
 } from '../generated';
 import { POINTS_KEPT } from '../generated/constants';
-import { FIGURE, FIGURES, readPoints, readRow } from './rows';
+import { FIELD, FIELD_COUNT, readPoints, readRow } from './rows';
 import { ServerClock } from './server-clock';
 
 /** Hosts in one batch: a few milliseconds of the page's time, a whole fleet in a few frames. */
@@ -74,9 +74,9 @@ export interface Batch extends Conditions, ServerSettings {
   /** To be applied in this order: removed hosts, hosts, their figures, points. */
   readonly gone: Uint32Array<ArrayBuffer>;
   readonly hosts: readonly HostEntry[];
-  /** Hosts whose figures follow in `figures`, all of each, in the order of `FIGURE`. */
+  /** Hosts whose figures follow in `fields`, all of each, in the order of `FIELD`. */
   readonly indices: Uint32Array<ArrayBuffer>;
-  readonly figures: Float64Array<ArrayBuffer>;
+  readonly fields: Float64Array<ArrayBuffer>;
   /** Points of the rows in sight, `POINT_NUMBERS` each. */
   readonly points: Float64Array<ArrayBuffer>;
   /** `null` for a host that the server does not know. */
@@ -85,7 +85,7 @@ export interface Batch extends Conditions, ServerSettings {
 
 export class Mirror {
   readonly alerts = new AlertMirror();
-  #figures = new Float64Array(0);
+  #fields = new Float64Array(0);
   /** Hosts of the fleet, by index. */
   readonly #hosts = new Set<number>();
   /** Hosts of which the page lacks something, the longest waiting first. */
@@ -194,7 +194,7 @@ export class Mirror {
     const gone = Uint32Array.from(this.#gone);
     this.#gone.clear();
     const indices = new Uint32Array(Math.min(BATCH_HOSTS, this.#changed.size));
-    const figures = new Float64Array(indices.length * FIGURES);
+    const fields = new Float64Array(indices.length * FIELD_COUNT);
     const hosts: HostEntry[] = [];
     let taken = 0;
     for (const index of this.#changed) {
@@ -207,7 +207,7 @@ export class Mirror {
         this.#infos.delete(index);
       }
       indices[taken] = index;
-      figures.set(this.#figures.subarray(index * FIGURES, (index + 1) * FIGURES), taken * FIGURES);
+      fields.set(this.#fields.subarray(index * FIELD_COUNT, (index + 1) * FIELD_COUNT), taken * FIELD_COUNT);
       taken += 1;
     }
     const batch: Batch = {
@@ -224,7 +224,7 @@ export class Mirror {
       gone,
       hosts,
       indices,
-      figures,
+      fields,
       points: this.#drainPoints(),
       details: [...this.#details],
     };
@@ -241,12 +241,12 @@ export class Mirror {
   #takeHosts(hosts: readonly HostEntry[]): void {
     for (const [index, info] of hosts) {
       this.#makeRoom(index);
-      const start = index * FIGURES;
+      const start = index * FIELD_COUNT;
       if (!this.#hosts.has(index)) {
         this.#hosts.add(index);
-        this.#figures.fill(NaN, start, start + FIGURES);
+        this.#fields.fill(NaN, start, start + FIELD_COUNT);
       }
-      this.#figures[start + FIGURE.promisedIntervalMs] = info.interval_ms ?? NaN;
+      this.#fields[start + FIELD.promisedIntervalMs] = info.interval_ms ?? NaN;
       this.#infos.set(index, info);
       this.#changed.add(index);
     }
@@ -255,13 +255,13 @@ export class Mirror {
   #takeRows(rows: readonly Row[], serverTimeMs: number): void {
     for (const row of rows) {
       const [index] = row;
-      const start = index * FIGURES;
-      readRow(row, this.#figures, start, serverTimeMs);
+      const start = index * FIELD_COUNT;
+      readRow(row, this.#fields, start, serverTimeMs);
       this.#changed.add(index);
       this.#takePoint(
         index,
-        this.#figures[start + FIGURE.timestampMs] ?? NaN,
-        this.#figures[start + FIGURE.cpu] ?? NaN,
+        this.#fields[start + FIELD.timestampMs] ?? NaN,
+        this.#fields[start + FIELD.cpu] ?? NaN,
       );
     }
   }
@@ -295,10 +295,10 @@ export class Mirror {
   }
 
   #makeRoom(index: number): void {
-    const needed = (index + 1) * FIGURES;
-    if (needed <= this.#figures.length) return;
-    const larger = new Float64Array(Math.max(needed, 2 * this.#figures.length, 64 * FIGURES));
-    larger.set(this.#figures);
-    this.#figures = larger;
+    const needed = (index + 1) * FIELD_COUNT;
+    if (needed <= this.#fields.length) return;
+    const larger = new Float64Array(Math.max(needed, 2 * this.#fields.length, 64 * FIELD_COUNT));
+    larger.set(this.#fields);
+    this.#fields = larger;
   }
 }

@@ -231,7 +231,7 @@ export class Receiver {
     const batch = this.#mirror.next();
     if (batch === null) return;
     this.#pageIsBusy = true;
-    const moved = [batch.gone, batch.indices, batch.figures, batch.points];
+    const moved = [batch.gone, batch.indices, batch.fields, batch.points];
     this.#send(
       { kind: 'batch', batch },
       moved.map((block) => block.buffer),

@@ -8,7 +8,7 @@
 
 import type { Row, Series } from '../generated';
 
-export const FIGURE = {
+export const FIELD = {
   timestampMs: 0,
   receivedMs: 1,
   level: 2,
@@ -39,13 +39,13 @@ export const FIGURE = {
   seenIntervalMs: 24,
 } as const;
 
-export type FigureName = keyof typeof FIGURE;
+export type FieldName = keyof typeof FIELD;
 
 /** Figures of one host, and so the distance between two hosts in a block. */
-export const FIGURES = 25;
+export const FIELD_COUNT = 25;
 
 /** Figures that a message can hold: all but the intervals. */
-export const FIGURES_SENT = 23;
+export const SENT_FIELD_COUNT = 23;
 
 /** Messages hold whole numbers: divided by this, each becomes the figure. */
 export const DIVISOR: readonly number[] = [
@@ -55,9 +55,9 @@ export const DIVISOR: readonly number[] = [
 /** Interval assumed for a host that promises none, before its second sample. */
 export const DEFAULT_INTERVAL_MS = 1_000;
 
-const bit = (figure: number) => 1 << figure;
+const bit = (field: number) => 1 << field;
 
-const MASK_END = bit(FIGURES_SENT);
+const MASK_END = bit(SENT_FIELD_COUNT);
 
 /** How quickly the measured interval of a host that promises none follows a change. */
 const INTERVAL_WEIGHT = 0.25;
@@ -68,43 +68,43 @@ const INTERVAL_WEIGHT = 0.25;
  */
 export function readRow(
   row: Row,
-  figures: Float64Array,
+  fields: Float64Array,
   start: number,
   serverTimeMs: number,
 ): void {
   const bits = row[1] % MASK_END;
   let next = 2;
-  const time = start + FIGURE.timestampMs;
-  const beforeMs = figures[time] ?? NaN;
-  if ((bits & bit(FIGURE.timestampMs)) !== 0) {
+  const time = start + FIELD.timestampMs;
+  const beforeMs = fields[time] ?? NaN;
+  if ((bits & bit(FIELD.timestampMs)) !== 0) {
     const value = row[next] ?? NaN;
     next += 1;
-    if (Number.isNaN(beforeMs)) figures[time] = value;
+    if (Number.isNaN(beforeMs)) fields[time] = value;
     else {
-      figures[time] = beforeMs + value;
-      measureInterval(figures, start + FIGURE.seenIntervalMs, value);
+      fields[time] = beforeMs + value;
+      measureInterval(fields, start + FIELD.seenIntervalMs, value);
     }
   } else {
-    const promisedMs = figures[start + FIGURE.promisedIntervalMs] ?? NaN;
-    figures[time] = beforeMs + (Number.isNaN(promisedMs) ? DEFAULT_INTERVAL_MS : promisedMs);
+    const promisedMs = fields[start + FIELD.promisedIntervalMs] ?? NaN;
+    fields[time] = beforeMs + (Number.isNaN(promisedMs) ? DEFAULT_INTERVAL_MS : promisedMs);
   }
   let delayMs = 0;
-  if ((bits & bit(FIGURE.receivedMs)) !== 0) {
+  if ((bits & bit(FIELD.receivedMs)) !== 0) {
     delayMs = row[next] ?? 0;
     next += 1;
   }
-  figures[start + FIGURE.receivedMs] = serverTimeMs - delayMs;
-  for (let figure: number = FIGURE.level; figure < FIGURES_SENT; figure += 1) {
-    if ((bits & bit(figure)) === 0) continue;
-    figures[start + figure] = (row[next] ?? NaN) / (DIVISOR[figure] ?? 1);
+  fields[start + FIELD.receivedMs] = serverTimeMs - delayMs;
+  for (let field: number = FIELD.level; field < SENT_FIELD_COUNT; field += 1) {
+    if ((bits & bit(field)) === 0) continue;
+    fields[start + field] = (row[next] ?? NaN) / (DIVISOR[field] ?? 1);
     next += 1;
   }
 }
 
-function measureInterval(figures: Float64Array, at: number, stepMs: number): void {
+function measureInterval(fields: Float64Array, at: number, stepMs: number): void {
   if (stepMs <= 0) return;
-  const seenMs = figures[at] ?? NaN;
-  figures[at] = Number.isNaN(seenMs) ? stepMs : seenMs + INTERVAL_WEIGHT * (stepMs - seenMs);
+  const seenMs = fields[at] ?? NaN;
+  fields[at] = Number.isNaN(seenMs) ? stepMs : seenMs + INTERVAL_WEIGHT * (stepMs - seenMs);
 }
 
 /**

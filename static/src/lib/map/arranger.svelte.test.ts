@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { parseFilter } from '../filter/filter';
 import { HostStore } from '../fleet/store';
-import { FIGURE, FIGURES } from '../live/rows';
+import { FIELD, FIELD_COUNT } from '../live/rows';
 import { Arranger, type MapRequest } from './arranger.svelte';
 
 /** A fleet whose hosts and levels a test sets. */
@@ -18,9 +18,9 @@ class FakeFleet {
       this.store.setInfo(index, { host });
       this.membership += 1;
     }
-    const figures = new Float64Array(FIGURES).fill(NaN);
-    figures[FIGURE.level] = level;
-    this.store.setFigures(index, figures, 0);
+    const fields = new Float64Array(FIELD_COUNT).fill(NaN);
+    fields[FIELD.level] = level;
+    this.store.setFields(index, fields, 0);
     this.version += 1;
   }
 }

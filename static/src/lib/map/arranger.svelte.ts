@@ -1,7 +1,7 @@
 /** Arranges the hosts on the map, and follows the fleet at a pace that people can follow. */
 
 import { untrack } from 'svelte';
-import { followsAlerts, followsFigures, isEmpty, type Filter } from '../filter/filter';
+import { followsAlerts, dependsOnSamples, isEmpty, type Filter } from '../filter/filter';
 import { matcher } from '../filter/match';
 import type { Fleet } from '../fleet/fleet.svelte';
 import { NameRanks } from '../fleet/names';
@@ -17,7 +17,7 @@ export interface MapRequest {
 const MEMBERS_MS = 1_000;
 
 /** Time between two moves because of figures. */
-const FIGURES_MS = 2_000;
+const METRICS_MS = 2_000;
 
 const EMPTY: Arrangement = { order: new Uint32Array(0), groups: [] };
 
@@ -101,12 +101,12 @@ export class Arranger {
     return (
       (followsAlerts(request.filter) && alerted !== last.alerted && elapsedMs >= MEMBERS_MS) ||
       (membership !== last.membership && elapsedMs >= MEMBERS_MS) ||
-      (version !== last.version && elapsedMs >= FIGURES_MS && dependsOnFigures(request))
+      (version !== last.version && elapsedMs >= METRICS_MS && dependsOnMetrics(request))
     );
   }
 }
 
 /** Whether changing figures can move, add or remove hosts. */
-function dependsOnFigures({ grouping, filter }: MapRequest): boolean {
-  return grouping === 'level' || followsFigures(filter);
+function dependsOnMetrics({ grouping, filter }: MapRequest): boolean {
+  return grouping === 'level' || dependsOnSamples(filter);
 }

@@ -22,7 +22,7 @@ export interface HostWords {
   readonly alerts: string;
   /** Whether it is silenced; empty without a silence. */
   readonly silence: string;
-  readonly figures: readonly (readonly [name: string, value: string])[];
+  readonly metrics: readonly (readonly [name: string, value: string])[];
   readonly labels: readonly string[];
 }
 
@@ -44,7 +44,7 @@ export function hostWords(
       .join(', '),
     alerts: count === 0 ? '' : alertCount(count),
     silence: silenceMark(alerts.silencesOf(info.host)),
-    figures: (['cpu', 'memory', 'disk', 'load', 'age'] as const)
+    metrics: (['cpu', 'memory', 'disk', 'load', 'age'] as const)
       .map((column) => [COLUMN_WORDS[column], cellText(store, index, column, serverNowMs)] as const)
       .filter(([, text]) => text !== ''),
     labels: labelTexts(info),
@@ -58,10 +58,10 @@ export function sentence({
   problem,
   alerts,
   silence,
-  figures,
+  metrics,
   labels,
 }: HostWords): string {
-  const values = figures.map((figure) => figure.join(' '));
+  const values = metrics.map((metric) => metric.join(' '));
   return [title, STATE_WORDS[state], problem, alerts, silence, ...values, ...labels]
     .filter(Boolean)
     .join(', ');

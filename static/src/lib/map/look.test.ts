@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { GRADES } from '../fleet/levels';
-import { storeOf, type Figures } from '../live/fixtures';
+import { storeOf, type FieldValues } from '../live/fixtures';
 import { decode, leadingResource, lookOf, LOOKS, STEPS, tileKey } from './look';
 
 describe('lookOf', () => {
@@ -45,12 +45,12 @@ describe('tileKey', () => {
   });
 });
 
-it.each<[Figures, string]>([
+it.each<[FieldValues, string]>([
   [{ level: 0, cpu: 6, disk: 40 }, 'cpu'],
   [{ level: 2, cpu: 6, disk: 94, diskLevel: 2 }, 'disk'],
   [{ level: 2, cpu: 76, cpuLevel: 2, memory: 85, memoryLevel: 1 }, 'cpu'],
   [{ level: 1, cpu: 30, cpuLevel: 1, swap: 60, swapLevel: 1 }, 'swap'],
   [{ level: 2, cpuLevel: 2 }, 'cpu'],
-])('a tile of %j names %s', (figures, resource) => {
-  expect(leadingResource(storeOf({ host: 'a', ...figures }).columns, 0)).toBe(resource);
+])('a tile of %j names %s', (values, resource) => {
+  expect(leadingResource(storeOf({ host: 'a', ...values }).columns, 0)).toBe(resource);
 });

@@ -160,12 +160,12 @@ export function drawTile(
   context.fillStyle = word;
   const wordLeft = left + shape + Math.round(0.35 * rem);
   // In a narrow tile, shape and colour alone show the level.
-  if (context.measureText(`${STATE_WORDS[state]} ${figure(tile)}`).width <= right - wordLeft) {
+  if (context.measureText(`${STATE_WORDS[state]} ${usageText(tile)}`).width <= right - wordLeft) {
     context.fillText(STATE_WORDS[state], wordLeft, wordLine);
   }
   context.textAlign = 'right';
   context.fillStyle = ink;
-  context.fillText(figure(tile), right, wordLine, right - wordLeft);
+  context.fillText(usageText(tile), right, wordLine, right - wordLeft);
   context.textAlign = 'left';
 
   drawBar(
@@ -233,7 +233,7 @@ function drawBar(
   context.fillRect(x, top, Math.round((width * percentage) / 100), thickness);
 }
 
-function figure(tile: Tile): string {
+function usageText(tile: Tile): string {
   if (tile.grade === 'SILENT') return '';
   if (tile.isLate) return FRESHNESS_WORDS.late;
   // The usage is not what is wrong.

@@ -20,7 +20,7 @@ export const GAP_REM = 1;
 const CARD_REM = 1.25 + 1.8 + 0.7;
 
 const CARD_LINE_REM = 2.5;
-const FIGURES_IN_A_LINE = 4;
+const METRICS_PER_LINE = 4;
 
 /** Labels get columns only when the status has this much extra room to say what is wrong. */
 const STATUS_REM = 16;
@@ -58,12 +58,12 @@ export function layOutTable(
 ): TableLayout {
   const name = nameRem(catalogue, widthOf);
   const chosen = columns.filter((column) => column !== 'labels');
-  const figures = fitting(chosen, widthRem - name + WIDTHS.name.least, GAP_REM);
-  const hidden = chosen.filter((column) => !figures.includes(column));
-  const shown: (Column | LabelColumn)[] = [...figures];
+  const metricColumns = fitting(chosen, widthRem - name + WIDTHS.name.least, GAP_REM);
+  const hidden = chosen.filter((column) => !metricColumns.includes(column));
+  const shown: (Column | LabelColumn)[] = [...metricColumns];
   const tracks: string[] = [];
   let room = widthRem + GAP_REM - STATUS_REM;
-  for (const column of figures) {
+  for (const column of metricColumns) {
     const least = column === 'name' ? name : widthOfColumn(column).least;
     room -= least + GAP_REM;
     tracks.push(`minmax(${least}rem, ${widthOfColumn(column).share}fr)`);
@@ -85,6 +85,6 @@ export function layOutTable(
 
 /** Height of a card with these columns. */
 export function cardHeightRem(columns: readonly Column[]): number {
-  const figures = columns.filter((column) => !['name', 'level', 'labels'].includes(column)).length;
-  return CARD_REM + Math.ceil(figures / FIGURES_IN_A_LINE) * CARD_LINE_REM;
+  const metricColumns = columns.filter((column) => !['name', 'level', 'labels'].includes(column)).length;
+  return CARD_REM + Math.ceil(metricColumns / METRICS_PER_LINE) * CARD_LINE_REM;
 }

@@ -1,7 +1,7 @@
 import { expect, it, vi } from 'vitest';
 import { NameRanks } from '../fleet/names';
 import type { HostStore } from '../fleet/store';
-import { figuresOf, storeOf } from '../live/fixtures';
+import { fieldsOf, storeOf } from '../live/fixtures';
 import type { Direction, SortKey } from './columns';
 import { HostOrder, sorted, type ListRequest } from './sort';
 
@@ -88,7 +88,7 @@ function listed(order: HostOrder, store: HostStore, isHeld: boolean, request = B
 }
 
 const setCpu = (store: HostStore, index: number, cpu: number) => {
-  store.setFigures(index, figuresOf({ cpu }), 0);
+  store.setFields(index, fieldsOf({ cpu }), 0);
 };
 
 it('keeps rows in place while the order is held, whatever their CPU does', () => {

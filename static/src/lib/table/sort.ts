@@ -31,9 +31,9 @@ export function sorted(
   const sign = direction === 'ascending' ? 1 : -1;
   const rank = (index: number) => ranks[index] ?? 0;
   if (key === 'name') return indices.toSorted((a, b) => sign * (rank(a) - rank(b)));
-  const figures = figuresOf(indices, key, store, serverNowMs);
+  const values = sortValuesOf(indices, key, store, serverNowMs);
   return indices.toSorted((a, b) => {
-    const [left, right] = [figures[a] ?? NaN, figures[b] ?? NaN];
+    const [left, right] = [values[a] ?? NaN, values[b] ?? NaN];
     if (left === right) return rank(a) - rank(b);
     if (Number.isNaN(left)) return Number.isNaN(right) ? rank(a) - rank(b) : 1;
     if (Number.isNaN(right)) return -1;
@@ -42,13 +42,13 @@ export function sorted(
 }
 
 /** The figure of each host, by index; read only once, however often hosts are compared. */
-function figuresOf(
+function sortValuesOf(
   indices: Uint32Array,
   key: Exclude<SortKey, 'name'>,
   store: Store,
   serverNowMs: number,
 ): Float64Array {
-  const figures = new Float64Array(store.columns.level.length);
+  const values = new Float64Array(store.columns.level.length);
   if (key === 'labels' || isLabelColumn(key)) {
     const texts = Array.from(indices, (index) =>
       key === 'labels' ? labelText(store.info(index)) : labelValue(store.info(index), labelOf(key)),
@@ -56,16 +56,16 @@ function figuresOf(
     const ranks = new Map([...new Set(texts)].sort().map((text, rank) => [text, rank]));
     indices.forEach((index, i) => {
       const text = texts[i];
-      figures[index] = text ? (ranks.get(text) ?? NaN) : NaN;
+      values[index] = text ? (ranks.get(text) ?? NaN) : NaN;
     });
   } else {
-    const figure = figureOf(key, store, serverNowMs);
-    for (const index of indices) figures[index] = figure(index);
+    const sortValue = sortValueOf(key, store, serverNowMs);
+    for (const index of indices) values[index] = sortValue(index);
   }
-  return figures;
+  return values;
 }
 
-function figureOf(
+function sortValueOf(
   key: Exclude<SortKey, 'name' | 'labels' | LabelColumn>,
   store: Store,
   serverNowMs: number,

@@ -102,10 +102,10 @@ export function moment(atMs: number, nowMs: number): string {
 
 /** When the figures of an active alert were measured: `as of 03:12`; empty if it has none. */
 export function asOf(alert: AlertEntry, nowMs: number): string {
-  const hasFigure =
+  const hasValue =
     alert.kind !== 'flapping' && (alert.details?.value ?? alert.percentage) !== undefined;
   // The time of a cleared alert is that of its end, not of its figures.
-  const isKnown = hasFigure && alert.cleared_ms === undefined && !isDormant(alert);
+  const isKnown = hasValue && alert.cleared_ms === undefined && !isDormant(alert);
   return isKnown ? `as of ${moment(alert.timestamp_ms, nowMs)}` : '';
 }
 
@@ -133,9 +133,9 @@ function datedCondition(alert: AlertEntry): string {
   return time === '' ? condition(alert) : `${condition(alert)} (${time})`;
 }
 
-export const FIGURE = {
-  now: (figure: string) => `now ${figure}`,
-  fullestNow: (figure: string) => `fullest disk now ${figure}`,
+export const CURRENT_VALUE = {
+  now: (value: string) => `now ${value}`,
+  fullestNow: (value: string) => `fullest disk now ${value}`,
 };
 
 export const BANNER = {

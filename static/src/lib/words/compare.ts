@@ -3,7 +3,7 @@
 import * as format from '../format';
 
 /** Metrics that most hosts have, by their names in the address. */
-export const FIGURE_WORDS = {
+export const COMMON_METRIC_NAMES = {
   cpu: 'CPU',
   cpu_iowait: 'I/O wait',
   cpu_steal: 'Steal',
@@ -16,7 +16,7 @@ export const FIGURE_WORDS = {
   disk_written_bytes: 'Disk writes',
 } as const;
 
-export const FIGURE = 'Metric';
+export const METRIC = 'Metric';
 export const OTHER_METRICS = 'All metrics of these hosts';
 
 export const liveOnly = (name: string) =>

@@ -41,7 +41,7 @@ export const FILTER = {
     ['item:nginx', 'a container, service or drive by name'],
     ['item:service:nginx=failed', 'with its kind and its state'],
   ] as readonly (readonly [example: string, meaning: string])[],
-  figures: (names: readonly string[]) =>
+  metrics: (names: readonly string[]) =>
     `Short names of metrics: ${names.join(', ')}. A host must match all terms.`,
   keys: 'Keys: / searches, Enter opens the first result, ↓ goes to the list. In the table, C, M and D sort by CPU, memory and disk, and Space selects a host to compare.',
 } as const;

@@ -4,7 +4,7 @@ import type { Chart, ChartWords } from '../charts/charts';
 import type { Trouble } from '../charts/history';
 import type { ThresholdLine } from '../charts/limits';
 import type { Length } from '../charts/range';
-import { axisFigure, figure } from '../charts/units';
+import { formatAxisValue, formatValue } from '../charts/units';
 import type { Freshness } from '../fleet/store';
 import * as format from '../format';
 import type {
@@ -114,7 +114,7 @@ export const TAB_WORDS: Readonly<Record<Tab, string>> = {
 
 export const CHARTS = 'Charts';
 export const NOW = 'Now';
-export const LAST_KNOWN_FIGURES = 'Last known metrics';
+export const LAST_KNOWN_VALUES = 'Last known metrics';
 
 export const DETAILS = 'Details';
 export const LAST_KNOWN_DETAILS = 'Last known details';
@@ -222,7 +222,7 @@ export function thresholdLine(
 ): string {
   const subject = names.length === 0 ? 'Alert' : `${names.join(', ')}: alert`;
   const amount = (one: number) =>
-    unit === 'percentage' ? format.amount(one, '%') : figure(unit, one, symbol);
+    unit === 'percentage' ? format.amount(one, '%') : formatValue(unit, one, symbol);
   const perCore = unit === 'load' && cores ? ` (${format.amount(value / cores)} per core)` : '';
   return `${subject} ${isBelow ? 'below' : 'from'} ${amount(value)}${perCore}`;
 }
@@ -230,7 +230,7 @@ export function thresholdLine(
 export const THRESHOLDS = {
   /** `Threshold 90%`, `Swap threshold 80%` */
   label: ({ unit, symbol }: Chart, { value, names }: ThresholdLine) =>
-    `${names.length === 1 ? `${names.join()} threshold` : 'Threshold'} ${axisFigure(unit, value, symbol)}`,
+    `${names.length === 1 ? `${names.join()} threshold` : 'Threshold'} ${formatAxisValue(unit, value, symbol)}`,
   change: 'Edit threshold…',
   set: 'Add threshold…',
   red: (high: number) => `Shown as High from ${format.amount(high, '%')}, without an alert.`,
@@ -333,8 +333,8 @@ export const PANELS = {
   blockDevices: 'Disk activity',
   busy: 'busy',
   tableOf: (heading: string) => `the table of ${heading.toLowerCase()}`,
-  figures: 'Custom metrics',
-  figure: 'Metric',
+  customMetrics: 'Custom metrics',
+  customMetric: 'Metric',
   value: 'Value',
   measured: 'Measured',
   system: 'System',
@@ -447,8 +447,8 @@ export const FACTS = {
 };
 
 /** The time and figures at the cursor, for screen readers. */
-export function cursorAt(instantMs: number, figures: readonly string[]): string {
-  return [format.localTime(instantMs), ...figures].join(', ');
+export function cursorAt(instantMs: number, values: readonly string[]): string {
+  return [format.localTime(instantMs), ...values].join(', ');
 }
 
 export function printedAt(instantMs: number): string {

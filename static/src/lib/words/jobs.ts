@@ -81,7 +81,7 @@ export function activity({ running_since_ms, pinged_ms }: CheckJob, nowMs: numbe
 }
 
 /** Headings and values; a value is empty where there is none. */
-export const figuresOf = ({ next_ms, running_since_ms, pinged_ms }: CheckJob, nowMs: number) => [
+export const jobFacts = ({ next_ms, running_since_ms, pinged_ms }: CheckJob, nowMs: number) => [
   ['Running for', running_since_ms === undefined ? '' : format.age(nowMs - running_since_ms)],
   ['Last ping', pinged_ms === undefined ? 'None yet' : ago(pinged_ms, nowMs)],
   [

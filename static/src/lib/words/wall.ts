@@ -5,7 +5,7 @@ import * as format from '../format';
 export const LIVE = 'Live';
 export const NOT_LIVE = 'Not live';
 
-export const FIGURES = { cpu: 'CPU', memory: 'Memory', swap: 'Swap', disk: 'Disk' } as const;
+export const METRIC_NAMES = { cpu: 'CPU', memory: 'Memory', swap: 'Swap', disk: 'Disk' } as const;
 
 export const NO_HOST = 'No hosts to show';
 export const LEAVE = 'Leave the wall display';
