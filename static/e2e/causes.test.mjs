@@ -155,8 +155,8 @@ describe('a host in trouble', () => {
     await open();
     await menuHas(chart('memory'), 'usual range of memory');
     await until(async () => {
-      const places = [30, 55].map((percentage) => ({ share: 0.1, percentage }));
-      const [inside, outside] = await strengthsAt(page, 'cpu', '--ink-soft', places);
+      const points = [30, 55].map((percentage) => ({ share: 0.1, percentage }));
+      const [inside, outside] = await strengthsAt(page, 'cpu', '--ink-soft', points);
       return inside > outside + 0.05;
     });
     await hasValue('load', '0.50');

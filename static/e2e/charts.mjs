@@ -32,21 +32,21 @@ export async function pixelsAt(page, id, instantsMs) {
 }
 
 /**
- * How strongly a chart of percentages shows the colour `token` at each of `places`, from 0 to 1. A
+ * How strongly a chart of percentages shows the colour `token` at each of `points`, from 0 to 1. A
  * place is `{ instantMs, percentage }`, or has `share`, of the width from the left, instead of an
  * instant.
  */
-export async function strengthsAt(page, id, token, places) {
-  const strengths = await strengthsIn(page, id, token, places);
+export async function strengthsAt(page, id, token, points) {
+  const strengths = await strengthsIn(page, id, token, points);
   return strengths.map((around) => Math.max(...around));
 }
 
 /** The strength of every pixel at each place, or of its whole column without a percentage. */
-async function strengthsIn(page, id, token, places) {
+async function strengthsIn(page, id, token, points) {
   // Charts are drawn one after the other.
   await page.locator(`[data-chart="${id}"] .u-over`).waitFor({ state: 'attached' });
   return page.evaluate(
-    ([id, token, places]) => {
+    ([id, token, points]) => {
       const plot = document.querySelector(`[data-chart="${id}"] [data-plot]`);
       const canvas = plot.querySelector('canvas');
       const area = plot.querySelector('.u-over').getBoundingClientRect();
@@ -59,7 +59,7 @@ async function strengthsIn(page, id, token, places) {
       // Chromium warns of a canvas that is read often, so a copy is read.
       const context = readable(canvas.width, canvas.height);
       context.drawImage(canvas, 0, 0);
-      return places.map(({ instantMs, percentage, share }) => {
+      return points.map(({ instantMs, percentage, share }) => {
         const across = share ?? (instantMs - fromMs) / (toMs - fromMs);
         const x = Math.round((area.left - whole.left + across * area.width) * scale);
         const top = (area.top - whole.top) * scale;
@@ -96,15 +96,15 @@ async function strengthsIn(page, id, token, places) {
         return [...dot.getImageData(0, 0, 1, 1).data].slice(0, 3);
       }
     },
-    [id, token, places],
+    [id, token, points],
   );
 }
 
 /** How much of the left half of a chart has the colour `token` at a percentage, from 0 to 1. */
 export async function shareOfLine(page, id, token, percentage) {
-  const places = Array.from({ length: 50 }, (_, i) => ({ share: (i + 0.5) / 100, percentage }));
-  const strengths = await strengthsAt(page, id, token, places);
-  return strengths.filter((strength) => strength > 0.5).length / places.length;
+  const points = Array.from({ length: 50 }, (_, i) => ({ share: (i + 0.5) / 100, percentage }));
+  const strengths = await strengthsAt(page, id, token, points);
+  return strengths.filter((strength) => strength > 0.5).length / points.length;
 }
 
 /** The instants of the newest `count` points of a chart, the newest first. */

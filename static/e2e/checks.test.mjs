@@ -20,7 +20,7 @@ import {
 } from './harness.mjs';
 import { measureOf } from './hosts.mjs';
 
-const PLACES = ['ams', 'fra', 'nyc'];
+const LOCATIONS = ['ams', 'fra', 'nyc'];
 const MINUTE_MS = 60_000;
 const HOUR_MS = 60 * MINUTE_MS;
 const START_MS = Date.now() - 10 * MINUTE_MS;
@@ -51,16 +51,16 @@ const passes = (name, certificate = [50, 45.5]) => ({
 const fails = (name, text, since_ms) => ({ ...passes(name), state: 'failed', text, since_ms });
 
 /** `shop` has been down for the last four of ten minutes, and `mail` fails at one place. */
-function measureAt(place, atMs) {
+function measureAt(location, atMs) {
   const downMs = START_MS + 6 * MINUTE_MS;
   const items = [
     passes('api'),
     passes('blog', [5, 4.5]),
-    place === 'nyc' ? fails('mail', HOSTILE, START_MS) : passes('mail'),
+    location === 'nyc' ? fails('mail', HOSTILE, START_MS) : passes('mail'),
     atMs < downMs ? passes('shop') : fails('shop', 'status 503', downMs),
   ].map((item) => ({ ...item, read_ms: atMs }));
   const lists = [{ kind: 'check', every_ms: HOUR_MS, columns: COLUMNS, items }];
-  return [place, measureOf(place, { interval_ms: HOUR_MS, timestamp_ms: atMs, lists, labels: {} })];
+  return [location, measureOf(location, { interval_ms: HOUR_MS, timestamp_ms: atMs, lists, labels: {} })];
 }
 
 describe('checks', () => {
@@ -78,10 +78,10 @@ describe('checks', () => {
     server = stage.keep(await startAll({ brokerUrl: url, rules, args }));
     const publisher = stage.keep(await Publisher.connect(url));
     const times = [START_MS, START_MS + 6 * MINUTE_MS, Date.now()];
-    await publisher.measures(times.flatMap((atMs) => PLACES.map((one) => measureAt(one, atMs))));
+    await publisher.measures(times.flatMap((atMs) => LOCATIONS.map((one) => measureAt(one, atMs))));
     await until(async () => {
       const answer = await fetch(`${server.url}api/v1/checks/shop/uptime`);
-      return (await answer.json()).outages?.[0]?.places.length === PLACES.length;
+      return (await answer.json()).outages?.[0]?.places.length === LOCATIONS.length;
     });
   });
 

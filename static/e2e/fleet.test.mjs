@@ -228,9 +228,9 @@ describe('a known fleet', () => {
       const { prototype } = CanvasRenderingContext2D;
       const { fillText } = prototype;
       globalThis.drawn = [];
-      prototype.fillText = function (text, ...place) {
+      prototype.fillText = function (text, ...position) {
         globalThis.drawn.push(text);
-        fillText.call(this, text, ...place);
+        fillText.call(this, text, ...position);
       };
     });
     await load(`/map?q=${FULL},${WEB_1}`);

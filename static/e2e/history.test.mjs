@@ -67,8 +67,8 @@ describe('history on the page of a host', () => {
     await until(async () => (await samplesIn('old-host', 0, Date.now())) === count);
 
     const strengths = async (percentages) => {
-      const places = percentages.map((percentage) => ({ instantMs: hours[1], percentage }));
-      return strengthsAt(page, 'cpu', '--line-1', places);
+      const points = percentages.map((percentage) => ({ instantMs: hours[1], percentage }));
+      return strengthsAt(page, 'cpu', '--line-1', points);
     };
     const isBand = (strength) => strength > 0.1 && strength < 0.4;
     await open('old-host', `from=${firstMs - 6 * HOUR_MS}&to=${firstMs + 8 * HOUR_MS}`);
@@ -155,7 +155,7 @@ describe('history on the page of a host', () => {
       return series[0]?.maximum.includes(100);
     });
     await open('peaky', 'range=30d');
-    const places = [-2, 0, 2].map((hours) => ({
+    const points = [-2, 0, 2].map((hours) => ({
       instantMs: spikeMs + hours * HOUR_MS,
       percentage: 75,
     }));
@@ -163,7 +163,7 @@ describe('history on the page of a host', () => {
       await page
         .locator(`[data-chart="${id}"] td[data-column=maximum]`, { hasText: /^100/ })
         .waitFor();
-      await until(async () => Math.max(...(await strengthsAt(page, id, '--line-1', places))) > 0.4);
+      await until(async () => Math.max(...(await strengthsAt(page, id, '--line-1', points))) > 0.4);
     }
   });
 

@@ -346,8 +346,8 @@ describe('the page of a host', () => {
       const resolutions = page.locator('[data-chart][data-step]');
       await until(async () => (await resolutions.count()) === headings.length);
       const isOnScreen = async () => {
-        const places = [0.2, 0.35, 0.5, 0.65, 0.8].map((share) => ({ share }));
-        const strengths = await strengthsAt(page, 'cpu', '--line-1', places);
+        const points = [0.2, 0.35, 0.5, 0.65, 0.8].map((share) => ({ share }));
+        const strengths = await strengthsAt(page, 'cpu', '--line-1', points);
         return strengths.filter((strength) => strength > 0.9).length >= 3;
       };
       await until(isOnScreen);

@@ -11,12 +11,12 @@ const GIB = 1024 ** 3;
 const DAY_SECONDS = 86_400;
 
 const ROLES = ['web', 'api', 'db', 'cache', 'worker', 'queue', 'build', 'edge', 'mail', 'store'];
-const PLACES = ['fra', 'ams', 'sin', 'nyc', 'gru'];
+const LOCATIONS = ['fra', 'ams', 'sin', 'nyc', 'gru'];
 
 /** web-1.fra.example.com, api-1.fra.example.com … web-2.ams.example.com … */
 export function hostName(i) {
   const number = Math.floor(i / ROLES.length);
-  return `${ROLES[i % ROLES.length]}-${1 + number}.${PLACES[number % PLACES.length]}.example.com`;
+  return `${ROLES[i % ROLES.length]}-${1 + number}.${LOCATIONS[number % LOCATIONS.length]}.example.com`;
 }
 
 export const hostNames = (count) => Array.from({ length: count }, (_, i) => hostName(i));
@@ -28,7 +28,7 @@ const usage = (total_bytes, share) => ({
 
 /** A measure of `host` with every figure there can be. Its levels are all LOW. */
 export function measureOf(host, fields = {}) {
-  const [role, , place] = host.split(/[-.]/);
+  const [role, , location] = host.split(/[-.]/);
   return {
     interval_ms: 1_000,
     cpu_percentage: 12,
@@ -71,7 +71,7 @@ export function measureOf(host, fields = {}) {
       cores: 4,
       tracker_version: VERSION,
     },
-    labels: { role, place },
+    labels: { role, place: location },
     ...fields,
   };
 }

@@ -28,7 +28,7 @@ describe('the map', () => {
   }
 
   /** The centre of the focused cell, in pixels of the window. */
-  async function place() {
+  async function position() {
     const { x, y, width, height } = await focused().evaluate((one) =>
       one.getBoundingClientRect().toJSON(),
     );
@@ -50,9 +50,9 @@ describe('the map', () => {
     await page.addInitScript(() => {
       globalThis.written = new Set();
       const { fillText } = CanvasRenderingContext2D.prototype;
-      CanvasRenderingContext2D.prototype.fillText = function (text, ...place) {
+      CanvasRenderingContext2D.prototype.fillText = function (text, ...position) {
         globalThis.written.add(text);
-        fillText.call(this, text, ...place);
+        fillText.call(this, text, ...position);
       };
     });
     await open('?q=sim-00{1,2,3,4,5,6}?');
@@ -108,7 +108,7 @@ describe('the map', () => {
   it('has a real link under the pointer', async () => {
     const { page } = stage;
     await open(`?selected=${HOST}`);
-    const point = await place();
+    const point = await position();
     await page.mouse.move(...point);
     assert.equal(await tooltip().locator('.name').textContent(), HOST);
     const [tab] = await Promise.all([
@@ -124,7 +124,7 @@ describe('the map', () => {
   it('remembers what was clicked when people come back', async () => {
     const { page } = stage;
     await open(`?selected=${HOST}`);
-    const point = await place();
+    const point = await position();
     await open();
     await page.mouse.move(...point);
     await page.mouse.click(...point);
@@ -234,7 +234,7 @@ describe('the map', () => {
     assert.ok(Math.abs(sizes.device - 3 * sizes.page) <= 3, JSON.stringify(sizes));
     assert.ok((await overflow(page)) <= 0);
 
-    await page.touchscreen.tap(...(await place()));
+    await page.touchscreen.tap(...(await position()));
     await page.getByRole('link', { name: 'Open this host' }).tap();
     await page.waitForURL('**/#/hosts/**');
   });

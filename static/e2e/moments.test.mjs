@@ -73,7 +73,7 @@ describe('a past moment of a host', () => {
   const shows = (name) => isInSight(pinned().getByRole('rowheader', { name }));
 
   /** The part of a chart with its lines, and the place of a time in it. */
-  async function placeOf(id, atMs) {
+  async function positionOf(id, atMs) {
     const area = plot(id).locator('.u-over');
     const { width } = await area.boundingBox();
     const [fromMs, toMs] = await Promise.all(
@@ -83,7 +83,7 @@ describe('a past moment of a host', () => {
   }
 
   async function clickAt(id, atMs) {
-    const { area, position } = await placeOf(id, atMs);
+    const { area, position } = await positionOf(id, atMs);
     await area.click({ position });
   }
 
@@ -178,7 +178,7 @@ describe('a past moment of a host', () => {
       screen.send('Input.dispatchTouchEvent', { type, touchPoints });
     const pointAt = async (atMs) => {
       await plot('cpu').evaluate((element) => element.scrollIntoView({ block: 'center' }));
-      const { area, position } = await placeOf('cpu', atMs);
+      const { area, position } = await positionOf('cpu', atMs);
       const { x, y } = await area.boundingBox();
       return { x: x + position.x, y: y + position.y };
     };
@@ -196,7 +196,7 @@ describe('a past moment of a host', () => {
     await shows('logrotate');
     await isInSight(plot('cpu'));
 
-    const { area, position } = await placeOf('cpu', THREE_MS);
+    const { area, position } = await positionOf('cpu', THREE_MS);
     await area.tap({ position });
     await shows('pg_dump');
 

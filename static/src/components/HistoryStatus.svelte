@@ -23,7 +23,7 @@
     {#if problem}
       <p class="callout">{HISTORY.failed(problem.sentence ?? problem.message)}</p>
     {:else if report}
-      {#each historyProblems(report) as text, place (place)}<p class="callout">{text}</p>{/each}
+      {#each historyProblems(report) as text, position (position)}<p class="callout">{text}</p>{/each}
       <dl class="card">
         {#each historyFacts(report) as [name, value] (name)}
           <dt class="soft">{name}</dt>

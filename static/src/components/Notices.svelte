@@ -46,7 +46,7 @@
 <p class="unseen" role="status">{(notice ?? problem)?.happened}</p>
 {#if !isWall}
   {#if notice}{@render callout(notice, fleet.total > 0 && !fleet.isJudging ? LAST_KNOWN : '')}{/if}
-  {#each storage as one, place (place)}{@render callout(one)}{/each}
+  {#each storage as one, position (position)}{@render callout(one)}{/each}
   {#if problem}
     <p class="callout bad" data-alerting>
       <strong>{problem.happened}</strong>

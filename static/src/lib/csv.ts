@@ -43,8 +43,8 @@ const CELL = /("(?:[^"]|"")*"|[^,]*),/gy;
 const unquoted = (text: string) => text.slice(1, -1).replaceAll('""', '"');
 
 /** The text of a cell, also of one that is written `="007"`. */
-function cellOf(row: string, place: number): string {
-  const written = [...`${row},`.matchAll(CELL)][place]?.[1] ?? '';
+function cellOf(row: string, position: number): string {
+  const written = [...`${row},`.matchAll(CELL)][position]?.[1] ?? '';
   const cell = written.startsWith('"') ? unquoted(written) : written;
   return cell.startsWith('="') ? unquoted(cell.slice(1)) : cell;
 }

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { step } from './keyboard';
 
-const spot = { place: 5, count: 20, page: 8 };
+const spot = { position: 5, count: 20, page: 8 };
 
 it.each([
   ['ArrowDown', 6],
@@ -13,12 +13,12 @@ it.each([
   ['ArrowRight', undefined],
   ['x', undefined],
   ['constructor', undefined],
-])('%s leads to %s', (key, place) => {
-  expect(step(key, spot)).toBe(place);
+])('%s leads to %s', (key, position) => {
+  expect(step(key, spot)).toBe(position);
 });
 
 it('keys begin at the first row, stay inside the list, and do nothing in an empty one', () => {
-  expect(step('ArrowUp', { ...spot, place: -1 })).toBe(0);
-  expect(step('ArrowDown', { ...spot, place: 19 })).toBe(19);
+  expect(step('ArrowUp', { ...spot, position: -1 })).toBe(0);
+  expect(step('ArrowDown', { ...spot, position: 19 })).toBe(19);
   expect(step('ArrowDown', { ...spot, count: 0 })).toBeUndefined();
 });

@@ -2,20 +2,20 @@
 
 export interface ListPosition {
   /** The chosen row, from 0; −1 for none. */
-  readonly place: number;
+  readonly position: number;
   readonly count: number;
   /** Rows that Page Up and Page Down move. */
   readonly page: number;
 }
 
 /** The row to which `key` leads; `undefined` for other keys. */
-export function step(key: string, { place, count, page }: ListPosition): number | undefined {
+export function step(key: string, { position, count, page }: ListPosition): number | undefined {
   if (count === 0) return undefined;
   const targets: Readonly<Record<string, number>> = {
-    ArrowDown: place < 0 ? 0 : place + 1,
-    ArrowUp: place < 0 ? 0 : place - 1,
-    PageDown: place < 0 ? 0 : place + page,
-    PageUp: place - page,
+    ArrowDown: position < 0 ? 0 : position + 1,
+    ArrowUp: position < 0 ? 0 : position - 1,
+    PageDown: position < 0 ? 0 : position + page,
+    PageUp: position - page,
     Home: 0,
     End: count - 1,
   };

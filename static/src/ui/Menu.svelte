@@ -34,7 +34,7 @@
   }
 
   /** Below the button, or above it if there is more room, and always inside the window. */
-  function place() {
+  function position() {
     const { top, bottom, left, right } = opener.getBoundingClientRect();
     const { clientWidth, clientHeight } = document.documentElement;
     const width = panel.offsetWidth;
@@ -53,7 +53,7 @@
     isOpen = newState === 'open';
     if (!isOpen) return;
     flushSync();
-    requestAnimationFrame(place);
+    requestAnimationFrame(position);
   }
 
   function onclick({ target }: MouseEvent) {
@@ -76,7 +76,7 @@
   }
 </script>
 
-<svelte:window onscroll={isOpen ? place : undefined} onresize={isOpen ? place : undefined} />
+<svelte:window onscroll={isOpen ? position : undefined} onresize={isOpen ? position : undefined} />
 
 <button
   type="button"

@@ -75,8 +75,8 @@
     </tr>
   </thead>
   <tbody>
-    {#each rows as row, place (key ? key(row) : place)}
-      {#if groupOf && (place === 0 || groupOf(row) !== groupOf(rows[place - 1] ?? row))}
+    {#each rows as row, position (key ? key(row) : position)}
+      {#if groupOf && (position === 0 || groupOf(row) !== groupOf(rows[position - 1] ?? row))}
         <tr class="group"><th colspan={columns.length}><bdi>{groupOf(row)}</bdi></th></tr>
       {/if}
       <tr {...attributes?.(row)}>

@@ -21,7 +21,7 @@
 </script>
 
 <nav aria-label={label}>
-  {#each tabs as { text, href, isCurrent, count, mark }, place (place)}
+  {#each tabs as { text, href, isCurrent, count, mark }, position (position)}
     <a {href} aria-current={isCurrent ? 'page' : undefined}>
       {text}
       {#if count}<small>{count}</small>{/if}

@@ -23,7 +23,7 @@
 {#snippet subject(name: string, lines: readonly string[])}
   <p>
     <b>{name}</b>
-    {#each lines as line, place (place)}<br /><small>{line}</small>{/each}
+    {#each lines as line, position (position)}<br /><small>{line}</small>{/each}
   </p>
 {/snippet}
 
@@ -50,7 +50,7 @@
 
   <h3>{TARGETS.heading}</h3>
   <ul class="card entries">
-    {#each alerting.targets as target, place (place)}
+    {#each alerting.targets as target, position (position)}
       <li data-target={target.name}>
         {@render subject(target.name, targetFacts(target, clock.serverNowMs))}
         {@render state(targetCondition(target, alerting))}

@@ -44,39 +44,39 @@
   let lastTicked: string | undefined;
 
   const lineRem = $derived(narrow.current ? CARD_REM : ROW_REM);
-  const chosenPlace = $derived(shown.findIndex((alert) => alert.id === chosen));
+  const chosenPosition = $derived(shown.findIndex((alert) => alert.id === chosen));
   /** Tab can lead only to a rendered row. */
-  const tabbedPlace = $derived(Math.min(Math.max(chosenPlace, inSight[0]), inSight[1]));
+  const tabbedPosition = $derived(Math.min(Math.max(chosenPosition, inSight[0]), inSight[1]));
   const controls = (row: Element | null | undefined) => [
     ...(row?.querySelectorAll<HTMLElement>('input, a, button') ?? []),
   ];
 
   /** With Shift, all rows from the last one that was clicked. */
-  function tickRow(place: number, isTicked: boolean, isRange: boolean) {
+  function tickRow(position: number, isTicked: boolean, isRange: boolean) {
     const last = isRange ? shown.findIndex(({ id }) => id === lastTicked) : -1;
-    const from = last < 0 ? place : last;
-    select(shown.slice(Math.min(from, place), Math.max(from, place) + 1), isTicked);
-    lastTicked = shown[place]?.id;
+    const from = last < 0 ? position : last;
+    select(shown.slice(Math.min(from, position), Math.max(from, position) + 1), isTicked);
+    lastTicked = shown[position]?.id;
   }
 
   /** Position of the focus, or of the element that gets it. */
-  let focused: { place: number; control: number } | undefined;
+  let focused: { position: number; control: number } | undefined;
   /** Counts calls of `focusRow`: a newer call cancels the older ones. */
   let calls = 0;
 
-  async function focusRow(place: number, control: number) {
-    const alert = shown[place];
+  async function focusRow(position: number, control: number) {
+    const alert = shown[position];
     if (alert === undefined) return;
     calls += 1;
     const call = calls;
-    focused = { place, control };
+    focused = { position, control };
     chosen = alert.id;
-    list?.scrollTo(place);
+    list?.scrollTo(position);
     // After a long scroll it takes some frames until the row is rendered.
     for (let frame = 0; frame < MAX_FRAMES; frame += 1) {
       const { activeElement, body } = document;
       if (call !== calls || (activeElement !== body && !grid?.contains(activeElement))) return;
-      const all = controls(grid?.querySelector(`[aria-rowindex="${place + 1}"]`));
+      const all = controls(grid?.querySelector(`[aria-rowindex="${position + 1}"]`));
       const wanted = all[Math.max(0, Math.min(control, all.length - 1))];
       wanted?.focus({ preventScroll: true });
       if (wanted !== undefined && document.activeElement === wanted) return;
@@ -86,32 +86,32 @@
 
   // An alert that ends or moves loses the focus, which then has to be set again.
   $effect(() => {
-    const place = chosenPlace;
+    const position = chosenPosition;
     const isNotRendered = shown.length > 0 && inSight[1] < 0;
     if (focused === undefined || isNotRendered) return;
     const { control } = focused;
-    const next = place < 0 ? Math.min(focused.place, shown.length - 1) : place;
+    const next = position < 0 ? Math.min(focused.position, shown.length - 1) : position;
     if (document.activeElement === document.body) untrack(() => void focusRow(next, control));
-    else focused.place = next;
+    else focused.position = next;
   });
 
   function onfocusin(event: FocusEvent) {
     const row = (event.target as Element).closest<HTMLElement>('[role=row]');
     if (row === null || (event.target as Element).closest('[popover]')) return;
-    const place = Number(row.ariaRowIndex) - 1;
-    focused = { place, control: controls(row).indexOf(event.target as HTMLElement) };
-    chosen = shown[place]?.id;
+    const position = Number(row.ariaRowIndex) - 1;
+    focused = { position, control: controls(row).indexOf(event.target as HTMLElement) };
+    chosen = shown[position]?.id;
   }
 
-  /** `chosenPlace` for `onfocusout`, which also runs while the list is removed and nothing is derived. */
-  let lastPlace = -1;
+  /** `chosenPosition` for `onfocusout`, which also runs while the list is removed and nothing is derived. */
+  let lastPosition = -1;
   $effect.pre(() => {
-    lastPlace = chosenPlace;
+    lastPosition = chosenPosition;
   });
 
   /** The focus left the list or was scrolled out of sight, unless its row was moved. */
   function onfocusout({ relatedTarget: to }: FocusEvent) {
-    const isLeft = to instanceof Node ? !grid?.contains(to) : lastPlace === focused?.place;
+    const isLeft = to instanceof Node ? !grid?.contains(to) : lastPosition === focused?.position;
     if (isLeft) focused = undefined;
   }
 
@@ -124,11 +124,11 @@
       focused === undefined
     )
       return;
-    const { place, control } = focused;
+    const { position, control } = focused;
     const aside = { ArrowLeft: -1, ArrowRight: 1 }[event.key];
     const page = Math.max(1, Math.floor(window.innerHeight / (lineRem * remPx())) - 2);
     const next =
-      aside === undefined ? step(event.key, { place, count: shown.length, page }) : place;
+      aside === undefined ? step(event.key, { position, count: shown.length, page }) : position;
     if (next === undefined) return;
     event.preventDefault();
     void focusRow(next, control + (aside ?? 0));
@@ -150,17 +150,17 @@
   {@attach hold.byPointer}
 >
   <LongList bind:this={list} bind:inSight keys={shown.map(({ id }) => id)} {lineRem}>
-    {#snippet line(place: number)}
-      {@const alert = shown[place]}
+    {#snippet line(position: number)}
+      {@const alert = shown[position]}
       {#if alert}
         {#snippet checkbox()}
           <input
             type="checkbox"
-            tabindex={place === tabbedPlace ? 0 : -1}
+            tabindex={position === tabbedPosition ? 0 : -1}
             aria-label={about(ROW.select, alert)}
             checked={selected?.has(alert.id)}
             onclick={(event) => {
-              tickRow(place, event.currentTarget.checked, event.shiftKey);
+              tickRow(position, event.currentTarget.checked, event.shiftKey);
             }}
           />
         {/snippet}
@@ -168,9 +168,9 @@
           {alert}
           cell="gridcell"
           tabindex={-1}
-          aria-rowindex={place + 1}
+          aria-rowindex={position + 1}
           data-alert={alert.id}
-          isTabbed={place === tabbedPlace}
+          isTabbed={position === tabbedPosition}
           isOver={isOver(alert)}
           children={selected && checkbox}
         />

@@ -15,8 +15,8 @@
 </script>
 
 <div class="card" role="table" aria-label={label}>
-  {#each alerts as alert, place (alert.id)}
-    <AlertRow {alert} {withHost} aria-rowindex={place + 1} {...{ [attribute]: alert.id }} />
+  {#each alerts as alert, position (alert.id)}
+    <AlertRow {alert} {withHost} aria-rowindex={position + 1} {...{ [attribute]: alert.id }} />
   {/each}
 </div>
 

@@ -54,12 +54,12 @@
     () => checkName && `checks/${encodeURIComponent(checkName)}`,
     checksVersion,
   );
-  const places = $derived(check.answer?.places.map(({ host }) => host) ?? []);
+  const locations = $derived(check.answer?.places.map(({ host }) => host) ?? []);
   const host = $derived(alert && isRealHost(alert.host) ? alert.host : undefined);
 
   // The charts of a check request its locations themselves.
   $effect(() => {
-    if (places.length === 0) connection.look({ rows: [], detail: host ? [host] : [] });
+    if (locations.length === 0) connection.look({ rows: [], detail: host ? [host] : [] });
   });
 </script>
 
@@ -111,8 +111,8 @@
 
     {#if host !== undefined}
       {#key host}<AlertCharts {host} {alert} {earlier} {home} />{/key}
-    {:else if checkName !== undefined && places.length > 0}
-      <CheckCharts name={checkName} {places} hasPhases={false} {home} />
+    {:else if checkName !== undefined && locations.length > 0}
+      <CheckCharts name={checkName} places={locations} hasPhases={false} {home} />
     {/if}
     <p class="cluster screen-only">
       {#if jobOf(checkName ?? '') !== undefined}

@@ -12,7 +12,7 @@
   }
   const { index, isArea = false, isOthers = false, colours = DASHES.length }: Props = $props();
 
-  const place = $derived(index % DASHES.length);
+  const dash = $derived(index % DASHES.length);
 </script>
 
 <svg
@@ -22,7 +22,7 @@
   stroke-width={isArea ? 10 : 2.5}
   stroke-opacity={isArea ? 0.7 : 1}
 >
-  <path d="M0 5h22" stroke-dasharray={isArea ? undefined : DASHES[place]?.join(' ')} />
+  <path d="M0 5h22" stroke-dasharray={isArea ? undefined : DASHES[dash]?.join(' ')} />
 </svg>
 
 <style>

@@ -5,9 +5,9 @@
   import { certificateLeft, RENEW } from '../../lib/words/checks';
   import Badge from '../../ui/Badge.svelte';
 
-  const { places }: { places: readonly CheckPlace[] } = $props();
+  const { locations }: { locations: readonly CheckPlace[] } = $props();
 
-  const certificate = $derived(certificateOf(places));
+  const certificate = $derived(certificateOf(locations));
 </script>
 
 {#if certificate?.needsRenewal}

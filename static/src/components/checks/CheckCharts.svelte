@@ -7,7 +7,7 @@
   import { columnsFor } from '../../lib/charts/plot.svelte';
   import type { TimeRange } from '../../lib/charts/range';
   import { Timeline } from '../../lib/charts/timeline.svelte';
-  import { drawnPlaces } from '../../lib/checks/checks';
+  import { drawnLocations } from '../../lib/checks/checks';
   import { clock } from '../../lib/clock.svelte';
   import { HostLine, type Shared } from '../../lib/compare/line.svelte';
   import { hostTitle } from '../../lib/fleet/display-names.svelte';
@@ -27,13 +27,13 @@
   interface Props {
     name: string;
     /** At least one. */
-    places: readonly string[];
+    locations: readonly string[];
     /** A ping has none. */
     hasPhases: boolean;
     /** Replaces the default range. */
     home?: TimeRange | undefined;
   }
-  const { name, places, hasPhases, home }: Props = $props();
+  const { name, locations, hasPhases, home }: Props = $props();
 
   const PHASES = ['lookup', 'connect', 'tls', 'answer', 'transfer'];
 
@@ -63,9 +63,9 @@
     },
   };
 
-  const place = $derived(places.find((one) => one === route.query.place) ?? places[0] ?? '');
+  const location = $derived(locations.find((one) => one === route.query.place) ?? locations[0] ?? '');
   /** As a text, so that another response with the same locations changes nothing. */
-  const names = $derived(drawnPlaces(places, place, MAX_PICKED).join());
+  const names = $derived(drawnLocations(locations, location, MAX_PICKED).join());
   const hosts = $derived(names.split(','));
 
   // A location keeps its line when others come and go: without history its samples are nowhere else.
@@ -75,10 +75,10 @@
       (host) => kept.find((line) => line.host === host) ?? new HostLine(host, shared),
     )),
   );
-  const chosen = $derived(lines.find(({ host }) => host === place));
+  const chosen = $derived(lines.find(({ host }) => host === location));
   const chart: Chart = $derived({
     id: 'phases',
-    heading: ONE.phases(hostTitle(place)),
+    heading: ONE.phases(hostTitle(location)),
     topic: 'lists',
     unit: 'plain',
     symbol: 'ms',
@@ -112,20 +112,20 @@
     />
   {/if}
   <CompareChart {lines} {shared} isSmall><RangeBar {navigation} /></CompareChart>
-  {#if places.length > lines.length}<small>{ONE.onlySome(lines.length, places.length)}</small>{/if}
+  {#if locations.length > lines.length}<small>{ONE.onlySome(lines.length, locations.length)}</small>{/if}
 
   {#if hasPhases && chosen}
     <details bind:open={showsPhases}>
       <summary>{ONE.byPhase}</summary>
-      {#if places.length > 1}
+      {#if locations.length > 1}
         <select
           aria-label={HEADINGS.place}
-          value={place}
+          value={location}
           onchange={({ currentTarget }) => {
             route.change({ place: currentTarget.value }, 'replace');
           }}
         >
-          {#each places as host (host)}<option value={host}>{hostTitle(host)}</option>{/each}
+          {#each locations as host (host)}<option value={host}>{hostTitle(host)}</option>{/each}
         </select>
       {/if}
       {#each showsPhases ? [chosen] : [] as line (line)}

@@ -36,7 +36,7 @@
   import CheckActions from './CheckActions.svelte';
   import CheckCharts from './CheckCharts.svelte';
   import CheckSummary from './CheckSummary.svelte';
-  import PlaceTable from './PlaceTable.svelte';
+  import LocationTable from './PlaceTable.svelte';
   import VoteBadge from './VoteBadge.svelte';
 
   const { name }: { name: string } = $props();
@@ -54,7 +54,7 @@
   );
   const isLive = $derived(connection.isLive && newest.problem === undefined);
   const check = $derived(newest.answer && (isLive ? newest.answer : lastKnown(newest.answer)));
-  const places = $derived(check?.places.map(({ host }) => host) ?? []);
+  const locations = $derived(check?.places.map(({ host }) => host) ?? []);
   const cause = $derived(check && words.causeOf(check));
 
   const isAdmin = $derived(visitor.may('admin'));
@@ -86,7 +86,7 @@
 
   // The charts look at the locations.
   $effect(() => {
-    if (places.length === 0) connection.look({ rows: [], detail: [] });
+    if (locations.length === 0) connection.look({ rows: [], detail: [] });
   });
 
   $effect(() => void focusNewView(heading));
@@ -122,8 +122,8 @@
         <a href={link('alerts', { show: 'history', ...subject })}>{words.ONE.past}</a>
         {#if check}
           <CsvButton
-            what={words.ONE.placesCsv}
-            text={CSV.label(words.ONE.placesCsv)}
+            what={words.ONE.locationsCsv}
+            text={CSV.label(words.ONE.locationsCsv)}
             file={() => ({ name, requests: [[path]] })}
           />
         {/if}
@@ -140,8 +140,8 @@
         <b>{words.VOTE_WORDS[check.verdict]} {words.since(check.since_ms, clock.serverNowMs)}</b>
       {/if}
       {check?.job ? scheduleOf(check.job) : target}
-      {#if places.length === 1}
-        {@const [host = ''] = places}
+      {#if locations.length === 1}
+        {@const [host = ''] = locations}
         <span>{words.ONE.from} <a href={link({ host })}><bdi>{hostTitle(host)}</bdi></a></span>
       {/if}
       {#if check?.group !== undefined}<Badge><bdi>{check.group}</bdi></Badge>{/if}
@@ -172,10 +172,10 @@
   <Silences {...subject} ended={focusHeading} />
   {#if check && job !== undefined}
     <JobRuns {job} condition={JSON.stringify([check.job, check.results?.at(-1)])} />
-  {:else if check && places.length > 0}
+  {:else if check && locations.length > 0}
     <CheckCharts
       {name}
-      {places}
+      places={locations}
       hasPhases={!targetsOf(check).some((one) => one.startsWith('ping:'))}
     />
   {/if}
@@ -185,11 +185,11 @@
       condition={[newest.answer?.verdict, check?.in_maintenance].join()}
     />
   {/if}
-  {#if check && Math.max(places.length, check.places_needed ?? 0) > 1}
+  {#if check && Math.max(locations.length, check.places_needed ?? 0) > 1}
     <section class="card">
       <h3>{words.HEADINGS.places}</h3>
       <p class="soft">{words.agreement(check)}</p>
-      <PlaceTable {check} />
+      <LocationTable {check} />
     </section>
   {/if}
 </div>

@@ -4,20 +4,20 @@
   import { clock } from '../../lib/clock.svelte';
   import * as format from '../../lib/format';
   import type { Check } from '../../lib/generated';
-  import { HEADINGS, placesPassing, responseTime } from '../../lib/words/checks';
+  import { HEADINGS, locationsPassing, responseTime } from '../../lib/words/checks';
   import { jobFacts } from '../../lib/words/jobs';
   import Certificate from './Certificate.svelte';
   import Results from './Results.svelte';
 
   const { check, slots, isLive }: { check: Check; slots: number; isLive: boolean } = $props();
 
-  const { job, places, results = [] } = $derived(check);
-  const loss = $derived(Math.max(...places.map((place) => place.loss ?? -1)));
+  const { job, places: locations, results = [] } = $derived(check);
+  const loss = $derived(Math.max(...locations.map((location) => location.loss ?? -1)));
   const facts = $derived(
     [
       [HEADINGS.response, responseTime(responseMs(check))],
       [HEADINGS.loss, loss >= 0 ? format.wholePercentage(loss) : ''],
-      [HEADINGS.places, places.length > 1 ? placesPassing(check) : ''],
+      [HEADINGS.places, locations.length > 1 ? locationsPassing(check) : ''],
       ...(job ? jobFacts(job, clock.serverNowMs) : []),
     ].filter(([, value]) => value),
   );
@@ -27,8 +27,8 @@
   {#each facts as [heading, value] (heading)}
     <p><small>{heading}</small> <b>{value}</b></p>
   {/each}
-  {#if certificateOf(places)}
-    <p><small>{HEADINGS.certificate}</small> <b><Certificate {places} /></b></p>
+  {#if certificateOf(locations)}
+    <p><small>{HEADINGS.certificate}</small> <b><Certificate places={locations} /></b></p>
   {/if}
   <div class="results" data-outdated={!isLive}>
     <small>{HEADINGS.results}</small>

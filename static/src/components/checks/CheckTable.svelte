@@ -29,8 +29,8 @@
   const isShown: Partial<Record<string, boolean>> = $derived({
     uptime: period !== undefined,
     response: checks.some(({ job }) => !job),
-    certificate: checks.some(({ places }) => certificateOf(places)),
-    places: checks.some(({ places }) => places.length > 1),
+    certificate: checks.some(({ places: locations }) => certificateOf(locations)),
+    places: checks.some(({ places: locations }) => locations.length > 1),
   });
   const columns: Column<Check>[] = $derived([
     { id: 'state', heading: HEADINGS.state, kind: 'state' },
@@ -62,9 +62,9 @@
   hasCards
 >
   {#snippet cell(check: Check, column: string)}
-    {@const { name, verdict, group, job, places, uptime, since_ms } = check}
+    {@const { name, verdict, group, job, places: locations, uptime, since_ms } = check}
     {#if column === 'state'}
-      <VoteBadge vote={verdict} {places} isPaused={job?.is_paused} />
+      <VoteBadge vote={verdict} places={locations} isPaused={job?.is_paused} />
     {:else if column === 'name'}
       {@const cause = words.causeOf(check)}
       <a href={link({ check: name })}><bdi>{titleOf(check)}</bdi></a>
@@ -95,11 +95,11 @@
       {uptimeWords.percent(uptime.total)}
       <small class="coverage">{uptimeWords.coverage(uptime.total)}</small>
     {:else if column === 'certificate'}
-      <Certificate {places} />
-    {:else if column === 'places' && verdict === 'up' && passing(check).length < places.length}
-      <Badge tone="warning">{words.placesPassing(check)}</Badge>
-    {:else if column === 'places' && places.length > 1}
-      {words.placesPassing(check)}
+      <Certificate places={locations} />
+    {:else if column === 'places' && verdict === 'up' && passing(check).length < locations.length}
+      <Badge tone="warning">{words.locationsPassing(check)}</Badge>
+    {:else if column === 'places' && locations.length > 1}
+      {words.locationsPassing(check)}
     {/if}
   {/snippet}
 </Table>

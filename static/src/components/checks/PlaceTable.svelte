@@ -15,10 +15,10 @@
 
   const { check }: { check: Check } = $props();
 
-  const { name, places } = $derived(check);
+  const { name, places: locations } = $derived(check);
   const isEmpty = $derived({
-    loss: places.every(({ loss }) => loss === undefined),
-    certificate: certificateOf(places) === undefined,
+    loss: locations.every(({ loss }) => loss === undefined),
+    certificate: certificateOf(locations) === undefined,
   });
   const columns: Column<CheckPlace>[] = $derived([
     { id: 'state', heading: words.HEADINGS.state, kind: 'state' },
@@ -30,30 +30,30 @@
 </script>
 
 <Table
-  caption={words.ONE.placesCaption}
+  caption={words.ONE.locationsCaption}
   {columns}
-  rows={places}
+  rows={locations}
   key={({ host }: CheckPlace) => host}
   attributes={({ host, vote }: CheckPlace) => ({ 'data-place': host, 'data-vote': vote })}
   hasCards
 >
-  {#snippet cell(place: CheckPlace, column: string)}
+  {#snippet cell(location: CheckPlace, column: string)}
     {#if column === 'state'}
-      <VoteBadge vote={place.vote} places={[place]} />
+      <VoteBadge vote={location.vote} places={[location]} />
     {:else if column === 'place'}
-      <a href={link({ host: place.host }, { tab: 'lists', item: `${CHECK}:${name}` })}
-        ><bdi>{hostTitle(place.host)}</bdi></a
+      <a href={link({ host: location.host }, { tab: 'lists', item: `${CHECK}:${name}` })}
+        ><bdi>{hostTitle(location.host)}</bdi></a
       >
-      {place.text}
-      <small>{place.target}</small>
+      {location.text}
+      <small>{location.target}</small>
     {:else if column === 'since'}
-      <Since sinceMs={place.since_ms} nowMs={clock.serverNowMs} />
-    {:else if column === 'response' && place.duration_ms !== undefined}
-      {format.milliseconds(place.duration_ms)}
-    {:else if column === 'loss' && place.loss !== undefined}
-      {format.wholePercentage(place.loss)}
+      <Since sinceMs={location.since_ms} nowMs={clock.serverNowMs} />
+    {:else if column === 'response' && location.duration_ms !== undefined}
+      {format.milliseconds(location.duration_ms)}
+    {:else if column === 'loss' && location.loss !== undefined}
+      {format.wholePercentage(location.loss)}
     {:else if column === 'certificate'}
-      <Certificate places={[place]} />
+      <Certificate places={[location]} />
     {/if}
   {/snippet}
 </Table>

@@ -9,13 +9,13 @@
   interface Props {
     vote: Vote;
     /** The locations behind `vote`, which may be slow. */
-    places?: readonly CheckPlace[];
+    locations?: readonly CheckPlace[];
     isPaused?: boolean | undefined;
   }
-  const { vote, places = [], isPaused }: Props = $props();
+  const { vote, locations = [], isPaused }: Props = $props();
 </script>
 
-{#if vote === 'up' && isSlow(places)}
+{#if vote === 'up' && isSlow(locations)}
   <Badge tone="warning">{SLOW}</Badge>
 {:else}
   <Badge tone={VOTE_TONES[vote]}>{isPaused ? PAUSED : VOTE_WORDS[vote]}</Badge>

@@ -18,7 +18,7 @@
   import {
     chartsOn,
     kindOf,
-    placeOfResource,
+    queryForResource,
     tabOf,
     TOPICS,
     type Tab,
@@ -173,9 +173,9 @@
   $effect(() => {
     const { resource, tab: given } = route.query;
     if (resource === undefined || given !== undefined || charts.length + lists.length === 0) return;
-    const place = placeOfResource(resource, charts, lists);
+    const query = queryForResource(resource, charts, lists);
     untrack(() => {
-      if (place) route.change(place, 'replace');
+      if (query) route.change(query, 'replace');
     });
   });
 

@@ -44,7 +44,7 @@
     {/each}
   </ul>
 {/if}
-{#each detail?.unreadable ?? [] as source, place (place)}
+{#each detail?.unreadable ?? [] as source, position (position)}
   <HistoryNotice sentence={words.unreadable(source)} />
 {/each}
 

@@ -14,7 +14,7 @@
 
 {#snippet list(lines: readonly RuleText[])}
   <dl>
-    {#each lines as { name, text }, place (place)}
+    {#each lines as { name, text }, position (position)}
       <dt>{name}</dt>
       <dd>{text}</dd>
     {/each}

@@ -22,7 +22,7 @@
 
 {#if pairs.length > 0}
   <small class="cluster">
-    {#each pairs as [name, text], place (place)}<span>{name} <bdi>{text}</bdi></span>{/each}
+    {#each pairs as [name, text], position (position)}<span>{name} <bdi>{text}</bdi></span>{/each}
   </small>
 {/if}
 

@@ -11,7 +11,7 @@
   import type { Hold } from '../../lib/hold.svelte';
   import type { Arrangement, Grouping } from '../../lib/map/grouping';
   import { hostWords, sentence } from '../../lib/map/host-words';
-  import { layOut, originOf, placeAt, type Layout } from '../../lib/map/layout';
+  import { layOut, originOf, positionAt, type Layout } from '../../lib/map/layout';
   import { step } from '../../lib/map/navigate';
   import type { MapPalette } from '../../lib/map/palette';
   import { MapScreen } from '../../lib/map/screen.svelte';
@@ -78,18 +78,18 @@
   const scale = $derived(screen.size?.scale ?? 1);
 
   /** Place of each host, by index; -1 for hosts that are not on the map. */
-  const places = $derived.by(() => {
+  const positions = $derived.by(() => {
     // Not `Math.max(...order)`, which fails with very many arguments.
     const length = arrangement.order.reduce((most, index) => Math.max(most, index + 1), 0);
-    const places = new Int32Array(length).fill(-1);
-    arrangement.order.forEach((index, place) => (places[index] = place));
-    return places;
+    const positions = new Int32Array(length).fill(-1);
+    arrangement.order.forEach((index, position) => (positions[index] = position));
+    return positions;
   });
 
   const focused = $derived.by(() => {
     if (selected === undefined || fleet.membership === 0) return 0;
     const index = fleet.store.indexOf(selected);
-    return index === undefined ? 0 : Math.max(0, places[index] ?? 0);
+    return index === undefined ? 0 : Math.max(0, positions[index] ?? 0);
   });
 
   /** The place with the tooltip. */
@@ -122,15 +122,15 @@
     notInFrame(scrollToFocus);
   });
 
-  const nameOf = (place: number) => {
-    const index = arrangement.order[place];
+  const nameOf = (position: number) => {
+    const index = arrangement.order[position];
     return index === undefined ? undefined : fleet.store.info(index)?.host;
   };
 
   /** A cell in CSS pixels. */
-  function cellAt(place: number) {
+  function cellAt(position: number) {
     if (layout === undefined) return { x: 0, y: 0, width: 0, height: 0 };
-    const { x, y } = originOf(layout, place);
+    const { x, y } = originOf(layout, position);
     return {
       x: x / scale,
       y: y / scale,
@@ -139,8 +139,8 @@
     };
   }
 
-  function wordsAt(place: number) {
-    const index = fleet.version === 0 ? undefined : arrangement.order[place];
+  function wordsAt(position: number) {
+    const index = fleet.version === 0 ? undefined : arrangement.order[position];
     const info = index === undefined ? undefined : fleet.store.info(index);
     if (index === undefined || info === undefined) return undefined;
     return hostWords(index, info, fleet.store, clock.serverNowMs, alerts);
@@ -158,10 +158,10 @@
       : '',
   );
 
-  function placeUnder(event: PointerEvent | MouseEvent): number | undefined {
+  function positionUnder(event: PointerEvent | MouseEvent): number | undefined {
     if (layout === undefined) return undefined;
     const { left, top } = frame.getBoundingClientRect();
-    return placeAt(layout, {
+    return positionAt(layout, {
       x: (event.clientX - left) * scale,
       y: (event.clientY - top) * scale,
     });
@@ -169,18 +169,18 @@
 
   function point(event: PointerEvent) {
     if (event.pointerType === 'touch') return;
-    const place = placeUnder(event);
-    if (place === pointed) return;
+    const position = positionUnder(event);
+    if (position === pointed) return;
     updateVisible();
-    pointed = place;
+    pointed = position;
   }
 
   /** The first touch shows the tooltip, the second opens the host. A mouse clicks the link instead. */
   function tap(event: MouseEvent) {
-    const place = placeUnder(event);
-    const host = place === undefined ? undefined : nameOf(place);
+    const position = positionUnder(event);
+    const host = position === undefined ? undefined : nameOf(position);
     if (host === undefined) return;
-    const isAgain = isFocusSeen && !isDismissed && place === focused;
+    const isAgain = isFocusSeen && !isDismissed && position === focused;
     updateVisible();
     select(host);
     isTouched = event instanceof PointerEvent && event.pointerType === 'touch';
@@ -209,8 +209,8 @@
       isDismissed = true;
       return;
     }
-    const place = step(layout, focused, event.key);
-    const next = place === undefined ? undefined : nameOf(place);
+    const position = step(layout, focused, event.key);
+    const next = position === undefined ? undefined : nameOf(position);
     if (next === undefined) return;
     event.preventDefault();
     isFocusSeen = true;

@@ -28,7 +28,7 @@
   let size = $state.raw({ width: 240, height: 200 });
 
   /** Beside the cell if there is room, else above or below it, but never over it. */
-  const place = $derived.by(() => {
+  const position = $derived.by(() => {
     const right = cell.x + cell.width + GAP;
     const left = cell.x - GAP - size.width;
     const seen = (y: number) => Math.max(visible.top, Math.min(y, visible.bottom - size.height));
@@ -54,7 +54,7 @@
 <div
   class="tip card stack"
   aria-hidden={href === undefined}
-  style:transform="translate({place.x}px, {place.y}px)"
+  style:transform="translate({position.x}px, {position.y}px)"
   {@attach measure}
 >
   <b class="name" dir="auto">{host.title}</b>

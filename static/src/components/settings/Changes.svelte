@@ -49,11 +49,11 @@
     {#each log.answer.entries.slice(0, shown) as entry (entry.route)}
       <li>
         <div id={entry.route}>
-          {#each entry.lines as line, place (place)}<p class="line">{line}</p>{/each}
+          {#each entry.lines as line, position (position)}<p class="line">{line}</p>{/each}
           {#if entry.followed.length > 0}
             <details class="soft">
               <summary>{CHANGES.followed}</summary>
-              {#each entry.followed as line, place (place)}<p>{line}</p>{/each}
+              {#each entry.followed as line, position (position)}<p>{line}</p>{/each}
             </details>
           {/if}
           <small>

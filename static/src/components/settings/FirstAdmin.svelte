@@ -52,9 +52,9 @@
     {#if availability === 'possible'}
       <p>{FIRST_ADMIN.about}</p>
       <p class="soft">{FIRST_ADMIN.where}</p>
-      {#each FIRST_ADMIN.places as [place, command] (place)}
+      {#each FIRST_ADMIN.logCommands as [installation, command] (installation)}
         <div>
-          <p class="soft">{place}</p>
+          <p class="soft">{installation}</p>
           <Command {command} />
         </div>
       {/each}

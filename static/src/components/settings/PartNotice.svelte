@@ -17,6 +17,6 @@
   <p class="callout">{SETTINGS.away(state.service)}</p>
 {/if}
 {#if state?.mistake}<p class="form-problem">{state.mistake}.</p>{/if}
-{#each state?.warnings ?? [] as warning, place (place)}
+{#each state?.warnings ?? [] as warning, position (position)}
   <p class="callout" data-warning>{SETTINGS.warning(warning)}</p>
 {/each}

@@ -80,8 +80,8 @@
     'table',
     () => grid,
     () => {
-      const place = selected === undefined ? -1 : hosts.indexOf(selected);
-      if (place > 0) list.scrollTo(place, 'center');
+      const position = selected === undefined ? -1 : hosts.indexOf(selected);
+      if (position > 0) list.scrollTo(position, 'center');
     },
   );
 
@@ -101,12 +101,12 @@
     grid.focus({ preventScroll: true });
   }
 
-  function select(place: number) {
-    const index = hosts[place];
+  function select(position: number) {
+    const index = hosts[position];
     const name = index === undefined ? undefined : fleet.store.info(index)?.host;
     if (name === undefined) return;
     route.change({ selected: name }, 'replace');
-    list.scrollTo(place);
+    list.scrollTo(position);
   }
 
   function open(index: number | undefined) {
@@ -135,10 +135,10 @@
     }
     const page = Math.max(1, Math.floor(window.innerHeight / (lineRem * remPx())) - 2);
     const from = selected === undefined ? -1 : hosts.indexOf(selected);
-    const place = step(event.key, { place: from, count: hosts.length, page });
-    if (place === undefined) return;
+    const position = step(event.key, { position: from, count: hosts.length, page });
+    if (position === undefined) return;
     event.preventDefault();
-    select(place);
+    select(position);
   }
 
   /** A click on a label filters, elsewhere on a row it opens the host. Links can open a new tab. */
@@ -205,7 +205,7 @@
         {#if fleet.store.has(index)}
           <HostRow
             {index}
-            place={at}
+            position={at}
             id="{id}-{index}"
             columns={shown}
             hasLabels={columns.includes('labels')}

@@ -31,7 +31,7 @@
     /** Index of the host in the store. */
     index: number;
     /** Position in the whole list, from 0. */
-    place: number;
+    position: number;
     id: string;
     columns: readonly (Column | LabelColumn)[];
     /** Whether labels without a column are shown with the name. */
@@ -43,7 +43,7 @@
     /** The problems of a host that have no alert. */
     unalerted: (host: string) => string[];
   }
-  const { index, place, id, columns, hasLabels, picked, rows, isSelected, unalerted }: Props =
+  const { index, position, id, columns, hasLabels, picked, rows, isSelected, unalerted }: Props =
     $props();
 
   /** The series whose alerts colour a column. */
@@ -124,7 +124,7 @@
   class:stale={freshness !== 'fresh' || !live.isJudging || hostState === 'paused'}
   role="row"
   tabindex="-1"
-  aria-rowindex={place + 1}
+  aria-rowindex={position + 1}
   aria-selected={isSelected}
   data-host={info.host}
   data-index={index}

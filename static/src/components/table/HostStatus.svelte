@@ -39,7 +39,7 @@
     {/if}
   </span>
   <span class="problems" title={problems.slice(0, 10).join('\n')}>
-    {#each problems.slice(0, 2) as problem, place (place)}<span>{problem}</span>{/each}
+    {#each problems.slice(0, 2) as problem, position (position)}<span>{problem}</span>{/each}
   </span>
 </div>
 

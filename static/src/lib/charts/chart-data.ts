@@ -84,7 +84,7 @@ function addHistory(
     // Nor are those between two samples of a host that samples less often than once a column.
     const isDue = (distance - 0.5) * answer.stepMs < maxGapMs || isRegular(distances, i);
     for (let column = isDue ? end : end - distance + 1; column <= end; column += 1) {
-      timesMs.push(placeMs(answer, column));
+      timesMs.push(columnTimeMs(answer, column));
       all.forEach((parts, line) => {
         if (grown[line] !== undefined) pushColumn(grown[line], parts, column);
       });
@@ -93,11 +93,11 @@ function addHistory(
 }
 
 /**
- * Whether the distance at `place` is one of three similar ones in a row. That shows the interval of a
+ * Whether the distance at `position` is one of three similar ones in a row. That shows the interval of a
  * host that promises none, or had another one then. The first distance is from the edge of the range.
  */
-function isRegular(distances: readonly number[], place: number): boolean {
-  return [place - 2, place - 1, place].some((first) => {
+function isRegular(distances: readonly number[], position: number): boolean {
+  return [position - 2, position - 1, position].some((first) => {
     const three = first < 1 ? [] : distances.slice(first, first + 3);
     return three.length === 3 && Math.max(...three) <= GAP_DISTANCES * Math.min(...three);
   });
@@ -112,7 +112,7 @@ function hasSeconds({ tier, stepMs }: HistoryAnswer): boolean {
  * Where a column is drawn: a second at its start, a wider column in its middle, and the last one in
  * the middle of the part that has passed.
  */
-function placeMs(answer: HistoryAnswer, column: number): number {
+function columnTimeMs(answer: HistoryAnswer, column: number): number {
   const { tier, timestampsMs, stepMs, fromMs, toMs } = answer;
   const startMs = timestampsMs[column] ?? 0;
   if (hasSeconds(answer)) return startMs;
@@ -236,8 +236,8 @@ function withGaps(
       for (const line of lines) push(line, null, null, null, 0);
     }
     timesMs.push(timeMs);
-    lines.forEach((line, place) => {
-      const all = data.lines[place];
+    lines.forEach((line, position) => {
+      const all = data.lines[position];
       const value = average ?? all?.average[column] ?? null;
       push(line, all?.minimum[column], value, all?.maximum[column], all?.samples[column] ?? 1);
     });

@@ -352,8 +352,8 @@ function drawThresholdMarks(plot: uPlot, picture: Picture): void {
   marks.forEach(({ value, line }, i) => {
     const y = plot.valToPos(value, 'y', true);
     if (y < bbox.top || y > bbox.top + bbox.height) return;
-    const place = marks.slice(0, i).filter((other) => other.value === value).length;
-    const x = bbox.left + bbox.width + size * (place + 0.3);
+    const position = marks.slice(0, i).filter((other) => other.value === value).length;
+    const x = bbox.left + bbox.width + size * (position + 0.3);
     ctx.fillStyle = colourOf(picture, line);
     ctx.beginPath();
     ctx.moveTo(x, y);

@@ -76,7 +76,7 @@ export function parseMoment(at: string | undefined): number | undefined {
 
 /** The hour around a moment, but not beyond now. */
 export function around(atMs: number, nowMs: number): TimeRange {
-  return placed(atMs - HOUR_MS / 2, HOUR_MS, nowMs);
+  return clampedRange(atMs - HOUR_MS / 2, HOUR_MS, nowMs);
 }
 
 /** Whether a time is in a span or at one of its ends. */
@@ -116,13 +116,13 @@ export function scaled(span: Span, factor: number, aroundMs: number, nowMs: numb
   const length = span.toMs - span.fromMs;
   const wanted = Math.max(SHORTEST_MS, length * factor);
   const share = Math.min(1, Math.max(0, (aroundMs - span.fromMs) / length));
-  return placed(aroundMs - share * wanted, wanted, nowMs);
+  return clampedRange(aroundMs - share * wanted, wanted, nowMs);
 }
 
 /** The range moved by `share` of its length, but not beyond now. */
 export function moved(span: Span, share: number, nowMs: number): TimeRange {
   const length = span.toMs - span.fromMs;
-  return placed(span.fromMs + share * length, length, nowMs);
+  return clampedRange(span.fromMs + share * length, length, nowMs);
 }
 
 /** The next longer or shorter range that ends now; `null` if there is none, or the ends are fixed. */
@@ -140,7 +140,7 @@ export function selected(oneMs: number, otherMs: number): TimeRange | null {
   return between(from - missing / 2, to + missing / 2);
 }
 
-function placed(fromMs: number, length: number, nowMs: number): TimeRange {
+function clampedRange(fromMs: number, length: number, nowMs: number): TimeRange {
   const to = Math.min(nowMs, fromMs + length);
   return between(Math.max(0, to - length), to) ?? DEFAULT_RANGE;
 }

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { certificateOf, drawnPlaces, found, lastKnown, responseMs, worstFirst } from './checks';
+import { certificateOf, drawnLocations, found, lastKnown, responseMs, worstFirst } from './checks';
 import { sampleCheck } from './fixtures';
 
 it('checks are ordered by how bad they are, then by name', () => {
@@ -31,14 +31,14 @@ it('problems come before all groups, and checks are sorted by display name', () 
 });
 
 it('old good news is unknown, and old bad news stays', () => {
-  const places = [{ since_ms: 1 }, { vote: 'down', since_ms: 2 } as const];
-  const old = lastKnown(sampleCheck(places, { since_ms: 1 }));
+  const locations = [{ since_ms: 1 }, { vote: 'down', since_ms: 2 } as const];
+  const old = lastKnown(sampleCheck(locations, { since_ms: 1 }));
   expect([old.verdict, old.since_ms]).toEqual(['unknown', undefined]);
   expect(old.places).toEqual([
     { host: 'p1', vote: 'unknown' },
     { host: 'p2', vote: 'down', since_ms: 2 },
   ]);
-  const down = lastKnown(sampleCheck(places, { verdict: 'down', since_ms: 2 }));
+  const down = lastKnown(sampleCheck(locations, { verdict: 'down', since_ms: 2 }));
   expect([down.verdict, down.since_ms]).toEqual(['down', 2]);
 });
 
@@ -74,6 +74,6 @@ it.each([
 });
 
 it('a chart of some places has the chosen one', () => {
-  expect(drawnPlaces(['a', 'b', 'c'], 'a', 2)).toEqual(['a', 'b']);
-  expect(drawnPlaces(['a', 'b', 'c'], 'c', 2)).toEqual(['a', 'c']);
+  expect(drawnLocations(['a', 'b', 'c'], 'a', 2)).toEqual(['a', 'b']);
+  expect(drawnLocations(['a', 'b', 'c'], 'c', 2)).toEqual(['a', 'c']);
 });

@@ -18,12 +18,12 @@ export const VOTE_TONES: Readonly<Record<Vote, Tone>> = {
 
 /** The check as the page may show it while no results arrive: bad news still counts, good news does not. */
 export function lastKnown(check: Check): Check {
-  const places = check.places.map((place): CheckPlace =>
-    place.vote === 'up' ? { ...withoutSince(place), vote: 'unknown' } : place,
+  const locations = check.places.map((location): CheckPlace =>
+    location.vote === 'up' ? { ...withoutSince(location), vote: 'unknown' } : location,
   );
   return check.verdict === 'up'
-    ? { ...withoutSince(check), verdict: 'unknown', places }
-    : { ...check, places };
+    ? { ...withoutSince(check), verdict: 'unknown', places: locations }
+    : { ...check, places: locations };
 }
 
 function withoutSince<T extends { since_ms?: number }>(dated: T): T {
@@ -34,20 +34,20 @@ function withoutSince<T extends { since_ms?: number }>(dated: T): T {
 
 export const titleOf = (check: Check): string => check.display_name ?? check.name;
 
-export const passing = ({ places }: Check): CheckPlace[] =>
-  places.filter(({ vote }) => vote === 'up');
+export const passing = ({ places: locations }: Check): CheckPlace[] =>
+  locations.filter(({ vote }) => vote === 'up');
 
 /** The places that do not simply pass, the worst first. One that passes with a text has a warning. */
-export function troubled({ places }: Check): CheckPlace[] {
+export function troubled({ places: locations }: Check): CheckPlace[] {
   const order = Object.keys(VOTE_TONES);
-  return places
+  return locations
     .filter(({ vote, text }) => vote !== 'up' || text !== undefined)
     .sort((a, b) => order.indexOf(a.vote) - order.indexOf(b.vote));
 }
 
 /** Whether at least half of the passing places are slow. The checker begins that warning with these words. */
-export function isSlow(places: readonly CheckPlace[]): boolean {
-  const up = places.filter(({ vote }) => vote === 'up');
+export function isSlow(locations: readonly CheckPlace[]): boolean {
+  const up = locations.filter(({ vote }) => vote === 'up');
   const slow = up.filter(({ text }) => text?.startsWith('slower than ')).length;
   return slow > 0 && 2 * slow >= up.length;
 }
@@ -67,9 +67,9 @@ export interface Certificate {
 }
 
 /** The certificate that expires first. Places see different ones during a roll-out. */
-export function certificateOf(places: readonly CheckPlace[]): Certificate | undefined {
-  const days = places.flatMap(({ certificate_days }) => certificate_days ?? []);
-  const needsRenewal = places.some((place) => place.needs_renewal);
+export function certificateOf(locations: readonly CheckPlace[]): Certificate | undefined {
+  const days = locations.flatMap(({ certificate_days }) => certificate_days ?? []);
+  const needsRenewal = locations.some((location) => location.needs_renewal);
   return days.length === 0 ? undefined : { days: Math.min(...days), needsRenewal };
 }
 
@@ -103,19 +103,19 @@ export function worstFirst(checks: readonly Check[]): Check[] {
 /** The checks that match `text` by their names, group, cause, schedule, locations or targets. */
 export function found(checks: readonly Check[], text: string): Check[] {
   const matches = wordsTest(text);
-  return checks.filter(({ name, display_name, group, cause, job, places }) => {
-    const ofPlaces = places.flatMap(({ host, target, text }) => [host, target, text]);
-    return matches([name, display_name, group, cause, job?.schedule, ...ofPlaces]);
+  return checks.filter(({ name, display_name, group, cause, job, places: locations }) => {
+    const locationTexts = locations.flatMap(({ host, target, text }) => [host, target, text]);
+    return matches([name, display_name, group, cause, job?.schedule, ...locationTexts]);
   });
 }
 
 /** The different targets that the places call; mostly one. */
-export const targetsOf = ({ places }: Check): string[] => [
-  ...new Set(places.flatMap(({ target }) => target ?? [])),
+export const targetsOf = ({ places: locations }: Check): string[] => [
+  ...new Set(locations.flatMap(({ target }) => target ?? [])),
 ];
 
 /** Up to `most` places for a chart, in their order. The `chosen` one is always among them. */
-export function drawnPlaces(hosts: readonly string[], chosen: string, most: number): string[] {
+export function drawnLocations(hosts: readonly string[], chosen: string, most: number): string[] {
   const first = hosts.slice(0, most);
   return first.includes(chosen) ? first : [...first.slice(0, most - 1), chosen];
 }

@@ -3,12 +3,12 @@
 import type { Check, CheckPlace, Times } from '../generated';
 
 /** Its places are called `p1`, `p2`… and pass, unless they say otherwise. */
-export function sampleCheck(places: Partial<CheckPlace>[], more: Partial<Check> = {}): Check {
+export function sampleCheck(locations: Partial<CheckPlace>[], more: Partial<Check> = {}): Check {
   return {
     name: 'shop',
     verdict: 'up',
     in_maintenance: false,
-    places: places.map((place, i) => ({ host: `p${i + 1}`, vote: 'up', ...place })),
+    places: locations.map((location, i) => ({ host: `p${i + 1}`, vote: 'up', ...location })),
     ...more,
   };
 }

@@ -16,20 +16,20 @@ export function withoutBraces(text: string): string[] {
 
 /** Whether all of a text fits a pattern with `*` and `?`, in a time that many stars do not multiply. */
 export function fitsPattern(pattern: string, text: string): boolean {
-  let [at, place] = [0, 0];
+  let [at, position] = [0, 0];
   /** The last star, and where the text continues behind what it stands for. */
   let [star, behind] = [-1, 0];
-  while (place < text.length) {
+  while (position < text.length) {
     const wanted = pattern[at];
     if (wanted === '*') {
-      [star, behind] = [at, place];
+      [star, behind] = [at, position];
       at += 1;
-    } else if (wanted !== undefined && (wanted === '?' || wanted === text[place])) {
+    } else if (wanted !== undefined && (wanted === '?' || wanted === text[position])) {
       at += 1;
-      place += 1;
+      position += 1;
     } else if (star >= 0) {
       behind += 1;
-      [at, place] = [star + 1, behind];
+      [at, position] = [star + 1, behind];
     } else {
       return false;
     }

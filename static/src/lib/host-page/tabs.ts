@@ -41,7 +41,7 @@ export function kindOf({ item, kind, resource = '' }: Query): string | undefined
 }
 
 /** The tab and the item that show the resource of an alert; `undefined` for the overview. */
-export function placeOfResource(
+export function queryForResource(
   resource: string,
   charts: readonly Chart[],
   lists: readonly HeldList[],

@@ -42,8 +42,8 @@ export function tableOf(draft: Draft, stored: Table): Table {
 /** A random UUID, as clients of healthchecks expect one. `crypto.randomUUID` needs HTTPS. */
 export function newToken(): string {
   const digit = (values: number) => (crypto.getRandomValues(new Uint8Array(1))[0] ?? 0) % values;
-  return 'xxxxxxxx-xxxx-4xxx-yxxx-xxxxxxxxxxxx'.replace(/[xy]/g, (place) =>
-    (place === 'x' ? digit(16) : 8 + digit(4)).toString(16),
+  return 'xxxxxxxx-xxxx-4xxx-yxxx-xxxxxxxxxxxx'.replace(/[xy]/g, (placeholder) =>
+    (placeholder === 'x' ? digit(16) : 8 + digit(4)).toString(16),
   );
 }
 

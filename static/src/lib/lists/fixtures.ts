@@ -11,8 +11,8 @@ export function heldOf(
   const whole: List = { kind: 'container', every_ms: 1_000, columns, items, ...list };
   const metrics: HeldList['metrics'] = {};
   for (const { name, values } of items) {
-    for (const [place, { name: column, unit = '' }] of (whole.columns ?? []).entries()) {
-      const value = values?.[place];
+    for (const [position, { name: column, unit = '' }] of (whole.columns ?? []).entries()) {
+      const value = values?.[position];
       if (typeof value === 'number') metrics[`${whole.kind}:${name}:${column}`] = { value, unit };
     }
   }

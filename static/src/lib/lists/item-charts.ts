@@ -32,10 +32,10 @@ export function chartsOfItem(
   const listed = held?.list.items.find((one) => one.name === name);
   const units = new Map<string, string>();
   if (listed?.state !== undefined && !held?.derived) units.set(STATE_COLUMN, '%');
-  for (const [place, column] of ((listed && held?.list.columns) ?? []).entries()) {
+  for (const [position, column] of ((listed && held?.list.columns) ?? []).entries()) {
     // Not every item has every number: a ping has no certificate, and most containers no quota.
     const hasValues =
-      typeof listed?.values?.[place] === 'number' ||
+      typeof listed?.values?.[position] === 'number' ||
       stored.some(({ resource }) => resource === `${item}:${column.name}`);
     if (!hasValues) continue;
     units.set(column.name, column.unit ?? listed?.unit ?? '');

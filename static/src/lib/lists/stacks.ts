@@ -24,10 +24,10 @@ export function stacksOf(lists: readonly HeldList[], stored: readonly StoredSeri
 /** The values of a list that a stack draws, by their series. */
 export function valuesOfStack(pattern: string, { list }: HeldList): Map<string, number> {
   const { column } = readMetric(pattern);
-  const place = list.columns?.findIndex(({ name }) => name === column) ?? -1;
+  const position = list.columns?.findIndex(({ name }) => name === column) ?? -1;
   return new Map(
     list.items.flatMap(({ name, values }) => {
-      const value = values?.[place] ?? undefined;
+      const value = values?.[position] ?? undefined;
       return value === undefined ? [] : [[`${list.kind}:${name}:${column ?? ''}`, value]];
     }),
   );

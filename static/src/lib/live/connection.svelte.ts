@@ -200,7 +200,7 @@ export class Connection {
   /** Replaces the metrics of which the fleet gets the values of all hosts. */
   lookAtMetrics(names: readonly string[]): void {
     this.#metrics = names.filter(
-      (name, place) => names.indexOf(name) === place && name.length <= MAX_METRIC_LENGTH,
+      (name, position) => names.indexOf(name) === position && name.length <= MAX_METRIC_LENGTH,
     );
     this.look(this.#look);
   }

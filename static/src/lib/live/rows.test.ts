@@ -28,7 +28,7 @@ const NAMES: Readonly<Record<string, string>> = {
 it('figures are in the order in which the server sends them', () => {
   const names = Object.keys(FIELD);
   expect(names.slice(0, SENT_FIELD_COUNT)).toEqual(ROW_FIELDS.map((field) => NAMES[field] ?? field));
-  expect(Object.values(FIELD)).toEqual(names.map((_, place) => place));
+  expect(Object.values(FIELD)).toEqual(names.map((_, position) => position));
   expect([names.length, DIVISOR.length]).toEqual([FIELD_COUNT, SENT_FIELD_COUNT]);
 });
 

@@ -172,7 +172,7 @@ export function isSameArrangement(a: Arrangement, b: Arrangement): boolean {
       const other = b.groups[i];
       return other?.kind === kind && other.key === key && other.end === end;
     }) &&
-    a.order.every((index, place) => b.order[place] === index)
+    a.order.every((index, position) => b.order[position] === index)
   );
 }
 

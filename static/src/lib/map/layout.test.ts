@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { layOut, originOf, placeAt, type Layout, type Space, type GroupSizes } from './layout';
+import { layOut, originOf, positionAt, type Layout, type Space, type GroupSizes } from './layout';
 
 const SCREEN: Space = { width: 1_208, height: 560, rem: 16, isCoarse: false };
 const PHONE: Space = { width: 336 * 3, height: 560 * 3, rem: 48, isCoarse: true };
@@ -149,11 +149,11 @@ describe('placeAt', () => {
     for (const groups of [whole(9), whole(700), grouped(300, 120, 40, 3, 1)]) {
       const layout = layOut(groups, SCREEN);
       const hosts = groups.sizes.reduce((sum, size) => sum + size, 0);
-      for (let place = 0; place < hosts; place += 1) {
-        const { x, y } = originOf(layout, place);
-        expect(placeAt(layout, { x, y })).toBe(place);
+      for (let position = 0; position < hosts; position += 1) {
+        const { x, y } = originOf(layout, position);
+        expect(positionAt(layout, { x, y })).toBe(position);
         const inner = { x: x + layout.pitchX - layout.gap - 1, y: y + layout.pitchY - 1 };
-        expect(placeAt(layout, inner)).toBe(place);
+        expect(positionAt(layout, inner)).toBe(position);
       }
     }
   });
@@ -161,8 +161,8 @@ describe('placeAt', () => {
   it('finds nothing beside the cells', () => {
     const layout = layOut(grouped(300, 120, 40, 3, 1), SCREEN);
     const [first] = layout.blocks;
-    expect(placeAt(layout, { x: 2, y: (first?.top ?? 0) + 2 })).toBeUndefined();
-    expect(placeAt(layout, { x: -1, y: 60 })).toBeUndefined();
-    expect(placeAt(layout, { x: 20, y: layout.height + 5 })).toBeUndefined();
+    expect(positionAt(layout, { x: 2, y: (first?.top ?? 0) + 2 })).toBeUndefined();
+    expect(positionAt(layout, { x: -1, y: 60 })).toBeUndefined();
+    expect(positionAt(layout, { x: 20, y: layout.height + 5 })).toBeUndefined();
   });
 });

@@ -271,10 +271,10 @@ function median(sizes: readonly number[]): number {
 }
 
 /** The upper left corner of the cell at a place. */
-export function originOf(layout: Layout, place: number): Point {
-  const block = blockOf(layout, place);
+export function originOf(layout: Layout, position: number): Point {
+  const block = blockOf(layout, position);
   if (block === undefined) return { x: 0, y: 0 };
-  const within = place - block.first;
+  const within = position - block.first;
   return {
     x: block.x + (within % block.columns) * layout.pitchX,
     y: block.y + Math.floor(within / block.columns) * layout.pitchY,
@@ -282,12 +282,12 @@ export function originOf(layout: Layout, place: number): Point {
 }
 
 /** The block that holds a place. */
-export function blockOf(layout: Layout, place: number): Block | undefined {
-  return layout.blocks.find(({ first, count }) => place >= first && place < first + count);
+export function blockOf(layout: Layout, position: number): Block | undefined {
+  return layout.blocks.find(({ first, count }) => position >= first && position < first + count);
 }
 
 /** The place at a point; the gap after a cell belongs to it, so that pointing does not flicker. */
-export function placeAt(layout: Layout, { x, y }: Point): number | undefined {
+export function positionAt(layout: Layout, { x, y }: Point): number | undefined {
   for (const block of layout.blocks) {
     const column = Math.floor((x - block.x) / layout.pitchX);
     const row = Math.floor((y - block.y) / layout.pitchY);

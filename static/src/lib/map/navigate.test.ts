@@ -64,13 +64,13 @@ describe('step', () => {
     const wish = { sizes: [400, 90, 60, 5], hasHeadings: true, sideBySide: true, nameWidth: 4 };
     const layout = layOut(wish, space);
     const hosts = 555;
-    for (let place = 0; place < hosts; place += 1) {
-      const down = step(layout, place, 'ArrowDown') ?? -1;
+    for (let position = 0; position < hosts; position += 1) {
+      const down = step(layout, position, 'ArrowDown') ?? -1;
       expect(down).toBeGreaterThanOrEqual(0);
       expect(down).toBeLessThan(hosts);
-      expect(originOf(layout, down).y).toBeGreaterThanOrEqual(originOf(layout, place).y);
-      const up = step(layout, place, 'ArrowUp') ?? -1;
-      expect(originOf(layout, up).y).toBeLessThanOrEqual(originOf(layout, place).y);
+      expect(originOf(layout, down).y).toBeGreaterThanOrEqual(originOf(layout, position).y);
+      const up = step(layout, position, 'ArrowUp') ?? -1;
+      expect(originOf(layout, up).y).toBeLessThanOrEqual(originOf(layout, position).y);
     }
   });
 });

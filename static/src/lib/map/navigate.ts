@@ -2,26 +2,26 @@
 
 import { blockOf, type Block, type Layout } from './layout';
 
-/** The place that `key` leads to from `place`; `undefined` for keys that the map does not use. */
-export function step(layout: Layout, place: number, key: string): number | undefined {
+/** The place that `key` leads to from `position`; `undefined` for keys that the map does not use. */
+export function step(layout: Layout, position: number, key: string): number | undefined {
   const last = layout.blocks.reduce((sum, { count }) => sum + count, 0) - 1;
-  const block = blockOf(layout, place);
+  const block = blockOf(layout, position);
   if (block === undefined) return undefined;
   switch (key) {
     case 'ArrowLeft':
-      return Math.max(0, place - 1);
+      return Math.max(0, position - 1);
     case 'ArrowRight':
-      return Math.min(last, place + 1);
+      return Math.min(last, position + 1);
     case 'ArrowUp':
-      return above(layout, block, place);
+      return above(layout, block, position);
     case 'ArrowDown':
-      return below(layout, block, place);
+      return below(layout, block, position);
     case 'Home':
       return 0;
     case 'End':
       return last;
     case 'PageUp':
-      return groupBefore(layout, block, place);
+      return groupBefore(layout, block, position);
     case 'PageDown':
       return layout.blocks[layout.blocks.indexOf(block) + 1]?.first ?? last;
     default:
@@ -30,37 +30,37 @@ export function step(layout: Layout, place: number, key: string): number | undef
 }
 
 /** The start of this group, or of the one before when already there. */
-function groupBefore(layout: Layout, block: Block, place: number): number {
-  if (place > block.first) return block.first;
+function groupBefore(layout: Layout, block: Block, position: number): number {
+  if (position > block.first) return block.first;
   return layout.blocks[layout.blocks.indexOf(block) - 1]?.first ?? 0;
 }
 
-function above(layout: Layout, block: Block, place: number): number {
-  if (place - block.columns >= block.first) return place - block.columns;
+function above(layout: Layout, block: Block, position: number): number {
+  if (position - block.columns >= block.first) return position - block.columns;
   const next = nearest(
     layout.blocks.filter(({ top }) => top < block.top),
-    centre(layout, block, place),
+    centre(layout, block, position),
     (a, b) => b.top - a.top,
   );
-  return next === undefined ? place : inColumn(layout, next, block, place, next.rows - 1);
+  return next === undefined ? position : inColumn(layout, next, block, position, next.rows - 1);
 }
 
-function below(layout: Layout, block: Block, place: number): number {
+function below(layout: Layout, block: Block, position: number): number {
   const end = block.first + block.count;
-  if (place + block.columns < end) return place + block.columns;
+  if (position + block.columns < end) return position + block.columns;
   // The last row may be short: from above its empty part, down leads to its last cell.
   const rowOf = (at: number) => Math.floor((at - block.first) / block.columns);
-  if (rowOf(place) < rowOf(end - 1)) return end - 1;
+  if (rowOf(position) < rowOf(end - 1)) return end - 1;
   const next = nearest(
     layout.blocks.filter(({ top }) => top > block.top),
-    centre(layout, block, place),
+    centre(layout, block, position),
     (a, b) => a.top - b.top,
   );
-  return next === undefined ? place : inColumn(layout, next, block, place, 0);
+  return next === undefined ? position : inColumn(layout, next, block, position, 0);
 }
 
-function centre(layout: Layout, block: Block, place: number): number {
-  return block.x + (((place - block.first) % block.columns) + 0.5) * layout.pitchX;
+function centre(layout: Layout, block: Block, position: number): number {
+  return block.x + (((position - block.first) % block.columns) + 0.5) * layout.pitchX;
 }
 
 /** On the nearest shelf, the block closest to `x`. */
@@ -73,9 +73,9 @@ function nearest(
   return blocks.toSorted((a, b) => byShelf(a, b) || aside(a) - aside(b))[0];
 }
 
-/** In a row of `next`, the cell closest to the column of `place`. */
-function inColumn(layout: Layout, next: Block, block: Block, place: number, row: number): number {
-  const x = centre(layout, block, place);
+/** In a row of `next`, the cell closest to the column of `position`. */
+function inColumn(layout: Layout, next: Block, block: Block, position: number, row: number): number {
+  const x = centre(layout, block, position);
   const column = Math.floor((x - next.x) / layout.pitchX);
   const within = row * next.columns + Math.max(0, Math.min(next.columns - 1, column));
   return next.first + Math.min(next.count - 1, within);

@@ -147,8 +147,8 @@ export class Painter {
     block: Layout['blocks'][number],
     within: number,
   ): boolean {
-    const place = block.first + within;
-    const index = order[place] ?? 0;
+    const position = block.first + within;
+    const index = order[position] ?? 0;
     const cpu = this.#source.cpu(index);
     const source = this.#source;
     const hasAlerts = source.hasAlerts(index);
@@ -156,8 +156,8 @@ export class Painter {
     const look = lookOf(source.grade(index), cpu, source.isLate(index), hasAlerts, isSilenced);
     const tile = layout.shape === 'cells' ? undefined : source.tile(index);
     const key = tile ? tileKey(look, tile.percentage, RESOURCES.indexOf(tile.resource)) : look;
-    if (this.#drawn[place] === key) return false;
-    this.#drawn[place] = key;
+    if (this.#drawn[position] === key) return false;
+    this.#drawn[position] = key;
     const { pitchX, pitchY, gap } = layout;
     const x = block.x + (within % block.columns) * pitchX;
     const y = block.y + Math.floor(within / block.columns) * pitchY;

@@ -117,6 +117,6 @@ export class HostOrder {
     const names = Array.from(order, (index) => store.info(index)?.host ?? '');
     const listed = this.#names.next(names, `${sortKey} ${direction} ${filter}`, isHeld);
     if (listed === names) return order;
-    return Uint32Array.from(listed, (name, place) => store.indexOf(name) ?? REMOVED + place);
+    return Uint32Array.from(listed, (name, position) => store.indexOf(name) ?? REMOVED + position);
   }
 }

@@ -19,7 +19,7 @@ describe('a check in words', () => {
   it('names its worst location while it is up', () => {
     const failing = { vote: 'down', text: 'refused' } as const;
     const check = sampleCheck([{ vote: 'unknown' }, failing, {}, {}]);
-    expect(words.placesPassing(check)).toBe('2 of 4 up');
+    expect(words.locationsPassing(check)).toBe('2 of 4 up');
     expect(words.causeOf(check)).toBe('Down from p2: refused (and 1 more)');
     expect(words.causeOf(sampleCheck([{}, { vote: 'cut_off' }]))).toBe('p2 has no connectivity');
     expect(words.causeOf(sampleCheck([{}]))).toBe('');

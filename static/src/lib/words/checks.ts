@@ -22,7 +22,7 @@ export const HEADINGS = {
   name: 'Check',
   since: 'For',
   places: 'Locations',
-  place: 'Location',
+  location: 'Location',
   results: 'Latest results',
   response: 'Response',
   loss: 'Packet loss',
@@ -30,15 +30,15 @@ export const HEADINGS = {
 } as const;
 
 /** `2 of 3 up` */
-export const placesPassing = (check: Check) =>
+export const locationsPassing = (check: Check) =>
   `${passing(check).length} of ${check.places.length} up`;
 
 /** `Down from fra: refused` */
-function atPlace({ host, vote, text }: CheckPlace): string {
-  const place = hostTitle(host);
-  if (vote === 'cut_off') return `${place} has no connectivity`;
+function describeLocation({ host, vote, text }: CheckPlace): string {
+  const location = hostTitle(host);
+  if (vote === 'cut_off') return `${location} has no connectivity`;
   const what = vote === 'down' ? 'Down' : vote === 'up' ? 'Warning' : 'No result';
-  return `${what} from ${place}${text === undefined ? '' : `: ${text}`}`;
+  return `${what} from ${location}${text === undefined ? '' : `: ${text}`}`;
 }
 
 export const responseTime = (timeMs: number | undefined): string =>
@@ -69,7 +69,7 @@ export function causeOf(check: Check): string {
   const [worst, ...others] = troubled(check);
   if (worst === undefined || (check.verdict !== 'up' && worst.text === undefined)) return '';
   if (check.places.length === 1 && worst.text !== undefined) return worst.text;
-  return atPlace(worst) + (others.length > 0 ? ` (and ${others.length} more)` : '');
+  return describeLocation(worst) + (others.length > 0 ? ` (and ${others.length} more)` : '');
 }
 
 /** `61 d left`, `5 h left`, `expired 2 d ago` */
@@ -81,12 +81,12 @@ export function certificateLeft({ days }: Certificate): string {
 export const RENEW = 'The certificate expires soon.';
 
 /** The rule by which the locations of a check agree. */
-export function agreement({ places, places_needed: needed }: Check): string {
+export function agreement({ places: locations, places_needed: needed }: Check): string {
   if (needed === undefined)
     return 'The check is down when it fails from most of the reporting locations.';
   const rule = `The check is down when it fails from ${needed} ${needed === 1 ? 'location' : 'locations'}.`;
-  return needed > places.length
-    ? `${rule} It has only ${places.length}, so it is never down.`
+  return needed > locations.length
+    ? `${rule} It has only ${locations.length}, so it is never down.`
     : rule;
 }
 
@@ -140,11 +140,11 @@ export const ONE = {
   id: (name: string) => `ID: ${name}`,
   past: 'Past alerts',
   gone: 'No location runs a check with this name.',
-  placesCaption: 'The latest result from each location',
-  placesCsv: 'current state',
+  locationsCaption: 'The latest result from each location',
+  locationsCsv: 'current state',
   print: 'Print',
   charts: 'Response time',
   byPhase: 'Response time by phase',
-  phases: (place: string) => `Phases from ${place}`,
+  phases: (location: string) => `Phases from ${location}`,
   onlySome: (shown: number, total: number) => `The chart shows ${shown} of ${total} locations.`,
 } as const;

@@ -106,7 +106,7 @@ export const FIRST_ADMIN = {
   about: 'The setup code proves that you run this server. After this, everybody has to sign in.',
   code: 'Setup code',
   where: 'The server logs a new code each time it starts. Use the latest one:',
-  places: [
+  logCommands: [
     ['With the package', 'sudo journalctl -u resources-web | grep "first admin"'],
     ['With Docker Compose', 'docker compose logs resources-web | grep "first admin"'],
     ['In one container', 'docker logs resources 2>&1 | grep "first admin"'],

@@ -100,7 +100,7 @@ export const OUTAGES = {
   began: 'Started',
   lasted: 'Duration',
   cause: 'Cause',
-  places: (hosts: readonly string[]) => `from ${hosts.join(', ')}`,
+  locations: (hosts: readonly string[]) => `from ${hosts.join(', ')}`,
   none: 'No outages',
   length: ({ from_ms, until_ms }: Outage, nowMs: number) =>
     until_ms === undefined ? `${length(nowMs - from_ms)} so far` : length(until_ms - from_ms),
