@@ -25,10 +25,10 @@ describe('working with alerts', () => {
   before(async () => {
     ({ server, observer } = await startObserved(stage, 'alerts-many', HOSTS));
     await until(async () => {
-      const answers = await Promise.all(
+      const responses = await Promise.all(
         HOSTS.map((host) => fetch(new URL(`api/v1/hosts/${host}`, server.url))),
       );
-      return answers.every(({ ok }) => ok);
+      return responses.every(({ ok }) => ok);
     });
   });
 

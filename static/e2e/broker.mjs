@@ -84,7 +84,7 @@ export class Broker {
     });
     const deadline = Date.now() + START_TIMEOUT_MS;
     // No event says that the port of another process is open.
-    while (!(await answers(this.#ports[0]))) {
+    while (!(await responses(this.#ports[0]))) {
       if (Date.now() > deadline) {
         throw new Error(
           `RabbitMQ did not start: ${readFileSync(join(this.#folder, 'out'), 'utf8')}`,
@@ -165,12 +165,12 @@ function definitionsOf(virtualHosts, users) {
 }
 
 /** Whether a broker listens there: it answers a wrong protocol header with the right one. */
-function answers(port) {
+function responses(port) {
   return new Promise((resolve) => {
     const socket = connect(port, '127.0.0.1', () => socket.write('AMQP\0\0\0\0'));
-    const settle = (answer) => {
+    const settle = (response) => {
       socket.destroy();
-      resolve(answer);
+      resolve(response);
     };
     socket.setTimeout(5_000, () => settle(false));
     socket.once('data', (data) => settle(data.toString('latin1').startsWith('AMQP')));

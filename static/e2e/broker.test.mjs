@@ -65,9 +65,9 @@ describe('the page of a server without its broker', () => {
     await acknowledge.click();
     await page.getByLabel('Your name').fill('Ada');
     await page.getByRole('dialog').locator('button[type=submit]').click();
-    const answer = page.getByRole('dialog').getByRole('alert');
-    await answer.waitFor();
-    assert.match(await answer.textContent(), /broker/);
+    const response = page.getByRole('dialog').getByRole('alert');
+    await response.waitFor();
+    assert.match(await response.textContent(), /broker/);
     await broker.startAgain();
     await open();
     await signs.areGood();

@@ -80,8 +80,8 @@ describe('checks', () => {
     const times = [START_MS, START_MS + 6 * MINUTE_MS, Date.now()];
     await publisher.measures(times.flatMap((atMs) => LOCATIONS.map((one) => measureAt(one, atMs))));
     await until(async () => {
-      const answer = await fetch(`${server.url}api/v1/checks/shop/uptime`);
-      return (await answer.json()).outages?.[0]?.places.length === LOCATIONS.length;
+      const response = await fetch(`${server.url}api/v1/checks/shop/uptime`);
+      return (await response.json()).outages?.[0]?.places.length === LOCATIONS.length;
     });
   });
 

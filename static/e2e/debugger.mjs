@@ -123,11 +123,11 @@ class WorkerSession {
     const id = (this.#calls += 1);
     return new Promise((resolve, reject) => {
       const take = ({ sessionId, message }) => {
-        const answer = JSON.parse(message);
-        if (sessionId !== this.#id || answer.id !== id) return;
+        const reply = JSON.parse(message);
+        if (sessionId !== this.#id || reply.id !== id) return;
         this.#session.off('Target.receivedMessageFromTarget', take);
-        if (answer.error) reject(new Error(`${method}: ${answer.error.message}`));
-        else resolve(answer.result);
+        if (reply.error) reject(new Error(`${method}: ${reply.error.message}`));
+        else resolve(reply.result);
       };
       this.#session.on('Target.receivedMessageFromTarget', take);
       this.#session

@@ -80,9 +80,9 @@ export class FaultProxy {
     if (this.#isHeld) return;
     const { method, url: path, headers } = request;
     const { hostname, port } = this.#target;
-    const onward = ask({ hostname, port, method, path, headers }, (answer) => {
-      response.writeHead(answer.statusCode, answer.headers);
-      answer.pipe(response);
+    const onward = ask({ hostname, port, method, path, headers }, (reply) => {
+      response.writeHead(reply.statusCode, reply.headers);
+      reply.pipe(response);
     });
     onward.on('error', () => response.destroy());
     response.on('close', () => onward.destroy());

@@ -45,9 +45,9 @@ describe('history on the page of a host', () => {
   const samplesIn = async (host, fromMs, toMs) => {
     const range = `from=${Math.round(fromMs)}&to=${Math.round(toMs)}`;
     const address = `${server.url}api/v1/hosts/${host}/history?resource=cpu&points=1000&${range}`;
-    const answer = await fetch(address);
-    if (!answer.ok) return 0;
-    const [series] = (await answer.json()).series;
+    const response = await fetch(address);
+    if (!response.ok) return 0;
+    const [series] = (await response.json()).series;
     return series.samples.reduce((sum, count) => sum + count, 0);
   };
 

@@ -91,9 +91,9 @@ describe('the page of a host', () => {
     const from = String(Date.now() - 5 * MINUTE_MS);
     samples.search = new URLSearchParams({ resource: 'load_1m', points: '30', from }).toString();
     await until(async () => {
-      const answer = await fetch(samples);
-      if (!answer.ok) return false;
-      const [series] = (await answer.json()).series;
+      const response = await fetch(samples);
+      if (!response.ok) return false;
+      const [series] = (await response.json()).series;
       return series.samples.filter((count) => count > 0).length >= 2;
     });
     const openedMs = Date.now();

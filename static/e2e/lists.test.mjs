@@ -100,10 +100,10 @@ describe('lists', () => {
       measure(LATE, [WORKERS], { interval_ms: 200 }),
     ]);
     await until(async () => {
-      const answer = await fetch(
+      const response = await fetch(
         `${server.url}api/v1/hosts/${ONE}/history?resource=container:db:memory`,
       );
-      return (await answer.json()).series?.[0]?.minimum.includes(GIB);
+      return (await response.json()).series?.[0]?.minimum.includes(GIB);
     });
   });
 

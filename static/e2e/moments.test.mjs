@@ -49,8 +49,8 @@ describe('a past moment of a host', () => {
     await publisher.measures(past);
     const stored = async (atMs) => {
       const range = `from=${atMs - DAY_MS}&to=${atMs + 8.5 * HOUR_MS}`;
-      const answer = await fetch(`${server.url}api/v1/hosts/${HOST}/processes?${range}`);
-      return answer.ok ? (await answer.json()).samples.length : 0;
+      const response = await fetch(`${server.url}api/v1/hosts/${HOST}/processes?${range}`);
+      return response.ok ? (await response.json()).samples.length : 0;
     };
     await until(
       async () => (await stored(THREE_MS)) + (await stored(LAST_WEEK_MS)) === past.length,

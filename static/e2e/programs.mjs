@@ -139,8 +139,8 @@ async function serving(program, stream) {
   program.listen = new URL(address).host;
   const readiness = new URL('readyz', address);
   await until(async () => {
-    const answer = await fetch(readiness);
-    return answer.ok && (await answer.json()).alerts.state !== 'reading';
+    const response = await fetch(readiness);
+    return response.ok && (await response.json()).alerts.state !== 'reading';
   });
   return program;
 }

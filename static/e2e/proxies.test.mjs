@@ -39,10 +39,10 @@ describe('the page behind a proxy', { concurrency: true }, () => {
         await page.getByRole('link', { name: 'Map', exact: true }).click();
         await page.locator('[role="listbox"] canvas').waitFor();
 
-        const answer = page.waitForResponse(/\/history\?/);
+        const response = page.waitForResponse(/\/history\?/);
         await page.goto(`${proxy.url}#/hosts/sim-0001?range=5m`);
         await page.locator('[data-chart="cpu"] canvas').waitFor();
-        assert.equal((await answer).status(), 200);
+        assert.equal((await response).status(), 200);
         await until(async () => /\d/.test(await page.evaluate(latest)));
         await stage.changes(latest);
         await stage.picture(`proxy-${name}-host`);

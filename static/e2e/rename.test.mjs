@@ -59,9 +59,9 @@ describe('a rename or a removal', () => {
 
   const get = async (path) => (await hub.api('admin', 'GET', path)).body;
   async function post(path, body) {
-    const answer = await hub.api('admin', 'POST', path, body);
-    assert.ok(answer.status < 300, JSON.stringify(answer));
-    return answer.body;
+    const response = await hub.api('admin', 'POST', path, body);
+    assert.ok(response.status < 300, JSON.stringify(response));
+    return response.body;
   }
   const set = (part, table) =>
     post(`settings/${part}/changes`, {

@@ -42,7 +42,7 @@ describe('checks and the status page in the settings', () => {
   const field = (name) => control('textbox', name);
   const shows = (text) => stage.page.getByText(text).first().waitFor();
   const verdict = (word) => stage.page.locator(`.head[data-verdict="${word}"]`).waitFor();
-  const published = () => fetch(`${hub.url}status/status.json`).then((answer) => answer.json());
+  const published = () => fetch(`${hub.url}status/status.json`).then((response) => response.json());
   const stored = async (part) => (await hub.api('admin', 'GET', `settings/${part}`)).body.page;
 
   async function set(part, path, value) {

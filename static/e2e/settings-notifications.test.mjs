@@ -84,8 +84,8 @@ describe('notifications in the settings', () => {
       path: path.split('.'),
       value,
     }));
-    const answer = await hub.api('admin', 'POST', 'settings/rules/changes', { edits: changes });
-    assert.equal(answer.status, 200, JSON.stringify(answer.body));
+    const response = await hub.api('admin', 'POST', 'settings/rules/changes', { edits: changes });
+    assert.equal(response.status, 200, JSON.stringify(response.body));
   }
 
   job(stage, 'sets up, tests and narrows a notification', 6, async (hands) => {

@@ -50,10 +50,10 @@ class Hub {
 
   /** A request for `path` of the API as `role`; resolves with `{ status, body }`. */
   async api(role, method, path, body) {
-    const answer = await this.#fetch(method, path, body, { cookie: await this.#cookie(role) });
-    const text = await answer.text();
-    const isJson = answer.headers.get('content-type')?.includes('json');
-    return { status: answer.status, body: isJson ? JSON.parse(text) : text };
+    const response = await this.#fetch(method, path, body, { cookie: await this.#cookie(role) });
+    const text = await response.text();
+    const isJson = response.headers.get('content-type')?.includes('json');
+    return { status: response.status, body: isJson ? JSON.parse(text) : text };
   }
 
   /** Sets one key of a part, or removes it with `null`. */
@@ -73,9 +73,9 @@ class Hub {
     if (!this.#cookies.has(role)) {
       const proof =
         role === 'link' ? await this.#link() : { name: USERS[role], password: PASSWORD };
-      const answer = await this.#fetch('POST', 'session', proof);
-      if (!answer.ok) throw new Error(`${role} cannot sign in: ${await answer.text()}`);
-      this.#cookies.set(role, answer.headers.getSetCookie()[0].split(';')[0]);
+      const response = await this.#fetch('POST', 'session', proof);
+      if (!response.ok) throw new Error(`${role} cannot sign in: ${await response.text()}`);
+      this.#cookies.set(role, response.headers.getSetCookie()[0].split(';')[0]);
     }
     return this.#cookies.get(role);
   }

@@ -13,8 +13,8 @@
     () => (connection.isOpen ? 'history' : undefined),
     { version: () => Math.floor(clock.nowMs / REFRESH_MS) },
   );
-  const { answer, problem } = $derived(loader);
-  const report = $derived(answer && 'tiers' in answer ? answer : undefined);
+  const { response, problem } = $derived(loader);
+  const report = $derived(response && 'tiers' in response ? response : undefined);
 </script>
 
 {#if report ?? problem}

@@ -10,8 +10,8 @@ it('answers are joined under one head', () => {
 });
 
 it('rows are chosen and ordered by their first cell, also a protected one', () => {
-  const answer = 'check,place\r\n"=""007""",x\r\na,x\r\na,y\r\nb,x\r\n';
-  expect(joined([answer], ['a', 'gone', '007'])).toEqual([
+  const response = 'check,place\r\n"=""007""",x\r\na,x\r\na,y\r\nb,x\r\n';
+  expect(joined([response], ['a', 'gone', '007'])).toEqual([
     'check,place',
     'a,x',
     'a,y',
@@ -21,8 +21,8 @@ it('rows are chosen and ordered by their first cell, also a protected one', () =
 
 it('rows are chosen by another column, whose cells may have commas, quotes and marks', () => {
   const rows = ['h,"a,""b""",1', 'h,"=""=""""x""",2', 'h,c\\u202e,3', 'h,d,4'];
-  const answer = ['host,name,size', ...rows, ''].join('\r\n');
-  expect(joined([answer], ['c\u202e', '="x', 'a,"b"'], 1).slice(1)).toEqual(
+  const response = ['host,name,size', ...rows, ''].join('\r\n');
+  expect(joined([response], ['c\u202e', '="x', 'a,"b"'], 1).slice(1)).toEqual(
     rows.slice(0, 3).reverse(),
   );
 });

@@ -61,11 +61,11 @@ const asWritten = (key: string) =>
 
 /** The head, and the wanted rows of all answers. The server puts no line break into a cell. */
 export function joined(
-  answers: readonly string[],
+  responses: readonly string[],
   wanted?: readonly string[],
   keyColumn = 0,
 ): string[] {
-  const parts = answers.map((text) => text.split('\r\n').slice(0, -1));
+  const parts = responses.map((text) => text.split('\r\n').slice(0, -1));
   const [head = ''] = parts[0] ?? [];
   const rows = parts.flatMap((lines) => lines.slice(1));
   if (wanted === undefined) return [head, ...rows];
@@ -79,14 +79,14 @@ export async function download(
   { name, requests, rows, keyColumn }: CsvFile,
   fetch: Fetch,
 ): Promise<string> {
-  const answers: string[] = [];
+  const responses: string[] = [];
   try {
-    for (const one of requests) answers.push(await requestCsv(addressOf(one), TIMEOUT_MS, fetch));
+    for (const one of requests) responses.push(await requestCsv(addressOf(one), TIMEOUT_MS, fetch));
   } catch (error) {
     if (error instanceof RequestError) return failed(error.sentence);
     throw error;
   }
-  const lines = joined(answers, rows, keyColumn);
+  const lines = joined(responses, rows, keyColumn);
   if (lines.length < 2) return NO_ROWS;
   // Reading the answer has removed its byte-order mark.
   const blob = new Blob(['\ufeff', lines.join('\r\n'), '\r\n'], { type: 'text/csv' });

@@ -4,22 +4,22 @@ import { Loader, refresher, type LoaderOptions } from './loader.svelte';
 import { RequestError } from './request';
 
 interface Call {
-  readonly question: string;
+  readonly query: string;
   readonly signal: AbortSignal;
-  readonly resolve: (answer: string) => void;
+  readonly resolve: (response: string) => void;
   readonly reject: (error: RequestError) => void;
 }
 
-let question: string | undefined = $state();
+let query: string | undefined = $state();
 let calls: Call[];
 let stop: (() => void) | undefined;
 
 function start(options: LoaderOptions<string, string> = {}): Loader<string> {
-  const read = (question: string, signal: AbortSignal) =>
-    new Promise<string>((resolve, reject) => calls.push({ question, signal, resolve, reject }));
+  const read = (query: string, signal: AbortSignal) =>
+    new Promise<string>((resolve, reject) => calls.push({ query, signal, resolve, reject }));
   let loader!: Loader<string>;
   stop = $effect.root(() => {
-    loader = new Loader(() => question, { read, ...options });
+    loader = new Loader(() => query, { read, ...options });
   });
   return loader;
 }
@@ -31,7 +31,7 @@ async function pass(milliseconds = 0) {
 
 beforeEach(() => {
   vi.useFakeTimers();
-  [question, calls] = ['a', []];
+  [query, calls] = ['a', []];
 });
 
 afterEach(() => {
@@ -42,23 +42,23 @@ afterEach(() => {
 it('a new question cancels the request, and its late answer is ignored', async () => {
   const loader = start();
   await pass();
-  question = 'b';
+  query = 'b';
   await pass();
   expect(calls.map(({ signal }) => signal.aborted)).toEqual([true, false]);
   calls[1]?.resolve('B');
   calls[0]?.resolve('A');
   await pass();
-  expect([loader.answer, loader.isLoading]).toEqual(['B', false]);
-  question = 'c';
-  expect([loader.answer, loader.latest, loader.isLoading]).toEqual([undefined, 'B', true]);
+  expect([loader.response, loader.isLoading]).toEqual(['B', false]);
+  query = 'c';
+  expect([loader.response, loader.latest, loader.isLoading]).toEqual([undefined, 'B', true]);
 });
 
 it('only the question that stays for the pause is sent', async () => {
   start({ pauseMs: 100 });
   await pass(99);
-  question = 'ab';
+  query = 'ab';
   await pass(100);
-  expect(calls.map(({ question }) => question)).toEqual(['ab']);
+  expect(calls.map(({ query }) => query)).toEqual(['ab']);
 });
 
 it('a new version reloads, and nothing is loaded without one', async () => {
@@ -71,7 +71,7 @@ it('a new version reloads, and nothing is loaded without one', async () => {
   calls[0]?.resolve('A');
   version = 2;
   await pass(5_000);
-  expect([calls.length, loader.answer]).toEqual([2, 'A']);
+  expect([calls.length, loader.response]).toEqual([2, 'A']);
 });
 
 it.each([
@@ -115,15 +115,15 @@ it('endless changes do not delay the next request', async () => {
 });
 
 it('a change during a request leads to another one', async () => {
-  const answers: (() => void)[] = [];
-  const read = vi.fn(() => new Promise<void>((resolve) => answers.push(resolve)));
+  const responses: (() => void)[] = [];
+  const read = vi.fn(() => new Promise<void>((resolve) => responses.push(resolve)));
   const { want } = refresher(read, INTERVAL_MS);
   want();
   await vi.advanceTimersByTimeAsync(0);
   want();
   await vi.advanceTimersByTimeAsync(10 * INTERVAL_MS);
   expect(read).toHaveBeenCalledTimes(1);
-  answers[0]?.();
+  responses[0]?.();
   await vi.advanceTimersByTimeAsync(INTERVAL_MS);
   expect(read).toHaveBeenCalledTimes(2);
 });

@@ -7,15 +7,15 @@ import { apiAddress, request, RequestError } from './request';
 /** In a large fleet something changes all the time. */
 const MIN_RELOAD_MS = 1_000;
 
-export interface LoaderOptions<Answer, Question> {
+export interface LoaderOptions<Body, Query> {
   /** Throws `RequestError`. Without it, the question is a path of the API. */
-  readonly read?: (question: Question, signal: AbortSignal) => Promise<Answer>;
+  readonly read?: (query: Query, signal: AbortSignal) => Promise<Body>;
   /** Reloads when this returns another value. While it returns `undefined`, nothing is requested. */
   readonly version?: () => unknown;
   /** The shortest time between two requests for the same question. */
   readonly minReloadMs?: number;
   /** How long a question must stay the same before it is sent, as while somebody types. */
-  readonly pauseMs?: number | ((question: Question) => number);
+  readonly pauseMs?: number | ((query: Query) => number);
   /** Whether trying again can help; by default after failures of the network or the server. */
   readonly isTemporary?: (problem: RequestError) => boolean;
 }
@@ -25,24 +25,24 @@ const FINAL_STATUSES = [400, 403, 404];
 
 const isServerProblem = ({ status = 0 }: RequestError): boolean => !FINAL_STATUSES.includes(status);
 
-export class Loader<Answer, Question = string> {
+export class Loader<Body, Query = string> {
   /** Why the last request for the current question failed. */
   problem: RequestError | undefined = $state.raw();
-  #newest: { readonly key: string; readonly answer: Answer } | undefined = $state.raw();
+  #newest: { readonly key: string; readonly response: Body } | undefined = $state.raw();
   #reloads = $state(0);
-  readonly #question: () => Question | undefined;
+  readonly #query: () => Query | undefined;
   /** Questions are compared by value. */
-  readonly #key = $derived.by(() => JSON.stringify(this.#question()) as string | undefined);
+  readonly #key = $derived.by(() => JSON.stringify(this.#query()) as string | undefined);
 
-  /** Loads nothing while `question` returns `undefined`. Creates effects: call it during setup. */
-  constructor(question: () => Question | undefined, options: LoaderOptions<Answer, Question> = {}) {
-    this.#question = question;
+  /** Loads nothing while `query` returns `undefined`. Creates effects: call it during setup. */
+  constructor(query: () => Query | undefined, options: LoaderOptions<Body, Query> = {}) {
+    this.#query = query;
     const version = $derived(options.version ? options.version() : 0);
     $effect(() => {
       const key = this.#key;
       this.problem = undefined;
       if (key === undefined) return undefined;
-      const { want, stop } = untrack(() => this.#start(key, question() as Question, options));
+      const { want, stop } = untrack(() => this.#start(key, query() as Query, options));
       $effect(() => {
         if (this.#reloads >= 0 && version !== undefined) want();
       });
@@ -51,13 +51,13 @@ export class Loader<Answer, Question = string> {
   }
 
   /** The answer to the current question. It stays while a reload fails. */
-  get answer(): Answer | undefined {
-    return this.#newest?.key === this.#key ? this.#newest?.answer : undefined;
+  get response(): Body | undefined {
+    return this.#newest?.key === this.#key ? this.#newest?.response : undefined;
   }
 
   /** The newest answer, also to an earlier question, so that nothing flickers. */
-  get latest(): Answer | undefined {
-    return this.#newest?.answer;
+  get latest(): Body | undefined {
+    return this.#newest?.response;
   }
 
   /** Whether the current question has neither an answer nor a problem yet. */
@@ -74,9 +74,9 @@ export class Loader<Answer, Question = string> {
     this.#reloads += 1;
   }
 
-  #start(key: string, question: Question, options: LoaderOptions<Answer, Question>) {
+  #start(key: string, query: Query, options: LoaderOptions<Body, Query>) {
     const {
-      read = (path: Question, signal: AbortSignal) =>
+      read = (path: Query, signal: AbortSignal) =>
         request(apiAddress(String(path)), { signal }, fetch),
       minReloadMs = MIN_RELOAD_MS,
       pauseMs = 0,
@@ -87,9 +87,9 @@ export class Loader<Answer, Question = string> {
     const load = async (signal: AbortSignal) => {
       clearTimeout(retry);
       try {
-        const answer = (await read(question, signal)) as Answer;
+        const response = (await read(query, signal)) as Body;
         signal.throwIfAborted();
-        this.#newest = { key, answer };
+        this.#newest = { key, response };
         this.problem = undefined;
         backoff.reset();
       } catch (error) {
@@ -100,7 +100,7 @@ export class Loader<Answer, Question = string> {
         if (isTemporary(error)) retry = setTimeout(want, backoff.nextMs());
       }
     };
-    const waitMs = typeof pauseMs === 'number' ? pauseMs : pauseMs(question);
+    const waitMs = typeof pauseMs === 'number' ? pauseMs : pauseMs(query);
     const { want, stop } = refresher(load, minReloadMs, waitMs);
     return {
       want,

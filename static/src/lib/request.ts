@@ -55,7 +55,7 @@ export async function request(
   fetch: Fetch,
   timeoutMs = TIMEOUT_MS,
 ): Promise<unknown> {
-  const { text, status } = await answerTo(address, options, timeoutMs, fetch);
+  const { text, status } = await fetchText(address, options, timeoutMs, fetch);
   const body = parsed(text);
   // The login page of a proxy is no answer of the server.
   if (body !== undefined || text === '') return body;
@@ -84,12 +84,12 @@ export async function requestCsv(
   timeoutMs: number,
   fetch: Fetch,
 ): Promise<string> {
-  const { text, status, headers } = await answerTo(address, {}, timeoutMs, fetch);
+  const { text, status, headers } = await fetchText(address, {}, timeoutMs, fetch);
   if (headers.get('content-type')?.startsWith('text/csv')) return text;
   throw new RequestError('something unexpected', status);
 }
 
-async function answerTo(address: string, options: RequestInit, timeoutMs: number, fetch: Fetch) {
+async function fetchText(address: string, options: RequestInit, timeoutMs: number, fetch: Fetch) {
   const { signal } = options;
   const timeout = AbortSignal.timeout(timeoutMs);
   let response: Response;

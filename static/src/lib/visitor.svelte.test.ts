@@ -3,7 +3,7 @@ import type { Login } from './generated';
 import { Visitor } from './visitor.svelte';
 
 let sent: { address: string; method: string; body: unknown }[];
-let answers: Response[];
+let responses: Response[];
 let visitor: Visitor;
 
 const ADDRESS = 'https://monitor.example/under/api/v1/session';
@@ -19,13 +19,13 @@ const NEEDED: Login = { state: 'needed', can_sign_out: false, can_sign_out_every
 
 beforeEach(() => {
   sent = [];
-  answers = [];
+  responses = [];
   visitor = new Visitor();
   vi.stubGlobal('document', { baseURI: 'https://monitor.example/under/' });
   vi.stubGlobal('fetch', (address: string, options: RequestInit) => {
     const body: unknown = typeof options.body === 'string' ? JSON.parse(options.body) : undefined;
     sent.push({ address, method: options.method ?? '', body });
-    return answers.shift() ?? Promise.reject(new TypeError('no server'));
+    return responses.shift() ?? Promise.reject(new TypeError('no server'));
   });
 });
 
@@ -49,14 +49,14 @@ it('nobody may act before the server has answered, which is asked until it does'
   const loads = [visitor.load(), visitor.load()];
   await vi.advanceTimersByTimeAsync(0);
   expect([visitor.may('viewer'), visitor.mustSignIn]).toEqual([false, false]);
-  answers = [Response.json(ADA)];
+  responses = [Response.json(ADA)];
   await vi.advanceTimersByTimeAsync(10_000);
   expect(await Promise.all(loads)).toEqual([false, false]);
   expect([sent.length, visitor.may('viewer')]).toEqual([3, true]);
 });
 
 it('a role may do what those before it may', async () => {
-  answers = [Response.json(ADA)];
+  responses = [Response.json(ADA)];
   await visitor.load();
   const may = (['viewer', 'operator', 'admin'] as const).map((role) => visitor.may(role));
   expect(may).toEqual([true, true, false]);
@@ -68,7 +68,7 @@ it('a role may do what those before it may', async () => {
 });
 
 it('whom a proxy names is not signed in where there are no users', async () => {
-  answers = [Response.json({ ...NEEDED, state: 'off', name: 'ada', role: 'admin' })];
+  responses = [Response.json({ ...NEEDED, state: 'off', name: 'ada', role: 'admin' })];
   await visitor.load();
   expect([visitor.name, visitor.isSignedIn, visitor.mustSignIn]).toEqual(['ada', false, false]);
 });
@@ -88,7 +88,7 @@ it.each([
 });
 
 it('a wrong password is reported with the reason of the server', async () => {
-  answers = [
+  responses = [
     Response.json(NEEDED),
     Response.json({ error: 'name or password is wrong' }, { status: 401 }),
     Response.json(ADA),
@@ -108,24 +108,24 @@ it('a wrong password is reported with the reason of the server', async () => {
 
 it('a link leaves the address and signs in once', async () => {
   expect(open('#/link/0a1b')).toEqual(['#/']);
-  answers = [Response.json(NEEDED), Response.json(LOBBY)];
+  responses = [Response.json(NEEDED), Response.json(LOBBY)];
   expect(await visitor.load()).toBe(true);
   expect([visitor.canSignOut, visitor.canSignOutEverywhere]).toEqual([true, false]);
   expect(sent.at(-1)).toEqual({ address: ADDRESS, method: 'POST', body: { link: '0a1b' } });
-  answers = [Response.json(NEEDED)];
+  responses = [Response.json(NEEDED)];
   expect(await visitor.load()).toBe(false);
 });
 
 it('a link replaces the one before', async () => {
   open('#/link/0a1b');
-  answers = [Response.json(LOBBY), Response.json({ ...LOBBY, name: 'hall' })];
+  responses = [Response.json(LOBBY), Response.json({ ...LOBBY, name: 'hall' })];
   expect(await visitor.load()).toBe(true);
   expect(visitor.name).toBe('hall');
 });
 
 it('a link does not replace a user', async () => {
   open('#/link/0a1b');
-  answers = [Response.json(ADA)];
+  responses = [Response.json(ADA)];
   expect(await visitor.load()).toBe(false);
   expect([sent.length, visitor.name]).toEqual([1, 'ada']);
 });
@@ -135,7 +135,7 @@ it('other addresses stay as they are', () => {
 });
 
 it('signing out everywhere is asked for, and the server says who has to sign in', async () => {
-  answers = [new Response(null, { status: 204 }), Response.json(NEEDED)];
+  responses = [new Response(null, { status: 204 }), Response.json(NEEDED)];
   expect(await visitor.signOut(true)).toBe('');
   expect(sent.map(({ address, method }) => [method, address])).toEqual([
     ['DELETE', `${ADDRESS}?everywhere=true`],
@@ -146,7 +146,7 @@ it('signing out everywhere is asked for, and the server says who has to sign in'
 
 it('a failed sign-out is reported', async () => {
   expect(await visitor.signOut(false)).toContain('The server cannot be reached.');
-  answers = [Response.json({ error: 'the file of users is locked' }, { status: 503 })];
+  responses = [Response.json({ error: 'the file of users is locked' }, { status: 503 })];
   expect(await visitor.signOut(false)).toBe('The file of users is locked.');
 });
 
@@ -159,7 +159,7 @@ async function keepLink() {
     removeItem: (key: string) => stored.delete(key),
   });
   open('#/link/0a1b');
-  answers = [Response.json(NEEDED), Response.json(LOBBY)];
+  responses = [Response.json(NEEDED), Response.json(LOBBY)];
   await visitor.load();
   expect([...stored]).toEqual([['resources.link./under/', '0a1b']]);
   return stored;
@@ -168,23 +168,23 @@ async function keepLink() {
 it('a kept link outlasts a server that is busy, and is forgotten when it has ended', async () => {
   const stored = await keepLink();
   visitor = new Visitor();
-  answers = [Response.json(NEEDED), Response.json({ error: 'busy' }, { status: 503 })];
+  responses = [Response.json(NEEDED), Response.json({ error: 'busy' }, { status: 503 })];
   expect(await visitor.load()).toBe(false);
-  answers = [Response.json(NEEDED), Response.json(LOBBY)];
+  responses = [Response.json(NEEDED), Response.json(LOBBY)];
   expect(await visitor.load()).toBe(true);
   expect(sent.at(-1)?.body).toEqual({ link: '0a1b' });
-  answers = [Response.json(NEEDED), Response.json({ error: 'ended' }, { status: 401 })];
+  responses = [Response.json(NEEDED), Response.json({ error: 'ended' }, { status: 401 })];
   expect(await visitor.load()).toBe(false);
   expect(stored.size).toBe(0);
 });
 
 it('signing out, or in as a user, forgets the link', async () => {
   let stored = await keepLink();
-  answers = [new Response(null, { status: 204 }), Response.json(NEEDED)];
+  responses = [new Response(null, { status: 204 }), Response.json(NEEDED)];
   await visitor.signOut(false);
   expect([stored.size, visitor.mustSignIn]).toEqual([0, true]);
   stored = await keepLink();
-  answers = [Response.json(ADA)];
+  responses = [Response.json(ADA)];
   await visitor.load();
   expect(stored.size).toBe(0);
 });

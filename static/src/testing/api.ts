@@ -1,7 +1,7 @@
 /** The HTTP API for component tests: that of a new hub, until a test says otherwise. */
 
 import OPENAPI from '../../../docs/reference/openapi.json?raw';
-import type { SentAnswer } from '../lib/charts/history';
+import type { HistoryBody } from '../lib/charts/history';
 import type {
   AlertList,
   Checks,
@@ -32,7 +32,7 @@ export const failure = (status: number, error: string): Response =>
   Response.json({ error }, { status });
 
 /** One sample of 37 in the middle of the range. */
-export function historyOf({ query }: ApiRequest): SentAnswer {
+export function historyOf({ query }: ApiRequest): HistoryBody {
   const [from_ms, to_ms] = [Number(query.from), Number(query.to)];
   const values = { minimum: [37], average: [37], maximum: [37], samples: [1] };
   const series = (query.resource ?? '').split(',').map((resource) => ({ resource, ...values }));

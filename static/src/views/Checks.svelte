@@ -67,7 +67,7 @@
 
   const states = new Followed<Checks>(() => 'checks', checksVersion);
   const isLive = $derived(connection.isLive && states.problem === undefined);
-  const sorted = $derived(worstFirst(states.answer?.checks ?? []));
+  const sorted = $derived(worstFirst(states.response?.checks ?? []));
   const all = $derived(isLive ? sorted : sorted.map(lastKnown));
   const counts = $derived(
     VERDICTS.map((state) => ({
@@ -245,7 +245,7 @@
     <HistoryNotice sentence={uptimeWords.failed(uptimes.problem.sentence)} />
   {/if}
 
-  {#if states.answer === undefined}
+  {#if states.response === undefined}
     {#if connection.hasNoServer}
       <EmptyState heading={NO_SERVER.heading} text={words.NO_SERVER} />
     {:else if !states.problem}

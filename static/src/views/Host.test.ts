@@ -105,7 +105,7 @@ describe('a past moment', () => {
 describe('the history of a host', () => {
   it('is requested a few charts at a time, and cancelled when it is of no use', async () => {
     let [waiting, most, cancelled] = [0, 0, 0];
-    const neverAnswer = ({ signal }: ApiRequest) =>
+    const neverRespond = ({ signal }: ApiRequest) =>
       new Promise<never>((_, reject) => {
         most = Math.max(most, (waiting += 1));
         signal?.addEventListener('abort', () => {
@@ -115,7 +115,7 @@ describe('the history of a host', () => {
       });
     const { api } = await open('#/hosts/web-1?range=1h&tab=all', {
       routes: (api) => {
-        api.on(HISTORY, neverAnswer);
+        api.on(HISTORY, neverRespond);
       },
     });
     for (const name of ['7 d', '30 d', '1 y']) await chooseRange(name);

@@ -56,7 +56,7 @@
 
   // The tabs must not change with the search.
   const everything = loadItems(() => ({ state: 'failed', limit: 0 }));
-  const kinds = $derived(everything.answer?.kinds ?? []);
+  const kinds = $derived(everything.response?.kinds ?? []);
   const things = $derived(fleetKinds(kinds));
   const described = $derived(kinds.find((one) => one.kind === kind));
   const title = $derived.by(() => {
@@ -68,34 +68,34 @@
   const kindsFor = (state: string | undefined) =>
     kind ?? ((state ?? 'ok') === 'ok' && !text ? things.map((one) => one.kind).join() : undefined);
 
-  const question = $derived({
+  const query = $derived({
     ...{ kind: kindsFor(wanted), state: wanted, text, group },
     ...{ sort: chosen?.by, order: chosen && table.ORDERS[chosen.direction] },
   });
   const items = loadItems(
-    () => (question.kind === '' ? undefined : { ...question, limit }),
+    () => (query.kind === '' ? undefined : { ...query, limit }),
     () => Math.floor(nowMs / VALUES_MS),
   );
   const problem = $derived(items.problem ?? everything.problem);
   const isLive = $derived(connection.isLive && problem === undefined);
   /** The rows of an earlier tab or search stay only while the new ones are loading. */
-  const loaded = $derived(items.problem ? items.answer : items.latest);
-  const answer = $derived(question.kind === '' ? undefined : loaded);
+  const loaded = $derived(items.problem ? items.response : items.latest);
+  const response = $derived(query.kind === '' ? undefined : loaded);
 
   const rows = $derived(
-    (answer?.items ?? []).map((item) => {
+    (response?.items ?? []).map((item) => {
       const index = fleet.indexOf(item.host);
       const isFresh =
         isLive && index !== undefined && fleet.store.freshness(index, nowMs) === 'fresh';
       return isFresh || !item.state ? item : { ...item, state: shownState(item.state, false) };
     }),
   );
-  const filled = $derived(table.filledColumns(described?.columns ?? [], answer?.items ?? []));
+  const filled = $derived(table.filledColumns(described?.columns ?? [], response?.items ?? []));
   const main = $derived(table.mainColumns(filled));
-  const shared = $derived(table.commonFacts(answer?.items ?? []));
+  const shared = $derived(table.commonFacts(response?.items ?? []));
   const fact = $derived(group ?? described?.group_by);
-  const unknownLists = $derived(sum('unknown_lists', question.kind));
-  const omitted = $derived(sum('omitted', question.kind));
+  const unknownLists = $derived(sum('unknown_lists', query.kind));
+  const omitted = $derived(sum('omitted', query.kind));
   const total = $derived(
     [...ITEM_STATES, 'none' as const].reduce((all, one) => all + sum(one, kindsFor(undefined)), 0),
   );
@@ -126,13 +126,13 @@
   });
 
   function sum(count: keyof KindCounts, names: string | undefined): number {
-    const counted = answer?.kinds.filter((one) => names?.split(',').includes(one.kind) ?? true);
+    const counted = response?.kinds.filter((one) => names?.split(',').includes(one.kind) ?? true);
     return (counted ?? []).reduce((all, one) => all + Number(one[count]), 0);
   }
 
   function groupOf({ facts }: table.Row): string {
     const name = facts[group ?? ''];
-    const { total = 0, hosts = 0 } = answer?.groups.find((one) => one.name === name) ?? {};
+    const { total = 0, hosts = 0 } = response?.groups.find((one) => one.name === name) ?? {};
     return `${FLEET.group(group ?? '', name)} · ${FLEET.listed(total, total, hosts)}`;
   }
 
@@ -181,10 +181,10 @@
   <div class="cluster">
     <h2 class="view" {@attach (heading: HTMLElement) => void focusNewView(heading)}>{title}</h2>
     <span class="soft" role="status">
-      {answer?.total ? FLEET.listed(answer.items.length, answer.total, answer.hosts.length) : ''}
+      {response?.total ? FLEET.listed(response.items.length, response.total, response.hosts.length) : ''}
     </span>
     <span class="not-on-phone"><ItemText facts={shared} without={[fact]} /></span>
-    {#if answer?.total}
+    {#if response?.total}
       <span class="end">
         <Menu label={PANEL.options(title)}>
           {#if fact !== undefined}
@@ -206,7 +206,7 @@
             text={CSV.label(title)}
             file={() => ({
               name: title,
-              requests: [['items', { ...question, limit: MAX_IN_FILE }]],
+              requests: [['items', { ...query, limit: MAX_IN_FILE }]],
             })}
           />
         </Menu>
@@ -215,7 +215,7 @@
   </div>
   {#if things.some((one) => one.kind !== kind)}<Tabs label={FLEET.tabs} {tabs} />{/if}
 
-  {#if Boolean(answer?.total) || isFiltered}
+  {#if Boolean(response?.total) || isFiltered}
     <div class="cluster" role="search">
       <div
         class="segmented"
@@ -247,14 +247,14 @@
 
   {#if problem}
     <HistoryNotice sentence={FLEET.failed(problem.sentence)} />
-  {:else if answer && !isLive}
+  {:else if response && !isLive}
     <HistoryNotice sentence={FLEET.old} />
   {/if}
   {#if omitted > 0}<HistoryNotice sentence={PANEL.omitted(omitted)} />{/if}
-  {#if answer && unknownLists > 0}
+  {#if response && unknownLists > 0}
     <details class="callout">
       <summary>{FLEET.unknownLists(unknownLists)}</summary>
-      {#each answer.unknown_lists as list (`${list.host} ${list.kind}`)}
+      {#each response.unknown_lists as list (`${list.host} ${list.kind}`)}
         <p>
           <a href={link({ host: list.host }, { kind: list.kind, tab: 'lists' })}
             ><bdi>{hostTitle(list.host)}</bdi>, {kindTitle(list)}</a
@@ -266,7 +266,7 @@
     </details>
   {/if}
 
-  {#if answer?.items.length}
+  {#if response?.items.length}
     <div class="card">
       <ItemTable
         caption={title}
@@ -277,14 +277,14 @@
         hasHosts
         kindTitle={described ? undefined : kindTitle}
         summary={described ? undefined : mainValues}
-        group={group !== undefined && answer.groups.length > 0 ? groupOf : undefined}
+        group={group !== undefined && response.groups.length > 0 ? groupOf : undefined}
         {nowMs}
         href={hrefOf}
         sort={chosen ?? table.WORST_FIRST}
         {sorted}
       />
     </div>
-    {#if answer.items.length < Math.min(answer.total, MAX_ROWS)}
+    {#if response.items.length < Math.min(response.total, MAX_ROWS)}
       <p><button type="button" onclick={() => (limit += ROWS_AT_A_TIME)}>{FLEET.more}</button></p>
     {/if}
   {:else if everything.isLoading || items.isLoading}

@@ -57,7 +57,7 @@
   );
 
   const charts = $derived(
-    chartsOfAlert(alert, timeline.units, detail?.lists ?? [], stored.answer?.series ?? []),
+    chartsOfAlert(alert, timeline.units, detail?.lists ?? [], stored.response?.series ?? []),
   );
   const trouble = $derived(
     hasHistory ? [...timeline.troubles.values()][0] : ({ trouble: 'off', message: '' } as const),
@@ -81,7 +81,7 @@
     retry={trouble.trouble === 'failed' ? reload : undefined}
   />
 {/if}
-{#if isLive || stored.answer}
+{#if isLive || stored.response}
   <div>
     {#each charts as chart (chart.id)}
       <HistoryChart

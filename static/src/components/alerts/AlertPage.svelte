@@ -38,13 +38,13 @@
     () => alertPath(id),
     () => JSON.stringify([listed ?? [alerts.total, alerts.count], alerts.alerting.targets]),
   );
-  const alert = $derived(listed ?? report.answer?.alert);
+  const alert = $derived(listed ?? report.response?.alert);
   /** The link in an old notification must not suggest that all is well. */
   const successor = $derived(
     alert?.cleared_ms === undefined ? undefined : alerts.active.find((one) => isOfRule(one, alert)),
   );
-  const logLines = $derived(report.answer?.log_lines);
-  const earlier = $derived(alert ? earlierEpisodes(alert, report.answer?.episodes ?? []) : []);
+  const logLines = $derived(report.response?.log_lines);
+  const earlier = $derived(alert ? earlierEpisodes(alert, report.response?.episodes ?? []) : []);
   const nowMs = $derived(Math.floor(clock.serverNowMs / 60_000) * 60_000);
   const startMs = $derived(alert ? startOf(alert) : 0);
   const home = $derived(rangeAround(startMs, nowMs));
@@ -54,7 +54,7 @@
     () => checkName && `checks/${encodeURIComponent(checkName)}`,
     checksVersion,
   );
-  const locations = $derived(check.answer?.places.map(({ host }) => host) ?? []);
+  const locations = $derived(check.response?.places.map(({ host }) => host) ?? []);
   const host = $derived(alert && isRealHost(alert.host) ? alert.host : undefined);
 
   // The charts of a check request its locations themselves.
@@ -89,7 +89,7 @@
     {#if successor}
       <p class="callout"><a href={link({ alert: successor.id })}>{ALERT.successor}</a></p>
     {/if}
-    <AlertFacts {alert} deliveries={report.answer?.deliveries} />
+    <AlertFacts {alert} deliveries={report.response?.deliveries} />
     {#if logLines?.length}
       <section class="card stack">
         <h3>{ALERT.logLines}</h3>

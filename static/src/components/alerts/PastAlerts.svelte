@@ -4,7 +4,7 @@
   import { alertsPath, MAX_ALERTS } from '../../lib/alerts/api';
   import { FEW_ALERTS } from '../../lib/alerts/list';
   import type { CsvFile } from '../../lib/csv';
-  import type { AlertList as Answer } from '../../lib/generated';
+  import type { AlertList as AlertListResponse } from '../../lib/generated';
   import { Loader } from '../../lib/loader.svelte';
   import { route } from '../../lib/route.svelte';
   import { EMPTY, FILTERS, VIEW } from '../../lib/words/alert-list';
@@ -18,22 +18,22 @@
 
   const { host, resource, kind, before } = $derived(route.query);
   const isFiltered = $derived((host ?? resource ?? kind) !== undefined);
-  const question = $derived({ state: 'cleared', host, resource, kind, before } as const);
-  const page = new Loader<Answer>(() => alertsPath({ ...question, limit: ALERTS_PER_PAGE }));
-  const { answer, problem } = $derived(page);
+  const query = $derived({ state: 'cleared', host, resource, kind, before } as const);
+  const page = new Loader<AlertListResponse>(() => alertsPath({ ...query, limit: ALERTS_PER_PAGE }));
+  const { response, problem } = $derived(page);
 
   /** Filters stay once they are shown, or clearing one would take the focus with it. */
   let wasFilterable = false;
   const isFilterable = $derived.by(
-    () => (wasFilterable ||= isFiltered || (answer?.alerts.length ?? 0) > FEW_ALERTS),
+    () => (wasFilterable ||= isFiltered || (response?.alerts.length ?? 0) > FEW_ALERTS),
   );
   let top: HTMLElement;
 
-  export const hasRows = () => Boolean(answer?.alerts.length);
+  export const hasRows = () => Boolean(response?.alerts.length);
 
   export const file = (): CsvFile => ({
     name: 'past alerts',
-    requests: [['alerts', { ...question, limit: MAX_ALERTS }]],
+    requests: [['alerts', { ...query, limit: MAX_ALERTS }]],
   });
 
   function show(changes: Parameters<typeof route.change>[0]) {
@@ -61,19 +61,19 @@
     }}
   />{/if}
 <div class="stack" tabindex="-1" bind:this={top}>
-  {#if answer === undefined}
+  {#if response === undefined}
     {#if !problem}<EmptyState {...EMPTY.notLoaded} quiet />{/if}
-  {:else if answer.alerts.length === 0 && isFiltered}
+  {:else if response.alerts.length === 0 && isFiltered}
     <EmptyState {...EMPTY.noMatch}>
       {@render button(FILTERS.clear, { host: undefined, resource: undefined, kind: undefined })}
     </EmptyState>
-  {:else if answer.alerts.length === 0 && before === undefined}
+  {:else if response.alerts.length === 0 && before === undefined}
     <EmptyState {...EMPTY.noHistory} />
   {:else}
-    <AlertList alerts={answer.alerts} label={VIEW.history} />
+    <AlertList alerts={response.alerts} label={VIEW.history} />
     <nav class="cluster end" aria-label={VIEW.pages}>
       {#if before !== undefined}{@render button(VIEW.newest, {})}{/if}
-      {#if answer.next !== undefined}{@render button(VIEW.older, { before: answer.next })}{/if}
+      {#if response.next !== undefined}{@render button(VIEW.older, { before: response.next })}{/if}
     </nav>
   {/if}
 </div>

@@ -2,7 +2,7 @@
 <script lang="ts">
   import { alerts } from '../../lib/alerts/alerts.svelte';
   import { alertsPath } from '../../lib/alerts/api';
-  import type { AlertList as Answer } from '../../lib/generated';
+  import type { AlertList as AlertListResponse } from '../../lib/generated';
   import { Loader } from '../../lib/loader.svelte';
   import { link } from '../../lib/route.svelte';
   import { VIEW } from '../../lib/words/alert-list';
@@ -12,11 +12,11 @@
 
   const MOST = 5;
 
-  const recent = new Loader<Answer>(() => alertsPath({ state: 'cleared', limit: MOST }), {
+  const recent = new Loader<AlertListResponse>(() => alertsPath({ state: 'cleared', limit: MOST }), {
     version: () => alerts.active.map(({ id }) => id).join(),
   });
   /** The server orders them by their end, but a row shows the start. */
-  const shown = $derived(recent.answer?.alerts.toSorted((a, b) => b.since_ms - a.since_ms) ?? []);
+  const shown = $derived(recent.response?.alerts.toSorted((a, b) => b.since_ms - a.since_ms) ?? []);
 </script>
 
 {#if shown.length > 0 || recent.problem}

@@ -5,7 +5,7 @@
   import { resourcesOf, type Chart } from '../../lib/charts/charts';
   import { firstTimeMs, nearest, summarised } from '../../lib/charts/chart-data';
   import { exportRequests } from '../../lib/charts/export';
-  import type { HistoryAnswer } from '../../lib/charts/history';
+  import type { HistoryResponse } from '../../lib/charts/history';
   import { HistoryLoader } from '../../lib/charts/history-loader.svelte';
   import { isAcross, thresholdLines } from '../../lib/charts/limits';
   import type { Navigation } from '../../lib/charts/navigation.svelte';
@@ -75,7 +75,7 @@
   let width = $state(0);
   let isBroken = $state(false);
 
-  const answer = $derived(loader.answer);
+  const response = $derived(loader.response);
   const range = $derived(navigation.range);
   const span = $derived(navigation.span);
   const points = $derived(width === 0 ? 0 : navigation.pointsFor(columnsFor(width)));
@@ -85,11 +85,11 @@
     pattern !== undefined && range.kind === 'last' ? timeline.sparseTails.get(pattern) : undefined,
   );
   const stackLines = $derived(
-    pattern === undefined ? undefined : linesOfStack(pattern, answer, stacked ?? []),
+    pattern === undefined ? undefined : linesOfStack(pattern, response, stacked ?? []),
   );
   const chart = $derived(stackLines ? { ...outline, lines: stackLines } : outline);
   /** Changes when history has to be loaded again, which a range that only moves on does not need. */
-  const question = $derived(
+  const historyKey = $derived(
     hasHistory && points > 0
       ? [timeline.generation, rangeKey(range), points, ...resources].join(' ')
       : undefined,
@@ -98,17 +98,17 @@
   const data = $derived.by(() => {
     if (pattern !== undefined && stackLines !== undefined) {
       const lines = stackLines.map((line) => line.parts);
-      return timeline.dataOfStack(pattern, lines, answer, stacked ?? []);
+      return timeline.dataOfStack(pattern, lines, response, stacked ?? []);
     }
     const lines = chart.lines.map((line) => line.parts);
-    return timeline.dataOf(lines, answer, range.kind === 'last', maxGapMs);
+    return timeline.dataOf(lines, response, range.kind === 'last', maxGapMs);
   });
   /** The band waits for the lines, which matter more. */
-  const usualQuestion = $derived(
-    answer === undefined || chart.stack ? undefined : (usualPath(host, chart, span) ?? undefined),
+  const usualRangePath = $derived(
+    response === undefined || chart.stack ? undefined : (usualPath(host, chart, span) ?? undefined),
   );
   // The chart is complete without its band, so a failure is neither shown nor retried.
-  const band = new Loader<Usual>(() => usualQuestion, {
+  const band = new Loader<Usual>(() => usualRangePath, {
     read: (path, signal) =>
       timeline.semaphore.run(
         signal,
@@ -116,8 +116,8 @@
       ),
     isTemporary: () => false,
   });
-  const usual = $derived(usualQuestion ? hoursIn(band.latest?.hours ?? [], span) : []);
-  const isRaw = $derived(answer?.tier === 'raw' && answer.stepMs <= intervalMs);
+  const usual = $derived(usualRangePath ? hoursIn(band.latest?.hours ?? [], span) : []);
+  const isRaw = $derived(response?.tier === 'raw' && response.stepMs <= intervalMs);
   const summaries = $derived(chart.lines.map((_, i) => summarised(data, i, span)));
   /** An item of a stack that is gone has no latest value. */
   const areGone = $derived(
@@ -180,7 +180,7 @@
   );
   const notes = $derived(
     [
-      answer && words.resolution(answer.stepMs, isRaw, chart.stack !== undefined),
+      response && words.resolution(response.stepMs, isRaw, chart.stack !== undefined),
       usualNote,
       chart.lines.some(({ parts, isOthers }) => parts.length > 1 && !isOthers) &&
         words.SUMMARY.ofSum,
@@ -194,7 +194,7 @@
   });
 
   loader.follow(
-    () => question,
+    () => historyKey,
     () => {
       const { fromMs } = navigation.wholeSpan;
       // The span ends at a round time, which may be in the future.
@@ -206,16 +206,16 @@
   $effect(() => (loader.isLoading ? navigation.noteLoading() : undefined));
 
   $effect(() => {
-    if (hasHistory && answer === undefined) return;
+    if (hasHistory && response === undefined) return;
     // With its alert, the time in which a host was offline stays in sight.
     navigation.noteFirst(Math.min(firstTimeMs(data), ...alerts.map(({ since_ms }) => since_ms)));
   });
 
   $effect(() => {
-    if (answer) timeline.resolution = answer;
+    if (response) timeline.resolution = response;
   });
 
-  function file(history: HistoryAnswer): CsvFile {
+  function file(history: HistoryResponse): CsvFile {
     // The sum of the other items of a stack is no stored metric.
     const stored = [...history.series.keys()].filter((name) => name !== pattern);
     return {
@@ -225,7 +225,7 @@
   }
 </script>
 
-<figure class="card stack" data-chart={chart.id} data-step={answer?.stepMs}>
+<figure class="card stack" data-chart={chart.id} data-step={response?.stepMs}>
   <figcaption>
     <h3>{chart.heading}</h3>
     <small>
@@ -241,7 +241,7 @@
       {levelThresholds}
       {cores}
       {change}
-      file={answer && (() => file(answer))}
+      file={response && (() => file(response))}
       {notes}
     />
   </figcaption>

@@ -26,7 +26,7 @@
   let saved: string | undefined;
 
   const running = new Loader<Checks>(() => 'checks');
-  const others = $derived(running.answer?.checks ?? []);
+  const others = $derived(running.response?.checks ?? []);
   const own = $derived(hubChecks(part));
   const groups = $derived(
     new Set([...others, ...own.map(({ table }) => table)].flatMap(({ group }) => group ?? [])),

@@ -53,7 +53,7 @@
     RESULTS_EVERY_MS,
   );
   const isLive = $derived(connection.isLive && newest.problem === undefined);
-  const check = $derived(newest.answer && (isLive ? newest.answer : lastKnown(newest.answer)));
+  const check = $derived(newest.response && (isLive ? newest.response : lastKnown(newest.response)));
   const locations = $derived(check?.places.map(({ host }) => host) ?? []);
   const cause = $derived(check && words.causeOf(check));
 
@@ -182,7 +182,7 @@
   {#if check ?? (newest.isMissing && (!ofHub || ofHub.isPaused))}
     <UptimeReport
       subject={{ check: name }}
-      condition={[newest.answer?.verdict, check?.in_maintenance].join()}
+      condition={[newest.response?.verdict, check?.in_maintenance].join()}
     />
   {/if}
   {#if check && Math.max(locations.length, check.places_needed ?? 0) > 1}

@@ -156,7 +156,7 @@
       >{isBroken ? words.DRAWING_FAILED : columnMs && format.localTime(columnMs)}</span
     >
     {@render children?.()}
-    {#if lines.some(({ loader }) => loader.answer) && lines.every(({ loader, isUnknown }) => loader.answer ?? isUnknown)}
+    {#if lines.some(({ loader }) => loader.response) && lines.every(({ loader, isUnknown }) => loader.response ?? isUnknown)}
       <CsvButton
         what={metric.name}
         file={() => ({

@@ -100,7 +100,7 @@
     () => (detail === null && hasHistory ? String(timeline.generation) : undefined),
     () => ({ host, resources: ['cpu'], fromMs: Date.now() - 60_000, toMs: Date.now(), points: 1 }),
   );
-  const exists = $derived(isLive || probe.answer !== undefined);
+  const exists = $derived(isLive || probe.response !== undefined);
   /** A host with only an alert, such as one that never sent a sample, is known by that alert. */
   const isUnknown = $derived(
     detail === null &&
@@ -114,7 +114,7 @@
     // An item that has just gone may be newer than the last response.
     { version: () => [timeline.generation, ...lists.map(({ list }) => list.items.length)].join() },
   );
-  const stored = $derived(inHistory.answer?.series ?? []);
+  const stored = $derived(inHistory.response?.series ?? []);
   const removed = $derived(isLive ? removedOf(lists, stored) : []);
   const { things, facts } = $derived(splitLists(lists, removed));
 
@@ -122,7 +122,7 @@
   const units = $derived.by(() => {
     if (detail || timeline.units.size > 0) return timeline.units;
     // One chart is enough to name a problem with history.
-    const known: readonly StoredSeries[] = inHistory.answer?.series ?? [{ resource: 'cpu' }];
+    const known: readonly StoredSeries[] = inHistory.response?.series ?? [{ resource: 'cpu' }];
     return new Map(known.map(({ resource, unit }) => [resource, unit ?? familyUnit(resource)]));
   });
   const series = $derived([...units.keys()]);
@@ -165,7 +165,7 @@
     () => removedItem && lastDayOf(removedItem),
   );
   const nowMs = $derived(Math.floor(navigation.nowMs / 1_000) * 1_000);
-  const skipped = $derived(inHistory.answer?.skipped);
+  const skipped = $derived(inHistory.response?.skipped);
 
   let page: HTMLElement | undefined = $state();
 
@@ -183,9 +183,9 @@
     connection.look({ rows: [], detail: [host] });
   });
 
-  const hasAnswer = $derived(detail !== undefined);
+  const hasResponse = $derived(detail !== undefined);
   $effect(() => {
-    if (!hasAnswer || page === undefined) return;
+    if (!hasResponse || page === undefined) return;
     // An address with a resource scrolls to its chart instead.
     const preventScroll = untrack(() => (route.query.resource ?? route.query.at) !== undefined);
     void focusNewView(page.querySelector('h2'), { preventScroll });
@@ -324,10 +324,10 @@
       {/if}
       {#if isOn('rules')}
         <HostRules loader={rules} />
-      {:else if isAlone && tab === 'overview' && rules.answer}
+      {:else if isAlone && tab === 'overview' && rules.response}
         <p class="soft screen-only" data-rules-summary>
           <a href={tabLink({ tab: 'rules' })}>{words.TAB_WORDS.rules}</a>: {words.rulesSummary(
-            rules.answer,
+            rules.response,
           )}
         </p>
       {/if}

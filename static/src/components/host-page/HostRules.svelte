@@ -9,7 +9,7 @@
 
   const { loader }: { loader: RulesLoader } = $props();
 
-  const { answer, problem } = $derived(loader);
+  const { response, problem } = $derived(loader);
 </script>
 
 {#snippet list(lines: readonly RuleText[])}
@@ -21,23 +21,23 @@
   </dl>
 {/snippet}
 
-{#if answer?.timestamp_ms !== undefined}
-  <Panel heading={RULES.rules}>{@render list(answer.rules)}</Panel>
+{#if response?.timestamp_ms !== undefined}
+  <Panel heading={RULES.rules}>{@render list(response.rules)}</Panel>
   <Panel heading={RULES.notifications}>
-    {#if answer.notifications.length === 0}
+    {#if response.notifications.length === 0}
       <p class="soft">{RULES.nobody}</p>
     {:else}
-      {@render list(answer.notifications)}
+      {@render list(response.notifications)}
     {/if}
   </Panel>
   <p class="soft">
     {RULES.reported}
-    <Instant atMs={answer.timestamp_ms} /> ·
+    <Instant atMs={response.timestamp_ms} /> ·
     <a href={link('settings', { tab: 'limits' })}>{RULES.settings}</a>
   </p>
 {:else}
   <p class="soft">
-    {answer ? RULES.unreported : problem ? RULES.failed(problem.sentence) : LOADING}
+    {response ? RULES.unreported : problem ? RULES.failed(problem.sentence) : LOADING}
   </p>
 {/if}
 

@@ -46,7 +46,7 @@
     version: () => round,
     pauseMs: SETTLE_MS,
   });
-  const changes = $derived(loader.answer);
+  const changes = $derived(loader.response);
 </script>
 
 <Panel heading={CHANGED.heading}>

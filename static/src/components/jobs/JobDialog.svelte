@@ -31,7 +31,7 @@
   const at = (key: string) => ['job', '*', key];
 
   const listed = new Loader<Checks>(() => 'checks');
-  const groups = $derived(new Set(listed.answer?.checks.flatMap(({ group }) => group ?? [])));
+  const groups = $derived(new Set(listed.response?.checks.flatMap(({ group }) => group ?? [])));
 
   const fileZone = PARTS.rules.value(['time_zone']);
   const defaultZone = typeof fileZone === 'string' ? fileZone : 'UTC';

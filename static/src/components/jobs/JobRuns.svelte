@@ -50,7 +50,7 @@
   let heading: HTMLElement;
 
   // A ping to /log has nothing but its output, which viewers do not get.
-  const runs = $derived(loader.answer?.runs.filter((run) => run.outcome !== 'log' || run.output));
+  const runs = $derived(loader.response?.runs.filter((run) => run.outcome !== 'log' || run.output));
   const rows = $derived(runs?.slice(0, showsAll ? undefined : FIRST_ROWS) ?? []);
   const columns: Column<JobRun>[] = $derived([
     { id: 'outcome', heading: RUNS.outcome, kind: 'state' },

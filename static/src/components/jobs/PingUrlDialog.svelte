@@ -15,7 +15,7 @@
   const url = $derived(pingUrl(token, document.baseURI));
   const job = $derived(hubJobs().find((one) => one.name === name));
   const listed = new Followed<Checks>(() => `checks?only=${name}`, checksVersion);
-  const hasPing = $derived((listed.answer?.checks[0]?.job?.pinged_ms ?? 0) >= sinceMs);
+  const hasPing = $derived((listed.response?.checks[0]?.job?.pinged_ms ?? 0) >= sinceMs);
 </script>
 
 <Dialog heading={WORDS.heading(job?.title ?? name)} closeLabel={WORDS.done} {closed}>

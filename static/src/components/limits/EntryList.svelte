@@ -70,12 +70,12 @@
 <PartNotice {part} />
 <FormProblem {form} />
 {#if list.problem}<p class="form-problem">{failure(list.problem)}</p>{/if}
-{#if list.answer}
+{#if list.response}
   <div class="card">
     <Table
       caption={heading}
       {columns}
-      rows={list.answer.thresholds}
+      rows={list.response.thresholds}
       key={({ target }) => JSON.stringify(target)}
       hasCards
     >

@@ -11,9 +11,9 @@
   const { topic, detail }: { topic: Topic; detail: Loader<ThresholdDetail> } = $props();
 
   const MOST_NAMED = 4;
-  const answer = $derived(detail.problem ? undefined : detail.latest);
-  const now = $derived(answer?.effective);
-  const narrower = $derived(answer?.overrides ?? []);
+  const response = $derived(detail.problem ? undefined : detail.latest);
+  const now = $derived(response?.effective);
+  const narrower = $derived(response?.overrides ?? []);
 </script>
 
 <p class="soft" aria-busy={detail.isLoading} data-in-force>

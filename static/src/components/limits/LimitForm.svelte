@@ -61,7 +61,7 @@
     };
   });
   const replay = whileTyping<LimitReplay>('limit-replay', () => {
-    if (detail.answer === undefined) return false;
+    if (detail.response === undefined) return false;
     const rule = { ...valuesOf(draft) };
     for (const { key, isTime } of FIELDS) if (isTime) rule[key] ??= before[key];
     const except = leftOut.hosts.join();
@@ -72,8 +72,8 @@
   /** Lists and scripts send their units, so only an answer has them. */
   let sentUnits: Readonly<Partial<Record<string, string>>> = $state.raw({});
   $effect(() => {
-    if (replay.answer?.unit !== undefined)
-      sentUnits = { [untrack(() => metric)]: replay.answer.unit };
+    if (replay.response?.unit !== undefined)
+      sentUnits = { [untrack(() => metric)]: replay.response.unit };
   });
   const unit = $derived(words.unitOf(metric) || (sentUnits[metric] ?? ''));
 

@@ -11,10 +11,10 @@
     leftOut: LeftOutHosts;
   }
   const { replay, hasThreshold, leftOut }: Props = $props();
-  const { latest, answer, problem } = $derived(replay);
+  const { latest, response, problem } = $derived(replay);
 </script>
 
-<div class="card" class:soft={!answer} role="status" aria-busy={!answer && !problem} data-replay>
+<div class="card" class:soft={!response} role="status" aria-busy={!response && !problem} data-replay>
   {#if problem !== undefined || latest === undefined}
     <p>{problem ? REPLAY.failed(failure(problem)) : REPLAY.counting}</p>
   {:else}

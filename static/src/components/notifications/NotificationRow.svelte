@@ -34,7 +34,7 @@
   let result: Tried | 'sending' | undefined = $state.raw();
 
   const { name, source, service, filters, delays } = $derived(notification);
-  const mayAsk = $derived(part.state?.is_present === true && !part.isLocked);
+  const canSendRequests = $derived(part.state?.is_present === true && !part.isLocked);
   const actsOnHub = $derived(['exec', 'publish'].includes(service.type.toLowerCase()));
   const scopes = $derived(
     filters
@@ -92,7 +92,7 @@
     <TestResult {result} />
     <FormProblem {form} />
   </div>
-  {#if mayAsk}
+  {#if canSendRequests}
     <div class="cluster">
       {#if !actsOnHub}{@render button(WORDS.test, sendTest)}{/if}
       {#if source === 'page'}

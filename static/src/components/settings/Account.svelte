@@ -31,7 +31,7 @@
 </script>
 
 <SectionHead heading={OWN_PASSWORD.heading} />
-{#if status.answer?.is_available}
+{#if status.response?.is_available}
   <form class="form card" aria-label={OWN_PASSWORD.heading} onsubmit={submit}>
     <!-- Tells a password manager whose password this is. -->
     <input hidden readonly autocomplete="username" value={visitor.name} />
@@ -68,12 +68,12 @@
     </div>
   </form>
   <SecondFactor
-    status={status.answer}
+    status={status.response}
     changed={() => {
       status.reload();
     }}
   />
-{:else if status.answer}
+{:else if status.response}
   <p class="soft">{OWN_PASSWORD.elsewhere}</p>
 {/if}
 {#if status.problem}<p class="form-problem" role="alert">{failure(status.problem)}</p>{/if}

@@ -27,11 +27,11 @@
   async function undo({ route }: Entry) {
     tried = route;
     await form.run(async () => {
-      const answer = await send<Partial<Offer>>('POST', route);
+      const response = await send<Partial<Offer>>('POST', route);
       log.reload();
       head.focus();
       // Renaming a host back needs a command on that host.
-      const former = route.startsWith('machines/') ? answer.asked?.former_host : undefined;
+      const former = route.startsWith('machines/') ? response.asked?.former_host : undefined;
       if (former === undefined) confirm(SAVED.undone);
       else void openInstallDialog(former);
     });
@@ -39,14 +39,14 @@
 </script>
 
 <SectionHead heading={SECTIONS.changes} help={CHANGES.text} bind:this={head} />
-{#each log.answer?.problems ?? [] as problem (problem)}<p class="form-problem">{problem}</p>{/each}
-{#if log.answer === undefined}
+{#each log.response?.problems ?? [] as problem (problem)}<p class="form-problem">{problem}</p>{/each}
+{#if log.response === undefined}
   <p class="soft">{SETTINGS.loading}</p>
-{:else if log.answer.entries.length === 0}
+{:else if log.response.entries.length === 0}
   <p class="card soft">{CHANGES.none}</p>
 {:else}
   <ul class="card entries">
-    {#each log.answer.entries.slice(0, shown) as entry (entry.route)}
+    {#each log.response.entries.slice(0, shown) as entry (entry.route)}
       <li>
         <div id={entry.route}>
           {#each entry.lines as line, position (position)}<p class="line">{line}</p>{/each}
@@ -62,7 +62,7 @@
           </small>
           {#if tried === entry.route}<FormProblem {form} />{/if}
         </div>
-        {#if entry.canUndo && overview.answer?.editing !== 'locked'}
+        {#if entry.canUndo && overview.response?.editing !== 'locked'}
           <button
             type="button"
             class="small"
@@ -73,7 +73,7 @@
       </li>
     {/each}
   </ul>
-  {#if log.answer.entries.length > shown}
+  {#if log.response.entries.length > shown}
     <button type="button" class="link" onclick={() => (shown += AT_A_TIME)}>{CHANGES.more}</button>
   {/if}
 {/if}

@@ -31,7 +31,7 @@
 
   const checks = $derived([...hubChecks(part), ...hubJobs()]);
   const isLive = $derived(connection.isLive && results.problem === undefined);
-  const byName = $derived(new Map(results.answer?.checks.map((one) => [one.name, one])));
+  const byName = $derived(new Map(results.response?.checks.map((one) => [one.name, one])));
 </script>
 
 <SectionHead

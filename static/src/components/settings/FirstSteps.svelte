@@ -22,7 +22,7 @@
   const users = $derived(
     visitor.isOpen
       ? 0
-      : people.answer?.accounts.filter(({ kind }) => kind !== 'link' && kind !== 'token').length,
+      : people.response?.accounts.filter(({ kind }) => kind !== 'link' && kind !== 'token').length,
   );
 
   const hasNotification = $derived(

@@ -14,8 +14,8 @@
   let text: string | undefined = $state();
 
   onMount(async () => {
-    const [answer] = await Promise.all([fetch(address).catch(() => undefined), part.load()]);
-    if (answer?.ok) text = disarmed(await answer.text());
+    const [response] = await Promise.all([fetch(address).catch(() => undefined), part.load()]);
+    if (response?.ok) text = disarmed(await response.text());
   });
 </script>
 

@@ -19,7 +19,7 @@
 
   const accounts = new Accounts();
   const adders: Partial<Record<Kind, HTMLButtonElement | null>> = $state({});
-  const isAsked = $derived(
+  const wantsNewUser = $derived(
     route.query.show === 'new' && accounts.all !== undefined && !accounts.isLocked,
   );
 
@@ -32,7 +32,7 @@
 
   async function add(kind: Kind) {
     await openDialog(NewAccount, { kind, accounts });
-    if (isAsked) route.change({ show: undefined }, 'replace');
+    if (wantsNewUser) route.change({ show: undefined }, 'replace');
     keepFocus(kind);
   }
 
@@ -46,7 +46,7 @@
   });
 
   $effect(() => {
-    if (isAsked) untrack(() => void add('user'));
+    if (wantsNewUser) untrack(() => void add('user'));
   });
 </script>
 

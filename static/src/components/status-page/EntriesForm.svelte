@@ -63,7 +63,7 @@
   const others = $derived.by(() => {
     const listed = new Set([...own, ...published].map(keyOf));
     return [
-      ...(checks.answer?.checks ?? []).map(({ name, display_name, group }) =>
+      ...(checks.response?.checks ?? []).map(({ name, display_name, group }) =>
         newRow('check', name, display_name, group),
       ),
       ...targets.hosts.toSorted().map((host) => newRow('host', host, hostTitle(host))),

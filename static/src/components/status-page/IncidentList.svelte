@@ -27,7 +27,7 @@
 
   const ofFile = $derived(withdrawalsOf(part.state?.own));
   const all = $derived([...ofFile, ...withdrawalsOf(part.state?.page)]);
-  const rows = $derived(withWithdrawn([...changed, ...(published.answer ?? [])], all));
+  const rows = $derived(withWithdrawn([...changed, ...(published.response ?? [])], all));
 
   async function toggle(incident: Incident) {
     const stored = all.find((one) => one.incident === incident.id);

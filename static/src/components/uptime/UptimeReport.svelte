@@ -28,7 +28,7 @@
     () => (hasHistory ? uptimePath(subject) : undefined),
     () => condition,
   );
-  const periods = $derived(report.answer ? recorded(report.answer) : []);
+  const periods = $derived(report.response ? recorded(report.response) : []);
   const shown = $derived(
     periods.find(({ period }) => period === (route.query.period ?? '24h')) ?? periods.at(-1),
   );
@@ -41,7 +41,7 @@
       {#if periods.length === 1}<b data-period={shown.period}>{words.percent(shown.total)}</b><small
           >{words.coverage(shown.total)}</small
         >{/if}
-      {#if report.answer?.outages.length === 0}<span class="soft">{words.OUTAGES.none}</span>{/if}
+      {#if report.response?.outages.length === 0}<span class="soft">{words.OUTAGES.none}</span>{/if}
       <div class="end">
         <Menu label={words.CSV.menu}><Reports period={shown.period} {subject} /></Menu>
       </div>
@@ -90,7 +90,7 @@
     <p class="soft">{report.isLoading ? words.LOADING : words.NO_RECORD}</p>
   {/if}
 </section>
-{#if report.answer?.outages.length}<Outages uptime={report.answer} />{/if}
+{#if report.response?.outages.length}<Outages uptime={report.response} />{/if}
 
 <style>
   button {

@@ -3,16 +3,16 @@ import { acknowledge, endSilence, readAlerts, silence } from './api';
 import { alertOf } from './fixtures';
 
 let sent: { address: string; method: string; body: unknown }[];
-let answer: () => Response | Promise<Response>;
+let response: () => Response | Promise<Response>;
 
 beforeEach(() => {
   sent = [];
-  answer = () => Response.json({});
+  response = () => Response.json({});
   vi.stubGlobal('document', { baseURI: 'https://monitor.example/under/#/alerts' });
   vi.stubGlobal('fetch', (address: string, options: RequestInit) => {
     const body: unknown = typeof options.body === 'string' ? JSON.parse(options.body) : undefined;
     sent.push({ address, method: options.method ?? '', body });
-    return answer();
+    return response();
   });
 });
 
@@ -24,14 +24,14 @@ const API = 'https://monitor.example/under/api/v1/';
 
 describe('a request for alerts', () => {
   it('has only the parameters that are set', async () => {
-    answer = () => Response.json({ alerts: [alertOf()], next: 'n' });
-    const question = { state: 'cleared', host: 'web 1', kind: undefined, limit: 50 } as const;
-    expect(await readAlerts(question)).toEqual({ alerts: [alertOf()], next: 'n' });
+    response = () => Response.json({ alerts: [alertOf()], next: 'n' });
+    const query = { state: 'cleared', host: 'web 1', kind: undefined, limit: 50 } as const;
+    expect(await readAlerts(query)).toEqual({ alerts: [alertOf()], next: 'n' });
     expect(sent[0]?.address).toBe(`${API}alerts?state=cleared&host=web+1&limit=50`);
   });
 
   it('fails with an answer that is no JSON', async () => {
-    answer = () => new Response('<html>');
+    response = () => new Response('<html>');
     await expect(readAlerts({ state: 'all' })).rejects.toMatchObject({
       message: 'something unexpected',
     });
@@ -42,7 +42,7 @@ describe('an action on alerts', () => {
   it('is sent to the server', async () => {
     await acknowledge('a/b', 'Ada', 'on it');
     await silence({ host: 'web-1', kind: 'level', resource: 'cpu', for_ms: 5, by: 'Ada' });
-    answer = () => new Response(null, { status: 204 });
+    response = () => new Response(null, { status: 204 });
     await endSilence('s', 'Ada & Bob');
     await endSilence('s', '');
     expect(sent).toEqual([
@@ -62,7 +62,7 @@ describe('an action on alerts', () => {
   });
 
   it('fails when a proxy answers with its login page', async () => {
-    answer = () => new Response('<html>');
+    response = () => new Response('<html>');
     for (const done of [
       acknowledge('a', 'Ada'),
       silence({ host: 'web-1', for_ms: 5, by: 'Ada' }),
@@ -73,21 +73,21 @@ describe('an action on alerts', () => {
   });
 
   it('fails with the error of the server', async () => {
-    answer = () => Response.json({ error: 'the broker is away' }, { status: 503 });
+    response = () => Response.json({ error: 'the broker is away' }, { status: 503 });
     await expect(acknowledge('a', 'Ada')).rejects.toMatchObject({ sentence: 'the broker is away' });
-    answer = () => new Response('<html>', { status: 502 });
+    response = () => new Response('<html>', { status: 502 });
     await expect(endSilence('s', 'Ada')).rejects.toMatchObject({ status: 502 });
   });
 
   it('fails without a sentence when the server cannot be reached', async () => {
-    answer = () => Promise.reject(new TypeError('Failed to fetch'));
+    response = () => Promise.reject(new TypeError('Failed to fetch'));
     await expect(acknowledge('a', 'Ada')).rejects.toMatchObject({ sentence: undefined });
   });
 
   it('throws the reason of its signal when it is cancelled', async () => {
     const control = new AbortController();
     control.abort(new Error('gone'));
-    answer = () => Promise.reject(new TypeError('aborted'));
+    response = () => Promise.reject(new TypeError('aborted'));
     await expect(readAlerts({ state: 'all' }, control.signal)).rejects.toThrow('gone');
   });
 });

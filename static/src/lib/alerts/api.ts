@@ -8,7 +8,7 @@ import type { Planned } from './plan';
 /** The most that one answer can hold. */
 export const MAX_ALERTS = 1_000;
 
-export interface Question extends Rule {
+export interface AlertQuery extends Rule {
   readonly state: 'active' | 'cleared' | 'all';
   readonly from?: number | undefined;
   readonly to?: number | undefined;
@@ -24,14 +24,14 @@ export interface NewSilence extends Rule, Planned {
   readonly reason?: string | undefined;
 }
 
-export function alertsPath(question: Question): string {
-  const fields = Object.entries(question).filter(([, value]) => value !== undefined);
+export function alertsPath(query: AlertQuery): string {
+  const fields = Object.entries(query).filter(([, value]) => value !== undefined);
   const search = new URLSearchParams(fields.map(([name, value]) => [name, String(value)]));
   return `alerts?${search.toString()}`;
 }
 
-export async function readAlerts(question: Question, signal?: AbortSignal): Promise<AlertList> {
-  return (await read(alertsPath(question), signal)) as AlertList;
+export async function readAlerts(query: AlertQuery, signal?: AbortSignal): Promise<AlertList> {
+  return (await read(alertsPath(query), signal)) as AlertList;
 }
 
 export const alertPath = (id: string): string => `alerts/${encodeURIComponent(id)}`;
@@ -45,9 +45,9 @@ export async function readAllActive(rule: Rule): Promise<AlertEntry[]> {
   const all: AlertEntry[] = [];
   let before: string | undefined;
   do {
-    const answer = await readAlerts({ ...rule, state: 'active', limit: MAX_ALERTS, before });
-    all.push(...answer.alerts);
-    before = answer.next;
+    const response = await readAlerts({ ...rule, state: 'active', limit: MAX_ALERTS, before });
+    all.push(...response.alerts);
+    before = response.next;
   } while (before !== undefined);
   return all;
 }

@@ -30,14 +30,14 @@ export class ActiveByRule extends Loader<AlertList> {
   readonly active: readonly AlertEntry[] = $derived.by(() => {
     const rule = this.#rule();
     const listed = alerts.active.filter((alert) => isOfRule(alert, rule));
-    if (this.answer === undefined) return listed;
+    if (this.response === undefined) return listed;
     // eslint-disable-next-line svelte/prefer-svelte-reactivity -- replaced as a whole
     const ids = new Set(listed.map(({ id }) => id));
-    return [...listed, ...this.answer.alerts.filter(({ id }) => !ids.has(id))];
+    return [...listed, ...this.response.alerts.filter(({ id }) => !ids.has(id))];
   });
 
   /** Whether `active` has all alerts of the rule. */
   get isComplete(): boolean {
-    return alerts.areAllListed || (this.answer !== undefined && this.answer.next === undefined);
+    return alerts.areAllListed || (this.response !== undefined && this.response.next === undefined);
   }
 }

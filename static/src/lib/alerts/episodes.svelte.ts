@@ -3,7 +3,7 @@
 import type { Semaphore } from '../charts/semaphore';
 import type { AlertEntry } from '../generated';
 import { Loader } from '../loader.svelte';
-import { readAlert, readAlerts, type Question } from './api';
+import { readAlert, readAlerts, type AlertQuery } from './api';
 import { ActiveByRule } from './by-rule.svelte';
 import { earlierEpisodes, latestEpisode, startOf } from './recurrence';
 
@@ -13,7 +13,7 @@ const MAX_EPISODES = 500;
 /** The earlier episodes of a recurring alert cost one request. */
 const MAX_RECURRING = 8;
 
-type Range = Pick<Question, 'from' | 'to'>;
+type Range = Pick<AlertQuery, 'from' | 'to'>;
 
 interface Past {
   readonly alerts: readonly AlertEntry[];
@@ -22,8 +22,8 @@ interface Past {
   readonly hasMore: boolean;
 }
 
-async function readPast(question: Question, semaphore: Semaphore, signal: AbortSignal) {
-  const { alerts, next } = await semaphore.run(signal, () => readAlerts(question, signal));
+async function readPast(query: AlertQuery, semaphore: Semaphore, signal: AbortSignal) {
+  const { alerts, next } = await semaphore.run(signal, () => readAlerts(query, signal));
   const recurring = alerts.filter((one) => startOf(one) > one.since_ms).slice(0, MAX_RECURRING);
   const reports = await Promise.all(
     recurring.map(({ id }) => semaphore.run(signal, () => readAlert(id, signal))),

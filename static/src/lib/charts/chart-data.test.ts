@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { joined, joinedSparse, nearest, stepped, summarised } from './chart-data';
-import type { HistoryAnswer, HistorySeries } from './history';
+import type { HistoryResponse, HistorySeries } from './history';
 import { sampleOf, type TailSample } from './live-tail';
 
 const ofAverages = (...average: (number | null)[]): HistorySeries => ({
@@ -10,10 +10,10 @@ const ofAverages = (...average: (number | null)[]): HistorySeries => ({
   samples: average.map((value) => (value === null ? 0 : 10)),
 });
 
-const answerOf = (
+const responseOf = (
   series: Record<string, HistorySeries>,
-  more: Partial<HistoryAnswer> = {},
-): HistoryAnswer => {
+  more: Partial<HistoryResponse> = {},
+): HistoryResponse => {
   const columns = Object.values(series)[0]?.average.length ?? 0;
   return {
     fromMs: 0,
@@ -34,15 +34,15 @@ const sample = (timestampMs: number, values: Record<string, number>): TailSample
 const CPU = [['cpu']];
 
 /** Three columns of single samples. */
-const rawAnswer = (stepMs: number): HistoryAnswer =>
-  answerOf(
+const rawResponse = (stepMs: number): HistoryResponse =>
+  responseOf(
     { cpu: ofAverages(5, 99, 6) },
     { tier: 'raw', stepMs, toMs: 3 * stepMs, timestampsMs: [0, stepMs, 2 * stepMs] },
   );
 
 describe('history', () => {
   it('is drawn in the middle of its columns, with gaps as gaps', () => {
-    const { timesMs, lines } = joined(CPU, answerOf({ cpu: ofAverages(5, null, 7) }), [], 1_000);
+    const { timesMs, lines } = joined(CPU, responseOf({ cpu: ofAverages(5, null, 7) }), [], 1_000);
     expect(timesMs).toEqual([5_000, 15_000, 25_000]);
     expect(lines[0]?.average).toEqual([5, null, 7]);
     expect(lines[0]?.minimum).toEqual([4, null, 6]);
@@ -50,43 +50,43 @@ describe('history', () => {
   });
 
   it('ends now: a last column that has just begun is drawn further left', () => {
-    const answer = answerOf({ cpu: ofAverages(5, 6) }, { toMs: 14_000 });
-    expect(joined(CPU, answer, [], 1_000).timesMs).toEqual([5_000, 12_000]);
+    const response = responseOf({ cpu: ofAverages(5, 6) }, { toMs: 14_000 });
+    expect(joined(CPU, response, [], 1_000).timesMs).toEqual([5_000, 12_000]);
   });
 
   it('of single seconds is drawn at those seconds', () => {
-    expect(joined(CPU, rawAnswer(1_000), [], 1_500).timesMs).toEqual([0, 1_000, 2_000]);
+    expect(joined(CPU, rawResponse(1_000), [], 1_500).timesMs).toEqual([0, 1_000, 2_000]);
   });
 
   it('of single samples in wider columns is drawn in their middle', () => {
-    expect(joined(CPU, rawAnswer(4_000), [], 1_500).timesMs).toEqual([2_000, 6_000, 10_000]);
+    expect(joined(CPU, rawResponse(4_000), [], 1_500).timesMs).toEqual([2_000, 6_000, 10_000]);
   });
 
   it('of a host with a long interval is drawn inside a shorter range', () => {
     const range = { tier: 'raw', stepMs: 60_000, fromMs: 40_000, toMs: 50_000 };
-    const answer = answerOf({ cpu: ofAverages(5) }, range);
-    expect(joined(CPU, answer, [], 90_000).timesMs).toEqual([45_000]);
+    const response = responseOf({ cpu: ofAverages(5) }, range);
+    expect(joined(CPU, response, [], 90_000).timesMs).toEqual([45_000]);
   });
 
   it('of several resources is their sum', () => {
-    const answer = answerOf({ a: ofAverages(5, null, null), b: ofAverages(1, 2, null) });
-    const [line] = joined([['a', 'b']], answer, [sample(40_000, { a: 1 })], 1_000).lines;
+    const response = responseOf({ a: ofAverages(5, null, null), b: ofAverages(1, 2, null) });
+    const [line] = joined([['a', 'b']], response, [sample(40_000, { a: 1 })], 1_000).lines;
     expect(line?.average).toEqual([6, 2, null, 1]);
     expect(line?.maximum).toEqual([6, 3, null, 1]);
   });
 
   it('of several resources at full resolution is exact', () => {
     const one = (value: number): HistorySeries => ({ ...ofAverages(value), samples: [1] });
-    const [line] = joined([['a', 'b']], answerOf({ a: one(5), b: one(1) }), [], 1_000).lines;
+    const [line] = joined([['a', 'b']], responseOf({ a: one(5), b: one(1) }), [], 1_000).lines;
     expect([line?.minimum, line?.maximum]).toEqual([[6], [6]]);
   });
 });
 
 describe('the live tail', () => {
   it('begins where history ends', () => {
-    const answer = answerOf({ cpu: ofAverages(5, 6, null, null) });
+    const response = responseOf({ cpu: ofAverages(5, 6, null, null) });
     const tail = [11_000, 15_000, 16_000, 17_000].map((at) => sample(at, { cpu: at / 1_000 }));
-    const { timesMs, lines } = joined(CPU, answer, tail, 1_000);
+    const { timesMs, lines } = joined(CPU, response, tail, 1_000);
     expect(timesMs).toEqual([5_000, 15_000, 16_000, 17_000]);
     expect(lines[0]?.average).toEqual([5, 6, 16, 17]);
   });
@@ -94,7 +94,7 @@ describe('the live tail', () => {
   it('neither repeats the last second of history nor leaves a gap after it', () => {
     const timesAfter = (...instantsMs: number[]) => {
       const tail = instantsMs.map((at) => sample(at, { cpu: 6 }));
-      return joined(CPU, rawAnswer(1_000), tail, 1_500).timesMs.slice(2);
+      return joined(CPU, rawResponse(1_000), tail, 1_500).timesMs.slice(2);
     };
     expect(timesAfter(2_900, 3_900)).toEqual([2_000, 3_900]);
     expect(timesAfter(3_900)).toEqual([2_000, 3_900]);
@@ -106,9 +106,9 @@ describe('the live tail', () => {
   });
 
   it('has gaps where samples are missing, also after history', () => {
-    const answer = answerOf({ cpu: ofAverages(5) });
+    const response = responseOf({ cpu: ofAverages(5) });
     const tail = [30_000, 31_000, 34_000].map((at) => sample(at, { cpu: 3 }));
-    const { timesMs, lines } = joined(CPU, answer, tail, 1_000);
+    const { timesMs, lines } = joined(CPU, response, tail, 1_000);
     expect(timesMs).toEqual([5_000, 17_500, 30_000, 31_000, 32_500, 34_000]);
     expect(lines[0]?.average).toEqual([5, null, 3, 3, null, 3]);
   });
@@ -123,7 +123,7 @@ describe('the live tail', () => {
 describe('a summary', () => {
   const columns = joined(
     CPU,
-    answerOf({ cpu: ofAverages(5, null, 8) }),
+    responseOf({ cpu: ofAverages(5, null, 8) }),
     [sample(30_000, { cpu: 20 })],
     1_000,
   );
@@ -139,7 +139,7 @@ describe('a summary', () => {
 
   it('has extremes of a sum that the sum has surely reached', () => {
     const busy = { minimum: [10], average: [20], maximum: [90], samples: [10] };
-    const sum = joined([['a', 'b']], answerOf({ a: busy, b: ofAverages(2) }), [], 1_000);
+    const sum = joined([['a', 'b']], responseOf({ a: busy, b: ofAverages(2) }), [], 1_000);
     expect(summarised(sum, 0, { fromMs: 0, toMs: 40_000 })).toEqual({
       ...{ latest: 22, average: 22 },
       ...{ minimum: 10 + 3, maximum: 90 + 1 },
@@ -162,7 +162,7 @@ describe('the cursor', () => {
   });
 
   it('skips gaps and stays inside the span', () => {
-    const columns = joined(CPU, answerOf({ cpu: ofAverages(5, null, 7, 8) }), [], 1_000);
+    const columns = joined(CPU, responseOf({ cpu: ofAverages(5, null, 7, 8) }), [], 1_000);
     const span = { fromMs: 0, toMs: 30_000 };
     expect(stepped(columns, 5_000, 1, span)).toBe(25_000);
     expect(stepped(columns, 25_000, 1, span)).toBe(25_000);
@@ -175,8 +175,8 @@ describe('the data of a script', () => {
   const averages = (history: (number | null)[], tail: TailSample[] = []) => {
     const timestampsMs = history.map((_, i) => i * 10);
     const series = new Map([['figure:a', ofAverages(...history)]]);
-    const answer = { fromMs: 0, toMs: 1_000, stepMs: 10, tier: '10s', timestampsMs, series };
-    return joinedSparse('figure:a', answer, tail).lines[0]?.average;
+    const response = { fromMs: 0, toMs: 1_000, stepMs: 10, tier: '10s', timestampsMs, series };
+    return joinedSparse('figure:a', response, tail).lines[0]?.average;
   };
 
   it('connects values that come at a steady pace, in history and live', () => {
@@ -188,7 +188,7 @@ describe('the data of a script', () => {
   it('follows the period of a list, and begins with the value before the range', () => {
     const values = { ...ofAverages(1, null, 2), every_ms: 100, previous: [-50, 7] as const };
     const series = new Map([['a:b:c', values]]);
-    const answer = {
+    const response = {
       fromMs: 0,
       toMs: 1_000,
       stepMs: 10,
@@ -197,7 +197,7 @@ describe('the data of a script', () => {
       series,
     };
     const tail = [sampleOf(300, 'a:b:c', 3), sampleOf(700, 'a:b:c', 4)];
-    expect(joinedSparse('a:b:c', answer, tail).lines[0]?.average).toEqual([7, 1, 2, 3, null, 4]);
+    expect(joinedSparse('a:b:c', response, tail).lines[0]?.average).toEqual([7, 1, 2, 3, null, 4]);
   });
 
   it('has a gap where the script paused', () => {
@@ -214,7 +214,7 @@ describe('a host that samples less often than once a column', () => {
   /** The line of samples in these columns of 10 s. */
   function lineOf(columns: number[], maxGapMs: number) {
     const all = Array.from({ length: 40 }, (_, i) => (columns.includes(i) ? i : null));
-    return joined(CPU, answerOf({ cpu: ofAverages(...all) }), [], maxGapMs).lines[0]?.average;
+    return joined(CPU, responseOf({ cpu: ofAverages(...all) }), [], maxGapMs).lines[0]?.average;
   }
 
   it('has no gap between two of its samples, nor before the first', () => {

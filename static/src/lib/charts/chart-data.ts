@@ -1,6 +1,6 @@
 /** Joins history and live samples into the data of a chart. Pure. */
 
-import type { HistoryAnswer, HistorySeries } from './history';
+import type { HistoryResponse, HistorySeries } from './history';
 import { GAP_DISTANCES, type TailSample } from './live-tail';
 import type { Span } from './range';
 
@@ -33,18 +33,18 @@ const emptyLine = (): GrowingLine => ({ minimum: [], average: [], maximum: [], s
  */
 export function joined(
   lines: readonly (readonly string[])[],
-  answer: HistoryAnswer | undefined,
+  response: HistoryResponse | undefined,
   tail: readonly TailSample[],
   maxGapMs: number,
 ): ChartData {
   const timesMs: number[] = [];
   const grown: GrowingLine[] = lines.map(emptyLine);
-  if (answer !== undefined) addHistory(lines, answer, maxGapMs, timesMs, grown);
+  if (response !== undefined) addHistory(lines, response, maxGapMs, timesMs, grown);
   const lastMs = timesMs.at(-1);
   // The last second has its samples already, and they may be from its very end.
-  const restMs = answer !== undefined && hasSeconds(answer) ? answer.stepMs - 1 : 0;
+  const restMs = response !== undefined && hasSeconds(response) ? response.stepMs - 1 : 0;
   const historyEndMs = lastMs === undefined ? undefined : lastMs + restMs;
-  const seamMs = Math.max(maxGapMs, GAP_DISTANCES * (answer?.stepMs ?? 0));
+  const seamMs = Math.max(maxGapMs, GAP_DISTANCES * (response?.stepMs ?? 0));
   let beforeMs = historyEndMs;
   let allowedMs = seamMs;
   for (const { timestampMs, values, isContinued, unseenMs = 0 } of tail) {
@@ -68,13 +68,13 @@ export function joined(
 
 function addHistory(
   lines: readonly (readonly string[])[],
-  answer: HistoryAnswer,
+  response: HistoryResponse,
   maxGapMs: number,
   timesMs: number[],
   grown: GrowingLine[],
 ): void {
-  const all = lines.map((parts) => parts.map((part) => answer.series.get(part)));
-  const filled = [...answer.timestampsMs.keys()].filter((column) =>
+  const all = lines.map((parts) => parts.map((part) => response.series.get(part)));
+  const filled = [...response.timestampsMs.keys()].filter((column) =>
     all.some((parts) => parts.some((part) => (part?.average[column] ?? null) !== null)),
   );
   const distances = filled.map((column, i) => column - (filled[i - 1] ?? -1));
@@ -82,9 +82,9 @@ function addHistory(
   filled.forEach((end, i) => {
     const distance = distances[i] ?? 1;
     // Nor are those between two samples of a host that samples less often than once a column.
-    const isDue = (distance - 0.5) * answer.stepMs < maxGapMs || isRegular(distances, i);
+    const isDue = (distance - 0.5) * response.stepMs < maxGapMs || isRegular(distances, i);
     for (let column = isDue ? end : end - distance + 1; column <= end; column += 1) {
-      timesMs.push(columnTimeMs(answer, column));
+      timesMs.push(columnTimeMs(response, column));
       all.forEach((parts, line) => {
         if (grown[line] !== undefined) pushColumn(grown[line], parts, column);
       });
@@ -104,7 +104,7 @@ function isRegular(distances: readonly number[], position: number): boolean {
 }
 
 /** Whether the columns are so narrow that their start names the second of their samples. */
-function hasSeconds({ tier, stepMs }: HistoryAnswer): boolean {
+function hasSeconds({ tier, stepMs }: HistoryResponse): boolean {
   return tier === 'raw' && stepMs <= 1_000;
 }
 
@@ -112,10 +112,10 @@ function hasSeconds({ tier, stepMs }: HistoryAnswer): boolean {
  * Where a column is drawn: a second at its start, a wider column in its middle, and the last one in
  * the middle of the part that has passed.
  */
-function columnTimeMs(answer: HistoryAnswer, column: number): number {
-  const { tier, timestampsMs, stepMs, fromMs, toMs } = answer;
+function columnTimeMs(response: HistoryResponse, column: number): number {
+  const { tier, timestampsMs, stepMs, fromMs, toMs } = response;
   const startMs = timestampsMs[column] ?? 0;
-  if (hasSeconds(answer)) return startMs;
+  if (hasSeconds(response)) return startMs;
   // The interval of a host may be longer than the range, which must still show its sample.
   const firstMs = tier === 'raw' ? Math.max(startMs, fromMs) : startMs;
   return (firstMs + Math.max(firstMs, Math.min(startMs + stepMs, toMs))) / 2;
@@ -176,29 +176,29 @@ const LIST_GAP_PERIODS = 3;
  */
 export function joinedSparse(
   series: string,
-  answer: HistoryAnswer | undefined,
+  response: HistoryResponse | undefined,
   tail: readonly TailSample[],
-  everyMs = answer?.series.get(series)?.every_ms,
+  everyMs = response?.series.get(series)?.every_ms,
 ): ChartData {
-  const data = joined([[series]], answer, tail, Infinity);
+  const data = joined([[series]], response, tail, Infinity);
   const points = pointsOf(data);
-  const [timeMs, average] = answer?.series.get(series)?.previous ?? [];
+  const [timeMs, average] = response?.series.get(series)?.previous ?? [];
   // The line enters the chart from the left.
   if (timeMs !== undefined && average !== undefined && timeMs < (points[0]?.timeMs ?? 0)) {
     points.unshift({ timeMs, column: -1, average });
   }
-  return withGaps(data, points, answer?.stepMs ?? 0, everyMs);
+  return withGaps(data, points, response?.stepMs ?? 0, everyMs);
 }
 
 /** The data of the lines of a stack. It has a gap where its list was unknown, or had no values. */
 export function joinedStack(
   lines: readonly (readonly string[])[],
-  answer: HistoryAnswer | undefined,
+  response: HistoryResponse | undefined,
   tail: readonly TailSample[],
   everyMs: number | undefined,
 ): ChartData {
-  const data = joined(lines, answer, tail, Infinity);
-  return withGaps(data, pointsOf(data), answer?.stepMs ?? 0, everyMs);
+  const data = joined(lines, response, tail, Infinity);
+  return withGaps(data, pointsOf(data), response?.stepMs ?? 0, everyMs);
 }
 
 /** A column in which some line has a value. That before the range has an `average` of its own. */

@@ -2,10 +2,10 @@
 
 import type { CsvRequest } from '../csv';
 import { MAX_HISTORY_NAMES } from '../generated/constants';
-import type { HistoryAnswer } from './history';
+import type { HistoryResponse } from './history';
 import type { Span } from './range';
 
-export type Resolution = Pick<HistoryAnswer, 'tier' | 'stepMs'>;
+export type Resolution = Pick<HistoryResponse, 'tier' | 'stepMs'>;
 
 /** Without `host` of all hosts, and without `metrics` of all metrics. */
 export function exportRequests(

@@ -2,7 +2,7 @@
 
 import { untrack } from 'svelte';
 import { Loader } from '../loader.svelte';
-import { HistoryError, readHistory, type HistoryAnswer, type HistoryQuestion } from './history';
+import { HistoryError, readHistory, type HistoryResponse, type HistoryQuery } from './history';
 import type { Timeline } from './timeline.svelte';
 
 const isTemporary = (problem: unknown) =>
@@ -11,7 +11,7 @@ const isTemporary = (problem: unknown) =>
 export class HistoryLoader {
   readonly #timeline: Timeline;
   readonly #chartId: string;
-  #loader: Loader<HistoryAnswer> | undefined = $state.raw();
+  #loader: Loader<HistoryResponse> | undefined = $state.raw();
 
   constructor(timeline: Timeline, chartId: string) {
     this.#timeline = timeline;
@@ -19,7 +19,7 @@ export class HistoryLoader {
   }
 
   /** The last answer; it stays until the next one, so that nothing flickers. */
-  get answer(): HistoryAnswer | undefined {
+  get response(): HistoryResponse | undefined {
     return this.#loader?.latest;
   }
 
@@ -29,16 +29,16 @@ export class HistoryLoader {
   }
 
   /**
-   * Sends `question` whenever `key` changes; a range that only moves on keeps its key. Creates
+   * Sends `query` whenever `key` changes; a range that only moves on keeps its key. Creates
    * effects: call it during setup.
    */
-  follow(key: () => string | undefined, question: () => HistoryQuestion): void {
+  follow(key: () => string | undefined, query: () => HistoryQuery): void {
     const { semaphore, troubles } = this.#timeline;
     const loader = new Loader(key, {
       read: (_, signal) =>
         semaphore.run(signal, () => {
           signal.throwIfAborted();
-          return readHistory(question(), signal, document.baseURI, fetch);
+          return readHistory(query(), signal, document.baseURI, fetch);
         }),
       isTemporary,
     });

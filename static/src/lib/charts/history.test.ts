@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { addresses, HistoryError, readHistory, type HistoryQuestion } from './history';
+import { addresses, HistoryError, readHistory, type HistoryQuery } from './history';
 
-const QUESTION: HistoryQuestion = {
+const QUERY: HistoryQuery = {
   host: 'web-1',
   resources: ['cpu', 'disk:/var log'],
   fromMs: 1_000.4,
@@ -28,11 +28,11 @@ const BODY = {
 };
 
 const signal = () => new AbortController().signal;
-const answering = (status: number, body: unknown) => () =>
+const responding = (status: number, body: unknown) => () =>
   Promise.resolve(new Response(JSON.stringify(body), { status }));
 
-async function troubleOf(answer: Promise<unknown>): Promise<string> {
-  const error: unknown = await answer.then(
+async function troubleOf(response: Promise<unknown>): Promise<string> {
+  const error: unknown = await response.then(
     () => 'an answer',
     (reason: unknown) => reason,
   );
@@ -41,7 +41,7 @@ async function troubleOf(answer: Promise<unknown>): Promise<string> {
 
 describe('the address of a question', () => {
   it('is beside the page, under any base path', () => {
-    const [address] = addresses(QUESTION, 'https://example.com/monitor/#/hosts/web-1');
+    const [address] = addresses(QUERY, 'https://example.com/monitor/#/hosts/web-1');
     const url = new URL(address ?? '');
     expect(url.pathname).toBe('/monitor/api/v1/hosts/web-1/history');
     expect(Object.fromEntries(url.searchParams)).toEqual({
@@ -55,7 +55,7 @@ describe('the address of a question', () => {
 
   it('is split for many names, with the same columns in each part', () => {
     const resources = Array.from({ length: 150 }, (_, i) => `temperature:${i}`);
-    const parts = addresses({ ...QUESTION, resources, points: 10_000 }, 'http://a/');
+    const parts = addresses({ ...QUERY, resources, points: 10_000 }, 'http://a/');
     expect(parts).toHaveLength(3);
     const points = parts.map((address) => Number(new URL(address).searchParams.get('points')));
     expect(new Set(points).size).toBe(1);
@@ -64,7 +64,7 @@ describe('the address of a question', () => {
 
   it('has a parameter of its own for each name with a comma', () => {
     const resources = ['disk:/a,b', 'cpu', 'cpu'];
-    const { searchParams } = new URL(addresses({ ...QUESTION, resources }, 'http://a/')[0] ?? '');
+    const { searchParams } = new URL(addresses({ ...QUERY, resources }, 'http://a/')[0] ?? '');
     expect(searchParams.get('resource')).toBe('cpu');
     expect(searchParams.getAll('metric')).toEqual(['disk:/a,b']);
   });
@@ -72,9 +72,9 @@ describe('the address of a question', () => {
 
 describe('an answer', () => {
   it('is read in columns', async () => {
-    const answer = await readHistory(QUESTION, signal(), 'http://a/', answering(200, BODY));
-    expect(answer.stepMs).toBe(10_000);
-    expect(answer.series.get('cpu')?.average).toEqual([2, null, 2.5]);
+    const response = await readHistory(QUERY, signal(), 'http://a/', responding(200, BODY));
+    expect(response.stepMs).toBe(10_000);
+    expect(response.series.get('cpu')?.average).toEqual([2, null, 2.5]);
   });
 
   it('of several requests is one', async () => {
@@ -84,8 +84,8 @@ describe('an answer', () => {
       const series = names.map((resource) => ({ ...BODY.series[0], resource }));
       return Promise.resolve(Response.json({ ...BODY, series }));
     };
-    const answer = await readHistory({ ...QUESTION, resources }, signal(), 'http://a/', fetch);
-    expect(answer.series.size).toBe(65);
+    const response = await readHistory({ ...QUERY, resources }, signal(), 'http://a/', fetch);
+    expect(response.series.size).toBe(65);
   });
 });
 
@@ -97,8 +97,8 @@ describe('a missing answer', () => {
     [502, {}, 'unreachable: the server responded with status 502'],
     [400, { error: 'points must be a whole number' }, 'failed: points must be a whole number'],
   ])('is classified by the words of the server: %i %o', async (status, body, expected) => {
-    const answer = readHistory(QUESTION, signal(), 'http://a/', answering(status, body));
-    expect(await troubleOf(answer)).toBe(expected);
+    const response = readHistory(QUERY, signal(), 'http://a/', responding(status, body));
+    expect(await troubleOf(response)).toBe(expected);
   });
 
   it.each([
@@ -110,12 +110,12 @@ describe('a missing answer', () => {
     [503, 'unreachable: the server responded with status 503'],
   ])('of a proxy is classified by its status: %i', async (status, expected) => {
     const fetch = () => Promise.resolve(new Response('<h1>A proxy</h1>', { status }));
-    expect(await troubleOf(readHistory(QUESTION, signal(), 'http://a/', fetch))).toBe(expected);
+    expect(await troubleOf(readHistory(QUERY, signal(), 'http://a/', fetch))).toBe(expected);
   });
 
   it('is unreachable when no request arrives', async () => {
     const fetch = () => Promise.reject(new TypeError('Failed to fetch'));
-    expect(await troubleOf(readHistory(QUESTION, signal(), 'http://a/', fetch))).toBe(
+    expect(await troubleOf(readHistory(QUERY, signal(), 'http://a/', fetch))).toBe(
       'unreachable: Failed to fetch',
     );
   });
@@ -126,7 +126,7 @@ describe('a missing answer', () => {
       controller.abort(new Error('another range'));
       return Promise.reject(new TypeError('aborted'));
     };
-    const answer = readHistory(QUESTION, controller.signal, 'http://a/', fetch);
-    expect(await troubleOf(answer)).toBe('Error: another range');
+    const response = readHistory(QUERY, controller.signal, 'http://a/', fetch);
+    expect(await troubleOf(response)).toBe('Error: another range');
   });
 });

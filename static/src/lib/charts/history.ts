@@ -4,7 +4,7 @@ import { MAX_HISTORY_FIGURES, MAX_HISTORY_NAMES } from '../generated/constants';
 import { request, RequestError, type Fetch } from '../request';
 
 /** A range of time of some resources, in at most `points` columns. */
-export interface HistoryQuestion {
+export interface HistoryQuery {
   readonly host: string;
   readonly resources: readonly string[];
   /** In place of resources: the largest series that match this pattern, and the sum of the others. */
@@ -27,7 +27,7 @@ export interface HistorySeries {
   readonly previous?: readonly [timestampMs: number, average: number];
 }
 
-export interface HistoryAnswer {
+export interface HistoryResponse {
   readonly fromMs: number;
   readonly toMs: number;
   /** Width of a column. */
@@ -40,7 +40,7 @@ export interface HistoryAnswer {
 }
 
 /** The answer as the server sends it: see docs/reference/routes.md. */
-export interface SentAnswer {
+export interface HistoryBody {
   readonly from_ms: number;
   readonly to_ms: number;
   readonly step_ms: number;
@@ -72,20 +72,20 @@ export class HistoryError extends RequestError {
 }
 
 /** Addresses of the requests that answer a question. */
-export function addresses(question: HistoryQuestion, baseUri: string): string[] {
-  const names = [...new Set(question.resources)];
+export function addresses(query: HistoryQuery, baseUri: string): string[] {
+  const names = [...new Set(query.resources)];
   const requests: string[] = [];
-  const count = question.stack === undefined ? names.length : 1;
+  const count = query.stack === undefined ? names.length : 1;
   for (let first = 0; first < count; first += MAX_HISTORY_NAMES) {
     const some = names.slice(first, first + MAX_HISTORY_NAMES);
-    const address = new URL(`api/v1/hosts/${encodeURIComponent(question.host)}/history`, baseUri);
+    const address = new URL(`api/v1/hosts/${encodeURIComponent(query.host)}/history`, baseUri);
     address.hash = '';
     address.search = new URLSearchParams({
-      from: String(Math.max(0, Math.floor(question.fromMs))),
-      to: String(Math.ceil(question.toMs)),
-      points: String(pointsFor(question)),
+      from: String(Math.max(0, Math.floor(query.fromMs))),
+      to: String(Math.ceil(query.toMs)),
+      points: String(pointsFor(query)),
     }).toString();
-    if (question.stack !== undefined) address.searchParams.set('stack', question.stack);
+    if (query.stack !== undefined) address.searchParams.set('stack', query.stack);
     // A comma separates the names in `resource`, so a name that has one needs `metric`.
     const plain = some.filter((name) => !name.includes(','));
     if (plain.length > 0) address.searchParams.set('resource', plain.join(','));
@@ -96,23 +96,23 @@ export function addresses(question: HistoryQuestion, baseUri: string): string[] 
 }
 
 /** The same for each request of a question, so that all answers have the same columns. */
-function pointsFor({ points, resources }: HistoryQuestion): number {
+function pointsFor({ points, resources }: HistoryQuery): number {
   const names = Math.min(MAX_HISTORY_NAMES, Math.max(1, resources.length));
   return Math.max(1, Math.min(Math.floor(points), Math.floor(MAX_HISTORY_FIGURES / names)));
 }
 
 /** Throws `HistoryError` when there is no answer, and the signal's reason when it is cancelled. */
 export async function readHistory(
-  question: HistoryQuestion,
+  query: HistoryQuery,
   signal: AbortSignal,
   baseUri: string,
   fetch: Fetch,
-): Promise<HistoryAnswer> {
-  const answers = await Promise.all(
-    addresses(question, baseUri).map(async (address) => readPart(address, signal, fetch)),
+): Promise<HistoryResponse> {
+  const responses = await Promise.all(
+    addresses(query, baseUri).map(async (address) => readPart(address, signal, fetch)),
   );
-  const [first, ...others] = answers;
-  if (first === undefined) return emptyAnswer(question);
+  const [first, ...others] = responses;
+  if (first === undefined) return emptyResponse(query);
   const series = new Map(first.series);
   for (const other of others) {
     if (other.stepMs !== first.stepMs || other.timestampsMs[0] !== first.timestampsMs[0]) {
@@ -123,7 +123,7 @@ export async function readHistory(
   return { ...first, series };
 }
 
-function emptyAnswer({ fromMs, toMs }: HistoryQuestion): HistoryAnswer {
+function emptyResponse({ fromMs, toMs }: HistoryQuery): HistoryResponse {
   return { fromMs, toMs, stepMs: toMs - fromMs, tier: 'raw', timestampsMs: [], series: new Map() };
 }
 
@@ -131,9 +131,9 @@ async function readPart(
   address: string,
   signal: AbortSignal,
   fetch: Fetch,
-): Promise<HistoryAnswer> {
+): Promise<HistoryResponse> {
   try {
-    const sent = (await request(address, { signal }, fetch)) as SentAnswer;
+    const sent = (await request(address, { signal }, fetch)) as HistoryBody;
     return {
       fromMs: sent.from_ms,
       toMs: sent.to_ms,

@@ -10,7 +10,7 @@ import { valuesOfStack } from '../lists/stacks';
 import { hasHistory, isSparse, readMetric } from '../metrics';
 import { joined, joinedSparse, joinedStack, type ChartData } from './chart-data';
 import type { Resolution } from './export';
-import type { HistoryAnswer, HistoryError } from './history';
+import type { HistoryResponse, HistoryError } from './history';
 import {
   isContinued,
   LiveTail,
@@ -119,26 +119,26 @@ export class Timeline {
   dataOfStack(
     pattern: string,
     lines: readonly (readonly string[])[],
-    answer: HistoryAnswer | undefined,
+    response: HistoryResponse | undefined,
     tail: readonly TailSample[],
   ): ChartData {
-    return joinedStack(lines, answer, tail, untrack(() => this.#listOf(pattern))?.list.every_ms);
+    return joinedStack(lines, response, tail, untrack(() => this.#listOf(pattern))?.list.every_ms);
   }
 
   /** The data of lines, each the sum of some series: their history, then their live values. */
   dataOf(
     lines: readonly (readonly string[])[],
-    answer: HistoryAnswer | undefined,
+    response: HistoryResponse | undefined,
     isLive: boolean,
     maxGapMs: number,
   ): ChartData {
     const series = lines[0]?.[0] ?? '';
-    if (!isSparse(series)) return joined(lines, answer, isLive ? this.tail : [], maxGapMs);
+    if (!isSparse(series)) return joined(lines, response, isLive ? this.tail : [], maxGapMs);
     const tails = lines.flat().map((one) => (isLive ? this.sparseTails.get(one) : undefined) ?? []);
     const everyMs = this.#listOf(series)?.list.every_ms;
     return tails.length === 1
-      ? joinedSparse(series, answer, tails.flat(), everyMs)
-      : joinedStack(lines, answer, mergedTails(tails), everyMs);
+      ? joinedSparse(series, response, tails.flat(), everyMs)
+      : joinedStack(lines, response, mergedTails(tails), everyMs);
   }
 
   #listOf(series: string): HeldList | undefined {

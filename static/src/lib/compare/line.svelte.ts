@@ -51,20 +51,20 @@ export class HostLine {
     summands(this.#shared.metric.id, this.timeline.series, this.timeline.duplicates),
   );
   /** Without a known interface, any request shows whether history has the host at all. */
-  readonly #asked = $derived(this.#resources.length > 0 ? this.#resources : ['cpu']);
+  readonly #requested = $derived(this.#resources.length > 0 ? this.#resources : ['cpu']);
 
   /** Changes when history has to be loaded again; empty while there is none to load. */
-  readonly #question = $derived.by(() => {
+  readonly #historyKey = $derived.by(() => {
     const { timeline, navigation, columns, hasHistory } = this.#shared;
     // Only the snapshot says whether history is on.
-    const canAsk = fleet.known && hasHistory && connection.isOpen;
-    if (!canAsk || columns === 0 || !this.#isName) return '';
+    const canLoad = fleet.known && hasHistory && connection.isOpen;
+    if (!canLoad || columns === 0 || !this.#isName) return '';
     const generation = timeline.generation + this.timeline.generation;
     return [
       generation,
       rangeKey(navigation.range),
       navigation.pointsFor(columns),
-      ...this.#asked,
+      ...this.#requested,
     ].join();
   });
 
@@ -82,7 +82,7 @@ export class HostLine {
   /** The unit of the figure at this host; `undefined` when it has no value of it. */
   readonly unit: string | undefined = $derived.by(() => {
     const [series = ''] = this.#resources;
-    return metricOf(this.#detail, series)?.unit ?? this.loader.answer?.series.get(series)?.unit;
+    return metricOf(this.#detail, series)?.unit ?? this.loader.response?.series.get(series)?.unit;
   });
 
   /** Values in another unit do not belong on the axis. */
@@ -93,7 +93,7 @@ export class HostLine {
   readonly data: ChartData = $derived.by(() => {
     const isLive = this.#shared.navigation.range.kind === 'last';
     const parts = this.hasOtherUnit ? [] : this.#resources;
-    return this.timeline.dataOf([parts], this.loader.answer, isLive, this.#maxGapMs);
+    return this.timeline.dataOf([parts], this.loader.response, isLive, this.#maxGapMs);
   });
 
   /** Whether neither the fleet nor history has the host. */
@@ -105,9 +105,9 @@ export class HostLine {
 
   /** The requests for its rows of history. */
   exportRequests(): CsvRequest[] {
-    const { answer } = this.loader;
-    return answer
-      ? exportRequests(this.host, this.#resources, this.#shared.navigation.span, answer)
+    const { response } = this.loader;
+    return response
+      ? exportRequests(this.host, this.#resources, this.#shared.navigation.span, response)
       : [];
   }
 
@@ -130,16 +130,16 @@ export class HostLine {
     $effect(() => (this.loader.isLoading ? this.#shared.navigation.noteLoading() : undefined));
     $effect(() => {
       const { navigation, hasHistory } = this.#shared;
-      if (!hasHistory || this.loader.answer) navigation.noteFirst(firstTimeMs(this.data));
+      if (!hasHistory || this.loader.response) navigation.noteFirst(firstTimeMs(this.data));
     });
     this.loader.follow(
-      () => this.#question || undefined,
+      () => this.#historyKey || undefined,
       () => {
         const { navigation, columns } = this.#shared;
         const { fromMs } = navigation.wholeSpan;
         const toMs = Math.max(fromMs + 1, Math.min(navigation.wholeSpan.toMs, clock.serverNowMs));
         const points = navigation.pointsFor(columns);
-        return { host: this.host, resources: this.#asked, fromMs, toMs, points };
+        return { host: this.host, resources: this.#requested, fromMs, toMs, points };
       },
     );
   }

@@ -243,8 +243,8 @@ it.each([
   ['level:unknown', 'web-9', true],
   ['level:low', 'web-9', false],
   ['cpu<50', 'web-9', false],
-])('the filter %s answers an alert of %s with %s', (text, host, answer) => {
-  expect(alertMatcher(parseFilter(text), store, 100_000)({ host })).toBe(answer);
+])('the filter %s answers an alert of %s with %s', (text, host, response) => {
+  expect(alertMatcher(parseFilter(text), store, 100_000)({ host })).toBe(response);
 });
 
 it('the server is asked only for items that hosts do not count', () => {

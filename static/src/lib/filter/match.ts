@@ -69,10 +69,10 @@ export function alertMatcher(filter: Filter, store: Store, serverNowMs: number):
   const matches = termsMatcher({ ...filter, excluded: [] }, store, serverNowMs);
   const excluded = filter.excluded.map((one) => termsMatcher(one, store, serverNowMs));
   return (alert) => {
-    const [answer, answers] = [matches(alert), excluded.map((test) => test(alert))];
-    if (answer === false || answers.includes(true)) return false;
+    const [isMatch, exclusions] = [matches(alert), excluded.map((test) => test(alert))];
+    if (isMatch === false || exclusions.includes(true)) return false;
     // A check has no labels, so no negated label leaves its alert out.
-    return answers.includes(undefined) && isRealHost(alert.host) ? undefined : answer;
+    return exclusions.includes(undefined) && isRealHost(alert.host) ? undefined : isMatch;
   };
 }
 

@@ -31,12 +31,12 @@ export function followRequested(): void {
     fleet.keepOwners(items.map(itemKey));
     for (const item of items) {
       const key = itemKey(item);
-      followItems({ ...item, limit: 0 }, (answer) => {
-        if (answer instanceof RequestError) {
-          itemProblems.set(key, answer);
+      followItems({ ...item, limit: 0 }, (response) => {
+        if (response instanceof RequestError) {
+          itemProblems.set(key, response);
         } else {
           itemProblems.delete(key);
-          fleet.takeOwners(key, answer.hosts);
+          fleet.takeOwners(key, response.hosts);
         }
       });
     }

@@ -15,7 +15,7 @@ $effect.root(() => {
 });
 
 const checkNames = $derived(
-  new Map(checks?.answer?.checks.map((check) => [check.name, check.display_name])),
+  new Map(checks?.response?.checks.map((check) => [check.name, check.display_name])),
 );
 
 /** The host's display name, or else its name. Reactive. */

@@ -33,8 +33,8 @@ export class RulesLoader extends Loader<HostRules> {
         },
       },
     );
-    isUnreported = () => this.answer !== undefined && this.answer.timestamp_ms === undefined;
+    isUnreported = () => this.response !== undefined && this.response.timestamp_ms === undefined;
   }
 
-  readonly rules: readonly RuleText[] = $derived(this.answer?.rules ?? []);
+  readonly rules: readonly RuleText[] = $derived(this.response?.rules ?? []);
 }

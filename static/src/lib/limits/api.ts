@@ -44,20 +44,20 @@ export async function save(
 const PAUSE_MS = 250;
 
 /** Loads `path` with `query`: the first time at once, and then after each pause in typing. */
-export function whileTyping<Answer>(
+export function whileTyping<Body>(
   path: string,
   query: () => Readonly<Record<string, string | object>> | false,
-): Loader<Answer> {
+): Loader<Body> {
   const pair = ([name, value]: [string, string | object]) =>
     `${name}=${encodeURIComponent(typeof value === 'string' ? value : JSON.stringify(value))}`;
-  let questions = 0;
+  let queryCount = 0;
   return new Loader(
     () => {
       const asked = query();
       return asked ? `${path}?${Object.entries(asked).map(pair).join('&')}` : undefined;
     },
     {
-      pauseMs: () => (questions++ === 0 ? 0 : PAUSE_MS),
+      pauseMs: () => (queryCount++ === 0 ? 0 : PAUSE_MS),
       isTemporary: ({ status }) => status === undefined,
     },
   );

@@ -15,7 +15,7 @@ const PAUSE_MS = 150;
 const MAX_HOSTS = 40;
 
 /** The parameters of `GET /api/v1/items`; `undefined` means any. */
-export type ItemQuestion = Readonly<
+export type ItemQuery = Readonly<
   Partial<
     Record<
       'host' | 'kind' | 'state' | 'name' | 'text' | 'group' | 'sort' | 'order',
@@ -26,11 +26,11 @@ export type ItemQuestion = Readonly<
 
 /** `round` makes it reload as well. Creates effects: call it during setup. */
 export function loadItems(
-  question: () => ItemQuestion | undefined,
+  query: () => ItemQuery | undefined,
   round = () => 0,
 ): Loader<FleetItems> {
   const path = () => {
-    const fields = Object.entries(question() ?? {}).filter(([, value]) => value !== undefined);
+    const fields = Object.entries(query() ?? {}).filter(([, value]) => value !== undefined);
     const search = fields.map(([name, value]) => `${name}=${encodeURIComponent(String(value))}`);
     return search.length > 0 ? `items?${search.join('&')}` : undefined;
   };
@@ -42,12 +42,12 @@ export function loadItems(
 
 /** Calls `take` with each answer or error, for as long as the calling effect lives. */
 export function followItems(
-  question: ItemQuestion,
-  take: (answer: FleetItems | RequestError) => void,
+  query: ItemQuery,
+  take: (response: FleetItems | RequestError) => void,
 ): void {
-  const loader = loadItems(() => question);
+  const loader = loadItems(() => query);
   $effect(() => {
-    const result = loader.problem ?? loader.answer;
+    const result = loader.problem ?? loader.response;
     if (result === undefined) return;
     untrack(() => {
       take(result);

@@ -23,7 +23,7 @@ export function followKinds(): () => readonly KindLink[] {
     minReloadMs: MIN_RELOAD_MS,
   });
   const links = $derived(
-    fleetKinds(counts.answer?.kinds ?? []).map((one) => ({
+    fleetKinds(counts.response?.kinds ?? []).map((one) => ({
       kind: one.kind,
       title: titleOf(one),
       href: link('items', { kind: one.kind }),

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { edgesOfStack, joinedStack, peaksOfStack } from '../charts/chart-data';
-import type { HistoryAnswer } from '../charts/history';
+import type { HistoryResponse } from '../charts/history';
 import type { TailSample } from '../charts/live-tail';
 import { heldOf } from './fixtures';
 import { linesOfStack, stacksOf, valuesOfStack } from './stacks';
@@ -13,7 +13,7 @@ const live = (timestampMs: number, values: Record<string, number>): TailSample =
   values: new Map(Object.entries(values).map(([item, value]) => [`vm:${item}:cpu`, value])),
 });
 
-function history(items: Record<string, (number | null)[]>): HistoryAnswer {
+function history(items: Record<string, (number | null)[]>): HistoryResponse {
   const series = Object.entries(items).map(([item, average]) => {
     const columns = { average, minimum: average, maximum: average, samples: [1, 1] };
     return [`vm:${item}:cpu`, columns] as const;
@@ -45,8 +45,8 @@ it('a column that is part of something has a stack while it has items or history
 });
 
 it('the five highest peaks of history and live values have lines, and the rest has one', () => {
-  const answer = history({ gone: [9, null], a: [1, 1], b: [5, 5], '*': [50, 50] });
-  const lines = linesOfStack(PATTERN, answer, [live(2_000, { c: 6, d: 7, e: 8, f: 2 })]);
+  const response = history({ gone: [9, null], a: [1, 1], b: [5, 5], '*': [50, 50] });
+  const lines = linesOfStack(PATTERN, response, [live(2_000, { c: 6, d: 7, e: 8, f: 2 })]);
   expect(lines.map(({ name }) => name)).toEqual(['b', 'c', 'd', 'e', 'gone', 'Others']);
   expect(lines.at(-1)?.parts).toEqual([PATTERN, 'vm:f:cpu', 'vm:a:cpu']);
 });
@@ -57,9 +57,9 @@ it('six items need no line for others', () => {
 });
 
 it('an absent item has no height, and a time without lists is a gap', () => {
-  const answer = history({ gone: [3, null], db: [1, 2] });
+  const response = history({ gone: [3, null], db: [1, 2] });
   const tail = [live(2_000, { db: 4 }), live(60_000, { db: 5 })];
-  const data = joinedStack([['vm:gone:cpu'], ['vm:db:cpu']], answer, tail, 1_000);
+  const data = joinedStack([['vm:gone:cpu'], ['vm:db:cpu']], response, tail, 1_000);
   expect(edgesOfStack(data)).toEqual([
     [3, 0, 0, null, 0],
     [4, 2, 4, null, 5],

@@ -1,7 +1,7 @@
 /** The charts that stack the items of a list, such as the CPU of containers. Pure. */
 
 import { MAX_LINES, plainChart, type Chart, type Line } from '../charts/charts';
-import type { HistoryAnswer } from '../charts/history';
+import type { HistoryResponse } from '../charts/history';
 import type { TailSample } from '../charts/live-tail';
 import { sortByName } from '../fleet/names';
 import type { HeldList, StoredSeries } from '../generated';
@@ -39,14 +39,14 @@ export function valuesOfStack(pattern: string, { list }: HeldList): Map<string, 
  */
 export function linesOfStack(
   pattern: string,
-  answer: HistoryAnswer | undefined,
+  response: HistoryResponse | undefined,
   tail: readonly TailSample[],
 ): Line[] {
   const peaks = new Map<string, number>();
   const note = (series: string, value: number | null) => {
     if (value !== null) peaks.set(series, Math.max(value, peaks.get(series) ?? value));
   };
-  for (const [series, { maximum }] of answer?.series ?? []) {
+  for (const [series, { maximum }] of response?.series ?? []) {
     if (columnPattern(series) === pattern) for (const value of maximum) note(series, value);
   }
   for (const { values } of tail) for (const [series, value] of values) note(series, value);

@@ -7,7 +7,7 @@ export class SocketProblem {
   readonly #report: (problem: string) => void;
   readonly #fetch: Fetch;
   /** Whether the server answered after the last failure. The next one is then no restart of it. */
-  #hasAnswered = false;
+  #hasResponded = false;
   /** Counts requests and connections, as an answer is only valid until the next of them. */
   #turn = 0;
 
@@ -23,25 +23,25 @@ export class SocketProblem {
     this.#turn += 1;
     const turn = this.#turn;
     const hasFailed = state.phase === 'waiting' && ['unreachable', 'silent'].includes(state.why);
-    const { isAnswer, problem } = hasFailed ? await this.#ask() : { isAnswer: false, problem: '' };
+    const { isResponse, problem } = hasFailed ? await this.#probe() : { isResponse: false, problem: '' };
     if (turn !== this.#turn) return;
-    this.#hasAnswered = isAnswer;
+    this.#hasResponded = isResponse;
     this.#report(problem);
   }
 
-  async #ask(): Promise<{ isAnswer: boolean; problem: string }> {
+  async #probe(): Promise<{ isResponse: boolean; problem: string }> {
     try {
-      if (!this.#hasAnswered) {
+      if (!this.#hasResponded) {
         await request(apiAddress('session'), {}, this.#fetch);
-        return { isAnswer: true, problem: '' };
+        return { isResponse: true, problem: '' };
       }
       const address = apiAddress(`socket-problem?origin=${encodeURIComponent(location.origin)}`);
       const { problem } = (await request(address, {}, this.#fetch)) as { problem: string };
-      return { isAnswer: true, problem };
+      return { isResponse: true, problem };
     } catch (error) {
       if (!(error instanceof RequestError)) throw error;
       // With a sentence it is the server that refuses, as when its file of users is gone.
-      return { isAnswer: false, problem: error.sentence ?? '' };
+      return { isResponse: false, problem: error.sentence ?? '' };
     }
   }
 }

@@ -3,7 +3,7 @@ import { sections } from '../../../manual.js';
 import { ManualSearch, type Section } from './search';
 
 /** Each question with the page, or the page and the start of the anchor, that answers it. */
-const QUESTIONS = {
+const QUERIES = {
   'how do I put it behind nginx': 'reverse-proxy',
   'forgot admin password': 'users#reset',
   "what's the default username and password": 'users#create-the-first-admin',
@@ -51,8 +51,8 @@ const QUESTIONS = {
 describe('in the manual', () => {
   const search = new ManualSearch(sections());
 
-  it.each(Object.entries(QUESTIONS))('one of the first two results answers: %s', (question, at) => {
-    const found = search.find(question).map(({ section }) => `${section.page}#${section.anchor}`);
+  it.each(Object.entries(QUERIES))('one of the first two results answers: %s', (query, at) => {
+    const found = search.find(query).map(({ section }) => `${section.page}#${section.anchor}`);
     expect(found.slice(0, 2)).toContainEqual(expect.stringMatching(`^${at}`));
   });
 });
