@@ -19,7 +19,7 @@
   import { route } from '../lib/route.svelte';
   import { focusNewView } from '../lib/view-focus';
   import * as words from '../lib/words/compare';
-  import { historyLagging, historyTrouble } from '../lib/words/host-page';
+  import { historyLagging, describeHistoryError } from '../lib/words/host-page';
   import { MORE } from '../lib/words/page';
   import EmptyState from '../ui/EmptyState.svelte';
 
@@ -68,15 +68,15 @@
   );
 
   // The row of a host says that it is unknown.
-  const trouble = $derived(
-    [...timeline.troubles.values()].find((one) => one.trouble !== 'unknown'),
+  const historyError = $derived(
+    [...timeline.historyErrors.values()].find((one) => one.kind !== 'unknown'),
   );
   const notice = $derived.by(() => {
     const { history } = connection;
     const isLive = navigation.range.kind === 'last';
-    if (!hasHistory) return historyTrouble('off', '', isLive);
+    if (!hasHistory) return describeHistoryError('off', '', isLive);
     if (!isStored(metric.id)) return words.liveOnly(metric.id);
-    if (trouble !== undefined) return historyTrouble(trouble.trouble, trouble.message, isLive);
+    if (historyError !== undefined) return describeHistoryError(historyError.kind, historyError.message, isLive);
     return history?.state === 'lagging' ? historyLagging(history.reason) : '';
   });
 
@@ -124,7 +124,7 @@
     {#if notice}
       <HistoryNotice
         sentence={notice}
-        retry={trouble?.trouble === 'failed' ? timeline.reload.bind(timeline) : undefined}
+        retry={historyError?.kind === 'failed' ? timeline.reload.bind(timeline) : undefined}
       />
     {/if}
     <CompareChart {lines} {shared} {remove} />

@@ -18,7 +18,7 @@
   import { manualLink } from '../../lib/manual/link';
   import { openDialog } from '../../lib/open-dialog';
   import { route } from '../../lib/route.svelte';
-  import { Form, refusal } from '../../lib/settings/form.svelte';
+  import { Form, validationError } from '../../lib/settings/form.svelte';
   import { visitor } from '../../lib/visitor.svelte';
   import { subjectName } from '../../lib/words/alerts';
   import * as words from '../../lib/words/alert-list';
@@ -102,7 +102,7 @@
           : (await readAllActive({ host, resource, kind: type })).filter(matches));
       // A second acknowledgement would replace the name and the note of the first.
       wanted = all.filter((alert) => kind === 'silence' || !alert.acknowledged);
-      if (wanted.length === 0) throw refusal([], words.SELECTION.nothingLeft);
+      if (wanted.length === 0) throw validationError([], words.SELECTION.nothingLeft);
     });
     if (isRead && (await openDialog(ActionDialog, { action: { kind, alerts: wanted } }))) {
       selectedIds = new Set();

@@ -21,7 +21,7 @@
   import { link } from '../../lib/route.svelte';
   import { theme } from '../../lib/theme.svelte';
   import { ALERT } from '../../lib/words/diagnosis';
-  import { historyTrouble } from '../../lib/words/host-page';
+  import { describeHistoryError } from '../../lib/words/host-page';
   import HistoryChart from '../charts/HistoryChart.svelte';
   import HistoryNotice from '../HistoryNotice.svelte';
   import PastProcesses from '../host-page/PastProcesses.svelte';
@@ -59,8 +59,8 @@
   const charts = $derived(
     chartsOfAlert(alert, timeline.units, detail?.lists ?? [], stored.response?.series ?? []),
   );
-  const trouble = $derived(
-    hasHistory ? [...timeline.troubles.values()][0] : ({ trouble: 'off', message: '' } as const),
+  const historyError = $derived(
+    hasHistory ? [...timeline.historyErrors.values()][0] : ({ kind: 'off', message: '' } as const),
   );
 
   $effect(() => {
@@ -75,10 +75,10 @@
   }
 </script>
 
-{#if trouble}
+{#if historyError}
   <HistoryNotice
-    sentence={historyTrouble(trouble.trouble, trouble.message, navigation.range.kind === 'last')}
-    retry={trouble.trouble === 'failed' ? reload : undefined}
+    sentence={describeHistoryError(historyError.kind, historyError.message, navigation.range.kind === 'last')}
+    retry={historyError.kind === 'failed' ? reload : undefined}
   />
 {/if}
 {#if isLive || stored.response}

@@ -3,7 +3,7 @@
   import { onDestroy, type Snippet } from 'svelte';
   import { sendEach } from '../../lib/alerts/bulk';
   import { MAX_BY_CHARACTERS, MAX_NOTE_CHARACTERS } from '../../lib/generated/constants';
-  import { refusal } from '../../lib/settings/form.svelte';
+  import { validationError } from '../../lib/settings/form.svelte';
   import { confirm } from '../../lib/settings/saved';
   import { loadChoice, storeChoice } from '../../lib/storage';
   import { visitor } from '../../lib/visitor.svelte';
@@ -59,7 +59,7 @@
     );
     isSending = false;
     if (succeeded > 0) left = outcome.left;
-    if (outcome.error) throw refusal([], BATCH.failure(outcome.left.length, total, outcome.error));
+    if (outcome.error) throw validationError([], BATCH.failure(outcome.left.length, total, outcome.error));
     if (!isClosed) confirm(words.done);
   }
 </script>

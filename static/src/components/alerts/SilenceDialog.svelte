@@ -9,7 +9,7 @@
   import { targets } from '../../lib/alerts/targets.svelte';
   import { clock } from '../../lib/clock.svelte';
   import { MAX_SILENCE_MS } from '../../lib/generated/constants';
-  import { refusal } from '../../lib/settings/form.svelte';
+  import { validationError } from '../../lib/settings/form.svelte';
   import { silenced } from '../../lib/words/alerts';
   import { alertsName, SILENCE } from '../../lib/words/alert-actions';
   import { FORM } from '../../lib/words/schedule';
@@ -57,7 +57,7 @@
     const all = field ? [field.target()] : given;
     const wanted = { ...plan, isMaintenance: plan.isMaintenance && hasUptime };
     const times = planned(wanted, forMs, clock.serverNowMs);
-    if (typeof times === 'string') throw refusal([], times);
+    if (typeof times === 'string') throw validationError([], times);
     when = times;
     return all;
   }

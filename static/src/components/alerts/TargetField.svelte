@@ -5,7 +5,7 @@
   import { targets } from '../../lib/alerts/targets.svelte';
   import { readLabel } from '../../lib/fleet/label';
   import * as format from '../../lib/format';
-  import { refusal } from '../../lib/settings/form.svelte';
+  import { validationError } from '../../lib/settings/form.svelte';
   import { TARGET } from '../../lib/words/alert-actions';
   import Field from '../../ui/Field.svelte';
   import Suggestions from './Suggestions.svelte';
@@ -42,7 +42,7 @@
     if (countOf(wanted) > 0) return { label: wanted };
     suggestion =
       nearest(wanted, [...targets.hosts, ...targets.labels.keys()]) ?? targets.matching(typed)[0];
-    throw refusal(PATH, TARGET.unknown(typed.trim()));
+    throw validationError(PATH, TARGET.unknown(typed.trim()));
   }
 
   function fill(text: string, { currentTarget }: { currentTarget: HTMLButtonElement }) {

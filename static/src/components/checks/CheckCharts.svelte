@@ -17,7 +17,7 @@
   import { route } from '../../lib/route.svelte';
   import { theme } from '../../lib/theme.svelte';
   import { HEADINGS, ONE } from '../../lib/words/checks';
-  import { historyTrouble } from '../../lib/words/host-page';
+  import { describeHistoryError } from '../../lib/words/host-page';
   import { columnName } from '../../lib/words/metrics';
   import HistoryChart from '../charts/HistoryChart.svelte';
   import RangeBar from '../charts/RangeBar.svelte';
@@ -88,10 +88,10 @@
     })),
   });
 
-  const trouble = $derived(
+  const historyError = $derived(
     hasHistory
-      ? [...timeline.troubles.values()].find((one) => one.trouble !== 'unknown')
-      : ({ trouble: 'off', message: '' } as const),
+      ? [...timeline.historyErrors.values()].find((one) => one.kind !== 'unknown')
+      : ({ kind: 'off', message: '' } as const),
   );
 
   $effect(() => {
@@ -105,10 +105,10 @@
 </script>
 
 <div class="stack" bind:clientWidth={width}>
-  {#if trouble}
+  {#if historyError}
     <HistoryNotice
-      sentence={historyTrouble(trouble.trouble, trouble.message, navigation.range.kind === 'last')}
-      retry={trouble.trouble === 'failed' ? reload : undefined}
+      sentence={describeHistoryError(historyError.kind, historyError.message, navigation.range.kind === 'last')}
+      retry={historyError.kind === 'failed' ? reload : undefined}
     />
   {/if}
   <CompareChart {lines} {shared} isSmall><RangeBar {navigation} /></CompareChart>

@@ -2,7 +2,7 @@
 <script lang="ts">
   import { preview, save, sourceOf, withValues, type Row } from '../../lib/checks/importing';
   import { manualLink } from '../../lib/manual/link';
-  import { Form, refusal } from '../../lib/settings/form.svelte';
+  import { Form, validationError } from '../../lib/settings/form.svelte';
   import { IMPORT as WORDS } from '../../lib/words/check-import';
   import Dialog from '../../ui/Dialog.svelte';
   import Field from '../../ui/Field.svelte';
@@ -25,7 +25,7 @@
 
   async function convert(source: File | string) {
     if (typeof source === 'string') text = source;
-    if (source === '') throw refusal([], WORDS.empty);
+    if (source === '') throw validationError([], WORDS.empty);
     const result = await preview(typeof source === 'string' ? withValues(source, values) : source);
     values = { ...Object.fromEntries(result.variables.map((name) => [name, ''])), ...values };
     shown = result;
@@ -43,9 +43,9 @@
     if (shown === undefined || used !== JSON.stringify(values))
       return convert(text).then(() => false);
     const tried = rows.filter((row) => row.isChosen);
-    if (tried.length === 0) throw refusal([], WORDS.nothing);
+    if (tried.length === 0) throw validationError([], WORDS.nothing);
     await save(tried);
-    if (tried.some((row) => !row.isSaved)) throw refusal([], WORDS.someRefused);
+    if (tried.some((row) => !row.isSaved)) throw validationError([], WORDS.someRejected);
     return true;
   }
 

@@ -63,11 +63,11 @@
   let isPinnedAtRight = $state(false);
 
   const palette = $derived(readPalette(theme.forCanvas));
-  const trouble = $derived([...timeline.troubles.values()][0]);
+  const historyError = $derived([...timeline.historyErrors.values()][0]);
   const notice = $derived.by(() => {
     const isLive = navigation.range.kind === 'last';
-    if (!hasHistory) return words.historyTrouble('off', '', isLive);
-    if (trouble) return words.historyTrouble(trouble.trouble, trouble.message, isLive);
+    if (!hasHistory) return words.describeHistoryError('off', '', isLive);
+    if (historyError) return words.describeHistoryError(historyError.kind, historyError.message, isLive);
     if (connection.isReceiving && connection.history?.state === 'lagging')
       return words.historyLagging(connection.history.reason);
     return undefined;
@@ -174,7 +174,7 @@
 
 <section class="stack" aria-label={words.CHARTS} bind:this={section}>
   {#if notice}
-    <HistoryNotice sentence={notice} retry={trouble?.trouble === 'failed' ? reload : undefined} />
+    <HistoryNotice sentence={notice} retry={historyError?.kind === 'failed' ? reload : undefined} />
   {/if}
   {#if episodes.problem}
     <HistoryNotice

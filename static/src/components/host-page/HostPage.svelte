@@ -105,7 +105,7 @@
   const isUnknown = $derived(
     detail === null &&
       alerts.countOf(host) === 0 &&
-      (!hasHistory || [...timeline.troubles.values()][0]?.trouble === 'unknown'),
+      (!hasHistory || [...timeline.historyErrors.values()][0]?.kind === 'unknown'),
   );
 
   const lists = $derived(detail?.lists ?? []);
@@ -301,10 +301,10 @@
           <LiveProcesses {host} processes={detail.processes} {isFresh} />
         {/if}
       </HostCharts>
-    {:else if !exists && timeline.troubles.size > 0}
-      {@const [{ trouble, message } = { trouble: 'failed', message: '' } as const] =
-        timeline.troubles.values()}
-      <HistoryNotice sentence={words.historyTrouble(trouble, message, false)} />
+    {:else if !exists && timeline.historyErrors.size > 0}
+      {@const [{ kind: errorKind, message } = { kind: 'failed', message: '' } as const] =
+        timeline.historyErrors.values()}
+      <HistoryNotice sentence={words.describeHistoryError(errorKind, message, false)} />
     {/if}
 
     {#if isOn('uptime')}<UptimeReport subject={{ host }} condition={freshness === 'silent'} />{/if}

@@ -5,7 +5,7 @@
   import { detailOf, save } from '../../lib/limits/api';
   import { numberOf, textOf } from '../../lib/limits/draft';
   import { ALL, hasLevel } from '../../lib/limits/target';
-  import { refusal } from '../../lib/settings/form.svelte';
+  import { validationError } from '../../lib/settings/form.svelte';
   import { LEVEL, THRESHOLD, SCOPE, scopeName } from '../../lib/words/limits';
   import Dialog from '../../ui/Dialog.svelte';
   import Field from '../../ui/Field.svelte';
@@ -30,17 +30,17 @@
 
   function percentage(key: Key): number {
     const value = numberOf(text(key)) ?? -1;
-    if (value < 0 || value > 100) throw refusal([key], LEVEL.noPercentage);
+    if (value < 0 || value > 100) throw validationError([key], LEVEL.noPercentage);
     return value;
   }
 
   async function submit() {
-    if (!hasLevel(target.metric)) throw refusal(['metric'], LEVEL.noLevel);
+    if (!hasLevel(target.metric)) throw validationError(['metric'], LEVEL.noLevel);
     const changed = KEYS.filter((key) => key in typed).map(
       (key) => [key, percentage(key)] as const,
     );
     if (!detail.isLoading && percentage('high') < percentage('medium'))
-      throw refusal(['high'], LEVEL.order);
+      throw validationError(['high'], LEVEL.order);
     await save(target, { levels: Object.fromEntries(changed) });
   }
 </script>

@@ -18,7 +18,7 @@
   import type { ThresholdFormRequest } from '../../lib/limits/open';
   import { ALL, hasLevel } from '../../lib/limits/target';
   import { MetricNames } from '../../lib/metric-names.svelte';
-  import { Form, refusal } from '../../lib/settings/form.svelte';
+  import { Form, validationError } from '../../lib/settings/form.svelte';
   import { PARTS } from '../../lib/settings/part.svelte';
   import type { Table } from '../../lib/settings/values';
   import * as words from '../../lib/words/limits';
@@ -98,12 +98,12 @@
   }
 
   async function submit() {
-    if (metric === '') throw refusal(['metric'], THRESHOLD.noMetric);
-    if (!hasThreshold && !detail.isLoading) throw refusal(['raise'], THRESHOLD.noThreshold);
+    if (metric === '') throw validationError(['metric'], THRESHOLD.noMetric);
+    if (!hasThreshold && !detail.isLoading) throw validationError(['raise'], THRESHOLD.noThreshold);
     for (const { key, isTime } of FIELDS) {
       // The observer would read seconds, and people mostly mean minutes.
       const text = textOf(typed, key).trim();
-      if (isTime && numberOf(text)) throw refusal([key], THRESHOLD.bareTime(text));
+      if (isTime && numberOf(text)) throw validationError([key], THRESHOLD.bareTime(text));
     }
     const turnsOn = now.enabled === false && Object.keys(typed).length > 0;
     await save(target, {

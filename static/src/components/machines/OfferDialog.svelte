@@ -7,7 +7,7 @@
   import { canAddHosts } from '../../lib/machines/commands';
   import { isInstalling, isOpen, hubHosts } from '../../lib/machines/machines.svelte';
   import { link, route } from '../../lib/route.svelte';
-  import { Form, refusal } from '../../lib/settings/form.svelte';
+  import { Form, validationError } from '../../lib/settings/form.svelte';
   import { PARTS } from '../../lib/settings/part.svelte';
   import { visitor } from '../../lib/visitor.svelte';
   import {
@@ -82,9 +82,9 @@
   function requestedCommand(): NewOffer {
     const [host, address] = [readHostName(fields.name), fields.address.trim()];
     if (host === undefined && (former !== undefined || fields.name.trim() !== '')) {
-      throw refusal(['host'], WRONG_NAME);
+      throw validationError(['host'], WRONG_NAME);
     }
-    if (fields.failureLogs && fields.noInspector) throw refusal([], INSTALL_COMMAND.logsNeedInspector);
+    if (fields.failureLogs && fields.noInspector) throw validationError([], INSTALL_COMMAND.logsNeedInspector);
     // What the hub has chosen stays its choice, unless somebody changed it.
     const relay = fields.relay === (created?.is_relayed ?? false) ? created?.asked.relay : fields.relay;
     const isChosen = address !== shownAddress || created?.asked.address === address || relay === true;

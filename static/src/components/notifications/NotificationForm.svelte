@@ -14,7 +14,7 @@
   import type { Scope } from '../../lib/notifications/scope';
   import { serviceOf, SERVICES } from '../../lib/notifications/services';
   import { RequestError } from '../../lib/request';
-  import { Form, refusal } from '../../lib/settings/form.svelte';
+  import { Form, validationError } from '../../lib/settings/form.svelte';
   import type { Part } from '../../lib/settings/part.svelte';
   import {
     EXTRAS,
@@ -77,7 +77,7 @@
       const [, , ...keys] = error.field;
       const isNamed = keys.length === 0 || service.fields.some(({ key }) => key === keys[0]);
       const sentence = withoutTable(error.sentence ?? '');
-      throw refusal(error.field, isNamed ? sentence : `${keys.join('.')}: ${sentence}`);
+      throw validationError(error.field, isNamed ? sentence : `${keys.join('.')}: ${sentence}`);
     }
   }
 

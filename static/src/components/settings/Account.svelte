@@ -3,7 +3,7 @@
   import type { SecondFactorStatus } from '../../lib/generated';
   import { Loader } from '../../lib/loader.svelte';
   import { send } from '../../lib/request';
-  import { Form, provideForm, refusal } from '../../lib/settings/form.svelte';
+  import { Form, provideForm, validationError } from '../../lib/settings/form.svelte';
   import { confirm } from '../../lib/settings/saved';
   import { visitor } from '../../lib/visitor.svelte';
   import { OWN_PASSWORD } from '../../lib/words/people';
@@ -22,7 +22,7 @@
   async function submit(event: SubmitEvent) {
     event.preventDefault();
     await form.run(async () => {
-      if (password !== repeated) throw refusal(['repeated'], OWN_PASSWORD.differs);
+      if (password !== repeated) throw validationError(['repeated'], OWN_PASSWORD.differs);
       await send('PUT', 'account/password', { old_password: old, password });
       [old, password, repeated] = ['', '', ''];
       confirm(OWN_PASSWORD.changed);

@@ -3,7 +3,7 @@
   import type { FirstAdmin, FirstAdminState } from '../../lib/generated';
   import { connection } from '../../lib/live/connection.svelte';
   import { send } from '../../lib/request';
-  import { Form, provideForm, refusal } from '../../lib/settings/form.svelte';
+  import { Form, provideForm, validationError } from '../../lib/settings/form.svelte';
   import { visitor } from '../../lib/visitor.svelte';
   import { NO_USERS } from '../../lib/words/login';
   import { FIRST_ADMIN, NEW, OBSTACLES, OWN_PASSWORD } from '../../lib/words/people';
@@ -32,7 +32,7 @@
     // The page replaces this form as soon as there is a user.
     const admin = { code, name: name.trim(), password };
     await form.run(async () => {
-      if (password !== repeated) throw refusal(['repeated'], OWN_PASSWORD.differs);
+      if (password !== repeated) throw validationError(['repeated'], OWN_PASSWORD.differs);
       await send('POST', 'first-admin', admin);
       if (!(await visitor.signIn(admin.name, admin.password))) await visitor.load();
       connection.retryNow();

@@ -7,7 +7,7 @@
   import { wordsTest } from '../../lib/filter/search-words';
   import { checkTitle, hostTitle } from '../../lib/fleet/display-names.svelte';
   import type { Checks } from '../../lib/generated';
-  import { Form, provideForm, refusal } from '../../lib/settings/form.svelte';
+  import { Form, provideForm, validationError } from '../../lib/settings/form.svelte';
   import type { Part } from '../../lib/settings/part.svelte';
   import { valueAt } from '../../lib/settings/values';
   import {
@@ -101,7 +101,7 @@
       ...changed.map(({ key, text }) => ({ path: [key], value: text || null })),
     ];
     await form.run(() => {
-      if (edits.length === 0) throw refusal([], WORDS.unchanged);
+      if (edits.length === 0) throw validationError([], WORDS.unchanged);
       return part.change(edits);
     });
   }

@@ -6,7 +6,7 @@ import { HistoryError, readHistory, type HistoryResponse, type HistoryQuery } fr
 import type { Timeline } from './timeline.svelte';
 
 const isTemporary = (problem: unknown) =>
-  problem instanceof HistoryError && ['busy', 'unreachable'].includes(problem.trouble);
+  problem instanceof HistoryError && ['busy', 'unreachable'].includes(problem.kind);
 
 export class HistoryLoader {
   readonly #timeline: Timeline;
@@ -33,7 +33,7 @@ export class HistoryLoader {
    * effects: call it during setup.
    */
   follow(key: () => string | undefined, query: () => HistoryQuery): void {
-    const { semaphore, troubles } = this.#timeline;
+    const { semaphore, historyErrors } = this.#timeline;
     const loader = new Loader(key, {
       read: (_, signal) =>
         semaphore.run(signal, () => {
@@ -46,8 +46,8 @@ export class HistoryLoader {
     $effect(() => {
       const { problem } = loader;
       if (!(problem instanceof HistoryError)) return undefined;
-      untrack(() => troubles.set(this.#chartId, problem));
-      return () => troubles.delete(this.#chartId);
+      untrack(() => historyErrors.set(this.#chartId, problem));
+      return () => historyErrors.delete(this.#chartId);
     });
   }
 }

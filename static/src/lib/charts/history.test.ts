@@ -31,12 +31,12 @@ const signal = () => new AbortController().signal;
 const responding = (status: number, body: unknown) => () =>
   Promise.resolve(new Response(JSON.stringify(body), { status }));
 
-async function troubleOf(response: Promise<unknown>): Promise<string> {
+async function errorKindOf(response: Promise<unknown>): Promise<string> {
   const error: unknown = await response.then(
     () => 'an answer',
     (reason: unknown) => reason,
   );
-  return error instanceof HistoryError ? `${error.trouble}: ${error.message}` : String(error);
+  return error instanceof HistoryError ? `${error.kind}: ${error.message}` : String(error);
 }
 
 describe('the address of a question', () => {
@@ -98,7 +98,7 @@ describe('a missing answer', () => {
     [400, { error: 'points must be a whole number' }, 'failed: points must be a whole number'],
   ])('is classified by the words of the server: %i %o', async (status, body, expected) => {
     const response = readHistory(QUERY, signal(), 'http://a/', responding(status, body));
-    expect(await troubleOf(response)).toBe(expected);
+    expect(await errorKindOf(response)).toBe(expected);
   });
 
   it.each([
@@ -110,12 +110,12 @@ describe('a missing answer', () => {
     [503, 'unreachable: the server responded with status 503'],
   ])('of a proxy is classified by its status: %i', async (status, expected) => {
     const fetch = () => Promise.resolve(new Response('<h1>A proxy</h1>', { status }));
-    expect(await troubleOf(readHistory(QUERY, signal(), 'http://a/', fetch))).toBe(expected);
+    expect(await errorKindOf(readHistory(QUERY, signal(), 'http://a/', fetch))).toBe(expected);
   });
 
   it('is unreachable when no request arrives', async () => {
     const fetch = () => Promise.reject(new TypeError('Failed to fetch'));
-    expect(await troubleOf(readHistory(QUERY, signal(), 'http://a/', fetch))).toBe(
+    expect(await errorKindOf(readHistory(QUERY, signal(), 'http://a/', fetch))).toBe(
       'unreachable: Failed to fetch',
     );
   });
@@ -127,6 +127,6 @@ describe('a missing answer', () => {
       return Promise.reject(new TypeError('aborted'));
     };
     const response = readHistory(QUERY, controller.signal, 'http://a/', fetch);
-    expect(await troubleOf(response)).toBe('Error: another range');
+    expect(await errorKindOf(response)).toBe('Error: another range');
   });
 });

@@ -50,7 +50,7 @@ export interface HistoryBody {
 }
 
 /** Why there is no answer, by what the page can do about it. */
-export type Trouble =
+export type HistoryErrorKind =
   /** The server keeps no history. */
   | 'off'
   /** The server has no history of the host. */
@@ -63,11 +63,11 @@ export type Trouble =
   | 'failed';
 
 export class HistoryError extends RequestError {
-  readonly trouble: Trouble;
+  readonly kind: HistoryErrorKind;
 
-  constructor(trouble: Trouble, message: string) {
+  constructor(kind: HistoryErrorKind, message: string) {
     super(message);
-    this.trouble = trouble;
+    this.kind = kind;
   }
 }
 
@@ -147,11 +147,11 @@ async function readPart(
     const { status, sentence, message } = error;
     if (status === undefined) throw new HistoryError('unreachable', message);
     const reason = sentence ?? `the server responded with ${message}`;
-    throw new HistoryError(troubleOf(status, sentence), reason);
+    throw new HistoryError(errorKindOf(status, sentence), reason);
   }
 }
 
-function troubleOf(status: number, sentence: string | undefined): Trouble {
+function errorKindOf(status: number, sentence: string | undefined): HistoryErrorKind {
   // Without a sentence of the server, a proxy in between answered.
   if (status === 404) return sentence === undefined ? 'failed' : 'unknown';
   if (status === 502 || status === 504) return 'unreachable';

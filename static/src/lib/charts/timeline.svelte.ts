@@ -76,7 +76,7 @@ export class Timeline {
   /** Grows when history has to be loaded again. */
   generation = $state(0);
   /** Why charts have no history, by chart. */
-  readonly troubles = new SvelteMap<string, HistoryError>();
+  readonly historyErrors = new SvelteMap<string, HistoryError>();
 
   /** Takes the newest detail of the host. Samples further apart than `maxGapMs` have a gap. */
   take(detail: Detail, maxGapMs: number): void {

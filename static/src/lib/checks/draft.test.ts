@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Table } from '../settings/values';
-import { draftOf, isName, mistakeIn, nameFor, tableOf, urlOf, type Draft } from './draft';
+import { draftOf, isName, validate, nameFor, tableOf, urlOf, type Draft } from './draft';
 
 const HIDDEN = { hidden: true };
 const STORED = {
@@ -55,14 +55,14 @@ describe('the form of a check', () => {
 
   it('keeps what was not changed, also keys without a field', () => {
     const draft = draftOf(STORED);
-    expect([draft.address, mistakeIn(draft, STORED)]).toEqual(['', undefined]);
+    expect([draft.address, validate(draft, STORED)]).toEqual(['', undefined]);
     draft.texts.status = '200, 300-399';
     expect(tableOf(draft, STORED)).toEqual({ ...STORED, status: ['200', '300-399'] });
   });
 
   it('needs a new address for another kind, and drops the keys that do not fit it', () => {
     const draft: Draft = { ...draftOf(STORED), kind: 'ping' };
-    expect(mistakeIn(draft, STORED)).toEqual({ key: 'url' });
+    expect(validate(draft, STORED)).toEqual({ key: 'url' });
     const table = tableOf({ ...draft, address: 'a.test' }, STORED);
     expect(table).toEqual({ url: 'ping://a.test', enabled: false });
   });
@@ -119,7 +119,7 @@ describe('the form of a check', () => {
     });
     for (const headers of ['A: 1\nBearer x', 'A: 1\na: 2']) {
       draft.secrets.headers = headers;
-      expect(mistakeIn(draft)).toEqual({ key: 'headers', line: 2 });
+      expect(validate(draft)).toEqual({ key: 'headers', line: 2 });
     }
   });
 });

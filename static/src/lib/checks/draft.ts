@@ -19,7 +19,7 @@ export interface Draft {
 }
 
 /** What is wrong at a key, where the checker would not see what was typed. */
-export type Mistake = { readonly key: 'url' } | { readonly key: 'headers'; readonly line: number };
+export type DraftError = { readonly key: 'url' } | { readonly key: 'headers'; readonly line: number };
 
 /** The kind that the scheme of `address` names. */
 export function kindOf(address: string): Kind | undefined {
@@ -136,7 +136,7 @@ function valueOf({ input }: FormField, text: string): unknown {
   }
 }
 
-export function mistakeIn(draft: Draft, stored: Table = {}): Mistake | undefined {
+export function validate(draft: Draft, stored: Table = {}): DraftError | undefined {
   const keepsUrl = isHidden(stored.url) && draft.kind === draftOf(stored).kind;
   if (urlOf(draft) === '' && !keepsUrl) return { key: 'url' };
   const { headers } = draft.secrets;

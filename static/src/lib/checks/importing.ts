@@ -2,7 +2,7 @@
 
 import type { CheckImport, Checks, ImportedEntry } from '../generated';
 import { apiAddress, request, RequestError, send } from '../request';
-import { refusal } from '../settings/form.svelte';
+import { validationError } from '../settings/form.svelte';
 import { PARTS } from '../settings/part.svelte';
 import { announce } from '../settings/saved';
 import { tableAt } from '../settings/values';
@@ -30,8 +30,8 @@ export async function sourceOf(files: readonly File[]): Promise<File | string> {
   for (const file of files) {
     const isDatabase = (await file.slice(0, 15).text()) === 'SQLite format 3';
     if (file.size > (isDatabase ? MAX_BYTES : MAX_TEXT_BYTES))
-      throw refusal([], IMPORT.tooLarge(file.name));
-    if (isDatabase && files.length > 1) throw refusal([], IMPORT.oneDatabase);
+      throw validationError([], IMPORT.tooLarge(file.name));
+    if (isDatabase && files.length > 1) throw validationError([], IMPORT.oneDatabase);
     if (isDatabase) return file;
   }
   const decoder = new TextDecoder('utf-8', { fatal: true });
@@ -39,7 +39,7 @@ export async function sourceOf(files: readonly File[]): Promise<File | string> {
     try {
       return decoder.decode(await file.arrayBuffer());
     } catch {
-      throw refusal([], IMPORT.unreadable(file.name));
+      throw validationError([], IMPORT.unreadable(file.name));
     }
   };
   return (await Promise.all(files.map(decoded))).join('\n---\n');
@@ -105,9 +105,9 @@ export async function save(rows: readonly Row[]): Promise<void> {
         for (const row of chosen) Object.assign(row, { isChosen: false, isSaved: true });
       } catch (error) {
         if (!(error instanceof RequestError)) throw error;
-        const refused = chosen.find((row) => row.freeName === error.field[1]);
-        if (refused === undefined) throw error;
-        Object.assign(refused, { isChosen: false, problem: failure(error) });
+        const rejected = chosen.find((row) => row.freeName === error.field[1]);
+        if (rejected === undefined) throw error;
+        Object.assign(rejected, { isChosen: false, problem: failure(error) });
       }
     }
   }

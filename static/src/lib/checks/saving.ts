@@ -2,11 +2,11 @@
 
 import type { Checks } from '../generated';
 import { send } from '../request';
-import { refusal } from '../settings/form.svelte';
+import { validationError } from '../settings/form.svelte';
 import type { Part } from '../settings/part.svelte';
 import { tableAt, type Table } from '../settings/values';
-import { MISTAKES } from '../words/check-form';
-import { isName, mistakeIn, nameFor, tableOf, urlOf, type Draft } from './draft';
+import { DRAFT_ERRORS } from '../words/check-form';
+import { isName, validate, nameFor, tableOf, urlOf, type Draft } from './draft';
 
 /** A check or a job of the hub, and the file that has it. */
 export interface HubCheck {
@@ -41,10 +41,10 @@ async function newName(part: Part, draft: Draft): Promise<string> {
 
 /** Returns the name of the check. Throws `RequestError`. */
 export async function save(part: Part, draft: Draft, edited?: HubCheck): Promise<string> {
-  const mistake = mistakeIn(draft, edited?.table);
-  if (mistake !== undefined) {
-    const sentence = mistake.key === 'url' ? MISTAKES.noAddress : MISTAKES.header(mistake.line);
-    throw refusal(['check', '', mistake.key], sentence);
+  const error = validate(draft, edited?.table);
+  if (error !== undefined) {
+    const sentence = error.key === 'url' ? DRAFT_ERRORS.noAddress : DRAFT_ERRORS.header(error.line);
+    throw validationError(['check', '', error.key], sentence);
   }
   const name = edited?.name ?? (await newName(part, draft));
   const value = { ...tableOf(draft, edited?.table) };

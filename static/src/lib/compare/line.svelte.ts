@@ -100,7 +100,7 @@ export class HostLine {
   get isUnknown(): boolean {
     const { hasHistory, timeline } = this.#shared;
     if (!fleet.known || fleet.indexOf(this.host) !== undefined) return false;
-    return !hasHistory || !this.#isName || timeline.troubles.get(this.host)?.trouble === 'unknown';
+    return !hasHistory || !this.#isName || timeline.historyErrors.get(this.host)?.kind === 'unknown';
   }
 
   /** The requests for its rows of history. */

@@ -3,7 +3,7 @@
 import { JOB, jobOf } from '../alerts/kinds';
 import { nameFor } from '../checks/draft';
 import { hubChecks, type HubCheck } from '../checks/saving';
-import { refusal } from '../settings/form.svelte';
+import { validationError } from '../settings/form.svelte';
 import { PARTS } from '../settings/part.svelte';
 import type { Path } from '../settings/values';
 import { JOB_FORM } from '../words/jobs';
@@ -37,7 +37,7 @@ function store(name: string, draft: Draft, stored: HubCheck['table']) {
 /** This and the following throw `RequestError`. */
 export async function addJob(draft: Draft): Promise<NewUrl> {
   const title = draft.display_name.trim();
-  if (title === '') throw refusal(['job', '', 'display_name'], JOB_FORM.noName);
+  if (title === '') throw validationError(['job', '', 'display_name'], JOB_FORM.noName);
   const taken = hubChecks(PARTS.rules, 'job').map(({ name }) => name);
   const [name, token] = [JOB + nameFor('job', taken, title), newToken()];
   return { name, token, sinceMs: (await store(name, draft, { token })).at_ms };

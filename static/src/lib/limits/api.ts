@@ -4,7 +4,7 @@ import type { ThresholdDetail, ThresholdTarget } from '../generated';
 import { thresholdsChanged } from '../host-page/rules-loader.svelte';
 import { Loader } from '../loader.svelte';
 import { RequestError } from '../request';
-import { refusal } from '../settings/form.svelte';
+import { validationError } from '../settings/form.svelte';
 import { PARTS } from '../settings/part.svelte';
 import { announce } from '../settings/saved';
 import type { Table } from '../settings/values';
@@ -14,7 +14,7 @@ export type Topic = 'rules' | 'levels';
 /** The fields of a form know only their key, not where the file has it. */
 function atKey(error: unknown): never {
   if (!(error instanceof RequestError) || error.status !== 400) throw error;
-  throw refusal(error.field.slice(-1), error.sentence ?? error.message);
+  throw validationError(error.field.slice(-1), error.sentence ?? error.message);
 }
 
 /** Changes these keys of each topic, or removes the dashboard’s entry with `null`. Throws `RequestError`. */

@@ -1,7 +1,7 @@
 /** A host's labels as the text of a field, one per line. A tag is a label without a value. */
 
 import { labelText, readLabel } from '../fleet/label';
-import { refusal } from '../settings/form.svelte';
+import { validationError } from '../settings/form.svelte';
 import type { Path, Table } from '../settings/values';
 import { EDIT } from '../words/machines';
 
@@ -13,8 +13,8 @@ export function readLabels(text: string, path: Path): Record<string, string> {
   const labels = new Map<string, string>();
   for (const line of text.split('\n').filter((line) => line.trim() !== '')) {
     const [, name, value = ''] = /^([^=]+)=?(.*)$/.exec(readLabel(line)) ?? [];
-    if (name === undefined) throw refusal(path, EDIT.noName(line.trim()));
-    if (labels.has(name)) throw refusal(path, EDIT.twice(name));
+    if (name === undefined) throw validationError(path, EDIT.noName(line.trim()));
+    if (labels.has(name)) throw validationError(path, EDIT.twice(name));
     labels.set(name, value);
   }
   return Object.fromEntries(labels);

@@ -1,7 +1,7 @@
 /** Notifications as the tables of the rules have them, and the edits that a form makes of them. */
 
 import type { Edit, PartSettings } from '../generated';
-import { refusal } from '../settings/form.svelte';
+import { validationError } from '../settings/form.svelte';
 import {
   isHidden,
   isMissing,
@@ -167,8 +167,8 @@ export function editsOf(
   pageUrl: string,
 ): Edit[] {
   if (before === undefined) {
-    if (!/^[\w-]{1,64}$/.test(name)) throw refusal(NAME_PATH, WORDS.wrongName);
-    if (freeName(name, tables) !== name) throw refusal(NAME_PATH, WORDS.takenName);
+    if (!/^[\w-]{1,64}$/.test(name)) throw validationError(NAME_PATH, WORDS.wrongName);
+    if (freeName(name, tables) !== name) throw validationError(NAME_PATH, WORDS.takenName);
   }
   const extras = typed ?? extrasOf(before);
   const table: Record<string, unknown> = {

@@ -1,7 +1,7 @@
 /** Which alerts a notification gets: the choice in the form, and the filter of its route. */
 
 import { readLabel } from '../fleet/label';
-import { refusal } from '../settings/form.svelte';
+import { validationError } from '../settings/form.svelte';
 import { SCOPE } from '../words/notifications';
 
 export const SCOPES = ['all', 'high', 'down', 'offline', 'hosts', 'label', 'filter'] as const;
@@ -39,7 +39,7 @@ export function filterOf({ kind, text }: Scope): string {
   } else {
     return FILTERS[kind];
   }
-  throw refusal(FILTER_PATH, SCOPE.fields[kind].wrong);
+  throw validationError(FILTER_PATH, SCOPE.fields[kind].wrong);
 }
 
 /** Filters give other signs a meaning. */

@@ -7,7 +7,7 @@ import { failure } from '../words/settings';
 import { isWithin, type Path } from './values';
 
 /** A mistake that the form finds itself. */
-export const refusal = (field: Path, sentence: string): RequestError =>
+export const validationError = (field: Path, sentence: string): RequestError =>
   new RequestError(sentence, 400, sentence, { field });
 
 export class Form {

@@ -1,7 +1,7 @@
 /** Turns a picked image into the logo of the status page. */
 
 import { MAX_LOGO_BYTES } from '../generated/constants';
-import { refusal } from '../settings/form.svelte';
+import { validationError } from '../settings/form.svelte';
 import { LOGO } from '../words/status-page';
 
 /** The most room that the status page gives it, in CSS pixels. */
@@ -35,13 +35,13 @@ function asPng(image: HTMLImageElement, density: number): string {
 
 /** A data URL that the server accepts, also for an SVG or a large photo. Throws `RequestError`. */
 export async function logoOf(file: File): Promise<string> {
-  if (file.size > MAX_FILE_BYTES) throw refusal(['logo'], LOGO.tooLarge(file.name));
+  if (file.size > MAX_FILE_BYTES) throw validationError(['logo'], LOGO.tooLarge(file.name));
   try {
     const image = await decoded(file);
     const sharp = asPng(image, 2);
     // At single density even uncompressed pixels are within the limit.
     return (sharp.length * 3) / 4 <= MAX_LOGO_BYTES ? sharp : asPng(image, 1);
   } catch {
-    throw refusal(['logo'], LOGO.unreadable(file.name));
+    throw validationError(['logo'], LOGO.unreadable(file.name));
   }
 }

@@ -21,13 +21,13 @@ describe('the notice about alerting', () => {
   });
 
   it('shows a mistake in a file with its line, and what is in force meanwhile', () => {
-    const mistake = { settings: 'rules', effect: 'The previous rules stay in force' };
-    const mistakes = [{ ...mistake, cause: 'r.toml, line 3: unknown field' }];
-    expect(alertingProblem({ ...on(MAIL), mistakes }, 9)).toEqual({
+    const error = { settings: 'rules', effect: 'The previous rules stay in force' };
+    const errors = [{ ...error, cause: 'r.toml, line 3: unknown field' }];
+    expect(alertingProblem({ ...on(MAIL), mistakes: errors }, 9)).toEqual({
       happened: 'The rules file has an error.',
       why: 'r.toml, line 3: unknown field. The previous rules stay in force.',
     });
-    expect(alertingProblem({ ...on(PHONE), mistakes: [mistake] }, 9)).toEqual({
+    expect(alertingProblem({ ...on(PHONE), mistakes: [error] }, 9)).toEqual({
       happened: 'The rules file has an error. Notifications to phone keep failing.',
       why: 'The previous rules stay in force. Nobody is notified.',
     });

@@ -25,9 +25,9 @@ export function alertingProblem(alerting: Alerting, nowMs: number): AlertingProb
     return { happened: 'Alerting is off.', why: `The observer has sent no heartbeat${since}.` };
   }
   const failing = state === 'on' ? targets.filter(isFailing) : [];
-  const mistakes = state === 'on' ? (alerting.mistakes ?? []) : [];
-  const happened = mistakes.map(({ settings }) => `The ${settings} file has an error.`);
-  const why = mistakes.map(({ cause, effect }) => `${cause ? `${cause}. ` : ''}${effect}.`);
+  const errors = state === 'on' ? (alerting.mistakes ?? []) : [];
+  const happened = errors.map(({ settings }) => `The ${settings} file has an error.`);
+  const why = errors.map(({ cause, effect }) => `${cause ? `${cause}. ` : ''}${effect}.`);
   if (failing.length > 0) {
     const names =
       failing.length > MOST_NAMED

@@ -69,7 +69,7 @@ export const OPERATORS: Readonly<Record<string, string>> = {
   matches: 'matches regex',
 };
 
-export const MISTAKES = {
+export const DRAFT_ERRORS = {
   noAddress: 'Enter the address to check.',
   header: (line: number) => `Header ${line} needs a unique name. Write each as Name: value.`,
 } as const;

@@ -28,6 +28,6 @@ export const IMPORT = {
   outside:
     'It needs an environment variable or a file. Enter the value above, or use “resources check import”.',
   nothing: 'Select at least one check or job.',
-  someRefused: 'The entries with an error were not imported.',
+  someRejected: 'The entries with an error were not imported.',
   submit: (count: number) => `Import ${count}`,
 } as const;

@@ -69,10 +69,10 @@ describe('a duration', () => {
 
 describe('missing history', () => {
   it('is explained, with what still works', () => {
-    expect(words.historyTrouble('failed', 'the disk is full.', true)).toBe(
+    expect(words.describeHistoryError('failed', 'the disk is full.', true)).toBe(
       'History could not be loaded: the disk is full. New samples are still drawn.',
     );
-    expect(words.historyTrouble('failed', 'the disk is full', false)).toBe(
+    expect(words.describeHistoryError('failed', 'the disk is full', false)).toBe(
       'History could not be loaded: the disk is full.',
     );
     expect(words.historyLagging('locked.')).toContain('(locked)');

@@ -1,7 +1,7 @@
 /** The words of the page of a host. */
 
 import type { Chart, ChartWords } from '../charts/charts';
-import type { Trouble } from '../charts/history';
+import type { HistoryErrorKind } from '../charts/history';
 import type { ThresholdLine } from '../charts/limits';
 import type { Length } from '../charts/range';
 import { formatAxisValue, formatValue } from '../charts/units';
@@ -271,9 +271,9 @@ export function wordedDuration(milliseconds: number): string {
 }
 
 /** Why the charts have no history. */
-export function historyTrouble(trouble: Trouble, reason: string, isLive: boolean): string {
+export function describeHistoryError(kind: HistoryErrorKind, reason: string, isLive: boolean): string {
   const live = isLive ? ' New samples are still drawn.' : '';
-  switch (trouble) {
+  switch (kind) {
     case 'off':
       return 'History is off on this server. The charts show only samples that arrive while the dashboard is open.';
     case 'unknown':
