@@ -27,7 +27,7 @@
   }
 </script>
 
-<div class:stale={!fleet.isJudging} role="group" aria-label={words.COUNTS_LABEL}>
+<div class:stale={!fleet.canDetectLateness} role="group" aria-label={words.COUNTS_LABEL}>
   <button
     type="button"
     class="small"

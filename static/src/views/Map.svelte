@@ -75,7 +75,7 @@
     route.go({ host });
   }}
   {hold}
-  isStale={!fleet.isJudging}
+  isStale={!fleet.canDetectLateness}
 >
   <label class="cluster screen-only">
     <span class="soft">{words.GROUP_BY}</span>

@@ -51,7 +51,7 @@
   });
 
   const silence = $derived(
-    fleet.isJudging ? words.silentHosts(fleet.late, fleet.counts.SILENT) : '',
+    fleet.canDetectLateness ? words.silentHosts(fleet.late, fleet.counts.SILENT) : '',
   );
 </script>
 

@@ -78,7 +78,7 @@
   const freshness = $derived.by(() => {
     if (!connection.isOpen) return undefined;
     if (alerts.silent.has(host)) return 'silent';
-    if (index === undefined || !fleet.isJudging) return undefined;
+    if (index === undefined || !fleet.canDetectLateness) return undefined;
     return fleet.store.freshness(index, clock.serverNowMs);
   });
   const isFresh = $derived(freshness === 'fresh');

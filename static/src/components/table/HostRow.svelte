@@ -66,7 +66,7 @@
   const live = $derived({
     store: fleet.store,
     tick: samples + fleet.membership,
-    isJudging: fleet.isJudging,
+    canDetectLateness: fleet.canDetectLateness,
   });
   const info = $derived(live.store.info(index) ?? { host: '' });
   const raised = $derived(alerts.of(info.host));
@@ -121,7 +121,7 @@
 <div
   {id}
   class="row"
-  class:stale={freshness !== 'fresh' || !live.isJudging || hostState === 'paused'}
+  class:stale={freshness !== 'fresh' || !live.canDetectLateness || hostState === 'paused'}
   role="row"
   tabindex="-1"
   aria-rowindex={position + 1}

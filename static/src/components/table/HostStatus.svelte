@@ -34,7 +34,7 @@
         >{alertWords.silenceMark(silences)}</small
       >
     {/if}
-    {#if fleet.isJudging && isBackFilling(info.late_ms, clock.serverNowMs)}
+    {#if fleet.canDetectLateness && isBackFilling(info.late_ms, clock.serverNowMs)}
       <small title={words.backFilling(info.late_samples)}>{words.BACK_FILLING}</small>
     {/if}
   </span>

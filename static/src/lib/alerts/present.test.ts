@@ -5,10 +5,10 @@ import { batchOf } from '../live/fixtures';
 import { alertOf } from './fixtures';
 import { currentValue } from './present';
 
-function present(more: Partial<AlertEntry>, nowMs = 1_000, judgedFromMs = 0) {
+function present(more: Partial<AlertEntry>, nowMs = 1_000, lateCountsFromMs = 0) {
   const fleet = new Fleet();
   fleet.apply(batchOf({ 0: { host: 'web-1', cpu: 41.2, disk: 93, receivedMs: 1_000 } }));
-  fleet.settle(nowMs, nowMs, judgedFromMs);
+  fleet.settle(nowMs, nowMs, lateCountsFromMs);
   return currentValue(alertOf(more), fleet, nowMs);
 }
 

@@ -12,7 +12,7 @@ export function currentValue(alert: AlertEntry, fleet: Fleet, serverNowMs: numbe
   const { host, resource = '', cleared_ms } = alert;
   const index = fleet.indexOf(host);
   if (cleared_ms !== undefined || index === undefined || fleet.version === 0) return '';
-  if (!fleet.isJudging || fleet.store.freshness(index, serverNowMs) !== 'fresh') return '';
+  if (!fleet.canDetectLateness || fleet.store.freshness(index, serverNowMs) !== 'fresh') return '';
   const worded = (value = NaN, write = format.wholePercentage, words = CURRENT_VALUE.now) =>
     Number.isNaN(value) ? '' : words(write(value));
 

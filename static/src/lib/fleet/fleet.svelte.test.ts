@@ -37,9 +37,9 @@ describe('a fleet', () => {
     fleet.takeSilent(new Set(['dead']));
     fleet.settle(10_500, 10_000, -Infinity);
     expect(fleet.counts).toEqual({ SILENT: 1, HIGH: 1, UNKNOWN: 2, MEDIUM: 0, LOW: 1 });
-    expect([fleet.late, fleet.isJudging]).toEqual([1, true]);
+    expect([fleet.late, fleet.canDetectLateness]).toEqual([1, true]);
     fleet.settle(11_000, 10_000, Infinity);
-    expect([fleet.late, fleet.counts.SILENT, fleet.isJudging]).toEqual([0, 1, false]);
+    expect([fleet.late, fleet.counts.SILENT, fleet.canDetectLateness]).toEqual([0, 1, false]);
   });
 
   it('is replaced by a new snapshot once that is complete', () => {

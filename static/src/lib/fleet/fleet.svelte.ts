@@ -32,7 +32,7 @@ export class Fleet {
   counts: Readonly<Counts> = $state.raw(noCounts());
   late = $state(0);
   /** Whether hosts can be called late; otherwise all figures are the last known. */
-  isJudging = $state(false);
+  canDetectLateness = $state(false);
   /**
    * Lists and sorts follow this alone. It grows at most twice a second when a figure or the freshness
    * of a host changed, and at once when the first host comes or an index stands for another host.
@@ -168,13 +168,13 @@ export class Fleet {
   }
 
   /** Call this a few times a second: it counts hosts and lets lists follow, if something changed. */
-  settle(nowMs: number, serverNowMs: number, judgedFromMs: number, judgedUntilMs = Infinity): void {
+  settle(nowMs: number, serverNowMs: number, lateCountsFromMs: number, lateCountsUntilMs = Infinity): void {
     untrack(() => {
-      this.isJudging = judgedFromMs !== Infinity;
+      this.canDetectLateness = lateCountsFromMs !== Infinity;
       // Whether a host is called OK depends on it.
-      this.#changed ||= this.isJudging === (this.#store.judgedFromMs === Infinity);
-      this.#store.judgedFromMs = judgedFromMs;
-      this.#store.judgedUntilMs = judgedUntilMs;
+      this.#changed ||= this.canDetectLateness === (this.#store.lateCountsFromMs === Infinity);
+      this.#store.lateCountsFromMs = lateCountsFromMs;
+      this.#store.lateCountsUntilMs = lateCountsUntilMs;
       if (!this.known || nowMs - this.#settledAtMs < SETTLE_MS - 50) return;
       this.#settledAtMs = nowMs;
       const { late } = this;

@@ -15,7 +15,7 @@ delete CLOCK.resource;
 
 function describe(host: Parameters<typeof storeOf>[0], raised: AlertEntry[] = []) {
   const store = storeOf(host);
-  store.judgedFromMs = 0;
+  store.lateCountsFromMs = 0;
   store.setLeastLevels(new Map([[host.host, leastLevels(raised)]]));
   const state = stateOf(store, 0, store.grade(0, 0), () => raised);
   return [state, hostProblems(store, 0, state, raised, 0).join(', ')];
@@ -50,13 +50,13 @@ it('an unreadable drive is mentioned on a host that is otherwise fine', () => {
 
 it('no host is OK while samples cannot arrive, but bad news still counts', () => {
   const store = storeOf({ host: 'a', level: 0 }, { host: 'b', level: 2 });
-  store.judgedFromMs = Infinity;
+  store.lateCountsFromMs = Infinity;
   expect(sharedStates(store, [0, 1], 0, () => [])).toMatchObject({ LOW: 'unknown', HIGH: 'high' });
 });
 
 it('a grade is named by the state that its hosts share', () => {
   const store = storeOf({ host: 'a', level: 2 }, { host: 'b', level: 2 });
-  store.judgedFromMs = Infinity;
+  store.lateCountsFromMs = Infinity;
   const named = (...indices: number[]) =>
     sharedStates(store, indices, 0, (host) => (host === 'a' ? [DRIVE] : [])).HIGH;
   expect([named(0), named(1), named(0, 1)]).toEqual(['failed', 'high', 'highOrFailed']);

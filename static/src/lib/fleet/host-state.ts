@@ -42,7 +42,7 @@ export function stateOf(store: Store, index: number, grade: Grade, alertsOf: Ale
   const { host = '', items } = store.info(index) ?? {};
   if (grade === 'UNKNOWN' && store.paused.has(host)) return 'paused';
   // Without the server or the broker, the last sample says nothing about now.
-  if (grade === 'LOW' && store.judgedFromMs === Infinity) return 'unknown';
+  if (grade === 'LOW' && store.lateCountsFromMs === Infinity) return 'unknown';
   if (grade !== 'HIGH' && grade !== 'MEDIUM') return GRADE_STATES[grade];
   const others = alertsOf(host).filter((alert) => !isAboutResource(alert) && !isDormant(alert));
   if (grade === 'HIGH')

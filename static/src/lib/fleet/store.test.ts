@@ -61,10 +61,10 @@ describe('freshness', () => {
 
   it('counts silence only from when hosts can be judged', () => {
     const store = storeOf({ host: 'a', receivedMs: 0 });
-    store.judgedFromMs = 100_000;
+    store.lateCountsFromMs = 100_000;
     expect(store.freshness(0, 103_000)).toBe('fresh');
     expect(store.freshness(0, 104_000)).toBe('late');
-    store.judgedFromMs = Infinity;
+    store.lateCountsFromMs = Infinity;
     expect(store.freshness(0, 104_000)).toBe('fresh');
   });
 });

@@ -51,7 +51,7 @@ export interface Store {
   /** Names of the hosts about which the observer raises no alert. */
   readonly paused: ReadonlySet<string>;
   /** Silence counts from here on, by the server's clock; `Infinity` while no samples can arrive. */
-  readonly judgedFromMs: number;
+  readonly lateCountsFromMs: number;
   /** Number of hosts. */
   readonly size: number;
   has(index: number): boolean;
@@ -61,7 +61,7 @@ export interface Store {
   all(): Iterable<number>;
   /**
    * How fresh the figures of a host are. Only the observer calls a host silent. No host is late while
-   * the way from the hosts to this page is broken elsewhere: see `Fleet.isJudging`.
+   * the way from the hosts to this page is broken elsewhere: see `Fleet.canDetectLateness`.
    */
   freshness(index: number, serverNowMs: number): Freshness;
   /** The level of a host, unless it is silent, or its figures are too old or too few to call it well. */
@@ -80,9 +80,9 @@ export class HostStore implements Store {
   #size = 0;
   readonly metrics = new MetricValues();
   readonly owners = new Map<string, ReadonlySet<string>>();
-  judgedFromMs = -Infinity;
+  lateCountsFromMs = -Infinity;
   /** Silence counts up to here, by the server's clock: later samples could not have arrived yet. */
-  judgedUntilMs = Infinity;
+  lateCountsUntilMs = Infinity;
   /** Names of the hosts that the observer calls silent. */
   silent: ReadonlySet<string> = new Set();
   paused: ReadonlySet<string> = new Set();
@@ -119,8 +119,8 @@ export class HostStore implements Store {
 
   freshness(index: number, serverNowMs: number): Freshness {
     if (this.silent.size > 0 && this.isSilent(this.#infos[index]?.host ?? '')) return 'silent';
-    const untilMs = Math.min(serverNowMs, this.judgedUntilMs);
-    const fromMs = Math.max(this.#columns.receivedMs[index] ?? NaN, this.judgedFromMs);
+    const untilMs = Math.min(serverNowMs, this.lateCountsUntilMs);
+    const fromMs = Math.max(this.#columns.receivedMs[index] ?? NaN, this.lateCountsFromMs);
     const silenceMs = untilMs - fromMs;
     const intervalMs = this.#columns.intervalMs[index] ?? DEFAULT_INTERVAL_MS;
     return silenceMs > LATE_INTERVALS * intervalMs ? 'late' : 'fresh';

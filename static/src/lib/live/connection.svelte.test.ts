@@ -40,7 +40,7 @@ it('a batch is applied, and the next one asked for', () => {
   });
   expect(received.map(({ kind }) => kind)).toEqual(['start', 'applied']);
   expect([connection.link, connection.pipeline, connection.isOpen]).toEqual([UP, FLOWING, true]);
-  expect([fleet.total, fleet.version, fleet.isJudging]).toEqual([1, 2, true]);
+  expect([fleet.total, fleet.version, fleet.canDetectLateness]).toEqual([1, 2, true]);
 });
 
 it('the newest command that adds a machine counts, also when there is none any more', () => {
@@ -57,9 +57,9 @@ it('a hidden tab still counts hosts, and notices a lost connection', () => {
   send({ kind: 'state', state: { phase: 'open' } });
   const high = { host: 'a', receivedMs: 10_000, level: 2 };
   send({ kind: 'batch', batch: batchOf({ 0: high }, { link: UP, pipeline: FLOWING }) });
-  expect([fleet.counts.HIGH, fleet.isJudging]).toEqual([1, true]);
+  expect([fleet.counts.HIGH, fleet.canDetectLateness]).toEqual([1, true]);
   send({ kind: 'state', state: { phase: 'connecting' } });
-  expect([fleet.counts.HIGH, fleet.isJudging]).toEqual([1, false]);
+  expect([fleet.counts.HIGH, fleet.canDetectLateness]).toEqual([1, false]);
 });
 
 it('a hidden tab settles no more often than a visible one', () => {
@@ -97,7 +97,7 @@ it('the server counts as unreachable from the first failure to the next success'
 
 it('no host is judged while the page is not connected', () => {
   connection.settle();
-  expect(fleet.isJudging).toBe(false);
+  expect(fleet.canDetectLateness).toBe(false);
 });
 
 it('no host is late while the page itself receives nothing', () => {
@@ -113,14 +113,14 @@ it('no host is late while the page itself receives nothing', () => {
   const host = { 0: { host: 'a', receivedMs: 10_000 } };
   send({ kind: 'batch', batch: batchOf(host, { link: UP, pipeline: FLOWING }) });
   tickAt(15_500);
-  expect([fleet.late, fleet.isJudging, connection.isQuiet]).toEqual([0, true, false]);
+  expect([fleet.late, fleet.canDetectLateness, connection.isQuiet]).toEqual([0, true, false]);
   tickAt(17_000);
-  expect([fleet.late, fleet.isJudging, connection.isQuiet]).toEqual([0, false, true]);
+  expect([fleet.late, fleet.canDetectLateness, connection.isQuiet]).toEqual([0, false, true]);
   send({ kind: 'batch', batch: batchOf({}, { newestServerMs: 17_000 }) });
   tickAt(17_250);
   expect(connection.isQuiet).toBe(false);
   tickAt(19_000);
-  expect([fleet.late, fleet.isJudging]).toEqual([1, true]);
+  expect([fleet.late, fleet.canDetectLateness]).toEqual([1, true]);
 });
 
 it('the first look is sent at once, and of many quick ones the last', () => {

@@ -6,7 +6,7 @@ import { fleet, type Fleet } from '../fleet/fleet.svelte';
 import * as format from '../format';
 import type { Alerting, CheckCounts, History, Link, Look, Pipeline } from '../generated';
 import type { Notice } from '../words/status';
-import { Judgement } from './judgement';
+import { LatenessWindow } from './judgement';
 import type { Batch } from './mirror';
 import { noticeOf } from './notices';
 import type { SocketState } from './socket';
@@ -25,7 +25,7 @@ const LOOK_MS = 100;
  * For this long after the newest message hosts can still be judged: when nothing arrives at all, the
  * connection may be at fault and not the hosts.
  */
-const JUDGED_FOR_MS = 1_000;
+const LATENESS_GRACE_MS = 1_000;
 
 /** No metric has a longer name, and the server ends a connection whose look is too long. */
 const MAX_METRIC_LENGTH = 400;
@@ -78,7 +78,7 @@ export class Connection {
   #rate = new Rate();
   // eslint-disable-next-line svelte/prefer-svelte-reactivity -- logged, not rendered
   readonly #loggedErrors = new Set<string>();
-  readonly #judgement = new Judgement();
+  readonly #lateness = new LatenessWindow();
   #port: Port | undefined;
   #look: Look = { rows: [], detail: [] };
   #metrics: readonly string[] = [];
@@ -136,8 +136,8 @@ export class Connection {
 
   /** Without a host no figure can be old, unless the page does not know whether there is a host. */
   get isLive(): boolean {
-    const { isJudging, total, known } = this.#fleet;
-    return isJudging || (total === 0 && (known ? this.isOpen : !this.hasNoServer));
+    const { canDetectLateness, total, known } = this.#fleet;
+    return canDetectLateness || (total === 0 && (known ? this.isOpen : !this.hasNoServer));
   }
 
   get hasChecks(): boolean {
@@ -235,13 +235,13 @@ export class Connection {
     const { nowMs, serverNowMs } = this.#clock;
     this.isQuiet = this.isOpen && nowMs - this.#receivedAtMs > QUIET_MS;
     this.updatesPerSecond = this.isReceiving ? Number(format.number(this.#rate.perSecond, 0)) : 0;
-    const judgedFromMs = this.#judgement.fromMs(
+    const lateCountsFromMs = this.#lateness.fromMs(
       this.isReceiving,
       this.link,
       this.pipeline,
       serverNowMs,
     );
-    this.#fleet.settle(nowMs, serverNowMs, judgedFromMs, this.#newestServerMs + JUDGED_FOR_MS);
+    this.#fleet.settle(nowMs, serverNowMs, lateCountsFromMs, this.#newestServerMs + LATENESS_GRACE_MS);
   }
 
   #take(message: FromWorker): void {

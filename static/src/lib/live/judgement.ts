@@ -11,12 +11,12 @@ import type { Link, Pipeline } from '../generated';
 const CATCH_UP_MS = 1_500;
 
 /** Whether analyses can reach the server, as far as it knows. */
-export function isWayOpen(link: Link | undefined, pipeline: Pipeline | undefined): boolean {
+export function canSamplesArrive(link: Link | undefined, pipeline: Pipeline | undefined): boolean {
   if (link?.state !== 'up') return false;
   return pipeline === undefined || pipeline.state === 'flowing' || pipeline.state === 'idle';
 }
 
-export class Judgement {
+export class LatenessWindow {
   /** Silence counts from here on, by the server's clock. */
   #fromMs = -Infinity;
   #wasOpen: boolean | undefined;
@@ -24,7 +24,7 @@ export class Judgement {
   #wasConnected: boolean | undefined;
   #pausedUntilMs = -Infinity;
 
-  /** `judgedFromMs` of the store: `Infinity` while no host can be judged. */
+  /** `lateCountsFromMs` of the store: `Infinity` while no host can be judged. */
   fromMs(
     isConnected: boolean,
     link: Link | undefined,
@@ -37,7 +37,7 @@ export class Judgement {
     }
     if (this.#wasConnected === false) this.#pausedUntilMs = nowMs + CATCH_UP_MS;
     this.#wasConnected = true;
-    const isOpen = isWayOpen(link, pipeline);
+    const isOpen = canSamplesArrive(link, pipeline);
     if (isOpen && this.#wasOpen !== true) {
       // A page that finds the way open does not know since when; the link does.
       this.#fromMs = this.#wasOpen === undefined ? (link?.since_ms ?? nowMs) : nowMs;
