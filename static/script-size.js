@@ -13,13 +13,13 @@ export const FIRST_VIEW_LIMIT_BYTES = 90 * 1024;
  * @param {string} folder
  * @returns {Promise<number>}
  */
-export async function firstViewBytes(folder) {
-  const page = await readFile(join(folder, 'index.html'), 'utf8');
-  const names = await readdir(folder, { recursive: true });
+export async function firstViewBytes(dir) {
+  const page = await readFile(join(dir, 'index.html'), 'utf8');
+  const names = await readdir(dir, { recursive: true });
   const isLoaded = (/** @type {string} */ name) =>
     name.endsWith('.js') && (page.includes(basename(name)) || basename(name).startsWith('worker-'));
   const sizes = await Promise.all(
-    names.filter(isLoaded).map(async (name) => gzipSync(await readFile(join(folder, name))).length),
+    names.filter(isLoaded).map(async (name) => gzipSync(await readFile(join(dir, name))).length),
   );
   return sizes.reduce((sum, size) => sum + size, 0);
 }

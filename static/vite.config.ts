@@ -14,33 +14,33 @@ const apiHost = process.env.API_HOST ?? 'http://127.0.0.1:8888';
  * git, so that the server builds without Node.js; Vite's own clean-up would delete it.
  */
 function emptyOutputButIgnoreFile(): Plugin {
-  let folder = '';
+  let dir = '';
   return {
     name: 'empty-output-but-ignore-file',
     apply: 'build',
     configResolved(config) {
-      folder = resolve(config.root, config.build.outDir);
+      dir = resolve(config.root, config.build.outDir);
     },
     async buildStart() {
-      const names = await readdir(folder).catch(() => []);
+      const names = await readdir(dir).catch(() => []);
       const old = names.filter((name) => name !== '.gitignore');
-      await Promise.all(old.map((name) => rm(resolve(folder, name), { recursive: true })));
+      await Promise.all(old.map((name) => rm(resolve(dir, name), { recursive: true })));
     },
   };
 }
 
 /** Fails a build whose first view is larger than the limit, so that the page stays quick to load. */
 function keepScriptsSmall(): Plugin {
-  let folder = '';
+  let dir = '';
   return {
     name: 'keep-scripts-small',
     apply: 'build',
     configResolved(config) {
-      folder = resolve(config.root, config.build.outDir);
+      dir = resolve(config.root, config.build.outDir);
     },
     async writeBundle() {
       const kibibytes = (count: number) => `${(count / 1024).toFixed(1)} KiB`;
-      const bytes = await firstViewBytes(folder);
+      const bytes = await firstViewBytes(dir);
       const size = `the scripts of the first view take ${kibibytes(bytes)} gzipped`;
       if (bytes > FIRST_VIEW_LIMIT_BYTES) {
         this.error(`${size}; the limit is ${kibibytes(FIRST_VIEW_LIMIT_BYTES)}`);

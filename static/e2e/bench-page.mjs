@@ -93,14 +93,14 @@ async function openFleet(page) {
   await page.waitForFunction(() => globalThis.__paints.length > 0);
   await page.waitForTimeout(SETTLE_MS / 2);
   const [first, last] = await page.evaluate(() => {
-    const room = [...document.querySelectorAll('[data-host]')].filter((row) => {
+    const capacity = [...document.querySelectorAll('[data-host]')].filter((row) => {
       const { top, bottom } = row.getBoundingClientRect();
       return bottom > 0 && top < globalThis.innerHeight;
     });
     const seen = new Map();
     for (const { host, atMs } of globalThis.__paints) if (!seen.has(host)) seen.set(host, atMs);
     const times = [...seen.values()];
-    return [times[0], times[room.length - 1]];
+    return [times[0], times[capacity.length - 1]];
   });
   return { first_paint_ms: round(first), full_paint_ms: round(last) };
 }

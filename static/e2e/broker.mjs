@@ -8,7 +8,7 @@ import { delimiter, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 /** Debian's scripts on the PATH change the user and the data folder; these do not. */
-const SCRIPT_FOLDERS = ['/usr/lib/rabbitmq/bin', '/opt/rabbitmq/sbin'];
+const SCRIPT_DIRS = ['/usr/lib/rabbitmq/bin', '/opt/rabbitmq/sbin'];
 
 const START_TIMEOUT_MS = 180_000;
 
@@ -28,7 +28,7 @@ rm -rf "$2"
 `;
 
 export class Broker {
-  #folder = mkdtempSync(join(tmpdir(), 'resources-rabbitmq-'));
+  #dir = mkdtempSync(join(tmpdir(), 'resources-rabbitmq-'));
   #ports;
   #guard;
 
@@ -40,7 +40,7 @@ export class Broker {
     const broker = new Broker();
     broker.#ports = await freePorts(2);
     const [port] = broker.#ports;
-    const definitions = join(broker.#folder, 'definitions.json');
+    const definitions = join(broker.#dir, 'definitions.json');
     broker.#write(
       'definitions.json',
       JSON.stringify(definitionsOf(['/', ...virtualHosts], [USER, ...users])),
@@ -71,14 +71,14 @@ export class Broker {
     // The guard would remove the data, so it ends first.
     this.#guard.kill('SIGKILL');
     this.#guard = undefined;
-    process.kill(-Number(readFileSync(join(this.#folder, 'group'), 'utf8')), 'SIGKILL');
+    process.kill(-Number(readFileSync(join(this.#dir, 'group'), 'utf8')), 'SIGKILL');
   }
 
   /** Starts a killed node on the same data and waits until it answers. */
   async startAgain() {
-    const args = ['-c', GUARD, 'guard', script('rabbitmq-server'), this.#folder];
+    const args = ['-c', GUARD, 'guard', script('rabbitmq-server'), this.#dir];
     this.#guard = spawn('sh', args, {
-      cwd: this.#folder,
+      cwd: this.#dir,
       env: this.#environment(),
       stdio: ['pipe', 'ignore', 'inherit'],
     });
@@ -87,7 +87,7 @@ export class Broker {
     while (!(await responses(this.#ports[0]))) {
       if (Date.now() > deadline) {
         throw new Error(
-          `RabbitMQ did not start: ${readFileSync(join(this.#folder, 'out'), 'utf8')}`,
+          `RabbitMQ did not start: ${readFileSync(join(this.#dir, 'out'), 'utf8')}`,
         );
       }
       await sleep(50);
@@ -117,7 +117,7 @@ export class Broker {
   async stop() {
     const guard = this.#guard;
     if (guard === undefined) {
-      rmSync(this.#folder, { recursive: true, force: true });
+      rmSync(this.#dir, { recursive: true, force: true });
       return;
     }
     const ended = new Promise((resolve) => guard.once('close', resolve));
@@ -130,14 +130,14 @@ export class Broker {
   }
 
   #write(name, text) {
-    writeFileSync(join(this.#folder, name), text);
+    writeFileSync(join(this.#dir, name), text);
   }
 
   #environment() {
-    const file = (name) => join(this.#folder, name);
+    const file = (name) => join(this.#dir, name);
     return {
       ...process.env,
-      HOME: this.#folder,
+      HOME: this.#dir,
       RABBITMQ_NODENAME: this.#node(),
       RABBITMQ_DIST_PORT: String(this.#ports[1]),
       // Schedulers that wait for work sleep at once, and leave the machine to the tests.
@@ -199,7 +199,7 @@ async function freePorts(count) {
 
 function script(name) {
   const onPath = (process.env.PATH ?? '').split(delimiter);
-  const paths = [...SCRIPT_FOLDERS, ...onPath].map((folder) => join(folder, name));
+  const paths = [...SCRIPT_DIRS, ...onPath].map((dir) => join(dir, name));
   const found = paths.find((path) => {
     try {
       accessSync(path, constants.X_OK);

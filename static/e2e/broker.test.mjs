@@ -6,7 +6,7 @@ import { Broker } from './broker.mjs';
 import { Publisher } from './bus.mjs';
 import { it, startAnalyzer, startSimulation, startWeb, useStage } from './harness.mjs';
 import { Observer } from './observer.mjs';
-import { LAST_KNOWN, LATE, NO_ANALYSES, SILENT, Signs } from './signs.mjs';
+import { LAST_KNOWN, LATE, NO_ANALYSES, SILENT, Indicators } from './signs.mjs';
 
 const HOST = 'sim-0001';
 
@@ -15,7 +15,7 @@ const OTHER_USER = 'page';
 
 describe('the page of a server without its broker', () => {
   const stage = useStage();
-  const signs = new Signs(stage);
+  const indicators = new Indicators(stage);
   let broker;
   let web;
 
@@ -28,7 +28,7 @@ describe('the page of a server without its broker', () => {
 
   beforeEach(async () => {
     await open();
-    await signs.areGood();
+    await indicators.areGood();
   });
 
   const open = (route = '/') => stage.page.goto(`${web.url}#${route}`);
@@ -43,7 +43,7 @@ describe('the page of a server without its broker', () => {
     broker.settle();
     broker.kill();
     const happened = /The server lost its connection to the broker\./;
-    await signs.areBad({
+    await indicators.areBad({
       notice: [happened, /Reason: .+\./, /The server keeps reconnecting\./, LAST_KNOWN],
       link: ['broker', 'not connected', 'bad'],
     });
@@ -54,7 +54,7 @@ describe('the page of a server without its broker', () => {
     ]) {
       await open(`/${view}`);
       await page.locator(complete).waitFor();
-      await signs.sentence(happened).waitFor();
+      await indicators.sentence(happened).waitFor();
       await stage.picture(`no-broker-${view.split('/')[0]}`);
     }
     await open('/alerts');
@@ -70,16 +70,16 @@ describe('the page of a server without its broker', () => {
     assert.match(await response.textContent(), /broker/);
     await broker.startAgain();
     await open();
-    await signs.areGood();
+    await indicators.areGood();
   });
 
   it('says that analyses stopped when the broker accepts no messages', async () => {
     broker.control('set_vm_memory_high_watermark', '0.00001');
-    await signs.areBad({ notice: NO_ANALYSES });
+    await indicators.areBad({ notice: NO_ANALYSES });
     // No host is blamed for it.
-    for (const text of [LATE, SILENT]) assert.equal(await signs.sentence(text).count(), 0);
+    for (const text of [LATE, SILENT]) assert.equal(await indicators.sentence(text).count(), 0);
     broker.control('set_vm_memory_high_watermark', '0.8');
-    await signs.areGood();
+    await indicators.areGood();
   });
 
   it('says why the broker refuses a server that was connected', async () => {
@@ -87,10 +87,10 @@ describe('the page of a server without its broker', () => {
     const url = broker.url.replace('guest:guest', `${OTHER_USER}:${OTHER_USER}`);
     const other = stage.use(await startWeb(url));
     await page.goto(other.url);
-    await signs.areGood();
+    await indicators.areGood();
     broker.control('change_password', OTHER_USER, 'another');
     broker.control('close_all_user_connections', OTHER_USER, 'maintenance');
-    await signs.sentence('The server lost its connection to the broker.').waitFor();
+    await indicators.sentence('The server lost its connection to the broker.').waitFor();
     await page.getByText('Reason: ACCESS_REFUSED').waitFor();
     await stage.picture('fault-refused');
   });

@@ -36,8 +36,8 @@ const options = () => ({ executablePath: browserPath(), headless: true, args: AR
 
 function browserPath() {
   if (process.env.CHROMIUM) return process.env.CHROMIUM;
-  const folders = ['/usr/bin', ...(process.env.PATH ?? '').split(delimiter)];
-  const paths = BROWSERS.flatMap((name) => folders.map((folder) => join(folder, name)));
+  const dirs = ['/usr/bin', ...(process.env.PATH ?? '').split(delimiter)];
+  const paths = BROWSERS.flatMap((name) => dirs.map((dir) => join(dir, name)));
   const found = paths.find(isExecutable);
   if (found) return found;
   throw new Error(

@@ -30,7 +30,7 @@ export class Publisher {
   }
 
   /** Publishes a sign of life of the observer. */
-  signOfLife(sign_of_life) {
+  heartbeat(sign_of_life) {
     const report = { hosts: [], rules: [], notifications: [], known_since_ms: 0 };
     const body = { ...report, timestamp_ms: Date.now(), sign_of_life };
     return this.#publish([['resources.observer.report', body]]);

@@ -43,12 +43,12 @@ describe('a host in trouble', () => {
   ];
 
   before(async () => {
-    const folder = mkdtempSync(join(tmpdir(), 'resources-rules-'));
-    stage.keep({ stop: async () => rmSync(folder, { recursive: true }) });
-    const rules = join(folder, 'rules.toml');
+    const dir = mkdtempSync(join(tmpdir(), 'resources-rules-'));
+    stage.keep({ stop: async () => rmSync(dir, { recursive: true }) });
+    const rules = join(dir, 'rules.toml');
     writeFileSync(rules, RULES);
     const url = brokerUrl('causes');
-    const args = ['--host', 'this-machine', '--state', join(folder, 'state.sqlite')];
+    const args = ['--host', 'this-machine', '--state', join(dir, 'state.sqlite')];
     args.push('--memory-medium', '50', '--memory-high', '65');
     server = stage.keep(await startAll({ brokerUrl: url, rules, args }));
     publisher = stage.keep(await Publisher.connect(url));

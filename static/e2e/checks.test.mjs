@@ -65,16 +65,16 @@ function measureAt(location, atMs) {
 
 describe('checks', () => {
   const stage = useStage({ sharesPage: true });
-  let folder;
+  let dir;
   let server;
 
   before(async () => {
-    folder = mkdtempSync(join(tmpdir(), 'resources-checks-'));
-    stage.keep({ stop: async () => rmSync(folder, { recursive: true }) });
-    const rules = join(folder, 'rules.toml');
+    dir = mkdtempSync(join(tmpdir(), 'resources-checks-'));
+    stage.keep({ stop: async () => rmSync(dir, { recursive: true }) });
+    const rules = join(dir, 'rules.toml');
     writeFileSync(rules, '');
     const url = brokerUrl('checks');
-    const args = ['--host', 'this-machine', '--state', join(folder, 'state.sqlite')];
+    const args = ['--host', 'this-machine', '--state', join(dir, 'state.sqlite')];
     server = stage.keep(await startAll({ brokerUrl: url, rules, args }));
     const publisher = stage.keep(await Publisher.connect(url));
     const times = [START_MS, START_MS + 6 * MINUTE_MS, Date.now()];
@@ -171,7 +171,7 @@ describe('checks', () => {
     const target = createServer((_, response) => response.writeHead(status).end());
     await once(target.listen(0, '127.0.0.1'), 'listening');
     stage.use({ stop: async () => target.close() });
-    const file = join(folder, 'checks.toml');
+    const file = join(dir, 'checks.toml');
     writeFileSync(file, '');
     // With editing, the empty view has a button in place of the lines.
     const args = ['--checks', file, '--editing', 'off', ...ONLY_CHECKS];

@@ -4,14 +4,14 @@ import assert from 'node:assert/strict';
 import { beforeEach, describe } from 'node:test';
 import { FaultProxy } from './fault-proxy.mjs';
 import { fleetAddress, it, journey, startAll, UNREACHABLE, until, useStage } from './harness.mjs';
-import { LAST_KNOWN, LATE, Signs } from './signs.mjs';
+import { LAST_KNOWN, LATE, Indicators } from './signs.mjs';
 
 const HOST = 'sim-0001';
 const OTHER = 'sim-0002';
 
 describe('the page without a server', () => {
   const stage = useStage();
-  const signs = new Signs(stage);
+  const indicators = new Indicators(stage);
   let proxy;
   let page;
 
@@ -23,19 +23,19 @@ describe('the page without a server', () => {
 
   const open = (route = '/') => page.goto(`${proxy.url}#${route}`);
   const hasHeading = (name) => page.getByRole('heading', { name, exact: true }).waitFor();
-  const appears = (text) => signs.sentence(text).first().waitFor();
+  const appears = (text) => indicators.sentence(text).first().waitFor();
   const row = (host) => page.locator(`[data-host="${host}"]`);
   const hasValues = (chart) =>
     page.locator(`[data-chart="${chart}"] tbody tr`).first().getByText(/\d/).nth(2).waitFor();
 
   it('says that the browser is offline', async () => {
     await open();
-    await signs.areGood();
+    await indicators.areGood();
     await page.context().setOffline(true);
     await appears('This browser is offline.');
     await stage.picture('fault-offline');
     await page.context().setOffline(false);
-    await signs.areGood();
+    await indicators.areGood();
   });
 
   it('says so from the start, and also when the browser is offline', async () => {
@@ -55,30 +55,30 @@ describe('the page without a server', () => {
     const server = stage.use(await startAll({ hosts, args }));
     await page.goto(server.url);
     await row(HOST).waitFor();
-    await signs.areGood();
+    await indicators.areGood();
     await server.stop();
     await appears('Connection to the server lost.');
     await page.getByRole('button', { name: 'Try now' }).waitFor();
     assert.equal(await row(HOST).count(), 1);
     await stage.picture('fault-server');
     stage.use(await startAll({ hosts, args, listen: server.listen }));
-    await signs.areGood();
+    await indicators.areGood();
   });
 
   it('says that nothing arrives over an open connection, and connects again', async () => {
     await open(`/?q=${HOST}`);
-    await signs.areGood();
+    await indicators.areGood();
     proxy.hold();
     await appears('The server sends no data.');
     // The connection is silent, and not the hosts.
     await page.getByText(LAST_KNOWN).waitFor();
-    assert.equal(await signs.sentence(LATE).count(), 0);
+    assert.equal(await indicators.sentence(LATE).count(), 0);
     await stage.picture('fault-nothing-heard');
     await appears('Connection to the server lost.');
     assert.equal(await row(HOST).count(), 1);
     await stage.picture('fault-server-silent');
     proxy.release();
-    await signs.areGood();
+    await indicators.areGood();
   });
 
   it('shows a host that was opened meanwhile once the server is back', async () => {

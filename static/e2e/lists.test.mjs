@@ -81,12 +81,12 @@ describe('lists', () => {
   ];
 
   before(async () => {
-    const folder = mkdtempSync(join(tmpdir(), 'resources-rules-'));
-    stage.keep({ stop: async () => rmSync(folder, { recursive: true }) });
-    const rules = join(folder, 'rules.toml');
+    const dir = mkdtempSync(join(tmpdir(), 'resources-rules-'));
+    stage.keep({ stop: async () => rmSync(dir, { recursive: true }) });
+    const rules = join(dir, 'rules.toml');
     writeFileSync(rules, RULES);
     const url = brokerUrl('lists');
-    const args = ['--host', 'this-machine', '--state', join(folder, 'state.sqlite')];
+    const args = ['--host', 'this-machine', '--state', join(dir, 'state.sqlite')];
     server = stage.keep(await startAll({ brokerUrl: url, rules, args }));
     publisher = stage.keep(await Publisher.connect(url));
     const backups = { kind: 'backup', title: 'Backups', every_ms: HOUR_MS };

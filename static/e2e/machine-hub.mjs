@@ -12,33 +12,33 @@ const run = promisify(execFile);
 const CONFIG = new URL('../../deploy/nats/server.conf', import.meta.url);
 
 function natsServer() {
-  const folders = [...process.env.PATH.split(delimiter), '/usr/sbin'];
-  const paths = [process.env.RESOURCES_TEST_NATS, ...folders.map((one) => `${one}/nats-server`)];
+  const dirs = [...process.env.PATH.split(delimiter), '/usr/sbin'];
+  const paths = [process.env.RESOURCES_TEST_NATS, ...dirs.map((one) => `${one}/nats-server`)];
   const found = paths.find((path) => path && existsSync(path));
   if (!found) throw new Error('No nats-server on this machine: run "make setup".');
   return found;
 }
 
 /** Starts the broker of `hub`, and returns the URL of its services. */
-export async function startNats(stage, { folder }) {
+export async function startNats(stage, { folder: dir }) {
   const making = new Program('resources', [
     'hub',
     'nats',
     '1',
-    folder,
+    dir,
     '--group',
     String(process.getgid()),
   ]);
   await until(() => making.hasEnded);
   const config = readFileSync(CONFIG, 'utf8')
     .replace('port: 4222', 'listen: "127.0.0.1:-1"')
-    .replace('/var/lib/resources-nats', folder)
-    .replaceAll('/etc/resources', folder);
-  writeFileSync(join(folder, 'nats/server.conf'), config);
-  const nats = stage.keep(new Program(natsServer(), ['-c', join(folder, 'nats/server.conf')]));
+    .replace('/var/lib/resources-nats', dir)
+    .replaceAll('/etc/resources', dir);
+  writeFileSync(join(dir, 'nats/server.conf'), config);
+  const nats = stage.keep(new Program(natsServer(), ['-c', join(dir, 'nats/server.conf')]));
   const [, address] = await nats.prints(/client connections on (\S+)/, 'stderr');
   const [url] = ['services-url', 'system-url'].map((name) => {
-    const file = join(folder, 'nats', name);
+    const file = join(dir, 'nats', name);
     writeFileSync(file, readFileSync(file, 'utf8').replace('localhost:1', address));
     return readFileSync(file, 'utf8').trim();
   });

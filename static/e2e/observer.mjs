@@ -6,7 +6,7 @@ import { startAll, until } from './programs.mjs';
 import { brokerUrl } from './shared.mjs';
 
 const MINUTE_MS = 60_000;
-const SIGN_EVERY_MS = 15_000;
+const HEARTBEAT_EVERY_MS = 15_000;
 
 /** What a list of alerts has in turn. */
 const CONDITIONS = [
@@ -45,7 +45,7 @@ export class Observer {
   #server;
   #active = new Map();
   #ids = 0;
-  #signs;
+  #heartbeats;
 
   /** Publishes with `publisher`, and asks the web server at `url` what it knows. */
   constructor(publisher, url) {
@@ -56,19 +56,19 @@ export class Observer {
   /** Sends signs of life from now on, with the state of these notification targets. */
   async live(targets = []) {
     this.stop();
-    const sign = () => this.#publisher.signOfLife({ every_ms: SIGN_EVERY_MS, targets });
-    this.#signs = setInterval(sign, SIGN_EVERY_MS);
+    const sign = () => this.#publisher.heartbeat({ every_ms: HEARTBEAT_EVERY_MS, targets });
+    this.#heartbeats = setInterval(sign, HEARTBEAT_EVERY_MS);
     await sign();
   }
 
   /** Sends a last sign of life, which is valid for a moment only. */
   async die() {
     this.stop();
-    await this.#publisher.signOfLife({ every_ms: 1, targets: [] });
+    await this.#publisher.heartbeat({ every_ms: 1, targets: [] });
   }
 
   stop() {
-    clearInterval(this.#signs);
+    clearInterval(this.#heartbeats);
   }
 
   /** Raises alerts; returns their ids. */

@@ -4,13 +4,13 @@ import { afterEach, before, beforeEach, describe } from 'node:test';
 import { Publisher } from './bus.mjs';
 import { brokerUrl, it, startAnalyzer, startSimulation, startWeb, useStage } from './harness.mjs';
 import { measureOf, stillMeasures } from './hosts.mjs';
-import { LAST_KNOWN, LATE, NO_ANALYSES, Signs } from './signs.mjs';
+import { LAST_KNOWN, LATE, NO_ANALYSES, Indicators } from './signs.mjs';
 
 const BROKER = brokerUrl('pipeline');
 
 describe('the page without analyses', () => {
   const stage = useStage();
-  const signs = new Signs(stage);
+  const indicators = new Indicators(stage);
   let web;
   let analyzer;
   let fleet;
@@ -30,7 +30,7 @@ describe('the page without analyses', () => {
 
   beforeEach(async () => {
     await open();
-    await signs.areGood();
+    await indicators.areGood();
   });
 
   const open = (route = '/') => stage.page.goto(`${web.url}#${route}`);
@@ -38,11 +38,11 @@ describe('the page without analyses', () => {
   /** Checks the signs of a fault, repairs it also when they are wrong, and waits until all is well. */
   async function checkAndRepair(expected, repair) {
     try {
-      await signs.areBad(expected);
+      await indicators.areBad(expected);
     } finally {
       repair();
     }
-    await signs.areGood();
+    await indicators.areGood();
   }
 
   it('says that analyzers are away', async () => {
@@ -95,7 +95,7 @@ describe('the page without analyses', () => {
 
     it('says that the host is late', async () => {
       await lastMeasure(1_000);
-      await signs.sentence(LATE).waitFor();
+      await indicators.sentence(LATE).waitFor();
       await row()
         .getByText(/^No data for \d/)
         .waitFor();

@@ -20,10 +20,10 @@ const FORM = `<!doctype html><title>Provider</title><link rel="icon" href="data:
 
 /**
  * `groups` has those of each account, and may change. Resolves with the `issuer`, the path of its
- * `certificate` in `folder`, and `stop`.
+ * `certificate` in `dir`, and `stop`.
  */
-export async function startProvider(folder, redirectUri, groups) {
-  const [key, certificate] = [join(folder, 'provider.key'), join(folder, 'provider.pem')];
+export async function startProvider(dir, redirectUri, groups) {
+  const [key, certificate] = [join(dir, 'provider.key'), join(dir, 'provider.pem')];
   const request =
     'req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=localhost';
   execFileSync('openssl', [...request.split(' '), '-keyout', key, '-out', certificate], {

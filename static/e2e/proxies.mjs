@@ -32,8 +32,8 @@ const deployed = (name) =>
 const PROXIES = {
   nginx: {
     args: ['-e', 'stderr', '-c'],
-    configuration(port, folder, to) {
-      const users = join(folder, 'users');
+    configuration(port, dir, to) {
+      const users = join(dir, 'users');
       writeFileSync(users, `${ANNA.username}:{PLAIN}${ANNA.password}\n`);
       let site = deployed('nginx.conf').replace(/^ *ssl_certificate.*\n/gm, '');
       site = replaced(site, 'listen 443 ssl;', `listen 127.0.0.1:${port};`);
@@ -41,19 +41,19 @@ const PROXIES = {
       site = replaced(site, '127.0.0.1:8888', to);
       site = replaced(site, 'proxy_read_timeout 1m;', `proxy_read_timeout ${READ_TIMEOUT_MS}ms;`);
       // Without its master process nginx runs as the user who starts it.
-      const folders = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi']
-        .map((name) => `${name}_temp_path ${folder}/${name};\n`)
+      const dirs = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi']
+        .map((name) => `${name}_temp_path ${dir}/${name};\n`)
         .join('');
       return (
-        `daemon off;\nmaster_process off;\npid ${folder}/pid;\nerror_log stderr;\nevents {}\n` +
-        `http {\naccess_log off;\n${folders}${site}}\n`
+        `daemon off;\nmaster_process off;\npid ${dir}/pid;\nerror_log stderr;\nevents {}\n` +
+        `http {\naccess_log off;\n${dirs}${site}}\n`
       );
     },
   },
   caddy: {
     args: ['run', '--adapter', 'caddyfile', '--config'],
-    configuration(port, folder, to) {
-      const users = join(folder, 'users');
+    configuration(port, dir, to) {
+      const users = join(dir, 'users');
       writeFileSync(users, `${ANNA.username} ${ANNAS_HASH}\n`);
       let site = replaced(
         deployed('Caddyfile'),
@@ -72,8 +72,8 @@ const PROXIES = {
  * must be installed.
  */
 export function installed(name) {
-  const folders = [...(process.env.PATH ?? '').split(delimiter), '/usr/sbin'];
-  const found = folders.map((folder) => join(folder, name)).find(isExecutable);
+  const dirs = [...(process.env.PATH ?? '').split(delimiter), '/usr/sbin'];
+  const found = dirs.map((dir) => join(dir, name)).find(isExecutable);
   if (found !== undefined) return found;
   const isDebian = isReadable('/etc/os-release')
     ? readFileSync('/etc/os-release', 'utf8').split('\n').includes('ID=debian')
@@ -89,16 +89,16 @@ export async function startProxy(name, listen) {
   const { args, configuration } = PROXIES[name];
   let log = '';
   for (let attempt = 0; attempt < ATTEMPTS; attempt += 1) {
-    const folder = mkdtempSync(join(tmpdir(), `resources-${name}-`));
+    const dir = mkdtempSync(join(tmpdir(), `resources-${name}-`));
     const port = await freePort();
-    const file = join(folder, 'configuration');
-    writeFileSync(file, configuration(port, folder, listen));
-    const program = new Program(installed(name), [...args, file], { HOME: folder });
+    const file = join(dir, 'configuration');
+    writeFileSync(file, configuration(port, dir, listen));
+    const program = new Program(installed(name), [...args, file], { HOME: dir });
     const proxy = {
       url: `http://${NAME}:${port}/monitor/`,
       async stop() {
         await program.stop();
-        rmSync(folder, { recursive: true, force: true });
+        rmSync(dir, { recursive: true, force: true });
       },
     };
     if (await listens(program, port)) return proxy;

@@ -223,9 +223,9 @@ describe('people on the page', () => {
   for (const login of ['auto', 'required']) {
     journey(`adds the first admin with the printed code, with --login ${login}`, async (test) => {
       const page = await stage.useNewPage({ width: login === 'auto' ? 1280 : 390 });
-      const folder = mkdtempSync(join(tmpdir(), 'resources-first-'));
-      test.after(() => rmSync(folder, { recursive: true, force: true }));
-      const args = ['--users', join(folder, 'users.sqlite'), '--login', login];
+      const dir = mkdtempSync(join(tmpdir(), 'resources-first-'));
+      test.after(() => rmSync(dir, { recursive: true, force: true }));
+      const args = ['--users', join(dir, 'users.sqlite'), '--login', login];
       const server = stage.use(await startAll({ args }));
       const code = () => /use the code ([0-9a-f-]+)/.exec(server.log)?.[1];
       await until(code);

@@ -20,7 +20,7 @@ export const NO_ANALYSES = [
 export const LATE = /\d+ hosts? (is|are) late/;
 export const SILENT = /\d+ hosts? (is|are) offline/;
 
-export class Signs {
+export class Indicators {
   #stage;
   /** The icon of the tab while all is well. */
   #icon;

@@ -44,13 +44,13 @@ async function startSite() {
 
 describe('the status page', () => {
   const stage = useStage();
-  const folder = mkdtempSync(join(tmpdir(), 'status-page-'));
+  const dir = mkdtempSync(join(tmpdir(), 'status-page-'));
   let named, other, dashboard, address;
 
   before(async () => {
     named = stage.keep(await startSite());
     other = stage.keep(await startSite());
-    const path = join(folder, 'status.toml');
+    const path = join(dir, 'status.toml');
     writeFileSync(path, file(named.origin));
     const args = ['--host', 'this-machine', '--status-page', path, '--base-path', '/monitor'];
     dashboard = stage.keep(await startAll({ hosts: 1, args })).url;
@@ -67,7 +67,7 @@ describe('the status page', () => {
     });
     await until(async () => (await states()) === 'up,maintenance,unknown');
   });
-  after(() => rmSync(folder, { recursive: true }));
+  after(() => rmSync(dir, { recursive: true }));
 
   journey('shows states in words and texts as text, without a script', async () => {
     const page = await stage.useNewPage({ javaScriptEnabled: false });

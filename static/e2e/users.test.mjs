@@ -13,9 +13,9 @@ const ROLES = { vera: 'viewer', oscar: 'operator', ada: 'admin' };
 
 describe('a page with users', () => {
   const stage = useStage();
-  const folder = mkdtempSync(join(tmpdir(), 'resources-users-'));
-  const file = join(folder, 'users.sqlite');
-  const passwordFile = join(folder, 'password');
+  const dir = mkdtempSync(join(tmpdir(), 'resources-users-'));
+  const file = join(dir, 'users.sqlite');
+  const passwordFile = join(dir, 'password');
   let server;
 
   /** Runs `resources user` beside the server; returns the line that it prints. */
@@ -35,7 +35,7 @@ describe('a page with users', () => {
     }
   });
 
-  after(() => rmSync(folder, { recursive: true }));
+  after(() => rmSync(dir, { recursive: true }));
 
   const form = (page = stage.page) => page.getByRole('form', { name: 'Sign in' });
   const account = (name, page = stage.page) =>

@@ -24,17 +24,17 @@ const FIRST_DAY = [[20 * MINUTE, 5000]];
 const LOAD_TIMEOUT_MS = 20 * MINUTE;
 
 /**
- * Starts a hub with its data in `folder`, or continues the one that is there. `hosts` beyond the
+ * Starts a hub with its data in `dir`, or continues the one that is there. `hosts` beyond the
  * demo fleet are simulated. A single host is healthy; a fleet has the incidents of `story.mjs`.
  */
-export async function startDemo({ folder, hosts = 10, month = true, interval = 1000, listen }) {
+export async function startDemo({ folder: dir, hosts = 10, month = true, interval = 1000, listen }) {
   const running = [];
   const keep = (part) => (running.unshift(part), part);
-  const startFile = join(folder, 'start');
+  const startFile = join(dir, 'start');
   const isNew = !existsSync(startFile);
-  const hub = await startPrograms(folder, listen, isNew, keep);
+  const hub = await startPrograms(dir, listen, isNew, keep);
   const publisher = keep(await connectPublisher(hub.brokerUrl));
-  const outlines = await readOutlines(join(folder, 'outlines'));
+  const outlines = await readOutlines(join(dir, 'outlines'));
 
   if (isNew) writeFileSync(startFile, String(Math.floor(Date.now() / 5000) * 5000));
   const start = Number(readFileSync(startFile, 'utf8'));
@@ -54,7 +54,7 @@ export async function startDemo({ folder, hosts = 10, month = true, interval = 1
   const publishLive = () => {
     const step = Math.floor((Date.now() - start) / interval);
     const moment = { time: start + step * interval, interval };
-    return publish(moment, past.length + step, fleet, readChecker(folder));
+    return publish(moment, past.length + step, fleet, readChecker(dir));
   };
 
   // The observer evaluates only a host's newest sample, so the past comes last, and newest first.
@@ -87,8 +87,8 @@ function pastTimes(start, tiers) {
   });
 }
 
-async function startPrograms(folder, listen, isNew, keep) {
-  const path = (name) => join(folder, name);
+async function startPrograms(dir, listen, isNew, keep) {
+  const path = (name) => join(dir, name);
   const file = (name, text) => (writeFileSync(path(name), text), path(name));
   const settingsDir = path('settings');
   const settings = ['--settings-dir', settingsDir];
@@ -103,13 +103,13 @@ async function startPrograms(folder, listen, isNew, keep) {
 
   // The broker's credentials name its port, which is new at each start.
   rmSync(path('nats'), { recursive: true, force: true });
-  const brokerUrl = await startNats({ keep }, { folder });
+  const brokerUrl = await startNats({ keep }, { folder: dir });
   const state = ['--state', path('observer.sqlite')];
   keep(startAnalyzer(brokerUrl, settings));
   keep(new Program('resources-observer', ['--broker-url', brokerUrl, ...state, ...settings]));
   const checks = ['--checks', file('checks.toml', ''), '--output-dir', path('checker')];
   keep(new Program('resources-checker', [...checks, ...settings]));
-  keep(await startServing({ folder, settingsDir, file }, brokerUrl));
+  keep(await startServing({ folder: dir, settingsDir, file }, brokerUrl));
   const args = [...users, ...settings, '--add-host-command', 'sudo resources host add'];
   const { url } = keep(
     await startWeb(brokerUrl, { listen, history: path('history.sqlite'), args }),
@@ -134,10 +134,10 @@ async function startPrograms(folder, listen, isNew, keep) {
 }
 
 /** The collectors' real descriptions, from a simulated sample on a broker that the hub does not read. */
-async function readOutlines(folder) {
+async function readOutlines(dir) {
   const running = [];
   const keep = (program) => (running.push(program), program);
-  const brokerUrl = await startNats({ keep }, { folder });
+  const brokerUrl = await startNats({ keep }, { folder: dir });
   const listener = keep(
     new Program('resources', ['listen', '#.measure', '--broker-url', brokerUrl]),
   );
@@ -146,14 +146,14 @@ async function readOutlines(folder) {
   keep(startSimulation(brokerUrl, { hosts: 1, args: ['--with-lists', '100', '--all-lists'] }));
   const { lists, system } = JSON.parse((await printed)[0]).body;
   await Promise.all(running.map((program) => program.stop()));
-  rmSync(folder, { recursive: true });
+  rmSync(dir, { recursive: true });
   const outlines = Object.fromEntries(lists.map((list) => [list.kind, list]));
   return { outlines, version: system.tracker_version };
 }
 
 /** The results of checks that were added in the dashboard, with their values by column name. */
-function readChecker(folder) {
-  const path = join(folder, 'checker/check.json');
+function readChecker(dir) {
+  const path = join(dir, 'checker/check.json');
   if (!existsSync(path)) return [];
   const { columns, items = [] } = JSON.parse(readFileSync(path, 'utf8'));
   const named = (values) => values.map((value, i) => [columns[i].name, value ?? undefined]);

@@ -21,11 +21,11 @@ const { values } = parseArgs({
   },
 });
 
-const folder = resolve(values.data ?? mkdtempSync(join(tmpdir(), 'resources-demo-')));
-if (!values.data) process.on('exit', () => rmSync(folder, { recursive: true, maxRetries: 3 }));
+const dir = resolve(values.data ?? mkdtempSync(join(tmpdir(), 'resources-demo-')));
+if (!values.data) process.on('exit', () => rmSync(dir, { recursive: true, maxRetries: 3 }));
 
 const { url, receiverUrl } = await startDemo({
-  folder,
+  folder: dir,
   hosts: Number(values.hosts),
   month: !values['first-day'],
   interval: Number(values.interval),

@@ -112,8 +112,8 @@ if (unknown) throw new Error(`No screenshot "${unknown}". Use: ${Object.keys(SHO
 const hoursBehind = ((new Date().getUTCHours() + 21) % 24) - 12;
 process.env.TZ = `Etc/GMT${hoursBehind < 0 ? '' : '+'}${hoursBehind}`;
 
-const folder = mkdtempSync(join(tmpdir(), 'resources-demo-'));
-const hub = await startDemo({ folder });
+const dir = mkdtempSync(join(tmpdir(), 'resources-demo-'));
+const hub = await startDemo({ folder: dir });
 const browser = await launchBrowser();
 try {
   await until(async () => (await hub.api('GET', 'alerts')).alerts.length >= ACTIVE_ALERTS);
@@ -140,5 +140,5 @@ try {
 } finally {
   await browser.close();
   await hub.stop();
-  rmSync(folder, { recursive: true });
+  rmSync(dir, { recursive: true });
 }

@@ -31,7 +31,7 @@ export class Route {
     query: {},
   });
   /** The hash that the browser's address does not have yet. */
-  #unwritten: string | undefined;
+  #pendingHash: string | undefined;
   #writing: ReturnType<typeof setTimeout> | undefined;
 
   get view(): View {
@@ -82,7 +82,7 @@ export class Route {
     const read = () => {
       // The address has changed: the unwritten hash belongs to the one before.
       clearTimeout(this.#writing);
-      this.#unwritten = undefined;
+      this.#pendingHash = undefined;
       this.#show(location.hash);
     };
     read();
@@ -121,7 +121,7 @@ export class Route {
       return;
     }
     clearTimeout(this.#writing);
-    this.#unwritten = hash;
+    this.#pendingHash = hash;
     this.#writing = setTimeout(() => {
       this.#write();
     }, WRITE_AFTER_MS);
@@ -143,9 +143,9 @@ export class Route {
   /** Writes the unwritten hash at once, before something else changes the address. */
   #write(): void {
     clearTimeout(this.#writing);
-    if (this.#unwritten === undefined) return;
-    history.replaceState(null, '', this.#unwritten);
-    this.#unwritten = undefined;
+    if (this.#pendingHash === undefined) return;
+    history.replaceState(null, '', this.#pendingHash);
+    this.#pendingHash = undefined;
   }
 
   get #target(): Target {

@@ -147,12 +147,12 @@ export function parseHash(hash: string): PageAddress {
     const value = clean(parameters.get(name) ?? '');
     if (value !== '') query[name] = value;
   }
-  const [, folder, written] = /^\/(hosts|checks|alerts)\/([^/]+)\/?$/.exec(path) ?? [];
+  const [, section, written] = /^\/(hosts|checks|alerts)\/([^/]+)\/?$/.exec(path) ?? [];
   const name = written === undefined ? undefined : decoded(written);
   if (name !== undefined) {
-    if (folder === 'alerts')
+    if (section === 'alerts')
       return { view: 'alert', host: undefined, alert: withoutMarks(name), query };
-    return folder === 'hosts'
+    return section === 'hosts'
       ? { view: 'host', host: withoutMarks(name), query }
       : { view: 'check', host: undefined, check: withoutMarks(name), query };
   }

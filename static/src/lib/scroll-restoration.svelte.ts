@@ -54,10 +54,10 @@ export function keepWayBack(
 
     let frames = 0;
     let request = requestAnimationFrame(function scrollBack() {
-      const room = document.documentElement.scrollHeight - window.innerHeight;
+      const maxScrollY = document.documentElement.scrollHeight - window.innerHeight;
       frames += 1;
       if (last === undefined) atFirstVisit?.();
-      else if (room + 1 >= last.scrollY || frames > MAX_FRAMES) window.scrollTo(0, last.scrollY);
+      else if (maxScrollY + 1 >= last.scrollY || frames > MAX_FRAMES) window.scrollTo(0, last.scrollY);
       else request = requestAnimationFrame(scrollBack);
     });
     return () => {

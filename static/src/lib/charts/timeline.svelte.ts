@@ -242,16 +242,16 @@ export class Timeline {
   }
 
   #addSeries(metrics: Metrics): void {
-    const news = Object.entries(metrics).filter(([name, { unit }]) =>
+    const changed = Object.entries(metrics).filter(([name, { unit }]) =>
       this.units.has(name)
         ? this.units.get(name) !== unit
         : this.units.size < MAX_SERIES && hasHistory(name),
     );
-    if (news.length === 0) return;
+    if (changed.length === 0) return;
     // Interfaces come last and by traffic, as in history: of hundreds only some have room.
-    const rank = ([name, { value }]: (typeof news)[number]) =>
+    const rank = ([name, { value }]: (typeof changed)[number]) =>
       readMetric(name).kind === 'network' ? value : Number.MAX_VALUE;
-    const added = news
+    const added = changed
       .sort((a, b) => rank(b) - rank(a))
       .map(([name, { unit }]) => [name, unit] as const);
     // eslint-disable-next-line svelte/prefer-svelte-reactivity -- replaced as a whole

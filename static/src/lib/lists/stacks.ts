@@ -52,12 +52,12 @@ export function linesOfStack(
   for (const { values } of tail) for (const [series, value] of values) note(series, value);
   const ranked = [...peaks].sort((a, b) => b[1] - a[1]).map(([series]) => series);
   // The server sends its sum of the small items under the pattern itself.
-  const hasRoom = ranked.length <= MAX_LINES && !peaks.has(pattern);
+  const allFit = ranked.length <= MAX_LINES && !peaks.has(pattern);
   const named = ranked
     .filter((series) => series !== pattern)
-    .slice(0, MAX_LINES - Number(!hasRoom));
+    .slice(0, MAX_LINES - Number(!allFit));
   const lines = named.map((series) => ({ name: readMetric(series).item ?? '', parts: [series] }));
   const parts = ranked.filter((series) => !named.includes(series));
-  const others = hasRoom ? [] : [{ name: STACK.others, parts, isOthers: true }];
+  const others = allFit ? [] : [{ name: STACK.others, parts, isOthers: true }];
   return [...sortByName(lines, ({ name }) => name), ...others];
 }

@@ -240,7 +240,7 @@ export class Mirror {
 
   #takeHosts(hosts: readonly HostEntry[]): void {
     for (const [index, info] of hosts) {
-      this.#makeRoom(index);
+      this.#ensureCapacity(index);
       const start = index * FIELD_COUNT;
       if (!this.#hosts.has(index)) {
         this.#hosts.add(index);
@@ -294,7 +294,7 @@ export class Mirror {
     this.#gone.add(index);
   }
 
-  #makeRoom(index: number): void {
+  #ensureCapacity(index: number): void {
     const needed = (index + 1) * FIELD_COUNT;
     if (needed <= this.#fields.length) return;
     const larger = new Float64Array(Math.max(needed, 2 * this.#fields.length, 64 * FIELD_COUNT));

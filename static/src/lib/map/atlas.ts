@@ -70,7 +70,7 @@ function drawHost(
 ): void {
   const { grade, step, isLate } = decode(look);
   const side = pitch - gap;
-  const hasRoom = side >= (MIN_SHAPE_CELL_PX * rem) / 16;
+  const fitsShape = side >= (MIN_SHAPE_CELL_PX * rem) / 16;
   const shape = Math.round(side * 0.5);
   const shapeAt = Math.round((side - shape) / 2);
 
@@ -82,7 +82,7 @@ function drawHost(
     const [at, length] = [inset + line / 2, side - 2 * inset - line];
     context.strokeRect(x + at, y + at, length, length);
     if (isLate) drawStripes(context, x + at, y + at, length, length, side * 0.1, palette.inkSoft);
-    else if (hasRoom)
+    else if (fitsShape)
       drawShape(context, GRADE_TONES[grade], x + shapeAt, y + shapeAt, shape, palette.inkSoft);
     return;
   }
@@ -93,16 +93,16 @@ function drawHost(
   context.fillRect(x + inset, y + inset, side - 2 * inset, side - 2 * inset);
   context.globalAlpha = 1;
   if (isLate) {
-    if (hasRoom) drawStripes(context, x, y, side, side, side * 0.13, palette.ground);
+    if (fitsShape) drawStripes(context, x, y, side, side, side * 0.13, palette.ground);
     else drawLines(context, x, y, side, palette.ground);
-    if (hasRoom) {
+    if (fitsShape) {
       // Without a ground of its own, the stripes would cut through the shape.
       const margin = Math.round(side * 0.08);
       const box = shape + 2 * margin;
       context.fillRect(x + shapeAt - margin, y + shapeAt - margin, box, box);
     }
   }
-  if (grade === 'SILENT' || (hasRoom && grade !== 'LOW')) {
+  if (grade === 'SILENT' || (fitsShape && grade !== 'LOW')) {
     const mark = grade === 'MEDIUM' ? palette.mediumMark : palette.mark;
     drawShape(context, GRADE_TONES[grade], x + shapeAt, y + shapeAt, shape, mark);
   } else if (grade === 'MEDIUM') {

@@ -66,7 +66,7 @@ export interface Point {
 /** Measures in rem. */
 const HEADING = 1.9;
 const LANE_GAP = 1.25;
-const SHELF_GAP = 0.9;
+const BAND_GAP = 0.9;
 const MIN_LANE = 15;
 export const TILE_HEIGHT = 3.1;
 export const NAME_SIZE = 0.875;
@@ -150,9 +150,9 @@ function withText(text: TextShape, groups: GroupSizes, space: Space): Layout | u
   const area = ({ pitchX, pitchY }: Layout) => pitchX * pitchY;
   let best: Layout | undefined;
   for (let lanes = 1; lanes <= mostLanes(groups, space); lanes += 1) {
-    const room = laneWidth(space, lanes) + gap;
-    for (let columns = 1; room / columns - gap >= needed * text.leastZoom; columns += 1) {
-      const pitchX = Math.min(Math.floor(room / columns), Math.round(MAX_TILE_WIDTH * rem));
+    const available = laneWidth(space, lanes) + gap;
+    for (let columns = 1; available / columns - gap >= needed * text.leastZoom; columns += 1) {
+      const pitchX = Math.min(Math.floor(available / columns), Math.round(MAX_TILE_WIDTH * rem));
       const blocksAt = (pitchY: number) => blocksOf(groups, space, { pitchX, pitchY, gap, lanes });
       const fits = (pitchY: number) => blocksAt(pitchY).height <= space.height;
       if (!fits(leastY)) continue;
@@ -240,7 +240,7 @@ function blocksOf(
   { pitchX, pitchY, gap, lanes }: Pick<Layout, 'pitchX' | 'pitchY' | 'gap' | 'lanes'>,
 ): Pick<Layout, 'blocks' | 'height'> {
   const heading = groups.hasHeadings ? Math.round(HEADING * space.rem) : 0;
-  const shelfGap = Math.round(SHELF_GAP * space.rem);
+  const bandGap = Math.round(BAND_GAP * space.rem);
   const lane = laneWidth(space, lanes);
   const laneStep = lane + Math.round(LANE_GAP * space.rem);
   const widthOf = (span: number) => lane + (span - 1) * laneStep;
@@ -248,12 +248,12 @@ function blocksOf(
   const hostsInLane = Math.max(columnsOf(1), USUAL_GROUPS * median(groups.sizes));
 
   const blocks: Block[] = [];
-  let [first, taken, top, shelf] = [0, 0, 0, 0];
+  let [first, taken, top, bandHeight] = [0, 0, 0, 0];
   for (const count of groups.sizes) {
     const span = Math.max(1, Math.min(lanes, Math.ceil(count / hostsInLane)));
     if (taken + span > lanes) {
-      top += shelf + shelfGap;
-      [taken, shelf] = [0, 0];
+      top += bandHeight + bandGap;
+      [taken, bandHeight] = [0, 0];
     }
     const columns = columnsOf(span);
     const rows = Math.ceil(count / columns);
@@ -261,9 +261,9 @@ function blocksOf(
     blocks.push({ first, count, columns, rows, x, top, y, width });
     first += count;
     taken += span;
-    shelf = Math.max(shelf, heading + rows * pitchY - gap);
+    bandHeight = Math.max(bandHeight, heading + rows * pitchY - gap);
   }
-  return { blocks, height: top + shelf };
+  return { blocks, height: top + bandHeight };
 }
 
 function median(sizes: readonly number[]): number {

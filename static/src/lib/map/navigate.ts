@@ -67,10 +67,10 @@ function centre(layout: Layout, block: Block, position: number): number {
 function nearest(
   blocks: readonly Block[],
   x: number,
-  byShelf: (a: Block, b: Block) => number,
+  byBand: (a: Block, b: Block) => number,
 ): Block | undefined {
   const aside = ({ x: left, width }: Block) => Math.max(0, left - x, x - left - width);
-  return blocks.toSorted((a, b) => byShelf(a, b) || aside(a) - aside(b))[0];
+  return blocks.toSorted((a, b) => byBand(a, b) || aside(a) - aside(b))[0];
 }
 
 /** In a row of `next`, the cell closest to the column of `position`. */

@@ -5,7 +5,7 @@ import { validationError } from '../settings/form.svelte';
 import { LOGO } from '../words/status-page';
 
 /** The most room that the status page gives it, in CSS pixels. */
-const ROOM = { width: 240, height: 48 };
+const MAX_SIZE = { width: 240, height: 48 };
 
 const MAX_FILE_BYTES = 20 * 1024 * 1024;
 
@@ -23,7 +23,7 @@ async function decoded(file: File): Promise<HTMLImageElement> {
 }
 
 function asPng(image: HTMLImageElement, density: number): string {
-  const scale = density * Math.min(ROOM.width / image.width, ROOM.height / image.height);
+  const scale = density * Math.min(MAX_SIZE.width / image.width, MAX_SIZE.height / image.height);
   const canvas = document.createElement('canvas');
   canvas.width = Math.max(1, image.width * scale);
   canvas.height = Math.max(1, image.height * scale);

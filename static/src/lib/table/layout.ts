@@ -62,10 +62,10 @@ export function layOutTable(
   const hidden = chosen.filter((column) => !metricColumns.includes(column));
   const shown: (Column | LabelColumn)[] = [...metricColumns];
   const tracks: string[] = [];
-  let room = widthRem + GAP_REM - STATUS_REM;
+  let available = widthRem + GAP_REM - STATUS_REM;
   for (const column of metricColumns) {
     const least = column === 'name' ? name : widthOfColumn(column).least;
-    room -= least + GAP_REM;
+    available -= least + GAP_REM;
     tracks.push(`minmax(${least}rem, ${widthOfColumn(column).share}fr)`);
   }
   for (const [label, values] of columns.includes('labels') ? catalogue.labels : []) {
@@ -75,8 +75,8 @@ export function layOutTable(
     // A value has padding, a heading the arrow of the order.
     const needed = Math.max(0.8 * widthOf(longest) + 0.7, 0.8 * widthOf(label, true) + 0.9);
     const least = Math.min(MAX_LABEL_REM, Math.ceil(needed * 10) / 10);
-    room -= least + GAP_REM;
-    if (room < 0) break;
+    available -= least + GAP_REM;
+    if (available < 0) break;
     shown.push(labelColumn(label));
     tracks.push(`minmax(${least}rem, 3fr)`);
   }
