@@ -25,8 +25,8 @@
   import { loadChoice } from './lib/storage';
   import { expectNewView } from './lib/view-focus';
   import { visitor } from './lib/visitor.svelte';
-  import { STATE_WORDS } from './lib/words/common';
-  import * as words from './lib/words/page';
+  import { STATE_NAMES } from './lib/words/common';
+  import * as messages from './lib/words/page';
   import { NOTICE_ACTIONS } from './lib/words/status';
   import EmptyState from './ui/EmptyState.svelte';
   import Fleet from './views/Fleet.svelte';
@@ -82,7 +82,7 @@
     };
   }
 
-  const start = words.startTracker(location.hostname);
+  const start = messages.startTracker(location.hostname);
 
   /** Empty where nobody, or not this visitor, may add a host. */
   const addHostCommand = $derived(visitor.seesAddHostCommand ? connection.addHostCommand : '');
@@ -105,7 +105,7 @@
   $effect(() => {
     const { checks, isLive } = connection;
     const shownName = route.host ? hostTitle(route.host) : route.check && checkTitle(route.check);
-    const high = STATE_WORDS[selection.gradeStates.HIGH];
+    const high = STATE_NAMES[selection.gradeStates.HIGH];
     if (visitor.mustSignIn) showInTab(noCounts(), 0, true, undefined, 0);
     else showInTab(fleet.counts, alerts.urgentCount, isLive, shownName, checks.down, high);
   });
@@ -193,42 +193,42 @@
     {#if visitor.mustSignIn}
       <SignIn />
     {:else if firstScreen.isWaiting && fleet.total > 0}
-      <EmptyState heading={words.FIRST_HOST.heading} text={words.FIRST_HOST.text} />
+      <EmptyState heading={messages.FIRST_HOST.heading} text={messages.FIRST_HOST.text} />
     {:else if !showsHosts || (fleet.known && fleet.total > 0)}
       {#if showsHosts}<FleetHead />{/if}
       {#await view}
-        <EmptyState heading={words.LOADING.heading} text={words.LOADING.text} quiet />
+        <EmptyState heading={messages.LOADING.heading} text={messages.LOADING.text} quiet />
       {:then { default: Shown }}
         <svelte:boundary onerror={report}>
           <Shown />
           <!-- eslint-disable-next-line @typescript-eslint/no-unused-vars -- `report` has it -->
           {#snippet failed(_error: unknown, reset: () => void)}
-            <div {@attach retried(reset)}>{@render reload(words.NOT_SHOWN)}</div>
+            <div {@attach retried(reset)}>{@render reload(messages.NOT_SHOWN)}</div>
           {/snippet}
         </svelte:boundary>
       {:catch}
-        {@render reload(words.NOT_LOADED)}
+        {@render reload(messages.NOT_LOADED)}
       {/await}
     {:else if fleet.known && connection.isOpen && addHostCommand !== ''}
       <EmptyState
-        heading={words.NO_HOST.heading}
-        text={words.ADD_HOST.run}
+        heading={messages.NO_HOST.heading}
+        text={messages.ADD_HOST.run}
         command={addHostCommand}
-        after={words.ADD_HOST.next}
+        after={messages.ADD_HOST.next}
       >
         {#if visitor.may('admin')}<AddButton />{/if}
       </EmptyState>
     {:else if fleet.known && connection.isOpen}
       <EmptyState
-        heading={words.NO_HOST.heading}
-        text={words.NO_HOST.text}
+        heading={messages.NO_HOST.heading}
+        text={messages.NO_HOST.text}
         command={start.command}
-        after="{start.fillIn} {words.NO_HOST.after}"
+        after="{start.fillIn} {messages.NO_HOST.after}"
       />
     {:else if connection.hasNoServer}
-      <EmptyState heading={words.NO_SERVER.heading} text={words.NO_SERVER.text} />
+      <EmptyState heading={messages.NO_SERVER.heading} text={messages.NO_SERVER.text} />
     {:else}
-      <EmptyState heading={words.CONNECTING.heading} text={words.CONNECTING.text} quiet />
+      <EmptyState heading={messages.CONNECTING.heading} text={messages.CONNECTING.text} quiet />
     {/if}
   </main>
 </div>

@@ -1,7 +1,7 @@
 <!-- Who is signed in, and the buttons to sign out. -->
 <script lang="ts">
   import { visitor } from '../lib/visitor.svelte';
-  import { ACCOUNT, ROLE_WORDS } from '../lib/words/login';
+  import { ACCOUNT, ROLE_DESCRIPTIONS } from '../lib/words/login';
   import Icon from '../ui/Icon.svelte';
   import Menu from '../ui/Menu.svelte';
 
@@ -23,7 +23,7 @@
 {#if visitor.isSignedIn && name !== undefined && role !== undefined}
   <Menu label={ACCOUNT.label(name)}>
     {#snippet button()}<Icon name="user" /><span>{name}</span>{/snippet}
-    <p class="soft"><b>{ACCOUNT.label(name)}</b><br /><small>{ROLE_WORDS[role]}</small></p>
+    <p class="soft"><b>{ACCOUNT.label(name)}</b><br /><small>{ROLE_DESCRIPTIONS[role]}</small></p>
     {#if visitor.canSignOut}{@render signOut(ACCOUNT.signOut, false)}{/if}
     {#if visitor.canSignOutEverywhere}{@render signOut(ACCOUNT.everywhere, true)}{/if}
     {#if problem}<p class="form-problem" role="alert">{problem}</p>{/if}

@@ -3,14 +3,14 @@
   import { TRY_AGAIN } from '../lib/words/host-page';
 
   interface Props {
-    sentence: string;
+    message: string;
     /** Adds a button, for problems without automatic retries. */
     retry?: (() => void) | undefined;
   }
-  const { sentence, retry }: Props = $props();
+  const { message, retry }: Props = $props();
 </script>
 
 <p class="callout cluster">
-  <span role="status">{sentence}</span>
+  <span role="status">{message}</span>
   {#if retry}<button type="button" class="small" onclick={retry}>{TRY_AGAIN}</button>{/if}
 </p>

@@ -21,7 +21,7 @@
   <section class="stack" aria-labelledby="history-heading">
     <h3 id="history-heading">{HISTORY.heading}</h3>
     {#if problem}
-      <p class="callout">{HISTORY.failed(problem.sentence ?? problem.message)}</p>
+      <p class="callout">{HISTORY.failed(problem.serverMessage ?? problem.message)}</p>
     {:else if report}
       {#each historyProblems(report) as text, position (position)}<p class="callout">{text}</p>{/each}
       <dl class="card">

@@ -1,10 +1,10 @@
 <!-- The state of a host. -->
 <script lang="ts">
   import { STATE_TONES, type HostState } from '../lib/fleet/host-state';
-  import { STATE_WORDS } from '../lib/words/common';
+  import { STATE_NAMES } from '../lib/words/common';
   import Badge from '../ui/Badge.svelte';
 
   const { state }: { state: HostState } = $props();
 </script>
 
-<Badge tone={STATE_TONES[state]}>{STATE_WORDS[state]}</Badge>
+<Badge tone={STATE_TONES[state]}>{STATE_NAMES[state]}</Badge>

@@ -9,15 +9,15 @@
   const faults = $derived.by(() => {
     const parts = partsOf(connection, alerts.status);
     // Without the server, the broker's state is merely unknown.
-    const broken = parts.slice(0, 2).find(({ mood }) => mood !== 'good');
+    const broken = parts.slice(0, 2).find(({ health }) => health !== 'good');
     return parts.filter((part) => part.isFaulty ?? (part === broken && connection.notice));
   });
 </script>
 
 {#if route.view !== 'status'}
-  {#each faults as { id, mood, words, explanation } (id)}
+  {#each faults as { id, health, text, explanation } (id)}
     <a href={link('status')} title={explanation ?? LINKS[id].explanation} data-link={id}>
-      <Badge tone={toneOf(mood)} data-mood={mood}>{LINKS[id].name}: <span>{words}</span></Badge>
+      <Badge tone={toneOf(health)} data-mood={health}>{LINKS[id].name}: <span>{text}</span></Badge>
     </a>
   {/each}
 {/if}

@@ -7,7 +7,7 @@
   import { link, route, type View } from '../lib/route.svelte';
   import { theme } from '../lib/theme.svelte';
   import { visitor } from '../lib/visitor.svelte';
-  import { MORE, NAVIGATION, THEME_WORDS } from '../lib/words/page';
+  import { MORE, NAVIGATION, THEME_LABELS } from '../lib/words/page';
   import Badge from '../ui/Badge.svelte';
   import Icon from '../ui/Icon.svelte';
   import Menu from '../ui/Menu.svelte';
@@ -50,7 +50,7 @@
       type="button"
       onclick={() => {
         theme.toggle();
-      }}>{THEME_WORDS[theme.current === 'dark' ? 'light' : 'dark']}</button
+      }}>{THEME_LABELS[theme.current === 'dark' ? 'light' : 'dark']}</button
     >
   </Menu>
 {/key}

@@ -20,10 +20,10 @@
   const isStatus = $derived(route.view === 'status');
 </script>
 
-{#snippet callout({ mood, happened, why, next, command, action }: Notice, detail = '')}
-  <div class="notice callout cluster" class:bad={mood === 'bad'} data-mood={mood}>
+{#snippet callout({ health, summary, why, next, command, action }: Notice, detail = '')}
+  <div class="notice callout cluster" class:bad={health === 'bad'} data-mood={health}>
     <p>
-      <strong>{happened}</strong>
+      <strong>{summary}</strong>
       {why}
       {next}
       {#if command}<code>{command}</code>{/if}
@@ -43,20 +43,20 @@
 {/snippet}
 
 <!-- Always present, or screen readers would miss it; without the countdown, which they would repeat. -->
-<p class="unseen" role="status">{(notice ?? problem)?.happened}</p>
+<p class="unseen" role="status">{(notice ?? problem)?.summary}</p>
 {#if !isWall}
   {#if notice}{@render callout(notice, fleet.total > 0 && !fleet.canDetectLateness ? LAST_KNOWN : '')}{/if}
   {#each storage as one, position (position)}{@render callout(one)}{/each}
   {#if problem}
     <p class="callout bad" data-alerting>
-      <strong>{problem.happened}</strong>
+      <strong>{problem.summary}</strong>
       <span class:not-on-phone={!isStatus}>{problem.why}</span>
       {#if !isStatus}<a href={link('status')}>{DETAILS}</a>{/if}
     </p>
   {/if}
   {#if visitor.isOpenToOthers}
     <p class="callout" data-warning="open">
-      <strong>{OPEN_TO_OTHERS.happened}</strong>
+      <strong>{OPEN_TO_OTHERS.summary}</strong>
       {OPEN_TO_OTHERS.text}
       <a href={link('settings', { tab: 'people' })}>{OPEN_TO_OTHERS.link}</a>.
     </p>

@@ -4,7 +4,7 @@
   import { connection } from '../lib/live/connection.svelte';
   import { focusNewView } from '../lib/view-focus';
   import { visitor } from '../lib/visitor.svelte';
-  import * as words from '../lib/words/login';
+  import * as messages from '../lib/words/login';
   import { NOT_LOADED } from '../lib/words/page';
   import EmptyState from '../ui/EmptyState.svelte';
   import Field from '../ui/Field.svelte';
@@ -58,20 +58,20 @@
 </script>
 
 {#if visitor.needsHttps}
-  <EmptyState {...words.NEEDS_HTTPS} {...visitor.httpsRemedy} />
+  <EmptyState {...messages.NEEDS_HTTPS} {...visitor.httpsRemedy} />
 {:else if visitor.hasNoUsers}
   {#await import('./settings/FirstAdmin.svelte') then { default: FirstAdmin }}
     <FirstAdmin isAlone />
   {:catch}
-    <EmptyState {...words.NO_USERS} />
+    <EmptyState {...messages.NO_USERS} />
   {/await}
 {:else}
   <form class="card form" bind:this={form} aria-labelledby="{id}-heading" onsubmit={submit}>
-    <h2 class="view" id="{id}-heading">{words.SIGN_IN.heading}</h2>
+    <h2 class="view" id="{id}-heading">{messages.SIGN_IN.heading}</h2>
     {#if visitor.needsCode}
       <Field
-        label={words.SIGN_IN.code}
-        hint={words.SIGN_IN.codeHint}
+        label={messages.SIGN_IN.code}
+        hint={messages.SIGN_IN.codeHint}
         name="code"
         autocomplete="one-time-code"
         required
@@ -88,7 +88,7 @@
         </div>
       {/if}
       <Field
-        label={words.SIGN_IN.name}
+        label={messages.SIGN_IN.name}
         name="username"
         autocomplete="username"
         required
@@ -96,7 +96,7 @@
         {@attach focusFirst}
       />
       <Field
-        label={words.SIGN_IN.password}
+        label={messages.SIGN_IN.password}
         type="password"
         name="password"
         autocomplete="current-password"
@@ -106,9 +106,9 @@
     {/if}
     <!-- Always present, or screen readers would miss it. -->
     <p class="form-problem" role="alert">{visitor.problem}</p>
-    <button type="submit" class="primary" aria-disabled={isBusy}>{words.SIGN_IN.submit}</button>
+    <button type="submit" class="primary" aria-disabled={isBusy}>{messages.SIGN_IN.submit}</button>
     {#if visitor.needsCode}
-      <button type="button" onclick={back}>{words.SIGN_IN.back}</button>
+      <button type="button" onclick={back}>{messages.SIGN_IN.back}</button>
     {/if}
   </form>
 {/if}

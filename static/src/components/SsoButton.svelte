@@ -29,7 +29,7 @@
       location.assign(address);
     } catch (error) {
       if (!(error instanceof RequestError)) throw error;
-      problem = failure(error.status, error.sentence);
+      problem = failure(error.status, error.serverMessage);
     } finally {
       isBusy = false;
     }

@@ -8,8 +8,8 @@
   import { GRADES, type Grade } from '../lib/fleet/levels';
   import * as format from '../lib/format';
   import { route } from '../lib/route.svelte';
-  import { STATE_WORDS } from '../lib/words/common';
-  import * as words from '../lib/words/filter';
+  import { STATE_NAMES } from '../lib/words/common';
+  import * as messages from '../lib/words/filter';
   import Icon from '../ui/Icon.svelte';
   import Shape from '../ui/Shape.svelte';
 
@@ -27,7 +27,7 @@
   }
 </script>
 
-<div class:stale={!fleet.canDetectLateness} role="group" aria-label={words.COUNTS_LABEL}>
+<div class:stale={!fleet.canDetectLateness} role="group" aria-label={messages.COUNTS_LABEL}>
   <button
     type="button"
     class="small"
@@ -36,7 +36,7 @@
       route.change({ q: withAlerts(withStates(withLevels(text, []), []), false) });
     }}
   >
-    {words.ALL}
+    {messages.ALL}
     <b data-count="total">{format.count(fleet.total)}</b>
   </button>
   {#each shown as grade (grade)}
@@ -46,13 +46,13 @@
       type="button"
       class="small"
       data-level={grade}
-      title={words.GRADE_EXPLANATIONS[grade]}
+      title={messages.GRADE_EXPLANATIONS[grade]}
       aria-pressed={levels.includes(grade)}
       onclick={() => {
         toggle(grade);
       }}
     >
-      <Shape tone={STATE_TONES[state]} isColoured />{isTwin ? words.WAS_OK : STATE_WORDS[state]}
+      <Shape tone={STATE_TONES[state]} isColoured />{isTwin ? messages.WAS_OK : STATE_NAMES[state]}
       <b data-count={grade}>{format.count(counts[grade])}</b>
     </button>
   {/each}
@@ -61,13 +61,13 @@
       type="button"
       class="small"
       data-alerts
-      title={words.WITH_ALERTS.explanation}
+      title={messages.WITH_ALERTS.explanation}
       aria-pressed={hasAlerts}
       onclick={() => {
         route.change({ q: withAlerts(text, !hasAlerts) });
       }}
     >
-      <Icon name="alert" />{words.WITH_ALERTS.name}
+      <Icon name="alert" />{messages.WITH_ALERTS.name}
       <b data-count="alerts">{format.count(alerts.indices.size)}</b>
     </button>
   {/if}

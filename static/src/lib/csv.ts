@@ -27,8 +27,8 @@ const TIMEOUT_MS = 120_000;
 
 const NO_ROWS = 'There are no stored values to download. Choose another range, or try again later.';
 
-const failed = (sentence = 'the server cannot be reached') =>
-  `The download failed: ${withoutStop(sentence)}.`;
+const failed = (message = 'the server cannot be reached') =>
+  `The download failed: ${withoutStop(message)}.`;
 
 function addressOf([path, parameters = {}]: CsvRequest): string {
   const search = new URLSearchParams({ format: 'csv' });
@@ -83,7 +83,7 @@ export async function download(
   try {
     for (const one of requests) responses.push(await requestCsv(addressOf(one), TIMEOUT_MS, fetch));
   } catch (error) {
-    if (error instanceof RequestError) return failed(error.sentence);
+    if (error instanceof RequestError) return failed(error.serverMessage);
     throw error;
   }
   const lines = joined(responses, rows, keyColumn);

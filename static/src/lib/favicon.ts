@@ -19,9 +19,9 @@ export function showInTab(
   isLive: boolean,
   shownName: string | undefined,
   checksDown: number,
-  highWord?: string,
+  highLabel?: string,
 ): void {
-  const text = title(counts, openAlerts, isLive, shownName, checksDown, highWord);
+  const text = title(counts, openAlerts, isLive, shownName, checksDown, highLabel);
   if (document.title !== text) document.title = text;
   const icon = document.querySelector<HTMLLinkElement>('link[rel="icon"]');
   const sign = iconText(counts.SILENT + counts.HIGH + checksDown, isLive);

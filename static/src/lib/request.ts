@@ -13,16 +13,16 @@ export class RequestError extends Error {
   /** Of the answer; `undefined` without an answer. */
   readonly status: number | undefined;
   /** The error as the server put it; `undefined` when a proxy in between answered. */
-  readonly sentence: string | undefined;
+  readonly serverMessage: string | undefined;
   /** The keys that lead to the value that was refused. */
   readonly field: readonly string[];
   /** A change as text, for the file of a service that runs elsewhere. */
   readonly text: string | undefined;
 
-  constructor(message: string, status?: number, sentence?: string, details?: Details) {
+  constructor(message: string, status?: number, serverMessage?: string, details?: Details) {
     super(message);
     this.status = status;
-    this.sentence = sentence;
+    this.serverMessage = serverMessage;
     this.field = details?.field ?? [];
     this.text = details?.text;
   }
@@ -109,9 +109,9 @@ async function fetchText(address: string, options: RequestInit, timeoutMs: numbe
   if (ok) return { text, status, headers };
   if (status === 401) unauthorized?.();
   const body = parsed(text);
-  const sentence = errorOf(body);
-  const details = sentence === undefined ? undefined : (body as Details);
-  throw new RequestError(`status ${status}`, status, sentence, details);
+  const serverMessage = errorOf(body);
+  const details = serverMessage === undefined ? undefined : (body as Details);
+  throw new RequestError(`status ${status}`, status, serverMessage, details);
 }
 
 /** `undefined` for text that is not JSON, as an empty answer or that of a proxy. */

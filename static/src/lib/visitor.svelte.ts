@@ -4,7 +4,7 @@ import { Backoff } from './backoff';
 import type { Lack, Login, Remedy, Role } from './generated';
 import { RequestError, send } from './request';
 import { loadChoice, storeChoice } from './storage';
-import * as words from './words/login';
+import * as messages from './words/login';
 
 /** Each may do what those before it may. */
 const ROLES: readonly Role[] = ['viewer', 'operator', 'admin'];
@@ -167,7 +167,7 @@ export class Visitor {
       await send('DELETE', everywhere ? 'session?everywhere=true' : 'session');
     } catch (error) {
       if (!(error instanceof RequestError)) throw error;
-      return words.failure(error.status, error.sentence);
+      return messages.failure(error.status, error.serverMessage);
     }
     storeChoice(keptLink(), undefined);
     await this.load();
@@ -187,7 +187,7 @@ export class Visitor {
       const hasEnded = error.status === 401 && proof.link === loadChoice(keptLink());
       if (hasEnded) storeChoice(keptLink(), undefined);
       if (error.status === NEEDS_CODE) this.needsCode = true;
-      else this.problem = words.failure(error.status, error.sentence);
+      else this.problem = messages.failure(error.status, error.serverMessage);
       return false;
     }
   }

@@ -1,6 +1,6 @@
 <!-- A command for a terminal, with a button that copies it. A click selects the whole command. -->
 <script lang="ts">
-  import { COPY_WORDS } from '../lib/words/page';
+  import { COPY_LABELS } from '../lib/words/page';
 
   const { command }: { command: string } = $props();
 
@@ -23,7 +23,7 @@
 <div class="card">
   <code bind:this={code}>{command}</code>
   <button type="button" onclick={() => copy(command)}>
-    {copied === command ? COPY_WORDS.copied : COPY_WORDS.copy}
+    {copied === command ? COPY_LABELS.copied : COPY_LABELS.copy}
   </button>
 </div>
 

@@ -17,7 +17,7 @@
   import { route } from '../lib/route.svelte';
   import { focusNewView } from '../lib/view-focus';
   import { visitor } from '../lib/visitor.svelte';
-  import { EMPTY, TAB_WORDS, VIEW } from '../lib/words/alert-list';
+  import { EMPTY, TAB_NAMES, VIEW } from '../lib/words/alert-list';
   import { alertsLag } from '../lib/words/status';
   import EmptyState from '../ui/EmptyState.svelte';
   import Menu from '../ui/Menu.svelte';
@@ -47,7 +47,7 @@
   });
   const tabs = $derived(
     TABS.map((one) => ({
-      text: TAB_WORDS[one],
+      text: TAB_NAMES[one],
       href: route.linkWith({ before: undefined, show: one === TABS[0] ? undefined : one }),
       isCurrent: one === tab,
       count: counts[one] > 0 ? format.count(counts[one]) : undefined,

@@ -38,10 +38,10 @@
   import { PARTS } from '../lib/settings/part.svelte';
   import { focusNewView } from '../lib/view-focus';
   import { visitor } from '../lib/visitor.svelte';
-  import * as words from '../lib/words/checks';
+  import * as messages from '../lib/words/checks';
   import { CSV } from '../lib/words/common';
   import { LOADING, NO_SERVER } from '../lib/words/page';
-  import * as uptimeWords from '../lib/words/uptime';
+  import * as uptimeMessages from '../lib/words/uptime';
   import EmptyState from '../ui/EmptyState.svelte';
   import Icon from '../ui/Icon.svelte';
   import Menu from '../ui/Menu.svelte';
@@ -96,7 +96,7 @@
     if (!hold.isHeld) lifted = new Set(sorted.filter(needsAttention).map(({ name }) => name));
     if (!sorted.some(({ group }) => group !== undefined)) return undefined;
     return ({ name, group }: Check) =>
-      lifted.has(name) ? words.ALL.attention : (group ?? words.ALL.ungrouped);
+      lifted.has(name) ? messages.ALL.attention : (group ?? messages.ALL.ungrouped);
   });
 
   const strips = detailsOf(
@@ -151,7 +151,7 @@
 </script>
 
 {#snippet importButton()}
-  <button type="button" onclick={openImport}>{words.ALL.import}</button>
+  <button type="button" onclick={openImport}>{messages.ALL.import}</button>
 {/snippet}
 
 {#snippet filter(state: (typeof VERDICTS)[number] | undefined, count: number)}
@@ -164,34 +164,34 @@
     }}
   >
     {#if state}<Shape tone={VOTE_TONES[state]} isColoured />{/if}
-    {state ? words.VOTE_WORDS[state] : words.ALL.anyState} <b>{format.count(count)}</b>
+    {state ? messages.VOTE_NAMES[state] : messages.ALL.anyState} <b>{format.count(count)}</b>
   </button>
 {/snippet}
 
 <div class="stack">
   <div class="cluster">
     <h2 class="view" {@attach (heading: HTMLElement) => void focusNewView(heading)}>
-      {words.ALL.heading}
+      {messages.ALL.heading}
     </h2>
     <span class="not-on-phone"><OrderNote isHeld={hold.isHeld} /></span>
     {#if all.length > 0}
       <div class="cluster end">
         {#if isAdmin}<AddCheck {added} /><AddJob {added} />{/if}
-        <Menu label={words.ALL.download} class="">
+        <Menu label={messages.ALL.download} class="">
           {#snippet button()}
-            <Icon name="download" /><span class="not-on-phone">{words.ALL.download}</span>
+            <Icon name="download" /><span class="not-on-phone">{messages.ALL.download}</span>
           {/snippet}
-          <CsvButton what={words.ALL.list} text={CSV.label(words.ALL.list)} {file} />
+          <CsvButton what={messages.ALL.list} text={CSV.label(messages.ALL.list)} {file} />
           {#if period && timed.length > 0}
             <CsvButton
-              what={words.ALL.responseTimes}
-              text={CSV.label(words.ALL.responseTimes)}
+              what={messages.ALL.responseTimes}
+              text={CSV.label(messages.ALL.responseTimes)}
               file={responseTimes}
             />
           {/if}
           {#if period}<Reports {period} />{/if}
         </Menu>
-        {#if mayAdd}<Menu label={words.ALL.moreActions} class="">{@render importButton()}</Menu
+        {#if mayAdd}<Menu label={messages.ALL.moreActions} class="">{@render importButton()}</Menu
           >{/if}
       </div>
     {/if}
@@ -199,15 +199,15 @@
 
   {#if all.length > 0}
     <div class="cluster" role="search">
-      <div class="segmented" role="group" aria-label={words.ALL.states}>
+      <div class="segmented" role="group" aria-label={messages.ALL.states}>
         {@render filter(undefined, all.length)}
         {#each counts as { state, count } (state)}{@render filter(state, count)}{/each}
       </div>
       <div class="cluster finder">
         <input
           type="search"
-          aria-label={words.ALL.search}
-          placeholder={words.ALL.search}
+          aria-label={messages.ALL.search}
+          placeholder={messages.ALL.search}
           autocomplete="off"
           spellcheck="false"
           value={text}
@@ -219,53 +219,53 @@
         {#if hasHistory}
           <select
             class="end"
-            aria-label={words.ALL.period}
+            aria-label={messages.ALL.period}
             value={barsOf ?? ''}
             onchange={({ currentTarget }) => {
               route.change({ period: currentTarget.value });
             }}
           >
-            <option value="">{words.HEADINGS.results}</option>
-            {#each PERIODS as one (one)}<option value={one}>{uptimeWords.lastPeriod(one)}</option
+            <option value="">{messages.HEADINGS.results}</option>
+            {#each PERIODS as one (one)}<option value={one}>{uptimeMessages.lastPeriod(one)}</option
               >{/each}
           </select>
         {/if}
       </div>
-      <p class="unseen" role="status">{words.ALL.listed(rows.length, listed.length)}</p>
+      <p class="unseen" role="status">{messages.ALL.listed(rows.length, listed.length)}</p>
     </div>
   {/if}
 
   {#if states.problem}
-    <HistoryNotice sentence={words.failed(states.problem.sentence)} />
+    <HistoryNotice serverMessage={messages.failed(states.problem.serverMessage)} />
   {:else if all.length > 0 && !isLive}
-    <HistoryNotice sentence={words.NOT_LIVE} />
+    <HistoryNotice serverMessage={messages.NOT_LIVE} />
   {:else if strips.problem}
-    <HistoryNotice sentence={words.failed(strips.problem.sentence)} />
+    <HistoryNotice serverMessage={messages.failed(strips.problem.serverMessage)} />
   {:else if uptimes.problem}
-    <HistoryNotice sentence={uptimeWords.failed(uptimes.problem.sentence)} />
+    <HistoryNotice serverMessage={uptimeMessages.failed(uptimes.problem.serverMessage)} />
   {/if}
 
   {#if states.response === undefined}
     {#if connection.hasNoServer}
-      <EmptyState heading={NO_SERVER.heading} text={words.NO_SERVER} />
+      <EmptyState heading={NO_SERVER.heading} text={messages.NO_SERVER} />
     {:else if !states.problem}
       <EmptyState {...LOADING} quiet />
     {/if}
   {:else if all.length === 0}
     {#if !isAdmin || part.state !== undefined || part.problem}
       <EmptyState
-        heading={words.NO_CHECKS.heading}
-        {...mayAdd ? { text: words.NO_CHECKS.text } : words.BY_FILE}
+        heading={messages.NO_CHECKS.heading}
+        {...mayAdd ? { text: messages.NO_CHECKS.text } : messages.BY_FILE}
       >
         {#if mayAdd}<AddCheck {added} />{/if}
         {#if isAdmin}<AddJob {added} />{/if}
         {#if mayAdd}{@render importButton()}{/if}
-        <a href={manualLink('checks')}>{words.NO_CHECKS.manual}</a>
+        <a href={manualLink('checks')}>{messages.NO_CHECKS.manual}</a>
       </EmptyState>
     {/if}
   {:else if rows.length === 0}
-    <EmptyState heading={words.NO_MATCH.heading} text="">
-      <button type="button" onclick={showAll}>{words.NO_MATCH.action}</button>
+    <EmptyState heading={messages.NO_MATCH.heading} text="">
+      <button type="button" onclick={showAll}>{messages.NO_MATCH.action}</button>
     </EmptyState>
   {:else}
     <div
@@ -279,10 +279,10 @@
   {/if}
   <div class="cluster">
     {#if rows.length < listed.length}
-      <button type="button" onclick={() => (shownCount += ROWS_AT_A_TIME)}>{words.ALL.more}</button>
-      <span class="soft">{words.ALL.listed(rows.length, listed.length)}</span>
+      <button type="button" onclick={() => (shownCount += ROWS_AT_A_TIME)}>{messages.ALL.more}</button>
+      <span class="soft">{messages.ALL.listed(rows.length, listed.length)}</span>
     {/if}
-    {#if paused > 0}<a href={link('settings', { tab: 'checks' })}>{words.ALL.paused(paused)}</a
+    {#if paused > 0}<a href={link('settings', { tab: 'checks' })}>{messages.ALL.paused(paused)}</a
       >{/if}
   </div>
 </div>

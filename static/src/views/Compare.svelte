@@ -18,7 +18,7 @@
   import { familyUnit, hasHistory as isStored } from '../lib/metrics';
   import { route } from '../lib/route.svelte';
   import { focusNewView } from '../lib/view-focus';
-  import * as words from '../lib/words/compare';
+  import * as messages from '../lib/words/compare';
   import { historyLagging, describeHistoryError } from '../lib/words/host-page';
   import { MORE } from '../lib/words/page';
   import EmptyState from '../ui/EmptyState.svelte';
@@ -75,7 +75,7 @@
     const { history } = connection;
     const isLive = navigation.range.kind === 'last';
     if (!hasHistory) return describeHistoryError('off', '', isLive);
-    if (!isStored(metric.id)) return words.liveOnly(metric.id);
+    if (!isStored(metric.id)) return messages.liveOnly(metric.id);
     if (historyError !== undefined) return describeHistoryError(historyError.kind, historyError.message, isLive);
     return history?.state === 'lagging' ? historyLagging(history.reason) : '';
   });
@@ -98,20 +98,20 @@
 <section class="stack" bind:clientWidth={width}>
   <div class="cluster">
     <h2 class="view" tabindex="-1" bind:this={heading}>{MORE.views.compare}</h2>
-    <p class="soft" role="status">{words.chosen(hosts.length, wanted.length, label)}</p>
+    <p class="soft" role="status">{messages.chosen(hosts.length, wanted.length, label)}</p>
   </div>
   <div class="cluster">
     <HostPicker {hosts} />
     <select
       class="screen-only"
-      aria-label={words.METRIC}
+      aria-label={messages.METRIC}
       value={metric.id}
       onchange={(event) => {
         route.change({ resource: event.currentTarget.value });
       }}
     >
       {#each COMMON_METRICS as { id, name } (id)}<option value={id}>{name}</option>{/each}
-      <optgroup label={words.OTHER_METRICS}>
+      <optgroup label={messages.OTHER_METRICS}>
         {#each otherMetrics(metric.id, sent) as name (name)}<option value={name}>{name}</option
           >{/each}
       </optgroup>
@@ -119,11 +119,11 @@
     {#if lines.length > 0}<RangeBar {navigation} />{/if}
   </div>
   {#if lines.length === 0}
-    <EmptyState {...words.NOTHING} quiet />
+    <EmptyState {...messages.NOTHING} quiet />
   {:else}
     {#if notice}
       <HistoryNotice
-        sentence={notice}
+        serverMessage={notice}
         retry={historyError?.kind === 'failed' ? timeline.reload.bind(timeline) : undefined}
       />
     {/if}

@@ -24,7 +24,7 @@
   import { link, route } from '../lib/route.svelte';
   import { focusNewView } from '../lib/view-focus';
   import { CSV } from '../lib/words/common';
-  import * as words from '../lib/words/lists';
+  import * as messages from '../lib/words/lists';
   import { LOADING, NO_SERVER } from '../lib/words/page';
   import EmptyState from '../ui/EmptyState.svelte';
   import Menu from '../ui/Menu.svelte';
@@ -32,7 +32,7 @@
   import type { Sort } from '../ui/sort';
   import Tabs from '../ui/Tabs.svelte';
 
-  const { FLEET, PANEL } = words;
+  const { FLEET, PANEL } = messages;
 
   const ROWS_AT_A_TIME = 200;
 
@@ -113,7 +113,7 @@
         isCurrent: one.kind === kind,
         mark: state && {
           tone: STATE_TONES[state],
-          meaning: words.STATE_WORDS[state],
+          meaning: messages.STATE_NAMES[state],
           count: one[state],
         },
       };
@@ -172,7 +172,7 @@
     }}
   >
     {#if state}<Shape tone={STATE_TONES[state]} isColoured={isLive} />{/if}
-    {state ? words.STATE_WORDS[state] : FLEET.all}
+    {state ? messages.STATE_NAMES[state] : FLEET.all}
     <b>{format.count(count)}</b>
   </button>
 {/snippet}
@@ -246,11 +246,11 @@
   {/if}
 
   {#if problem}
-    <HistoryNotice sentence={FLEET.failed(problem.sentence)} />
+    <HistoryNotice serverMessage={FLEET.failed(problem.serverMessage)} />
   {:else if response && !isLive}
-    <HistoryNotice sentence={FLEET.old} />
+    <HistoryNotice serverMessage={FLEET.old} />
   {/if}
-  {#if omitted > 0}<HistoryNotice sentence={PANEL.omitted(omitted)} />{/if}
+  {#if omitted > 0}<HistoryNotice serverMessage={PANEL.omitted(omitted)} />{/if}
   {#if response && unknownLists > 0}
     <details class="callout">
       <summary>{FLEET.unknownLists(unknownLists)}</summary>
@@ -259,8 +259,8 @@
           <a href={link({ host: list.host }, { kind: list.kind, tab: 'lists' })}
             ><bdi>{hostTitle(list.host)}</bdi>, {kindTitle(list)}</a
           >:
-          {words.UNKNOWN_REASONS[list.reason]}
-          {#if list.error}{words.HOST_SAYS} <q>{list.error}</q>{/if}
+          {messages.UNKNOWN_REASONS[list.reason]}
+          {#if list.error}{messages.HOST_SAYS} <q>{list.error}</q>{/if}
         </p>
       {/each}
     </details>
@@ -290,15 +290,15 @@
   {:else if everything.isLoading || items.isLoading}
     <EmptyState {...connection.hasNoServer ? NO_SERVER : { ...LOADING, quiet: true }} />
   {:else if isFiltered && !problem}
-    <EmptyState heading={words.NO_MATCH.heading} text={words.NO_MATCH.text}>
-      <button type="button" class="primary" onclick={clearFilters}>{words.NO_MATCH.action}</button>
+    <EmptyState heading={messages.NO_MATCH.heading} text={messages.NO_MATCH.text}>
+      <button type="button" class="primary" onclick={clearFilters}>{messages.NO_MATCH.action}</button>
     </EmptyState>
   {:else if kind === CONTAINER && !problem}
-    <EmptyState heading={words.NO_CONTAINERS.heading} text={words.NO_CONTAINERS.text}>
-      <a class="button" href={link({ page: 'containers' })}>{words.NO_CONTAINERS.manual}</a>
+    <EmptyState heading={messages.NO_CONTAINERS.heading} text={messages.NO_CONTAINERS.text}>
+      <a class="button" href={link({ page: 'containers' })}>{messages.NO_CONTAINERS.manual}</a>
     </EmptyState>
   {:else if !problem}
-    <EmptyState {...words.NO_ITEMS} />
+    <EmptyState {...messages.NO_ITEMS} />
   {/if}
 </div>
 

@@ -11,7 +11,7 @@
   import { parseGrouping } from '../lib/map/grouping';
   import { route } from '../lib/route.svelte';
   import { table } from '../lib/table/table.svelte';
-  import * as words from '../lib/words/map';
+  import * as messages from '../lib/words/map';
 
   const arranger = new Arranger(fleet);
   const { hold } = table;
@@ -78,7 +78,7 @@
   isStale={!fleet.canDetectLateness}
 >
   <label class="cluster screen-only">
-    <span class="soft">{words.GROUP_BY}</span>
+    <span class="soft">{messages.GROUP_BY}</span>
     <select
       value={grouping}
       onchange={(event) => {
@@ -86,11 +86,11 @@
         route.change({ group: value === 'none' ? undefined : value });
       }}
     >
-      <option value="none">{words.BY_NOTHING}</option>
-      <option value="level">{words.BY_LEVEL}</option>
-      <option value="name">{words.BY_NAME}</option>
+      <option value="none">{messages.BY_NOTHING}</option>
+      <option value="level">{messages.BY_LEVEL}</option>
+      <option value="name">{messages.BY_NAME}</option>
       {#if labels.length > 0}
-        <optgroup label={words.BY_LABEL}>
+        <optgroup label={messages.BY_LABEL}>
           {#each labels as label (label)}
             <option value="label:{label}">{label}</option>
           {/each}

@@ -27,8 +27,8 @@
   </p>
 {/snippet}
 
-{#snippet state({ mood, words }: Condition)}
-  <Badge tone={toneOf(mood)} data-mood={mood}><span>{words}</span></Badge>
+{#snippet state({ health, text }: Condition)}
+  <Badge tone={toneOf(health)} data-mood={health}><span>{text}</span></Badge>
 {/snippet}
 
 <section class="stack">

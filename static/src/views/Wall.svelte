@@ -22,11 +22,11 @@
   import { visitor } from '../lib/visitor.svelte';
   import { layout, worst } from '../lib/wall';
   import { alertingProblem } from '../lib/words/alerting';
-  import { hosts as countOfHosts, STATE_WORDS } from '../lib/words/common';
+  import { hosts as countOfHosts, STATE_NAMES } from '../lib/words/common';
   import { OPEN_TO_OTHERS } from '../lib/words/login';
   import { CONNECTING, MORE } from '../lib/words/page';
   import { alertsLag } from '../lib/words/status';
-  import * as words from '../lib/words/wall';
+  import * as messages from '../lib/words/wall';
 
   /** Tiles that change places more often cannot be read. */
   const CHOOSE_EVERY_MS = 3_000;
@@ -100,9 +100,9 @@
   </h2>
   {#if !isLive || problem}
     <p class="problem">
-      {#if !isLive}<b>{words.NOT_LIVE}</b>{/if}
+      {#if !isLive}<b>{messages.NOT_LIVE}</b>{/if}
       {problem}
-      {#if !isLive && newestMs > 0}{words.lastKnown(format.recentTime(newestMs, nowMs))}{/if}
+      {#if !isLive && newestMs > 0}{messages.lastKnown(format.recentTime(newestMs, nowMs))}{/if}
     </p>
   {/if}
   {#if visitor.isOpenToOthers}
@@ -112,27 +112,27 @@
     <div class="counts">
       <span>
         <b>{countOfHosts(total)}</b>
-        {[route.query.q, tiles < total && words.worstOf(tiles)].filter(Boolean).join(' · ')}
+        {[route.query.q, tiles < total && messages.worstOf(tiles)].filter(Boolean).join(' · ')}
       </span>
       {#each GRADES as grade (grade)}
         {#if counts[grade]}<span data-count={grade.toLowerCase()}
-            ><b>{format.count(counts[grade])}</b> {STATE_WORDS[states[grade]]}</span
+            ><b>{format.count(counts[grade])}</b> {STATE_NAMES[states[grade]]}</span
           >{/if}
       {/each}
       {#if connection.checks.down > 0}
         <span data-count="high"
           ><b>{format.count(connection.checks.down)}</b>
-          {words.checksDown(connection.checks.down)}</span
+          {messages.checksDown(connection.checks.down)}</span
         >
       {/if}
       <span
         class="alerts"
         data-count={openCount > open.filter(isDormant).length ? 'high' : undefined}
       >
-        {#if isCounted}<b>{words.openAlerts(openCount)}</b>{/if}
-        {#if handled > 0}{words.handled(handled)}{/if}
+        {#if isCounted}<b>{messages.openAlerts(openCount)}</b>{/if}
+        {#if handled > 0}{messages.handled(handled)}{/if}
       </span>
-      {#if isLive}<span>{words.LIVE} {format.recentTime(nowMs, nowMs)}</span>{/if}
+      {#if isLive}<span>{messages.LIVE} {format.recentTime(nowMs, nowMs)}</span>{/if}
     </div>
   {/if}
   <div class="body" class:alerted={openCount > 0}>
@@ -146,7 +146,7 @@
       {#each hosts as host (host)}
         <WallTile {host} hasOpenAlert={alerted.has(fleet.indexOf(host))} {nowMs} />
       {:else}
-        <li class="none">{fleet.known ? words.NO_HOST : CONNECTING.heading}</li>
+        <li class="none">{fleet.known ? messages.NO_HOST : CONNECTING.heading}</li>
       {/each}
     </ul>
   </div>

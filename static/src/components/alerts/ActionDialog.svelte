@@ -16,7 +16,7 @@
 
 {#if action.kind === 'acknowledge'}
   <BatchDialog
-    words={acknowledgement ? EDIT_NOTE : ACKNOWLEDGE}
+    messages={acknowledgement ? EDIT_NOTE : ACKNOWLEDGE}
     about={alertsName(alerts)}
     note={acknowledgement?.note ?? ''}
     needsName

@@ -21,7 +21,7 @@
   import { Form, validationError } from '../../lib/settings/form.svelte';
   import { visitor } from '../../lib/visitor.svelte';
   import { subjectName } from '../../lib/words/alerts';
-  import * as words from '../../lib/words/alert-list';
+  import * as messages from '../../lib/words/alert-list';
   import { failure } from '../../lib/words/settings';
   import EmptyState from '../../ui/EmptyState.svelte';
   import FormProblem from '../../ui/FormProblem.svelte';
@@ -102,7 +102,7 @@
           : (await readAllActive({ host, resource, kind: type })).filter(matches));
       // A second acknowledgement would replace the name and the note of the first.
       wanted = all.filter((alert) => kind === 'silence' || !alert.acknowledged);
-      if (wanted.length === 0) throw validationError([], words.SELECTION.nothingLeft);
+      if (wanted.length === 0) throw validationError([], messages.SELECTION.nothingLeft);
     });
     if (isRead && (await openDialog(ActionDialog, { action: { kind, alerts: wanted } }))) {
       selectedIds = new Set();
@@ -124,7 +124,7 @@
 
 {#if isFilterable}
   <FilterBar
-    listed={words.listed(matching.length, Math.max(alerts.total, ofRule.active.length), open)}
+    listed={messages.listed(matching.length, Math.max(alerts.total, ofRule.active.length), open)}
   >
     <span class="not-on-phone"><OrderNote isHeld={hold.isHeld} /></span>
     <AlertFilters alerts={alerts.active} />
@@ -132,7 +132,7 @@
 {/if}
 {#if !ofRule.isComplete && !ofRule.isLoading}
   <p class="soft">
-    {words.onlyNewest((ofRule.problem ? alerts : ofRule).active.length)}
+    {messages.onlyNewest((ofRule.problem ? alerts : ofRule).active.length)}
     {ofRule.problem && failure(ofRule.problem)}
   </p>
 {/if}
@@ -147,30 +147,30 @@
     {select}
   />
 {:else if alerts.total === 0}
-  <EmptyState {...words.NO_ALERTS[connection.alerting.state]}
+  <EmptyState {...messages.NO_ALERTS[connection.alerting.state]}
     ><ManualLink href={manualLink('alerts')} topic="alerts" /></EmptyState
   >
 {:else if ofRule.isLoading}
-  <EmptyState {...words.EMPTY.notLoaded} quiet />
+  <EmptyState {...messages.EMPTY.notLoaded} quiet />
 {:else}
-  <EmptyState {...ofRule.isComplete ? words.EMPTY.noMatch : words.EMPTY.noListedMatch}>
-    <button type="button" onclick={showAll}>{words.FILTERS.clear}</button>
+  <EmptyState {...ofRule.isComplete ? messages.EMPTY.noMatch : messages.EMPTY.noListedMatch}>
+    <button type="button" onclick={showAll}>{messages.FILTERS.clear}</button>
   </EmptyState>
 {/if}
 
 {#if selected.length > 0}
   <div class="card cluster screen-only">
-    <b class="not-on-phone" role="status">{words.SELECTION.count(selected.length)}</b>
+    <b class="not-on-phone" role="status">{messages.SELECTION.count(selected.length)}</b>
     {#each ['acknowledge', 'silence'] as const as kind (kind)}
       <button type="button" class="small" onclick={() => act(kind, selected)}
-        >{words.SELECTION.act(kind, selected.length)}</button
+        >{messages.SELECTION.act(kind, selected.length)}</button
       >
     {/each}
     <button
       type="button"
       class="quiet small"
-      aria-label={words.SELECTION.clear}
-      title={words.SELECTION.clear}
+      aria-label={messages.SELECTION.clear}
+      title={messages.SELECTION.clear}
       onclick={() => (selectedIds = new Set())}><Icon name="close" /></button
     >
   </div>

@@ -6,7 +6,7 @@
 
   const { alert, isOver = false }: { alert: AlertEntry; isOver?: boolean } = $props();
 
-  const { word, tone } = $derived(badgeOf(alert));
+  const { label, tone } = $derived(badgeOf(alert));
 </script>
 
-<Badge tone={isOver || alert.cleared_ms !== undefined ? undefined : tone}>{word}</Badge>
+<Badge tone={isOver || alert.cleared_ms !== undefined ? undefined : tone}>{label}</Badge>

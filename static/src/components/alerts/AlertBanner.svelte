@@ -12,7 +12,7 @@
   import { Hold } from '../../lib/hold.svelte';
   import { connection } from '../../lib/live/connection.svelte';
   import { link } from '../../lib/route.svelte';
-  import * as words from '../../lib/words/alerts';
+  import * as messages from '../../lib/words/alerts';
   import AlertBadge from './AlertBadge.svelte';
 
   /** A narrow screen shows only the first. */
@@ -39,23 +39,23 @@
   <section
     class="card"
     class:open={alerts.urgentCount > 0}
-    aria-label={words.LIST_LABEL}
+    aria-label={messages.LIST_LABEL}
     {@attach inBanner.byPointer}
     {@attach inBanner.byKeyboard}
     {@attach (banner: HTMLElement) => inView.byPointer(banner.closest('main') ?? banner)}
   >
     {#each shown as alert (alert.id)}
       {@const nowMs = clock.serverNowMs}
-      {@const details = words.BANNER.details(alert, currentValue(alert, fleet, nowMs), nowMs)}
-      <a class="alert" href={link({ alert: alert.id })} title="{words.condition(alert)}, {details}">
-        <span><b><bdi>{words.subjectName(alert)}</bdi></b>: {words.condition(alert)}</span>
+      {@const details = messages.BANNER.details(alert, currentValue(alert, fleet, nowMs), nowMs)}
+      <a class="alert" href={link({ alert: alert.id })} title="{messages.condition(alert)}, {details}">
+        <span><b><bdi>{messages.subjectName(alert)}</bdi></b>: {messages.condition(alert)}</span>
         <small>{details}</small>
         <AlertBadge {alert} />
       </a>
     {:else}
-      <p class="soft">{words.BANNER.calm(alerts.total, alerts.count, connection.alerting.state)}</p>
+      <p class="soft">{messages.BANNER.calm(alerts.total, alerts.count, connection.alerting.state)}</p>
     {/each}
-    <a class="end" href={link('alerts')}><b>{words.BANNER.all(alerts.count)}</b></a>
+    <a class="end" href={link('alerts')}><b>{messages.BANNER.all(alerts.count)}</b></a>
   </section>
 {/if}
 

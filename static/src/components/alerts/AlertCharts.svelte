@@ -77,7 +77,7 @@
 
 {#if historyError}
   <HistoryNotice
-    sentence={describeHistoryError(historyError.kind, historyError.message, navigation.range.kind === 'last')}
+    serverMessage={describeHistoryError(historyError.kind, historyError.message, navigation.range.kind === 'last')}
     retry={historyError.kind === 'failed' ? reload : undefined}
   />
 {/if}

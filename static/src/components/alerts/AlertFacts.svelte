@@ -7,7 +7,7 @@
   import { fleet } from '../../lib/fleet/fleet.svelte';
   import * as format from '../../lib/format';
   import type { AlertDelivery, AlertEntry } from '../../lib/generated';
-  import * as words from '../../lib/words/alerts';
+  import * as messages from '../../lib/words/alerts';
   import { dayAndTime, ROW } from '../../lib/words/alert-list';
   import { ALERT, delivery } from '../../lib/words/diagnosis';
 
@@ -23,14 +23,14 @@
   const nowMs = $derived(clock.serverNowMs);
   const isActive = $derived(alert.cleared_ms === undefined);
   const { since_ms: startMs, cleared_ms: endMs, acknowledged } = $derived(latestEpisode(alert));
-  const recurrence = $derived(words.recurrence(alert, nowMs));
+  const recurrence = $derived(messages.recurrence(alert, nowMs));
   const joined = (parts: unknown[]) => parts.filter(Boolean).join(' · ');
   const cause = $derived(
-    joined([words.cause(alert), words.asOf(alert, nowMs), currentValue(alert, fleet, nowMs)]),
+    joined([messages.cause(alert), messages.asOf(alert, nowMs), currentValue(alert, fleet, nowMs)]),
   );
   const status = $derived(
     joined([
-      isActive ? words.presence(alert) || ALERT.active : words.end(alert.reason, alert),
+      isActive ? messages.presence(alert) || ALERT.active : messages.end(alert.reason, alert),
       recurrence,
       acknowledged &&
         `${ROW.acknowledged(acknowledged.by)} (${dayAndTime(acknowledged.at_ms, nowMs)})`,
@@ -58,7 +58,7 @@
 <dl class="card">
   <dt>{ALERT.status}</dt>
   <dd><span role="status">{status}</span></dd>
-  {#if cause}<dt>{words.cause(alert) ? ALERT.cause : ALERT.value}</dt>
+  {#if cause}<dt>{messages.cause(alert) ? ALERT.cause : ALERT.value}</dt>
     <dd>{cause}</dd>{/if}
   <dt>{recurrence ? ALERT.returned : ALERT.started}</dt>
   <dd>

@@ -5,8 +5,8 @@
   import { targets } from '../../lib/alerts/targets.svelte';
   import type { AlertEntry } from '../../lib/generated';
   import { route } from '../../lib/route.svelte';
-  import { hostName, KIND_WORDS, resourceName } from '../../lib/words/alerts';
-  import { FILTERS, ORDER_WORDS } from '../../lib/words/alert-list';
+  import { hostName, KIND_NAMES, resourceName } from '../../lib/words/alerts';
+  import { FILTERS, ORDER_NAMES } from '../../lib/words/alert-list';
   import Icon from '../../ui/Icon.svelte';
   import Suggestions from './Suggestions.svelte';
 
@@ -30,8 +30,8 @@
       one === undefined ? [] : [[one, resourceName(one, kind)]],
     );
   });
-  const kinds = KINDS.map((kind): Option => [kind, KIND_WORDS[kind]]);
-  const orders = ORDERS.map((order, at): Option => [at === 0 ? '' : order, ORDER_WORDS[order]]);
+  const kinds = KINDS.map((kind): Option => [kind, KIND_NAMES[kind]]);
+  const orders = ORDERS.map((order, at): Option => [at === 0 ? '' : order, ORDER_NAMES[order]]);
 
   /** With other filters the list begins on its first page. */
   function change(name: 'host' | 'kind' | 'resource' | 'by', value: string) {

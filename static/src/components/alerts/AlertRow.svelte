@@ -12,7 +12,7 @@
   import type { AlertEntry } from '../../lib/generated';
   import { link } from '../../lib/route.svelte';
   import { visitor } from '../../lib/visitor.svelte';
-  import * as words from '../../lib/words/alerts';
+  import * as messages from '../../lib/words/alerts';
   import { COLUMNS, dayAndTime, ROW } from '../../lib/words/alert-list';
   import AlertBadge from './AlertBadge.svelte';
   import RowActions from './RowActions.svelte';
@@ -46,18 +46,18 @@
   const subject = $derived(subjectLink(alert));
   const hasEnded = $derived(isOver || endMs !== undefined);
   const reason = $derived(hasEnded ? (alert.reason ?? alerts.reasonOf(alert.id)) : undefined);
-  const recurrence = $derived(words.recurrence(alert, nowMs));
+  const recurrence = $derived(messages.recurrence(alert, nowMs));
   const joined = (parts: unknown[]) => parts.filter(Boolean).join(' · ');
   const details = $derived(
     joined([
       currentValue(alert, fleet, nowMs),
-      words.cause(alert),
-      recurrence || words.asOf(alert, nowMs),
+      messages.cause(alert),
+      recurrence || messages.asOf(alert, nowMs),
     ]),
   );
   const state = $derived(
     joined([
-      isOver ? words.end(reason, alert) : words.presence(alert),
+      isOver ? messages.end(reason, alert) : messages.presence(alert),
       acknowledged && ROW.acknowledged(acknowledged.by),
       !hasEnded &&
         isSilenced(alert, nowMs) &&
@@ -74,8 +74,8 @@
       <AlertBadge {alert} {isOver} />
     </div>
     <div role={cell} class="what" data-heading={COLUMNS.condition}>
-      <a href={link({ alert: alert.id })} {tabindex} title={words.condition(alert)}
-        >{words.condition(alert)}</a
+      <a href={link({ alert: alert.id })} {tabindex} title={messages.condition(alert)}
+        >{messages.condition(alert)}</a
       >
       {#if details}<small title={details}>{details}</small>{/if}
     </div>
@@ -85,7 +85,7 @@
           this={subject ? 'a' : 'span'}
           href={subject}
           tabindex={subject ? tabindex : undefined}
-          ><bdi>{words.subjectName(alert)}</bdi></svelte:element
+          ><bdi>{messages.subjectName(alert)}</bdi></svelte:element
         >
       {/if}
       {#if state}<small class="state" title={state}>{state}</small>{/if}
@@ -110,7 +110,7 @@
       data-heading={COLUMNS.ending}
       class:recovered={reason === 'recovered'}
     >
-      {words.end(reason, alert)}
+      {messages.end(reason, alert)}
     </div>
   {:else if visitor.may('operator')}
     <div role={cell} class="actions screen-only"><RowActions {alert} {tabindex} /></div>

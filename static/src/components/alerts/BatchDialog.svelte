@@ -12,7 +12,7 @@
   import Field from '../../ui/Field.svelte';
 
   interface Props {
-    words: Readonly<Record<'heading' | 'text' | 'note' | 'submit' | 'done', string>>;
+    messages: Readonly<Record<'heading' | 'text' | 'note' | 'submit' | 'done', string>>;
     about: string;
     note?: string;
     needsName?: boolean;
@@ -24,7 +24,7 @@
     children?: Snippet<[isBegun: boolean]>;
   }
   let {
-    words,
+    messages,
     about,
     note = $bindable(''),
     needsName = false,
@@ -60,18 +60,18 @@
     isSending = false;
     if (succeeded > 0) left = outcome.left;
     if (outcome.error) throw validationError([], BATCH.failure(outcome.left.length, total, outcome.error));
-    if (!isClosed) confirm(words.done);
+    if (!isClosed) confirm(messages.done);
   }
 </script>
 
 <Dialog
-  heading={words.heading}
-  submitLabel={left?.length ? BATCH.retry : words.submit}
+  heading={messages.heading}
+  submitLabel={left?.length ? BATCH.retry : messages.submit}
   {submit}
   {closed}
 >
   <p class="soft">
-    {#if about}<b><bdi>{about}</bdi></b><br />{/if}{words.text}
+    {#if about}<b><bdi>{about}</bdi></b><br />{/if}{messages.text}
   </p>
   {@render children?.(isSending || left !== undefined)}
   {#if visitor.name === undefined}
@@ -86,7 +86,7 @@
       bind:value={name}
     />
   {/if}
-  <Field label={words.note} maxlength={MAX_NOTE_CHARACTERS} bind:value={note} />
+  <Field label={messages.note} maxlength={MAX_NOTE_CHARACTERS} bind:value={note} />
   {#if isSending && total > 1}<p>{BATCH.progress(succeeded, total)}</p>{/if}
 </Dialog>
 

@@ -10,7 +10,7 @@
 
   const rules = settingsOf('rules');
   const [kind, name] = $derived(partsOf(resource));
-  const words = $derived((kind === LIST ? ignoreList : dismissItem)(name, host));
+  const messages = $derived((kind === LIST ? ignoreList : dismissItem)(name, host));
   const edit = $derived(
     kind === LIST
       ? { path: ['host', host, 'lists', name], value: { enabled: false } }
@@ -19,10 +19,10 @@
 </script>
 
 <Dialog
-  heading={words.heading}
-  submitLabel={words.submit}
+  heading={messages.heading}
+  submitLabel={messages.submit}
   submit={() => rules.change([edit])}
   {closed}
 >
-  <p>{words.text}</p>
+  <p>{messages.text}</p>
 </Dialog>

@@ -55,7 +55,7 @@
   <AlertFilters alerts={[...alerts.active, ...(page.latest?.alerts ?? [])]} isHistory />
 {/if}
 {#if problem}<HistoryNotice
-    sentence={failure(problem)}
+    serverMessage={failure(problem)}
     retry={() => {
       page.reload();
     }}

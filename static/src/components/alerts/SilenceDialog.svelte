@@ -46,7 +46,7 @@
     given.every(({ resource }) => resource?.startsWith(`${CHECK}:`) ?? true),
   );
   const labelled = $derived(targets.labels.get(field?.chosenLabel() ?? '')?.length);
-  const words = $derived({
+  const messages = $derived({
     ...SILENCE,
     ...(isMaintenance && { heading: FORM.planHeading }),
     ...(plan.isLater && { submit: FORM.plan }),
@@ -71,7 +71,7 @@
 </script>
 
 <BatchDialog
-  {words}
+  {messages}
   about={subject ? silenced(subject) : alerts.length > 0 ? alertsName(alerts) : ''}
   {subjects}
   {send}

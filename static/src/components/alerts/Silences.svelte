@@ -40,7 +40,7 @@
   /** Those that were ended last; the server reports that a moment later. */
   let endedIds: ReadonlySet<string> = $state.raw(new Set());
   /** The silences that could not be ended, and why. */
-  let failure: { sentence: string; ids: ReadonlySet<string> } | undefined = $state.raw();
+  let failure: { message: string; ids: ReadonlySet<string> } | undefined = $state.raw();
   let rows = $state(ROWS_AT_A_TIME);
   /** The start of the group whose silences are listed. */
   let unfolded: number | undefined = $state();
@@ -97,7 +97,7 @@
     const ids = idsOf(left);
     endedIds = idsOf(group.silences.filter(({ id }) => !ids.has(id)));
     failure = error && {
-      sentence: BATCH.failure(left.length, group.silences.length, error),
+      message: BATCH.failure(left.length, group.silences.length, error),
       ids,
     };
     if (error) return;
@@ -108,7 +108,7 @@
 
 {#snippet endButton(group: SilenceGroup)}
   {@const { length, 0: first } = group.silences}
-  {@const [verb, sentence] = first.repeat
+  {@const [verb, message] = first.repeat
     ? [LIST.endSeries, LIST.endSeriesOf]
     : (heldWaiting ?? waiting).has(first.id)
       ? [LIST.cancel, LIST.cancelOf]
@@ -117,7 +117,7 @@
     <button
       type="button"
       class="small screen-only"
-      aria-label={sentence(groupName(group))}
+      aria-label={message(groupName(group))}
       aria-disabled={ending !== undefined}
       onclick={() => end(group)}
       >{ending?.id === first.id && length > 1 ? BATCH.progress(ending.done, length) : verb}</button
@@ -195,7 +195,7 @@
 {#if failure && failed[0]}
   {@const first = failed[0]}
   <HistoryNotice
-    sentence={failure.sentence}
+    message={failure.message}
     retry={() => void end({ silences: [first, ...failed.slice(1)] })}
   />
 {/if}

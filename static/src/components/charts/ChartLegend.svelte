@@ -3,7 +3,7 @@
   import type { Chart } from '../../lib/charts/charts';
   import type { ThresholdLine } from '../../lib/charts/limits';
   import { DASHES } from '../../lib/charts/palette';
-  import * as words from '../../lib/words/host-page';
+  import * as messages from '../../lib/words/host-page';
 
   interface Props {
     chart: Chart;
@@ -33,14 +33,14 @@
             class="link"
             onclick={() => {
               change(threshold.metric);
-            }}>{words.THRESHOLDS.label(chart, threshold)}</button
+            }}>{messages.THRESHOLDS.label(chart, threshold)}</button
           >
         {:else}
-          {words.THRESHOLDS.label(chart, threshold)}
+          {messages.THRESHOLDS.label(chart, threshold)}
         {/if}
       </small>
     {/each}
-    {#if usual}<small title={usual}><span class="band"></span>{words.USUAL}</small>{/if}
+    {#if usual}<small title={usual}><span class="band"></span>{messages.USUAL}</small>{/if}
   </div>
 {/if}
 

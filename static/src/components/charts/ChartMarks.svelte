@@ -9,7 +9,7 @@
   import { axisWidthPx, RIGHT_PX } from '../../lib/charts/plot-options';
   import type { Span } from '../../lib/charts/range';
   import type { AlertEntry } from '../../lib/generated';
-  import * as words from '../../lib/words/alerts';
+  import * as messages from '../../lib/words/alerts';
 
   interface Props {
     chart: Chart;
@@ -51,17 +51,17 @@
   <div
     class="marks"
     role="group"
-    aria-label={words.MARKS_LABEL(chart.heading)}
+    aria-label={messages.MARKS_LABEL(chart.heading)}
     style:left="{left}px"
     style:right="{RIGHT_PX}px"
   >
     {#each marks as mark, i (mark.alerts[0]?.id)}
-      {@const text = words.marks(mark.alerts)}
+      {@const text = messages.marks(mark.alerts)}
       <button
         type="button"
         class="bare"
         tabindex={i === tabbed ? 0 : -1}
-        aria-label={words.MARK_ACTION(text)}
+        aria-label={messages.MARK_ACTION(text)}
         data-level={mark.level}
         data-mark
         style:left="{mark.from * 100}%"
@@ -76,13 +76,13 @@
       >
         <span class="bar"></span>
         <span class="tip" class:late={mark.from > 0.5} aria-hidden="true"
-          >{text} <small>{words.marksUtc(mark.alerts)}</small></span
+          >{text} <small>{messages.marksUtc(mark.alerts)}</small></span
         >
       </button>
     {/each}
   </div>
   <ul class="on-paper" aria-hidden="true">
-    {#each alerts as alert (alert.id)}<li>{words.mark(alert)}</li>{/each}
+    {#each alerts as alert (alert.id)}<li>{messages.mark(alert)}</li>{/each}
   </ul>
 {/if}
 

@@ -7,7 +7,7 @@
   import type { ResourceThresholds } from '../../lib/generated';
   import { link } from '../../lib/route.svelte';
   import { CSV } from '../../lib/words/common';
-  import * as words from '../../lib/words/host-page';
+  import * as messages from '../../lib/words/host-page';
   import Menu from '../../ui/Menu.svelte';
   import CsvButton from '../CsvButton.svelte';
 
@@ -38,16 +38,16 @@
   }
 </script>
 
-<Menu label={words.optionsOf(chart.heading)} class="quiet small">
+<Menu label={messages.optionsOf(chart.heading)} class="quiet small">
   {#each thresholds as threshold (`${threshold.isBelow} ${threshold.value}`)}
-    {@const text = words.thresholdLine(chart, threshold, cores)}
+    {@const text = messages.thresholdLine(chart, threshold, cores)}
     {#if change}
       <button
         type="button"
         title={threshold.text}
         onclick={() => {
           change(threshold.metric);
-        }}><span>{words.THRESHOLDS.change}<br /><small>{text}</small></span></button
+        }}><span>{messages.THRESHOLDS.change}<br /><small>{text}</small></span></button
       >
     {:else}
       <p title={threshold.text}>{text}</p>
@@ -58,13 +58,13 @@
         type="button"
         onclick={() => {
           change();
-        }}>{words.THRESHOLDS.set}</button
+        }}>{messages.THRESHOLDS.set}</button
       >
     {/if}
   {/each}
   {#if resource !== undefined}
     <a href={link('compare', { ...rangeQuery(range), hosts: host, resource })}
-      >{words.METRIC.compare}</a
+      >{messages.METRIC.compare}</a
     >
   {/if}
   {#if file}<CsvButton what={chart.heading} text={CSV.label(chart.heading)} {file} />{/if}
@@ -73,12 +73,12 @@
     {#each new Set(thresholds.map(earlierRed)) as red (red)}
       {#if red !== undefined}
         <small data-red
-          ><a href={link('settings', { tab: 'limits' })}>{words.THRESHOLDS.red(red)}</a></small
+          ><a href={link('settings', { tab: 'limits' })}>{messages.THRESHOLDS.red(red)}</a></small
         >
       {/if}
     {/each}
     {#each notes as note (note)}<small>{note}</small>{/each}
-    {#if resource !== undefined}<small>{words.METRIC.name} <code>{resource}</code></small>{/if}
+    {#if resource !== undefined}<small>{messages.METRIC.name} <code>{resource}</code></small>{/if}
   </div>
 </Menu>
 

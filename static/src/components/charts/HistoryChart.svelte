@@ -26,7 +26,7 @@
   import { Loader } from '../../lib/loader.svelte';
   import { apiAddress, request } from '../../lib/request';
   import { visitor } from '../../lib/visitor.svelte';
-  import * as words from '../../lib/words/host-page';
+  import * as messages from '../../lib/words/host-page';
   import ChartKey from './ChartLegend.svelte';
   import ChartMarks from './ChartMarks.svelte';
   import ChartMenu from './ChartMenu.svelte';
@@ -157,7 +157,7 @@
       ? undefined
       : chart.lines.map((_, i) => {
           const value = data.lines[i]?.average[cursorColumn] ?? null;
-          return value === null ? words.SUMMARY.none : formatValue(chart.unit, value, chart.symbol);
+          return value === null ? messages.SUMMARY.none : formatValue(chart.unit, value, chart.symbol);
         }),
   );
 
@@ -175,16 +175,16 @@
 
   const usualNote = $derived(
     usual.length > 0
-      ? words.usualBand(chart.lines.length > 1 ? chart.lines[0]?.name : undefined)
+      ? messages.usualBand(chart.lines.length > 1 ? chart.lines[0]?.name : undefined)
       : undefined,
   );
   const notes = $derived(
     [
-      response && words.resolution(response.stepMs, isRaw, chart.stack !== undefined),
+      response && messages.resolution(response.stepMs, isRaw, chart.stack !== undefined),
       usualNote,
       chart.lines.some(({ parts, isOthers }) => parts.length > 1 && !isOthers) &&
-        words.SUMMARY.ofSum,
-      matchMedia('(pointer: coarse)').matches ? words.TOUCH_HELP : words.CHART_HELP,
+        messages.SUMMARY.ofSum,
+      matchMedia('(pointer: coarse)').matches ? messages.TOUCH_HELP : messages.CHART_HELP,
     ].filter((note) => typeof note === 'string'),
   );
 
@@ -253,16 +253,16 @@
       cursorMs={timeline.cursorMs}
       setCursor={(atMs: number | undefined) => (timeline.cursorMs = atMs)}
       valuesAtCursor={atCursor}
-      help={words.CHART_HELP}
+      help={messages.CHART_HELP}
       {pin}
       failed={() => (isBroken = true)}
       bind:width
     />
     <ChartMarks {chart} alerts={marked} {span} nowMs={hostNowMs()} {width} {navigation} />
     {#if isBroken}
-      <p class="over soft">{words.DRAWING_FAILED}</p>
+      <p class="over soft">{messages.DRAWING_FAILED}</p>
     {:else if isEmpty}
-      <p class="over soft">{loader.isLoading ? words.LOADING : words.NOTHING_IN_RANGE}</p>
+      <p class="over soft">{loader.isLoading ? messages.LOADING : messages.NOTHING_IN_RANGE}</p>
     {/if}
   </div>
 

@@ -9,7 +9,7 @@
   import type { Navigation } from '../../lib/charts/navigation.svelte';
   import { plot } from '../../lib/charts/plot.svelte';
   import type { Gestures, Picture } from '../../lib/charts/plot-options';
-  import * as words from '../../lib/words/host-page';
+  import * as messages from '../../lib/words/host-page';
 
   interface Props {
     picture: Picture;
@@ -54,8 +54,8 @@
   );
   const valueText = $derived(
     pointMs === undefined
-      ? words.NO_POINT
-      : words.cursorAt(
+      ? messages.NO_POINT
+      : messages.cursorAt(
           pointMs,
           chart.lines.map(({ name }, line) => `${name} ${valuesAtCursor?.[line] ?? ''}`),
         ),
@@ -122,7 +122,7 @@
   class="plot"
   role="slider"
   tabindex="0"
-  aria-label={words.chartCursor(chart.heading)}
+  aria-label={messages.chartCursor(chart.heading)}
   aria-describedby={help ? helpId : undefined}
   aria-valuemin={span.fromMs}
   aria-valuemax={span.toMs}

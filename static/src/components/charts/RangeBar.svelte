@@ -3,7 +3,7 @@
   import type { Navigation } from '../../lib/charts/navigation.svelte';
   import { LENGTHS } from '../../lib/charts/range';
   import { isShortcut } from '../../lib/keyboard';
-  import * as words from '../../lib/words/host-page';
+  import * as messages from '../../lib/words/host-page';
   import Icon, { type IconName } from '../../ui/Icon.svelte';
   import Menu from '../../ui/Menu.svelte';
   import RangeFields from './RangeFields.svelte';
@@ -21,15 +21,15 @@
 
   const { range, span, isGrowing } = $derived(navigation);
   const text = $derived.by(() => {
-    if (range.kind === 'between') return words.shortSpan(span.fromMs, span.toMs);
-    return isGrowing ? words.GROWING : words.LENGTH_WORDS[range.length].long;
+    if (range.kind === 'between') return messages.shortSpan(span.fromMs, span.toMs);
+    return isGrowing ? messages.GROWING : messages.LENGTH_NAMES[range.length].long;
   });
 
   const STEPS: [IconName, label: string, method: 'move' | 'scale', amount: number][] = [
-    ['left', words.ZOOM.earlier, 'move', -0.5],
-    ['minus', words.ZOOM.out, 'scale', 2],
-    ['add', words.ZOOM.in, 'scale', 0.5],
-    ['right', words.ZOOM.later, 'move', 0.5],
+    ['left', messages.ZOOM.earlier, 'move', -0.5],
+    ['minus', messages.ZOOM.out, 'scale', 2],
+    ['add', messages.ZOOM.in, 'scale', 0.5],
+    ['right', messages.ZOOM.later, 'move', 0.5],
   ];
 
   function openOnDigit(event: KeyboardEvent) {
@@ -47,29 +47,29 @@
     <button
       type="button"
       class="quiet"
-      title={words.ZOOM.resetLong}
+      title={messages.ZOOM.resetLong}
       onclick={() => {
         navigation.reset();
-      }}>{words.ZOOM.reset}</button
+      }}>{messages.ZOOM.reset}</button
     >
   {/if}
-  <Menu label={words.timeRange(text)} class="">
+  <Menu label={messages.timeRange(text)} class="">
     {#snippet button()}<Icon name="clock" />{text}<Icon name="down" />{/snippet}
     {#snippet children(close: () => void)}
-      <div class="presets" role="group" aria-label={words.RANGES}>
+      <div class="presets" role="group" aria-label={messages.RANGES}>
         {#each LENGTHS as length (length)}
           <button
             type="button"
             aria-pressed={range.kind === 'last' && range.length === length && !isGrowing}
-            title={words.LENGTH_WORDS[length].long}
+            title={messages.LENGTH_NAMES[length].long}
             onclick={() => {
               navigation.choose({ kind: 'last', length });
               close();
-            }}>{words.LENGTH_WORDS[length].short}</button
+            }}>{messages.LENGTH_NAMES[length].short}</button
           >
         {/each}
       </div>
-      <div class="steps" role="group" aria-label={words.ZOOM.group}>
+      <div class="steps" role="group" aria-label={messages.ZOOM.group}>
         {#each STEPS as [icon, label, method, amount] (icon)}
           <button
             type="button"
@@ -92,7 +92,7 @@
     {/snippet}
   </Menu>
 </div>
-<p>{words.span(span.fromMs, span.toMs)} ({words.spanUtc(span.fromMs, span.toMs)})</p>
+<p>{messages.span(span.fromMs, span.toMs)} ({messages.spanUtc(span.fromMs, span.toMs)})</p>
 
 <style>
   [role='group'] {

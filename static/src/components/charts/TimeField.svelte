@@ -2,7 +2,7 @@
 <script lang="ts">
   import type { Navigation } from '../../lib/charts/navigation.svelte';
   import { fromTyped } from '../../lib/typed-time';
-  import { TIME_FIELD as words } from '../../lib/words/host-page';
+  import { TIME_FIELD as messages } from '../../lib/words/host-page';
   import { unreadableTime } from '../../lib/words/times';
 
   const { navigation, done }: { navigation: Navigation; done: () => void } = $props();
@@ -21,7 +21,7 @@
     const { nowMs } = navigation;
     const atMs = fromTyped(text, nowMs);
     if (atMs === null || atMs > nowMs) {
-      problem = atMs === null ? unreadableTime(text) : words.future(text);
+      problem = atMs === null ? unreadableTime(text) : messages.future(text);
       input.select();
       return;
     }
@@ -31,11 +31,11 @@
 </script>
 
 <form class="form-field" {onsubmit}>
-  <label for={id}>{words.label}</label>
+  <label for={id}>{messages.label}</label>
   <div class="cluster">
     <input
       {id}
-      placeholder={words.example}
+      placeholder={messages.example}
       autocomplete="off"
       enterkeyhint="go"
       aria-invalid={problem !== ''}
@@ -43,7 +43,7 @@
       bind:value={text}
       oninput={() => (problem = '')}
     />
-    <button type="submit">{words.go}</button>
+    <button type="submit">{messages.go}</button>
   </div>
   {#if problem}<p class="form-problem" role="alert">{problem}</p>{/if}
 </form>

@@ -6,7 +6,7 @@
   import { homeOf } from '../../lib/jobs/saving';
   import type { Form } from '../../lib/settings/form.svelte';
   import { visitor } from '../../lib/visitor.svelte';
-  import { CHECK_ACTIONS as WORDS } from '../../lib/words/check-form';
+  import { CHECK_ACTIONS as MESSAGES } from '../../lib/words/check-form';
   import { REPLACE_URL } from '../../lib/words/jobs';
   import { ACTIONS } from '../../lib/words/machines';
   import Icon from '../../ui/Icon.svelte';
@@ -50,23 +50,23 @@
   {@const isEditable = ofHub?.source === 'page' && !part.isLocked}
   {#if isEditable}
     <button type="button" onclick={() => (isJob ? openJob(ofHub) : (isEdited = true))}
-      >{WORDS.edit}</button
+      >{MESSAGES.edit}</button
     >
     {#if isJob}
       <button type="button" onclick={() => openReplaceUrl(ofHub)}>{REPLACE_URL.action}</button>
     {/if}
     <button type="button" onclick={() => set(['enabled'], ofHub.isPaused ? null : false)}
-      >{ofHub.isPaused ? WORDS.resume : WORDS.pause}</button
+      >{ofHub.isPaused ? MESSAGES.resume : MESSAGES.pause}</button
     >
   {/if}
   {#if visitor.may('operator')}
-    <button type="button" onclick={() => openSilence(subject)}>{WORDS.silence}</button>
-    <button type="button" onclick={() => openSilence(subject, true)}>{WORDS.maintenance}</button>
+    <button type="button" onclick={() => openSilence(subject)}>{MESSAGES.silence}</button>
+    <button type="button" onclick={() => openSilence(subject, true)}>{MESSAGES.maintenance}</button>
   {/if}
   {@render children?.()}
   {#if isEditable}
     <hr />
-    <button type="button" class="danger" onclick={remove}>{WORDS.remove}</button>
+    <button type="button" class="danger" onclick={remove}>{MESSAGES.remove}</button>
   {/if}
 </Menu>
 {#if isEdited}<CheckDialog check={ofHub} closed={() => (isEdited = false)} />{/if}

@@ -107,7 +107,7 @@
 <div class="stack" bind:clientWidth={width}>
   {#if historyError}
     <HistoryNotice
-      sentence={describeHistoryError(historyError.kind, historyError.message, navigation.range.kind === 'last')}
+      serverMessage={describeHistoryError(historyError.kind, historyError.message, navigation.range.kind === 'last')}
       retry={historyError.kind === 'failed' ? reload : undefined}
     />
   {/if}

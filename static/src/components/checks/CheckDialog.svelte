@@ -7,7 +7,7 @@
   import type { Checks } from '../../lib/generated';
   import { Loader } from '../../lib/loader.svelte';
   import { PARTS } from '../../lib/settings/part.svelte';
-  import { CHECK_FORM as WORDS, KIND_WORDS } from '../../lib/words/check-form';
+  import { CHECK_FORM as MESSAGES, CHECK_KINDS } from '../../lib/words/check-form';
   import Dialog from '../../ui/Dialog.svelte';
   import Field from '../../ui/Field.svelte';
   import CheckField from './CheckField.svelte';
@@ -55,27 +55,27 @@
 </script>
 
 <Dialog
-  heading={edited ? WORDS.edit(edited.title) : WORDS.add}
+  heading={edited ? MESSAGES.edit(edited.title) : MESSAGES.add}
   submit={async () => (saved = await save(part, draft, edited))}
   closed={() => {
     closed(saved);
   }}
 >
   <Field
-    label={WORDS.address}
+    label={MESSAGES.address}
     path={at('url')}
     inputmode="url"
-    placeholder={isKept ? target : KIND_WORDS[draft.kind].example}
-    hint={isKept ? WORDS.hiddenAddress : KIND_WORDS[draft.kind].hint}
+    placeholder={isKept ? target : CHECK_KINDS[draft.kind].example}
+    hint={isKept ? MESSAGES.hiddenAddress : CHECK_KINDS[draft.kind].hint}
     bind:value={() => draft.address, type}
   />
   {#if draft.kind === 'http' && (isKept || /\/./.test(withoutScheme(draft.address)))}
     <label class="form-choice"
-      ><input type="checkbox" bind:checked={draft.hasSecretPath} /> {WORDS.secretPath}</label
+      ><input type="checkbox" bind:checked={draft.hasSecretPath} /> {MESSAGES.secretPath}</label
     >
   {/if}
   <fieldset>
-    <legend>{WORDS.kind}</legend>
+    <legend>{MESSAGES.kind}</legend>
     {#each KINDS as kind (kind)}
       <label class="form-choice">
         <input
@@ -86,7 +86,7 @@
             choose(kind);
           }}
         />
-        {KIND_WORDS[kind].word}
+        {CHECK_KINDS[kind].label}
       </label>
     {/each}
   </fieldset>
@@ -95,7 +95,7 @@
       <Field
         {label}
         path={at(key)}
-        placeholder={key === 'group' ? WORDS.optional : (edited?.name ?? WORDS.optional)}
+        placeholder={key === 'group' ? MESSAGES.optional : (edited?.name ?? MESSAGES.optional)}
         dir="auto"
         list={key === 'group' ? `${id}-groups` : undefined}
         bind:value={() => draft.texts[key] ?? '', (text: string) => (draft.texts[key] = text)}
@@ -105,12 +105,12 @@
   <datalist id="{id}-groups">
     {#each groups as group (group)}<option value={group}></option>{/each}
   </datalist>
-  {#if joins}<p class="callout">{WORDS.joins}</p>{/if}
+  {#if joins}<p class="callout">{MESSAGES.joins}</p>{/if}
   {#each ['options', 'request'] as const as section (section)}
     {@const fields = fieldsOf(section, draft.kind)}
     {#if fields.length > 0}
       <details>
-        <summary>{WORDS[section]}</summary>
+        <summary>{MESSAGES[section]}</summary>
         <div class="fields">
           {#each fields as field (field.key)}<CheckField {field} bind:draft />{/each}
         </div>

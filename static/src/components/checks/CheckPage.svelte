@@ -16,7 +16,7 @@
   import { Form } from '../../lib/settings/form.svelte';
   import { focusNewView } from '../../lib/view-focus';
   import { visitor } from '../../lib/visitor.svelte';
-  import * as words from '../../lib/words/checks';
+  import * as messages from '../../lib/words/checks';
   import { HUB_CHECKS } from '../../lib/words/check-form';
   import { CSV } from '../../lib/words/common';
   import { JOB_PAGE, scheduleOf } from '../../lib/words/jobs';
@@ -55,7 +55,7 @@
   const isLive = $derived(connection.isLive && newest.problem === undefined);
   const check = $derived(newest.response && (isLive ? newest.response : lastKnown(newest.response)));
   const locations = $derived(check?.places.map(({ host }) => host) ?? []);
-  const cause = $derived(check && words.causeOf(check));
+  const cause = $derived(check && messages.causeOf(check));
 
   const isAdmin = $derived(visitor.may('admin'));
   const defined = $derived(job === undefined ? hubChecks(part) : hubJobs());
@@ -68,9 +68,9 @@
     if (ofHub?.isPaused && job === undefined) return HUB_CHECKS.isPaused;
     if (newest.isMissing && ofHub) return part.state?.is_present ? HUB_CHECKS.isWaiting : '';
     if (newest.isMissing && isAdmin && !part.state && !part.problem) return '';
-    if (newest.isMissing) return job === undefined ? words.ONE.gone : JOB_PAGE.gone;
-    if (newest.problem) return words.failed(newest.problem.sentence);
-    return check && !isLive ? words.NOT_LIVE : '';
+    if (newest.isMissing) return job === undefined ? messages.ONE.gone : JOB_PAGE.gone;
+    if (newest.problem) return messages.failed(newest.problem.serverMessage);
+    return check && !isLive ? messages.NOT_LIVE : '';
   });
 
   const subject = $derived({ host: CHECKS_HOST, resource: `${CHECK}:${name}` });
@@ -101,8 +101,8 @@
     <a
       class="button quiet screen-only"
       href={link('checks')}
-      aria-label={words.ONE.back}
-      title={words.ONE.back}><Icon name="left" /></a
+      aria-label={messages.ONE.back}
+      title={messages.ONE.back}><Icon name="left" /></a
     >
     <div class="head cluster" data-verdict={check?.verdict}>
       <h2 class="view" tabindex="-1" bind:this={heading}><bdi>{title}</bdi></h2>
@@ -114,16 +114,16 @@
             isPaused={check.job?.is_paused}
           /></span
         >
-        {#if check.in_maintenance}<Badge tone="warning">{words.IN_MAINTENANCE}</Badge>{/if}
+        {#if check.in_maintenance}<Badge tone="warning">{messages.IN_MAINTENANCE}</Badge>{/if}
       {/if}
     </div>
     <div>
       <CheckActions {name} {title} {ofHub} {form} removed={focusHeading}>
-        <a href={link('alerts', { show: 'history', ...subject })}>{words.ONE.past}</a>
+        <a href={link('alerts', { show: 'history', ...subject })}>{messages.ONE.past}</a>
         {#if check}
           <CsvButton
-            what={words.ONE.locationsCsv}
-            text={CSV.label(words.ONE.locationsCsv)}
+            what={messages.ONE.locationsCsv}
+            text={CSV.label(messages.ONE.locationsCsv)}
             file={() => ({ name, requests: [[path]] })}
           />
         {/if}
@@ -131,21 +131,21 @@
           type="button"
           onclick={() => {
             window.print();
-          }}>{words.ONE.print}</button
+          }}>{messages.ONE.print}</button
         >
       </CheckActions>
     </div>
     <p class="cluster soft">
       {#if check?.since_ms !== undefined && !check.job?.is_paused}
-        <b>{words.VOTE_WORDS[check.verdict]} {words.since(check.since_ms, clock.serverNowMs)}</b>
+        <b>{messages.VOTE_NAMES[check.verdict]} {messages.since(check.since_ms, clock.serverNowMs)}</b>
       {/if}
       {check?.job ? scheduleOf(check.job) : target}
       {#if locations.length === 1}
         {@const [host = ''] = locations}
-        <span>{words.ONE.from} <a href={link({ host })}><bdi>{hostTitle(host)}</bdi></a></span>
+        <span>{messages.ONE.from} <a href={link({ host })}><bdi>{hostTitle(host)}</bdi></a></span>
       {/if}
       {#if check?.group !== undefined}<Badge><bdi>{check.group}</bdi></Badge>{/if}
-      {#if title !== (job ?? name)}<small>{words.ONE.id(name)}</small>{/if}
+      {#if title !== (job ?? name)}<small>{messages.ONE.id(name)}</small>{/if}
       {#if ofHub?.source === 'file'}<Origin {part} source="file" />{/if}
     </p>
   </header>
@@ -161,9 +161,9 @@
     </p>{/if}
   {#if ofHub && newest.isMissing}<PartNotice {part} />{/if}
   {#if notice}
-    <HistoryNotice sentence={notice} />
+    <HistoryNotice serverMessage={notice} />
   {:else if !check && connection.hasNoServer}
-    <EmptyState heading={NO_SERVER.heading} text={words.NO_SERVER} />
+    <EmptyState heading={NO_SERVER.heading} text={messages.NO_SERVER} />
   {:else if newest.isLoading}
     <EmptyState {...LOADING} quiet />
   {/if}
@@ -187,8 +187,8 @@
   {/if}
   {#if check && Math.max(locations.length, check.places_needed ?? 0) > 1}
     <section class="card">
-      <h3>{words.HEADINGS.places}</h3>
-      <p class="soft">{words.agreement(check)}</p>
+      <h3>{messages.HEADINGS.places}</h3>
+      <p class="soft">{messages.agreement(check)}</p>
       <LocationTable {check} />
     </section>
   {/if}

@@ -4,9 +4,9 @@
   import { clock } from '../../lib/clock.svelte';
   import type { Check, Period } from '../../lib/generated';
   import { link } from '../../lib/route.svelte';
-  import * as words from '../../lib/words/checks';
+  import * as messages from '../../lib/words/checks';
   import { activity, scheduleOf } from '../../lib/words/jobs';
-  import * as uptimeWords from '../../lib/words/uptime';
+  import * as uptimeMessages from '../../lib/words/uptime';
   import Badge from '../../ui/Badge.svelte';
   import Table, { type Column } from '../../ui/Table.svelte';
   import UptimeBars from '../uptime/UptimeBars.svelte';
@@ -25,7 +25,7 @@
   }
   const { checks, groupOf, period, slots }: Props = $props();
 
-  const { HEADINGS } = words;
+  const { HEADINGS } = messages;
   const isShown: Partial<Record<string, boolean>> = $derived({
     uptime: period !== undefined,
     response: checks.some(({ job }) => !job),
@@ -37,23 +37,23 @@
     { id: 'name', heading: HEADINGS.name, kind: 'name' },
     {
       id: 'bars',
-      heading: slots || !period ? HEADINGS.results : uptimeWords.lastPeriod(period),
+      heading: slots || !period ? HEADINGS.results : uptimeMessages.lastPeriod(period),
       kind: 'wide',
     },
     {
       id: 'response',
       heading: HEADINGS.response,
       kind: 'number',
-      text: (check: Check) => words.responseTime(responseMs(check)),
+      text: (check: Check) => messages.responseTime(responseMs(check)),
     },
-    { id: 'uptime', heading: period ? uptimeWords.column(period) : '', kind: 'number' },
+    { id: 'uptime', heading: period ? uptimeMessages.column(period) : '', kind: 'number' },
     { id: 'certificate', heading: HEADINGS.certificate, kind: 'number' },
     { id: 'places', heading: HEADINGS.places, kind: 'number' },
   ]);
 </script>
 
 <Table
-  caption={words.ALL.caption}
+  caption={messages.ALL.caption}
   columns={columns.filter(({ id }: { id: string }) => isShown[id] ?? true)}
   rows={checks}
   key={({ name }: Check) => name}
@@ -66,10 +66,10 @@
     {#if column === 'state'}
       <VoteBadge vote={verdict} places={locations} isPaused={job?.is_paused} />
     {:else if column === 'name'}
-      {@const cause = words.causeOf(check)}
+      {@const cause = messages.causeOf(check)}
       <a href={link({ check: name })}><bdi>{titleOf(check)}</bdi></a>
       {#if group !== undefined && group !== groupOf?.(check)}<Badge><bdi>{group}</bdi></Badge>{/if}
-      {#if check.in_maintenance}<Badge tone="warning">{words.IN_MAINTENANCE}</Badge>{/if}
+      {#if check.in_maintenance}<Badge tone="warning">{messages.IN_MAINTENANCE}</Badge>{/if}
       {#if job}
         <p><small>{scheduleOf(job)} · {activity(job, clock.serverNowMs)}</small></p>
       {:else}
@@ -79,7 +79,7 @@
         <p class:form-problem={verdict === 'down'}>
           {cause}
           {#if verdict !== 'up' && since_ms !== undefined}
-            <small>{words.since(since_ms, clock.serverNowMs)}</small>
+            <small>{messages.since(since_ms, clock.serverNowMs)}</small>
           {/if}
         </p>
       {/if}
@@ -92,14 +92,14 @@
         {/if}
       </div>
     {:else if column === 'uptime' && uptime}
-      {uptimeWords.percent(uptime.total)}
-      <small class="coverage">{uptimeWords.coverage(uptime.total)}</small>
+      {uptimeMessages.percent(uptime.total)}
+      <small class="coverage">{uptimeMessages.coverage(uptime.total)}</small>
     {:else if column === 'certificate'}
       <Certificate places={locations} />
     {:else if column === 'places' && verdict === 'up' && passing(check).length < locations.length}
-      <Badge tone="warning">{words.locationsPassing(check)}</Badge>
+      <Badge tone="warning">{messages.locationsPassing(check)}</Badge>
     {:else if column === 'places' && locations.length > 1}
-      {words.locationsPassing(check)}
+      {messages.locationsPassing(check)}
     {/if}
   {/snippet}
 </Table>

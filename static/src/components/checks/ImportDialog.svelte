@@ -3,7 +3,7 @@
   import { preview, save, sourceOf, withValues, type Row } from '../../lib/checks/importing';
   import { manualLink } from '../../lib/manual/link';
   import { Form, validationError } from '../../lib/settings/form.svelte';
-  import { IMPORT as WORDS } from '../../lib/words/check-import';
+  import { IMPORT as MESSAGES } from '../../lib/words/check-import';
   import Dialog from '../../ui/Dialog.svelte';
   import Field from '../../ui/Field.svelte';
   import TextAreaField from '../../ui/TextAreaField.svelte';
@@ -25,7 +25,7 @@
 
   async function convert(source: File | string) {
     if (typeof source === 'string') text = source;
-    if (source === '') throw validationError([], WORDS.empty);
+    if (source === '') throw validationError([], MESSAGES.empty);
     const result = await preview(typeof source === 'string' ? withValues(source, values) : source);
     values = { ...Object.fromEntries(result.variables.map((name) => [name, ''])), ...values };
     shown = result;
@@ -43,9 +43,9 @@
     if (shown === undefined || used !== JSON.stringify(values))
       return convert(text).then(() => false);
     const tried = rows.filter((row) => row.isChosen);
-    if (tried.length === 0) throw validationError([], WORDS.nothing);
+    if (tried.length === 0) throw validationError([], MESSAGES.nothing);
     await save(tried);
-    if (tried.some((row) => !row.isSaved)) throw validationError([], WORDS.someRejected);
+    if (tried.some((row) => !row.isSaved)) throw validationError([], MESSAGES.someRejected);
     return true;
   }
 
@@ -53,29 +53,29 @@
   function about({ kind, table = {} }: Row): string {
     const url = typeof table.url === 'string' ? table.url : '';
     const target = url.replace(/\/\/.*@/, '//').replace(/[?#].*/, '');
-    const parts = [WORDS.kinds[kind], target, table.every, table.cron];
-    return [...parts, table.enabled === false && WORDS.paused].filter(Boolean).join(' · ');
+    const parts = [MESSAGES.kinds[kind], target, table.every, table.cron];
+    return [...parts, table.enabled === false && MESSAGES.paused].filter(Boolean).join(' · ');
   }
 </script>
 
 <Dialog
-  heading={WORDS.heading}
-  submitLabel={shown ? WORDS.submit(chosen) : WORDS.preview}
+  heading={MESSAGES.heading}
+  submitLabel={shown ? MESSAGES.submit(chosen) : MESSAGES.preview}
   {form}
   {submit}
   {closed}
 >
   {#if shown === undefined}
     <p>
-      {WORDS.text}
-      <a href={manualLink('check-import')} target="_blank">{WORDS.manual}</a>
+      {MESSAGES.text}
+      <a href={manualLink('check-import')} target="_blank">{MESSAGES.manual}</a>
     </p>
     <div class="cluster">
       <input type="file" multiple hidden bind:this={input} onchange={pick} />
-      <button type="button" onclick={() => input?.click()}>{WORDS.choose}</button>
-      <span class="soft" role="status">{form.isBusy ? WORDS.reading : ''}</span>
+      <button type="button" onclick={() => input?.click()}>{MESSAGES.choose}</button>
+      <span class="soft" role="status">{form.isBusy ? MESSAGES.reading : ''}</span>
     </div>
-    <TextAreaField label={WORDS.paste} rows={6} spellcheck="false" bind:value={text} />
+    <TextAreaField label={MESSAGES.paste} rows={6} spellcheck="false" bind:value={text} />
   {:else}
     <p
       tabindex="-1"
@@ -83,10 +83,10 @@
         summary.focus();
       }}
     >
-      <b>{WORDS.found(shown.tool, count('check'), count('job'), shown.left_out)}</b>
+      <b>{MESSAGES.found(shown.tool, count('check'), count('job'), shown.left_out)}</b>
     </p>
     {#if Object.keys(values).length > 0}
-      <p>{WORDS.variables}</p>
+      <p>{MESSAGES.variables}</p>
       {#each Object.keys(values) as name (name)}
         <Field
           label={name}
@@ -95,7 +95,7 @@
       {/each}
       <div class="cluster">
         <button type="button" onclick={() => form.run(() => convert(text))}
-          >{WORDS.useValues}</button
+          >{MESSAGES.useValues}</button
         >
       </div>
     {/if}
@@ -112,13 +112,13 @@
             </label>
             <p class="soft small">{about(row)}</p>
             {#if row.isSaved}
-              <p>{WORDS.saved}</p>
+              <p>{MESSAGES.saved}</p>
             {:else if row.problem}
               <p class="form-problem">{row.problem}</p>
             {:else if row.table === undefined}
-              <p class="callout small">{WORDS.outside}</p>
+              <p class="callout small">{MESSAGES.outside}</p>
             {:else if row.freeName !== row.name}
-              <p class="callout small">{WORDS.conflict(row.name, row.freeName)}</p>
+              <p class="callout small">{MESSAGES.conflict(row.name, row.freeName)}</p>
             {/if}
             {#each row.notes as note, index (index)}<p class="callout small">{note}</p>{/each}
           </div>
@@ -126,7 +126,7 @@
       {/each}
     </ul>
     <details open>
-      <summary>{WORDS.notes}</summary>
+      <summary>{MESSAGES.notes}</summary>
       <ul class="notes small">
         {#each shown.notes as note, index (index)}<li>{note}</li>{/each}
       </ul>
@@ -134,7 +134,7 @@
   {/if}
   {#snippet actions()}
     {#if shown}
-      <button type="button" onclick={() => ([shown, values] = [undefined, {}])}>{WORDS.back}</button
+      <button type="button" onclick={() => ([shown, values] = [undefined, {}])}>{MESSAGES.back}</button
       >
     {/if}
   {/snippet}

@@ -3,7 +3,7 @@
   import { tick } from 'svelte';
   import { isFilled, needsValue, type Condition } from '../../lib/checks/conditions';
   import type { Path } from '../../lib/settings/values';
-  import { CONDITIONS as WORDS, OPERATORS } from '../../lib/words/check-form';
+  import { CONDITIONS as MESSAGES, OPERATORS } from '../../lib/words/check-form';
   import Field from '../../ui/Field.svelte';
   import SelectField from '../../ui/SelectField.svelte';
 
@@ -24,22 +24,22 @@
 </script>
 
 {#each rows as row, at (row)}
-  <fieldset class="form-row" aria-label={WORDS.one(at + 1)}>
+  <fieldset class="form-row" aria-label={MESSAGES.one(at + 1)}>
     <Field
-      label={WORDS.path}
+      label={MESSAGES.path}
       path={[...path, String(rows.filter(isFilled).indexOf(row))]}
       placeholder="data.status"
       bind:value={row.path}
     />
     <SelectField
-      label={WORDS.operator}
+      label={MESSAGES.operator}
       options={new Set([...Object.keys(OPERATORS), row.operator])}
       textOf={(operator: string) => OPERATORS[operator] ?? operator}
       bind:value={row.operator}
     />
     {#if needsValue(row.operator)}
       <Field
-        label={WORDS.value}
+        label={MESSAGES.value}
         placeholder={row.operator === 'one_of' ? 'ok, idle' : ''}
         bind:value={row.value}
       />
@@ -47,14 +47,14 @@
     <button
       type="button"
       class="link"
-      aria-label="{WORDS.remove} {WORDS.one(at + 1)}"
+      aria-label="{MESSAGES.remove} {MESSAGES.one(at + 1)}"
       onclick={() => {
         remove(at);
-      }}>{WORDS.remove}</button
+      }}>{MESSAGES.remove}</button
     >
   </fieldset>
 {/each}
-<button type="button" class="small" onclick={add} bind:this={adder}>{WORDS.add}</button>
+<button type="button" class="small" onclick={add} bind:this={adder}>{MESSAGES.add}</button>
 
 <style>
   fieldset {

@@ -7,7 +7,7 @@
   import * as format from '../../lib/format';
   import type { Check, CheckPlace } from '../../lib/generated';
   import { link } from '../../lib/route.svelte';
-  import * as words from '../../lib/words/checks';
+  import * as messages from '../../lib/words/checks';
   import Table, { type Column } from '../../ui/Table.svelte';
   import Since from '../lists/Since.svelte';
   import Certificate from './Certificate.svelte';
@@ -21,16 +21,16 @@
     certificate: certificateOf(locations) === undefined,
   });
   const columns: Column<CheckPlace>[] = $derived([
-    { id: 'state', heading: words.HEADINGS.state, kind: 'state' },
-    { id: 'place', heading: words.HEADINGS.place, kind: 'name' },
+    { id: 'state', heading: messages.HEADINGS.state, kind: 'state' },
+    { id: 'place', heading: messages.HEADINGS.place, kind: 'name' },
     ...(['since', 'response', 'loss', 'certificate'] as const)
       .filter((id) => id === 'since' || id === 'response' || !isEmpty[id])
-      .map((id) => ({ id, heading: words.HEADINGS[id], kind: 'number' as const })),
+      .map((id) => ({ id, heading: messages.HEADINGS[id], kind: 'number' as const })),
   ]);
 </script>
 
 <Table
-  caption={words.ONE.locationsCaption}
+  caption={messages.ONE.locationsCaption}
   {columns}
   rows={locations}
   key={({ host }: CheckPlace) => host}

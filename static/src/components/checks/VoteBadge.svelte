@@ -2,7 +2,7 @@
 <script lang="ts">
   import { isSlow, VOTE_TONES } from '../../lib/checks/checks';
   import type { CheckPlace, Vote } from '../../lib/generated';
-  import { SLOW, VOTE_WORDS } from '../../lib/words/checks';
+  import { SLOW, VOTE_NAMES } from '../../lib/words/checks';
   import { PAUSED } from '../../lib/words/common';
   import Badge from '../../ui/Badge.svelte';
 
@@ -18,5 +18,5 @@
 {#if vote === 'up' && isSlow(locations)}
   <Badge tone="warning">{SLOW}</Badge>
 {:else}
-  <Badge tone={VOTE_TONES[vote]}>{isPaused ? PAUSED : VOTE_WORDS[vote]}</Badge>
+  <Badge tone={VOTE_TONES[vote]}>{isPaused ? PAUSED : VOTE_NAMES[vote]}</Badge>
 {/if}

@@ -18,8 +18,8 @@
   import * as format from '../../lib/format';
   import { link } from '../../lib/route.svelte';
   import { theme } from '../../lib/theme.svelte';
-  import * as compareWords from '../../lib/words/compare';
-  import * as words from '../../lib/words/host-page';
+  import * as compareMessages from '../../lib/words/compare';
+  import * as messages from '../../lib/words/host-page';
   import Icon from '../../ui/Icon.svelte';
   import Table, { type Column } from '../../ui/Table.svelte';
   import LineSwatch from '../charts/LineSwatch.svelte';
@@ -89,11 +89,11 @@
 
   const summaries = $derived(new Map(lines.map((line) => [line, summarised(line.data, 0, span)])));
   const tableColumns: Column<HostLine>[] = $derived([
-    { id: 'host', heading: compareWords.HOST, kind: 'name' },
-    { id: 'latest', heading: words.SUMMARY[column < 0 ? 'latest' : 'cursor'], kind: 'number' },
+    { id: 'host', heading: compareMessages.HOST, kind: 'name' },
+    { id: 'latest', heading: messages.SUMMARY[column < 0 ? 'latest' : 'cursor'], kind: 'number' },
     ...(['minimum', 'average', 'maximum'] as const).map((id) => ({
       id,
-      heading: words.SUMMARY[id],
+      heading: messages.SUMMARY[id],
       kind: 'number' as const,
       text: (line: HostLine) => write(summaries.get(line)?.[id]),
     })),
@@ -108,9 +108,9 @@
   }
 
   function whyEmpty({ hasOtherUnit, unit, isUnknown, loader }: HostLine): string {
-    if (hasOtherUnit) return compareWords.otherUnit(unit);
-    if (isUnknown) return compareWords.UNKNOWN_HOST;
-    return loader.isLoading ? words.LOADING : compareWords.NO_DATA;
+    if (hasOtherUnit) return compareMessages.otherUnit(unit);
+    if (isUnknown) return compareMessages.UNKNOWN_HOST;
+    return loader.isLoading ? messages.LOADING : compareMessages.NO_DATA;
   }
 </script>
 
@@ -136,7 +136,7 @@
         <button
           type="button"
           class="quiet small screen-only"
-          aria-label={compareWords.remove(title)}
+          aria-label={compareMessages.remove(title)}
           onclick={() => {
             remove(line.host);
           }}><Icon name="close" /></button
@@ -153,7 +153,7 @@
   <figcaption class="cluster">
     <h3>{metric.name}</h3>
     <span class="soft end"
-      >{isBroken ? words.DRAWING_FAILED : columnMs && format.localTime(columnMs)}</span
+      >{isBroken ? messages.DRAWING_FAILED : columnMs && format.localTime(columnMs)}</span
     >
     {@render children?.()}
     {#if lines.some(({ loader }) => loader.response) && lines.every(({ loader, isUnknown }) => loader.response ?? isUnknown)}

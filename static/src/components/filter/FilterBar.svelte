@@ -7,7 +7,7 @@
   import { unknownLabel } from '../../lib/filter/suggest';
   import { fleet } from '../../lib/fleet/fleet.svelte';
   import { manualLink } from '../../lib/manual/link';
-  import * as words from '../../lib/words/filter';
+  import * as messages from '../../lib/words/filter';
   import Menu from '../../ui/Menu.svelte';
   import ManualLink from '../ManualLink.svelte';
   import FilterField from './FilterField.svelte';
@@ -38,34 +38,34 @@
   const problem = $derived.by(() => {
     const { filter } = selection;
     const [unreadable] = filter.problems;
-    if (unreadable !== undefined) return words.filterProblem(unreadable);
+    if (unreadable !== undefined) return messages.filterProblem(unreadable);
     const [failure] = itemProblems.values();
-    if (failure !== undefined) return words.itemsFailed(failure.sentence);
+    if (failure !== undefined) return messages.itemsFailed(failure.serverMessage);
     const missing = requestedMetrics(filter).find(
       (name) => fleet.version > 0 && fleet.store.metrics.unit(name) === null,
     );
-    if (missing !== undefined) return words.unknownMetric(missing);
+    if (missing !== undefined) return messages.unknownMetric(missing);
     if (filter.labels.length + filter.excluded.length === 0 || !fleet.known) return undefined;
     const unknown = unknownLabel(filter, selection.catalogue);
-    return unknown && words.unknownLabel(unknown);
+    return unknown && messages.unknownLabel(unknown);
   });
 
   const silence = $derived(
-    fleet.canDetectLateness ? words.silentHosts(fleet.late, fleet.counts.SILENT) : '',
+    fleet.canDetectLateness ? messages.silentHosts(fleet.late, fleet.counts.SILENT) : '',
   );
 </script>
 
 <div class="cluster" role="search">
   <FilterField problemId={problem && 'filter-problem'} bind:isSuggesting {typed}>
-    <Menu label={words.FILTER.help} class="quiet small">
+    <Menu label={messages.FILTER.help} class="quiet small">
       {#snippet button()}?{/snippet}
       <dl>
-        {#each words.FILTER.examples as [example, meaning] (example)}
+        {#each messages.FILTER.examples as [example, meaning] (example)}
           <dt><code>{example}</code></dt>
           <dd class="soft">{meaning}</dd>
         {/each}
       </dl>
-      <p class="soft">{words.FILTER.metrics(Object.keys(COMPARED))} {words.FILTER.keys}</p>
+      <p class="soft">{messages.FILTER.metrics(Object.keys(COMPARED))} {messages.FILTER.keys}</p>
       <ManualLink href={manualLink('reference/search')} topic="search" />
     </Menu>
   </FilterField>
@@ -77,7 +77,7 @@
     class="listed soft"
     class:unseen={listed === undefined && !selection.isFiltered}
   >
-    {listed ?? words.listed(selection.indices.length, fleet.total)}
+    {listed ?? messages.listed(selection.indices.length, fleet.total)}
   </p>
   {#if listed === undefined}<p role="status" class="unseen">{silence}</p>{/if}
   {@render children?.()}

@@ -7,7 +7,7 @@
   import { MetricNames } from '../../lib/metric-names.svelte';
   import { route } from '../../lib/route.svelte';
   import { hosts } from '../../lib/words/common';
-  import * as words from '../../lib/words/filter';
+  import * as messages from '../../lib/words/filter';
   import Icon from '../../ui/Icon.svelte';
 
   interface Props {
@@ -95,7 +95,7 @@
     id="filter"
     type="search"
     role="combobox"
-    aria-label={words.FILTER.label}
+    aria-label={messages.FILTER.label}
     aria-keyshortcuts="/"
     aria-autocomplete="list"
     aria-expanded={isOpen}
@@ -103,7 +103,7 @@
     aria-activedescendant={active < 0 ? undefined : `suggestion-${active}`}
     aria-invalid={problemId !== undefined}
     aria-describedby={problemId}
-    placeholder={words.FILTER.placeholder}
+    placeholder={messages.FILTER.placeholder}
     autocomplete="off"
     autocapitalize="off"
     spellcheck="false"
@@ -126,7 +126,7 @@
       class="card"
       id="suggestions"
       role="listbox"
-      aria-label={words.FILTER.suggestions}
+      aria-label={messages.FILTER.suggestions}
       onmousedown={(event) => {
         event.preventDefault();
       }}

@@ -1,7 +1,7 @@
 <!-- Shown when no host matches the filter, with a button that resets it. -->
 <script lang="ts">
   import { route } from '../../lib/route.svelte';
-  import * as words from '../../lib/words/filter';
+  import * as messages from '../../lib/words/filter';
   import EmptyState from '../../ui/EmptyState.svelte';
 
   interface Props {
@@ -11,13 +11,13 @@
   const { focus }: Props = $props();
 </script>
 
-<EmptyState heading={words.NO_MATCH.heading} text={words.NO_MATCH.text}>
+<EmptyState heading={messages.NO_MATCH.heading} text={messages.NO_MATCH.text}>
   <button
     type="button"
     class="primary"
     onclick={() => {
       route.change({ q: undefined });
       focus();
-    }}>{words.NO_MATCH.action}</button
+    }}>{messages.NO_MATCH.action}</button
   >
 </EmptyState>

@@ -4,7 +4,7 @@
   import type { Detail } from '../../lib/fleet/detail';
   import * as format from '../../lib/format';
   import { coresOf } from '../../lib/host-page/gauges';
-  import * as words from '../../lib/words/host-page';
+  import * as messages from '../../lib/words/host-page';
   import Instant from '../Instant.svelte';
   import Panel from './Panel.svelte';
 
@@ -18,67 +18,67 @@
       ? undefined
       : analysis.timestamp_ms - analysis.uptime_seconds * 1_000,
   );
-  const isOffBy = $derived(Math.abs(detail.clock_offset_ms) > words.CLOCK_TOLERANCE_MS);
+  const isOffBy = $derived(Math.abs(detail.clock_offset_ms) > messages.CLOCK_TOLERANCE_MS);
   const facts = $derived(
     [
-      [words.FACTS.os, system.os],
-      [words.FACTS.kernel, system.kernel],
-      [words.FACTS.cpuModel, system.cpu_model],
-      [words.FACTS.cores, coresOf(detail)],
-      [words.FACTS.memory, analysis.memory && format.bytes(analysis.memory.total_bytes)],
-      [words.FACTS.trackerVersion, system.tracker_version],
+      [messages.FACTS.os, system.os],
+      [messages.FACTS.kernel, system.kernel],
+      [messages.FACTS.cpuModel, system.cpu_model],
+      [messages.FACTS.cores, coresOf(detail)],
+      [messages.FACTS.memory, analysis.memory && format.bytes(analysis.memory.total_bytes)],
+      [messages.FACTS.trackerVersion, system.tracker_version],
     ].filter(([, value]) => value !== undefined),
   );
 </script>
 
 {#if facts.length > 0 || bootedMs !== undefined}
-  <Panel heading={words.PANELS.system}>
+  <Panel heading={messages.PANELS.system}>
     <dl>
       {#each facts as [name, value] (name)}
         <dt>{name}</dt>
         <dd>{value}</dd>
       {/each}
       {#if bootedMs !== undefined}
-        <dt>{words.FACTS.booted}</dt>
+        <dt>{messages.FACTS.booted}</dt>
         <dd><Instant atMs={Math.round(bootedMs / 1_000) * 1_000} /></dd>
       {/if}
     </dl>
-    {#if detail.system === undefined}<p class="soft">{words.FACTS.noSystem}</p>{/if}
+    {#if detail.system === undefined}<p class="soft">{messages.FACTS.noSystem}</p>{/if}
   </Panel>
 {/if}
 
-<Panel heading={words.PANELS.tracking}>
+<Panel heading={messages.PANELS.tracking}>
   <dl>
-    <dt>{words.FACTS.sampled}</dt>
+    <dt>{messages.FACTS.sampled}</dt>
     <dd>
       <Instant atMs={analysis.timestamp_ms} />
     </dd>
-    <dt>{words.FACTS.received}</dt>
-    <dd>{words.ago(clock.serverNowMs - detail.received_ms)}</dd>
+    <dt>{messages.FACTS.received}</dt>
+    <dd>{messages.ago(clock.serverNowMs - detail.received_ms)}</dd>
     {#if analysis.interval_ms !== undefined}
-      <dt>{words.FACTS.interval}</dt>
+      <dt>{messages.FACTS.interval}</dt>
       <dd>{format.duration(detail.sample_interval_ms ?? analysis.interval_ms)}</dd>
       {#if detail.sample_interval_ms !== undefined}
-        <dt>{words.FACTS.sendPeriod}</dt>
+        <dt>{messages.FACTS.sendPeriod}</dt>
         <dd>{format.duration(analysis.interval_ms)}</dd>
       {/if}
     {/if}
-    <dt>{words.FACTS.clock}</dt>
-    <dd class:off={isOffBy}>{words.clockOffset(detail.clock_offset_ms)}</dd>
+    <dt>{messages.FACTS.clock}</dt>
+    <dd class:off={isOffBy}>{messages.clockOffset(detail.clock_offset_ms)}</dd>
     {#if detail.late_samples > 0}
-      <dt>{words.FACTS.late}</dt>
-      <dd>{words.samples(detail.late_samples)}</dd>
+      <dt>{messages.FACTS.late}</dt>
+      <dd>{messages.samples(detail.late_samples)}</dd>
     {/if}
     {#if detail.dropped_samples > 0}
-      <dt>{words.FACTS.dropped}</dt>
-      <dd class="off">{words.samples(detail.dropped_samples)}</dd>
+      <dt>{messages.FACTS.dropped}</dt>
+      <dd class="off">{messages.samples(detail.dropped_samples)}</dd>
     {/if}
     {#if analysis.run !== undefined}
-      <dt>{words.FACTS.run}</dt>
+      <dt>{messages.FACTS.run}</dt>
       <dd><code>{analysis.run}</code></dd>
     {/if}
     {#if analysis.sequence !== undefined}
-      <dt>{words.FACTS.sequence}</dt>
+      <dt>{messages.FACTS.sequence}</dt>
       <dd>{format.count(analysis.sequence)}</dd>
     {/if}
   </dl>

@@ -3,8 +3,8 @@
   import { alerts } from '../../lib/alerts/alerts.svelte';
   import type { Detail } from '../../lib/fleet/detail';
   import { coresOf, gaugesOf } from '../../lib/host-page/gauges';
-  import { LEVEL_WORDS } from '../../lib/words/common';
-  import * as words from '../../lib/words/host-page';
+  import { LEVEL_NAMES } from '../../lib/words/common';
+  import * as messages from '../../lib/words/host-page';
   import Shape from '../../ui/Shape.svelte';
   import { GRADE_TONES } from '../../ui/tone';
   import Meter from '../Meter.svelte';
@@ -24,7 +24,7 @@
 
 {#if gauges.length > 0}
   <section class="card" class:soft={!isFresh}>
-    <h3 class:unseen={isFresh}>{isFresh ? words.NOW : words.LAST_KNOWN_VALUES}</h3>
+    <h3 class:unseen={isFresh}>{isFresh ? messages.NOW : messages.LAST_KNOWN_VALUES}</h3>
     <dl>
       {#each gauges as { id, name, value, note, filled, level, reason } (id)}
         {@const raised = level === 'MEDIUM' || level === 'HIGH' ? level : undefined}
@@ -34,7 +34,7 @@
             <strong>{value}</strong>
             {#if raised}
               <Shape tone={GRADE_TONES[raised]} isColoured={isFresh} />
-              <span class="unseen">{LEVEL_WORDS[raised]}</span>
+              <span class="unseen">{LEVEL_NAMES[raised]}</span>
             {/if}
           </dd>
           <dd class="bar">
@@ -44,7 +44,7 @@
           </dd>
           <dd class="note">
             <small>{note}</small>
-            {#if raised}<small class="reason">{reason ?? words.GAUGES.alert}</small>{/if}
+            {#if raised}<small class="reason">{reason ?? messages.GAUGES.alert}</small>{/if}
           </dd>
         </div>
       {/each}

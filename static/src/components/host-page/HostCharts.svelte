@@ -14,8 +14,8 @@
   import { connection } from '../../lib/live/connection.svelte';
   import { route } from '../../lib/route.svelte';
   import { theme } from '../../lib/theme.svelte';
-  import * as alertWords from '../../lib/words/alerts';
-  import * as words from '../../lib/words/host-page';
+  import * as alertMessages from '../../lib/words/alerts';
+  import * as messages from '../../lib/words/host-page';
   import { failure } from '../../lib/words/settings';
   import HistoryChart from '../charts/HistoryChart.svelte';
   import HistoryNotice from '../HistoryNotice.svelte';
@@ -66,10 +66,10 @@
   const historyError = $derived([...timeline.historyErrors.values()][0]);
   const notice = $derived.by(() => {
     const isLive = navigation.range.kind === 'last';
-    if (!hasHistory) return words.describeHistoryError('off', '', isLive);
-    if (historyError) return words.describeHistoryError(historyError.kind, historyError.message, isLive);
+    if (!hasHistory) return messages.describeHistoryError('off', '', isLive);
+    if (historyError) return messages.describeHistoryError(historyError.kind, historyError.message, isLive);
     if (connection.isReceiving && connection.history?.state === 'lagging')
-      return words.historyLagging(connection.history.reason);
+      return messages.historyLagging(connection.history.reason);
     return undefined;
   });
 
@@ -172,21 +172,21 @@
   {/each}
 {/snippet}
 
-<section class="stack" aria-label={words.CHARTS} bind:this={section}>
+<section class="stack" aria-label={messages.CHARTS} bind:this={section}>
   {#if notice}
-    <HistoryNotice sentence={notice} retry={historyError?.kind === 'failed' ? reload : undefined} />
+    <HistoryNotice serverMessage={notice} retry={historyError?.kind === 'failed' ? reload : undefined} />
   {/if}
   {#if episodes.problem}
     <HistoryNotice
-      sentence={`${alertWords.NO_MARKS} ${failure(episodes.problem)}`}
+      serverMessage={`${alertMessages.NO_MARKS} ${failure(episodes.problem)}`}
       retry={reload}
     />
   {/if}
-  {#if episodes.hasMore}<p class="soft">{alertWords.OLDER_MARKS}</p>{/if}
+  {#if episodes.hasMore}<p class="soft">{alertMessages.OLDER_MARKS}</p>{/if}
   <div class="charts">{@render draw(charts)}{@render children()}</div>
   {#if interfaceCharts.length > 0}
     <details bind:open={showsInterfaces}>
-      <summary>{words.EACH_INTERFACE(interfaceCharts.length)}</summary>
+      <summary>{messages.EACH_INTERFACE(interfaceCharts.length)}</summary>
       {#if showsInterfaces}<div class="charts">{@render draw(interfaceCharts)}</div>{/if}
     </details>
   {/if}

@@ -9,7 +9,7 @@
   import { stateOf } from '../../lib/fleet/host-state';
   import type { Freshness } from '../../lib/fleet/store';
   import { route } from '../../lib/route.svelte';
-  import * as words from '../../lib/words/host-page';
+  import * as messages from '../../lib/words/host-page';
   import Badge from '../../ui/Badge.svelte';
   import Icon from '../../ui/Icon.svelte';
   import HostBadge from '../HostBadge.svelte';
@@ -31,7 +31,7 @@
 
   const state = $derived(freshness ?? 'unknown');
   const title = $derived(hostTitle(host));
-  const back = $derived(words.BACK[route.fleetView === 'alerts' ? 'alerts' : 'hosts']);
+  const back = $derived(messages.BACK[route.fleetView === 'alerts' ? 'alerts' : 'hosts']);
   const index = $derived(fleet.indexOf(host));
   const health = $derived.by(() => {
     if (alerts.paused.has(host)) return 'paused';
@@ -49,29 +49,29 @@
       >
     {/if}
     <h2 class="view"><bdi>{title}</bdi></h2>
-    {#if title !== host}<span class="soft" title={words.HOST_NAME}>{host}</span>{/if}
+    {#if title !== host}<span class="soft" title={messages.HOST_NAME}>{host}</span>{/if}
     {#if health}<HostBadge state={health} />{/if}
     <span role="status" data-freshness={state}>
       {#if state === 'fresh'}
-        <small>{words.HOST_FRESHNESS.fresh}</small>
+        <small>{messages.HOST_FRESHNESS.fresh}</small>
       {:else}
         <Badge tone={TONES[state]}
-          >{detail || freshness ? words.HOST_FRESHNESS[state] : words.NO_DATA}</Badge
+          >{detail || freshness ? messages.HOST_FRESHNESS[state] : messages.NO_DATA}</Badge
         >
       {/if}
     </span>
     {#each Object.entries(detail?.labels ?? {}) as [name, value] (name)}
-      <Badge title={words.LABEL}>{value === '' ? name : `${name}=${value}`}</Badge>
+      <Badge title={messages.LABEL}>{value === '' ? name : `${name}=${value}`}</Badge>
     {/each}
   </div>
   <div class="cluster controls">{@render children()}</div>
 </header>
 {#if detail && state !== 'fresh'}
   <p class="soft" data-last-sample>
-    {words.LAST_SAMPLE}
+    {messages.LAST_SAMPLE}
     <Instant atMs={detail.received_ms} />
     {#if freshness}
-      {words.overdue(clock.serverNowMs - detail.received_ms, detail.analysis.interval_ms)}
+      {messages.overdue(clock.serverNowMs - detail.received_ms, detail.analysis.interval_ms)}
     {/if}
   </p>
 {/if}

@@ -36,7 +36,7 @@
   import { focusNewView } from '../../lib/view-focus';
   import { CSV } from '../../lib/words/common';
   import { skippedValues } from '../../lib/words/history';
-  import * as words from '../../lib/words/host-page';
+  import * as messages from '../../lib/words/host-page';
   import { REMOVED } from '../../lib/words/lists';
   import { metricName } from '../../lib/words/metrics';
   import { NO_SERVER } from '../../lib/words/page';
@@ -128,7 +128,7 @@
   const series = $derived([...units.keys()]);
   const stacks = $derived(stacksOf(lists, stored));
   const ownCharts = $derived.by(() => {
-    const special = chartsOf(series, words.CHART_WORDS, timeline.duplicates);
+    const special = chartsOf(series, messages.CHART_NAMES, timeline.duplicates);
     return [...special, ...otherChartsOf(units, special, metricName)];
   });
   /** Stacks follow the charts of CPU and memory, which they explain. */
@@ -204,17 +204,17 @@
     type="button"
     onclick={() => {
       window.print();
-    }}>{words.MENU.print}</button
+    }}>{messages.MENU.print}</button
   >
 {/snippet}
 
 <div class="host stack" bind:this={page}>
   {#if detail === undefined && connection.hasNoServer}
-    <EmptyState heading={NO_SERVER.heading} text={words.NO_SERVER} />
+    <EmptyState heading={NO_SERVER.heading} text={messages.NO_SERVER} />
   {:else if detail === undefined}
-    <EmptyState {...words.LOADING_HOST(host)} quiet />
+    <EmptyState {...messages.LOADING_HOST(host)} quiet />
   {:else if isUnknown}
-    {@const unknown = words.UNKNOWN_HOST(host)}
+    {@const unknown = messages.UNKNOWN_HOST(host)}
     <EmptyState heading={unknown.heading} text={unknown.text}>
       <a class="button primary" href={link('table')}>{unknown.action}</a>
     </EmptyState>
@@ -224,21 +224,21 @@
       {#if tab === 'all'}{@render print()}{/if}
       {@render actions?.()}
       <HostActions {host}>
-        {#if isLive}<a href={tabLink({ tab: 'rules' })}>{words.MENU.rules}</a>{/if}
-        <a href={link('alerts', { show: 'history', host })}>{words.MENU.pastAlerts}</a>
+        {#if isLive}<a href={tabLink({ tab: 'rules' })}>{messages.MENU.rules}</a>{/if}
+        <a href={link('alerts', { show: 'history', host })}>{messages.MENU.pastAlerts}</a>
         <hr />
         {#if timeline.resolution}
           {@const { resolution } = timeline}
           <CsvButton
-            what={words.MENU.allMetrics}
-            text={CSV.label(words.MENU.allMetrics)}
+            what={messages.MENU.allMetrics}
+            text={CSV.label(messages.MENU.allMetrics)}
             file={() => ({
               name: host,
               requests: exportRequests(host, undefined, navigation.span, resolution),
             })}
           />
         {/if}
-        <a href={tabLink({ tab: 'all' })}>{words.TAB_WORDS.all}</a>
+        <a href={tabLink({ tab: 'all' })}>{messages.TAB_NAMES.all}</a>
         {@render print()}
       </HostActions>
     </HostHeader>
@@ -256,11 +256,11 @@
       {#if detail}<Gauges {detail} {isFresh} />{/if}
       {#if detail && hasOnlyCpu(detail.analysis) && lists.length === 0 && charts.length <= 1}
         <p class="soft">
-          {words.PANELS[detail.analysis.cpu_percentage === undefined ? 'onlyLevel' : 'onlyCpu']}
+          {messages.PANELS[detail.analysis.cpu_percentage === undefined ? 'onlyLevel' : 'onlyCpu']}
         </p>
       {/if}
     {/if}
-    {#if !detail}<p class="soft">{words.NO_SAMPLE_SINCE_START}</p>{/if}
+    {#if !detail}<p class="soft">{messages.NO_SAMPLE_SINCE_START}</p>{/if}
 
     {#if item !== undefined}
       <ItemHeader
@@ -268,7 +268,7 @@
         {item}
         held={listOf(kind ?? '', lists)}
         removed={removedItem}
-        tabTitle={thing ? titleOf(thing.list) : words.TAB_WORDS.system}
+        tabTitle={thing ? titleOf(thing.list) : messages.TAB_NAMES.system}
         hasCharts={hasCharts || inHistory.isLoading}
         {isFresh}
         {nowMs}
@@ -281,13 +281,13 @@
 
     {#if hasCharts}
       {#if skipped && nowMs - skipped.timestamp_ms < SKIPPED_FOR_MS}
-        <HistoryNotice sentence={skippedValues(skipped)} />
+        <HistoryNotice serverMessage={skippedValues(skipped)} />
       {/if}
       <HostCharts
         {host}
         {detail}
         charts={shownCharts}
-        interfaceCharts={isOn('network') ? interfaceChartsOf(series, words.CHART_WORDS) : []}
+        interfaceCharts={isOn('network') ? interfaceChartsOf(series, messages.CHART_NAMES) : []}
         {timeline}
         {navigation}
         {episodes}
@@ -304,7 +304,7 @@
     {:else if !exists && timeline.historyErrors.size > 0}
       {@const [{ kind: errorKind, message } = { kind: 'failed', message: '' } as const] =
         timeline.historyErrors.values()}
-      <HistoryNotice sentence={words.describeHistoryError(errorKind, message, false)} />
+      <HistoryNotice serverMessage={messages.describeHistoryError(errorKind, message, false)} />
     {/if}
 
     {#if isOn('uptime')}<UptimeReport subject={{ host }} condition={freshness === 'silent'} />{/if}
@@ -326,12 +326,12 @@
         <HostRules loader={rules} />
       {:else if isAlone && tab === 'overview' && rules.response}
         <p class="soft screen-only" data-rules-summary>
-          <a href={tabLink({ tab: 'rules' })}>{words.TAB_WORDS.rules}</a>: {words.rulesSummary(
+          <a href={tabLink({ tab: 'rules' })}>{messages.TAB_NAMES.rules}</a>: {messages.rulesSummary(
             rules.response,
           )}
         </p>
       {/if}
-      <small class="printed">{words.printedAt(clock.nowMs)}</small>
+      <small class="printed">{messages.printedAt(clock.nowMs)}</small>
     {/if}
   {/if}
 </div>

@@ -6,7 +6,7 @@
   import { titleOf } from '../../lib/lists/kinds';
   import { itemLink, kindLink } from '../../lib/lists/links';
   import { unalerted, worstOf } from '../../lib/lists/rows';
-  import * as words from '../../lib/words/host-page';
+  import * as messages from '../../lib/words/host-page';
   import { PROBLEMS_LABEL, problemsOf } from '../../lib/words/lists';
   import HistoryNotice from '../HistoryNotice.svelte';
   import StateBadge from '../lists/StateBadge.svelte';
@@ -45,7 +45,7 @@
   </ul>
 {/if}
 {#each detail?.unreadable ?? [] as source, position (position)}
-  <HistoryNotice sentence={words.unreadable(source)} />
+  <HistoryNotice serverMessage={messages.unreadable(source)} />
 {/each}
 
 <style>

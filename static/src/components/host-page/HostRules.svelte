@@ -37,7 +37,7 @@
   </p>
 {:else}
   <p class="soft">
-    {response ? RULES.unreported : problem ? RULES.failed(problem.sentence) : LOADING}
+    {response ? RULES.unreported : problem ? RULES.failed(problem.serverMessage) : LOADING}
   </p>
 {/if}
 

@@ -6,8 +6,8 @@
   import { kindLink, tabLink } from '../../lib/lists/links';
   import { worstOf } from '../../lib/lists/rows';
   import { STATE_TONES } from '../../lib/lists/states';
-  import { METRICS, TAB_WORDS, TABS_LABEL } from '../../lib/words/host-page';
-  import { STATE_WORDS } from '../../lib/words/lists';
+  import { METRICS, TAB_NAMES, TABS_LABEL } from '../../lib/words/host-page';
+  import { STATE_NAMES } from '../../lib/words/lists';
   import Tabs from '../../ui/Tabs.svelte';
 
   interface Props {
@@ -27,11 +27,11 @@
     const count = lists.flatMap(({ list }) =>
       list.items.filter((one) => one.state === state),
     ).length;
-    return state && { tone: STATE_TONES[state], meaning: STATE_WORDS[state], count };
+    return state && { tone: STATE_TONES[state], meaning: STATE_NAMES[state], count };
   }
 
   const plain = (tab: Tab) => ({
-    text: TAB_WORDS[tab],
+    text: TAB_NAMES[tab],
     href: tabLink(tab === 'overview' ? {} : { tab }),
     isCurrent: tab === current,
   });

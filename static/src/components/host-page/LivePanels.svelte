@@ -10,7 +10,7 @@
   import * as format from '../../lib/format';
   import { fullnessOf, levelOf, percentageOf } from '../../lib/host-page/analysis';
   import type { Tab } from '../../lib/host-page/tabs';
-  import * as words from '../../lib/words/host-page';
+  import * as messages from '../../lib/words/host-page';
   import Table, { type Column } from '../../ui/Table.svelte';
   import Meter from '../Meter.svelte';
   import Facts from './Facts.svelte';
@@ -37,8 +37,8 @@
   const customMetrics = $derived(detail.figures ?? []);
   const memories = $derived(
     [
-      { name: words.PANELS.memory, resource: 'memory', usage: analysis.memory },
-      { name: words.PANELS.swap, resource: 'swap', usage: analysis.swap },
+      { name: messages.PANELS.memory, resource: 'memory', usage: analysis.memory },
+      { name: messages.PANELS.swap, resource: 'swap', usage: analysis.swap },
     ].flatMap(({ usage, ...rest }) => (usage === undefined ? [] : [{ ...rest, usage }])),
   );
 
@@ -62,33 +62,33 @@
 </script>
 
 {#snippet table(heading: string, pattern: RegExp, headings: string[], rows: string[][])}
-  <Panel {heading} what={words.PANELS.tableOf(heading)} file={() => file(heading, pattern)}>
+  <Panel {heading} what={messages.PANELS.tableOf(heading)} file={() => file(heading, pattern)}>
     <Table caption={heading} columns={columnsOf(headings)} {rows} />
   </Panel>
 {/snippet}
 
 <!-- Mount points and labels of sensors may repeat, so the lists below have no keys. -->
 <!-- eslint-disable svelte/require-each-key -->
-<section aria-label={isFresh ? words.DETAILS : words.LAST_KNOWN_DETAILS} class:soft={!isFresh}>
+<section aria-label={isFresh ? messages.DETAILS : messages.LAST_KNOWN_DETAILS} class:soft={!isFresh}>
   {#if isOn('other') && customMetrics.length > 0}
     {@render table(
-      words.PANELS.figures,
+      messages.PANELS.figures,
       /^figure:/,
-      [words.PANELS.customMetric, words.PANELS.value, words.PANELS.measured],
+      [messages.PANELS.customMetric, messages.PANELS.value, messages.PANELS.measured],
       customMetrics.map(({ name, value, unit, timestamp_ms }) => [
         name,
         format.amount(value, unit),
-        words.ago(clock.serverNowMs + detail.clock_offset_ms - timestamp_ms),
+        messages.ago(clock.serverNowMs + detail.clock_offset_ms - timestamp_ms),
       ]),
     )}
   {/if}
 
   {#if isOn('cpu') && cores.length > 0}
-    <Panel heading={words.PANELS.cores} wide={cores.length > 8}>
+    <Panel heading={messages.PANELS.cores} wide={cores.length > 8}>
       <ul class="cores">
         {#each cores as percentage, i}
           <li>
-            <span class="soft">{words.PANELS.core(i)}</span>
+            <span class="soft">{messages.PANELS.core(i)}</span>
             <b>{format.wholePercentage(percentage)}</b>
             <Meter {percentage} />
           </li>
@@ -98,25 +98,25 @@
   {/if}
 
   {#if isOn('cpu') && modes}
-    <Panel heading={words.PANELS.cpuTime}>
+    <Panel heading={messages.PANELS.cpuTime}>
       <dl>
-        <dt>{words.CHART_WORDS.user}</dt>
+        <dt>{messages.CHART_NAMES.user}</dt>
         <dd>{format.percentage(modes.user)}</dd>
-        <dt>{words.CHART_WORDS.system}</dt>
+        <dt>{messages.CHART_NAMES.system}</dt>
         <dd>{format.percentage(modes.system)}</dd>
-        <dt>{words.CHART_WORDS.iowait}</dt>
+        <dt>{messages.CHART_NAMES.iowait}</dt>
         <dd>{format.percentage(modes.iowait)}</dd>
-        <dt>{words.CHART_WORDS.steal}</dt>
+        <dt>{messages.CHART_NAMES.steal}</dt>
         <dd>{format.percentage(modes.steal)}</dd>
       </dl>
     </Panel>
   {/if}
 
   {#if isOn('cpu') && memories.length > 0}
-    <Panel heading={analysis.swap ? words.PANELS.memoryAndSwap : words.PANELS.memory}>
+    <Panel heading={analysis.swap ? messages.PANELS.memoryAndSwap : messages.PANELS.memory}>
       <ul class="usages">
         {#each memories as { name, resource, usage }}
-          {@const parts = words.memoryParts(usage)}
+          {@const parts = messages.memoryParts(usage)}
           <li>
             <span>{name}</span>
             <span class="soft">{format.usedOfTotal(usage.used_bytes, usage.total_bytes)}</span>
@@ -130,7 +130,7 @@
   {/if}
 
   {#if isOn('disks') && disks.length > 0}
-    <Panel heading={words.PANELS.disks}>
+    <Panel heading={messages.PANELS.disks}>
       <ul class="usages">
         {#each disks as disk}
           {@const level = shownLevel(`disk:${disk.mount_point}`)}
@@ -139,7 +139,7 @@
             <span class="soft">{format.usedOfTotal(disk.used_bytes, disk.total_bytes)}</span>
             <b>{format.percentage(fullnessOf(disk))}</b>
             <Meter percentage={fullnessOf(disk)} {level} />
-            {#if disk.inodes}<small>{words.inodes(disk.inodes)}</small>{/if}
+            {#if disk.inodes}<small>{messages.inodes(disk.inodes)}</small>{/if}
           </li>
         {/each}
       </ul>
@@ -147,15 +147,15 @@
   {/if}
 
   {#if isOn('disks') && devices.length > 0}
-    <Panel heading={words.PANELS.blockDevices}>
+    <Panel heading={messages.PANELS.blockDevices}>
       <ul class="usages">
         {#each devices as device}
           <li>
             <span class="cut" title={device.name}>{device.name}</span>
-            <span class="soft">{words.PANELS.busy}</span>
+            <span class="soft">{messages.PANELS.busy}</span>
             <b>{format.percentage(device.busy_percentage)}</b>
             <Meter percentage={device.busy_percentage} />
-            <small>{words.diskTraffic(device)}</small>
+            <small>{messages.diskTraffic(device)}</small>
           </li>
         {/each}
       </ul>
@@ -164,9 +164,9 @@
 
   {#if isOn('network') && networks.length > 0}
     {@render table(
-      words.PANELS.networks,
+      messages.PANELS.networks,
       /^network:.+:(received|transmitted)$/,
-      [words.PANELS.interfaceName, words.PANELS.received, words.PANELS.transmitted],
+      [messages.PANELS.interfaceName, messages.PANELS.received, messages.PANELS.transmitted],
       networks.map((network) => [
         network.interface,
         format.rate(network.received_bytes_per_second),
@@ -177,9 +177,9 @@
 
   {#if isOn('other') && temperatures.length > 0}
     {@render table(
-      words.PANELS.temperatures,
+      messages.PANELS.temperatures,
       /^temperature:/,
-      [words.PANELS.sensor, words.PANELS.celsius],
+      [messages.PANELS.sensor, messages.PANELS.celsius],
       temperatures.map((sensor) => [sensor.label, celsius(sensor.celsius)]),
     )}
   {/if}

@@ -9,7 +9,7 @@
   import { connection } from '../../lib/live/connection.svelte';
   import { Loader } from '../../lib/loader.svelte';
   import { link } from '../../lib/route.svelte';
-  import * as words from '../../lib/words/alerts';
+  import * as messages from '../../lib/words/alerts';
   import { CHANGED } from '../../lib/words/diagnosis';
   import { metricName } from '../../lib/words/metrics';
   import { failure, SETTINGS } from '../../lib/words/settings';
@@ -40,7 +40,7 @@
     if (connection.history?.state === 'off') return CHANGED.off;
     return toMs - fromMs > MAX_DAYS * 24 * HOUR_MS ? CHANGED.tooLong(MAX_DAYS) : '';
   });
-  const moment = (atMs: number) => words.moment(atMs, clock.serverNowMs);
+  const moment = (atMs: number) => messages.moment(atMs, clock.serverNowMs);
 
   const loader = new Loader<HostChanges>(() => (obstacle ? undefined : path), {
     version: () => round,
@@ -83,9 +83,9 @@
         {#each others as alert (alert.id)}
           <li>
             <a href={link({ alert: alert.id })}
-              >{words.subjectName(alert)}: {words.condition(alert)}</a
+              >{messages.subjectName(alert)}: {messages.condition(alert)}</a
             >,
-            {words.recurring(alert, clock.serverNowMs) || moment(alert.since_ms)}
+            {messages.recurring(alert, clock.serverNowMs) || moment(alert.since_ms)}
           </li>
         {/each}
       </ul>

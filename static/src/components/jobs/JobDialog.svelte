@@ -11,7 +11,7 @@
   import { Form } from '../../lib/settings/form.svelte';
   import { PARTS } from '../../lib/settings/part.svelte';
   import { CHECK_FORM } from '../../lib/words/check-form';
-  import { EXAMPLES, JOB_FORM as WORDS, timeIn } from '../../lib/words/jobs';
+  import { EXAMPLES, JOB_FORM as MESSAGES, timeIn } from '../../lib/words/jobs';
   import { failure } from '../../lib/words/settings';
   import Dialog from '../../ui/Dialog.svelte';
   import Field from '../../ui/Field.svelte';
@@ -50,35 +50,35 @@
   }
 </script>
 
-<Dialog heading={edited ? CHECK_FORM.edit(edited.title) : WORDS.add} {form} {submit} {closed}>
-  {#if !edited}<p class="soft">{WORDS.text}</p>{/if}
+<Dialog heading={edited ? CHECK_FORM.edit(edited.title) : MESSAGES.add} {form} {submit} {closed}>
+  {#if !edited}<p class="soft">{MESSAGES.text}</p>{/if}
   <Field
     label={CHECK_FORM.display_name}
     path={at('display_name')}
-    placeholder={WORDS.nameExample}
+    placeholder={MESSAGES.nameExample}
     dir="auto"
     bind:value={draft.display_name}
   />
   <fieldset>
-    <legend>{WORDS.schedule}</legend>
+    <legend>{MESSAGES.schedule}</legend>
     {#each SCHEDULES as value (value)}
       <label class="form-choice">
         <input type="radio" name={id} {value} bind:group={draft.schedule} />
-        {WORDS[value]}
+        {MESSAGES[value]}
       </label>
     {/each}
   </fieldset>
   <div class="form-row">
     <Field
-      label={WORDS[draft.schedule]}
+      label={MESSAGES[draft.schedule]}
       path={at(draft.schedule)}
-      hint={draft.schedule === 'every' ? WORDS.everyHint : undefined}
+      hint={draft.schedule === 'every' ? MESSAGES.everyHint : undefined}
       required
       bind:value={draft[draft.schedule]}
     />
     {#if draft.schedule === 'cron'}
       <Field
-        label={WORDS.zone}
+        label={MESSAGES.zone}
         path={at('zone')}
         placeholder={defaultZone}
         list="{id}-zones"
@@ -89,7 +89,7 @@
       </datalist>
     {/if}
   </div>
-  <div class="cluster" role="group" aria-label={WORDS.examples}>
+  <div class="cluster" role="group" aria-label={MESSAGES.examples}>
     {#each Object.entries(EXAMPLES[draft.schedule]) as [value, label] (value)}
       <button type="button" class="small" onclick={() => (draft[draft.schedule] = value)}
         >{label}</button
@@ -99,7 +99,7 @@
   {#if hasCron}
     <div role="status" data-next-runs>
       {#if !next.problem}
-        <b>{WORDS.nextRuns}</b>
+        <b>{MESSAGES.nextRuns}</b>
         {#each next.latest?.times_ms ?? [] as atMs (atMs)}
           <p class="soft">{timeIn(zone, atMs)}</p>
         {/each}
@@ -109,10 +109,10 @@
     </div>
   {/if}
   <Field
-    label={WORDS.grace}
+    label={MESSAGES.grace}
     path={at('grace')}
-    placeholder={WORDS.graceDefault[draft.schedule]}
-    hint={WORDS.graceHint}
+    placeholder={MESSAGES.graceDefault[draft.schedule]}
+    hint={MESSAGES.graceHint}
     bind:value={draft.grace}
   />
   <details>
@@ -130,7 +130,7 @@
     </datalist>
     <label class="form-choice">
       <input type="checkbox" bind:checked={draft.post_only} />
-      {WORDS.postOnly}
+      {MESSAGES.postOnly}
     </label>
   </details>
 </Dialog>

@@ -4,7 +4,7 @@
   import { Followed, RESULTS_EVERY_MS } from '../../lib/checks/followed.svelte';
   import type { JobRun, JobRuns, RunOutcome } from '../../lib/generated';
   import { runTime } from '../../lib/words/checks';
-  import { OUTCOME_WORDS, RUNS } from '../../lib/words/jobs';
+  import { OUTCOME_NAMES, RUNS } from '../../lib/words/jobs';
   import { failure } from '../../lib/words/settings';
   import Badge from '../../ui/Badge.svelte';
   import Icon from '../../ui/Icon.svelte';
@@ -67,7 +67,7 @@
 
 <section class="card">
   <h3 tabindex="-1" bind:this={heading}>{RUNS.heading}</h3>
-  {#if loader.problem && !loader.isMissing}<HistoryNotice sentence={failure(loader.problem)} />{/if}
+  {#if loader.problem && !loader.isMissing}<HistoryNotice serverMessage={failure(loader.problem)} />{/if}
   {#if runs?.length === 0}
     <p class="soft">{RUNS.none}</p>
   {:else if runs}
@@ -82,9 +82,9 @@
     >
       {#snippet cell({ at_ms, outcome, output }: JobRun, column: string)}
         {#if column === 'outcome' && outcome === 'log'}
-          <small>{OUTCOME_WORDS.log}</small>
+          <small>{OUTCOME_NAMES.log}</small>
         {:else if column === 'outcome' && outcome !== 'log'}
-          <Badge tone={TONES[outcome]}>{OUTCOME_WORDS[outcome]}</Badge>
+          <Badge tone={TONES[outcome]}>{OUTCOME_NAMES[outcome]}</Badge>
         {:else if column === 'time'}
           <span class:soft={outcome === 'log'}><Instant atMs={at_ms} /></span>
           {#if outcome === 'unknown'}<small>{RUNS.notReceived}</small>{/if}

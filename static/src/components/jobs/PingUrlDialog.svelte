@@ -5,7 +5,7 @@
   import type { Checks } from '../../lib/generated';
   import { cronSuffix, pingUrl } from '../../lib/jobs/draft';
   import { hubJobs, type NewUrl } from '../../lib/jobs/saving';
-  import { PING_URL as WORDS } from '../../lib/words/jobs';
+  import { PING_URL as MESSAGES } from '../../lib/words/jobs';
   import Badge from '../../ui/Badge.svelte';
   import Command from '../../ui/Command.svelte';
   import Dialog from '../../ui/Dialog.svelte';
@@ -18,15 +18,15 @@
   const hasPing = $derived((listed.response?.checks[0]?.job?.pinged_ms ?? 0) >= sinceMs);
 </script>
 
-<Dialog heading={WORDS.heading(job?.title ?? name)} closeLabel={WORDS.done} {closed}>
-  <p><b>{WORDS.once}</b></p>
-  <p>{WORDS.cron}</p>
+<Dialog heading={MESSAGES.heading(job?.title ?? name)} closeLabel={MESSAGES.done} {closed}>
+  <p><b>{MESSAGES.once}</b></p>
+  <p>{MESSAGES.cron}</p>
   <Command command={cronSuffix(url, job?.table.post_only === true)} />
-  <p>{WORDS.url}</p>
+  <p>{MESSAGES.url}</p>
   <Command command={url.href} />
-  {#if isLoopback(url.hostname)}<p class="callout">{WORDS.loopback(url.hostname)}</p>{/if}
-  {#if url.protocol === 'https:'}<p class="soft">{WORDS.ownCertificate}</p>{/if}
+  {#if isLoopback(url.hostname)}<p class="callout">{MESSAGES.loopback(url.hostname)}</p>{/if}
+  {#if url.protocol === 'https:'}<p class="soft">{MESSAGES.ownCertificate}</p>{/if}
   <p role="status">
-    <Badge tone={hasPing ? 'good' : 'unknown'}>{hasPing ? WORDS.arrived : WORDS.waiting}</Badge>
+    <Badge tone={hasPing ? 'good' : 'unknown'}>{hasPing ? MESSAGES.arrived : MESSAGES.waiting}</Badge>
   </p>
 </Dialog>

@@ -2,7 +2,7 @@
 <script lang="ts">
   import type { HubCheck } from '../../lib/checks/saving';
   import { replaceUrl, type NewUrl } from '../../lib/jobs/saving';
-  import { REPLACE_URL as WORDS } from '../../lib/words/jobs';
+  import { REPLACE_URL as MESSAGES } from '../../lib/words/jobs';
   import Dialog from '../../ui/Dialog.svelte';
 
   interface Props {
@@ -17,6 +17,6 @@
   }
 </script>
 
-<Dialog heading={WORDS.heading(job.title)} submitLabel={WORDS.submit} {submit} {closed}>
-  <p>{WORDS.text}</p>
+<Dialog heading={MESSAGES.heading(job.title)} submitLabel={MESSAGES.submit} {submit} {closed}>
+  <p>{MESSAGES.text}</p>
 </Dialog>

@@ -7,7 +7,7 @@
   import { Form } from '../../lib/settings/form.svelte';
   import { settingsOf } from '../../lib/settings/part.svelte';
   import { visitor } from '../../lib/visitor.svelte';
-  import * as words from '../../lib/words/limits';
+  import * as messages from '../../lib/words/limits';
   import { failure } from '../../lib/words/settings';
   import FormProblem from '../../ui/FormProblem.svelte';
   import Table, { type Column } from '../../ui/Table.svelte';
@@ -24,7 +24,7 @@
   const { topic, manual, edit }: Props = $props();
 
   const part = untrack(() => settingsOf(topic));
-  const { heading, help, add, condition } = untrack(() => words.SECTION[topic]);
+  const { heading, help, add, condition } = untrack(() => messages.SECTION[topic]);
   const form = new Form();
   let head: { focus: () => void };
 
@@ -35,15 +35,15 @@
   });
   const mayChange = $derived(visitor.may('operator') && part.state !== undefined && !part.isLocked);
   const columns: Column<Threshold>[] = $derived([
-    { id: 'metric', heading: words.THRESHOLD.metric, kind: 'name' },
+    { id: 'metric', heading: messages.THRESHOLD.metric, kind: 'name' },
     {
       id: 'values',
       heading: condition,
       kind: 'state',
-      text: (one: Threshold) => words.entryText(topic, one),
+      text: (one: Threshold) => messages.entryText(topic, one),
     },
     ...(mayChange
-      ? [{ id: 'actions', heading: words.SECTION.actions, kind: 'state' } as const]
+      ? [{ id: 'actions', heading: messages.SECTION.actions, kind: 'state' } as const]
       : []),
   ]);
 
@@ -57,7 +57,7 @@
   <button
     type="button"
     class="small"
-    aria-label="{text}: {words.targetName(target)}"
+    aria-label="{text}: {messages.targetName(target)}"
     onclick={() => act(target)}>{text}</button
   >
 {/snippet}
@@ -81,14 +81,14 @@
     >
       {#snippet cell({ target, source, is_removable }: Threshold, column: string)}
         {#if column === 'metric'}
-          <b title={target.metric}>{words.metricTitle(target.metric)}</b>
-          <bdi class:soft={target.scope.kind === 'all'}>{words.onScope(target.scope)}</bdi>
+          <b title={target.metric}>{messages.metricTitle(target.metric)}</b>
+          <bdi class:soft={target.scope.kind === 'all'}>{messages.onScope(target.scope)}</bdi>
           {#if source !== 'default' || is_removable}
             <Origin {part} source={is_removable ? 'page' : source} />
           {/if}
         {:else}
-          {#if is_removable}{@render button(words.SECTION.remove, target, remove)}{/if}
-          {@render button(words.SECTION.edit, target, edit)}
+          {#if is_removable}{@render button(messages.SECTION.remove, target, remove)}{/if}
+          {@render button(messages.SECTION.edit, target, edit)}
         {/if}
       {/snippet}
     </Table>

@@ -21,7 +21,7 @@
   import { Form, validationError } from '../../lib/settings/form.svelte';
   import { PARTS } from '../../lib/settings/part.svelte';
   import type { Table } from '../../lib/settings/values';
-  import * as words from '../../lib/words/limits';
+  import * as messages from '../../lib/words/limits';
   import { THRESHOLD } from '../../lib/words/limits';
   import { FORM } from '../../lib/words/settings';
   import Dialog from '../../ui/Dialog.svelte';
@@ -75,7 +75,7 @@
     if (replay.response?.unit !== undefined)
       sentUnits = { [untrack(() => metric)]: replay.response.unit };
   });
-  const unit = $derived(words.unitOf(metric) || (sentUnits[metric] ?? ''));
+  const unit = $derived(messages.unitOf(metric) || (sentUnits[metric] ?? ''));
 
   const level = detailOf('levels', () => hasLevel(metric) && target);
   const levels = $derived(level.latest?.effective.values ?? {});
@@ -120,9 +120,9 @@
 
 {#snippet field({ key, label, isTime, follows }: RuleField)}
   <Field
-    label={isTime ? label : words.withUnit(label, unit)}
+    label={isTime ? label : messages.withUnit(label, unit)}
     path={[key]}
-    hint={key === 'raise' ? words.unitHint(unit) : undefined}
+    hint={key === 'raise' ? messages.unitHint(unit) : undefined}
     placeholder={follows ? THRESHOLD.automatic : undefined}
     autofocus={key === 'raise' && metrics.length > 0}
     bind:value={
@@ -156,12 +156,12 @@
     <SelectField
       label={THRESHOLD.metric}
       options={metrics}
-      textOf={words.metricTitle}
+      textOf={messages.metricTitle}
       bind:value={() => name, chooseMetric}
     />
   {/if}
   {#if isFixed}
-    <p>{words.SCOPE.legend} <b><bdi>{words.scopeName(scope)}</bdi></b></p>
+    <p>{messages.SCOPE.legend} <b><bdi>{messages.scopeName(scope)}</bdi></b></p>
   {:else}
     <ScopeField
       bind:scope
@@ -180,7 +180,7 @@
   {#if newHigh !== undefined}
     <label class="form-choice">
       <input type="checkbox" bind:checked={movesColour} />
-      {THRESHOLD.moveColour(newHigh, words.redFrom(levels))}
+      {THRESHOLD.moveColour(newHigh, messages.redFrom(levels))}
     </label>
   {/if}
   <details>
@@ -191,7 +191,7 @@
   </details>
   {#if known?.effective.is_removable && canSave}
     <button type="button" class="link" onclick={(event) => saveInstead(null, event)}
-      >{THRESHOLD.inherit(words.thresholdText(before, metric))}</button
+      >{THRESHOLD.inherit(messages.thresholdText(before, metric))}</button
     >
   {/if}
 

@@ -1,7 +1,7 @@
 <!-- Why the items of a list are unknown or incomplete, and how to see more. -->
 <script lang="ts">
   import type { HeldList } from '../../lib/generated';
-  import * as words from '../../lib/words/lists';
+  import * as messages from '../../lib/words/lists';
 
   /** `nowMs` is by the host's clock. */
   const { held, nowMs }: { held: HeldList; nowMs: number } = $props();
@@ -11,9 +11,9 @@
 
 {#if unknown !== undefined}
   <p class="callout">
-    {words.whyUnknown(unknown, nowMs - timestamp_ms, list.every_ms)}
-    {#if list.error}{words.HOST_SAYS} <q>{list.error}</q>{/if}
+    {messages.whyUnknown(unknown, nowMs - timestamp_ms, list.every_ms)}
+    {#if list.error}{messages.HOST_SAYS} <q>{list.error}</q>{/if}
   </p>
 {/if}
-{#if list.omitted}<p class="callout">{words.PANEL.omitted(list.omitted)}</p>{/if}
+{#if list.omitted}<p class="callout">{messages.PANEL.omitted(list.omitted)}</p>{/if}
 {#if list.hint}<p class="soft">{list.hint}</p>{/if}

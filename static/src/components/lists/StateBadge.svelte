@@ -2,7 +2,7 @@
 <script lang="ts">
   import type { ItemState } from '../../lib/generated';
   import { STATE_TONES } from '../../lib/lists/states';
-  import { RUNNING, STATE_WORDS } from '../../lib/words/lists';
+  import { RUNNING, STATE_NAMES } from '../../lib/words/lists';
   import Badge from '../../ui/Badge.svelte';
 
   const { state, isRunning = false }: { state: ItemState | undefined; isRunning?: boolean } =
@@ -11,6 +11,6 @@
 
 {#if state}
   <Badge tone={STATE_TONES[state]}
-    >{state === 'ok' && isRunning ? RUNNING : STATE_WORDS[state]}</Badge
+    >{state === 'ok' && isRunning ? RUNNING : STATE_NAMES[state]}</Badge
   >
 {/if}

@@ -10,7 +10,7 @@
   import { inFrame, notInFrame } from '../../lib/frames';
   import type { Hold } from '../../lib/hold.svelte';
   import type { Arrangement, Grouping } from '../../lib/map/grouping';
-  import { hostWords, sentence } from '../../lib/map/host-words';
+  import { describeHost, accessibleLabel } from '../../lib/map/host-words';
   import { layOut, originOf, positionAt, type Layout } from '../../lib/map/layout';
   import { step } from '../../lib/map/navigate';
   import type { MapPalette } from '../../lib/map/palette';
@@ -18,7 +18,7 @@
   import { nameWidth } from '../../lib/map/tile';
   import { link } from '../../lib/route.svelte';
   import { keepWayBack } from '../../lib/scroll-restoration.svelte';
-  import { STATE_WORDS } from '../../lib/words/common';
+  import { STATE_NAMES } from '../../lib/words/common';
   import { KEYS, MAP } from '../../lib/words/map';
   import MapCanvas from './MapCanvas.svelte';
   import MapGroups from './MapGroups.svelte';
@@ -139,22 +139,22 @@
     };
   }
 
-  function wordsAt(position: number) {
+  function describeHostAt(position: number) {
     const index = fleet.version === 0 ? undefined : arrangement.order[position];
     const info = index === undefined ? undefined : fleet.store.info(index);
     if (index === undefined || info === undefined) return undefined;
-    return hostWords(index, info, fleet.store, clock.serverNowMs, alerts);
+    return describeHost(index, info, fleet.store, clock.serverNowMs, alerts);
   }
 
   const ring = $derived(cellAt(focused));
-  const focusedWords = $derived(wordsAt(focused));
-  const shownWords = $derived(shown === undefined ? undefined : wordsAt(shown));
+  const focusedHost = $derived(describeHostAt(focused));
+  const tooltipHost = $derived(shown === undefined ? undefined : describeHostAt(shown));
   const pointedHost = $derived(pointed === undefined ? undefined : nameOf(pointed));
 
   /** Read aloud when the focused host gets another state. */
   const change = $derived(
-    hasFocus && focusedWords !== undefined
-      ? `${focusedWords.title}: ${STATE_WORDS[focusedWords.state]}`
+    hasFocus && focusedHost !== undefined
+      ? `${focusedHost.title}: ${STATE_NAMES[focusedHost.state]}`
       : '',
   );
 
@@ -257,7 +257,7 @@
       aria-label={MAP}
       aria-describedby="map-keys map-summary"
       bind:this={cells}
-      aria-activedescendant={focusedWords === undefined ? undefined : `map-${focusedWords.host}`}
+      aria-activedescendant={focusedHost === undefined ? undefined : `map-${focusedHost.host}`}
       onclick={tap}
       onkeydown={press}
       onfocus={(event) => {
@@ -268,17 +268,17 @@
       }}
     >
       <MapCanvas order={arrangement.order} {layout} {screen} {isStale} bind:palette />
-      {#if focusedWords}
-        {#key focusedWords.host}
+      {#if focusedHost}
+        {#key focusedHost.host}
           <div
             class="ring"
             class:seen={isFocusSeen}
             role="option"
-            id="map-{focusedWords.host}"
+            id="map-{focusedHost.host}"
             aria-selected="true"
             aria-posinset={focused + 1}
             aria-setsize={arrangement.order.length}
-            aria-label={sentence(focusedWords)}
+            aria-label={accessibleLabel(focusedHost)}
             style:transform="translate({ring.x}px, {ring.y}px)"
             style:width="{ring.width}px"
             style:height="{ring.height}px"
@@ -305,13 +305,13 @@
       >
     {/if}
 
-    {#if shown !== undefined && shownWords}
+    {#if shown !== undefined && tooltipHost}
       <MapTooltip
-        host={shownWords}
+        host={tooltipHost}
         cell={cellAt(shown)}
         width={(layout?.width ?? 0) / scale}
         {visible}
-        href={isTouched && pointed === undefined ? link({ host: shownWords.host }) : undefined}
+        href={isTouched && pointed === undefined ? link({ host: tooltipHost.host }) : undefined}
       />
     {/if}
   </div>

@@ -5,7 +5,7 @@
   import { GRADES } from '../../lib/fleet/levels';
   import * as format from '../../lib/format';
   import type { Group, Tally } from '../../lib/map/grouping';
-  import { hosts, STATE_WORDS } from '../../lib/words/common';
+  import { hosts, STATE_NAMES } from '../../lib/words/common';
   import { groupName } from '../../lib/words/map';
   import Shape from '../../ui/Shape.svelte';
 
@@ -33,9 +33,9 @@
       {#each GRADES as level (level)}
         {@const count = tally.counts[level]}
         {#if count > 0}
-          <span class="level" data-level={level} title={STATE_WORDS[states[level]]}>
+          <span class="level" data-level={level} title={STATE_NAMES[states[level]]}>
             <Shape tone={STATE_TONES[states[level]]} isColoured />{format.count(count)}
-            <span class="unseen">{STATE_WORDS[states[level]]}</span>
+            <span class="unseen">{STATE_NAMES[states[level]]}</span>
           </span>
         {/if}
       {/each}

@@ -6,7 +6,7 @@
   import { fleet } from '../../lib/fleet/fleet.svelte';
   import { tally, type Arrangement, type Grouping } from '../../lib/map/grouping';
   import type { Layout } from '../../lib/map/layout';
-  import { groupName, tallyWords } from '../../lib/words/map';
+  import { groupName, describeTally } from '../../lib/words/map';
   import GroupHeading from './GroupHeading.svelte';
 
   interface Props {
@@ -36,7 +36,7 @@
         const counted = tallies[i];
         return counted === undefined
           ? ''
-          : `${groupName(group, label, states)}: ${tallyWords(counted, states)}`;
+          : `${groupName(group, label, states)}: ${describeTally(counted, states)}`;
       })
       .join(' '),
   );

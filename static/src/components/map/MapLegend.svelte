@@ -6,7 +6,7 @@
   import { lookOf } from '../../lib/map/look';
   import type { MapPalette } from '../../lib/map/palette';
   import { link } from '../../lib/route.svelte';
-  import { STATE_WORDS } from '../../lib/words/common';
+  import { STATE_NAMES } from '../../lib/words/common';
   import { COLOURS, LATE, LEGEND, MORE_CPU, WITH_ALERTS, WITH_SILENCE } from '../../lib/words/map';
 
   interface Props {
@@ -21,15 +21,15 @@
   const { palette, pitch, gap, rem, scale }: Props = $props();
 
   interface Entry {
-    readonly words: string;
+    readonly text: string;
     readonly looks: readonly Readonly<Parameters<typeof lookOf>>[];
   }
 
   const MARKS: readonly Entry[] = [
-    { words: MORE_CPU, looks: [0, 30, 60, 90].map((cpu) => ['LOW', cpu]) },
-    { words: LATE, looks: [['UNKNOWN', 0, true]] },
-    { words: WITH_ALERTS, looks: [['LOW', 60, false, true]] },
-    { words: WITH_SILENCE, looks: [['LOW', 60, false, false, true]] },
+    { text: MORE_CPU, looks: [0, 30, 60, 90].map((cpu) => ['LOW', cpu]) },
+    { text: LATE, looks: [['UNKNOWN', 0, true]] },
+    { text: WITH_ALERTS, looks: [['LOW', 60, false, true]] },
+    { text: WITH_SILENCE, looks: [['LOW', 60, false, false, true]] },
   ];
 
   /** As large as on the map, but not larger than a line of text. */
@@ -50,7 +50,7 @@
   }
 </script>
 
-{#snippet entry(words: string, looks: Entry['looks'])}
+{#snippet entry(text: string, looks: Entry['looks'])}
   <li>
     <canvas
       aria-hidden="true"
@@ -60,17 +60,17 @@
         draw(canvas, looks);
       }}
     ></canvas>
-    {words}
+    {text}
   </li>
 {/snippet}
 
 <ul aria-label={LEGEND}>
   {#each GRADES as grade (grade)}
-    {@render entry(STATE_WORDS[selection.gradeStates[grade]], [
+    {@render entry(STATE_NAMES[selection.gradeStates[grade]], [
       [grade, grade === 'HIGH' ? 90 : 60],
     ])}
   {/each}
-  {#each MARKS as { words, looks } (words)}{@render entry(words, looks)}{/each}
+  {#each MARKS as { text, looks } (text)}{@render entry(text, looks)}{/each}
   <li><a href={link('settings', { tab: 'limits' })}>{COLOURS}</a></li>
 </ul>
 

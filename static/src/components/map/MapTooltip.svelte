@@ -1,12 +1,12 @@
 <!-- Shows the host under the pointer or the focus. Screen readers have the label of its cell. -->
 <script lang="ts">
-  import type { HostWords } from '../../lib/map/host-words';
+  import type { HostDescription } from '../../lib/map/host-words';
   import { OPEN } from '../../lib/words/map';
   import Badge from '../../ui/Badge.svelte';
   import HostBadge from '../HostBadge.svelte';
 
   interface Props {
-    host: HostWords;
+    host: HostDescription;
     /** The cell, in CSS pixels within the map. */
     cell: {
       readonly x: number;

@@ -18,7 +18,7 @@
   import type { Part } from '../../lib/settings/part.svelte';
   import {
     EXTRAS,
-    NOTIFICATION_FORM as WORDS,
+    NOTIFICATION_FORM as MESSAGES,
     NOTIFICATIONS,
     withoutTable,
   } from '../../lib/words/notifications';
@@ -76,8 +76,8 @@
       if (!(error instanceof RequestError) || error.field[0] !== 'reaction') throw error;
       const [, , ...keys] = error.field;
       const isNamed = keys.length === 0 || service.fields.some(({ key }) => key === keys[0]);
-      const sentence = withoutTable(error.sentence ?? '');
-      throw validationError(error.field, isNamed ? sentence : `${keys.join('.')}: ${sentence}`);
+      const message = withoutTable(error.serverMessage ?? '');
+      throw validationError(error.field, isNamed ? message : `${keys.join('.')}: ${message}`);
     }
   }
 
@@ -93,14 +93,14 @@
 </script>
 
 <Dialog
-  heading={first ? WORDS.edit(first.name) : WORDS.add}
+  heading={first ? MESSAGES.edit(first.name) : MESSAGES.add}
   submit={() => withEdits((edits) => part.change(edits))}
   {form}
   {closed}
 >
   {#if first === undefined}
     <SelectField
-      label={WORDS.service}
+      label={MESSAGES.service}
       options={SERVICES.map(({ type }) => type)}
       textOf={(type: string) => serviceOf(type).name}
       bind:value={() => service.type, choose}
@@ -113,7 +113,7 @@
   <details open={hasExtras}>
     <summary>{FORM.more}</summary>
     {#if first === undefined}
-      <Field label={WORDS.name} path={NAME_PATH} placeholder={usualName} bind:value={typedName} />
+      <Field label={MESSAGES.name} path={NAME_PATH} placeholder={usualName} bind:value={typedName} />
     {/if}
     {#each service.fields.filter((field) => field.rare) as field (field)}
       <ServiceInput {field} bind:value={values[field.key]} />

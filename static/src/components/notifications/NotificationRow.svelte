@@ -14,7 +14,7 @@
   import { Form } from '../../lib/settings/form.svelte';
   import type { Part } from '../../lib/settings/part.svelte';
   import { targetCondition } from '../../lib/words/alerting';
-  import { EXTRAS, NOTIFICATIONS as WORDS, SCOPE } from '../../lib/words/notifications';
+  import { EXTRAS, NOTIFICATIONS as MESSAGES, SCOPE } from '../../lib/words/notifications';
   import { toneOf } from '../../lib/words/status';
   import Badge from '../../ui/Badge.svelte';
   import FormProblem from '../../ui/FormProblem.svelte';
@@ -45,7 +45,7 @@
 
   const status = $derived(connection.alerting.targets.find((target) => target.name === name));
   const condition = $derived(status && targetCondition(status, connection.alerting));
-  const hasFailed = $derived(condition?.mood === 'bad' || condition?.mood === 'waiting');
+  const hasFailed = $derived(condition?.health === 'bad' || condition?.health === 'waiting');
   const atMs = $derived(hasFailed ? status?.last_failure_ms : status?.last_success_ms);
 
   async function sendTest() {
@@ -69,10 +69,10 @@
     <p class="cluster">
       <strong>{name}</strong>
       {#if condition}
-        <Badge tone={toneOf(condition.mood)}
-          >{condition.words.replace(/^./, (first) => first.toUpperCase())}</Badge
+        <Badge tone={toneOf(condition.health)}
+          >{condition.text.replace(/^./, (first) => first.toUpperCase())}</Badge
         >
-        {#if atMs !== undefined && condition.mood !== 'unknown'}
+        {#if atMs !== undefined && condition.health !== 'unknown'}
           <small>{format.recentTime(atMs, clock.serverNowMs)}</small>
         {/if}
       {/if}
@@ -81,7 +81,7 @@
     <p class="soft">{[service.name, destinationOf(notification)].filter(Boolean).join(' · ')}</p>
     <p class="soft">
       {[
-        scopes.length > 0 ? WORDS.gets(scopes) : WORDS.noRoute,
+        scopes.length > 0 ? MESSAGES.gets(scopes) : MESSAGES.noRoute,
         hasLogLines && EXTRAS.withLogLines,
         summary && EXTRAS.scheduled(summary, summaryAt || EXTRAS.defaultAt),
       ]
@@ -94,14 +94,14 @@
   </div>
   {#if canSendRequests}
     <div class="cluster">
-      {#if !actsOnHub}{@render button(WORDS.test, sendTest)}{/if}
+      {#if !actsOnHub}{@render button(MESSAGES.test, sendTest)}{/if}
       {#if source === 'page'}
-        <Menu label={WORDS.menu(name)}>
-          {@render button(WORDS.edit, () => {
+        <Menu label={MESSAGES.menu(name)}>
+          {@render button(MESSAGES.edit, () => {
             result = undefined;
             edit();
           })}
-          {@render button(WORDS.remove, remove, 'danger')}
+          {@render button(MESSAGES.remove, remove, 'danger')}
         </Menu>
       {/if}
     </div>

@@ -3,7 +3,7 @@
   import { untrack } from 'svelte';
   import type { Values } from '../../lib/notifications/draft';
   import type { ServiceField } from '../../lib/notifications/services';
-  import { NOTIFICATION_FORM as WORDS } from '../../lib/words/notifications';
+  import { NOTIFICATION_FORM as MESSAGES } from '../../lib/words/notifications';
   import Field from '../../ui/Field.svelte';
   import SelectField from '../../ui/SelectField.svelte';
   import SecretField from '../settings/SecretField.svelte';
@@ -11,7 +11,7 @@
   let { field, value = $bindable() }: { field: ServiceField; value: Values[string] } = $props();
 
   const { key, hint, example, choices } = $derived(field);
-  const label = $derived(field.optional && !field.rare ? WORDS.optional(field.label) : field.label);
+  const label = $derived(field.optional && !field.rare ? MESSAGES.optional(field.label) : field.label);
   const path = $derived(['reaction', '*', key]);
   const isPlain = $derived(['url', 'user', 'template'].includes(key));
   const placeholder = $derived(
@@ -41,7 +41,7 @@
     {path}
     {hint}
     options={new Set(['', ...choices, stored])}
-    textOf={(choice: string) => choice || WORDS.usual}
+    textOf={(choice: string) => choice || MESSAGES.usual}
     bind:value={text, type}
   />
 {:else}

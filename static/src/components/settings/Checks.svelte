@@ -10,7 +10,7 @@
   import { link } from '../../lib/route.svelte';
   import { Form } from '../../lib/settings/form.svelte';
   import { settingsOf } from '../../lib/settings/part.svelte';
-  import { HUB_CHECKS as WORDS } from '../../lib/words/check-form';
+  import { HUB_CHECKS as MESSAGES } from '../../lib/words/check-form';
   import { PAUSED } from '../../lib/words/common';
   import { scheduleOf } from '../../lib/words/jobs';
   import Badge from '../../ui/Badge.svelte';
@@ -35,8 +35,8 @@
 </script>
 
 <SectionHead
-  heading={WORDS.heading}
-  help={part.state?.is_present && checks.length === 0 ? WORDS.none : WORDS.text}
+  heading={MESSAGES.heading}
+  help={part.state?.is_present && checks.length === 0 ? MESSAGES.none : MESSAGES.text}
   manual={manualLink('checks', 'check-from-several-locations')}
   bind:this={head}><AddCheck /><AddJob /></SectionHead
 >
@@ -49,7 +49,7 @@
     <li data-check={name}>
       <div class="cluster">
         {#if isPaused || verdict === undefined}
-          <Badge tone="unknown">{isPaused ? PAUSED : WORDS.waiting}</Badge>
+          <Badge tone="unknown">{isPaused ? PAUSED : MESSAGES.waiting}</Badge>
         {:else}
           <VoteBadge vote={isLive ? verdict : 'unknown'} />
         {/if}

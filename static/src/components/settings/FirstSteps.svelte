@@ -36,10 +36,10 @@
   const canHaveAdmin = $derived(visitor.may('admin') || hasUsersFile);
   const steps = $derived(
     [
-      { word: STEPS.notified, tab: 'notifications', isDone: hasNotification, works: true },
-      { word: STEPS.host, tab: 'machines', isDone: fleet.total > 1, works: canAddHosts() },
+      { label: STEPS.notified, tab: 'notifications', isDone: hasNotification, works: true },
+      { label: STEPS.host, tab: 'machines', isDone: fleet.total > 1, works: canAddHosts() },
       // Setting up a hub makes its first user.
-      { word: STEPS.user, tab: 'people', isDone: (users ?? 0) > 1, works: hasUsersFile },
+      { label: STEPS.user, tab: 'people', isDone: (users ?? 0) > 1, works: hasUsersFile },
     ].filter(({ works }) => works && canHaveAdmin),
   );
   const isKnown = $derived(rules.state?.editing === 'on' && users !== undefined && fleet.known);
@@ -53,14 +53,14 @@
 {#if isKnown && steps.some(({ isDone }) => !isDone)}
   <section class="card cluster screen-only" aria-label={STEPS.heading}>
     <b>{STEPS.heading}</b>
-    {#each steps as { word, tab, isDone } (tab)}
+    {#each steps as { label, tab, isDone } (tab)}
       {#if isDone}
         <span class="soft not-on-phone"
-          ><Shape tone="good" isColoured /> {word}<span class="unseen">: {STEPS.done}</span></span
+          ><Shape tone="good" isColoured /> {label}<span class="unseen">: {STEPS.done}</span></span
         >
       {:else}
         <a href={link('settings', { tab: visitor.may('admin') ? tab : 'people', show: 'new' })}
-          >{word}</a
+          >{label}</a
         >
       {/if}
     {/each}

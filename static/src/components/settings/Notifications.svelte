@@ -6,7 +6,7 @@
   import { Form } from '../../lib/settings/form.svelte';
   import { settingsOf } from '../../lib/settings/part.svelte';
   import { isHidden } from '../../lib/settings/values';
-  import { NOTIFICATIONS as WORDS } from '../../lib/words/notifications';
+  import { NOTIFICATIONS as MESSAGES } from '../../lib/words/notifications';
   import EmptyState from '../../ui/EmptyState.svelte';
   import NotificationForm from '../notifications/NotificationForm.svelte';
   import NotificationRow from '../notifications/NotificationRow.svelte';
@@ -36,8 +36,8 @@
 </script>
 
 <SectionHead
-  heading={WORDS.heading}
-  help={WORDS.text}
+  heading={MESSAGES.heading}
+  help={MESSAGES.text}
   manual={manualLink('notifications')}
   bind:this={head}
 >
@@ -47,12 +47,12 @@
       class="primary"
       onclick={() => {
         route.change({ show: 'new' }, 'replace');
-      }}>{WORDS.add}</button
+      }}>{MESSAGES.add}</button
     >
   {/if}
 </SectionHead>
 <PartNotice {part} />
-{#if part.state?.is_present && notifications.length === 0}<EmptyState {...WORDS.none} />{/if}
+{#if part.state?.is_present && notifications.length === 0}<EmptyState {...MESSAGES.none} />{/if}
 <ul class="card entries">
   {#each notifications as notification (`${notification.source} ${notification.name}`)}
     <NotificationRow
@@ -67,12 +67,12 @@
 </ul>
 {#if otherAddress !== undefined && mayEdit}
   <p class="soft">
-    {WORDS.links(otherAddress)}
+    {MESSAGES.links(otherAddress)}
     <button
       type="button"
       class="link"
       onclick={() => form.run(() => part.change([{ path: ['page_url'], value: here.href }]))}
-      >{WORDS.useOwnAddress(here.origin)}</button
+      >{MESSAGES.useOwnAddress(here.origin)}</button
     >
   </p>
 {/if}

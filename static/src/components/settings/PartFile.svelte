@@ -4,7 +4,7 @@
   import { disarmed } from '../../lib/bidi';
   import { apiAddress } from '../../lib/request';
   import type { Part } from '../../lib/settings/part.svelte';
-  import { FILES, PART_WORDS } from '../../lib/words/changes';
+  import { FILES, PART_NAMES } from '../../lib/words/changes';
   import PartNotice from './PartNotice.svelte';
 
   const { part }: { part: Part } = $props();
@@ -21,13 +21,13 @@
 
 <section class="card stack">
   <div class="cluster">
-    <h4>{PART_WORDS[part.name]}</h4>
+    <h4>{PART_NAMES[part.name]}</h4>
     {#if text}
       <a
         class="button small end"
         href={address}
         download
-        aria-label="{FILES.download}: {PART_WORDS[part.name]}">{FILES.download}</a
+        aria-label="{FILES.download}: {PART_NAMES[part.name]}">{FILES.download}</a
       >
     {:else if text === ''}
       <span class="soft end">{FILES.empty}</span>

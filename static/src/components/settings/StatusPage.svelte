@@ -5,7 +5,7 @@
   import { entriesOf, rowOf, type Entry } from '../../lib/status-page/entries';
   import { statusAddress } from '../../lib/status-page/incidents';
   import { visitor } from '../../lib/visitor.svelte';
-  import { ENTRIES, NOTES, STATUS_PAGE as WORDS } from '../../lib/words/status-page';
+  import { ENTRIES, NOTES, STATUS_PAGE as MESSAGES } from '../../lib/words/status-page';
   import EntriesForm from '../status-page/EntriesForm.svelte';
   import IncidentList from '../status-page/IncidentList.svelte';
   import NoteDialog from '../status-page/NoteDialog.svelte';
@@ -35,8 +35,8 @@
 {/snippet}
 
 <SectionHead
-  heading={WORDS.heading}
-  help={WORDS.help}
+  heading={MESSAGES.heading}
+  help={MESSAGES.help}
   manual={manualLink('status-page', 'make-it-public')}
   bind:this={head}
 >
@@ -48,11 +48,11 @@
 {#if part.state !== undefined}
   {#if isOn}
     <p class="soft">
-      {WORDS.on}
+      {MESSAGES.on}
       <a href={statusAddress()} target="_blank" rel="noreferrer">{statusAddress()}</a>
     </p>
   {:else if part.state.is_present}
-    <p>{WORDS.off} {visitor.may('admin') ? '' : WORDS.needsAdmin}</p>
+    <p>{MESSAGES.off} {visitor.may('admin') ? '' : MESSAGES.needsAdmin}</p>
   {/if}
   {#snippet entries()}
     {#if isOn || mayChoose}<h4>{ENTRIES.heading}</h4>{/if}

@@ -20,7 +20,7 @@
     rowOf,
     type Row,
   } from '../../lib/status-page/entries';
-  import { ENTRIES as WORDS, PAGE_TEXTS } from '../../lib/words/status-page';
+  import { ENTRIES as MESSAGES, PAGE_TEXTS } from '../../lib/words/status-page';
   import Field from '../../ui/Field.svelte';
   import FormProblem from '../../ui/FormProblem.svelte';
   import LogoField from './LogoField.svelte';
@@ -101,7 +101,7 @@
       ...changed.map(({ key, text }) => ({ path: [key], value: text || null })),
     ];
     await form.run(() => {
-      if (edits.length === 0) throw validationError([], WORDS.unchanged);
+      if (edits.length === 0) throw validationError([], MESSAGES.unchanged);
       return part.change(edits);
     });
   }
@@ -127,17 +127,17 @@
       />
     </div>
     <details>
-      <summary>{WORDS.options}</summary>
+      <summary>{MESSAGES.options}</summary>
       {@render text('description')}
       {@render text('time_zone')}
       {@render text('url')}
     </details>
   </div>
   {@render children()}
-  <p class="soft">{WORDS.warning}</p>
+  <p class="soft">{MESSAGES.warning}</p>
   {#if others.length > MOST_OFFERED}
     <Field
-      label={WORDS.search}
+      label={MESSAGES.search}
       type="search"
       onkeydown={(event: KeyboardEvent) => {
         // Enter in a search must not publish.
@@ -159,15 +159,15 @@
             }}
           />
           <bdi>{title}</bdi>
-          <small>{WORDS.kinds[jobOf(row.subject) ? 'job' : row.kind]}</small>
+          <small>{MESSAGES.kinds[jobOf(row.subject) ? 'job' : row.kind]}</small>
         </label>
         {#if row.isShown}
           <div class="form-row" role="group" aria-label={title}>
-            <Field label={WORDS.name} path={pathOf(row, 'name')} bind:value={row.name} />
+            <Field label={MESSAGES.name} path={pathOf(row, 'name')} bind:value={row.name} />
             <Field
-              label={WORDS.group}
+              label={MESSAGES.group}
               path={pathOf(row, 'group')}
-              placeholder={WORDS.optional}
+              placeholder={MESSAGES.optional}
               bind:value={row.group}
             />
           </div>
@@ -176,15 +176,15 @@
     {/each}
   </ul>
   {#if matching.length > MOST_OFFERED}
-    <p class="soft">{WORDS.others(matching.length - MOST_OFFERED)}</p>
+    <p class="soft">{MESSAGES.others(matching.length - MOST_OFFERED)}</p>
   {:else if matching.length === 0 && search !== ''}
-    <p class="soft">{WORDS.noMatch}</p>
+    <p class="soft">{MESSAGES.noMatch}</p>
   {/if}
-  {#if lostNotes > 0}<p class="callout">{WORDS.lostNotes(lostNotes)}</p>{/if}
+  {#if lostNotes > 0}<p class="callout">{MESSAGES.lostNotes(lostNotes)}</p>{/if}
   <FormProblem {form} />
   <div class="submit">
     <button type="submit" class="primary" aria-disabled={form.isBusy}
-      >{turnsOff ? WORDS.turnOff : WORDS.publish}</button
+      >{turnsOff ? MESSAGES.turnOff : MESSAGES.publish}</button
     >
   </div>
 </form>

@@ -6,7 +6,7 @@
   import type { Part } from '../../lib/settings/part.svelte';
   import { withdrawalsOf } from '../../lib/status-page/entries';
   import { allIncidents, withWithdrawn, type Incident } from '../../lib/status-page/incidents';
-  import { INCIDENTS as WORDS, NOTES } from '../../lib/words/status-page';
+  import { INCIDENTS as MESSAGES, NOTES } from '../../lib/words/status-page';
   import Badge from '../../ui/Badge.svelte';
   import FormProblem from '../../ui/FormProblem.svelte';
   import Origin from '../settings/Origin.svelte';
@@ -38,22 +38,22 @@
 </script>
 
 {#if rows.length > 0}
-  <h4>{WORDS.heading}</h4>
-  <p class="soft">{WORDS.help}</p>
+  <h4>{MESSAGES.heading}</h4>
+  <p class="soft">{MESSAGES.help}</p>
 {/if}
 <FormProblem {form} />
 <ul class="card entries">
   {#each rows as incident (incident.id)}
     {@const isWithdrawn = all.some((one) => one.incident === incident.id)}
-    {@const action = isWithdrawn ? WORDS.restore : WORDS.withdraw}
+    {@const action = isWithdrawn ? MESSAGES.restore : MESSAGES.withdraw}
     {@const title =
       incident.about.length > 0
         ? NOTES.incident(incident, clock.serverNowMs)
-        : WORDS.unnamed(incident, clock.serverNowMs)}
+        : MESSAGES.unnamed(incident, clock.serverNowMs)}
     <li data-incident={incident.id}>
       <span>
         <bdi>{title}</bdi>
-        {#if isWithdrawn}<Badge>{WORDS.withdrawn}</Badge>{/if}
+        {#if isWithdrawn}<Badge>{MESSAGES.withdrawn}</Badge>{/if}
       </span>
       {#if ofFile.some((one) => one.incident === incident.id)}
         <Origin {part} source="file" />

@@ -7,7 +7,7 @@
   import type { Note } from '../../lib/status-page/entries';
   import { loadIncidents, newNote, type Incident } from '../../lib/status-page/incidents';
   import { failure, FORM } from '../../lib/words/settings';
-  import { NOTES as WORDS } from '../../lib/words/status-page';
+  import { NOTES as MESSAGES } from '../../lib/words/status-page';
   import Dialog from '../../ui/Dialog.svelte';
   import TextAreaField from '../../ui/TextAreaField.svelte';
 
@@ -35,7 +35,7 @@
       chosen = lasting?.id ?? '';
     } catch (error) {
       if (!(error instanceof RequestError)) throw error;
-      problem = WORDS.noIncidents(failure(error));
+      problem = MESSAGES.noIncidents(failure(error));
     }
   }
   const loading = edited ? undefined : load();
@@ -57,25 +57,25 @@
 {/snippet}
 
 <Dialog
-  heading={edited ? WORDS.editing : WORDS.post}
-  submitLabel={edited ? FORM.save : WORDS.submit}
+  heading={edited ? MESSAGES.editing : MESSAGES.post}
+  submitLabel={edited ? FORM.save : MESSAGES.submit}
   {submit}
   {closed}
 >
   <TextAreaField
-    label={WORDS.text}
+    label={MESSAGES.text}
     path={['note', '*', 'text']}
-    hint={WORDS.hint}
+    hint={MESSAGES.hint}
     rows={4}
     required
     bind:value={text}
   />
   {#if incidents.length > 0}
     <fieldset>
-      <legend>{WORDS.about}</legend>
-      {#if !lasting}{@render choice('', WORDS.announcement)}{/if}
+      <legend>{MESSAGES.about}</legend>
+      {#if !lasting}{@render choice('', MESSAGES.announcement)}{/if}
       {#each incidents as incident (incident.id)}
-        {@render choice(incident.id, WORDS.incident(incident, clock.serverNowMs))}
+        {@render choice(incident.id, MESSAGES.incident(incident, clock.serverNowMs))}
       {/each}
     </fieldset>
   {/if}

@@ -3,7 +3,7 @@
   import { Form } from '../../lib/settings/form.svelte';
   import type { Part } from '../../lib/settings/part.svelte';
   import { aboutOf, notesOf, type Note } from '../../lib/status-page/entries';
-  import { NOTES as WORDS } from '../../lib/words/status-page';
+  import { NOTES as MESSAGES } from '../../lib/words/status-page';
   import FormProblem from '../../ui/FormProblem.svelte';
   import Origin from '../settings/Origin.svelte';
   import NoteDialog from './NoteDialog.svelte';
@@ -27,11 +27,11 @@
   }
 </script>
 
-{#if all.length > 0}<h4>{WORDS.heading}</h4>{/if}
+{#if all.length > 0}<h4>{MESSAGES.heading}</h4>{/if}
 <FormProblem {form} />
 <ul class="card entries">
   {#each all as note, index (index)}
-    {@const time = WORDS.time(note.at)}
+    {@const time = MESSAGES.time(note.at)}
     {@const isPosted = index < posted.length}
     <li>
       <div>
@@ -46,14 +46,14 @@
           <button
             type="button"
             class="small"
-            aria-label={WORDS.of(WORDS.edit, time)}
-            onclick={() => (edited = note)}>{WORDS.edit}</button
+            aria-label={MESSAGES.of(MESSAGES.edit, time)}
+            onclick={() => (edited = note)}>{MESSAGES.edit}</button
           >
           <button
             type="button"
             class="small"
-            aria-label={WORDS.of(WORDS.remove, time)}
-            onclick={() => remove(note)}>{WORDS.remove}</button
+            aria-label={MESSAGES.of(MESSAGES.remove, time)}
+            onclick={() => remove(note)}>{MESSAGES.remove}</button
           >
         </div>
       {/if}

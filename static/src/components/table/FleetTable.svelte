@@ -18,7 +18,7 @@
   import { LiveRows } from '../../lib/table/live-rows';
   import { table } from '../../lib/table/table.svelte';
   import { remPx, textWidth } from '../../lib/text-size.svelte';
-  import * as words from '../../lib/words/table';
+  import * as messages from '../../lib/words/table';
   import LongList from '../LongList.svelte';
   import HostRow from './HostRow.svelte';
   import SortHeading from './SortHeading.svelte';
@@ -161,7 +161,7 @@
   }
 </script>
 
-<p class="unseen" id="{id}-keys">{words.TABLE_KEYS}</p>
+<p class="unseen" id="{id}-keys">{messages.TABLE_KEYS}</p>
 <div
   class="card screen-only"
   bind:clientWidth={width}
@@ -176,7 +176,7 @@
     class="body"
     role="grid"
     tabindex="0"
-    aria-label={words.TABLE_LABEL}
+    aria-label={messages.TABLE_LABEL}
     aria-describedby="{id}-keys"
     aria-rowcount={hosts.length}
     aria-colcount={shown.length}
@@ -216,7 +216,7 @@
           />
         {:else}
           <div class="removed soft" role="row">
-            <span role="gridcell">{words.HOST_REMOVED}</span>
+            <span role="gridcell">{messages.HOST_REMOVED}</span>
           </div>
         {/if}
       {/snippet}

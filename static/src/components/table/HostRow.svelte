@@ -19,8 +19,8 @@
     type LabelColumn,
   } from '../../lib/table/columns';
   import type { LiveRows } from '../../lib/table/live-rows';
-  import { LEVEL_WORDS } from '../../lib/words/common';
-  import * as words from '../../lib/words/table';
+  import { LEVEL_NAMES } from '../../lib/words/common';
+  import * as messages from '../../lib/words/table';
   import Meter from '../Meter.svelte';
   import HostName from './HostName.svelte';
   import HostStatus from './HostStatus.svelte';
@@ -75,7 +75,7 @@
   const hostState = $derived(stateOf(live.store, index, grade, () => raised));
   const named = $derived(unalerted(info.host));
   const problems = $derived(
-    words.hostProblems(live.store, index, hostState, raised, clock.serverNowMs, named),
+    messages.hostProblems(live.store, index, hostState, raised, clock.serverNowMs, named),
   );
 
   const showsLabel = (name: string, value: string) =>
@@ -91,30 +91,30 @@
     levelOfNumber(live.store.columns[`${column}Level`][index]);
 
   function titleOf(column: ValueColumn): string | undefined {
-    if (column === 'uptime' && info.booted_ms !== undefined) return words.upSince(info.booted_ms);
-    if (isUsage(column)) return words.raisedLevel(column, levelOf(column));
-    return column === 'age' ? words.sampleTimes(live.store.columns, index) : undefined;
+    if (column === 'uptime' && info.booted_ms !== undefined) return messages.upSince(info.booted_ms);
+    if (isUsage(column)) return messages.raisedLevel(column, levelOf(column));
+    return column === 'age' ? messages.sampleTimes(live.store.columns, index) : undefined;
   }
 </script>
 
 {#snippet value(column: ValueColumn, text: string)}
   {#if text === ''}
-    <span class="soft" aria-hidden="true">–</span><span class="unseen">{words.NOT_SENT}</span>
+    <span class="soft" aria-hidden="true">–</span><span class="unseen">{messages.NOT_SENT}</span>
   {:else if isLabelColumn(column)}
     <LabelValue name={labelOf(column)} value={text} />
   {:else if isUsage(column)}
     {@const level = levelOf(column)}
     <span class="figure">{text}</span>
-    <span class="unseen">{LEVEL_WORDS[level]}</span>
+    <span class="unseen">{LEVEL_NAMES[level]}</span>
     {#if column === 'memory' && info.memory_total_bytes !== undefined}
-      <small class="total not-on-phone">{words.ofBytes(info.memory_total_bytes)}</small>
+      <small class="total not-on-phone">{messages.ofBytes(info.memory_total_bytes)}</small>
     {/if}
     <Meter percentage={live.store.columns[column][index] ?? NaN} {level} />
   {:else}
     {@const series = isMetricColumn(column) ? metricOf(column) : SERIES[column]}
     {@const level = series === undefined ? undefined : alertLevelOf(raised, series)}
     <span class="figure" data-alert-level={level}>{text}</span>
-    {#if level}<span class="unseen">{LEVEL_WORDS[level]}</span>{/if}
+    {#if level}<span class="unseen">{LEVEL_NAMES[level]}</span>{/if}
   {/if}
 {/snippet}
 
@@ -149,7 +149,7 @@
         title={titleOf(column)}
       >
         <!-- Screen readers do not read the column heading with a cell. -->
-        <small class="label">{words.heading(column)}</small>
+        <small class="label">{messages.heading(column)}</small>
         {@render value(column, textOf(column))}
       </div>
     {/if}

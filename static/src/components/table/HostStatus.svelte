@@ -6,8 +6,8 @@
   import type { HostState } from '../../lib/fleet/host-state';
   import type { Info } from '../../lib/generated';
   import { isBackFilling } from '../../lib/table/cells';
-  import * as alertWords from '../../lib/words/alerts';
-  import * as words from '../../lib/words/table';
+  import * as alertMessages from '../../lib/words/alerts';
+  import * as messages from '../../lib/words/table';
   import HostBadge from '../HostBadge.svelte';
 
   interface Props {
@@ -25,17 +25,17 @@
   <HostBadge {state} />
   <span class="marks">
     {#if alertCount > 0}
-      <small class="alerts" title={alertWords.ofHost(alertCount, alerts.of(info.host))}
-        >{alertWords.alerts(alertCount)}</small
+      <small class="alerts" title={alertMessages.ofHost(alertCount, alerts.of(info.host))}
+        >{alertMessages.alerts(alertCount)}</small
       >
     {/if}
     {#if silences.length > 0}
-      <small title={alertWords.silenceLines(silences, clock.serverNowMs)}
-        >{alertWords.silenceMark(silences)}</small
+      <small title={alertMessages.silenceLines(silences, clock.serverNowMs)}
+        >{alertMessages.silenceMark(silences)}</small
       >
     {/if}
     {#if fleet.canDetectLateness && isBackFilling(info.late_ms, clock.serverNowMs)}
-      <small title={words.backFilling(info.late_samples)}>{words.BACK_FILLING}</small>
+      <small title={messages.backFilling(info.late_samples)}>{messages.BACK_FILLING}</small>
     {/if}
   </span>
   <span class="problems" title={problems.slice(0, 10).join('\n')}>

@@ -11,8 +11,8 @@
   import { cellText } from '../../lib/table/cells';
   import type { Column } from '../../lib/table/columns';
   import { alerts as alertCount, silenceMark } from '../../lib/words/alerts';
-  import { STATE_WORDS } from '../../lib/words/common';
-  import * as words from '../../lib/words/table';
+  import { STATE_NAMES } from '../../lib/words/common';
+  import * as messages from '../../lib/words/table';
   import Table from '../../ui/Table.svelte';
 
   const { hosts, columns }: { hosts: Uint32Array; columns: readonly Column[] } = $props();
@@ -25,7 +25,7 @@
   const printed = $derived(
     columns
       .filter((id) => id !== 'chart')
-      .map((id) => ({ id, heading: words.heading(id), text: (index: number) => text(index, id) })),
+      .map((id) => ({ id, heading: messages.heading(id), text: (index: number) => text(index, id) })),
   );
 
   function text(index: number, column: Exclude<Column, 'chart'>): string {
@@ -36,9 +36,9 @@
     if (column !== 'level') return cellText(store, index, column, serverNowMs) || '–';
     const [raised, count] = [alerts.of(info.host), alerts.countOf(info.host)];
     const state = stateOf(store, index, store.grade(index, serverNowMs), () => raised);
-    const [problem] = words.hostProblems(store, index, state, raised, serverNowMs);
+    const [problem] = messages.hostProblems(store, index, state, raised, serverNowMs);
     const silence = silenceMark(alerts.silencesOf(info.host));
-    return [STATE_WORDS[state], problem, count > 0 && alertCount(count), silence]
+    return [STATE_NAMES[state], problem, count > 0 && alertCount(count), silence]
       .filter(Boolean)
       .join(', ');
   }
@@ -46,7 +46,7 @@
   function captionAndRows() {
     const listed = hosts.filter((index) => fleet.store.has(index));
     const rows = [...listed.subarray(0, MAX_ROWS)];
-    const caption = words.printedCaption(
+    const caption = messages.printedCaption(
       rows.length,
       listed.length,
       route.query.q,
@@ -59,7 +59,7 @@
 {#if paper}
   <div>
     <p>{paper.caption}</p>
-    <Table caption={words.TABLE_LABEL} columns={printed} rows={paper.rows} isCompact />
+    <Table caption={messages.TABLE_LABEL} columns={printed} rows={paper.rows} isCompact />
   </div>
 {/if}
 

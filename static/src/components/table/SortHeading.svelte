@@ -2,7 +2,7 @@
 <script lang="ts">
   import { isNumber, isSortKey, type Column, type LabelColumn } from '../../lib/table/columns';
   import { table } from '../../lib/table/table.svelte';
-  import * as words from '../../lib/words/table';
+  import * as messages from '../../lib/words/table';
   import Icon from '../../ui/Icon.svelte';
 
   const { column }: { column: Column | LabelColumn } = $props();
@@ -12,7 +12,7 @@
 
 <div
   class:number={isNumber(column)}
-  title={words.explanation(column)}
+  title={messages.explanation(column)}
   data-column={column}
   data-order={direction}
 >
@@ -20,16 +20,16 @@
     <button
       type="button"
       class="bare"
-      aria-label={words.sortBy(column, direction)}
+      aria-label={messages.sortBy(column, direction)}
       onclick={() => {
         table.sortBy(column);
       }}
     >
-      <span>{words.heading(column)}</span>
+      <span>{messages.heading(column)}</span>
       {#if direction}<Icon name={direction === 'ascending' ? 'up' : 'down'} />{/if}
     </button>
   {:else}
-    {words.heading(column)}
+    {messages.heading(column)}
   {/if}
 </div>
 

@@ -13,7 +13,7 @@
   } from '../../lib/table/columns';
   import { table } from '../../lib/table/table.svelte';
   import { CSV } from '../../lib/words/common';
-  import * as words from '../../lib/words/table';
+  import * as messages from '../../lib/words/table';
   import Icon from '../../ui/Icon.svelte';
   import Menu from '../../ui/Menu.svelte';
   import CsvButton from '../CsvButton.svelte';
@@ -41,11 +41,11 @@
   }
 </script>
 
-<Menu label={words.TABLE_MENU.label}>
-  <CsvButton what={CSV.hosts} text={words.TABLE_MENU.download} {file} />
+<Menu label={messages.TABLE_MENU.label}>
+  <CsvButton what={CSV.hosts} text={messages.TABLE_MENU.download} {file} />
   <hr />
   <div class="cluster">
-    <label for="sort-key"><b>{words.SORT.label}</b></label>
+    <label for="sort-key"><b>{messages.SORT.label}</b></label>
     <select
       id="sort-key"
       value={sortKey}
@@ -53,12 +53,12 @@
         if (isSortKey(value)) table.sortBy(value);
       }}
     >
-      {#each keys as key (key)}<option value={key}>{words.heading(key)}</option>{/each}
+      {#each keys as key (key)}<option value={key}>{messages.heading(key)}</option>{/each}
     </select>
     <button
       type="button"
-      aria-label={words.SORT.reverse(direction)}
-      title={words.SORT.reverse(direction)}
+      aria-label={messages.SORT.reverse(direction)}
+      title={messages.SORT.reverse(direction)}
       onclick={() => {
         table.sortBy(sortKey);
       }}><Icon name={direction === 'ascending' ? 'up' : 'down'} /></button
@@ -66,9 +66,9 @@
   </div>
   <div>
     <fieldset>
-      <legend>{words.TABLE_MENU.columns}</legend>
+      <legend>{messages.TABLE_MENU.columns}</legend>
       {#each [...COLUMNS.slice(1), ...metrics] as column (column)}
-        <label class="form-choice" title={words.explanation(column)}>
+        <label class="form-choice" title={messages.explanation(column)}>
           <input
             type="checkbox"
             checked={columns.includes(column)}
@@ -76,11 +76,11 @@
               toggle(column);
             }}
           />
-          {words.heading(column)}
+          {messages.heading(column)}
         </label>
       {/each}
     </fieldset>
-    {#if hidden.length > 0}<small>{words.TABLE_MENU.hidden(hidden.map(words.heading))}</small>{/if}
+    {#if hidden.length > 0}<small>{messages.TABLE_MENU.hidden(hidden.map(messages.heading))}</small>{/if}
   </div>
   <div><MetricField /></div>
   <hr />
@@ -88,7 +88,7 @@
     type="button"
     onclick={() => {
       table.choose(table.defaults);
-    }}>{words.TABLE_MENU.reset}</button
+    }}>{messages.TABLE_MENU.reset}</button
   >
 </Menu>
 

@@ -7,7 +7,7 @@
   import type { Uptime } from '../../lib/generated';
   import { connection } from '../../lib/live/connection.svelte';
   import { route } from '../../lib/route.svelte';
-  import * as words from '../../lib/words/uptime';
+  import * as messages from '../../lib/words/uptime';
   import Menu from '../../ui/Menu.svelte';
   import HistoryNotice from '../HistoryNotice.svelte';
   import BarShapes from './BarShapes.svelte';
@@ -36,22 +36,22 @@
 
 <section class="card stack" data-uptime>
   <div class="cluster">
-    <h3 title={words.MEANING}>{words.HEADING}</h3>
+    <h3 title={messages.MEANING}>{messages.HEADING}</h3>
     {#if shown}
-      {#if periods.length === 1}<b data-period={shown.period}>{words.percent(shown.total)}</b><small
-          >{words.coverage(shown.total)}</small
+      {#if periods.length === 1}<b data-period={shown.period}>{messages.percent(shown.total)}</b><small
+          >{messages.coverage(shown.total)}</small
         >{/if}
-      {#if report.response?.outages.length === 0}<span class="soft">{words.OUTAGES.none}</span>{/if}
+      {#if report.response?.outages.length === 0}<span class="soft">{messages.OUTAGES.none}</span>{/if}
       <div class="end">
-        <Menu label={words.CSV.menu}><Reports period={shown.period} {subject} /></Menu>
+        <Menu label={messages.CSV.menu}><Reports period={shown.period} {subject} /></Menu>
       </div>
     {/if}
   </div>
   {#if report.problem && !report.isMissing}
-    <HistoryNotice sentence={words.failed(report.problem.sentence)} />
+    <HistoryNotice serverMessage={messages.failed(report.problem.serverMessage)} />
   {/if}
   {#if periods.length > 1}
-    <div class="segmented" role="group" aria-label={words.PERIODS_LABEL}>
+    <div class="segmented" role="group" aria-label={messages.PERIODS_LABEL}>
       {#each periods as uptime (uptime.period)}
         <button
           type="button"
@@ -61,9 +61,9 @@
             route.change({ period: uptime.period }, 'replace');
           }}
         >
-          <small>{words.periodName(uptime)}</small>
-          <b>{words.percent(uptime.total)}</b>
-          <small>{words.coverage(uptime.total)}</small>
+          <small>{messages.periodName(uptime)}</small>
+          <b>{messages.percent(uptime.total)}</b>
+          <small>{messages.coverage(uptime.total)}</small>
         </button>
       {/each}
     </div>
@@ -72,22 +72,22 @@
     <div>
       <UptimeBars uptime={shown} {title} />
       <small class="cluster" aria-hidden="true">
-        {words.ago(shown, clock.serverNowMs)}<span class="end">{words.NOW}</span>
+        {messages.ago(shown, clock.serverNowMs)}<span class="end">{messages.NOW}</span>
       </small>
     </div>
-    <p class="cluster" title={words.MEANING}>
-      {#each words.NAMED_PARTS.filter((part) => timeIn(shown.total, part) > 0) as part (part)}
+    <p class="cluster" title={messages.MEANING}>
+      {#each messages.NAMED_PARTS.filter((part) => timeIn(shown.total, part) > 0) as part (part)}
         <span class="key">
           <i><BarShapes bars={[wholly(part)]} slots={1} /></i>
-          {words.PART_WORDS[part]}
-          {words.length(timeIn(shown.total, part))}
+          {messages.PART_NAMES[part]}
+          {messages.length(timeIn(shown.total, part))}
         </span>
       {/each}
     </p>
   {:else if !hasHistory}
-    <p class="soft">{words.NO_HISTORY}</p>
+    <p class="soft">{messages.NO_HISTORY}</p>
   {:else if !report.problem || report.isMissing}
-    <p class="soft">{report.isLoading ? words.LOADING : words.NO_RECORD}</p>
+    <p class="soft">{report.isLoading ? messages.LOADING : messages.NO_RECORD}</p>
   {/if}
 </section>
 {#if report.response?.outages.length}<Outages uptime={report.response} />{/if}

@@ -3,7 +3,7 @@
   import { route } from '../../lib/route.svelte';
   import { FULL_SCREEN, LEAVE } from '../../lib/words/wall';
   import { theme } from '../../lib/theme.svelte';
-  import { THEME_WORDS } from '../../lib/words/page';
+  import { THEME_LABELS } from '../../lib/words/page';
 
   const SHOWN_MS = 3_000;
 
@@ -62,7 +62,7 @@
     type="button"
     onclick={() => {
       theme.toggle();
-    }}>{THEME_WORDS[theme.current === 'dark' ? 'light' : 'dark']}</button
+    }}>{THEME_LABELS[theme.current === 'dark' ? 'light' : 'dark']}</button
   >
 </div>
 

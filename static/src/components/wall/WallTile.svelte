@@ -8,7 +8,7 @@
   import { levelOfNumber } from '../../lib/fleet/levels';
   import * as format from '../../lib/format';
   import { alerts as countOfAlerts, silenceMark } from '../../lib/words/alerts';
-  import { FRESHNESS_WORDS, STATE_WORDS } from '../../lib/words/common';
+  import { FRESHNESS_NAMES, STATE_NAMES } from '../../lib/words/common';
   import { METRIC_NAMES } from '../../lib/words/wall';
   import Meter from '../Meter.svelte';
 
@@ -34,8 +34,8 @@
     ] as const;
     const count = alerts.countOf(host);
     const age = format.age(nowMs - (columns.receivedMs[index] ?? nowMs));
-    const level = STATE_WORDS[stateOf(fleet.store, index, grade, () => alerts.of(host))];
-    const words = freshness === 'fresh' ? level : `${FRESHNESS_WORDS[freshness]} ${age}`;
+    const level = STATE_NAMES[stateOf(fleet.store, index, grade, () => alerts.of(host))];
+    const text = freshness === 'fresh' ? level : `${FRESHNESS_NAMES[freshness]} ${age}`;
     const silence = silenceMark(alerts.silencesOf(host));
     return {
       state: grade,
@@ -43,7 +43,7 @@
       // A silence stops notifications; the problem remains.
       isAlerted:
         hasOpenAlert || (count > alerts.of(host).filter(isDormant).length && silence !== ''),
-      words: count > 0 ? `${words} · ${countOfAlerts(count)}` : words,
+      text: count > 0 ? `${text} · ${countOfAlerts(count)}` : text,
       metrics: names.map((name) => ({
         name,
         percentage: columns[name][index] ?? NaN,
@@ -61,7 +61,7 @@
 >
   <div class="tile">
     <h3><bdi>{hostTitle(host)}</bdi></h3>
-    <p>{shown.words}</p>
+    <p>{shown.text}</p>
     {#if shown.silence}<small>{shown.silence}</small>{/if}
     {#each shown.metrics as { name, percentage, level }, i (i)}
       {@const text = format.wholePercentage(percentage)}

@@ -74,14 +74,14 @@ describe('an action on alerts', () => {
 
   it('fails with the error of the server', async () => {
     response = () => Response.json({ error: 'the broker is away' }, { status: 503 });
-    await expect(acknowledge('a', 'Ada')).rejects.toMatchObject({ sentence: 'the broker is away' });
+    await expect(acknowledge('a', 'Ada')).rejects.toMatchObject({ serverMessage: 'the broker is away' });
     response = () => new Response('<html>', { status: 502 });
     await expect(endSilence('s', 'Ada')).rejects.toMatchObject({ status: 502 });
   });
 
   it('fails without a sentence when the server cannot be reached', async () => {
     response = () => Promise.reject(new TypeError('Failed to fetch'));
-    await expect(acknowledge('a', 'Ada')).rejects.toMatchObject({ sentence: undefined });
+    await expect(acknowledge('a', 'Ada')).rejects.toMatchObject({ serverMessage: undefined });
   });
 
   it('throws the reason of its signal when it is cancelled', async () => {

@@ -19,13 +19,13 @@ it.each<[Pick<AlertEntry, 'kind'> & Partial<AlertEntry>, string, string]>([
   [{ kind: 'pipeline' }, 'Down', 'bad'],
   [{ kind: 'clock' }, 'Warning', 'warning'],
   [{ kind: 'newer' as never }, 'Warning', 'warning'],
-])('%o is badged %s', (more, word, tone) => {
-  expect(badgeOf({ ...alert, ...more })).toEqual({ word, tone });
+])('%o is badged %s', (more, label, tone) => {
+  expect(badgeOf({ ...alert, ...more })).toEqual({ label, tone });
 });
 
 it('a recurring alert shows no failure between its episodes', () => {
   const recurrence = { episodes: 3, first_ms: 1, latest_ms: 2, ended_ms: 3 };
-  expect(badgeOf({ ...alert, kind: 'silent', progress: { revision: 1, recurrence } }).word).toBe(
+  expect(badgeOf({ ...alert, kind: 'silent', progress: { revision: 1, recurrence } }).label).toBe(
     'Recurring',
   );
 });

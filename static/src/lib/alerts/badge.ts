@@ -2,7 +2,7 @@
 
 import { GRADE_TONES, type Tone } from '../../ui/tone';
 import type { AlertEntry } from '../generated';
-import { LEVEL_WORDS } from '../words/common';
+import { LEVEL_NAMES } from '../words/common';
 import { levelOfAlert } from './colour';
 import {
   CERTIFICATE,
@@ -17,13 +17,13 @@ import {
 import { isDormant } from './recurrence';
 
 export interface AlertBadge {
-  readonly word: string;
+  readonly label: string;
   readonly tone: Tone;
 }
 
 /** High and Medium are only for metrics. Other things are down, failed or offline. */
 export function badgeOf(alert: AlertEntry): AlertBadge {
-  if (isDormant(alert)) return { word: 'Recurring', tone: 'unknown' };
+  if (isDormant(alert)) return { label: 'Recurring', tone: 'unknown' };
   const level = levelOfAlert(alert) ?? 'MEDIUM';
   const tone = level === 'HIGH' ? 'bad' : 'warning';
   const [family] = partsOf(alert.resource ?? '');
@@ -32,20 +32,20 @@ export function badgeOf(alert: AlertEntry): AlertBadge {
     case 'flapping':
     case 'filling':
     case 'unusual':
-      return { word: LEVEL_WORDS[level], tone: GRADE_TONES[level] };
+      return { label: LEVEL_NAMES[level], tone: GRADE_TONES[level] };
     case 'silent':
     case 'stopped':
-      return { word: 'Offline', tone: 'bad' };
+      return { label: 'Offline', tone: 'bad' };
     case 'pipeline':
-      return { word: 'Down', tone: 'bad' };
+      return { label: 'Down', tone: 'bad' };
     case 'missing':
-      return { word: 'Overdue', tone };
+      return { label: 'Overdue', tone };
     case 'failed':
-      if (family === CERTIFICATE || family === HUB_CERTIFICATE) return { word: 'Expiring', tone };
-      if (family === LIST) return { word: 'Unknown', tone: 'warning' };
+      if (family === CERTIFICATE || family === HUB_CERTIFICATE) return { label: 'Expiring', tone };
+      if (family === LIST) return { label: 'Unknown', tone: 'warning' };
       if (tone === 'warning' || family === SHARED_NAME || family === HUB_DISK) break;
-      return { word: family === CHECK || family === CUT_OFF ? 'Down' : 'Failed', tone };
+      return { label: family === CHECK || family === CUT_OFF ? 'Down' : 'Failed', tone };
     default:
   }
-  return { word: 'Warning', tone };
+  return { label: 'Warning', tone };
 }

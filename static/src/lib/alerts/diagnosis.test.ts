@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { AlertEntry, HeldList } from '../generated';
 import { formatHash, parseHash } from '../route';
-import * as words from '../words/alerts';
+import * as messages from '../words/alerts';
 import { Alerts } from './alerts.svelte';
 import { UNKNOWN_ALERTING } from './alert-mirror';
 import { leastLevels } from './colour';
@@ -48,10 +48,10 @@ describe('a recurring alert', () => {
   });
 
   it('says how often it came, and whether it is failing', () => {
-    expect(words.recurring(failing, 0)).toMatch(/^failing now, 12 times since \d/);
-    expect(words.recurring(dormant, 0)).toMatch(/^not failing now, 12 times/);
-    expect(words.recurring({ ...dormant, cleared_ms: 900 }, 0)).toMatch(/^12 times/);
-    expect(words.asOf(dormant, 0)).toBe('');
+    expect(messages.recurring(failing, 0)).toMatch(/^failing now, 12 times since \d/);
+    expect(messages.recurring(dormant, 0)).toMatch(/^not failing now, 12 times/);
+    expect(messages.recurring({ ...dormant, cleared_ms: 900 }, 0)).toMatch(/^12 times/);
+    expect(messages.asOf(dormant, 0)).toBe('');
   });
 
   it('is drawn as its episodes, also after it has cleared', () => {

@@ -12,7 +12,7 @@ import type { AlertEntry, HeldList, StoredSeries } from '../generated';
 import { ALERT_MINUTES_MS } from '../generated/constants';
 import { chartsOfItem, itemOfResource } from '../lists/item-charts';
 import { familyUnit } from '../metrics';
-import { CHART_WORDS } from '../words/host-page';
+import { CHART_NAMES } from '../words/host-page';
 import { metricName } from '../words/metrics';
 import { isAbout } from './colour';
 
@@ -50,10 +50,10 @@ export function chartsOfAlert(
   const filled = ofItem.filter((chart) => resourcesOf(chart).some((one) => units.has(one)));
   if (alert.kind === 'failed' && filled.length > 0) return filled.slice(0, MOST_ITEM_CHARTS);
 
-  const ofHost = chartsOf(series, CHART_WORDS);
+  const ofHost = chartsOf(series, CHART_NAMES);
   const own = [
     ...ofItem,
-    ...interfaceChartsOf(series, CHART_WORDS),
+    ...interfaceChartsOf(series, CHART_NAMES),
     ...ofHost,
     ...otherChartsOf(units, ofHost, metricName),
   ].find((chart) => resourcesOf(chart).some((one) => isAbout(alert, one)));

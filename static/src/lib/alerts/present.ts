@@ -13,13 +13,13 @@ export function currentValue(alert: AlertEntry, fleet: Fleet, serverNowMs: numbe
   const index = fleet.indexOf(host);
   if (cleared_ms !== undefined || index === undefined || fleet.version === 0) return '';
   if (!fleet.canDetectLateness || fleet.store.freshness(index, serverNowMs) !== 'fresh') return '';
-  const worded = (value = NaN, write = format.wholePercentage, words = CURRENT_VALUE.now) =>
+  const describe = (value = NaN, write = format.wholePercentage, words = CURRENT_VALUE.now) =>
     Number.isNaN(value) ? '' : words(write(value));
 
   const { columns } = fleet.store;
-  if (resource === 'temperature') return worded(columns.temperature[index], format.temperature);
+  if (resource === 'temperature') return describe(columns.temperature[index], format.temperature);
   if (resource === 'cpu' || resource === 'memory' || resource === 'swap') {
-    return worded(columns[resource][index]);
+    return describe(columns[resource][index]);
   }
   const [family, mountPoint] = partsOf(resource);
   if (family !== 'disk') {
@@ -29,6 +29,6 @@ export function currentValue(alert: AlertEntry, fleet: Fleet, serverNowMs: numbe
   // Only the page of a host knows each of its disks; other views know the fullest one.
   const disk = fleet.detail(host)?.analysis.disks?.find((one) => one.mount_point === mountPoint);
   return disk === undefined
-    ? worded(columns.disk[index], format.wholePercentage, CURRENT_VALUE.fullestNow)
-    : worded((100 * disk.used_bytes) / disk.total_bytes);
+    ? describe(columns.disk[index], format.wholePercentage, CURRENT_VALUE.fullestNow)
+    : describe((100 * disk.used_bytes) / disk.total_bytes);
 }

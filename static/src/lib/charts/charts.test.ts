@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { CHART_WORDS } from '../words/host-page';
+import { CHART_NAMES } from '../words/host-page';
 import { metricName } from '../words/metrics';
 import { chartsOf, interfaceChartsOf, otherChartsOf, resourcesOf } from './charts';
 
-const chartsFrom = (...series: string[]) => chartsOf(series, CHART_WORDS);
+const chartsFrom = (...series: string[]) => chartsOf(series, CHART_NAMES);
 const headings = (...series: string[]) => chartsFrom(...series).map((chart) => chart.heading);
 
 describe('the charts of a host', () => {
@@ -51,10 +51,10 @@ describe('the charts of a host', () => {
     ]);
     const [network] = chartsFrom(...series);
     expect(network?.lines[0]?.parts).toEqual(['network:eth0:received', 'network:wlan:0:received']);
-    const each = interfaceChartsOf(series, CHART_WORDS);
+    const each = interfaceChartsOf(series, CHART_NAMES);
     expect(each.map((chart) => chart.heading)).toEqual(['Network eth0', 'Network wlan:0']);
-    expect(interfaceChartsOf(series.slice(0, 2), CHART_WORDS)).toEqual([]);
-    const [once] = chartsOf(series, CHART_WORDS, ['wlan:0']);
+    expect(interfaceChartsOf(series.slice(0, 2), CHART_NAMES)).toEqual([]);
+    const [once] = chartsOf(series, CHART_NAMES, ['wlan:0']);
     expect(once?.lines[0]?.parts).toEqual(['network:eth0:received']);
   });
 

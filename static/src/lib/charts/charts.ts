@@ -49,7 +49,7 @@ export interface Chart {
 }
 
 /** The names of charts and lines. */
-export interface ChartWords {
+export interface ChartNames {
   readonly cpu: string;
   readonly cpuModes: string;
   readonly user: string;
@@ -90,7 +90,7 @@ export const MEMORY_PARTS = 'memory-parts';
  */
 export function chartsOf(
   series: readonly string[],
-  words: ChartWords,
+  names: ChartNames,
   duplicates: readonly string[] = [],
 ): Chart[] {
   const available = new Set(series);
@@ -112,71 +112,71 @@ export function chartsOf(
     );
   const interfaces = interfacesOf(available).filter((name) => !duplicates.includes(name));
   const traffic = [
-    { name: words.received, parts: interfaces.map((name) => received(name)) },
-    { name: words.transmitted, parts: interfaces.map((name) => transmitted(name)) },
+    { name: names.received, parts: interfaces.map((name) => received(name)) },
+    { name: names.transmitted, parts: interfaces.map((name) => transmitted(name)) },
   ];
-  const unused = [...only('memory_cached', words.cached), ...only('memory_free', words.free)];
+  const unused = [...only('memory_cached', names.cached), ...only('memory_free', names.free)];
   const charts: Chart[] = [
-    chart('cpu', 'cpu', words.cpu, ...only('cpu', words.cpu)),
+    chart('cpu', 'cpu', names.cpu, ...only('cpu', names.cpu)),
     chart(
       'cpu-modes',
       'cpu',
-      words.cpuModes,
-      ...only('cpu_user', words.user),
-      ...only('cpu_system', words.system),
-      ...only('cpu_iowait', words.iowait),
-      ...only('cpu_steal', words.steal),
+      names.cpuModes,
+      ...only('cpu_user', names.user),
+      ...only('cpu_system', names.system),
+      ...only('cpu_iowait', names.iowait),
+      ...only('cpu_steal', names.steal),
     ),
     chart(
       'memory',
       'cpu',
-      available.has('swap') ? words.memoryAndSwap : words.memory,
-      ...only('memory', words.memory),
-      ...only('swap', words.swap),
+      available.has('swap') ? names.memoryAndSwap : names.memory,
+      ...only('memory', names.memory),
+      ...only('swap', names.swap),
     ),
     // Not in the chart above: the live view keeps the last minutes only of those two.
     chart(
       MEMORY_PARTS,
       'cpu',
-      words.memoryParts,
-      ...(unused.length === 0 ? [] : [...only('memory', words.used), ...unused]),
+      names.memoryParts,
+      ...(unused.length === 0 ? [] : [...only('memory', names.used), ...unused]),
     ),
-    chart('load', 'cpu', words.load, ...only('load_1m', words.load)),
-    chart('network', 'network', words.network, ...(interfaces.length === 0 ? [] : traffic)),
+    chart('load', 'cpu', names.load, ...only('load_1m', names.load)),
+    chart('network', 'network', names.network, ...(interfaces.length === 0 ? [] : traffic)),
     chart(
       'disk-traffic',
       'disks',
-      words.diskTraffic,
-      ...only('disk_read_bytes', words.read),
-      ...only('disk_written_bytes', words.written),
+      names.diskTraffic,
+      ...only('disk_read_bytes', names.read),
+      ...only('disk_written_bytes', names.written),
     ),
     chart(
       'disk-operations',
       'disks',
-      words.diskOperations,
-      ...only('disk_reads', words.read),
-      ...only('disk_writes', words.written),
+      names.diskOperations,
+      ...only('disk_reads', names.read),
+      ...only('disk_writes', names.written),
     ),
-    ...ofEach('busy:', 'busy', 'disks', words.busy),
-    ...ofEach('disk:', 'disks', 'disks', words.disks),
-    ...ofEach('inodes:', 'inodes', 'disks', words.inodes),
-    ...ofEach('temperature:', 'temperatures', 'other', words.temperatures),
+    ...ofEach('busy:', 'busy', 'disks', names.busy),
+    ...ofEach('disk:', 'disks', 'disks', names.disks),
+    ...ofEach('inodes:', 'inodes', 'disks', names.inodes),
+    ...ofEach('temperature:', 'temperatures', 'other', names.temperatures),
   ];
   return charts.filter(({ lines }) => lines.length > 0);
 }
 
 /** A chart for each interface, if there are several. */
-export function interfaceChartsOf(series: readonly string[], words: ChartWords): Chart[] {
+export function interfaceChartsOf(series: readonly string[], names: ChartNames): Chart[] {
   const interfaces = interfacesOf(new Set(series));
   if (interfaces.length < 2) return [];
   return interfaces.map((name) => ({
     id: `network-${name}`,
     topic: 'network',
-    heading: words.networkOf(name),
+    heading: names.networkOf(name),
     unit: drawnAs(received(name)),
     lines: [
-      { name: words.received, parts: [received(name)] },
-      { name: words.transmitted, parts: [transmitted(name)] },
+      { name: names.received, parts: [received(name)] },
+      { name: names.transmitted, parts: [transmitted(name)] },
     ],
   }));
 }

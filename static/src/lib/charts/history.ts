@@ -144,18 +144,18 @@ async function readPart(
     };
   } catch (error) {
     if (!(error instanceof RequestError)) throw error;
-    const { status, sentence, message } = error;
+    const { status, serverMessage, message } = error;
     if (status === undefined) throw new HistoryError('unreachable', message);
-    const reason = sentence ?? `the server responded with ${message}`;
-    throw new HistoryError(errorKindOf(status, sentence), reason);
+    const reason = serverMessage ?? `the server responded with ${message}`;
+    throw new HistoryError(errorKindOf(status, serverMessage), reason);
   }
 }
 
-function errorKindOf(status: number, sentence: string | undefined): HistoryErrorKind {
+function errorKindOf(status: number, serverMessage: string | undefined): HistoryErrorKind {
   // Without a sentence of the server, a proxy in between answered.
-  if (status === 404) return sentence === undefined ? 'failed' : 'unknown';
+  if (status === 404) return serverMessage === undefined ? 'failed' : 'unknown';
   if (status === 502 || status === 504) return 'unreachable';
   if (status !== 503) return 'failed';
-  if (sentence === undefined) return 'unreachable';
-  return /\boff\b/.test(sentence) ? 'off' : 'busy';
+  if (serverMessage === undefined) return 'unreachable';
+  return /\boff\b/.test(serverMessage) ? 'off' : 'busy';
 }

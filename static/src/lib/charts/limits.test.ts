@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import type { RuleLimit } from '../generated';
-import { CHART_WORDS, thresholdLine } from '../words/host-page';
+import { CHART_NAMES, thresholdLine } from '../words/host-page';
 import { chartsOf, plainChart } from './charts';
 import { chartOfResource, isAcross, thresholdLines, type ActiveRules } from './limits';
 import { valueRange } from './plot-options';
 
-const chartsFrom = (...series: string[]) => chartsOf(series, CHART_WORDS);
+const chartsFrom = (...series: string[]) => chartsOf(series, CHART_NAMES);
 
 const PLAIN = ['figure:free', 'service:db:memory'].map((name) =>
   plainChart(name, name, '', 'other'),

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { CHART_WORDS } from '../words/host-page';
+import { CHART_NAMES } from '../words/host-page';
 import { chartsOf, plainChart } from './charts';
 import { valueRange } from './plot-options';
 import { HOUR_MS } from './range';
 import { hoursIn, usualPath } from './usual';
 
 const CHARTS = [
-  ...chartsOf(['cpu', 'cpu_user', 'memory', 'swap', 'load_1m', 'disk:/'], CHART_WORDS),
+  ...chartsOf(['cpu', 'cpu_user', 'memory', 'swap', 'load_1m', 'disk:/'], CHART_NAMES),
   plainChart('figure:queue', 'queue', 'jobs', 'other'),
 ];
 const SPAN = { fromMs: HOUR_MS + 5, toMs: 2 * HOUR_MS + 5 };

@@ -43,8 +43,8 @@ async function newName(part: Part, draft: Draft): Promise<string> {
 export async function save(part: Part, draft: Draft, edited?: HubCheck): Promise<string> {
   const error = validate(draft, edited?.table);
   if (error !== undefined) {
-    const sentence = error.key === 'url' ? DRAFT_ERRORS.noAddress : DRAFT_ERRORS.header(error.line);
-    throw validationError(['check', '', error.key], sentence);
+    const message = error.key === 'url' ? DRAFT_ERRORS.noAddress : DRAFT_ERRORS.header(error.line);
+    throw validationError(['check', '', error.key], message);
   }
   const name = edited?.name ?? (await newName(part, draft));
   const value = { ...tableOf(draft, edited?.table) };

@@ -4,7 +4,7 @@ import { alertLevelOf, withAlerts } from '../alerts/colour';
 import type { Analysis, Detail } from '../fleet/detail';
 import * as format from '../format';
 import type { AlertEntry, Disk, Level, ResourceThresholds, Usage } from '../generated';
-import { LEVEL_WORDS } from '../words/common';
+import { LEVEL_NAMES } from '../words/common';
 import { GAUGES, uptime } from '../words/host-page';
 import { fullnessOf, levelOf, percentageOf } from './analysis';
 
@@ -44,7 +44,7 @@ export function gaugesOf(
     const gauge = { id, name, filled, note, level, value: format.wholePercentage(filled) };
     if (level !== own || (own !== 'MEDIUM' && own !== 'HIGH')) return gauge;
     const levels = levelThresholds.find((one) => one.resource === resource);
-    const [word, from] = [LEVEL_WORDS[own], own === 'HIGH' ? levels?.high : levels?.medium];
+    const [word, from] = [LEVEL_NAMES[own], own === 'HIGH' ? levels?.high : levels?.medium];
     return { ...gauge, reason: from === undefined ? word : GAUGES.levelFrom(word, from) };
   };
   const size = (usage: Usage) => format.usedOfTotal(usage.used_bytes, usage.total_bytes);

@@ -14,7 +14,7 @@ export type Topic = 'rules' | 'levels';
 /** The fields of a form know only their key, not where the file has it. */
 function atKey(error: unknown): never {
   if (!(error instanceof RequestError) || error.status !== 400) throw error;
-  throw validationError(error.field.slice(-1), error.sentence ?? error.message);
+  throw validationError(error.field.slice(-1), error.serverMessage ?? error.message);
 }
 
 /** Changes these keys of each topic, or removes the dashboard’s entry with `null`. Throws `RequestError`. */

@@ -264,7 +264,7 @@ export class Connection {
         this.#applyInNextFrame(message.batch);
         break;
       case 'problem':
-        this.#logOnce(message.sentence);
+        this.#logOnce(message.message);
         break;
     }
   }

@@ -17,7 +17,7 @@ const waiting = { phase: 'waiting', retryAtMs: 2_000, why: 'lost' } as const;
 const down = { state: 'down', since_ms: 0, reason: 'connection refused' } as const;
 const noAnalyzer = { state: 'no_analyzer', since_ms: 0, waiting_measures: 2 } as const;
 
-const happened = (more: Partial<PageState>) => noticeOf({ ...healthy, ...more })?.happened;
+const summary = (more: Partial<PageState>) => noticeOf({ ...healthy, ...more })?.summary;
 
 it('there is no notice while everything works', () => {
   expect(noticeOf(healthy)).toBeNull();
@@ -25,31 +25,31 @@ it('there is no notice while everything works', () => {
 
 it('the notice is about the problem nearest to the page', () => {
   const all = { link: down, pipeline: noAnalyzer } as const;
-  expect(happened({ ...all, state: waiting, online: false })).toBe('This browser is offline.');
-  expect(happened({ ...all, state: waiting })).toBe('Connection to the server lost.');
-  expect(happened(all)).toBe('The server lost its connection to the broker.');
-  expect(happened({ pipeline: noAnalyzer })).toBe('No analyzer is running: 2 samples are waiting.');
+  expect(summary({ ...all, state: waiting, online: false })).toBe('This browser is offline.');
+  expect(summary({ ...all, state: waiting })).toBe('Connection to the server lost.');
+  expect(summary(all)).toBe('The server lost its connection to the broker.');
+  expect(summary({ pipeline: noAnalyzer })).toBe('No analyzer is running: 2 samples are waiting.');
   for (const state of ['stalled', 'idle', 'unknown'] as const) {
-    expect(happened({ pipeline: { state, since_ms: 0 } })).toContain('No new data since');
+    expect(summary({ pipeline: { state, since_ms: 0 } })).toContain('No new data since');
   }
 });
 
 it('somebody who has to sign in sees no notice that the server is away', () => {
-  expect(happened({ state: { ...waiting, why: 'signed-out' } })).toBeUndefined();
+  expect(summary({ state: { ...waiting, why: 'signed-out' } })).toBeUndefined();
 });
 
 it('a connection that receives data counts more than what the browser says of its network', () => {
-  expect(happened({ online: false })).toBeUndefined();
-  expect(happened({ online: false, isQuiet: true })).toBe('This browser is offline.');
+  expect(summary({ online: false })).toBeUndefined();
+  expect(summary({ online: false, isQuiet: true })).toBe('This browser is offline.');
 });
 
 it('a quiet connection hides the problems behind it', () => {
-  expect(happened({ isQuiet: true, pipeline: noAnalyzer })).toBe('The server sends no data.');
+  expect(summary({ isQuiet: true, pipeline: noAnalyzer })).toBe('The server sends no data.');
 });
 
 it('an empty fleet needs no notice that analyses are missing, but all others', () => {
   const empty = { hasHosts: false, pipeline: { state: 'unknown', since_ms: 0 } } as const;
-  expect(happened(empty)).toBeUndefined();
-  expect(happened({ ...empty, link: down })).toBe('The server lost its connection to the broker.');
-  expect(happened({ ...empty, pipeline: noAnalyzer })).toContain('No analyzer is running');
+  expect(summary(empty)).toBeUndefined();
+  expect(summary({ ...empty, link: down })).toBe('The server lost its connection to the broker.');
+  expect(summary({ ...empty, pipeline: noAnalyzer })).toContain('No analyzer is running');
 });

@@ -2,7 +2,7 @@
 
 import type { Link, Pipeline } from '../generated';
 import { refusedNotice } from '../words/login';
-import * as words from '../words/status';
+import * as messages from '../words/status';
 import type { SocketState } from './socket';
 
 export interface PageState {
@@ -24,18 +24,18 @@ export interface PageState {
 }
 
 /** `null` when nothing is wrong as far as the page knows. */
-export function noticeOf(page: PageState): words.Notice | null {
+export function noticeOf(page: PageState): messages.Notice | null {
   const { broken, online, state, isQuiet, wasOpen, link, pipeline, hasHosts, nowMs } = page;
-  if (broken) return words.BROKEN;
+  if (broken) return messages.BROKEN;
   const isOpen = state.phase === 'open';
   // A network may be gone long before a connection over it counts as broken.
-  if (!online && (!isOpen || isQuiet)) return words.OFFLINE;
+  if (!online && (!isOpen || isQuiet)) return messages.OFFLINE;
   if (!isOpen && page.socketProblem) return refusedNotice(page.socketProblem);
-  if (!isOpen) return words.pageNotice(state, wasOpen, nowMs);
-  if (isQuiet) return words.QUIET;
-  const brokerNotice = words.brokerNotice(link);
+  if (!isOpen) return messages.pageNotice(state, wasOpen, nowMs);
+  if (isQuiet) return messages.QUIET;
+  const brokerNotice = messages.brokerNotice(link);
   // Without any host, the empty page explains how to start a tracker.
   const hasNoTracker = !hasHosts && (pipeline?.state === 'idle' || pipeline?.state === 'unknown');
   if (brokerNotice !== null || hasNoTracker) return brokerNotice;
-  return words.pipelineNotice(pipeline, nowMs);
+  return messages.pipelineNotice(pipeline, nowMs);
 }

@@ -222,8 +222,8 @@ export class Receiver {
     if (this.#socket?.send(text) === true) this.#sentLook = text;
   }
 
-  #report(sentence: string): void {
-    this.#send({ kind: 'problem', sentence }, []);
+  #report(message: string): void {
+    this.#send({ kind: 'problem', message }, []);
   }
 
   #handOver(): void {

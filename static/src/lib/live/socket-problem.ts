@@ -41,7 +41,7 @@ export class SocketProblem {
     } catch (error) {
       if (!(error instanceof RequestError)) throw error;
       // With a sentence it is the server that refuses, as when its file of users is gone.
-      return { isResponse: false, problem: error.sentence ?? '' };
+      return { isResponse: false, problem: error.serverMessage ?? '' };
     }
   }
 }

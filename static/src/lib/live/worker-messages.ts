@@ -8,7 +8,7 @@ export type FromWorker =
   /** To be answered with `applied`: only then does the next one come. */
   | { readonly kind: 'batch'; readonly batch: Batch }
   /** Why a message of the server could not be read, in one sentence. */
-  | { readonly kind: 'problem'; readonly sentence: string };
+  | { readonly kind: 'problem'; readonly message: string };
 
 export type ToWorker =
   | { readonly kind: 'start'; readonly address: string }

@@ -7,12 +7,12 @@ import type { Store } from '../fleet/store';
 import type { Info } from '../generated';
 import { cellText, labelTexts } from '../table/cells';
 import { alerts as alertCount, silenceMark } from '../words/alerts';
-import { STATE_WORDS } from '../words/common';
-import { COLUMN_WORDS, hostProblems } from '../words/table';
+import { STATE_NAMES } from '../words/common';
+import { COLUMN_NAMES, hostProblems } from '../words/table';
 
 const MAX_PROBLEMS = 5;
 
-export interface HostWords {
+export interface HostDescription {
   readonly host: string;
   readonly title: string;
   readonly state: HostState;
@@ -26,13 +26,13 @@ export interface HostWords {
   readonly labels: readonly string[];
 }
 
-export function hostWords(
+export function describeHost(
   index: number,
   info: Info,
   store: Store,
   serverNowMs: number,
   alerts: Pick<Alerts, 'of' | 'countOf' | 'silencesOf'>,
-): HostWords {
+): HostDescription {
   const [count, raised] = [alerts.countOf(info.host), alerts.of(info.host)];
   const state = stateOf(store, index, store.grade(index, serverNowMs), () => raised);
   return {
@@ -45,14 +45,14 @@ export function hostWords(
     alerts: count === 0 ? '' : alertCount(count),
     silence: silenceMark(alerts.silencesOf(info.host)),
     metrics: (['cpu', 'memory', 'disk', 'load', 'age'] as const)
-      .map((column) => [COLUMN_WORDS[column], cellText(store, index, column, serverNowMs)] as const)
+      .map((column) => [COLUMN_NAMES[column], cellText(store, index, column, serverNowMs)] as const)
       .filter(([, text]) => text !== ''),
     labels: labelTexts(info),
   };
 }
 
 /** The same in one sentence. */
-export function sentence({
+export function accessibleLabel({
   title,
   state,
   problem,
@@ -60,9 +60,9 @@ export function sentence({
   silence,
   metrics,
   labels,
-}: HostWords): string {
+}: HostDescription): string {
   const values = metrics.map((metric) => metric.join(' '));
-  return [title, STATE_WORDS[state], problem, alerts, silence, ...values, ...labels]
+  return [title, STATE_NAMES[state], problem, alerts, silence, ...values, ...labels]
     .filter(Boolean)
     .join(', ');
 }

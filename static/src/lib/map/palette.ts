@@ -14,7 +14,7 @@ export interface MapPalette {
   readonly track: string;
   readonly levels: Readonly<Record<Grade, string>>;
   /** The same for text on `surface`. */
-  readonly words: Readonly<Record<Grade, string>>;
+  readonly textColours: Readonly<Record<Grade, string>>;
   readonly mediumSoft: string;
   readonly high: string;
   /** Readable on the colour of high. */
@@ -42,7 +42,7 @@ export function readPalette(theme: Theme, isStrong: boolean, isStale: boolean): 
       inkSoft: colour('ink-soft'),
       track: colour('track'),
       levels: levels('chart-'),
-      words: { ...levels(''), LOW: colour(isStale ? 'ink-soft' : 'good') },
+      textColours: { ...levels(''), LOW: colour(isStale ? 'ink-soft' : 'good') },
       mediumSoft: colour(isStale ? 'surface' : 'medium-soft'),
       high: colour(isStale ? 'ink-soft' : 'high'),
       mark: colour(isStale ? 'surface' : 'high-ink'),

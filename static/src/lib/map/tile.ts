@@ -6,8 +6,8 @@ import { nameParts } from '../fleet/names';
 import type { Store } from '../fleet/store';
 import * as format from '../format';
 import { textWidth } from '../text-size.svelte';
-import { FRESHNESS_WORDS, STATE_WORDS } from '../words/common';
-import { COLUMN_WORDS } from '../words/table';
+import { FRESHNESS_NAMES, STATE_NAMES } from '../words/common';
+import { COLUMN_NAMES } from '../words/table';
 import { drawAlertMark, drawSilenceMark } from './atlas';
 import { NAME_SIZE, TILE_HEIGHT } from './layout';
 import type { Resource } from './look';
@@ -66,7 +66,7 @@ function drawFrame(
   const isFilled = grade === 'HIGH' || grade === 'SILENT';
   const line = Math.max(1, Math.round(rem / 16));
   const ink = isFilled ? palette.mark : palette.ink;
-  const word = isFilled ? palette.mark : palette.words[grade];
+  const word = isFilled ? palette.mark : palette.textColours[grade];
 
   context.fillStyle = palette.ground;
   context.fillRect(x, y, width, height);
@@ -160,8 +160,8 @@ export function drawTile(
   context.fillStyle = word;
   const wordLeft = left + shape + Math.round(0.35 * rem);
   // In a narrow tile, shape and colour alone show the level.
-  if (context.measureText(`${STATE_WORDS[state]} ${usageText(tile)}`).width <= right - wordLeft) {
-    context.fillText(STATE_WORDS[state], wordLeft, wordLine);
+  if (context.measureText(`${STATE_NAMES[state]} ${usageText(tile)}`).width <= right - wordLeft) {
+    context.fillText(STATE_NAMES[state], wordLeft, wordLine);
   }
   context.textAlign = 'right';
   context.fillStyle = ink;
@@ -235,10 +235,10 @@ function drawBar(
 
 function usageText(tile: Tile): string {
   if (tile.grade === 'SILENT') return '';
-  if (tile.isLate) return FRESHNESS_WORDS.late;
+  if (tile.isLate) return FRESHNESS_NAMES.late;
   // The usage is not what is wrong.
   if (tile.state === 'failed' || tile.state === 'warning') return '';
-  const name = COLUMN_WORDS[tile.resource];
+  const name = COLUMN_NAMES[tile.resource];
   if (Number.isNaN(tile.percentage))
     return tile.grade === 'LOW' || tile.grade === 'UNKNOWN' ? '' : name;
   return `${name} ${format.wholePercentage(tile.percentage)}`;

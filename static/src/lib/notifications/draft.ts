@@ -11,7 +11,7 @@ import {
   type Hidden,
   type Table,
 } from '../settings/values';
-import { NOTIFICATION_FORM as WORDS } from '../words/notifications';
+import { NOTIFICATION_FORM as MESSAGES } from '../words/notifications';
 import { filterOf, scopeOf, type Scope } from './scope';
 import { serviceOf, takesSummary, type Service, type ServiceField } from './services';
 
@@ -167,8 +167,8 @@ export function editsOf(
   pageUrl: string,
 ): Edit[] {
   if (before === undefined) {
-    if (!/^[\w-]{1,64}$/.test(name)) throw validationError(NAME_PATH, WORDS.wrongName);
-    if (freeName(name, tables) !== name) throw validationError(NAME_PATH, WORDS.takenName);
+    if (!/^[\w-]{1,64}$/.test(name)) throw validationError(NAME_PATH, MESSAGES.wrongName);
+    if (freeName(name, tables) !== name) throw validationError(NAME_PATH, MESSAGES.takenName);
   }
   const extras = typed ?? extrasOf(before);
   const table: Record<string, unknown> = {

@@ -7,8 +7,8 @@ import { failure } from '../words/settings';
 import { isWithin, type Path } from './values';
 
 /** A mistake that the form finds itself. */
-export const validationError = (field: Path, sentence: string): RequestError =>
-  new RequestError(sentence, 400, sentence, { field });
+export const validationError = (field: Path, message: string): RequestError =>
+  new RequestError(message, 400, message, { field });
 
 export class Form {
   isBusy = $state(false);

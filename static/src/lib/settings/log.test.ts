@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { sentences } from '../words/change-sentences';
+import { describeEdits } from '../words/change-sentences';
 import { merged } from './log';
 
 const token = { hidden: true };
@@ -54,7 +54,7 @@ it.each([
     'Added the notification channel a (URL https://ntfy.sh).',
   ],
 ] as const)('words a change of %s at %s', (part, path, before, after, sentence) => {
-  expect(sentences(part, [{ path: path.split('.'), before, after }])).toEqual([sentence]);
+  expect(describeEdits(part, [{ path: path.split('.'), before, after }])).toEqual([sentence]);
 });
 
 it('lists the changes of one operation as one entry', () => {

@@ -3,7 +3,7 @@
 import type { Change, SettingsChanges } from '../generated';
 import { RequestError, send } from '../request';
 import { CHANGES } from '../words/changes';
-import { sentences } from '../words/change-sentences';
+import { describeEdits } from '../words/change-sentences';
 import { failure } from '../words/settings';
 
 export interface Entry {
@@ -20,7 +20,7 @@ export interface Entry {
 }
 
 /** An entry that the server has put into words. */
-interface Worded {
+interface DescribedChange {
   readonly id: number;
   readonly at_ms: number;
   readonly by: string;
@@ -42,8 +42,8 @@ function entriesOf(
     operation: part_of?.id ?? `${part}/${id}/${at_ms}`,
     at_ms,
     by,
-    lines: part_of?.is_rename ? [] : sentences(part, edits),
-    followed: part_of?.is_rename ? sentences(part, edits) : [],
+    lines: part_of?.is_rename ? [] : describeEdits(part, edits),
+    followed: part_of?.is_rename ? describeEdits(part, edits) : [],
     // Operators see the entries of the status page, and change only its notes and incidents.
     canUndo:
       !undone.has(id) &&
@@ -79,7 +79,7 @@ export async function readLog(isAdmin: boolean): Promise<{ entries: Entry[]; pro
       ),
     ),
     ...(isAdmin ? OTHERS : []).map(async (name) => {
-      const { changes } = await send<{ changes: Worded[] }>('GET', `${name}/changes`);
+      const { changes } = await send<{ changes: DescribedChange[] }>('GET', `${name}/changes`);
       return changes.map(({ id, at_ms, by, summary, can_undo }) => ({
         route: `${name}/changes/${id}/undo`,
         operation: `${name}/${id}/${at_ms}`,

@@ -25,7 +25,7 @@ export const VIEW = {
   retry: 'Try again',
 } as const;
 
-export const TAB_WORDS: Readonly<Record<Tab, string>> = {
+export const TAB_NAMES: Readonly<Record<Tab, string>> = {
   active: 'Active',
   history: 'History',
   silences: 'Silences',
@@ -91,7 +91,7 @@ export const FILTERS = {
   clear: 'Clear filters',
 } as const;
 
-export const ORDER_WORDS: Readonly<Record<Order, string>> = {
+export const ORDER_NAMES: Readonly<Record<Order, string>> = {
   newest: 'Newest first',
   oldest: 'Oldest first',
   level: 'Most severe first',

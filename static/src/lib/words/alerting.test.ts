@@ -14,7 +14,7 @@ describe('the notice about alerting', () => {
   it('says that alerting is off, and since when if that is known', () => {
     const off: Alerting = { state: 'off', targets: [PHONE] };
     expect(alertingProblem(off, 9)).toEqual({
-      happened: 'Alerting is off.',
+      summary: 'Alerting is off.',
       why: 'The observer has sent no heartbeat.',
     });
     expect(alertingProblem({ ...off, last_sign_ms: 1 }, 9)?.why).toContain('heartbeat since');
@@ -24,34 +24,34 @@ describe('the notice about alerting', () => {
     const error = { settings: 'rules', effect: 'The previous rules stay in force' };
     const errors = [{ ...error, cause: 'r.toml, line 3: unknown field' }];
     expect(alertingProblem({ ...on(MAIL), mistakes: errors }, 9)).toEqual({
-      happened: 'The rules file has an error.',
+      summary: 'The rules file has an error.',
       why: 'r.toml, line 3: unknown field. The previous rules stay in force.',
     });
     expect(alertingProblem({ ...on(PHONE), mistakes: [error] }, 9)).toEqual({
-      happened: 'The rules file has an error. Notifications to phone keep failing.',
+      summary: 'The rules file has an error. Notifications to phone keep failing.',
       why: 'The previous rules stay in force. Nobody is notified.',
     });
   });
 
   it('names the targets that keep failing, and says when no other is left', () => {
     expect(alertingProblem(on(MAIL), 9)).toBeNull();
-    const happened = 'Notifications to phone keep failing.';
-    expect(alertingProblem(on(MAIL, PHONE), 9)).toEqual({ happened, why: '' });
-    expect(alertingProblem(on(PHONE), 9)).toEqual({ happened, why: 'Nobody is notified.' });
-    expect(alertingProblem(on(PHONE, PHONE, PHONE), 9)?.happened).toContain('to 3 channels');
+    const summary = 'Notifications to phone keep failing.';
+    expect(alertingProblem(on(MAIL, PHONE), 9)).toEqual({ summary, why: '' });
+    expect(alertingProblem(on(PHONE), 9)).toEqual({ summary, why: 'Nobody is notified.' });
+    expect(alertingProblem(on(PHONE, PHONE, PHONE), 9)?.summary).toContain('to 3 channels');
   });
 });
 
 describe('the status of alerting', () => {
   it.each(['off', 'unknown'] as const)('shows nothing as good while it is %s', (state) => {
     const alerting = { state, targets: [MAIL] };
-    expect(observerCondition(alerting).mood).not.toBe('good');
-    expect(targetCondition(MAIL, alerting).mood).toBe('unknown');
+    expect(observerCondition(alerting).health).not.toBe('good');
+    expect(targetCondition(MAIL, alerting).health).toBe('unknown');
   });
 
   it('calls a target good only when its last attempt succeeded', () => {
     const targets = [MAIL, { ...MAIL, last_failure_ms: 6 }, PHONE, { name: 'new', kind: 'ntfy' }];
-    const moods = targets.map((target) => targetCondition(target, on()).mood);
+    const moods = targets.map((target) => targetCondition(target, on()).health);
     expect(moods).toEqual(['good', 'waiting', 'bad', 'unknown']);
   });
 

@@ -5,7 +5,7 @@ import type { Alerting, TargetStatus } from '../generated';
 import type { Condition } from './status';
 
 export interface AlertingProblem {
-  readonly happened: string;
+  readonly summary: string;
   readonly why: string;
 }
 
@@ -22,37 +22,37 @@ export function alertingProblem(alerting: Alerting, nowMs: number): AlertingProb
   if (state === 'off') {
     const since =
       last_sign_ms === undefined ? '' : ` since ${format.recentTime(last_sign_ms, nowMs)}`;
-    return { happened: 'Alerting is off.', why: `The observer has sent no heartbeat${since}.` };
+    return { summary: 'Alerting is off.', why: `The observer has sent no heartbeat${since}.` };
   }
   const failing = state === 'on' ? targets.filter(isFailing) : [];
   const errors = state === 'on' ? (alerting.mistakes ?? []) : [];
-  const happened = errors.map(({ settings }) => `The ${settings} file has an error.`);
+  const summary = errors.map(({ settings }) => `The ${settings} file has an error.`);
   const why = errors.map(({ cause, effect }) => `${cause ? `${cause}. ` : ''}${effect}.`);
   if (failing.length > 0) {
     const names =
       failing.length > MOST_NAMED
         ? `${failing.length} channels`
         : failing.map(({ name }) => name).join(' and ');
-    happened.push(`Notifications to ${names} keep failing.`);
+    summary.push(`Notifications to ${names} keep failing.`);
     if (failing.length === targets.length) why.push('Nobody is notified.');
   }
-  return happened.length > 0 ? { happened: happened.join(' '), why: why.join(' ') } : null;
+  return summary.length > 0 ? { summary: summary.join(' '), why: why.join(' ') } : null;
 }
 
 export function observerCondition({ state }: Alerting): Condition {
-  if (state === 'on') return { mood: 'good', words: 'on' };
-  return state === 'off' ? { mood: 'bad', words: 'off' } : { mood: 'unknown', words: 'unknown' };
+  if (state === 'on') return { health: 'good', text: 'on' };
+  return state === 'off' ? { health: 'bad', text: 'off' } : { health: 'unknown', text: 'unknown' };
 }
 
 /** The state of a target is known only while the observer reports it. */
 export function targetCondition(target: TargetStatus, { state }: Alerting): Condition {
   const { last_success_ms = -1, last_failure_ms = -1 } = target;
-  if (state !== 'on') return { mood: 'unknown', words: 'unknown' };
-  if (isFailing(target)) return { mood: 'bad', words: 'keeps failing' };
-  if (last_failure_ms > last_success_ms) return { mood: 'waiting', words: 'last attempt failed' };
+  if (state !== 'on') return { health: 'unknown', text: 'unknown' };
+  if (isFailing(target)) return { health: 'bad', text: 'keeps failing' };
+  if (last_failure_ms > last_success_ms) return { health: 'waiting', text: 'last attempt failed' };
   return last_success_ms < 0
-    ? { mood: 'unknown', words: 'nothing sent yet' }
-    : { mood: 'good', words: 'delivered' };
+    ? { health: 'unknown', text: 'nothing sent yet' }
+    : { health: 'good', text: 'delivered' };
 }
 
 /** The lines below a target. */

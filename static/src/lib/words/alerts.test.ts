@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { alertOf } from '../alerts/fixtures';
 import { KINDS } from '../alerts/kinds';
-import * as words from './alerts';
+import * as messages from './alerts';
 import { dayAndTime, listed } from './alert-list';
 
 const ofHost = { id: 'a', host: 'web-1', since_ms: 1, timestamp_ms: 1 };
@@ -16,28 +16,28 @@ describe('an alert in words', () => {
     [{ ...ofHost, kind: 'silent' as const }, 'Host offline'],
     [{ ...ofHost, kind: 'smoke' as never }, 'smoke'],
   ])('%#: names the rule', (alert, rule) => {
-    expect(words.rule(alert)).toBe(rule);
+    expect(messages.rule(alert)).toBe(rule);
   });
 
   it('exists for every kind', () => {
     for (const kind of KINDS) {
-      expect(words.condition({ ...ofHost, kind })).not.toBe('');
-      expect(words.kindWord(kind)).not.toBe(kind);
+      expect(messages.condition({ ...ofHost, kind })).not.toBe('');
+      expect(messages.kindName(kind)).not.toBe(kind);
     }
   });
 
   it('names the hub where it is about the pipeline', () => {
-    expect(words.hostName('resources.pipeline')).toBe('Monitoring hub');
-    expect(words.hostName('web-1')).toBe('web-1');
+    expect(messages.hostName('resources.pipeline')).toBe('Monitoring hub');
+    expect(messages.hostName('web-1')).toBe('web-1');
   });
 });
 
 it('alerts are counted', () => {
   expect(listed(1, 1, 0)).toBe('1 alert, 0 open');
   expect(listed(3, 1_200, 2)).toBe('3 of 1,200 alerts, 2 open');
-  expect(words.ofHost(1, [alertOf()])).toMatch(/^1 alert: CPU at 93% \(as of .+\)$/);
+  expect(messages.ofHost(1, [alertOf()])).toMatch(/^1 alert: CPU at 93% \(as of .+\)$/);
   expect(
-    words.ofHost(
+    messages.ofHost(
       7,
       Array.from({ length: 7 }, () => alertOf()),
     ),
@@ -46,9 +46,9 @@ it('alerts are counted', () => {
 
 it('a silence names its host and rule', () => {
   const silence = { id: 's', host: 'web-1', from_ms: 1, until_ms: 2, by: 'Ada' };
-  expect(words.silenced(silence)).toBe('web-1');
-  expect(words.silenced({ ...silence, resource: 'cpu' })).toBe('web-1, CPU');
-  expect(words.silenced({ ...silence, kind: 'level', resource: 'cpu' })).toBe(
+  expect(messages.silenced(silence)).toBe('web-1');
+  expect(messages.silenced({ ...silence, resource: 'cpu' })).toBe('web-1, CPU');
+  expect(messages.silenced({ ...silence, kind: 'level', resource: 'cpu' })).toBe(
     'web-1, CPU: threshold crossed',
   );
 });
@@ -63,7 +63,7 @@ it.each([
   ['Container a failed', 'in a restart loop: last exited', 'in a restart loop: last exited'],
   ['CPU at 93%', 'ffmpeg 81%', 'ffmpeg 81%'],
 ])('the cause of "%s" does not repeat it', (summary, cause, shown) => {
-  expect(words.cause(alertOf({ text: { summary, cause } }))).toBe(shown);
+  expect(messages.cause(alertOf({ text: { summary, cause } }))).toBe(shown);
 });
 
 it('a recent time names its day', () => {
@@ -74,37 +74,37 @@ it('a recent time names its day', () => {
 });
 
 it('a mark names its alerts and their time', () => {
-  expect(words.marks([alertOf()])).toMatch(/^CPU at 93%, .* – now$/);
-  expect(words.marksUtc([alertOf({ since_ms: 5_000 })])).toBe('1970-01-01 00:00:05 UTC – now');
+  expect(messages.marks([alertOf()])).toMatch(/^CPU at 93%, .* – now$/);
+  expect(messages.marksUtc([alertOf({ since_ms: 5_000 })])).toBe('1970-01-01 00:00:05 UTC – now');
   const over = [
     alertOf({ since_ms: 9_000, cleared_ms: 61_000 }),
     alertOf({ since_ms: 2_000, cleared_ms: 3_000 }),
   ];
-  expect(words.marksUtc(over)).toBe('1970-01-01 00:00:02 UTC – 1970-01-01 00:01:01 UTC');
-  expect(words.marks(Array.from({ length: 5 }, () => alertOf()))).toMatch(/^5 alerts: .*; …$/);
+  expect(messages.marksUtc(over)).toBe('1970-01-01 00:00:02 UTC – 1970-01-01 00:01:01 UTC');
+  expect(messages.marks(Array.from({ length: 5 }, () => alertOf()))).toMatch(/^5 alerts: .*; …$/);
 });
 
 it('the figures of an active alert have the time of its last message', () => {
   const [atMs, nowMs] = [3e9, 4e9];
-  expect(words.asOf(alertOf({ timestamp_ms: atMs }), nowMs)).toBe(
-    `as of ${words.moment(atMs, nowMs)}`,
+  expect(messages.asOf(alertOf({ timestamp_ms: atMs }), nowMs)).toBe(
+    `as of ${messages.moment(atMs, nowMs)}`,
   );
-  expect(words.asOf(alertOf({ cleared_ms: atMs }), nowMs)).toBe('');
-  expect(words.asOf({ ...ofHost, kind: 'silent' }, nowMs)).toBe('');
-  expect(words.moment(atMs, atMs).length).toBeLessThan(words.moment(atMs, nowMs).length);
-  expect(words.moment(9e15, nowMs)).toBe('–');
+  expect(messages.asOf(alertOf({ cleared_ms: atMs }), nowMs)).toBe('');
+  expect(messages.asOf({ ...ofHost, kind: 'silent' }, nowMs)).toBe('');
+  expect(messages.moment(atMs, atMs).length).toBeLessThan(messages.moment(atMs, nowMs).length);
+  expect(messages.moment(9e15, nowMs)).toBe('–');
 });
 
 describe('the end of an alert', () => {
   it('is called a recovery only when it is one', () => {
     const others = ['replaced', 'host_removed', 'rule_removed', 'forgotten', 'gone'] as const;
     expect(
-      new Set([...others, 'recovered' as const, undefined].map((one) => words.end(one))).size,
+      new Set([...others, 'recovered' as const, undefined].map((one) => messages.end(one))).size,
     ).toBe(7);
-    expect(words.end('recovered')).toBe('Recovered');
-    expect(words.end('rule_removed', { item: { missing: true } })).toBe('Dismissed');
-    expect(words.end('rule_removed', { progress: { revision: 0, paused: true } })).toBe('Paused');
-    expect(words.end('newer' as never)).toBe('Ended');
-    expect(words.mark(alertOf({ cleared_ms: 1, reason: 'gone' }))).toContain('No longer reported');
+    expect(messages.end('recovered')).toBe('Recovered');
+    expect(messages.end('rule_removed', { item: { missing: true } })).toBe('Dismissed');
+    expect(messages.end('rule_removed', { progress: { revision: 0, paused: true } })).toBe('Paused');
+    expect(messages.end('newer' as never)).toBe('Ended');
+    expect(messages.mark(alertOf({ cleared_ms: 1, reason: 'gone' }))).toContain('No longer reported');
   });
 });

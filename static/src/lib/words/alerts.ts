@@ -22,7 +22,7 @@ import * as format from '../format';
 import type { AlertEntry, AlertingState, AlertKind, EndReason, Silence } from '../generated';
 import { itemName, metricName } from './metrics';
 
-export const KIND_WORDS: Readonly<Record<AlertKind, string>> = {
+export const KIND_NAMES: Readonly<Record<AlertKind, string>> = {
   level: 'Threshold crossed',
   filling: 'Disk filling up',
   unusual: 'Unusual value',
@@ -158,13 +158,13 @@ export const BANNER = {
 
 /** The rule that raised an alert: `CPU: threshold crossed`. */
 export function rule({ kind, resource }: Pick<AlertEntry, 'kind' | 'resource'>): string {
-  const word = kindWord(kind);
+  const word = kindName(kind);
   return resource === undefined ? word : `${resourceName(resource, kind)}: ${word.toLowerCase()}`;
 }
 
 /** A kind that only a newer server knows keeps its own name. */
-export function kindWord(kind: AlertKind): string {
-  return (KIND_WORDS as Readonly<Partial<Record<string, string>>>)[kind] ?? kind;
+export function kindName(kind: AlertKind): string {
+  return (KIND_NAMES as Readonly<Partial<Record<string, string>>>)[kind] ?? kind;
 }
 
 export function hostName(host: string): string {
@@ -256,4 +256,4 @@ export const OLDER_MARKS =
   'Only the newest alerts of this range are marked. Choose a shorter range to see older ones.';
 
 export const MARKS_LABEL = (chart: string) => `Alerts in the chart ${chart}`;
-export const MARK_ACTION = (words: string) => `${words}. Zoom to it`;
+export const MARK_ACTION = (text: string) => `${text}. Zoom to it`;

@@ -150,7 +150,7 @@ function ofEdit(part: SettingsPart, { path, before, after }: Changed): string[] 
   return ofThing(...thingAt(part, path), before, after);
 }
 
-export function sentences(part: SettingsPart, edits: readonly Changed[]): string[] {
+export function describeEdits(part: SettingsPart, edits: readonly Changed[]): string[] {
   const lines = edits.flatMap((edit) => ofEdit(part, edit));
   // Two secrets look alike.
   const saved = ({ path }: Changed) =>

@@ -2,7 +2,7 @@
 
 import type { SettingsPart } from '../generated';
 
-export const PART_WORDS: Readonly<Record<SettingsPart, string>> = {
+export const PART_NAMES: Readonly<Record<SettingsPart, string>> = {
   rules: 'Thresholds, notifications and jobs',
   levels: 'Usage levels',
   checks: 'Checks',

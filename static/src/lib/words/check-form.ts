@@ -2,25 +2,25 @@
 
 import type { Kind } from '../checks/fields';
 
-export const KIND_WORDS: Readonly<Record<Kind, { word: string; example: string; hint: string }>> = {
+export const CHECK_KINDS: Readonly<Record<Kind, { label: string; example: string; hint: string }>> = {
   http: {
-    word: 'HTTP',
+    label: 'HTTP',
     example: 'https://shop.example.com/health',
     hint: 'Up while it responds successfully. Uses HTTPS unless you write http://',
   },
   tls: {
-    word: 'TLS',
+    label: 'TLS',
     example: 'mail.example.com:993',
     hint: 'Up while the port has a valid certificate.',
   },
   tcp: {
-    word: 'TCP',
+    label: 'TCP',
     example: 'db.example.com:5432',
     hint: 'Up while the port accepts a connection.',
   },
-  ping: { word: 'Ping', example: 'router.example.com', hint: 'Up while it replies to a ping.' },
+  ping: { label: 'Ping', example: 'router.example.com', hint: 'Up while it replies to a ping.' },
   dns: {
-    word: 'DNS',
+    label: 'DNS',
     example: 'ns.example.com/shop.example.com',
     hint: 'The DNS server, a slash, and the name to look up.',
   },

@@ -6,9 +6,9 @@ import { sampleCheck, sampleTimes } from '../checks/fixtures';
 import { parseFilter } from '../filter/filter';
 import { alertMatcher } from '../filter/match';
 import { storeOf } from '../live/fixtures';
-import * as alertWords from './alerts';
+import * as alertMessages from './alerts';
 import { alertsName } from './alert-actions';
-import * as words from './checks';
+import * as messages from './checks';
 import { itemValue } from './lists';
 import { title } from './page';
 import * as uptime from './uptime';
@@ -19,16 +19,16 @@ describe('a check in words', () => {
   it('names its worst location while it is up', () => {
     const failing = { vote: 'down', text: 'refused' } as const;
     const check = sampleCheck([{ vote: 'unknown' }, failing, {}, {}]);
-    expect(words.locationsPassing(check)).toBe('2 of 4 up');
-    expect(words.causeOf(check)).toBe('Down from p2: refused (and 1 more)');
-    expect(words.causeOf(sampleCheck([{}, { vote: 'cut_off' }]))).toBe('p2 has no connectivity');
-    expect(words.causeOf(sampleCheck([{}]))).toBe('');
-    expect(words.causeOf({ ...check, verdict: 'down', cause: 'status 503' })).toBe('status 503');
+    expect(messages.locationsPassing(check)).toBe('2 of 4 up');
+    expect(messages.causeOf(check)).toBe('Down from p2: refused (and 1 more)');
+    expect(messages.causeOf(sampleCheck([{}, { vote: 'cut_off' }]))).toBe('p2 has no connectivity');
+    expect(messages.causeOf(sampleCheck([{}]))).toBe('');
+    expect(messages.causeOf({ ...check, verdict: 'down', cause: 'status 503' })).toBe('status 503');
   });
 
   it('says when its rule needs more locations than it has', () => {
-    expect(words.agreement(sampleCheck([{}, {}], { places_needed: 2 }))).not.toContain('never');
-    expect(words.agreement(sampleCheck([{}, {}], { places_needed: 3 }))).toContain('never down');
+    expect(messages.agreement(sampleCheck([{}, {}], { places_needed: 2 }))).not.toContain('never');
+    expect(messages.agreement(sampleCheck([{}, {}], { places_needed: 3 }))).toContain('never down');
   });
 
   it.each([
@@ -36,7 +36,7 @@ describe('a check in words', () => {
     [0.25, '6 h left'],
     [-2.5, 'expired 2 d ago'],
   ])('has a certificate with %f days', (days, text) => {
-    expect(plain(words.certificateLeft({ days, needsRenewal: false }))).toBe(text);
+    expect(plain(messages.certificateLeft({ days, needsRenewal: false }))).toBe(text);
   });
 
   it('has short numbers in a list', () => {
@@ -81,8 +81,8 @@ describe('an alert about checks', () => {
     ['certificate:shop', 'Certificate of shop: down or failed'],
   ])('about %s names the check, and leads to it', (resource, rule) => {
     const alert = failed(CHECKS_HOST, resource);
-    expect(alertWords.subjectName(alert)).toBe('shop');
-    expect(alertWords.rule(alert)).toBe(rule);
+    expect(alertMessages.subjectName(alert)).toBe('shop');
+    expect(alertMessages.rule(alert)).toBe(rule);
     expect(subjectLink(alert)).toBe('#/checks/shop');
     expect(chartLink(alert, alert.since_ms)).toMatch(/^#\/checks\/shop\?from=\d+&to=\d+$/);
     const matches = (text: string) => alertMatcher(parseFilter(text), storeOf(), 0)(alert);

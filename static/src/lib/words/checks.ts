@@ -6,7 +6,7 @@ import * as format from '../format';
 import type { Check, CheckPlace, CheckResult, Vote } from '../generated';
 import { withoutStop } from './common';
 
-export const VOTE_WORDS: Readonly<Record<Vote, string>> = {
+export const VOTE_NAMES: Readonly<Record<Vote, string>> = {
   up: 'Up',
   down: 'Down',
   cut_off: 'No connectivity',
@@ -54,7 +54,7 @@ export const RESULTS = {
   label: (check: string) => `Latest results of ${check}`,
   /** `Up, 42 ms` */
   one: ({ verdict, duration_ms }: CheckResult) =>
-    [VOTE_WORDS[verdict], runTime(duration_ms)].filter(Boolean).join(', '),
+    [VOTE_NAMES[verdict], runTime(duration_ms)].filter(Boolean).join(', '),
   /** `2 down, 28 up` */
   all: (results: readonly CheckResult[]) =>
     VERDICTS.map((one) => [results.filter(({ verdict }) => verdict === one).length, one] as const)

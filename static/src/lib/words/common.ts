@@ -5,7 +5,7 @@ import type { Grade } from '../fleet/levels';
 import type { Freshness } from '../fleet/store';
 import * as format from '../format';
 
-export const LEVEL_WORDS: Readonly<Record<Grade, string>> = {
+export const LEVEL_NAMES: Readonly<Record<Grade, string>> = {
   SILENT: 'Offline',
   HIGH: 'High',
   UNKNOWN: 'Unknown',
@@ -13,7 +13,7 @@ export const LEVEL_WORDS: Readonly<Record<Grade, string>> = {
   LOW: 'Low',
 };
 
-export const STATE_WORDS: Readonly<Record<HostState, string>> = {
+export const STATE_NAMES: Readonly<Record<HostState, string>> = {
   offline: 'Offline',
   failed: 'Failed',
   high: 'High',
@@ -25,7 +25,7 @@ export const STATE_WORDS: Readonly<Record<HostState, string>> = {
   ok: 'OK',
 };
 
-export const FRESHNESS_WORDS: Readonly<Record<Freshness, string>> = {
+export const FRESHNESS_NAMES: Readonly<Record<Freshness, string>> = {
   fresh: '',
   late: 'late',
   silent: 'offline',

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
 import { parseFilter } from '../filter/filter';
-import * as words from './filter';
+import * as messages from './filter';
 
 it('hosts that are not fresh are counted in one sentence', () => {
-  expect(words.silentHosts(0, 0)).toBe('');
-  expect(words.silentHosts(2, 1)).toBe('1 host is offline, 2 hosts are late.');
+  expect(messages.silentHosts(0, 0)).toBe('');
+  expect(messages.silentHosts(2, 1)).toBe('1 host is offline, 2 hosts are late.');
 });
 
 it.each([
@@ -17,10 +17,10 @@ it.each([
     'Unknown term “has:disks”. Use has:alerts, has:failed, has:warning or has:unknown.',
   ],
 ])('the problem with %s is explained', (text, sentence) => {
-  expect(parseFilter(text).problems.map(words.filterProblem)).toEqual([sentence]);
+  expect(parseFilter(text).problems.map(messages.filterProblem)).toEqual([sentence]);
 });
 
 it('an unknown metric is answered with the known ones', () => {
-  const [sentence] = parseFilter('speed>3').problems.map(words.filterProblem);
+  const [sentence] = parseFilter('speed>3').problems.map(messages.filterProblem);
   expect(sentence).toMatch(/^Unknown metric in “speed>3”\. Use cpu, .*\.$/);
 });

@@ -3,7 +3,7 @@
 import * as format from '../format';
 import type { HistoryExtent, LeftOut, SkippedValues, TierExtent } from '../generated';
 import { withoutStop } from './common';
-import { wordedDuration } from './host-page';
+import { describeDuration } from './host-page';
 
 /** The answer of `GET /api/v1/history` while history is on, as far as the page shows it. */
 export interface HistoryReport extends HistoryExtent {
@@ -44,7 +44,7 @@ function growth(bytesPerDay: number | undefined): string {
 }
 
 function reach({ kept_ms, since_ms }: TierExtent): string {
-  const kept = `kept for ${wordedDuration(kept_ms)}`;
+  const kept = `kept for ${describeDuration(kept_ms)}`;
   return since_ms === undefined ? kept : `${kept}, but only since ${format.localTime(since_ms)}`;
 }
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import * as words from './host-page';
+import * as messages from './host-page';
 
 /** Figures and units are joined by a non-breaking space; tests are easier to read without. */
 const plain = (text: string) => text.replaceAll('\u00a0', ' ');
@@ -14,7 +14,7 @@ describe('the summary of the rules', () => {
     ];
     const rules = thresholds.map((threshold) => ({ name: '', text: '', limit: threshold }));
     const report = { rules, notifications: [], timestamp_ms: 0 };
-    expect(plain(words.rulesSummary(report))).toBe(
+    expect(plain(messages.rulesSummary(report))).toBe(
       'alerts for CPU from 90%, memory from high, load from 2 per core. Nobody is notified.',
     );
   });
@@ -27,7 +27,7 @@ describe('the clock of a host', () => {
     [400, '0.4 s ahead of the hub'],
     [-125_000, '2 min behind the hub'],
   ])('is compared with that of the server: %i ms', (offsetMs, expected) => {
-    expect(plain(words.clockOffset(offsetMs))).toBe(expected);
+    expect(plain(messages.clockOffset(offsetMs))).toBe(expected);
   });
 });
 
@@ -36,11 +36,11 @@ describe('what memory and disks are used for', () => {
 
   it('is a short line below the figure', () => {
     const memory = { total_bytes: 16 * GIB, used_bytes: 4 * GIB };
-    expect(words.memoryParts(memory)).toBe('');
-    expect(plain(words.memoryParts({ ...memory, cached_bytes: 9 * GIB, free_bytes: GIB }))).toBe(
+    expect(messages.memoryParts(memory)).toBe('');
+    expect(plain(messages.memoryParts({ ...memory, cached_bytes: 9 * GIB, free_bytes: GIB }))).toBe(
       'cached 9.0 GiB · free 1.0 GiB',
     );
-    expect(words.inodes({ total: 6_553_600, used: 412_340 })).toBe('6.29% of 6,553,600 inodes');
+    expect(messages.inodes({ total: 6_553_600, used: 412_340 })).toBe('6.29% of 6,553,600 inodes');
     const device = {
       name: 'sda',
       reads_per_second: 12,
@@ -49,7 +49,7 @@ describe('what memory and disks are used for', () => {
       written_bytes_per_second: 1_400_832,
       busy_percentage: 3.4,
     };
-    expect(plain(words.diskTraffic(device))).toBe(
+    expect(plain(messages.diskTraffic(device))).toBe(
       'reads 197 kB/s, 12.0/s · writes 1.4 MB/s, 85.5/s',
     );
   });
@@ -63,18 +63,18 @@ describe('a duration', () => {
     [3_600_000, '1 h'],
     [64_800_000 + 86_400_000, '1 d 18 h'],
   ])('is exact: %i ms', (widthMs, expected) => {
-    expect(plain(words.wordedDuration(widthMs))).toBe(expected);
+    expect(plain(messages.describeDuration(widthMs))).toBe(expected);
   });
 });
 
 describe('missing history', () => {
   it('is explained, with what still works', () => {
-    expect(words.describeHistoryError('failed', 'the disk is full.', true)).toBe(
+    expect(messages.describeHistoryError('failed', 'the disk is full.', true)).toBe(
       'History could not be loaded: the disk is full. New samples are still drawn.',
     );
-    expect(words.describeHistoryError('failed', 'the disk is full', false)).toBe(
+    expect(messages.describeHistoryError('failed', 'the disk is full', false)).toBe(
       'History could not be loaded: the disk is full.',
     );
-    expect(words.historyLagging('locked.')).toContain('(locked)');
+    expect(messages.historyLagging('locked.')).toContain('(locked)');
   });
 });

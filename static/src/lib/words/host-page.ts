@@ -1,6 +1,6 @@
 /** The words of the page of a host. */
 
-import type { Chart, ChartWords } from '../charts/charts';
+import type { Chart, ChartNames } from '../charts/charts';
 import type { HistoryErrorKind } from '../charts/history';
 import type { ThresholdLine } from '../charts/limits';
 import type { Length } from '../charts/range';
@@ -66,7 +66,7 @@ export const RANGES = 'Quick ranges';
 
 export const timeRange = (current: string) => `Time range: ${current}`;
 
-export const LENGTH_WORDS: Readonly<Record<Length, { short: string; long: string }>> = {
+export const LENGTH_NAMES: Readonly<Record<Length, { short: string; long: string }>> = {
   '5m': { short: '5 min', long: 'Last 5 minutes' },
   '15m': { short: '15 min', long: 'Last 15 minutes' },
   '1h': { short: '1 h', long: 'Last hour' },
@@ -99,7 +99,7 @@ export const FREE_RANGE = {
 
 export const TABS_LABEL = 'Sections of this host';
 export const METRICS = 'Metrics';
-export const TAB_WORDS: Readonly<Record<Tab, string>> = {
+export const TAB_NAMES: Readonly<Record<Tab, string>> = {
   overview: 'Overview',
   cpu: 'CPU and memory',
   disks: 'Disks',
@@ -144,7 +144,7 @@ export const GAUGES = {
 /** Rounded down so that two units are enough: `12 d 3 h`, `3 h 20 min`. */
 export function uptime(seconds: number): string {
   const unit = seconds >= 86_400 ? 3_600 : seconds >= 60 ? 60 : 1;
-  return wordedDuration(Math.floor(seconds / unit) * unit * 1_000);
+  return describeDuration(Math.floor(seconds / unit) * unit * 1_000);
 }
 
 export const CHART_HELP =
@@ -156,7 +156,7 @@ export const TOUCH_HELP =
 const inParts = (heading: string) => (part: number, parts: number) =>
   parts > 1 ? `${heading}, ${part} of ${parts}` : heading;
 
-export const CHART_WORDS: ChartWords = {
+export const CHART_NAMES: ChartNames = {
   cpu: 'CPU',
   cpuModes: 'CPU time',
   user: 'User',
@@ -247,7 +247,7 @@ export function usualBand(line?: string): string {
 /** How much time each point of a chart covers. */
 export function resolution(stepMs: number, isRaw: boolean, isStack: boolean): string {
   if (isRaw) return 'Every sample is shown.';
-  const width = wordedDuration(stepMs);
+  const width = describeDuration(stepMs);
   const peaks = isStack
     ? 'A line above the areas is the peak of one series alone.'
     : 'The band reaches from minimum to maximum.';
@@ -255,7 +255,7 @@ export function resolution(stepMs: number, isRaw: boolean, isStack: boolean): st
 }
 
 /** An exact duration: `10 s`, `5 min`, `1 h 30 min`. */
-export function wordedDuration(milliseconds: number): string {
+export function describeDuration(milliseconds: number): string {
   const seconds = milliseconds / 1_000;
   if (seconds < 60) return `${Number(format.number(seconds, 2))}\u00a0s`;
   const parts: [number, string][] = [

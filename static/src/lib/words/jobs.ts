@@ -90,7 +90,7 @@ export const jobFacts = ({ next_ms, running_since_ms, pinged_ms }: CheckJob, now
   ],
 ];
 
-export const OUTCOME_WORDS: Readonly<Record<RunOutcome, string>> = {
+export const OUTCOME_NAMES: Readonly<Record<RunOutcome, string>> = {
   running: 'Running',
   success: 'Succeeded',
   failure: 'Failed',

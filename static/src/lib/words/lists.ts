@@ -6,7 +6,7 @@ import { titleOf } from '../lists/kinds';
 import { hosts, withoutStop } from './common';
 import { columnName } from './metrics';
 
-export const STATE_WORDS: Readonly<Record<ItemState, string>> = {
+export const STATE_NAMES: Readonly<Record<ItemState, string>> = {
   failed: 'Failed',
   warning: 'Warning',
   unknown: 'Unknown',
@@ -115,7 +115,7 @@ export function problemsOf({ list, unknown }: HeldList): string {
     const names = list.items.filter(({ state }) => state === wanted).map(({ name }) => name);
     const more = names.length > MAX_NAMED ? ` and ${names.length - MAX_NAMED} more` : '';
     const named = names.slice(0, MAX_NAMED).join(', ');
-    return names.length === 0 ? [] : [`${STATE_WORDS[wanted]}: ${named}${more}.`];
+    return names.length === 0 ? [] : [`${STATE_NAMES[wanted]}: ${named}${more}.`];
   });
   if (list.omitted) sentences.push(PANEL.omitted(list.omitted));
   return sentences.join(' ');

@@ -28,7 +28,7 @@ export const NO_USERS = {
 } as const;
 
 export const OPEN_TO_OTHERS = {
-  happened: 'This dashboard requires no sign-in.',
+  summary: 'This dashboard requires no sign-in.',
   brief: 'Anyone who can reach it can use it.',
   text: 'Anyone who can reach it sees every host and can silence alerts. Unless editing is off, they can also change thresholds and post notes. Set RESOURCES_LOGIN=optional if that is intended, or',
   link: 'create the first admin',
@@ -36,11 +36,11 @@ export const OPEN_TO_OTHERS = {
 
 /** The server answers, but this page gets no WebSocket; `problem` is the server's sentence. */
 export function refusedNotice(problem: string): Notice {
-  const happened = 'The server responds, but the WebSocket for live data cannot be opened.';
-  return { mood: 'bad', happened, why: asSentence(problem), next: '', action: 'retry' };
+  const summary = 'The server responds, but the WebSocket for live data cannot be opened.';
+  return { health: 'bad', summary, why: asSentence(problem), next: '', action: 'retry' };
 }
 
-export const ROLE_WORDS: Readonly<Record<Role, string>> = {
+export const ROLE_DESCRIPTIONS: Readonly<Record<Role, string>> = {
   viewer: 'Viewer: sees hosts, history and alerts',
   operator: 'Operator: also handles alerts, silences and thresholds',
   admin: 'Admin: also sets up notifications, checks, hosts and users',

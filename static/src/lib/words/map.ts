@@ -4,7 +4,7 @@ import type { HostState } from '../fleet/host-state';
 import { GRADES, type Grade } from '../fleet/levels';
 import * as format from '../format';
 import type { Group, Tally } from '../map/grouping';
-import { hosts, STATE_WORDS } from './common';
+import { hosts, STATE_NAMES } from './common';
 
 /** What to call the hosts of each grade. */
 type States = Readonly<Record<Grade, HostState>>;
@@ -40,7 +40,7 @@ export function groupName(
     case 'all':
       return 'All hosts';
     case 'level':
-      return STATE_WORDS[states[key as Grade]];
+      return STATE_NAMES[states[key as Grade]];
     case 'name':
       return end - first === 1 ? key : `${key}*`;
     case 'label':
@@ -53,9 +53,9 @@ export function groupName(
 }
 
 /** `120 hosts: 2 Offline, 118 OK.` */
-export function tallyWords({ hosts: all, counts }: Tally, states: States): string {
+export function describeTally({ hosts: all, counts }: Tally, states: States): string {
   const parts = GRADES.filter((grade) => counts[grade] > 0).map(
-    (grade) => `${format.count(counts[grade])} ${STATE_WORDS[states[grade]]}`,
+    (grade) => `${format.count(counts[grade])} ${STATE_NAMES[states[grade]]}`,
   );
   return `${hosts(all)}: ${parts.join(', ')}.`;
 }

@@ -105,5 +105,5 @@ export const testResult = ({ ok, text }: Tried): string =>
   ok ? `Test sent: ${text}.` : `Test failed: ${text}.`;
 
 /** The observer's error, without the name of the channel before it. */
-export const withoutTable = (sentence: string): string =>
-  sentence.replace(/^notification channel [\w-]+: /, '');
+export const withoutTable = (message: string): string =>
+  message.replace(/^notification channel [\w-]+: /, '');

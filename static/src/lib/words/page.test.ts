@@ -1,27 +1,27 @@
 import { describe, expect, it } from 'vitest';
-import * as words from './page';
+import * as messages from './page';
 
 it('the title counts open alerts and offline and HIGH hosts', () => {
-  expect(words.title({ SILENT: 2, HIGH: 1 }, 0, true)).toBe('(2 offline, 1 high) Resources');
-  expect(words.title({ SILENT: 0, HIGH: 0 }, 0, true)).toBe('Resources');
-  expect(words.title({ SILENT: 0, HIGH: 3 }, 0, true)).toBe('(3 high) Resources');
-  expect(words.title({ SILENT: 0, HIGH: 3 }, 1, true)).toBe('(1 alert, 3 high) Resources');
-  expect(words.title({ SILENT: 0, HIGH: 0 }, 2, true)).toBe('(2 alerts) Resources');
-  expect(words.title({ SILENT: 0, HIGH: 3 }, 0, true, 'web-1')).toBe('(3 high) web-1 · Resources');
-  expect(words.title({ SILENT: 0, HIGH: 3 }, 0, false)).toBe('(not live, 3 high) Resources');
-  expect(words.title({ SILENT: 0, HIGH: 0 }, 0, false)).toBe('(not live) Resources');
+  expect(messages.title({ SILENT: 2, HIGH: 1 }, 0, true)).toBe('(2 offline, 1 high) Resources');
+  expect(messages.title({ SILENT: 0, HIGH: 0 }, 0, true)).toBe('Resources');
+  expect(messages.title({ SILENT: 0, HIGH: 3 }, 0, true)).toBe('(3 high) Resources');
+  expect(messages.title({ SILENT: 0, HIGH: 3 }, 1, true)).toBe('(1 alert, 3 high) Resources');
+  expect(messages.title({ SILENT: 0, HIGH: 0 }, 2, true)).toBe('(2 alerts) Resources');
+  expect(messages.title({ SILENT: 0, HIGH: 3 }, 0, true, 'web-1')).toBe('(3 high) web-1 · Resources');
+  expect(messages.title({ SILENT: 0, HIGH: 3 }, 0, false)).toBe('(not live, 3 high) Resources');
+  expect(messages.title({ SILENT: 0, HIGH: 0 }, 0, false)).toBe('(not live) Resources');
 });
 
 describe('the command that starts a tracker', () => {
   it('names the host of the page as the broker, and says that it may be another', () => {
-    const { fillIn } = words.startTracker('monitor.example');
+    const { fillIn } = messages.startTracker('monitor.example');
     expect(fillIn).toContain('amqp://USER:PASSWORD@monitor.example for RabbitMQ');
     expect(fillIn).toContain('nats://USER:PASSWORD@monitor.example for NATS');
     expect(fillIn).toContain('Replace USER and PASSWORD, and monitor.example if');
   });
 
   it.each(['localhost', '127.0.0.1', '[::1]', ''])('does not lead other machines to %j', (host) => {
-    const { fillIn } = words.startTracker(host);
+    const { fillIn } = messages.startTracker(host);
     expect(fillIn).toContain('@BROKER for');
     expect(fillIn).toContain('BROKER, the address');
   });

@@ -15,7 +15,7 @@ export function title(
   isLive: boolean,
   shownName?: string,
   checksDown = 0,
-  highWord = 'High',
+  highLabel = 'High',
 ): string {
   const subject = shownName === undefined ? 'Resources' : `${shownName} · Resources`;
   const parts = [
@@ -24,13 +24,13 @@ export function title(
       ? [`${format.count(openAlerts)} ${openAlerts === 1 ? 'alert' : 'alerts'}`]
       : []),
     ...(silent > 0 ? [`${format.count(silent)} offline`] : []),
-    ...(high > 0 ? [`${format.count(high)} ${highWord.toLowerCase()}`] : []),
+    ...(high > 0 ? [`${format.count(high)} ${highLabel.toLowerCase()}`] : []),
     ...(checksDown > 0 ? [`${checks(checksDown)} down`] : []),
   ];
   return parts.length > 0 ? `(${parts.join(', ')}) ${subject}` : subject;
 }
 
-export const SETTINGS_WORD = 'Settings';
+export const SETTINGS_LABEL = 'Settings';
 
 export const NAVIGATION = {
   label: 'Main',
@@ -39,7 +39,7 @@ export const NAVIGATION = {
     container: 'Containers',
     check: 'Checks',
     alert: 'Alerts',
-    settings: SETTINGS_WORD,
+    settings: SETTINGS_LABEL,
   },
   /** After the count beside a section. */
   problems: {
@@ -68,13 +68,13 @@ export const MORE = {
 } as const;
 
 /** The button that switches the theme, by the theme it leads to. */
-export const THEME_WORDS = {
+export const THEME_LABELS = {
   light: 'Switch to the light theme',
   dark: 'Switch to the dark theme',
 } as const;
 
 /** The button beside a command. */
-export const COPY_WORDS = { copy: 'Copy', copied: 'Copied' } as const;
+export const COPY_LABELS = { copy: 'Copy', copied: 'Copied' } as const;
 
 /** How an admin adds a host. */
 export const outdatedTrackers = (count: number): string =>

@@ -55,13 +55,13 @@ export const SOURCES = {
 } as const;
 
 /** Why a request failed, as a sentence. */
-export function failure({ status, sentence }: RequestError): string {
-  if (sentence === undefined) {
+export function failure({ status, serverMessage }: RequestError): string {
+  if (serverMessage === undefined) {
     return status === undefined
       ? 'The server cannot be reached. If you were saving a change, check whether it was applied before you try again.'
       : `Unexpected response from the server (status ${status}).`;
   }
   // The name of a program or key stays as it is.
-  const begun = sentence.replace(/^[a-z](?=[a-z]*[ ,:;])/, (letter) => letter.toUpperCase());
+  const begun = serverMessage.replace(/^[a-z](?=[a-z]*[ ,:;])/, (letter) => letter.toUpperCase());
   return /[.?]$/.test(begun) ? begun : `${begun}.`;
 }

@@ -1,60 +1,60 @@
 import { describe, expect, it } from 'vitest';
 import type { Pipeline } from '../generated';
-import * as words from './status';
+import * as text from './status';
 
 describe('the notice about the page', () => {
   it('counts down to the next attempt', () => {
     const state = { phase: 'waiting', retryAtMs: 12_300, why: 'lost' } as const;
-    expect(words.pageNotice(state, true, 10_000)).toMatchObject({
-      happened: 'Connection to the server lost.',
+    expect(text.pageNotice(state, true, 10_000)).toMatchObject({
+      summary: 'Connection to the server lost.',
       next: 'Trying again in 3 s…',
     });
-    expect(words.pageNotice(state, true, 99_000)?.next).toBe('Trying again in 1 s…');
+    expect(text.pageNotice(state, true, 99_000)?.next).toBe('Trying again in 1 s…');
   });
 
   it('does not call a connection lost that never was', () => {
     const state = { phase: 'waiting', retryAtMs: 1, why: 'unreachable' } as const;
-    expect(words.pageNotice(state, false, 0)?.happened).toBe('The server cannot be reached.');
+    expect(text.pageNotice(state, false, 0)?.summary).toBe('The server cannot be reached.');
   });
 
   it('offers to reload a page of another version', () => {
     const state = { phase: 'waiting', retryAtMs: 1, why: 'incompatible' } as const;
-    expect(words.pageNotice(state, true, 0)).toMatchObject({ action: 'reload' });
+    expect(text.pageNotice(state, true, 0)).toMatchObject({ action: 'reload' });
   });
 
   it('is absent while the page is connected, and while it opens', () => {
-    expect(words.pageNotice({ phase: 'open' }, true, 0)).toBeNull();
-    expect(words.pageNotice({ phase: 'connecting' }, false, 0)).toBeNull();
+    expect(text.pageNotice({ phase: 'open' }, true, 0)).toBeNull();
+    expect(text.pageNotice({ phase: 'connecting' }, false, 0)).toBeNull();
   });
 });
 
 it('the state of the page is no better in the head than in the notice', () => {
   const open = { phase: 'open' } as const;
-  expect(words.pageCondition(open, false, true).words).toBe('connected');
-  expect(words.pageCondition(open, true, true).words).toBe('no data');
-  expect(words.pageCondition(open, true, false).words).toBe('offline');
+  expect(text.pageCondition(open, false, true).text).toBe('connected');
+  expect(text.pageCondition(open, true, true).text).toBe('no data');
+  expect(text.pageCondition(open, true, false).text).toBe('offline');
   // What arrives without a network was already under way.
-  expect(words.pageCondition(open, false, false).words).toBe('connected');
-  expect(words.pageCondition({ phase: 'connecting' }, false, false).words).toBe('offline');
+  expect(text.pageCondition(open, false, false).text).toBe('connected');
+  expect(text.pageCondition({ phase: 'connecting' }, false, false).text).toBe('offline');
 });
 
 describe('the state of the broker', () => {
   it('is unknown while the page itself receives nothing', () => {
     const link = { state: 'up', since_ms: 0 } as const;
-    expect(words.brokerCondition(link, true).words).toBe('connected');
-    expect(words.brokerCondition(link, false).words).toBe('unknown');
+    expect(text.brokerCondition(link, true).text).toBe('connected');
+    expect(text.brokerCondition(link, false).text).toBe('unknown');
   });
 
   it('comes with its reason, which ends in one full stop', () => {
     const link = { state: 'down', since_ms: 0, reason: 'connection refused.' } as const;
-    expect(words.brokerNotice(link)?.why).toBe('Reason: connection refused.');
-    expect(words.brokerNotice({ state: 'up', since_ms: 0 })).toBeNull();
+    expect(text.brokerNotice(link)?.why).toBe('Reason: connection refused.');
+    expect(text.brokerNotice({ state: 'up', since_ms: 0 })).toBeNull();
   });
 
   it('is unknown when only a newer server has a word for it', () => {
     const link = { state: 'resting', since_ms: 0 } as never;
-    expect(words.brokerCondition(link, true).words).toBe('unknown');
-    expect(words.brokerNotice(link)?.happened).not.toBe('');
+    expect(text.brokerCondition(link, true).text).toBe('unknown');
+    expect(text.brokerNotice(link)?.summary).not.toBe('');
   });
 });
 
@@ -62,7 +62,7 @@ describe('missing analyses', () => {
   const LAST_MS = new Date(2026, 10, 20, 14, 3, 12).getTime();
   const notice = (state: string, more: Partial<Pipeline> = {}) => {
     const pipeline = { state, since_ms: LAST_MS, ...more };
-    return words.pipelineNotice(pipeline as Pipeline, LAST_MS + 60_000);
+    return text.pipelineNotice(pipeline as Pipeline, LAST_MS + 60_000);
   };
 
   it('have no notice while analyses arrive', () => {
@@ -70,20 +70,20 @@ describe('missing analyses', () => {
   });
 
   it('are blamed on the analyzers when measures wait for one', () => {
-    expect(notice('no_analyzer', { waiting_measures: 1_200 })?.happened).toBe(
+    expect(notice('no_analyzer', { waiting_measures: 1_200 })?.summary).toBe(
       'No analyzer is running: 1,200 samples are waiting.',
     );
-    expect(notice('no_analyzer', { waiting_measures: 1 })?.happened).toBe(
+    expect(notice('no_analyzer', { waiting_measures: 1 })?.summary).toBe(
       'No analyzer is running: 1 sample is waiting.',
     );
-    expect(notice('no_analyzer')?.happened).toBe('No analyzer is running.');
+    expect(notice('no_analyzer')?.summary).toBe('No analyzer is running.');
     expect(notice('no_analyzer')?.command).toContain('resources-analyzer');
   });
 
   it.each(['idle', 'stalled', 'unknown', 'of a newer server'])(
     'in the state "%s" are shown with the time of the last one and the command that finds the cause',
     (state) => {
-      expect(notice(state)?.happened).toMatch(/^No new data since 0?[12]4?:03:12.*\.$/);
+      expect(notice(state)?.summary).toMatch(/^No new data since 0?[12]4?:03:12.*\.$/);
       expect(notice(state)?.command).toBe('resources doctor');
       expect(notice(state)).not.toHaveProperty('why');
       expect(notice(state, { waiting_measures: 30 })?.why).toBe('30 samples are waiting.');
@@ -93,7 +93,7 @@ describe('missing analyses', () => {
 
 describe('a queue that the server may not see', () => {
   it('is called so, with the right that is missing', () => {
-    const why = words.pipelineNotice({ state: 'hidden', since_ms: 0 }, 0)?.why;
+    const why = text.pipelineNotice({ state: 'hidden', since_ms: 0 }, 0)?.why;
     expect(why).toContain('not allowed to see');
     expect(why).toContain('permission to write');
   });
@@ -101,15 +101,15 @@ describe('a queue that the server may not see', () => {
 
 describe('history and alerts', () => {
   it('are mentioned only while they cannot be written', () => {
-    expect(words.historyLag({ state: 'on' }, true)).toBeNull();
-    expect(words.historyLag({ state: 'off' }, true)).toBeNull();
-    expect(words.historyLag(undefined, true)).toBeNull();
-    expect(words.alertsLag({ state: 'on' }, true)).toBeNull();
+    expect(text.historyLag({ state: 'on' }, true)).toBeNull();
+    expect(text.historyLag({ state: 'off' }, true)).toBeNull();
+    expect(text.historyLag(undefined, true)).toBeNull();
+    expect(text.alertsLag({ state: 'on' }, true)).toBeNull();
     const lagging = { state: 'lagging', reason: 'the disk is full.' } as const;
-    expect(words.historyLag(lagging, false)).toBeNull();
-    expect(words.historyLag(lagging, true)?.explanation).toContain(
+    expect(text.historyLag(lagging, false)).toBeNull();
+    expect(text.historyLag(lagging, true)?.explanation).toContain(
       'cannot be written: the disk is full. The',
     );
-    expect(words.alertsLag(lagging, true)?.explanation).toContain('They are still shown.');
+    expect(text.alertsLag(lagging, true)?.explanation).toContain('They are still shown.');
   });
 });

@@ -8,13 +8,13 @@ import { observerCondition } from './alerting';
 import { withoutStop } from './common';
 
 /** How urgent a state is, which decides its colour and sign. */
-export type Mood = 'good' | 'waiting' | 'bad' | 'unknown';
+export type Health = 'good' | 'waiting' | 'bad' | 'unknown';
 
-export const toneOf = (mood: Mood): Tone => (mood === 'waiting' ? 'warning' : mood);
+export const toneOf = (health: Health): Tone => (health === 'waiting' ? 'warning' : health);
 
 export interface Condition {
-  readonly mood: Mood;
-  readonly words: string;
+  readonly health: Health;
+  readonly text: string;
 }
 
 /** The parts between hosts and page. */
@@ -33,18 +33,18 @@ export const UPDATES = {
   rate: (perSecond: number) => `${format.count(perSecond)}/s`,
 } as const;
 
-const UNKNOWN: Condition = { mood: 'unknown', words: 'unknown' };
+const UNKNOWN: Condition = { health: 'unknown', text: 'unknown' };
 
 export function pageCondition(state: SocketState, isQuiet: boolean, online: boolean): Condition {
   // As in the notice: a network may be gone long before a connection over it counts as broken.
-  if (!online && (isQuiet || state.phase !== 'open')) return { mood: 'bad', words: 'offline' };
+  if (!online && (isQuiet || state.phase !== 'open')) return { health: 'bad', text: 'offline' };
   switch (state.phase) {
     case 'open':
-      return isQuiet ? { mood: 'waiting', words: 'no data' } : { mood: 'good', words: 'connected' };
+      return isQuiet ? { health: 'waiting', text: 'no data' } : { health: 'good', text: 'connected' };
     case 'connecting':
-      return { mood: 'waiting', words: 'connecting' };
+      return { health: 'waiting', text: 'connecting' };
     case 'waiting':
-      return { mood: 'bad', words: 'not connected' };
+      return { health: 'bad', text: 'not connected' };
   }
 }
 
@@ -53,16 +53,16 @@ export function brokerCondition(link: Link | undefined, isReceiving: boolean): C
   if (!isReceiving || link === undefined) return UNKNOWN;
   switch (link.state) {
     case 'up':
-      return { mood: 'good', words: 'connected' };
+      return { health: 'good', text: 'connected' };
     case 'connecting':
-      return { mood: 'waiting', words: 'connecting' };
+      return { health: 'waiting', text: 'connecting' };
     case 'blocked':
-      return { mood: 'waiting', words: 'blocked' };
+      return { health: 'waiting', text: 'blocked' };
     case 'refused':
     case 'down':
-      return { mood: 'bad', words: 'not connected' };
+      return { health: 'bad', text: 'not connected' };
     case 'closed':
-      return { mood: 'bad', words: 'closed' };
+      return { health: 'bad', text: 'closed' };
     default:
       // Only a newer server knows it.
       return UNKNOWN;
@@ -75,15 +75,15 @@ export function analyzerCondition(
   isReceiving: boolean,
 ): Condition | null {
   if (!isReceiving) return null;
-  if (pipeline?.state === 'no_analyzer') return { mood: 'bad', words: 'down' };
-  if (pipeline?.state === 'stalled') return { mood: 'bad', words: 'stalled' };
+  if (pipeline?.state === 'no_analyzer') return { health: 'bad', text: 'down' };
+  if (pipeline?.state === 'stalled') return { health: 'bad', text: 'stalled' };
   return null;
 }
 
 /** What is wrong and what comes next, in a sentence each. */
 export interface Notice {
-  readonly mood: Mood;
-  readonly happened: string;
+  readonly health: Health;
+  readonly summary: string;
   /** The reason or a figure, where it is known. */
   readonly why?: string;
   /** What comes next; may change every second, so it is not read aloud. */
@@ -98,24 +98,24 @@ export const NOTICE_ACTIONS = { retry: 'Try now', reload: 'Reload' } as const;
 
 /** This browser has no network, so nothing behind it can be judged. */
 export const OFFLINE: Notice = {
-  mood: 'bad',
-  happened: 'This browser is offline.',
+  health: 'bad',
+  summary: 'This browser is offline.',
   next: 'The dashboard reconnects when the network is back.',
   action: 'retry',
 };
 
 /** The connection is open as far as the browser knows, but nothing arrives. */
 export const QUIET: Notice = {
-  mood: 'waiting',
-  happened: 'The server sends no data.',
+  health: 'waiting',
+  summary: 'The server sends no data.',
   next: 'The dashboard reconnects if this continues.',
   action: 'nothing',
 };
 
 /** The worker did not start, so nothing can arrive. */
 export const BROKEN: Notice = {
-  mood: 'bad',
-  happened: 'The dashboard could not start completely.',
+  health: 'bad',
+  summary: 'The dashboard could not start completely.',
   next: 'Reload it. If that does not help, update the browser.',
   action: 'reload',
 };
@@ -125,22 +125,22 @@ export function pageNotice(state: SocketState, wasOpen: boolean, nowMs: number):
   if (state.phase === 'open' || (state.phase === 'connecting' && !wasOpen)) return null;
   // The form to sign in follows, or another connection.
   if (state.phase === 'waiting' && state.why === 'signed-out') return null;
-  const happened = wasOpen ? 'Connection to the server lost.' : 'The server cannot be reached.';
+  const summary = wasOpen ? 'Connection to the server lost.' : 'The server cannot be reached.';
   if (state.phase === 'connecting') {
-    return { mood: 'bad', happened, next: 'Reconnecting…', action: 'nothing' };
+    return { health: 'bad', summary, next: 'Reconnecting…', action: 'nothing' };
   }
   const seconds = Math.max(1, Math.ceil((state.retryAtMs - nowMs) / 1_000));
   const next = `Trying again in ${seconds} s…`;
   if (state.why === 'incompatible') {
     return {
-      mood: 'bad',
-      happened: 'The server runs a different version than this dashboard.',
+      health: 'bad',
+      summary: 'The server runs a different version than this dashboard.',
       why: 'Reload to get the matching version.',
       next,
       action: 'reload',
     };
   }
-  return { mood: 'bad', happened, next, action: 'retry' };
+  return { health: 'bad', summary, next, action: 'retry' };
 }
 
 const BROKER_LOST = 'The server lost its connection to the broker.';
@@ -148,14 +148,14 @@ const BROKER_LOST = 'The server lost its connection to the broker.';
 /** About the link between server and broker; `null` when it is up. */
 export function brokerNotice(link: Link | undefined): Notice | null {
   if (link === undefined || link.state === 'up') return null;
-  const happened: Readonly<Partial<Record<string, string>>> = {
+  const summary: Readonly<Partial<Record<string, string>>> = {
     connecting: 'The server is connecting to the broker.',
     blocked: 'The broker is low on memory or disk space and accepts no messages.',
     closed: 'The server closed its connection to the broker and is stopping.',
   };
   return {
-    mood: 'waiting',
-    happened: happened[link.state] ?? BROKER_LOST,
+    health: 'waiting',
+    summary: summary[link.state] ?? BROKER_LOST,
     ...('reason' in link && { why: `Reason: ${withoutStop(link.reason)}.` }),
     next: link.state === 'down' ? 'The server keeps reconnecting.' : '',
     action: 'nothing',
@@ -177,8 +177,8 @@ export function pipelineNotice(pipeline: Pipeline | undefined, nowMs: number): N
   const measures = `${format.count(waiting)} ${waiting === 1 ? 'sample is' : 'samples are'} waiting`;
   if (pipeline.state === 'no_analyzer') {
     return {
-      mood: 'bad',
-      happened: waiting > 0 ? `No analyzer is running: ${measures}.` : 'No analyzer is running.',
+      health: 'bad',
+      summary: waiting > 0 ? `No analyzer is running: ${measures}.` : 'No analyzer is running.',
       next: 'Start one, with the URL of the broker:',
       command: START_ANALYZER,
       action: 'nothing',
@@ -186,8 +186,8 @@ export function pipelineNotice(pipeline: Pipeline | undefined, nowMs: number): N
   }
   const isHidden = pipeline.state === 'hidden';
   return {
-    mood: 'waiting',
-    happened: `No new data since ${format.recentTime(pipeline.since_ms, nowMs)}.`,
+    health: 'waiting',
+    summary: `No new data since ${format.recentTime(pipeline.since_ms, nowMs)}.`,
     ...((isHidden || waiting > 0) && { why: isHidden ? HIDDEN_QUEUE : `${measures}.` }),
     next: 'To find the cause, run:',
     command: 'resources doctor',
@@ -199,7 +199,7 @@ export const LAST_KNOWN = 'The values below are the last known.';
 
 /** A part that is behind: one word, and a sentence that explains it. */
 export interface Lag {
-  readonly words: string;
+  readonly text: string;
   readonly explanation: string;
 }
 
@@ -207,7 +207,7 @@ export interface Lag {
 export function historyLag(history: History | undefined, isReceiving: boolean): Lag | null {
   if (!isReceiving || history?.state !== 'lagging') return null;
   return {
-    words: 'lagging',
+    text: 'lagging',
     explanation: `History cannot be written: ${withoutStop(history.reason)}. The dashboard is still live; history catches up later.`,
   };
 }
@@ -217,9 +217,9 @@ export function alertsLag(status: AlertsStatus, isReceiving: boolean): Lag | nul
   if (!isReceiving || (status.state !== 'lagging' && status.state !== 'halted')) return null;
   const fact = `Alerts cannot be stored: ${withoutStop(status.reason)}.`;
   return status.state === 'lagging'
-    ? { words: 'lagging', explanation: `${fact} They are still shown.` }
+    ? { text: 'lagging', explanation: `${fact} They are still shown.` }
     : {
-        words: 'halted',
+        text: 'halted',
         explanation: `${fact} Alerts after ${format.localTime(status.after_ms)} are shown once they can be stored.`,
       };
 }
@@ -246,19 +246,19 @@ interface Known {
 
 /** The states in which a part has no fault, by the names that the server gives them. */
 const SOUND: Readonly<Partial<Record<string, Condition>>> = {
-  flowing: { mood: 'good', words: 'working' },
-  on: { mood: 'good', words: 'stored' },
-  off: { mood: 'unknown', words: 'off' },
-  idle: { mood: 'waiting', words: 'no samples' },
-  reading: { mood: 'waiting', words: 'loading' },
+  flowing: { health: 'good', text: 'working' },
+  on: { health: 'good', text: 'stored' },
+  off: { health: 'unknown', text: 'off' },
+  idle: { health: 'waiting', text: 'no samples' },
+  reading: { health: 'waiting', text: 'loading' },
 };
 
 export function partsOf(known: Known, alerts: AlertsStatus): Part[] {
   const { state, isQuiet, online, isReceiving, link, pipeline, history } = known;
-  const part = (id: Part['id'], mood: Mood, fault: Condition | Lag | null, name = ''): Part =>
+  const part = (id: Part['id'], health: Health, fault: Condition | Lag | null, name = ''): Part =>
     fault === null
       ? { id, ...((isReceiving ? SOUND[name] : undefined) ?? UNKNOWN) }
-      : { id, mood, ...fault, isFaulty: true };
+      : { id, health, ...fault, isFaulty: true };
   return [
     { id: 'server', ...pageCondition(state, isQuiet, online) },
     { id: 'broker', ...brokerCondition(link, isReceiving) },

@@ -17,7 +17,7 @@ test('a full disk and a damaged state of the observer are notices with their rem
     [{ kind: 'disk_full', text: 'make room' }],
     [own('hub-database', 'run `resources repair`'), own('notification:phone', '403')],
   );
-  expect(notices.map(({ happened, next }) => `${happened} ${next}`)).toEqual([
+  expect(notices.map(({ summary, next }) => `${summary} ${next}`)).toEqual([
     'The hub’s disk is full. make room',
     'A database of the hub is damaged. run `resources repair`',
   ]);
@@ -28,5 +28,5 @@ test('a state on a read-only disk is not called damaged', () => {
     ...own('hub-database', 'check that disk'),
     item: { problem: 'cannot be written' },
   };
-  expect(storageNotices([], [alert])[0]?.happened).toBe('A database of the hub cannot be written.');
+  expect(storageNotices([], [alert])[0]?.summary).toBe('A database of the hub cannot be written.');
 });

@@ -23,8 +23,8 @@ export function storageNotices(
       text: note,
     }));
   return [...ofServer, ...ofObserver].map(({ kind, heading, text }) => ({
-    mood: kind === 'disk_low' ? 'waiting' : 'bad',
-    happened: `${heading}.`,
+    health: kind === 'disk_low' ? 'waiting' : 'bad',
+    summary: `${heading}.`,
     next: text,
     action: 'nothing',
   }));

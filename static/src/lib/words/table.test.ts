@@ -1,30 +1,30 @@
 import { expect, it } from 'vitest';
 import { storeOf } from '../live/fixtures';
-import * as words from './table';
+import * as messages from './table';
 
 it('a late host says for how long it has sent nothing', () => {
   const store = storeOf({ host: 'a', level: 0, receivedMs: 0 });
-  expect(words.hostProblems(store, 0, 'unknown', [], 4_000)[0]).toMatch(/^No data for 4\ss$/);
+  expect(messages.hostProblems(store, 0, 'unknown', [], 4_000)[0]).toMatch(/^No data for 4\ss$/);
 });
 
 it('a warning without an alert is counted until its name is known', () => {
   const items = { failed: 0, warning: 1, unknown: 0, unknown_lists: 0 };
   const store = storeOf({ host: 'a', receivedMs: 0, info: { items } });
   const reboot = { host: 'a', kind: 'reboot', name: 'required', values: {}, facts: {} };
-  const named = [words.itemProblem(reboot, [])];
-  expect(words.hostProblems(store, 0, 'warning', [], 0)).toEqual(['1 warning']);
-  expect(words.hostProblems(store, 0, 'warning', [], 0, named)).toEqual(['Reboot required']);
+  const named = [messages.itemProblem(reboot, [])];
+  expect(messages.hostProblems(store, 0, 'warning', [], 0)).toEqual(['1 warning']);
+  expect(messages.hostProblems(store, 0, 'warning', [], 0, named)).toEqual(['Reboot required']);
 });
 
 it('back-filled samples are counted', () => {
-  expect(words.backFilling(1_200)).toContain('1,200 so far');
-  expect(words.backFilling(undefined)).not.toContain('so far');
+  expect(messages.backFilling(1_200)).toContain('1,200 so far');
+  expect(messages.backFilling(undefined)).not.toContain('so far');
 });
 
 it('times are local and in UTC', () => {
   const receivedMs = Date.UTC(2026, 10, 20, 19, 45);
   const { columns } = storeOf({ host: 'a', receivedMs, timestampMs: receivedMs + 3_000 });
-  const text = words.sampleTimes(columns, 0);
+  const text = messages.sampleTimes(columns, 0);
   expect(text).toContain('(2026-11-20 19:45:03 UTC)');
   expect(text).toContain('(2026-11-20 19:45:00 UTC)');
 });

@@ -19,11 +19,11 @@ import {
   type LabelColumn,
 } from '../table/columns';
 import { condition } from './alerts';
-import { hosts, LEVEL_WORDS } from './common';
+import { hosts, LEVEL_NAMES } from './common';
 import { itemName, metricName } from './metrics';
 
 /** Headings of the columns, short; `COLUMN_EXPLANATIONS` has the long ones. */
-export const COLUMN_WORDS: Readonly<Record<FixedColumn, string>> = {
+export const COLUMN_NAMES: Readonly<Record<FixedColumn, string>> = {
   name: 'Host',
   level: 'Status',
   cpu: 'CPU',
@@ -59,7 +59,7 @@ const COLUMN_EXPLANATIONS: Readonly<Record<FixedColumn, string>> = {
 
 export function heading(column: Column | LabelColumn): string {
   if (isMetricColumn(column)) return metricName(metricOf(column));
-  return isLabelColumn(column) ? labelOf(column) : COLUMN_WORDS[column];
+  return isLabelColumn(column) ? labelOf(column) : COLUMN_NAMES[column];
 }
 
 /** With the key that sorts by the column, if it has one. */
@@ -145,7 +145,7 @@ export function itemProblem({ kind, name, text }: FleetItem, kinds: readonly Kin
 /** Explains an amber or red bar. */
 export function raisedLevel(column: FixedColumn, level: Grade): string | undefined {
   if (level !== 'MEDIUM' && level !== 'HIGH') return undefined;
-  return `${COLUMN_WORDS[column]} is ${LEVEL_WORDS[level]}. Levels are set in Settings > Thresholds.`;
+  return `${COLUMN_NAMES[column]} is ${LEVEL_NAMES[level]}. Levels are set in Settings > Thresholds.`;
 }
 
 /** The ranges of the default Medium and High levels of a disk, by the number of the level. */

@@ -8,7 +8,7 @@ import { withoutStop } from './common';
 
 export const HEADING = 'Uptime';
 
-export const PERIOD_WORDS: Readonly<Record<Period, { short: string; long: string }>> = {
+export const PERIOD_NAMES: Readonly<Record<Period, { short: string; long: string }>> = {
   '24h': { short: '24 h', long: '24 hours' },
   '7d': { short: '7 d', long: '7 days' },
   '30d': { short: '30 d', long: '30 days' },
@@ -17,19 +17,19 @@ export const PERIOD_WORDS: Readonly<Record<Period, { short: string; long: string
 
 export const PERIODS_LABEL = 'Period of uptime';
 
-export const column = (period: Period) => `Uptime ${PERIOD_WORDS[period].short}`;
+export const column = (period: Period) => `Uptime ${PERIOD_NAMES[period].short}`;
 
-export const lastPeriod = (period: Period) => `Last ${PERIOD_WORDS[period].long}`;
+export const lastPeriod = (period: Period) => `Last ${PERIOD_NAMES[period].long}`;
 
 export const periodName = ({ period, firstMs }: Recorded) =>
-  firstMs === undefined ? PERIOD_WORDS[period].long : 'All time';
+  firstMs === undefined ? PERIOD_NAMES[period].long : 'All time';
 
 export const ago = ({ period, firstMs }: Recorded, nowMs: number) =>
-  `${firstMs === undefined ? PERIOD_WORDS[period].long : format.age(nowMs - firstMs)} ago`;
+  `${firstMs === undefined ? PERIOD_NAMES[period].long : format.age(nowMs - firstMs)} ago`;
 
 export const NOW = 'now';
 
-export const PART_WORDS: Readonly<Record<Part, string>> = {
+export const PART_NAMES: Readonly<Record<Part, string>> = {
   up: 'Up',
   down: 'Down',
   unknown: 'Unknown',
@@ -37,7 +37,7 @@ export const PART_WORDS: Readonly<Record<Part, string>> = {
 };
 
 /** In the order in which they are named. */
-export const NAMED_PARTS = Object.keys(PART_WORDS) as Part[];
+export const NAMED_PARTS = Object.keys(PART_NAMES) as Part[];
 
 export const UNKNOWN = 'unknown';
 
@@ -55,7 +55,7 @@ export function length(milliseconds: number): string {
 /** `99.5%: up 29.9 min, down 9 s` */
 export function summary(times: Times): string {
   const parts = NAMED_PARTS.filter((part) => timeIn(times, part) > 0)
-    .map((part) => `${PART_WORDS[part].toLowerCase()} ${length(timeIn(times, part))}`)
+    .map((part) => `${PART_NAMES[part].toLowerCase()} ${length(timeIn(times, part))}`)
     .join(', ');
   return times.percent === undefined ? parts || UNKNOWN : `${percent(times)}: ${parts}`;
 }
@@ -77,14 +77,14 @@ export function barTime(uptime: Recorded, index: number, nowMs: number): string 
 }
 
 export const barsLabel = (name: string, period: Period) =>
-  `Uptime of ${name} in the last ${PERIOD_WORDS[period].long}`;
+  `Uptime of ${name} in the last ${PERIOD_NAMES[period].long}`;
 
 export const MEANING = 'Unknown time and maintenance count as neither up nor down.';
 
 export const CSV = {
   menu: 'Options for Uptime',
-  uptime: (period: Period) => `Download uptime (${PERIOD_WORDS[period].long}) as CSV`,
-  outages: (period: Period) => `Download outages (${PERIOD_WORDS[period].long}) as CSV`,
+  uptime: (period: Period) => `Download uptime (${PERIOD_NAMES[period].long}) as CSV`,
+  outages: (period: Period) => `Download outages (${PERIOD_NAMES[period].long}) as CSV`,
 } as const;
 
 export const NO_HISTORY = 'History is off on this server, so there is no uptime.';

@@ -3,7 +3,7 @@
   import { untrack } from 'svelte';
   import type { Role } from '../../../lib/generated';
   import type { Accounts } from '../../../lib/settings/people.svelte';
-  import { ROLE_WORDS } from '../../../lib/words/login';
+  import { ROLE_DESCRIPTIONS } from '../../../lib/words/login';
   import { GROUPS, NEW } from '../../../lib/words/people';
   import Command from '../../../ui/Command.svelte';
   import Dialog from '../../../ui/Dialog.svelte';
@@ -73,7 +73,7 @@
     {#if kind !== 'link'}
       <fieldset>
         <legend>{NEW.role}</legend>
-        {#each Object.entries(ROLE_WORDS) as [value, text] (value)}
+        {#each Object.entries(ROLE_DESCRIPTIONS) as [value, text] (value)}
           <label class="form-choice">
             <input type="radio" name="role" {value} bind:group={role} />
             {text}
