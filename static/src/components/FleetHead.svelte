@@ -35,7 +35,7 @@
       >
     {/if}
     <div class="cluster end">
-      <span class="not-on-phone"><OrderNote isHeld={table.hold.isHeld} /></span>
+      <span class="not-on-phone"><OrderNote isFrozen={table.orderFreeze.isFrozen} /></span>
       {#if visitor.seesAddHostCommand}<AddButton />{/if}
       {#if route.view === 'table'}<TableMenu />{/if}
     </div>

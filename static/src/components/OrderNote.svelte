@@ -2,10 +2,10 @@
 <script lang="ts">
   import { ORDER_PAUSED } from '../lib/words/common';
 
-  const { isHeld }: { isHeld: boolean } = $props();
+  const { isFrozen }: { isFrozen: boolean } = $props();
 </script>
 
-<small class="screen-only" class:held={isHeld} title={ORDER_PAUSED.explanation}
+<small class="screen-only" class:held={isFrozen} title={ORDER_PAUSED.explanation}
   >{ORDER_PAUSED.text}</small
 >
 

@@ -56,7 +56,7 @@ class FirstScreen {
   }
 
   /** Keeps the host on the screen when others come. */
-  readonly hold = (): void => {
+  readonly keepHost = (): void => {
     this.#isInUse = true;
   };
 

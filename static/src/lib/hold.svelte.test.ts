@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { heldOrder, Hold, HoldableList } from './hold.svelte';
+import { frozenOrder, OrderFreeze, FreezableList } from './hold.svelte';
 
-let hold: Hold;
+let orderFreeze: OrderFreeze;
 let list: EventTarget;
 
 /** An event in the list, with what a test needs of it. */
@@ -10,7 +10,7 @@ const happen = (type: string, more: object = {}) =>
 
 beforeEach(() => {
   vi.useFakeTimers();
-  hold = new Hold();
+  orderFreeze = new OrderFreeze();
   list = Object.assign(new EventTarget(), {
     contains: (node: unknown) => node === 'inside',
     matches: () => true,
@@ -22,60 +22,60 @@ afterEach(() => {
 });
 
 it('holds while a pointer is inside, and until the click of a finger has arrived', () => {
-  hold.byPointer(list as HTMLElement);
-  expect(hold.isHeld).toBe(false);
+  orderFreeze.byPointer(list as HTMLElement);
+  expect(orderFreeze.isFrozen).toBe(false);
   happen('pointerenter');
   vi.advanceTimersByTime(60_000);
-  expect(hold.isHeld).toBe(true);
+  expect(orderFreeze.isFrozen).toBe(true);
   happen('pointerleave');
   vi.advanceTimersByTime(400);
-  expect(hold.isHeld).toBe(true);
+  expect(orderFreeze.isFrozen).toBe(true);
   vi.advanceTimersByTime(200);
-  expect(hold.isHeld).toBe(false);
+  expect(orderFreeze.isFrozen).toBe(false);
 });
 
 it('holds while the keyboard focus is inside, wherever the pointer is', () => {
-  hold.byPointer(list as HTMLElement);
-  hold.byKeyboard(list as HTMLElement);
+  orderFreeze.byPointer(list as HTMLElement);
+  orderFreeze.byKeyboard(list as HTMLElement);
   happen('pointerenter');
   happen('focusin');
   happen('pointerleave');
   happen('focusout', { relatedTarget: 'inside' });
   vi.advanceTimersByTime(60_000);
-  expect(hold.isHeld).toBe(true);
+  expect(orderFreeze.isFrozen).toBe(true);
   happen('focusout', { relatedTarget: null });
   vi.advanceTimersByTime(600);
-  expect(hold.isHeld).toBe(false);
+  expect(orderFreeze.isFrozen).toBe(false);
 });
 
 it('ignores the focus that a mouse click leaves behind, until a key is pressed', () => {
   Object.assign(list, { matches: () => false });
-  hold.byKeyboard(list as HTMLElement);
+  orderFreeze.byKeyboard(list as HTMLElement);
   happen('focusin');
-  expect(hold.isHeld).toBe(false);
+  expect(orderFreeze.isFrozen).toBe(false);
   happen('keydown');
-  expect(hold.isHeld).toBe(true);
+  expect(orderFreeze.isFrozen).toBe(true);
 });
 
 it('releases a pointer that lies still for five minutes, until it moves', () => {
-  hold.byPointer(list as HTMLElement);
+  orderFreeze.byPointer(list as HTMLElement);
   happen('pointerenter');
   vi.advanceTimersByTime(300_000);
-  expect(hold.isHeld).toBe(false);
+  expect(orderFreeze.isFrozen).toBe(false);
   happen('pointermove');
-  expect(hold.isHeld).toBe(true);
+  expect(orderFreeze.isFrozen).toBe(true);
 });
 
 it('releases when the list goes away', () => {
-  const detach = hold.byPointer(list as HTMLElement);
+  const detach = orderFreeze.byPointer(list as HTMLElement);
   happen('pointerenter');
   detach();
   vi.advanceTimersByTime(600);
-  expect(hold.isHeld).toBe(false);
+  expect(orderFreeze.isFrozen).toBe(false);
 });
 
-const held = (listed: string, sorted: string) =>
-  heldOrder(Array.from(listed), Array.from(sorted), (item) => item).join('');
+const frozen = (listed: string, sorted: string) =>
+  frozenOrder(Array.from(listed), Array.from(sorted), (item) => item).join('');
 
 describe('a held order', () => {
   it.each([
@@ -84,22 +84,22 @@ describe('a held order', () => {
     ['keeps the place of an item that no longer belongs to the list', 'abc', 'ca', 'abc'],
     ['begins as sorted', '', 'cba', 'cba'],
   ])('%s', (_, listed, sorted, expected) => {
-    expect(held(listed, sorted)).toBe(expected);
+    expect(frozen(listed, sorted)).toBe(expected);
   });
 
   it('shows the newest state of an item', () => {
     const item = (id: string, load: number) => ({ id, load });
-    const order = heldOrder([item('a', 1), item('b', 1)], [item('b', 9)], ({ id }) => id);
+    const order = frozenOrder([item('a', 1), item('b', 1)], [item('b', 9)], ({ id }) => id);
     expect(order).toEqual([item('a', 1), item('b', 9)]);
   });
 });
 
 describe('a holdable list', () => {
-  const next = (list: HoldableList<string>, sorted: string, request: string, isHeld: boolean) =>
-    list.next(Array.from(sorted), request, isHeld).join('');
+  const next = (list: FreezableList<string>, sorted: string, request: string, isFrozen: boolean) =>
+    list.next(Array.from(sorted), request, isFrozen).join('');
 
   it('follows the sorting until it is held, and again afterwards', () => {
-    const list = new HoldableList<string>((item) => item);
+    const list = new FreezableList<string>((item) => item);
     expect(next(list, 'abc', 'cpu', false)).toBe('abc');
     expect(next(list, 'cba', 'cpu', false)).toBe('cba');
     expect(next(list, 'abcd', 'cpu', true)).toBe('cbad');
@@ -108,7 +108,7 @@ describe('a holdable list', () => {
   });
 
   it('follows another request at once, even while it is held', () => {
-    const list = new HoldableList<string>((item) => item);
+    const list = new FreezableList<string>((item) => item);
     next(list, 'abc', 'cpu', false);
     expect(next(list, 'cba', 'memory', true)).toBe('cba');
     expect(next(list, 'abc', 'memory', true)).toBe('cba');

@@ -11,8 +11,8 @@ const IDLE_MS = 300_000;
 
 type Device = 'pointer' | 'keyboard';
 
-export class Hold {
-  isHeld = $state(false);
+export class OrderFreeze {
+  isFrozen = $state(false);
   readonly #inside = { pointer: false, keyboard: false };
   #release: ReturnType<typeof setTimeout> | undefined;
 
@@ -47,7 +47,7 @@ export class Hold {
 
   #use(device: Device): void {
     this.#inside[device] = true;
-    this.isHeld = true;
+    this.isFrozen = true;
     this.#releaseAfter(IDLE_MS);
   }
 
@@ -60,7 +60,7 @@ export class Hold {
   #releaseAfter(waitMs: number): void {
     clearTimeout(this.#release);
     this.#release = setTimeout(() => {
-      this.isHeld = false;
+      this.isFrozen = false;
     }, waitMs);
   }
 }
@@ -83,7 +83,7 @@ function listen(
  * Every item of `listed` keeps its place, even if it no longer belongs there; new ones come last.
  * `sorted` is the list as it would be now, with the newest state of each item.
  */
-export function heldOrder<Item>(
+export function frozenOrder<Item>(
   listed: readonly Item[],
   sorted: readonly Item[],
   keyOf: (item: Item) => string,
@@ -100,7 +100,7 @@ export function heldOrder<Item>(
 }
 
 /** A sorted list that can be held: it remembers the order in which it was listed last. */
-export class HoldableList<Item> {
+export class FreezableList<Item> {
   readonly #keyOf: (item: Item) => string;
   #listed: readonly Item[] = [];
   #request = '';
@@ -113,10 +113,10 @@ export class HoldableList<Item> {
    * The items in the order to list them in: `sorted`, unless the order is held. `request` names the
    * sorting and the filter; when the user changes them, the list follows at once.
    */
-  next(sorted: readonly Item[], request: string, isHeld: boolean): readonly Item[] {
-    const keepsOrder = isHeld && request === this.#request;
+  next(sorted: readonly Item[], request: string, isFrozen: boolean): readonly Item[] {
+    const keepsOrder = isFrozen && request === this.#request;
     this.#request = request;
-    this.#listed = keepsOrder ? heldOrder(this.#listed, sorted, this.#keyOf) : sorted;
+    this.#listed = keepsOrder ? frozenOrder(this.#listed, sorted, this.#keyOf) : sorted;
     return this.#listed;
   }
 }

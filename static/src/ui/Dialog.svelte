@@ -2,7 +2,7 @@
 <script lang="ts">
   import { onDestroy, untrack, type Snippet } from 'svelte';
   import { Form, provideForm } from '../lib/settings/form.svelte';
-  import { holdRevisions } from '../lib/settings/part.svelte';
+  import { pinRevisions } from '../lib/settings/part.svelte';
   import { FORM } from '../lib/words/settings';
   import FormProblem from './FormProblem.svelte';
   import TemporaryNote from './TemporaryNote.svelte';
@@ -41,7 +41,7 @@
   let isDone = false;
 
   provideForm(untrack(() => form));
-  onDestroy(holdRevisions());
+  onDestroy(pinRevisions());
 
   async function submitted(event: SubmitEvent) {
     event.preventDefault();

@@ -30,7 +30,7 @@
   import type { CsvFile } from '../lib/csv';
   import * as format from '../lib/format';
   import type { Check, Checks } from '../lib/generated';
-  import { Hold, HoldableList } from '../lib/hold.svelte';
+  import { OrderFreeze, FreezableList } from '../lib/hold.svelte';
   import { connection } from '../lib/live/connection.svelte';
   import { manualLink } from '../lib/manual/link';
   import { openDialog } from '../lib/open-dialog';
@@ -79,13 +79,13 @@
     found(all, text).filter(({ verdict }) => verdict === (wanted ?? verdict)),
   );
 
-  const hold = new Hold();
-  const order = new HoldableList<Check>(({ name }) => name);
+  const orderFreeze = new OrderFreeze();
+  const order = new FreezableList<Check>(({ name }) => name);
   const byName = $derived(new Map(all.map((check) => [check.name, check])));
   /** A held row stays when its check no longer matches, but never with its old verdict. */
   const listed = $derived(
     order
-      .next(matching, [wanted, text].join(), hold.isHeld)
+      .next(matching, [wanted, text].join(), orderFreeze.isFrozen)
       .flatMap(({ name }) => byName.get(name) ?? []),
   );
   const names = $derived(listed.slice(0, shownCount).map(({ name }) => name));
@@ -93,7 +93,7 @@
   /** A held row also stays under its heading. */
   let lifted = new Set<string>();
   const groupOf = $derived.by(() => {
-    if (!hold.isHeld) lifted = new Set(sorted.filter(needsAttention).map(({ name }) => name));
+    if (!orderFreeze.isFrozen) lifted = new Set(sorted.filter(needsAttention).map(({ name }) => name));
     if (!sorted.some(({ group }) => group !== undefined)) return undefined;
     return ({ name, group }: Check) =>
       lifted.has(name) ? messages.ALL.attention : (group ?? messages.ALL.ungrouped);
@@ -173,7 +173,7 @@
     <h2 class="view" {@attach (heading: HTMLElement) => void focusNewView(heading)}>
       {messages.ALL.heading}
     </h2>
-    <span class="not-on-phone"><OrderNote isHeld={hold.isHeld} /></span>
+    <span class="not-on-phone"><OrderNote isFrozen={orderFreeze.isFrozen} /></span>
     {#if all.length > 0}
       <div class="cluster end">
         {#if isAdmin}<AddCheck {added} /><AddJob {added} />{/if}
@@ -271,8 +271,8 @@
     <div
       class="card"
       data-outdated={!isLive || strips.problem !== undefined}
-      {@attach hold.byPointer}
-      {@attach hold.byKeyboard}
+      {@attach orderFreeze.byPointer}
+      {@attach orderFreeze.byKeyboard}
     >
       <CheckTable checks={rows} {groupOf} {period} slots={barsOf ? undefined : RESULTS} />
     </div>

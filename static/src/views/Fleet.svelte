@@ -19,10 +19,10 @@
   let list: { focus: () => void };
 
   const hosts = $derived.by(() => {
-    const { sortKey, direction, hold } = table;
+    const { sortKey, direction, orderFreeze } = table;
     const request = { sortKey, direction, filter: route.query.q ?? '', first: selection.named };
     const serverNowMs = untrack(() => clock.serverNowMs);
-    return hostOrder.next(selection.indices, request, hold.isHeld, fleet.store, serverNowMs);
+    return hostOrder.next(selection.indices, request, orderFreeze.isFrozen, fleet.store, serverNowMs);
   });
   const picked = $derived(parsePicked(route.query.hosts));
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Analysis, HeldList } from '../lib/generated';
-import { heldOf } from '../lib/lists/fixtures';
+import { hostListOf } from '../lib/lists/fixtures';
 import { failure, historyOf, type ApiRequest } from '../testing/api';
 import {
   all,
@@ -205,7 +205,7 @@ describe('the page of a host', () => {
   it('has facts about the host under System, without a tab', async () => {
     const item = { name: 'required', state: 'ok', text: 'no package asks for a reboot' } as const;
     const list = { kind: 'reboot', title: 'Pending reboots', item_title: 'Reboot', columns: [] };
-    await openWith('#/hosts/web-1', heldOf([item], { timestamp_ms: NOW_MS }, list));
+    await openWith('#/hosts/web-1', hostListOf([item], { timestamp_ms: NOW_MS }, list));
     await click(link('System'));
     expect(text(one('[data-list=reboot]'))).toContain('no package asks for a reboot');
     expect(

@@ -7,11 +7,11 @@
   import { visitor } from '../lib/visitor.svelte';
   import { moreHosts } from '../lib/words/page';
 
-  const { hold } = firstScreen;
+  const { keepHost } = firstScreen;
   const host = $derived(firstScreen.host);
 </script>
 
-<svelte:document onpointermove={hold} onpointerdown={hold} onkeydown={hold} onwheel={hold} />
+<svelte:document onpointermove={keepHost} onpointerdown={keepHost} onkeydown={keepHost} onwheel={keepHost} />
 
 {#snippet actions()}
   <span role="status">

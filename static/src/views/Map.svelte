@@ -14,7 +14,7 @@
   import * as messages from '../lib/words/map';
 
   const arranger = new Arranger(fleet);
-  const { hold } = table;
+  const { orderFreeze } = table;
   let map: { focus: () => void };
 
   // By themselves, so that selecting another host is no new request.
@@ -22,7 +22,7 @@
   const request = $derived({ grouping, filter: selection.filter });
 
   $effect(() => {
-    arranger.follow(request, clock.nowMs, clock.serverNowMs, hold.isHeld, alerts.indices);
+    arranger.follow(request, clock.nowMs, clock.serverNowMs, orderFreeze.isFrozen, alerts.indices);
   });
 
   /** The labels to group by. They include the label in the address, even if no host has it. */
@@ -74,7 +74,7 @@
   open={(host: string) => {
     route.go({ host });
   }}
-  {hold}
+  {orderFreeze}
   isStale={!fleet.canDetectLateness}
 >
   <label class="cluster screen-only">

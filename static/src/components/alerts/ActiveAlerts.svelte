@@ -13,7 +13,7 @@
   import { selection } from '../../lib/filter/selection.svelte';
   import { fleet } from '../../lib/fleet/fleet.svelte';
   import type { AlertEntry } from '../../lib/generated';
-  import { Hold, HoldableList } from '../../lib/hold.svelte';
+  import { OrderFreeze, FreezableList } from '../../lib/hold.svelte';
   import { connection } from '../../lib/live/connection.svelte';
   import { manualLink } from '../../lib/manual/link';
   import { openDialog } from '../../lib/open-dialog';
@@ -35,8 +35,8 @@
   import RecentAlerts from './RecentAlerts.svelte';
 
   const ofRule = new ActiveByRule(() => route.query);
-  const hold = new Hold();
-  const holdable = new HoldableList<AlertEntry>(({ id }) => id);
+  const orderFreeze = new OrderFreeze();
+  const freezable = new FreezableList<AlertEntry>(({ id }) => id);
   const form = new Form();
 
   const matches = $derived.by(() => {
@@ -64,7 +64,7 @@
     const { q, by, host, kind, resource } = route.query;
     return JSON.stringify([q, by, host, kind, resource]);
   });
-  const shown = $derived(holdable.next(matching, request, hold.isHeld));
+  const shown = $derived(freezable.next(matching, request, orderFreeze.isFrozen));
   const isOver = (alert: AlertEntry) => !ofRule.active.some(({ id }) => id === alert.id);
 
   const isFiltered = $derived.by(() => {
@@ -126,7 +126,7 @@
   <FilterBar
     listed={messages.listed(matching.length, Math.max(alerts.total, ofRule.active.length), open)}
   >
-    <span class="not-on-phone"><OrderNote isHeld={hold.isHeld} /></span>
+    <span class="not-on-phone"><OrderNote isFrozen={orderFreeze.isFrozen} /></span>
     <AlertFilters alerts={alerts.active} />
   </FilterBar>
 {/if}
@@ -141,7 +141,7 @@
 {#if shown.length > 0}
   <AlertGrid
     {shown}
-    {hold}
+    {orderFreeze}
     {isOver}
     selected={visitor.may('operator') ? selectedIds : undefined}
     {select}

@@ -9,7 +9,7 @@
   import { clock } from '../../lib/clock.svelte';
   import { fleet } from '../../lib/fleet/fleet.svelte';
   import type { AlertEntry } from '../../lib/generated';
-  import { Hold } from '../../lib/hold.svelte';
+  import { OrderFreeze } from '../../lib/hold.svelte';
   import { connection } from '../../lib/live/connection.svelte';
   import { link } from '../../lib/route.svelte';
   import * as messages from '../../lib/words/alerts';
@@ -18,19 +18,19 @@
   /** A narrow screen shows only the first. */
   const MOST = 3;
 
-  const inBanner = new Hold();
-  const inView = new Hold();
+  const inBanner = new OrderFreeze();
+  const inView = new OrderFreeze();
 
   let listed: readonly AlertEntry[] = [];
   const shown = $derived.by(() => {
     // A link must not change while somebody is about to follow it.
-    if (!inBanner.isHeld || listed.length === 0) listed = mostUrgent(alerts.active, MOST);
+    if (!inBanner.isFrozen || listed.length === 0) listed = mostUrgent(alerts.active, MOST);
     return listed;
   });
 
   let wasShown = false;
   const isShown = $derived.by(() => {
-    wasShown = alerts.total > 0 || (wasShown && inView.isHeld);
+    wasShown = alerts.total > 0 || (wasShown && inView.isFrozen);
     return wasShown;
   });
 </script>

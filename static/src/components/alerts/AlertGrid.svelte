@@ -8,7 +8,7 @@
   import { untrack } from 'svelte';
   import { MediaQuery } from 'svelte/reactivity';
   import type { AlertEntry } from '../../lib/generated';
-  import type { Hold } from '../../lib/hold.svelte';
+  import type { OrderFreeze } from '../../lib/hold.svelte';
   import { step } from '../../lib/keyboard';
   import { remPx } from '../../lib/text-size.svelte';
   import { LIST_LABEL } from '../../lib/words/alerts';
@@ -18,14 +18,14 @@
 
   interface Props {
     shown: readonly AlertEntry[];
-    hold: Hold;
+    orderFreeze: OrderFreeze;
     /** Whether an alert has ended, and only keeps its row while the order is held. */
     isOver: (alert: AlertEntry) => boolean;
     /** The ids of the selected alerts; without it there are no checkboxes. */
     selected: ReadonlySet<string> | undefined;
     select: (some: readonly AlertEntry[], isSelected: boolean) => void;
   }
-  const { shown, hold, isOver, selected, select }: Props = $props();
+  const { shown, orderFreeze, isOver, selected, select }: Props = $props();
 
   const ROW_REM = 3.4;
   /** An estimate: on a narrow screen the list measures each row. */
@@ -147,7 +147,7 @@
   {onfocusin}
   {onfocusout}
   {onkeydown}
-  {@attach hold.byPointer}
+  {@attach orderFreeze.byPointer}
 >
   <LongList bind:this={list} bind:inSight keys={shown.map(({ id }) => id)} {lineRem}>
     {#snippet line(position: number)}

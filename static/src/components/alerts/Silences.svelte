@@ -35,8 +35,8 @@
   const ROWS_AT_A_TIME = 100;
 
   /** The list stands still while a row is being ended, so that its button keeps the focus. */
-  let held: readonly Silence[] | undefined = $state.raw();
-  let heldWaiting: ReadonlyMap<string, Silence> | undefined = $state.raw();
+  let frozenSilences: readonly Silence[] | undefined = $state.raw();
+  let frozenPlanned: ReadonlyMap<string, Silence> | undefined = $state.raw();
   /** Those that were ended last; the server reports that a moment later. */
   let endedIds: ReadonlySet<string> = $state.raw(new Set());
   /** The silences that could not be ended, and why. */
@@ -60,7 +60,7 @@
     return new Map(all?.map((one) => [one.id, next(one)]));
   });
   const silences = $derived(
-    held ??
+    frozenSilences ??
       [...alerts.silencesOf(host), ...waiting.values()]
         .filter((one) => resource === undefined || (one.resource ?? resource) === resource)
         .filter(({ id }) => !endedIds.has(id))
@@ -75,7 +75,7 @@
   );
 
   function groupsOf(arePlanned: boolean): SilenceGroup[] {
-    const some = silences.filter(({ id }) => (heldWaiting ?? waiting).has(id) === arePlanned);
+    const some = silences.filter(({ id }) => (frozenPlanned ?? waiting).has(id) === arePlanned);
     return some.length > 0 ? grouped(some, targets.labels) : [];
   }
 
@@ -83,8 +83,8 @@
 
   async function end(group: SilenceGroup) {
     if (ending !== undefined) return;
-    held = silences;
-    heldWaiting = waiting;
+    frozenSilences = silences;
+    frozenPlanned = waiting;
     ending = { id: group.silences[0].id, done: 0 };
     const progress = ending;
     const by = visitor.name ?? loadChoice('name') ?? '';
@@ -93,7 +93,7 @@
       ({ id }) => endSilence(id, by),
       () => (progress.done += 1),
     );
-    ending = held = heldWaiting = undefined;
+    ending = frozenSilences = frozenPlanned = undefined;
     const ids = idsOf(left);
     endedIds = idsOf(group.silences.filter(({ id }) => !ids.has(id)));
     failure = error && {
@@ -110,7 +110,7 @@
   {@const { length, 0: first } = group.silences}
   {@const [verb, message] = first.repeat
     ? [LIST.endSeries, LIST.endSeriesOf]
-    : (heldWaiting ?? waiting).has(first.id)
+    : (frozenPlanned ?? waiting).has(first.id)
       ? [LIST.cancel, LIST.cancelOf]
       : [SILENCES.end, SILENCES.endOf]}
   {#if visitor.may('operator')}

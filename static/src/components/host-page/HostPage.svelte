@@ -266,7 +266,7 @@
       <ItemHeader
         {host}
         {item}
-        held={listOf(kind ?? '', lists)}
+        hostList={listOf(kind ?? '', lists)}
         removed={removedItem}
         tabTitle={thing ? titleOf(thing.list) : messages.TAB_NAMES.system}
         hasCharts={hasCharts || inHistory.isLoading}
@@ -274,8 +274,8 @@
         {nowMs}
       />
     {:else if isOn('lists')}
-      {#each thing ? [thing] : things as held (held.list.kind)}
-        <ListPanel {host} {held} {removed} alerts={episodes.active} {isFresh} {nowMs} />
+      {#each thing ? [thing] : things as hostList (hostList.list.kind)}
+        <ListPanel {host} {hostList} {removed} alerts={episodes.active} {isFresh} {nowMs} />
       {/each}
     {/if}
 

@@ -26,18 +26,18 @@
 <HostAlerts {alerts} />
 {#if problems.length > 0}
   <ul class="card entries" aria-label={PROBLEMS_LABEL}>
-    {#each problems as held (held.list.kind)}
-      {@const { kind, items, omitted, item_title } = held.list}
-      {@const only = items.length === 1 && !held.unknown && !omitted ? items[0] : undefined}
+    {#each problems as hostList (hostList.list.kind)}
+      {@const { kind, items, omitted, item_title } = hostList.list}
+      {@const only = items.length === 1 && !hostList.unknown && !omitted ? items[0] : undefined}
       <li>
         <p class="cluster">
-          <StateBadge state={worstOf([held])} />
+          <StateBadge state={worstOf([hostList])} />
           {#if only}
             <a href={itemLink(kind, only.name)}>{item_title} <bdi>{only.name}</bdi></a>
             <span class="soft">{only.text}</span>
           {:else}
-            <a href={kindLink(kind)}>{titleOf(held.list)}</a>
-            <span class="soft">{problemsOf(held)}</span>
+            <a href={kindLink(kind)}>{titleOf(hostList.list)}</a>
+            <span class="soft">{problemsOf(hostList)}</span>
           {/if}
         </p>
       </li>

@@ -39,11 +39,11 @@
   const isOnMetrics = $derived(topics.includes(current));
   const tabs = $derived([
     plain('overview'),
-    ...things.map((held) => ({
-      text: titleOf(held.list),
-      href: kindLink(held.list.kind),
-      isCurrent: current === 'lists' && kind === held.list.kind,
-      mark: markOf([held]),
+    ...things.map((hostList) => ({
+      text: titleOf(hostList.list),
+      href: kindLink(hostList.list.kind),
+      isCurrent: current === 'lists' && kind === hostList.list.kind,
+      mark: markOf([hostList]),
     })),
     ...topics.slice(0, 1).map((tab) => ({ ...plain(tab), text: METRICS, isCurrent: isOnMetrics })),
     plain('uptime'),

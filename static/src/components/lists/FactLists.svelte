@@ -24,8 +24,8 @@
   const kind = $derived(lists.map(({ list }) => list.kind).join());
 
   /** Items that only say OK share one line. */
-  function linesOf(held: HeldList) {
-    const all = rowsOf(host, held, isFresh);
+  function linesOf(hostList: HeldList) {
+    const all = rowsOf(host, hostList, isFresh);
     const telling = all.filter(
       ({ state, text, values }) =>
         state !== 'ok' || Boolean(text) || Object.keys(values).length > 0,
@@ -33,7 +33,7 @@
     const isNamed = all.length > 1 && telling.length > 0;
     return (telling.length > 0 ? telling : all.slice(0, 1)).map((row) => ({
       row,
-      label: titleOf(held.list) + (isNamed ? `: ${columnName(row.name)}` : ''),
+      label: titleOf(hostList.list) + (isNamed ? `: ${columnName(row.name)}` : ''),
     }));
   }
 </script>
@@ -45,9 +45,9 @@
     requests: [['items', { host, kind, limit: MAX_IN_FILE }]],
   })}
 >
-  {#each lists as held (held.list.kind)}
-    <div class="stack" data-list={held.list.kind}>
-      {#each linesOf(held) as { row, label } (row.name)}
+  {#each lists as hostList (hostList.list.kind)}
+    <div class="stack" data-list={hostList.list.kind}>
+      {#each linesOf(hostList) as { row, label } (row.name)}
         <div data-item={row.name} data-state={row.state}>
           <p class="cluster">
             <a href={itemLink(row.kind, row.name)}>{label}</a>
@@ -57,9 +57,9 @@
           <ItemText values={row.values} facts={row.facts} />
         </div>
       {:else}
-        <p>{titleOf(held.list)}</p>
+        <p>{titleOf(hostList.list)}</p>
       {/each}
-      <ListNotices {held} {nowMs} />
+      <ListNotices {hostList} {nowMs} />
     </div>
   {/each}
 </Panel>

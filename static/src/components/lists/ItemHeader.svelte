@@ -20,7 +20,7 @@
     host: string;
     /** Such as `container:db`. */
     item: string;
-    held: HeldList | undefined;
+    hostList: HeldList | undefined;
     removed: Removed | undefined;
     /** Of the tab that it is on. */
     tabTitle: string;
@@ -29,11 +29,11 @@
     /** By the host's clock. */
     nowMs: number;
   }
-  const { host, item, held, removed, tabTitle, hasCharts, isFresh, nowMs }: Props = $props();
+  const { host, item, hostList, removed, tabTitle, hasCharts, isFresh, nowMs }: Props = $props();
 
   const [kind, name] = $derived(partsOf(item));
-  const row = $derived(held && rowsOf(host, held, isFresh).find((one) => one.name === name));
-  const usesHost = $derived(held !== undefined && hasParts(held.list));
+  const row = $derived(hostList && rowsOf(host, hostList, isFresh).find((one) => one.name === name));
+  const usesHost = $derived(hostList !== undefined && hasParts(hostList.list));
 
   /** The link that was followed is gone, and so is its focus. */
   function takeFocus(element: HTMLElement | null) {
@@ -58,7 +58,7 @@
       title={ITEM.back(tabTitle)}><Icon name="left" /></a
     >
     <h3 tabindex="-1" {@attach takeFocus}>
-      <bdi>{held?.list.item_title ? `${held.list.item_title} ${name}` : itemName(kind, name)}</bdi>
+      <bdi>{hostList?.list.item_title ? `${hostList.list.item_title} ${name}` : itemName(kind, name)}</bdi>
     </h3>
     <StateBadge
       state={row?.state}
@@ -75,7 +75,7 @@
     {#if kind === CHECK}<a class="end" href={link({ check: name })}>{ITEM.check}</a>{/if}
   </div>
   {#if row}<ItemText facts={row.facts} />{:else if !hasCharts}<p class="soft">{ITEM.none}</p>{/if}
-  {#if held?.unknown}<ListNotices {held} {nowMs} />{/if}
+  {#if hostList?.unknown}<ListNotices {hostList} {nowMs} />{/if}
 </section>
 
 <style>

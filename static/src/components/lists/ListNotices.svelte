@@ -4,9 +4,9 @@
   import * as messages from '../../lib/words/lists';
 
   /** `nowMs` is by the host's clock. */
-  const { held, nowMs }: { held: HeldList; nowMs: number } = $props();
+  const { hostList, nowMs }: { hostList: HeldList; nowMs: number } = $props();
 
-  const { list, unknown, timestamp_ms } = $derived(held);
+  const { list, unknown, timestamp_ms } = $derived(hostList);
 </script>
 
 {#if unknown !== undefined}

@@ -22,7 +22,7 @@
 
   interface Props {
     host: string;
-    held: HeldList;
+    hostList: HeldList;
     /** Those of the host, of any kind. */
     removed: readonly Removed[];
     alerts: readonly AlertEntry[];
@@ -31,7 +31,7 @@
     /** By the host's clock. */
     nowMs: number;
   }
-  const { host, held, removed, alerts, isFresh, nowMs }: Props = $props();
+  const { host, hostList, removed, alerts, isFresh, nowMs }: Props = $props();
 
   /** A host may have 48 lists of 256 items, which would take long to draw. */
   const FIRST_ROWS = 25;
@@ -46,9 +46,9 @@
   let showsAllColumns = $state(false);
   let section: HTMLElement;
 
-  const list = $derived(held.list);
+  const list = $derived(hostList.list);
   const title = $derived(titleOf(list));
-  const all = $derived(table.rowsOf(host, held, isFresh));
+  const all = $derived(table.rowsOf(host, hostList, isFresh));
   const filled = $derived(table.filledColumns(list.columns ?? [], all));
   const main = $derived(table.mainColumns(filled));
   const facts = $derived(table.commonFacts(all));
@@ -104,8 +104,8 @@
       {/if}
     </span>
   </div>
-  {#if !isFresh && held.unknown === undefined}<p class="callout">{PANEL.old}</p>{/if}
-  <ListNotices {held} {nowMs} />
+  {#if !isFresh && hostList.unknown === undefined}<p class="callout">{PANEL.old}</p>{/if}
+  <ListNotices {hostList} {nowMs} />
   {#if rows.length > 0}
     <ItemTable
       caption={title}
@@ -124,7 +124,7 @@
     {/if}
   {:else if all.length > 0}
     <p class="soft">{PANEL.noMatch}</p>
-  {:else if held.unknown === undefined && !list.omitted}
+  {:else if hostList.unknown === undefined && !list.omitted}
     <p class="soft">{PANEL.empty}</p>
   {/if}
   <RemovedItems

@@ -8,7 +8,7 @@
   import { clock } from '../../lib/clock.svelte';
   import { fleet } from '../../lib/fleet/fleet.svelte';
   import { inFrame, notInFrame } from '../../lib/frames';
-  import type { Hold } from '../../lib/hold.svelte';
+  import type { OrderFreeze } from '../../lib/hold.svelte';
   import type { Arrangement, Grouping } from '../../lib/map/grouping';
   import { describeHost, accessibleLabel } from '../../lib/map/host-words';
   import { layOut, originOf, positionAt, type Layout } from '../../lib/map/layout';
@@ -33,13 +33,13 @@
     select: (host: string) => void;
     open: (host: string) => void;
     /** Holds the arrangement while the map is in use. */
-    hold: Hold;
+    orderFreeze: OrderFreeze;
     /** Whether the figures are old. */
     isStale: boolean;
     /** Controls beside the legend. */
     children: Snippet;
   }
-  const { arrangement, grouping, selected, select, open, hold, isStale, children }: Props =
+  const { arrangement, grouping, selected, select, open, orderFreeze, isStale, children }: Props =
     $props();
 
   const screen = new MapScreen();
@@ -247,8 +247,8 @@
     }}
     onfocusout={leave}
     {@attach screen.follow}
-    {@attach hold.byPointer}
-    {@attach hold.byKeyboard}
+    {@attach orderFreeze.byPointer}
+    {@attach orderFreeze.byKeyboard}
   >
     <div
       class="cells"

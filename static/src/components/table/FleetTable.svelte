@@ -37,7 +37,7 @@
   /** The bar of picked hosts, and a phone's navigation, each cover this much of the window. */
   const BAR_REM = 4;
 
-  const { hold } = table;
+  const { orderFreeze } = table;
   const id = $props.id();
   const rows = new LiveRows(fleet);
   let grid: HTMLElement;
@@ -189,8 +189,8 @@
     onchange={({ target }) => {
       if (target instanceof HTMLInputElement) pick(target.value);
     }}
-    {@attach hold.byPointer}
-    {@attach hold.byKeyboard}
+    {@attach orderFreeze.byPointer}
+    {@attach orderFreeze.byKeyboard}
   >
     <LongList
       bind:this={list}

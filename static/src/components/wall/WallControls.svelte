@@ -40,7 +40,7 @@
     show();
     keepScreenOn();
     return () => {
-      void lock?.then((held) => held?.release());
+      void lock?.then((wakeLock) => wakeLock?.release());
       void attempt(() => document.exitFullscreen());
     };
   });

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { Analysis, Detail } from '../fleet/detail';
-import { heldOf } from '../lists/fixtures';
+import { hostListOf } from '../lists/fixtures';
 import { joined } from './chart-data';
 import { Timeline } from './timeline.svelte';
 
@@ -79,7 +79,7 @@ describe('a timeline', () => {
         'container:db:cpu': { value, unit: '%' },
         'container:db:memory': { value, unit: 'B' },
       };
-      take({}, { lists: [heldOf([], { metrics, timestamp_ms: value })] });
+      take({}, { lists: [hostListOf([], { metrics, timestamp_ms: value })] });
       timeline.follow('container:db:cpu');
     }
     expect(timeline.dataOf([['container:db:cpu']], undefined, true, 0).lines[0]?.average).toEqual([

@@ -93,22 +93,22 @@ export class Timeline {
 
   /** Keeps the live values of a series of a list. Call this in an effect: lists have too many to keep all. */
   follow(series: string): void {
-    const held = this.#listOf(series);
-    const value = held?.metrics[series]?.value;
-    if (held === undefined || value === undefined) return;
+    const hostList = this.#listOf(series);
+    const value = hostList?.metrics[series]?.value;
+    if (hostList === undefined || value === undefined) return;
     untrack(() => {
-      this.#addSparse(series, sampleOf(held.timestamp_ms, series, value));
+      this.#addSparse(series, sampleOf(hostList.timestamp_ms, series, value));
     });
   }
 
   /** The same for all series of a stack, which are kept together under its pattern. */
   followStack(pattern: string): void {
-    const held = this.#listOf(pattern);
-    if (held === undefined || held.unknown !== undefined) return;
+    const hostList = this.#listOf(pattern);
+    if (hostList === undefined || hostList.unknown !== undefined) return;
     untrack(() => {
-      const timestampMs = held.timestamp_ms;
+      const timestampMs = hostList.timestamp_ms;
       if (this.sparseTails.get(pattern)?.at(-1)?.timestampMs === timestampMs) return;
-      this.#addSparse(pattern, { timestampMs, values: valuesOfStack(pattern, held) }, MAX_STACKED);
+      this.#addSparse(pattern, { timestampMs, values: valuesOfStack(pattern, hostList) }, MAX_STACKED);
       // History must have the oldest ones before they are dropped here.
       this.#stackedSinceReload += 1;
       if (this.#stackedSinceReload === MAX_STACKED - 10) this.#markOutdated();

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { HeldList } from '../generated';
-import { heldOf } from '../lists/fixtures';
+import { hostListOf } from '../lists/fixtures';
 import { readDetail, withLists } from './detail';
 
 const analysis = {
@@ -28,7 +28,7 @@ it('has no detail of a host that the server does not know', () => {
 });
 
 it('keeps the lists that did not change, and drops those that ended', () => {
-  const [a, b, newA] = ['a', 'b', 'a'].map((kind) => heldOf([], {}, { kind })) as [
+  const [a, b, newA] = ['a', 'b', 'a'].map((kind) => hostListOf([], {}, { kind })) as [
     HeldList,
     HeldList,
     HeldList,

@@ -38,7 +38,7 @@ export function withLists(before: Detail | null | undefined, next: Detail | null
   );
   // The same array spares the panels from being drawn again.
   const old = before?.lists ?? [];
-  const isSame = old.length === lists.length && lists.every((held, i) => held === old[i]);
+  const isSame = old.length === lists.length && lists.every((hostList, i) => hostList === old[i]);
   return { ...next, lists: isSame ? old : lists };
 }
 

@@ -2,9 +2,9 @@
 
 import type { HeldList, Item, List } from '../generated';
 
-export function heldOf(
+export function hostListOf(
   items: Item[],
-  held: Partial<HeldList> = {},
+  hostList: Partial<HeldList> = {},
   list: Partial<List> = {},
 ): HeldList {
   const columns = [{ name: 'memory', unit: 'B' }];
@@ -16,5 +16,5 @@ export function heldOf(
       if (typeof value === 'number') metrics[`${whole.kind}:${name}:${column}`] = { value, unit };
     }
   }
-  return { list: whole, timestamp_ms: 1, metrics, ...held };
+  return { list: whole, timestamp_ms: 1, metrics, ...hostList };
 }

@@ -1,15 +1,15 @@
 import { expect, it } from 'vitest';
 import { resourcesOf } from '../charts/charts';
 import type { StoredSeries } from '../generated';
-import { heldOf } from './fixtures';
+import { hostListOf } from './fixtures';
 import { chartsOfItem, itemOfResource } from './item-charts';
 
 const LISTS = [
-  heldOf([
+  hostListOf([
     { name: 'db', state: 'ok', values: [1] },
     { name: 'db:5432', values: [1] },
   ]),
-  heldOf(
+  hostListOf(
     [{ name: 'a.service', state: 'failed' }],
     { derived: true },
     { kind: 'service', columns: [] },
@@ -58,7 +58,7 @@ it.each([
 
 it('a check has no chart of a number that it never had', () => {
   const columns = ['duration', 'tls', 'loss'].map((name) => ({ name }));
-  const lists = [heldOf([{ name: 'a', values: [1, null] }], {}, { kind: 'check', columns })];
+  const lists = [hostListOf([{ name: 'a', values: [1, null] }], {}, { kind: 'check', columns })];
   expect(
     chartsOfItem('check:a', lists, [{ resource: 'check:a:tls' }]).flatMap(resourcesOf),
   ).toEqual(['check:a:duration', 'check:a:tls']);

@@ -28,11 +28,11 @@ export function chartsOfItem(
   stored: readonly StoredSeries[],
 ): Chart[] {
   const [kind, name] = partsOf(item);
-  const held = listOf(kind, lists);
-  const listed = held?.list.items.find((one) => one.name === name);
+  const hostList = listOf(kind, lists);
+  const listed = hostList?.list.items.find((one) => one.name === name);
   const units = new Map<string, string>();
-  if (listed?.state !== undefined && !held?.derived) units.set(STATE_COLUMN, '%');
-  for (const [position, column] of ((listed && held?.list.columns) ?? []).entries()) {
+  if (listed?.state !== undefined && !hostList?.derived) units.set(STATE_COLUMN, '%');
+  for (const [position, column] of ((listed && hostList?.list.columns) ?? []).entries()) {
     // Not every item has every number: a ping has no certificate, and most containers no quota.
     const hasValues =
       typeof listed?.values?.[position] === 'number' ||

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { Item, List } from '../generated';
-import { heldOf } from './fixtures';
+import { hostListOf } from './fixtures';
 import { splitLists } from './kinds';
 import { removedOf } from './removed';
 
@@ -16,13 +16,13 @@ it.each<[string, Item[], Partial<List>, string | undefined]>([
   ['pressure', [{ name: 'cpu' }], { item_title: 'Pressure', columns: TWO }, 'facts'],
   ['a list of no services', [], { columns: [] }, undefined],
 ])('%s is sorted by its description', (_, items, list, expected) => {
-  const split = Object.entries(splitLists([heldOf(items, {}, list)], []));
+  const split = Object.entries(splitLists([hostListOf(items, {}, list)], []));
   expect(split.find(([, lists]) => lists.length > 0)?.[0]).toBe(expected);
 });
 
 it('a kind keeps its tab while its list is unknown, or history has its containers', () => {
-  expect(splitLists([heldOf([], { unknown: 'error' })], []).things).toHaveLength(1);
-  const empty = heldOf([], {}, { columns: PARTS });
+  expect(splitLists([hostListOf([], { unknown: 'error' })], []).things).toHaveLength(1);
+  const empty = hostListOf([], {}, { columns: PARTS });
   expect(splitLists([empty], [{ kind: 'container' }]).things).toHaveLength(1);
 });
 
@@ -33,9 +33,9 @@ it('an item is removed when history has it and a whole list lacks it', () => {
     { resource: 'container:old:state', last_hour_ms: 5 },
     { resource: 'disk:/var', last_hour_ms: 1 },
   ];
-  expect(removedOf([heldOf(OK)], stored)).toEqual([
+  expect(removedOf([hostListOf(OK)], stored)).toEqual([
     { kind: 'container', name: 'old', lastHourMs: 5 },
   ]);
-  expect(removedOf([heldOf(OK, { unknown: 'stale' })], stored)).toEqual([]);
-  expect(removedOf([heldOf(OK, {}, { omitted: 1 })], stored)).toEqual([]);
+  expect(removedOf([hostListOf(OK, { unknown: 'stale' })], stored)).toEqual([]);
+  expect(removedOf([hostListOf(OK, {}, { omitted: 1 })], stored)).toEqual([]);
 });

@@ -54,6 +54,6 @@ export function splitLists(lists: readonly HeldList[], removed: readonly { kind:
     areThings(list, items.length === 0 || items.some(({ state }) => state), items.length);
   return {
     things: filled.filter(isThing).sort((a, b) => inTabOrder(a.list, b.list)),
-    facts: filled.filter((held) => !isThing(held)),
+    facts: filled.filter((hostList) => !isThing(hostList)),
   };
 }

@@ -20,8 +20,8 @@ export function removedOf(lists: readonly HeldList[], stored: readonly StoredSer
   const removed = new Map<string, Removed>();
   for (const { resource, last_hour_ms = 0 } of stored.filter((one) => isOfList(one.resource))) {
     const { kind, item: name = '' } = readMetric(resource);
-    const [key, held] = [`${kind}:${name}`, listOf(kind, lists)];
-    if (listed.has(key) || held?.unknown !== undefined || held?.list.omitted) continue;
+    const [key, hostList] = [`${kind}:${name}`, listOf(kind, lists)];
+    if (listed.has(key) || hostList?.unknown !== undefined || hostList?.list.omitted) continue;
     const lastHourMs = Math.max(last_hour_ms, removed.get(key)?.lastHourMs ?? 0);
     removed.set(key, { kind, name, lastHourMs });
   }

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { AlertEntry } from '../generated';
 import { itemValue, problemsOf } from '../words/lists';
-import { heldOf } from './fixtures';
+import { hostListOf } from './fixtures';
 import {
   commonFacts,
   filledColumns,
@@ -16,14 +16,14 @@ import {
   type Row,
 } from './rows';
 
-const HELD = heldOf([
+const HOST_LIST = hostListOf([
   { name: 'web-10', state: 'ok', values: [5] },
   { name: 'web-2', state: 'ok', values: [9], facts: { image: 'Nginx:1' } },
   { name: 'new', state: 'unknown', values: [null] },
   { name: 'db', state: 'warning', values: [7] },
   { name: 'mail', state: 'failed', text: 'exited with 137' },
 ]);
-const ITEMS = rowsOf('nas', HELD, true);
+const ITEMS = rowsOf('nas', HOST_LIST, true);
 const names = (rows: readonly Row[]) => rows.map(({ name }) => name).join(' ');
 
 it('the worst items come first, and equal ones by name', () => {
@@ -48,7 +48,7 @@ it('the search finds items by name, state, text and facts', () => {
 });
 
 it('no item of a host without new samples is ok, and a failed one stays failed', () => {
-  expect(rowsOf('nas', HELD, false).map(({ state }) => state)).toEqual([
+  expect(rowsOf('nas', HOST_LIST, false).map(({ state }) => state)).toEqual([
     'warning',
     'failed',
     'unknown',
@@ -58,16 +58,16 @@ it('no item of a host without new samples is ok, and a failed one stays failed',
 });
 
 it('an unknown or shortened list needs attention, also without items', () => {
-  expect(worstOf([heldOf([{ name: 'db', state: 'ok' }, { name: 'fan' }])])).toBeUndefined();
-  expect(worstOf([heldOf([], { unknown: 'stale' })])).toBe('unknown');
-  expect(worstOf([heldOf([], {}, { omitted: 3 })])).toBe('unknown');
-  expect(worstOf([heldOf([], { unknown: 'error' }), HELD])).toBe('failed');
+  expect(worstOf([hostListOf([{ name: 'db', state: 'ok' }, { name: 'fan' }])])).toBeUndefined();
+  expect(worstOf([hostListOf([], { unknown: 'stale' })])).toBe('unknown');
+  expect(worstOf([hostListOf([], {}, { omitted: 3 })])).toBe('unknown');
+  expect(worstOf([hostListOf([], { unknown: 'error' }), HOST_LIST])).toBe('failed');
 });
 
 it('the problems of a list name its items', () => {
-  expect(problemsOf(HELD)).toBe('Failed: mail. Warning: db. Unknown: new.');
-  expect(problemsOf(heldOf([], { unknown: 'stale' }))).toBe('The data is out of date.');
-  expect(problemsOf(heldOf([], {}, { omitted: 3 }))).toContain('3 more is unknown');
+  expect(problemsOf(HOST_LIST)).toBe('Failed: mail. Warning: db. Unknown: new.');
+  expect(problemsOf(hostListOf([], { unknown: 'stale' }))).toBe('The data is out of date.');
+  expect(problemsOf(hostListOf([], {}, { omitted: 3 }))).toContain('3 more is unknown');
 });
 
 it('a column without any value is left out, and a fact that all items share stands once', () => {
@@ -75,9 +75,9 @@ it('a column without any value is left out, and a fact that all items share stan
     { name: 'a', values: [null, 0], facts: { engine: 'docker', image: 'x' } },
     { name: 'b', facts: { engine: 'docker', image: 'y' } },
   ];
-  const held = heldOf(items, {}, { columns: [{ name: 'limit' }, { name: 'restarts' }] });
-  const rows = rowsOf('nas', held, true);
-  expect(filledColumns(held.list.columns ?? [], rows)).toEqual([{ name: 'restarts' }]);
+  const hostList = hostListOf(items, {}, { columns: [{ name: 'limit' }, { name: 'restarts' }] });
+  const rows = rowsOf('nas', hostList, true);
+  expect(filledColumns(hostList.list.columns ?? [], rows)).toEqual([{ name: 'restarts' }]);
   expect([commonFacts(rows), commonFacts(rows.slice(1))]).toEqual([{ engine: 'docker' }, {}]);
 });
 
@@ -98,8 +98,8 @@ it('an invalid order in the address is ignored', () => {
 
 it('a problem that an alert names is not listed again', () => {
   const alert = (resource: string, kind = 'failed') => ({ kind, resource }) as AlertEntry;
-  const broken = heldOf([], { unknown: 'error' }, { kind: 'smart' });
-  const left = (...alerts: AlertEntry[]) => unalerted([broken, HELD], alerts).map(problemsOf);
+  const broken = hostListOf([], { unknown: 'error' }, { kind: 'smart' });
+  const left = (...alerts: AlertEntry[]) => unalerted([broken, HOST_LIST], alerts).map(problemsOf);
   expect(left(alert('container:db:memory', 'level'))).toEqual([
     'Failed: mail. Warning: db. Unknown: new.',
     'The data cannot be read.',

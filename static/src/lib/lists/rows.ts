@@ -96,7 +96,7 @@ export function worstOf(lists: readonly HeldList[]): ItemState | undefined {
   const has = ({ list, unknown }: HeldList, wanted: ItemState) =>
     list.items.some(({ state }) => state === wanted) ||
     (wanted === 'unknown' && (unknown !== undefined || Boolean(list.omitted)));
-  return ITEM_STATES.find((state) => state !== 'ok' && lists.some((held) => has(held, state)));
+  return ITEM_STATES.find((state) => state !== 'ok' && lists.some((hostList) => has(hostList, state)));
 }
 
 /** The lists with only the problems that no alert names, the worst first. */
@@ -106,15 +106,15 @@ export function unalerted(lists: readonly HeldList[], alerts: readonly AlertEntr
       kind === 'failed' ? [resource, itemOfResource(resource, lists)] : [],
     ),
   );
-  const rank = (held: HeldList) => ITEM_STATES.indexOf(worstOf([held]) ?? 'ok');
+  const rank = (hostList: HeldList) => ITEM_STATES.indexOf(worstOf([hostList]) ?? 'ok');
   return lists
     .filter(({ list, unknown }) => unknown === undefined || !named.has(`${LIST}:${list.kind}`))
-    .map(({ list, ...held }) => {
+    .map(({ list, ...hostList }) => {
       const items = list.items.filter(
         ({ name, state = 'ok' }) => state !== 'ok' && !named.has(`${list.kind}:${name}`),
       );
-      return { ...held, list: { ...list, items } };
+      return { ...hostList, list: { ...list, items } };
     })
-    .filter((held) => worstOf([held]) !== undefined)
+    .filter((hostList) => worstOf([hostList]) !== undefined)
     .sort((a, b) => rank(a) - rank(b));
 }

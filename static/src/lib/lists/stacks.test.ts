@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { edgesOfStack, joinedStack, peaksOfStack } from '../charts/chart-data';
 import type { HistoryResponse } from '../charts/history';
 import type { TailSample } from '../charts/live-tail';
-import { heldOf } from './fixtures';
+import { hostListOf } from './fixtures';
 import { linesOfStack, stacksOf, valuesOfStack } from './stacks';
 
 const PATTERN = 'vm:*:cpu';
@@ -30,18 +30,18 @@ function history(items: Record<string, (number | null)[]>): HistoryResponse {
 }
 
 it('a column that is part of something has a stack while it has items or history', () => {
-  const held = (...names: string[]) =>
-    heldOf(
+  const hostList = (...names: string[]) =>
+    hostListOf(
       names.map((name) => ({ name, values: [1, 2] })),
       {},
       { kind: 'vm', columns: COLUMNS },
     );
-  expect(stacksOf([held('a'), heldOf([{ name: 'b' }])], [])).toMatchObject([
+  expect(stacksOf([hostList('a'), hostListOf([{ name: 'b' }])], [])).toMatchObject([
     { heading: 'vm: CPU', symbol: '%', stack: { pattern: PATTERN, partOf: 'cpu' } },
   ]);
-  expect(stacksOf([held()], [])).toEqual([]);
-  expect(stacksOf([held()], [{ resource: 'vm:gone:cpu' }])).toHaveLength(1);
-  expect([...valuesOfStack(PATTERN, held('a'))]).toEqual([['vm:a:cpu', 2]]);
+  expect(stacksOf([hostList()], [])).toEqual([]);
+  expect(stacksOf([hostList()], [{ resource: 'vm:gone:cpu' }])).toHaveLength(1);
+  expect([...valuesOfStack(PATTERN, hostList('a'))]).toEqual([['vm:a:cpu', 2]]);
 });
 
 it('the five highest peaks of history and live values have lines, and the rest has one', () => {

@@ -55,11 +55,11 @@ export class Arranger {
     request: MapRequest,
     nowMs: number,
     serverNowMs: number,
-    isHeld: boolean,
+    isFrozen: boolean,
     alerted?: ReadonlySet<number>,
   ): void {
     untrack(() => {
-      if (!this.#isDue(request, nowMs, isHeld, alerted)) return;
+      if (!this.#isDue(request, nowMs, isFrozen, alerted)) return;
       const { generation, membership, version, store } = this.#fleet;
       this.#last = { request, generation, membership, version, alerted, atMs: nowMs };
       let hosts = this.#byName();
@@ -88,7 +88,7 @@ export class Arranger {
   #isDue(
     request: MapRequest,
     nowMs: number,
-    isHeld: boolean,
+    isFrozen: boolean,
     alerted: Arranged['alerted'],
   ): boolean {
     const { known, generation, membership, version } = this.#fleet;
@@ -96,7 +96,7 @@ export class Arranger {
     const last = this.#last;
     // A new snapshot may give the indices to other hosts.
     if (last?.request !== request || last.generation !== generation) return true;
-    if (isHeld) return false;
+    if (isFrozen) return false;
     const elapsedMs = nowMs - last.atMs;
     return (
       (followsAlerts(request.filter) && alerted !== last.alerted && elapsedMs >= MEMBERS_MS) ||

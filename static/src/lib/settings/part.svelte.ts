@@ -91,7 +91,7 @@ export class Part {
   }
 
   /** Notes the revision that a form begins with; without a form forgets it. */
-  hold(): void {
+  pinRevision(): void {
     this.#seen = forms > 0 ? (this.#seen ?? untrack(() => this.state?.revision)) : undefined;
   }
 
@@ -127,10 +127,10 @@ export function settingsOf(name: SettingsPart): Part {
 }
 
 /** While a form is open, what others change is a conflict, even if it is read meanwhile. */
-export function holdRevisions(): () => void {
+export function pinRevisions(): () => void {
   const count = (step: number) => {
     forms += step;
-    for (const part of Object.values(PARTS)) part.hold();
+    for (const part of Object.values(PARTS)) part.pinRevision();
   };
   count(1);
   return () => {

@@ -82,8 +82,8 @@ it('a silent host is first, and an unknown one stands before the healthy', () =>
 
 const BY_CPU: ListRequest = { sortKey: 'cpu', direction: 'descending', filter: '' };
 
-function listed(order: HostOrder, store: HostStore, isHeld: boolean, request = BY_CPU): string {
-  const hosts = order.next(Uint32Array.from(store.all()), request, isHeld, store, 0);
+function listed(order: HostOrder, store: HostStore, isFrozen: boolean, request = BY_CPU): string {
+  const hosts = order.next(Uint32Array.from(store.all()), request, isFrozen, store, 0);
   return Array.from(hosts, (index) => store.info(index)?.host ?? '-').join(' ');
 }
 

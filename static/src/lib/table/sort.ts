@@ -3,7 +3,7 @@
 import { urgency } from '../fleet/levels';
 import { NameRanks } from '../fleet/names';
 import type { Store } from '../fleet/store';
-import { HoldableList } from '../hold.svelte';
+import { FreezableList } from '../hold.svelte';
 import { labelText, labelValue } from './cells';
 import {
   isLabelColumn,
@@ -99,13 +99,13 @@ export interface ListRequest {
 export class HostOrder {
   readonly #ranks = new NameRanks();
   /** By name: a new snapshot of the fleet may give the indices to other hosts. */
-  readonly #names = new HoldableList<string>((name) => name);
+  readonly #names = new FreezableList<string>((name) => name);
 
   /** Indices of `hosts` in the order to list them in. */
   next(
     hosts: Uint32Array,
     request: ListRequest,
-    isHeld: boolean,
+    isFrozen: boolean,
     store: Store,
     serverNowMs: number,
   ): Uint32Array {
@@ -115,7 +115,7 @@ export class HostOrder {
       order.copyWithin(1, 0, order.indexOf(first))[0] = first;
     }
     const names = Array.from(order, (index) => store.info(index)?.host ?? '');
-    const listed = this.#names.next(names, `${sortKey} ${direction} ${filter}`, isHeld);
+    const listed = this.#names.next(names, `${sortKey} ${direction} ${filter}`, isFrozen);
     if (listed === names) return order;
     return Uint32Array.from(listed, (name, position) => store.indexOf(name) ?? REMOVED + position);
   }

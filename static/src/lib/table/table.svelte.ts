@@ -1,7 +1,7 @@
 /** The order and the columns of the table: from the address, or else as the user chose them last. */
 
 import { MediaQuery } from 'svelte/reactivity';
-import { Hold } from '../hold.svelte';
+import { OrderFreeze } from '../hold.svelte';
 import { route } from '../route.svelte';
 import { loadChoice, storeChoice } from '../storage';
 import {
@@ -28,7 +28,7 @@ class Table {
   /** The listed hosts in their order, while the table is shown. */
   listed: (() => ArrayLike<number>) | undefined;
   /** Holds the order while the list is in use. */
-  readonly hold = new Hold();
+  readonly orderFreeze = new OrderFreeze();
   readonly sortKey: SortKey = $derived(isSortKey(this.#order.sort) ? this.#order.sort : 'level');
   readonly direction: Direction = $derived.by(() => {
     const { order } = this.#order;
