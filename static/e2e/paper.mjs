@@ -16,7 +16,7 @@ export function readPaper(pdf) {
     const [, , width, height] = numbers(/\/MediaBox \[([^\]]*)\]/.exec(sheet.head)[1]);
     const pen = new Pen(resolve);
     const content = resolve(/\/Contents (\d+)/.exec(sheet.head)[1]);
-    pen.follow({ head: sheet.head, data: content.data }, IDENTITY);
+    pen.run({ head: sheet.head, data: content.data }, IDENTITY);
     return { width, height, texts: pen.texts, lines: pen.lines, pictures: pen.pictures };
   });
 }
@@ -32,7 +32,7 @@ class Pen {
     this.#resolve = resolve;
   }
 
-  follow({ head, data }, start) {
+  run({ head, data }, start) {
     let state = { matrix: start, ink: [0, 0, 0], line: [0, 0, 0], cover: 1, font: '', size: 0 };
     const stack = [];
     let path = [];
@@ -89,7 +89,7 @@ class Pen {
           return;
         }
         const own = /\/Matrix \[([^\]]*)\]/.exec(object.head)?.[1];
-        this.follow(object, own === undefined ? state.matrix : times(numbers(own), state.matrix));
+        this.run(object, own === undefined ? state.matrix : times(numbers(own), state.matrix));
       },
     };
     for (const line of data.toString('latin1').split('\n')) {

@@ -12,13 +12,13 @@
   import { Backoff } from './lib/backoff';
   import { clock } from './lib/clock.svelte';
   import { showInTab } from './lib/favicon';
-  import { followRequested } from './lib/filter/requested.svelte';
+  import { requestExtraData } from './lib/filter/requested.svelte';
   import { selection } from './lib/filter/selection.svelte';
   import { firstScreen } from './lib/first-screen.svelte';
   import { checkTitle, hostTitle } from './lib/fleet/display-names.svelte';
   import { fleet } from './lib/fleet/fleet.svelte';
   import { noCounts } from './lib/fleet/levels';
-  import { followKinds } from './lib/lists/kinds.svelte';
+  import { loadKindLinks } from './lib/lists/kinds.svelte';
   import { connection } from './lib/live/connection.svelte';
   import { SocketProblem } from './lib/live/socket-problem';
   import { link, route, type View } from './lib/route.svelte';
@@ -124,7 +124,7 @@
     connection.socketProblem = problem;
   }, fetch);
   $effect(() => {
-    void socketProblem.follow(connection.state);
+    void socketProblem.update(connection.state);
   });
 
   let shown: string | undefined;
@@ -138,8 +138,8 @@
     shown = current;
   });
 
-  followRequested();
-  const kinds = followKinds();
+  requestExtraData();
+  const kinds = loadKindLinks();
 
   $effect(() => connection.retryWhenBack());
 

@@ -13,10 +13,10 @@ import './ui/index.css';
 
 theme.start();
 printing.start();
-visitor.takeLink();
+visitor.consumeAccessLink();
 // A link that is opened in a tab with this page only changes the address. This listener is the first.
 window.addEventListener('hashchange', () => {
-  if (!visitor.takeLink()) return;
+  if (!visitor.consumeAccessLink()) return;
   void visitor.load().then(() => {
     connection.retryNow();
   });

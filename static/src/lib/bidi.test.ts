@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { parseJson, restored } from './bidi';
+import { parseJson, restoreMarks } from './bidi';
 import { parseMessage } from './live/receiver';
 import { request } from './request';
 import { parseHash } from './route';
@@ -24,8 +24,8 @@ it('any text loses its marks, raw or escaped, and goes back to the server as it 
     for (const json of [raw, escaped]) {
       const read = parseJson(json) as string;
       expect(read).not.toMatch(MARK);
-      expect(restored(read)).toBe(text);
-      expect(restored(encodeURIComponent(read))).toBe(encodeURIComponent(text));
+      expect(restoreMarks(read)).toBe(text);
+      expect(restoreMarks(encodeURIComponent(read))).toBe(encodeURIComponent(text));
     }
   }
 });

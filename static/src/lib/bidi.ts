@@ -22,7 +22,7 @@ const MARK_IN_JSON = /\p{Bidi_Control}|\\\\|\\u(061c|200[ef]|202[a-e]|206[6-9])/
 const standInFor = (mark: string) => String.fromCodePoint(FIRST_STAND_IN + MARKS.indexOf(mark));
 
 /** A name from elsewhere, with stand-ins for its marks. */
-export const disarmed = (text: string): string => text.replace(MARK, standInFor);
+export const neutraliseMarks = (text: string): string => text.replace(MARK, standInFor);
 
 /** Text that somebody typed or pasted, in which marks mean nothing. */
 export const withoutMarks = (text: string): string => text.replace(MARK, '');
@@ -31,13 +31,13 @@ export const withoutMarks = (text: string): string => text.replace(MARK, '');
 export function parseJson(json: string): unknown {
   return JSON.parse(
     json.replace(MARK_IN_JSON, (found, code?: string) =>
-      disarmed(code === undefined ? found : String.fromCharCode(parseInt(code, 16))),
+      neutraliseMarks(code === undefined ? found : String.fromCharCode(parseInt(code, 16))),
     ),
   );
 }
 
 /** The address or the body of a request, with names as the server knows them. */
-export function restored(text: string): string {
+export function restoreMarks(text: string): string {
   const markOf = (standIn: string) => MARKS.charAt((standIn.codePointAt(0) ?? 0) - FIRST_STAND_IN);
   return text
     .replace(STAND_IN, markOf)

@@ -1,6 +1,6 @@
 /** Sends a request to the server over HTTP, for everything that the WebSocket does not send. */
 
-import { parseJson, restored } from './bidi';
+import { parseJson, restoreMarks } from './bidi';
 
 interface Details {
   readonly field?: readonly string[];
@@ -95,9 +95,9 @@ async function fetchText(address: string, options: RequestInit, timeoutMs: numbe
   let response: Response;
   let text: string;
   try {
-    response = await fetch(restored(address), {
+    response = await fetch(restoreMarks(address), {
       ...options,
-      ...(typeof options.body === 'string' && { body: restored(options.body) }),
+      ...(typeof options.body === 'string' && { body: restoreMarks(options.body) }),
       signal: signal ? AbortSignal.any([signal, timeout]) : timeout,
     });
     text = await response.text();

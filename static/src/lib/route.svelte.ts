@@ -5,7 +5,7 @@ import {
   isFleetView,
   parseHash,
   type FleetView,
-  type PageAddress,
+  type ParsedHash,
   type Query,
   type Target,
   type View,
@@ -24,7 +24,7 @@ type QueryChange = { readonly [K in keyof Query]?: string | undefined };
 const WRITE_AFTER_MS = 200;
 
 export class Route {
-  #address: PageAddress = $state.raw({ view: 'table', host: undefined, query: {} });
+  #address: ParsedHash = $state.raw({ view: 'table', host: undefined, query: {} });
   /** The last view of the fleet, to which the link on the page of a host leads back. */
   #fleet: { readonly view: FleetView; readonly query: Query } = $state.raw({
     view: 'table',

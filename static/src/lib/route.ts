@@ -1,6 +1,6 @@
 /** Reads and writes the hash in the address, which works under any base path. */
 
-import { disarmed, withoutMarks } from './bidi';
+import { neutraliseMarks, withoutMarks } from './bidi';
 
 export const VIEWS = [
   'table',
@@ -94,7 +94,7 @@ export type Target =
   | { readonly alert: string }
   | { readonly page: string };
 
-export interface PageAddress {
+export interface ParsedHash {
   readonly view: View;
   /** Only in the view of a host. */
   readonly host: string | undefined;
@@ -137,13 +137,13 @@ const QUERY_NAMES = [
 ] as const satisfies readonly (keyof Query)[];
 
 /** Reads a hash; an unknown one leads to the table. */
-export function parseHash(hash: string): PageAddress {
+export function parseHash(hash: string): ParsedHash {
   const [path, search] = split(hash.replace(/^#/, ''));
   const parameters = new URLSearchParams(search);
   const query: { -readonly [K in keyof Query]: string } = {};
   for (const name of QUERY_NAMES) {
     // Only the name of a resource or an item can really have a mark.
-    const clean = name === 'resource' || name === 'item' ? disarmed : withoutMarks;
+    const clean = name === 'resource' || name === 'item' ? neutraliseMarks : withoutMarks;
     const value = clean(parameters.get(name) ?? '');
     if (value !== '') query[name] = value;
   }

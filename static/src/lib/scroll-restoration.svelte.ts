@@ -26,7 +26,7 @@ function currentList(): string {
  * Call this while a view is created. `list` gets the focus unless a control with an id had it.
  * `atFirstVisit` runs when there is no position to return to.
  */
-export function keepWayBack(
+export function restoreScrollPosition(
   view: FleetView,
   list: () => HTMLElement,
   atFirstVisit?: () => void,

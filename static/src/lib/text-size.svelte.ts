@@ -3,7 +3,7 @@
 import { createSubscriber } from 'svelte/reactivity';
 
 /** No event reports a new text size, so an element that is one rem wide is observed instead. */
-const follow = createSubscriber((update) => {
+const subscribe = createSubscriber((update) => {
   const probe = document.createElement('div');
   probe.style.cssText = 'position: absolute; width: 1rem; visibility: hidden';
   document.body.append(probe);
@@ -17,7 +17,7 @@ const follow = createSubscriber((update) => {
 
 /** Pixels in a rem; reactive. */
 export function remPx(): number {
-  follow();
+  subscribe();
   return parseFloat(getComputedStyle(document.documentElement).fontSize);
 }
 

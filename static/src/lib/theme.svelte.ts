@@ -47,15 +47,15 @@ class ThemeChoice {
     });
     this.#chosen = themeOf(loadChoice('theme'));
     // The theme of an address lasts until the page is closed; it is not stored.
-    const follow = () => {
+    const readAddress = () => {
       this.#chosen = themeOf(parseHash(location.hash).query.theme) ?? this.#chosen;
     };
     window.addEventListener('hashchange', () => {
       const before = this.#chosen;
-      follow();
+      readAddress();
       if (this.#chosen !== before) this.#show();
     });
-    follow();
+    readAddress();
     this.#show();
   }
 

@@ -40,7 +40,7 @@ const open = (hash: string) => {
   vi.stubGlobal('history', {
     replaceState: (_: null, __: string, to: string) => replaced.push(to),
   });
-  visitor.takeLink();
+  visitor.consumeAccessLink();
   return replaced;
 };
 
@@ -83,7 +83,7 @@ it.each([
   const replaceState = vi.fn();
   vi.stubGlobal('location', { hash });
   vi.stubGlobal('history', { replaceState });
-  expect(visitor.takeLink()).toBe(true);
+  expect(visitor.consumeAccessLink()).toBe(true);
   expect(replaceState).toHaveBeenCalledWith(null, '', left);
 });
 

@@ -112,7 +112,7 @@ export class Visitor {
    * Reads the secret of a link from the address, and removes it there: it must not be in the history
    * of the browser, nor in a copied address. Returns whether there was one.
    */
-  takeLink(): boolean {
+  consumeAccessLink(): boolean {
     const [, secret, view = '/', search = ''] = LINK.exec(location.hash) ?? [];
     if (secret === undefined) return false;
     this.#link = secret;

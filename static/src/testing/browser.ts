@@ -18,7 +18,7 @@ class InlineWorker {
 
   postMessage(message: ToWorker): void {
     queueMicrotask(() => {
-      this.#receiver.take(message);
+      this.#receiver.receive(message);
     });
   }
 }

@@ -71,7 +71,7 @@
 
   // This view needs neither points nor details of hosts.
   $effect(() => {
-    connection.look({ rows: [], detail: [] });
+    connection.subscribe({ rows: [], detail: [] });
   });
 </script>
 

@@ -21,7 +21,7 @@
   import {
     checksVersion,
     detailsOf,
-    Followed,
+    LiveLoader,
     RESULTS_EVERY_MS,
   } from '../lib/checks/followed.svelte';
   import { hubChecks } from '../lib/checks/saving';
@@ -65,7 +65,7 @@
   const mayAdd = $derived(isAdmin && part.state?.is_present && !part.isLocked);
   const paused = $derived(isAdmin ? hubChecks(part).filter((one) => one.isPaused).length : 0);
 
-  const states = new Followed<Checks>(() => 'checks', checksVersion);
+  const states = new LiveLoader<Checks>(() => 'checks', checksVersion);
   const isLive = $derived(connection.isLive && states.problem === undefined);
   const sorted = $derived(worstFirst(states.response?.checks ?? []));
   const all = $derived(isLive ? sorted : sorted.map(lastKnown));
@@ -117,7 +117,7 @@
   );
 
   $effect(() => {
-    connection.look({ rows: [], detail: [] });
+    connection.subscribe({ rows: [], detail: [] });
     if (isAdmin) void part.load();
   });
 

@@ -81,7 +81,7 @@
   });
 
   $effect(() => {
-    connection.look({ rows: [], detail: hosts });
+    connection.subscribe({ rows: [], detail: hosts });
   });
 
   // Without hosts, the field that adds one has the focus.

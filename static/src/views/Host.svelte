@@ -10,7 +10,7 @@
   );
 
   /** An old link leads to the new name, and keeps its time range. */
-  async function followRename(former: string) {
+  async function redirectIfRenamed(former: string) {
     const { host } = await send<{ host: string }>(
       'GET',
       `hosts/${encodeURIComponent(former)}/name`,
@@ -22,7 +22,7 @@
 
   $effect(() => {
     // Without an answer, the page says that the host is unknown.
-    if (absent !== undefined) followRename(absent).catch(() => undefined);
+    if (absent !== undefined) redirectIfRenamed(absent).catch(() => undefined);
   });
 </script>
 

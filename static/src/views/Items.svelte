@@ -122,7 +122,7 @@
   ]);
 
   $effect(() => {
-    connection.look({ rows: [], detail: [] });
+    connection.subscribe({ rows: [], detail: [] });
   });
 
   function sum(count: keyof KindCounts, names: string | undefined): number {

@@ -34,7 +34,7 @@
   });
 
   $effect(() => {
-    connection.look({ rows: [], detail: [] });
+    connection.subscribe({ rows: [], detail: [] });
   });
 </script>
 

@@ -22,7 +22,7 @@
   const request = $derived({ grouping, filter: selection.filter });
 
   $effect(() => {
-    arranger.follow(request, clock.nowMs, clock.serverNowMs, orderFreeze.isFrozen, alerts.indices);
+    arranger.update(request, clock.nowMs, clock.serverNowMs, orderFreeze.isFrozen, alerts.indices);
   });
 
   /** The labels to group by. They include the label in the address, even if no host has it. */
@@ -56,7 +56,7 @@
 
   // The map needs neither points nor details.
   $effect(() => {
-    connection.look({ rows: [], detail: [] });
+    connection.subscribe({ rows: [], detail: [] });
   });
 
   function select(host: string) {

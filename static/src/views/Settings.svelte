@@ -48,7 +48,7 @@
   );
 
   $effect(() => {
-    connection.look({ rows: [], detail: [] });
+    connection.subscribe({ rows: [], detail: [] });
   });
 </script>
 

@@ -16,7 +16,7 @@
   const { alerting } = $derived(connection);
 
   $effect(() => {
-    connection.look({ rows: [], detail: [] });
+    connection.subscribe({ rows: [], detail: [] });
   });
 </script>
 

@@ -90,7 +90,7 @@
   );
 
   $effect(() => {
-    connection.look({ rows: [], detail: [] });
+    connection.subscribe({ rows: [], detail: [] });
   });
 </script>
 

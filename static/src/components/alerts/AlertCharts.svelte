@@ -8,7 +8,7 @@
   import { readPalette } from '../../lib/charts/palette';
   import type { TimeRange } from '../../lib/charts/range';
   import { Timeline } from '../../lib/charts/timeline.svelte';
-  import { Followed } from '../../lib/checks/followed.svelte';
+  import { LiveLoader } from '../../lib/checks/followed.svelte';
   import { clock } from '../../lib/clock.svelte';
   import { clockOffsetOf, sampleIntervalMs } from '../../lib/fleet/detail';
   import { fleet } from '../../lib/fleet/fleet.svelte';
@@ -48,7 +48,7 @@
     () => clock.serverNowMs + clockOffsetOf(detail),
     () => home,
   );
-  const stored = new Followed<HostSeries>(
+  const stored = new LiveLoader<HostSeries>(
     () => (hasHistory ? `hosts/${encodeURIComponent(host)}/series` : undefined),
     () => timeline.generation,
   );
@@ -66,7 +66,7 @@
   $effect(() => {
     if (!detail) return;
     untrack(() => {
-      timeline.take(detail, maxGapMs);
+      timeline.receive(detail, maxGapMs);
     });
   });
 

@@ -6,7 +6,7 @@
   import { checkOf, isRealHost, jobOf } from '../../lib/alerts/kinds';
   import { chartLink, historyLink, isOfRule, subjectLink } from '../../lib/alerts/list';
   import { earlierEpisodes, startOf } from '../../lib/alerts/recurrence';
-  import { checksVersion, Followed } from '../../lib/checks/followed.svelte';
+  import { checksVersion, LiveLoader } from '../../lib/checks/followed.svelte';
   import { clock } from '../../lib/clock.svelte';
   import type { AlertReport, Check } from '../../lib/generated';
   import { connection } from '../../lib/live/connection.svelte';
@@ -34,7 +34,7 @@
 
   const listed = $derived(alerts.active.find((one) => one.id === id));
   // A delivery changes the targets. Of an alert that is not listed, only the counts show a change.
-  const report = new Followed<AlertReport>(
+  const report = new LiveLoader<AlertReport>(
     () => alertPath(id),
     () => JSON.stringify([listed ?? [alerts.total, alerts.count], alerts.alerting.targets]),
   );
@@ -50,7 +50,7 @@
   const home = $derived(rangeAround(startMs, nowMs));
 
   const checkName = $derived(alert && checkOf(alert));
-  const check = new Followed<Check>(
+  const check = new LiveLoader<Check>(
     () => checkName && `checks/${encodeURIComponent(checkName)}`,
     checksVersion,
   );
@@ -59,7 +59,7 @@
 
   // The charts of a check request its locations themselves.
   $effect(() => {
-    if (locations.length === 0) connection.look({ rows: [], detail: host ? [host] : [] });
+    if (locations.length === 0) connection.subscribe({ rows: [], detail: host ? [host] : [] });
   });
 </script>
 

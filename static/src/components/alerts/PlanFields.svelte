@@ -13,12 +13,12 @@
 
   let hasChosenDays = false;
 
-  function followBegin() {
+  function updateDefaultDays() {
     if (!hasChosenDays) Object.assign(plan, firstDays(plan, clock.serverNowMs));
   }
 </script>
 
-<fieldset onchange={followBegin}>
+<fieldset onchange={updateDefaultDays}>
   <legend>{FORM.begin}</legend>
   {#each [false, true] as value (value)}
     <label class="form-choice">
@@ -30,7 +30,7 @@
     <MomentField label={FORM.time} bind:value={plan.begin} nowMs={clock.serverNowMs} which="next" />
   {/if}
 </fieldset>
-<div class="form-row" onchange={followBegin}>
+<div class="form-row" onchange={updateDefaultDays}>
   <SelectField
     label={FORM.repeat}
     hint={plan.repeat === 'never' ? undefined : FORM.zone(localZone())}

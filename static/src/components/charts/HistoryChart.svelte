@@ -190,7 +190,7 @@
 
   $effect(() => {
     for (const series of resources) timeline.follow(series);
-    if (pattern !== undefined) timeline.followStack(pattern);
+    if (pattern !== undefined) timeline.recordStack(pattern);
   });
 
   loader.follow(
@@ -203,12 +203,12 @@
     },
   );
 
-  $effect(() => (loader.isLoading ? navigation.noteLoading() : undefined));
+  $effect(() => (loader.isLoading ? navigation.beginLoading() : undefined));
 
   $effect(() => {
     if (hasHistory && response === undefined) return;
     // With its alert, the time in which a host was offline stays in sight.
-    navigation.noteFirst(Math.min(firstTimeMs(data), ...alerts.map(({ since_ms }) => since_ms)));
+    navigation.reportFirstTime(Math.min(firstTimeMs(data), ...alerts.map(({ since_ms }) => since_ms)));
   });
 
   $effect(() => {

@@ -95,7 +95,7 @@
   );
 
   $effect(() => {
-    connection.look({ rows: [], detail: hosts });
+    connection.subscribe({ rows: [], detail: hosts });
   });
 
   function reload() {

@@ -4,7 +4,7 @@
   import { CERTIFICATE, CHECK, CHECKS_HOST, jobOf } from '../../lib/alerts/kinds';
   import { lastKnown, targetsOf } from '../../lib/checks/checks';
   import { targetOf } from '../../lib/checks/draft';
-  import { checksVersion, Followed, RESULTS_EVERY_MS } from '../../lib/checks/followed.svelte';
+  import { checksVersion, LiveLoader, RESULTS_EVERY_MS } from '../../lib/checks/followed.svelte';
   import { hubChecks } from '../../lib/checks/saving';
   import { clock } from '../../lib/clock.svelte';
   import { hostTitle } from '../../lib/fleet/display-names.svelte';
@@ -47,7 +47,7 @@
   let heading: HTMLElement;
 
   const path = $derived(`checks/${encodeURIComponent(name)}`);
-  const newest = new Followed<Check>(
+  const newest = new LiveLoader<Check>(
     () => `${path}?results=${MAX_CHECK_RESULTS}`,
     checksVersion,
     RESULTS_EVERY_MS,
@@ -86,7 +86,7 @@
 
   // The charts look at the locations.
   $effect(() => {
-    if (locations.length === 0) connection.look({ rows: [], detail: [] });
+    if (locations.length === 0) connection.subscribe({ rows: [], detail: [] });
   });
 
   $effect(() => void focusNewView(heading));

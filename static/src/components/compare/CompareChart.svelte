@@ -124,7 +124,7 @@
       class="cluster"
       style:flex-wrap={isSmall ? 'nowrap' : undefined}
       {@attach () => {
-        line.follow();
+        line.start();
       }}
     >
       <LineSwatch {index} colours={MAX_PICKED} />

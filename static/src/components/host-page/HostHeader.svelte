@@ -21,11 +21,11 @@
     detail: Detail | null;
     /** `undefined` while the host cannot be judged. */
     freshness: Freshness | undefined;
-    hasWayBack: boolean;
+    hasBackLink: boolean;
     /** The controls. */
     children: Snippet;
   }
-  const { host, detail, freshness, hasWayBack, children }: Props = $props();
+  const { host, detail, freshness, hasBackLink, children }: Props = $props();
 
   const TONES = { late: 'warning', silent: 'bad', unknown: 'unknown' } as const;
 
@@ -43,7 +43,7 @@
 
 <header class="cluster">
   <div class="cluster">
-    {#if hasWayBack}
+    {#if hasBackLink}
       <a class="button quiet screen-only" href={route.fleetLink} aria-label={back} title={back}
         ><Icon name="left" /></a
       >

@@ -96,7 +96,7 @@
 
   // Of a host that the server does not know, only history can say whether it ever existed.
   const probe = new HistoryLoader(timeline, 'probe');
-  probe.follow(
+  probe.start(
     () => (detail === null && hasHistory ? String(timeline.generation) : undefined),
     () => ({ host, resources: ['cpu'], fromMs: Date.now() - 60_000, toMs: Date.now(), points: 1 }),
   );
@@ -180,7 +180,7 @@
   });
 
   $effect(() => {
-    connection.look({ rows: [], detail: [host] });
+    connection.subscribe({ rows: [], detail: [host] });
   });
 
   const hasResponse = $derived(detail !== undefined);
@@ -194,7 +194,7 @@
   $effect(() => {
     const newest = detail;
     untrack(() => {
-      if (newest) timeline.take(newest, maxGapMs);
+      if (newest) timeline.receive(newest, maxGapMs);
     });
   });
 </script>
@@ -219,7 +219,7 @@
       <a class="button primary" href={link('table')}>{unknown.action}</a>
     </EmptyState>
   {:else}
-    <HostHeader {host} {detail} {freshness} hasWayBack={!isAlone}>
+    <HostHeader {host} {detail} {freshness} hasBackLink={!isAlone}>
       {#if hasCharts}<RangeBar {navigation} hasMoments />{/if}
       {#if tab === 'all'}{@render print()}{/if}
       {@render actions?.()}

@@ -1,7 +1,7 @@
 <!-- The last runs of a job, newest first. Operators can open their output. -->
 <script lang="ts">
   import { SvelteSet } from 'svelte/reactivity';
-  import { Followed, RESULTS_EVERY_MS } from '../../lib/checks/followed.svelte';
+  import { LiveLoader, RESULTS_EVERY_MS } from '../../lib/checks/followed.svelte';
   import type { JobRun, JobRuns, RunOutcome } from '../../lib/generated';
   import { runTime } from '../../lib/words/checks';
   import { OUTCOME_NAMES, RUNS } from '../../lib/words/jobs';
@@ -40,7 +40,7 @@
     { id: 'output', heading: RUNS.output, kind: 'state' },
   ] as const;
 
-  const loader = new Followed<JobRuns>(
+  const loader = new LiveLoader<JobRuns>(
     () => `jobs/${encodeURIComponent(job)}/runs`,
     () => condition,
     RESULTS_EVERY_MS,

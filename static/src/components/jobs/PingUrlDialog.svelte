@@ -1,7 +1,7 @@
 <!-- Shows a new ping URL, which is never shown again, and then the arrival of its first ping. -->
 <script lang="ts">
   import { isLoopback } from '../../lib/address';
-  import { checksVersion, Followed } from '../../lib/checks/followed.svelte';
+  import { checksVersion, LiveLoader } from '../../lib/checks/followed.svelte';
   import type { Checks } from '../../lib/generated';
   import { cronSuffix, pingUrl } from '../../lib/jobs/draft';
   import { hubJobs, type NewUrl } from '../../lib/jobs/saving';
@@ -14,7 +14,7 @@
 
   const url = $derived(pingUrl(token, document.baseURI));
   const job = $derived(hubJobs().find((one) => one.name === name));
-  const listed = new Followed<Checks>(() => `checks?only=${name}`, checksVersion);
+  const listed = new LiveLoader<Checks>(() => `checks?only=${name}`, checksVersion);
   const hasPing = $derived((listed.response?.checks[0]?.job?.pinged_ms ?? 0) >= sinceMs);
 </script>
 

@@ -118,12 +118,12 @@
   }
 </script>
 
-{#snippet field({ key, label, isTime, follows }: RuleField)}
+{#snippet field({ key, label, isTime, resetBy }: RuleField)}
   <Field
     label={isTime ? label : messages.withUnit(label, unit)}
     path={[key]}
     hint={key === 'raise' ? messages.unitHint(unit) : undefined}
-    placeholder={follows ? THRESHOLD.automatic : undefined}
+    placeholder={resetBy ? THRESHOLD.automatic : undefined}
     autofocus={key === 'raise' && metrics.length > 0}
     bind:value={
       () => textOf(draft, key),

@@ -26,12 +26,12 @@
   /** Items that only say OK share one line. */
   function linesOf(hostList: HeldList) {
     const all = rowsOf(host, hostList, isFresh);
-    const telling = all.filter(
+    const informative = all.filter(
       ({ state, text, values }) =>
         state !== 'ok' || Boolean(text) || Object.keys(values).length > 0,
     );
-    const isNamed = all.length > 1 && telling.length > 0;
-    return (telling.length > 0 ? telling : all.slice(0, 1)).map((row) => ({
+    const isNamed = all.length > 1 && informative.length > 0;
+    return (informative.length > 0 ? informative : all.slice(0, 1)).map((row) => ({
       row,
       label: titleOf(hostList.list) + (isNamed ? `: ${columnName(row.name)}` : ''),
     }));

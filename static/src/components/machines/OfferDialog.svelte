@@ -149,7 +149,7 @@
     else if (former === undefined && hubHosts.state?.is_served) await form.run(getCommand);
   });
 
-  hubHosts.follow();
+  hubHosts.pollProgress();
 
   /** A resumed command must not hide that it replaces a host, or sends logs. */
   const needsOptions = $derived(

@@ -17,7 +17,7 @@
   import { MapScreen } from '../../lib/map/screen.svelte';
   import { nameWidth } from '../../lib/map/tile';
   import { link } from '../../lib/route.svelte';
-  import { keepWayBack } from '../../lib/scroll-restoration.svelte';
+  import { restoreScrollPosition } from '../../lib/scroll-restoration.svelte';
   import { STATE_NAMES } from '../../lib/words/common';
   import { KEYS, MAP } from '../../lib/words/map';
   import MapCanvas from './MapCanvas.svelte';
@@ -105,7 +105,7 @@
     cells.focus({ preventScroll: true });
   }
 
-  keepWayBack('map', () => cells);
+  restoreScrollPosition('map', () => cells);
 
   function updateVisible() {
     const { top } = frame.getBoundingClientRect();
@@ -246,7 +246,7 @@
       pointed = undefined;
     }}
     onfocusout={leave}
-    {@attach screen.follow}
+    {@attach screen.observeSize}
     {@attach orderFreeze.byPointer}
     {@attach orderFreeze.byKeyboard}
   >

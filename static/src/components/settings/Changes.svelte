@@ -50,10 +50,10 @@
       <li>
         <div id={entry.route}>
           {#each entry.lines as line, position (position)}<p class="line">{line}</p>{/each}
-          {#if entry.followed.length > 0}
+          {#if entry.sideEffects.length > 0}
             <details class="soft">
-              <summary>{CHANGES.followed}</summary>
-              {#each entry.followed as line, position (position)}<p>{line}</p>{/each}
+              <summary>{CHANGES.sideEffects}</summary>
+              {#each entry.sideEffects as line, position (position)}<p>{line}</p>{/each}
             </details>
           {/if}
           <small>

@@ -1,7 +1,7 @@
 <!-- The checks that the hub runs and its jobs, from the operator's file and from the dashboard. -->
 <script lang="ts">
   import { targetOf } from '../../lib/checks/draft';
-  import { checksVersion, Followed } from '../../lib/checks/followed.svelte';
+  import { checksVersion, LiveLoader } from '../../lib/checks/followed.svelte';
   import { hubChecks } from '../../lib/checks/saving';
   import type { Checks } from '../../lib/generated';
   import { homeOf, hubJobs } from '../../lib/jobs/saving';
@@ -25,7 +25,7 @@
 
   const part = settingsOf('checks');
   const form = new Form();
-  const results = new Followed<Checks>(() => 'checks', checksVersion);
+  const results = new LiveLoader<Checks>(() => 'checks', checksVersion);
 
   let head: { focus: () => void } | undefined = $state();
 

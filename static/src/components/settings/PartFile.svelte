@@ -1,7 +1,7 @@
 <!-- The file of one part: where it is, and its text. -->
 <script lang="ts">
   import { onMount } from 'svelte';
-  import { disarmed } from '../../lib/bidi';
+  import { neutraliseMarks } from '../../lib/bidi';
   import { apiAddress } from '../../lib/request';
   import type { Part } from '../../lib/settings/part.svelte';
   import { FILES, PART_NAMES } from '../../lib/words/changes';
@@ -15,7 +15,7 @@
 
   onMount(async () => {
     const [response] = await Promise.all([fetch(address).catch(() => undefined), part.load()]);
-    if (response?.ok) text = disarmed(await response.text());
+    if (response?.ok) text = neutraliseMarks(await response.text());
   });
 </script>
 

@@ -3,7 +3,7 @@
   import { untrack, type Snippet } from 'svelte';
   import { jobOf } from '../../lib/alerts/kinds';
   import { targets } from '../../lib/alerts/targets.svelte';
-  import { checksVersion, Followed } from '../../lib/checks/followed.svelte';
+  import { checksVersion, LiveLoader } from '../../lib/checks/followed.svelte';
   import { wordsTest } from '../../lib/filter/search-words';
   import { checkTitle, hostTitle } from '../../lib/fleet/display-names.svelte';
   import type { Checks } from '../../lib/generated';
@@ -13,7 +13,7 @@
   import {
     editsFor,
     entriesOf,
-    followingNotes,
+    updatedNotes,
     keyOf,
     newRow,
     notesOf,
@@ -33,7 +33,7 @@
   const KEYS = [...Object.keys(PAGE_TEXTS), 'logo'];
 
   const form = provideForm(new Form());
-  const checks = new Followed<Checks>(() => 'checks', checksVersion);
+  const checks = new LiveLoader<Checks>(() => 'checks', checksVersion);
 
   /** The stored entries, and then those that were ticked since. */
   let rows: Row[] = $state([]);
@@ -79,7 +79,7 @@
     return [...[...ticked.values()].filter((row) => row.isShown && !found.includes(row)), ...found];
   });
   const shown = $derived(rows.filter(({ isShown }) => isShown));
-  const lostNotes = $derived(notesOf(page).length - followingNotes(notesOf(page), rows).length);
+  const lostNotes = $derived(notesOf(page).length - updatedNotes(notesOf(page), rows).length);
   const turnsOff = $derived(own.length + shown.length === 0 && published.length > 0);
 
   function tick(row: Row, isShown: boolean) {

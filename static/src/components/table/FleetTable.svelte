@@ -10,10 +10,10 @@
   import { togglePicked } from '../../lib/fleet/picked';
   import { MAX_LOOK_ROWS } from '../../lib/generated/constants';
   import { step } from '../../lib/keyboard';
-  import { followUnalerted } from '../../lib/lists/fleet-items.svelte';
+  import { loadUnalertedProblems } from '../../lib/lists/fleet-items.svelte';
   import { connection } from '../../lib/live/connection.svelte';
   import { route } from '../../lib/route.svelte';
-  import { keepWayBack } from '../../lib/scroll-restoration.svelte';
+  import { restoreScrollPosition } from '../../lib/scroll-restoration.svelte';
   import { cardHeightRem, GAP_REM, layOutTable, LINE_REM } from '../../lib/table/layout';
   import { LiveRows } from '../../lib/table/live-rows';
   import { table } from '../../lib/table/table.svelte';
@@ -60,7 +60,7 @@
   });
   const inSight = $derived(hosts.subarray(linesInSight[0], linesInSight[1] + 1));
 
-  const unalerted = followUnalerted(() => inSight);
+  const unalerted = loadUnalertedProblems(() => inSight);
 
   $effect(() => rows.start());
 
@@ -69,14 +69,14 @@
     if (fleet.membership === 0) return;
     // Sorted, so that rows that only change places need no new request.
     const looked = Array.from(inSight.filter((index) => fleet.store.has(index)).sort());
-    connection.look({ rows: looked.slice(0, MAX_LOOK_ROWS), detail: [] });
+    connection.subscribe({ rows: looked.slice(0, MAX_LOOK_ROWS), detail: [] });
   });
 
   $effect(() => {
     table.hidden = isCards ? [] : layout.hidden;
   });
 
-  keepWayBack(
+  restoreScrollPosition(
     'table',
     () => grid,
     () => {

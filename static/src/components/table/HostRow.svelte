@@ -57,7 +57,7 @@
 
   let samples = $state(0);
   $effect(() =>
-    rows.follow(index, () => {
+    rows.subscribe(index, () => {
       samples += 1;
     }),
   );

@@ -1,6 +1,6 @@
 <!-- The uptime of one check or host: a row of periods, the bars of one of them, and the outages. -->
 <script lang="ts">
-  import { Followed } from '../../lib/checks/followed.svelte';
+  import { LiveLoader } from '../../lib/checks/followed.svelte';
   import { recorded, timeIn, uptimePath, wholly, type Subject } from '../../lib/checks/uptime';
   import { clock } from '../../lib/clock.svelte';
   import { checkTitle, hostTitle } from '../../lib/fleet/display-names.svelte';
@@ -24,7 +24,7 @@
 
   const hasHistory = $derived(connection.history?.state !== 'off');
   const title = $derived('check' in subject ? checkTitle(subject.check) : hostTitle(subject.host));
-  const report = new Followed<Uptime>(
+  const report = new LiveLoader<Uptime>(
     () => (hasHistory ? uptimePath(subject) : undefined),
     () => condition,
   );

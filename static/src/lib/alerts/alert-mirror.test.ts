@@ -20,7 +20,7 @@ describe('the mirror of active alerts', () => {
   it('hands over all alerts, newest first, and only when something changed', () => {
     const mirror = new AlertMirror();
     expect(mirror.next()).toBeUndefined();
-    mirror.take(message({ active: [alertOf(), alertOf({ id: 'b', since_ms: 200 * 60_000 })] }));
+    mirror.receive(message({ active: [alertOf(), alertOf({ id: 'b', since_ms: 200 * 60_000 })] }));
     expect(ids(mirror)).toEqual(['b', 'a']);
     expect(mirror.next()).toBeUndefined();
   });
@@ -29,7 +29,7 @@ describe('the mirror of active alerts', () => {
     const mirror = new AlertMirror();
     const of = (host: string) => [{ id: host, host, from_ms: 1, until_ms: 2, by: 'Ada' }];
     const hostsAfter = (more: Partial<Alerts>) => {
-      mirror.take(message(more));
+      mirror.receive(message(more));
       const silences = mirror.next()?.silences;
       return silences && [...silences.keys()];
     };
@@ -42,10 +42,10 @@ describe('the mirror of active alerts', () => {
 
   it('takes changes and ends in any order, as often as they come', () => {
     const mirror = new AlertMirror();
-    mirror.take(message({ active: [alertOf(), alertOf({ id: 'b' })] }));
+    mirror.receive(message({ active: [alertOf(), alertOf({ id: 'b' })] }));
     const acknowledged = alertOf({ acknowledged: { by: 'Ada', at_ms: 1 } });
-    mirror.take(message({ changed: [acknowledged], cleared: ['b', 'unknown'] }));
-    mirror.take(message({ changed: [acknowledged], cleared: ['b'], count: 0 }));
+    mirror.receive(message({ changed: [acknowledged], cleared: ['b', 'unknown'] }));
+    mirror.receive(message({ changed: [acknowledged], cleared: ['b'], count: 0 }));
     expect(mirror.next()).toMatchObject({
       ...{ status: ON, count: 0, total: 1 },
       active: [acknowledged],
@@ -54,15 +54,15 @@ describe('the mirror of active alerts', () => {
 
   it('forgets all alerts when a message lists them from the beginning', () => {
     const mirror = new AlertMirror();
-    mirror.take(message({ active: [alertOf()] }));
-    mirror.take(message({ active: [], count: 0, total: 0 }));
+    mirror.receive(message({ active: [alertOf()] }));
+    mirror.receive(message({ active: [], count: 0, total: 0 }));
     expect(mirror.next()).toMatchObject({ status: ON, count: 0, total: 0, active: [] });
   });
 
   it('knows the silent hosts, listed or not, and hands them over when they changed', () => {
     const mirror = new AlertMirror();
     const after = (more: Partial<Alerts>) => {
-      mirror.take(message(more));
+      mirror.receive(message(more));
       return mirror.next()?.silent;
     };
     const one = (host: string): Pick<Alerts, 'hosts'> => ({ hosts: [[host, 1]] });
@@ -76,7 +76,7 @@ describe('the mirror of active alerts', () => {
   it('keeps why the last alerts ended', () => {
     const mirror = new AlertMirror();
     for (let id = 0; id <= MAX_ACTIVE; id += 1)
-      mirror.take(message({ reasons: [[`${id}`, 'gone']] }));
+      mirror.receive(message({ reasons: [[`${id}`, 'gone']] }));
     const reasons = mirror.next()?.reasons;
     expect([reasons?.size, reasons?.get('0'), reasons?.get('1')]).toEqual([
       MAX_ACTIVE,
@@ -89,11 +89,11 @@ describe('the mirror of active alerts', () => {
     const mirror = new AlertMirror();
     const hosts = () => mirror.next()?.hosts;
     const many: [string, number][] = Array.from({ length: 4_000 }, (_, i) => [`web-${i}`, 1]);
-    mirror.take(message({ active: [alertOf()], hosts: many, total: 4_000 }));
+    mirror.receive(message({ active: [alertOf()], hosts: many, total: 4_000 }));
     expect(hosts()?.size).toBe(4_000);
-    mirror.take(message({ total: 4_000 }));
+    mirror.receive(message({ total: 4_000 }));
     expect(hosts()).toBeUndefined();
-    mirror.take(
+    mirror.receive(
       message({
         hosts: [
           ['web-7', 0],
@@ -107,15 +107,15 @@ describe('the mirror of active alerts', () => {
       undefined,
       2,
     ]);
-    mirror.take(message({ active: [] }));
+    mirror.receive(message({ active: [] }));
     expect(hosts()?.size).toBe(0);
   });
 
   it('keeps the newest of very many', () => {
     const mirror = new AlertMirror();
     const many = Array.from({ length: MAX_ACTIVE }, (_, i) => alertOf({ id: `${i}`, since_ms: i }));
-    mirror.take(message({ active: many, total: 5_000 }));
-    mirror.take(message({ changed: [alertOf({ id: 'new', since_ms: 9_999 })], total: 5_001 }));
+    mirror.receive(message({ active: many, total: 5_000 }));
+    mirror.receive(message({ changed: [alertOf({ id: 'new', since_ms: 9_999 })], total: 5_001 }));
     const alerts = mirror.next();
     expect(alerts?.active).toHaveLength(MAX_ACTIVE);
     expect([alerts?.active[0]?.id, alerts?.active.at(-1)?.id]).toEqual(['new', '1']);

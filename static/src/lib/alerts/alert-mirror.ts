@@ -65,15 +65,15 @@ export class AlertMirror {
   #hasChanged = false;
 
   /** With `active`, a message replaces all that came before it. */
-  take(message: SentAlerts): void {
+  receive(message: SentAlerts): void {
     const { status, alerting, count, total, active, changed, cleared, hosts } = message;
     this.#status = status;
     this.#alerting = alerting;
     this.#storage = message.storage;
     this.#takeSilent(message);
     if ((message.paused ?? active) !== undefined) this.#paused = new Set(message.paused);
-    this.#takeReasons(message);
-    this.#takeSilences(message);
+    this.#updateReasons(message);
+    this.#updateSilences(message);
     this.#count = count;
     this.#total = total;
     if (active !== undefined || hosts !== undefined) this.#haveHostsChanged = true;
@@ -133,7 +133,7 @@ export class AlertMirror {
     this.#hasSilentChanged ||= hasNew || this.#silent.size !== sizeBefore;
   }
 
-  #takeSilences({ active, silences = [], planned = [] }: SentAlerts): void {
+  #updateSilences({ active, silences = [], planned = [] }: SentAlerts): void {
     if (active !== undefined) {
       this.#silences.clear();
       this.#planned.clear();
@@ -147,7 +147,7 @@ export class AlertMirror {
     this.#haveSilencesChanged ||= active !== undefined || silences.length > 0;
   }
 
-  #takeReasons({ reasons = [] }: SentAlerts): void {
+  #updateReasons({ reasons = [] }: SentAlerts): void {
     for (const [id, reason] of reasons) this.#reasons.set(id, reason);
     for (const id of this.#reasons.keys()) {
       if (this.#reasons.size <= MAX_ACTIVE) break;

@@ -13,7 +13,7 @@ it('alerts are unknown until the server has read them, and then found by host', 
   ]);
   const [one, other] = [alertOf(), alertOf({ id: 'b', host: 'db-1' })];
   // Unknown is not the same as none.
-  alerts.take({
+  alerts.receive({
     status: { state: 'reading' },
     alerting: UNKNOWN_ALERTING,
     count: 0,
@@ -26,7 +26,7 @@ it('alerts are unknown until the server has read them, and then found by host', 
     ['db-1', 1],
     ['old-1', 2],
   ]);
-  alerts.take({
+  alerts.receive({
     status: { state: 'on' },
     alerting: UNKNOWN_ALERTING,
     count: 1,

@@ -126,7 +126,7 @@ export class Alerts {
       : (this.#silences.get(host) ?? []);
   }
 
-  take(newest: ActiveAlerts): void {
+  receive(newest: ActiveAlerts): void {
     this.#newest = newest;
     if (newest.hosts !== undefined) this.#counts = newest.hosts;
     if (newest.silent !== undefined) this.silent = newest.silent;

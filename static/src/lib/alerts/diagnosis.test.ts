@@ -32,7 +32,7 @@ describe('a recurring alert', () => {
     const acknowledged = { ...dormant, acknowledged: { by: 'anna', at_ms: 0 } };
     const alerts = new Alerts();
     const active = [failing, dormant, acknowledged];
-    alerts.take({
+    alerts.receive({
       status: { state: 'on' },
       alerting: UNKNOWN_ALERTING,
       count: 2,

@@ -32,7 +32,7 @@ export class HistoryLoader {
    * Sends `query` whenever `key` changes; a range that only moves on keeps its key. Creates
    * effects: call it during setup.
    */
-  follow(key: () => string | undefined, query: () => HistoryQuery): void {
+  start(key: () => string | undefined, query: () => HistoryQuery): void {
     const { semaphore, historyErrors } = this.#timeline;
     const loader = new Loader(key, {
       read: (_, signal) =>

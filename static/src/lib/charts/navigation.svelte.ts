@@ -20,7 +20,7 @@ export class Navigation {
   #pinnedInChartMs: number | undefined = $state();
   /** The earliest time at which a chart has something to show. */
   #firstMs = $state(Infinity);
-  #notedMs = Infinity;
+  #reportedFirstMs = Infinity;
   #loading = 0;
 
   /**
@@ -88,20 +88,20 @@ export class Navigation {
   }
 
   /** A chart reports its first sample or alert, once it has loaded its history. */
-  noteFirst(atMs: number): void {
-    this.#notedMs = Math.min(this.#notedMs, atMs);
+  reportFirstTime(atMs: number): void {
+    this.#reportedFirstMs = Math.min(this.#reportedFirstMs, atMs);
     // A young metric of an old host may be loaded first, and must not shorten the range for a moment.
-    if (this.#loading === 0) this.#firstMs = this.#notedMs;
+    if (this.#loading === 0) this.#firstMs = this.#reportedFirstMs;
   }
 
   /** A chart is loading until it calls the returned function. */
-  noteLoading(): () => void {
+  beginLoading(): () => void {
     this.#loading += 1;
     return () => {
       this.#loading -= 1;
       // Its own report follows in the same update.
       queueMicrotask(() => {
-        this.noteFirst(Infinity);
+        this.reportFirstTime(Infinity);
       });
     };
   }

@@ -114,7 +114,7 @@ export function plot(input: PlotInput): Attachment<HTMLElement> {
       inFrame(point);
     });
 
-    const stopListening = followPointer(element, timeAt, input.gestures, (isOver) => {
+    const stopListening = listenToPointer(element, timeAt, input.gestures, (isOver) => {
       isUnderMouse = isOver;
     });
 
@@ -146,7 +146,7 @@ export function plot(input: PlotInput): Attachment<HTMLElement> {
  * `timeAt` converts a horizontal window coordinate to a time. `hover` is told whether a mouse is
  * over the chart, because `:hover` stays on after a touch.
  */
-function followPointer(
+function listenToPointer(
   element: HTMLElement,
   timeAt: (clientX: number) => number | undefined,
   gestures: Gestures,

@@ -25,7 +25,7 @@ describe('a timeline', () => {
 
   it('has every second of a host that sends every five, and no gap behind history', () => {
     const send = (second: number, between: number[]) => {
-      take(
+      receive(
         { timestamp_ms: second * 1_000, run: 'r', sequence: second, interval_ms: 5_000 },
         {
           sample_interval_ms: 1_000,
@@ -43,7 +43,7 @@ describe('a timeline', () => {
     send(10, [6, 7, 8, 9]);
     // The tab was frozen for one message; then the host paused.
     send(17, [16]);
-    take({ timestamp_ms: 21_000, run: 'r', sequence: 18 }, { metrics: {} });
+    receive({ timestamp_ms: 21_000, run: 'r', sequence: 18 }, { metrics: {} });
     const cpu = { minimum: [0], average: [0], maximum: [0], samples: [1] };
     const history = {
       fromMs: 0,
@@ -60,15 +60,15 @@ describe('a timeline', () => {
   it('keeps each value of a script once, and its series after it is gone', () => {
     const metrics = { 'figure:queue': { value: 7, unit: 'jobs' } };
     for (const timestamp_ms of [1, 1, 2]) {
-      take({}, { metrics, figures: [{ name: 'queue', value: 7, timestamp_ms }] });
+      receive({}, { metrics, figures: [{ name: 'queue', value: 7, timestamp_ms }] });
     }
-    take();
+    receive();
     expect(timeline.units.get('figure:queue')).toBe('jobs');
     expect(timeline.sparseTails.get('figure:queue')).toHaveLength(2);
   });
 
   it('has the metrics that the server sent, and a series of each that has history', () => {
-    take({}, { metrics: { gpu: { value: 3, unit: '%' }, uptime: { value: 9, unit: 's' } } });
+    receive({}, { metrics: { gpu: { value: 3, unit: '%' }, uptime: { value: 9, unit: 's' } } });
     expect(Object.fromEntries(timeline.tail[0]?.values ?? [])).toEqual({ gpu: 3, uptime: 9 });
     expect(timeline.series).toEqual(['gpu']);
   });
@@ -79,8 +79,8 @@ describe('a timeline', () => {
         'container:db:cpu': { value, unit: '%' },
         'container:db:memory': { value, unit: 'B' },
       };
-      take({}, { lists: [hostListOf([], { metrics, timestamp_ms: value })] });
-      timeline.follow('container:db:cpu');
+      receive({}, { lists: [hostListOf([], { metrics, timestamp_ms: value })] });
+      timeline.recordSeries('container:db:cpu');
     }
     expect(timeline.dataOf([['container:db:cpu']], undefined, true, 0).lines[0]?.average).toEqual([
       1, 2,
@@ -90,10 +90,10 @@ describe('a timeline', () => {
 
   it('loads history again for a new figure, not for those it began with', () => {
     const generationWith = (...names: string[]) => {
-      take({}, { figures: names.map((name) => ({ name, value: 1, timestamp_ms: 1 })) });
+      receive({}, { figures: names.map((name) => ({ name, value: 1, timestamp_ms: 1 })) });
       vi.advanceTimersByTime(60_000);
       timestampMs += INTERVAL_MS;
-      take();
+      receive();
       return timeline.generation;
     };
     expect(generationWith('a')).toBe(0);
@@ -106,12 +106,12 @@ describe('a timeline', () => {
     const metrics = Object.fromEntries(
       names.map((name, i) => [name, { value: i % 300, unit: '' }]),
     );
-    take({}, { metrics });
+    receive({}, { metrics });
     expect(timeline.series).toHaveLength(256);
     expect(timeline.series.slice(0, 2)).toEqual(['swap', 'network:veth299:received']);
   });
 
-  function take(analysis: Partial<Analysis> = {}, more: Partial<Detail> = {}): void {
+  function receive(analysis: Partial<Analysis> = {}, more: Partial<Detail> = {}): void {
     const levels = { level: 'LOW', cpu_result: 'LOW' } as const;
     const detail: Detail = {
       ...{ host: 'web-1', server_time_ms: 0, received_ms: 0, clock_offset_ms: 0 },
@@ -123,7 +123,7 @@ describe('a timeline', () => {
       analysis: { host: 'web-1', ...levels, timestamp_ms: timestampMs, resources: [], ...analysis },
       ...more,
     };
-    timeline.take(detail, MAX_GAP_MS);
+    timeline.receive(detail, MAX_GAP_MS);
   }
 
   /** One sample per second. */
@@ -131,7 +131,7 @@ describe('a timeline', () => {
     for (let i = 0; i < seconds; i += 1) {
       vi.advanceTimersByTime(INTERVAL_MS);
       timestampMs += INTERVAL_MS;
-      take();
+      receive();
     }
   }
 
@@ -148,9 +148,9 @@ describe('a timeline', () => {
     ['a gap where the tracker was restarted', { sequence: 60, run: 'b' }, [1, null, 1]],
   ])('has %s', (_, later, expected) => {
     const first = { run: 'a', sequence: 0, interval_ms: INTERVAL_MS };
-    take(first);
+    receive(first);
     timestampMs += 60 * INTERVAL_MS;
-    take({ ...first, ...later });
+    receive({ ...first, ...later });
     expect(joined([['cpu']], undefined, timeline.tail, MAX_GAP_MS).lines[0]?.average).toEqual(
       expected,
     );
@@ -160,7 +160,7 @@ describe('a timeline', () => {
     const processes = [{ pid: 1, name: 'init', cpu_percentage: 1, memory_bytes: 1 }];
     for (let i = 0; i < 200; i += 1) {
       timestampMs += INTERVAL_MS;
-      take({ processes });
+      receive({ processes });
     }
     expect(timeline.busySamples).toHaveLength(120);
     expect(timeline.busySamples.at(-1)?.timestamp_ms).toBe(timestampMs);

@@ -79,7 +79,7 @@ export class Timeline {
   readonly historyErrors = new SvelteMap<string, HistoryError>();
 
   /** Takes the newest detail of the host. Samples further apart than `maxGapMs` have a gap. */
-  take(detail: Detail, maxGapMs: number): void {
+  receive(detail: Detail, maxGapMs: number): void {
     const { metrics = {}, late_samples: lateSamples } = detail;
     // Only history has the samples that came late.
     if (this.#lateSamples !== undefined && lateSamples > this.#lateSamples) this.#markOutdated();
@@ -92,7 +92,7 @@ export class Timeline {
   }
 
   /** Keeps the live values of a series of a list. Call this in an effect: lists have too many to keep all. */
-  follow(series: string): void {
+  recordSeries(series: string): void {
     const hostList = this.#listOf(series);
     const value = hostList?.metrics[series]?.value;
     if (hostList === undefined || value === undefined) return;
@@ -102,7 +102,7 @@ export class Timeline {
   }
 
   /** The same for all series of a stack, which are kept together under its pattern. */
-  followStack(pattern: string): void {
+  recordStack(pattern: string): void {
     const hostList = this.#listOf(pattern);
     if (hostList === undefined || hostList.unknown !== undefined) return;
     untrack(() => {

@@ -25,7 +25,7 @@ function whileLive(version: () => unknown, everyMs: number) {
     fleet.known && connection.isOpen ? JSON.stringify([version(), round()]) : undefined;
 }
 
-export class Followed<Body> extends Loader<Body> {
+export class LiveLoader<Body> extends Loader<Body> {
   /** Loads `path`, and again when `version` returns another value or the connection returns. */
   constructor(path: () => string | undefined, version: () => unknown, everyMs = NUMBERS_EVERY_MS) {
     super(path, { version: whileLive(version, everyMs) });

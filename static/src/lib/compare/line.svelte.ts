@@ -121,16 +121,16 @@ export class HostLine {
       const detail = this.#detail;
       if (!detail) return;
       untrack(() => {
-        this.timeline.take(detail, this.#maxGapMs);
+        this.timeline.receive(detail, this.#maxGapMs);
       });
     });
     $effect(() => {
       this.timeline.follow(this.#shared.metric.id);
     });
-    $effect(() => (this.loader.isLoading ? this.#shared.navigation.noteLoading() : undefined));
+    $effect(() => (this.loader.isLoading ? this.#shared.navigation.beginLoading() : undefined));
     $effect(() => {
       const { navigation, hasHistory } = this.#shared;
-      if (!hasHistory || this.loader.response) navigation.noteFirst(firstTimeMs(this.data));
+      if (!hasHistory || this.loader.response) navigation.reportFirstTime(firstTimeMs(this.data));
     });
     this.loader.follow(
       () => this.#historyKey || undefined,

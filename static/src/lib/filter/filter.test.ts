@@ -24,7 +24,7 @@ store.silent = new Set(['db.fra', 'dead']);
 store.setInfo(0, { host: 'web-1.fra', labels: { role: 'web', place: 'Frankfurt am Main' } });
 
 const SCRAPED = 'node:errors{device="a b",mode=">"}:value';
-store.metrics.take({
+store.metrics.receive({
   ...{ server_time_ms: 0, replaces: true, units: ['B', '%', ''] },
   names: ['container:DB:memory', 'cpu_steal', SCRAPED],
   hosts: [
@@ -35,7 +35,7 @@ store.metrics.take({
 const NO_PROBLEMS = { failed: 0, warning: 0, unknown: 0, unknown_lists: 0 };
 store.setInfo(1, { host: 'web-2.ams', items: { ...NO_PROBLEMS, unknown_lists: 1 } });
 store.setInfo(2, { host: 'db.fra', items: { ...NO_PROBLEMS, failed: 1 } });
-store.owners.set(itemKey({ kind: 'service', name: 'a b', state: 'ok' }), new Set(['web-1.fra']));
+store.itemHosts.set(itemKey({ kind: 'service', name: 'a b', state: 'ok' }), new Set(['web-1.fra']));
 
 /** Names of the hosts that match a text. */
 function found(text: string): string {

@@ -238,7 +238,7 @@ export function dependsOnSamples({ levels, states, comparisons, items, excluded 
 }
 
 /** Whether alerts can change which hosts match. */
-export const followsAlerts = (filter: Filter): boolean =>
+export const dependsOnAlerts = (filter: Filter): boolean =>
   withExcluded(filter).some(({ hasAlerts }) => hasAlerts);
 
 /** A filter and those of its negated terms. */

@@ -80,7 +80,7 @@ type AlertTest = (alert: Pick<AlertEntry, 'host' | 'resource'>) => boolean | und
 
 /** `alertMatcher` for a filter without negated terms. */
 function termsMatcher(filter: Filter, store: Store, serverNowMs: number): AlertTest {
-  const open = requestedItems(filter).filter((item) => !store.owners.has(itemKey(item)));
+  const open = requestedItems(filter).filter((item) => !store.itemHosts.has(itemKey(item)));
   const items = filter.items.filter((item) => !open.includes(item));
   const matches = matcher({ ...filter, items }, store, serverNowMs);
   const names = [...filter.names, ...filter.hosts].map(nameTest);
@@ -156,8 +156,8 @@ function valueTest(wanted: string): (value: string) => boolean {
 function itemTest(item: WantedItem, store: Store): (info: Info | undefined) => boolean {
   const state = countedState(item);
   if (state === undefined) {
-    const owners = store.owners.get(itemKey(item));
-    return (info) => owners?.has(info?.host ?? '') === true;
+    const itemHosts = store.itemHosts.get(itemKey(item));
+    return (info) => itemHosts?.has(info?.host ?? '') === true;
   }
   // An unknown list may have no item with a state.
   return (info) =>

@@ -2,7 +2,7 @@
 
 import { SvelteMap } from 'svelte/reactivity';
 import { fleet } from '../fleet/fleet.svelte';
-import { followItems } from '../lists/fleet-items.svelte';
+import { watchItems } from '../lists/fleet-items.svelte';
 import { connection } from '../live/connection.svelte';
 import { RequestError } from '../request';
 import { route } from '../route.svelte';
@@ -15,10 +15,10 @@ import { selection } from './selection.svelte';
 export const itemProblems = new SvelteMap<string, RequestError>();
 
 /** Creates effects: to be called once, while the page is set up. */
-export function followRequested(): void {
+export function requestExtraData(): void {
   $effect(() => {
     const columns = route.view === 'table' ? [...table.columns, table.sortKey] : [];
-    connection.lookAtMetrics([
+    connection.subscribeToMetrics([
       ...columns.filter(isMetricColumn).map(metricOf),
       ...requestedMetrics(selection.filter),
     ]);
@@ -28,15 +28,15 @@ export function followRequested(): void {
   const wanted = $derived(JSON.stringify(requestedItems(selection.filter)));
   $effect(() => {
     const items = JSON.parse(wanted) as WantedItem[];
-    fleet.keepOwners(items.map(itemKey));
+    fleet.keepItemHosts(items.map(itemKey));
     for (const item of items) {
       const key = itemKey(item);
-      followItems({ ...item, limit: 0 }, (response) => {
+      watchItems({ ...item, limit: 0 }, (response) => {
         if (response instanceof RequestError) {
           itemProblems.set(key, response);
         } else {
           itemProblems.delete(key);
-          fleet.takeOwners(key, response.hosts);
+          fleet.setItemHosts(key, response.hosts);
         }
       });
     }

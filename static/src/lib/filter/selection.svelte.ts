@@ -7,7 +7,7 @@ import { fleet } from '../fleet/fleet.svelte';
 import { sharedStates } from '../fleet/host-state';
 import { route } from '../route.svelte';
 import { catalogueOf, type Catalogue } from './catalogue';
-import { followsAlerts, isEmpty, parseFilter, type Filter } from './filter';
+import { dependsOnAlerts, isEmpty, parseFilter, type Filter } from './filter';
 import { matcher, namedHost } from './match';
 
 /** What the keys of the filter do with the results of a view. */
@@ -28,7 +28,7 @@ class Selection {
     const { filter } = this;
     if (fleet.version === 0) return new Uint32Array(0);
     const serverNowMs = untrack(() => clock.serverNowMs);
-    const alerted = followsAlerts(filter) ? alerts.indices : undefined;
+    const alerted = dependsOnAlerts(filter) ? alerts.indices : undefined;
     const matches = matcher(filter, fleet.store, serverNowMs, alerted);
     const all = Uint32Array.from(fleet.store.all());
     return this.isFiltered ? all.filter(matches) : all;

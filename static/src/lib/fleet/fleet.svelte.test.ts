@@ -44,7 +44,7 @@ describe('a fleet', () => {
 
   it('is replaced by a new snapshot once that is complete', () => {
     const fleet = fleetOf(batchOf({ 0: { host: 'a' }, 1: { host: 'gone' } }));
-    fleet.lookAt([0], []);
+    fleet.keepOnly([0], []);
     fleet.apply(batchOf({ 0: { host: 'x' } }, { generation: 2, complete: false }));
     expect(fleet.store.info(0)?.host).toBe('a');
     fleet.apply(batchOf({ 1: { host: 'y' } }, { generation: 2 }));
@@ -129,7 +129,7 @@ describe('a fleet', () => {
 
   it('calls listeners with the hosts that changed, those with only new points too', () => {
     const fleet = fleetOf(batchOf({ 0: { host: 'a', timestampMs: 9 }, 1: { host: 'b' } }));
-    fleet.lookAt([0], []);
+    fleet.keepOnly([0], []);
     const changed: number[][] = [];
     const stop = fleet.onChange((indices) => changed.push(Array.from(indices)));
     fleet.apply(batchOf({ 1: { host: 'b' } }, { points: Float64Array.of(0, 8, 50) }));
@@ -143,16 +143,16 @@ describe('a fleet', () => {
     const fleet = fleetOf(first);
     fleet.apply(batchOf({}, { points: Float64Array.of(0, 1_000, 1) }));
     expect(fleet.series(0)).toBeUndefined();
-    fleet.lookAt([0], []);
+    fleet.keepOnly([0], []);
     fleet.apply(batchOf({}, { points: Float64Array.of(0, 3_000, 3, 0, 1_000, 1, 0, 2_000, 2) }));
     expect(points(fleet, 0)).toEqual([1_000, 1, 2_000, 2, 3_000, 3]);
-    fleet.lookAt([], []);
+    fleet.keepOnly([], []);
     expect(fleet.series(0)).toBeUndefined();
   });
 
   it('drops later points when a clock is set back', () => {
     const fleet = fleetOf(batchOf({ 0: { host: 'a', timestampMs: 9_000 } }));
-    fleet.lookAt([0], []);
+    fleet.keepOnly([0], []);
     fleet.apply(batchOf({}, { points: Float64Array.of(0, 8_000, 8, 0, 9_000, 9) }));
     fleet.apply(
       batchOf(
@@ -166,7 +166,7 @@ describe('a fleet', () => {
   it('has details of a host until another one is looked at', () => {
     const fleet = fleetOf(batchOf({}, { details: [['ghost', null]] }));
     expect([fleet.detail('ghost'), fleet.detail('other')]).toEqual([null, undefined]);
-    fleet.lookAt([], ['other']);
+    fleet.keepOnly([], ['other']);
     expect(fleet.detail('ghost')).toBeUndefined();
   });
 });

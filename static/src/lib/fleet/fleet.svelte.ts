@@ -75,7 +75,7 @@ export class Fleet {
   }
 
   /** Keeps points of these rows and details of these hosts, and of no others. */
-  lookAt(rows: readonly number[], hosts: readonly string[]): void {
+  keepOnly(rows: readonly number[], hosts: readonly string[]): void {
     // eslint-disable-next-line svelte/prefer-svelte-reactivity -- lives for this call only
     const wanted = new Set(rows);
     for (const index of this.#series.keys()) if (!wanted.has(index)) this.#series.delete(index);
@@ -96,7 +96,7 @@ export class Fleet {
   }
 
   /** Takes the levels that raised alerts give their hosts at least. */
-  takeLeastLevels(levels: ReadonlyMap<string, readonly number[]>): void {
+  setMinLevels(levels: ReadonlyMap<string, readonly number[]>): void {
     const indices = Uint32Array.from(this.#store.setLeastLevels(levels));
     if (indices.length === 0) return;
     this.#changed = true;
@@ -104,28 +104,28 @@ export class Fleet {
   }
 
   /** Takes the names of all paused hosts. */
-  takePaused(hosts: ReadonlySet<string>): void {
+  setPausedHosts(hosts: ReadonlySet<string>): void {
     this.#changed ||= hosts !== this.#store.paused;
     this.#store.paused = hosts;
   }
 
   /** Takes the hosts that have an item of the filter. */
-  takeOwners(key: string, hosts: readonly string[]): void {
+  setItemHosts(key: string, hosts: readonly string[]): void {
     // eslint-disable-next-line svelte/prefer-svelte-reactivity -- lists follow `version`
-    this.#store.owners.set(key, new Set(hosts));
+    this.#store.itemHosts.set(key, new Set(hosts));
     this.#changed = true;
   }
 
   /** Forgets the hosts with any other item. */
-  keepOwners(keys: readonly string[]): void {
-    const { owners } = this.#store;
-    for (const key of owners.keys()) if (!keys.includes(key)) owners.delete(key);
+  keepItemHosts(keys: readonly string[]): void {
+    const { itemHosts } = this.#store;
+    for (const key of itemHosts.keys()) if (!keys.includes(key)) itemHosts.delete(key);
   }
 
   apply(batch: Batch): void {
     untrack(() => {
       if (batch.metrics !== undefined) {
-        this.#store.metrics.take(batch.metrics);
+        this.#store.metrics.receive(batch.metrics);
         this.#changed = true;
       }
       const store = this.#storeFor(batch);

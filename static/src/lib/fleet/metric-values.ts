@@ -15,7 +15,7 @@ export class MetricValues {
   #units: readonly (string | null)[] = [];
   readonly #hosts = new Map<string, readonly (number | null)[]>();
 
-  take({ names, units, replaces, hosts }: MetricColumns): void {
+  receive({ names, units, replaces, hosts }: MetricColumns): void {
     if (replaces) this.#hosts.clear();
     this.#names = names;
     this.#units = units;

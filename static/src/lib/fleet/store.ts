@@ -47,7 +47,7 @@ export interface Store {
   /** The other metrics that filter and table need. */
   readonly metrics: Pick<MetricValues, 'value' | 'unit'>;
   /** The hosts with an item of the filter, by `itemKey`; no entry until the server has answered. */
-  readonly owners: ReadonlyMap<string, ReadonlySet<string>>;
+  readonly itemHosts: ReadonlyMap<string, ReadonlySet<string>>;
   /** Names of the hosts about which the observer raises no alert. */
   readonly paused: ReadonlySet<string>;
   /** Silence counts from here on, by the server's clock; `Infinity` while no samples can arrive. */
@@ -79,7 +79,7 @@ export class HostStore implements Store {
   readonly #byName = new Map<string, number>();
   #size = 0;
   readonly metrics = new MetricValues();
-  readonly owners = new Map<string, ReadonlySet<string>>();
+  readonly itemHosts = new Map<string, ReadonlySet<string>>();
   lateCountsFromMs = -Infinity;
   /** Silence counts up to here, by the server's clock: later samples could not have arrived yet. */
   lateCountsUntilMs = Infinity;

@@ -9,7 +9,7 @@ export interface RuleField {
   /** It stands under "More options". */
   readonly isRare?: boolean;
   /** The key whose change resets it. */
-  readonly follows?: string;
+  readonly resetBy?: string;
 }
 
 /** The keys of a rule that the form edits. No other file of the dashboard or the API lists them. */
@@ -17,8 +17,8 @@ export const FIELDS: readonly RuleField[] = [
   { key: 'raise', label: 'Alert at' },
   { key: 'raise_below', label: 'Alert below' },
   { key: 'hold', label: 'For at least', isTime: true },
-  { key: 'clear', label: 'Resolve below', isRare: true, follows: 'raise' },
-  { key: 'clear_above', label: 'Resolve at', isRare: true, follows: 'raise_below' },
+  { key: 'clear', label: 'Resolve below', isRare: true, resetBy: 'raise' },
+  { key: 'clear_above', label: 'Resolve at', isRare: true, resetBy: 'raise_below' },
   { key: 'clear_hold', label: 'Resolve after', isRare: true, isTime: true },
 ];
 
@@ -41,9 +41,9 @@ export const isOn = (values: Table): boolean =>
 
 /** What is `typed`, or else what applies now. */
 export function draftOf(effective: Table, typed: Typed): Typed {
-  const text = ({ key, follows = '' }: RuleField) =>
+  const text = ({ key, resetBy = '' }: RuleField) =>
     typed[key] ??
-    (follows in typed && textOf(typed, follows).trim() !== textOf(effective, follows)
+    (resetBy in typed && textOf(typed, resetBy).trim() !== textOf(effective, resetBy)
       ? ''
       : textOf(effective, key));
   return Object.fromEntries(FIELDS.map((field) => [field.key, text(field)]));

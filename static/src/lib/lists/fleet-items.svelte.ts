@@ -40,17 +40,17 @@ export function loadItems(
   });
 }
 
-/** Calls `take` with each answer or error, for as long as the calling effect lives. */
-export function followItems(
+/** Calls `onResult` with each answer or error, for as long as the calling effect lives. */
+export function watchItems(
   query: ItemQuery,
-  take: (response: FleetItems | RequestError) => void,
+  onResult: (response: FleetItems | RequestError) => void,
 ): void {
   const loader = loadItems(() => query);
   $effect(() => {
     const result = loader.problem ?? loader.response;
     if (result === undefined) return;
     untrack(() => {
-      take(result);
+      onResult(result);
     });
   });
 }
@@ -60,7 +60,7 @@ export function followItems(
  * `indices`. The live data has only their number. Returns a reactive function that describes the
  * problems of one host. Creates effects: call it during setup.
  */
-export function followUnalerted(indices: () => Uint32Array): (host: string) => string[] {
+export function loadUnalertedProblems(indices: () => Uint32Array): (host: string) => string[] {
   const loader = loadItems(() => {
     const hosts = [...indices()].flatMap((index) => {
       const { host = '', items } = fleet.store.info(index) ?? {};

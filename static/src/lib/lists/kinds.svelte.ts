@@ -17,7 +17,7 @@ export interface KindLink {
 const MIN_RELOAD_MS = 5_000;
 
 /** Returns a reactive function with the kinds that exist. Creates effects: call it during setup. */
-export function followKinds(): () => readonly KindLink[] {
+export function loadKindLinks(): () => readonly KindLink[] {
   const counts = new Loader<FleetItems>(() => 'items?limit=0&state=failed', {
     version: () => fleet.itemsVersion || undefined,
     minReloadMs: MIN_RELOAD_MS,

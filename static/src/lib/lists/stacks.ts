@@ -43,13 +43,13 @@ export function linesOfStack(
   tail: readonly TailSample[],
 ): Line[] {
   const peaks = new Map<string, number>();
-  const note = (series: string, value: number | null) => {
+  const recordPeak = (series: string, value: number | null) => {
     if (value !== null) peaks.set(series, Math.max(value, peaks.get(series) ?? value));
   };
   for (const [series, { maximum }] of response?.series ?? []) {
-    if (columnPattern(series) === pattern) for (const value of maximum) note(series, value);
+    if (columnPattern(series) === pattern) for (const value of maximum) recordPeak(series, value);
   }
-  for (const { values } of tail) for (const [series, value] of values) note(series, value);
+  for (const { values } of tail) for (const [series, value] of values) recordPeak(series, value);
   const ranked = [...peaks].sort((a, b) => b[1] - a[1]).map(([series]) => series);
   // The server sends its sum of the small items under the pattern itself.
   const allFit = ranked.length <= MAX_LINES && !peaks.has(pattern);

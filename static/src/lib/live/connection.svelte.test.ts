@@ -124,10 +124,10 @@ it('no host is late while the page itself receives nothing', () => {
 });
 
 it('the first look is sent at once, and of many quick ones the last', () => {
-  connection.look({ rows: [1], detail: [] });
+  connection.subscribe({ rows: [1], detail: [] });
   vi.advanceTimersByTime(0);
   expect(looks()).toEqual([{ kind: 'look', generation: 0, rows: [1], detail: [] }]);
-  for (const row of [2, 3, 4]) connection.look({ rows: [row], detail: ['a'] });
+  for (const row of [2, 3, 4]) connection.subscribe({ rows: [row], detail: ['a'] });
   vi.advanceTimersByTime(99);
   expect(looks()).toHaveLength(1);
   vi.advanceTimersByTime(1);
@@ -136,7 +136,7 @@ it('the first look is sent at once, and of many quick ones the last', () => {
 });
 
 it('a look has each requested metric once, and no text that is too long for a name', () => {
-  connection.lookAtMetrics(['uptime', 'a:'.repeat(10_000), 'uptime']);
+  connection.subscribeToMetrics(['uptime', 'a:'.repeat(10_000), 'uptime']);
   vi.advanceTimersByTime(1_000);
   expect(looks().at(-1)).toMatchObject({ metrics: ['uptime'] });
 });

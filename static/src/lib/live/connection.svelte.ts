@@ -19,7 +19,7 @@ export interface Port {
 }
 
 /** Time between two looks, so that scrolling does not ask for every row it passes. */
-const LOOK_MS = 100;
+const SUBSCRIBE_INTERVAL_MS = 100;
 
 /**
  * For this long after the newest message hosts can still be judged: when nothing arrives at all, the
@@ -80,10 +80,10 @@ export class Connection {
   readonly #loggedErrors = new Set<string>();
   readonly #lateness = new LatenessWindow();
   #port: Port | undefined;
-  #look: Look = { rows: [], detail: [] };
+  #subscription: Look = { rows: [], detail: [] };
   #metrics: readonly string[] = [];
-  #lookTimer: ReturnType<typeof setTimeout> | undefined;
-  #lookedAtMs = -Infinity;
+  #subscribeTimer: ReturnType<typeof setTimeout> | undefined;
+  #subscribedAtMs = -Infinity;
   #receivedAtMs = -Infinity;
   #newestServerMs = -Infinity;
 
@@ -172,7 +172,7 @@ export class Connection {
   start(port: Port, address: string): void {
     this.#port = port;
     port.onmessage = (event) => {
-      this.#take(event.data);
+      this.#receive(event.data);
     };
     port.postMessage({ kind: 'start', address });
   }
@@ -182,15 +182,15 @@ export class Connection {
    * Sent a few times a second at most, and again after a reconnect. Indices change with snapshots:
    * look again when `fleet.membership` grows.
    */
-  look(look: Look): void {
-    this.#look = look;
-    if (this.#lookTimer !== undefined) return;
-    const waitMs = Math.max(0, this.#lookedAtMs + LOOK_MS - Date.now());
-    this.#lookTimer = setTimeout(() => {
-      this.#lookTimer = undefined;
-      this.#lookedAtMs = Date.now();
-      const { rows, detail } = this.#look;
-      this.#fleet.lookAt(rows, detail);
+  subscribe(subscription: Look): void {
+    this.#subscription = subscription;
+    if (this.#subscribeTimer !== undefined) return;
+    const waitMs = Math.max(0, this.#subscribedAtMs + SUBSCRIBE_INTERVAL_MS - Date.now());
+    this.#subscribeTimer = setTimeout(() => {
+      this.#subscribeTimer = undefined;
+      this.#subscribedAtMs = Date.now();
+      const { rows, detail } = this.#subscription;
+      this.#fleet.keepOnly(rows, detail);
       const { generation } = this.#fleet;
       const metrics = this.#metrics.length > 0 && { metrics: this.#metrics };
       this.#port?.postMessage({ kind: 'look', generation, rows, detail, ...metrics });
@@ -198,11 +198,11 @@ export class Connection {
   }
 
   /** Replaces the metrics of which the fleet gets the values of all hosts. */
-  lookAtMetrics(names: readonly string[]): void {
+  subscribeToMetrics(names: readonly string[]): void {
     this.#metrics = names.filter(
       (name, position) => names.indexOf(name) === position && name.length <= MAX_METRIC_LENGTH,
     );
-    this.look(this.#look);
+    this.subscribe(this.#subscription);
   }
 
   /** Ends a wait between two attempts to connect. */
@@ -244,7 +244,7 @@ export class Connection {
     this.#fleet.settle(nowMs, serverNowMs, lateCountsFromMs, this.#newestServerMs + LATENESS_GRACE_MS);
   }
 
-  #take(message: FromWorker): void {
+  #receive(message: FromWorker): void {
     switch (message.kind) {
       case 'state':
         this.state = message.state;
@@ -318,10 +318,10 @@ export class Connection {
     if (batch.pushIntervalMs !== undefined) this.pushIntervalMs = batch.pushIntervalMs;
     if (batch.addHostCommand !== undefined) this.addHostCommand = batch.addHostCommand;
     if (batch.serverVersion !== undefined) this.serverVersion = batch.serverVersion;
-    if (batch.alerts !== undefined) alerts.take(batch.alerts);
+    if (batch.alerts !== undefined) alerts.receive(batch.alerts);
     this.#fleet.takeSilent(alerts.silent);
-    if (batch.alerts !== undefined) this.#fleet.takeLeastLevels(alerts.leastLevels);
-    this.#fleet.takePaused(alerts.paused);
+    if (batch.alerts !== undefined) this.#fleet.setMinLevels(alerts.leastLevels);
+    this.#fleet.setPausedHosts(alerts.paused);
     const wasKnown = this.#fleet.known;
     this.#fleet.apply(batch);
     // The first list must not wait for the clock's next tick.

@@ -84,7 +84,7 @@ describe('the mirror', () => {
   it('keeps every point of a row in sight, and of no other', () => {
     const mirror = mirrorOf(2);
     next(mirror);
-    mirror.lookAt([1]);
+    mirror.keepOnly([1]);
     mirror.changes(
       changesOf({
         rows: [
@@ -106,7 +106,7 @@ describe('the mirror', () => {
     expect(Array.from(next(mirror).points)).toEqual([
       1, 7_000, 1, 1, 8_000, 2, 1, 10_000, 50, 1, 11_000, 60, 1, 8_500, 7,
     ]);
-    mirror.lookAt([]);
+    mirror.keepOnly([]);
     mirror.changes(changesOf({ rows: [[1, CPU, 1]] }));
     expect(next(mirror).points).toHaveLength(0);
   });
@@ -127,7 +127,7 @@ describe('the mirror', () => {
     const mirror = mirrorOf(1);
     next(mirror);
     mirror.setConditions({ link: { state: 'closed', since_ms: 5 } });
-    mirror.noteTime(12_000, 0);
+    mirror.recordTime(12_000, 0);
     const batch = next(mirror);
     expect([batch.link?.state, batch.history, batch.pipeline]).toEqual([
       'closed',

@@ -117,9 +117,9 @@ export class Mirror {
   }
 
   /** Notes the time of a later message. Returns whether it was sent on this connection, not before. */
-  noteTime(serverTimeMs: number, nowMs: number): boolean {
+  recordTime(serverTimeMs: number, nowMs: number): boolean {
     this.#hasUpdate = true;
-    return this.#clock.note(serverTimeMs, nowMs);
+    return this.#clock.record(serverTimeMs, nowMs);
   }
 
   snapshot(snapshot: Snapshot): void {
@@ -136,8 +136,8 @@ export class Mirror {
     };
     this.setConditions(snapshot);
     // In the order of names, so that the page has little left to do to list them.
-    this.#takeHosts(sortByName(snapshot.hosts, ([, info]) => info.host));
-    this.#takeRows(snapshot.rows, snapshot.server_time_ms);
+    this.#addHosts(sortByName(snapshot.hosts, ([, info]) => info.host));
+    this.#addRows(snapshot.rows, snapshot.server_time_ms);
     this.#snapshotLeft.clear();
     for (const index of this.#changed) this.#snapshotLeft.add(index);
   }
@@ -145,11 +145,11 @@ export class Mirror {
   changes({ gone, hosts, rows = [], points = [], items_changed, server_time_ms }: Changes): void {
     this.#itemsChanged ||= items_changed === true;
     for (const index of gone ?? []) this.#remove(index);
-    this.#takeHosts(hosts ?? []);
-    this.#takeRows(rows, server_time_ms);
+    this.#addHosts(hosts ?? []);
+    this.#addRows(rows, server_time_ms);
     this.#arrived += rows.length;
     for (const [index, timestampMs, tenths] of points) {
-      this.#takePoint(index, timestampMs, tenths / 10);
+      this.#addPoint(index, timestampMs, tenths / 10);
     }
   }
 
@@ -181,7 +181,7 @@ export class Mirror {
   }
 
   /** From now on keeps the points of these rows, and of no others. */
-  lookAt(rows: readonly number[]): void {
+  keepOnly(rows: readonly number[]): void {
     const wanted = new Set(rows);
     for (const index of this.#points.keys()) if (!wanted.has(index)) this.#points.delete(index);
     for (const index of wanted) if (!this.#points.has(index)) this.#points.set(index, []);
@@ -238,7 +238,7 @@ export class Mirror {
     return batch;
   }
 
-  #takeHosts(hosts: readonly HostEntry[]): void {
+  #addHosts(hosts: readonly HostEntry[]): void {
     for (const [index, info] of hosts) {
       this.#ensureCapacity(index);
       const start = index * FIELD_COUNT;
@@ -252,13 +252,13 @@ export class Mirror {
     }
   }
 
-  #takeRows(rows: readonly Row[], serverTimeMs: number): void {
+  #addRows(rows: readonly Row[], serverTimeMs: number): void {
     for (const row of rows) {
       const [index] = row;
       const start = index * FIELD_COUNT;
       readRow(row, this.#fields, start, serverTimeMs);
       this.#changed.add(index);
-      this.#takePoint(
+      this.#addPoint(
         index,
         this.#fields[start + FIELD.timestampMs] ?? NaN,
         this.#fields[start + FIELD.cpu] ?? NaN,
@@ -267,7 +267,7 @@ export class Mirror {
   }
 
   /** Keeps a point if its row is in sight. */
-  #takePoint(index: number, timestampMs: number, cpu: number): void {
+  #addPoint(index: number, timestampMs: number, cpu: number): void {
     const waiting = this.#points.get(index);
     if (waiting === undefined || Number.isNaN(cpu)) return;
     waiting.push(timestampMs, cpu);

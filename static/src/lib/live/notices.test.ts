@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { FLOWING, UP } from './fixtures';
-import { noticeOf, type PageState } from './notices';
+import { noticeOf, type ConnectionState } from './notices';
 
-const healthy: PageState = {
+const healthy: ConnectionState = {
   online: true,
   broken: false,
   state: { phase: 'open' },
@@ -17,7 +17,7 @@ const waiting = { phase: 'waiting', retryAtMs: 2_000, why: 'lost' } as const;
 const down = { state: 'down', since_ms: 0, reason: 'connection refused' } as const;
 const noAnalyzer = { state: 'no_analyzer', since_ms: 0, waiting_measures: 2 } as const;
 
-const summary = (more: Partial<PageState>) => noticeOf({ ...healthy, ...more })?.summary;
+const summary = (more: Partial<ConnectionState>) => noticeOf({ ...healthy, ...more })?.summary;
 
 it('there is no notice while everything works', () => {
   expect(noticeOf(healthy)).toBeNull();

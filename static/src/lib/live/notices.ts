@@ -5,7 +5,7 @@ import { refusedNotice } from '../words/login';
 import * as messages from '../words/status';
 import type { SocketState } from './socket';
 
-export interface PageState {
+export interface ConnectionState {
   /** Whether this browser has a network at all. */
   readonly online: boolean;
   /** Whether the worker could not be started. */
@@ -24,14 +24,14 @@ export interface PageState {
 }
 
 /** `null` when nothing is wrong as far as the page knows. */
-export function noticeOf(page: PageState): messages.Notice | null {
+export function noticeOf(page: ConnectionState): messages.Notice | null {
   const { broken, online, state, isQuiet, wasOpen, link, pipeline, hasHosts, nowMs } = page;
   if (broken) return messages.BROKEN;
   const isOpen = state.phase === 'open';
   // A network may be gone long before a connection over it counts as broken.
   if (!online && (!isOpen || isQuiet)) return messages.OFFLINE;
   if (!isOpen && page.socketProblem) return refusedNotice(page.socketProblem);
-  if (!isOpen) return messages.pageNotice(state, wasOpen, nowMs);
+  if (!isOpen) return messages.connectionNotice(state, wasOpen, nowMs);
   if (isQuiet) return messages.QUIET;
   const brokerNotice = messages.brokerNotice(link);
   // Without any host, the empty page explains how to start a tracker.

@@ -61,7 +61,7 @@ const lastBatch = () => {
   return last;
 };
 const look = (rows: number[], detail: string[] = [], generation = 1) => {
-  receiver.take({ kind: 'look', generation, rows, detail });
+  receiver.receive({ kind: 'look', generation, rows, detail });
 };
 
 beforeEach(() => {
@@ -84,7 +84,7 @@ beforeEach(() => {
   );
   sent = [];
   receiver = new Receiver((message) => sent.push(message));
-  receiver.take({ kind: 'start', address: 'ws://server/ws' });
+  receiver.receive({ kind: 'start', address: 'ws://server/ws' });
 });
 
 afterEach(() => {
@@ -98,9 +98,9 @@ it('the next batch waits until the page has applied the one before', () => {
   send(row(6));
   send(row(7));
   expect(kinds()).toHaveLength(3);
-  receiver.take({ kind: 'applied' });
+  receiver.receive({ kind: 'applied' });
   expect(lastBatch()).toMatchObject({ clockOffsetMs: 2_000, arrived: 2 });
-  receiver.take({ kind: 'applied' });
+  receiver.receive({ kind: 'applied' });
   expect(kinds()).toHaveLength(4);
 });
 
@@ -123,7 +123,7 @@ it('a broken connection resumes behind the last message', () => {
     ...conditions,
   });
   send(row(7));
-  receiver.take({ kind: 'applied' });
+  receiver.receive({ kind: 'applied' });
   expect(lastBatch()).toMatchObject({ generation: 1, arrived: 2 });
   expect(kinds()).not.toContain('problem');
 });
@@ -150,16 +150,16 @@ it('missed messages do not restore old states', () => {
     server_time_ms: 60_000,
     ...conditions,
   });
-  receiver.take({ kind: 'applied' });
+  receiver.receive({ kind: 'applied' });
   const down = { state: 'down', since_ms: 6_500 };
   send({ type: 'link', number: 6, server_time_ms: 6_500, link: down });
   send(row(7));
-  receiver.take({ kind: 'applied' });
+  receiver.receive({ kind: 'applied' });
   expect(lastBatch()).toMatchObject({ arrived: 1, newestServerMs: 60_000 });
   expect(lastBatch().clockOffsetMs).toBe(60_000 - Date.now());
   expect(lastBatch()).not.toHaveProperty('link');
   send({ type: 'link', number: 8, server_time_ms: 60_100, link: down });
-  receiver.take({ kind: 'applied' });
+  receiver.receive({ kind: 'applied' });
   expect(lastBatch()).toMatchObject({ newestServerMs: 60_100, link: down });
 });
 
@@ -188,7 +188,7 @@ it('types and states that only a newer server knows do no harm', () => {
   send({ type: 'link', number: 7, server_time_ms: 7_000, link });
   send(row(8));
   expect(servers).toHaveLength(1);
-  receiver.take({ kind: 'applied' });
+  receiver.receive({ kind: 'applied' });
   expect(lastBatch()).toMatchObject({ arrived: 1, newestServerMs: 7_000, link });
   expect(kinds()).not.toContain('problem');
 });
@@ -204,7 +204,7 @@ it('changes that stay unreadable lead to one new snapshot a minute', () => {
   send(row(7));
   vi.advanceTimersByTime(10_000);
   expect(servers).toHaveLength(2);
-  receiver.take({ kind: 'applied' });
+  receiver.receive({ kind: 'applied' });
   expect(lastBatch()).toMatchObject({ generation: 2, arrived: 1 });
 });
 

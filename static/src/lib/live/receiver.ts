@@ -4,7 +4,7 @@
  * longer than a page may stand still.
  */
 
-import { parseJson, restored } from '../bidi';
+import { parseJson, restoreMarks } from '../bidi';
 import type { Message, PageMessage } from '../generated';
 import {
   MAX_LOOK_DETAILS,
@@ -59,20 +59,20 @@ export class Receiver {
   #metrics: readonly string[] = [];
   /** The last `look` sent on this connection; it begins with none. */
   #sentLook = '';
-  #pageIsBusy = false;
+  #isAwaitingApply = false;
   #restartedAtMs = -Infinity;
 
   constructor(send: (message: FromWorker, moved: ArrayBuffer[]) => void) {
     this.#send = send;
   }
 
-  take(message: ToWorker): void {
+  receive(message: ToWorker): void {
     switch (message.kind) {
       case 'start':
         this.#start(message.address);
         break;
       case 'applied':
-        this.#pageIsBusy = false;
+        this.#isAwaitingApply = false;
         this.#handOver();
         break;
       case 'look':
@@ -80,11 +80,11 @@ export class Receiver {
         this.#rows = message.generation === this.#mirror.generation ? message.rows : [];
         this.#detail = message.detail;
         this.#metrics = message.metrics ?? [];
-        this.#mirror.lookAt(this.#rows);
+        this.#mirror.keepOnly(this.#rows);
         this.#look();
         break;
       case 'nudge':
-        this.#socket?.nudge();
+        this.#socket?.reconnectNow();
         break;
     }
   }
@@ -158,7 +158,7 @@ export class Receiver {
       this.#resumePoint = { session: message.session, number: message.number };
       this.#mirror.beginConnection(message.server_time_ms, nowMs);
     } else {
-      isCurrent = this.#mirror.noteTime(message.server_time_ms, nowMs);
+      isCurrent = this.#mirror.recordTime(message.server_time_ms, nowMs);
     }
     switch (message.type) {
       case 'snapshot':
@@ -166,12 +166,12 @@ export class Receiver {
         this.#lacksAlerts = true;
         // The server may have given the indices to other hosts.
         this.#rows = [];
-        this.#mirror.lookAt(this.#rows);
-        this.#beginLooking();
+        this.#mirror.keepOnly(this.#rows);
+        this.#resubscribe();
         break;
       case 'resumed':
         this.#mirror.setConditions(message);
-        this.#beginLooking();
+        this.#resubscribe();
         break;
       case 'changes':
         this.#mirror.changes(message);
@@ -186,7 +186,7 @@ export class Receiver {
         this.#mirror.setConditions({ checks: message });
         break;
       case 'alerts':
-        this.#mirror.alerts.take(message);
+        this.#mirror.alerts.receive(message);
         this.#lacksAlerts = false;
         break;
       case 'points':
@@ -203,7 +203,7 @@ export class Receiver {
     }
   }
 
-  #beginLooking(): void {
+  #resubscribe(): void {
     this.#sentLook = '';
     this.#look();
   }
@@ -216,7 +216,7 @@ export class Receiver {
       detail: this.#detail.slice(0, MAX_LOOK_DETAILS),
       ...(this.#metrics.length > 0 && { metrics: this.#metrics.slice(0, MAX_LOOK_METRICS) }),
     };
-    const text = restored(JSON.stringify(look));
+    const text = restoreMarks(JSON.stringify(look));
     const isEmpty = look.rows.length + look.detail.length + this.#metrics.length === 0;
     if (text === this.#sentLook || (isEmpty && this.#sentLook === '')) return;
     if (this.#socket?.send(text) === true) this.#sentLook = text;
@@ -227,10 +227,10 @@ export class Receiver {
   }
 
   #handOver(): void {
-    if (this.#pageIsBusy) return;
+    if (this.#isAwaitingApply) return;
     const batch = this.#mirror.next();
     if (batch === null) return;
-    this.#pageIsBusy = true;
+    this.#isAwaitingApply = true;
     const moved = [batch.gone, batch.indices, batch.fields, batch.points];
     this.#send(
       { kind: 'batch', batch },

@@ -25,7 +25,7 @@ export class ServerClock {
    * was sent on this connection: one that was missed earlier carries its old time, and one that only
    * a newer server knows may have none.
    */
-  note(serverTimeMs: number, nowMs: number): boolean {
+  record(serverTimeMs: number, nowMs: number): boolean {
     if (!(serverTimeMs >= this.#begunMs)) return false;
     this.#newestMs = Math.max(this.#newestMs, serverTimeMs);
     const sinceMs = nowMs - this.#spanFromMs;

@@ -23,10 +23,10 @@ it('blames a proxy only when the server answered before and after a failure', as
       return Promise.resolve(Response.json(isAsked ? { problem: PROBLEM } : {}));
     },
   );
-  await problem.follow(FAILED);
+  await problem.update(FAILED);
   isUp = true;
   for (const state of [FAILED, FAILED, { phase: 'open' } as const, FAILED]) {
-    await problem.follow(state);
+    await problem.update(state);
   }
   expect(reported).toEqual(['', '', PROBLEM, '', '']);
 });

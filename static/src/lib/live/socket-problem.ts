@@ -18,7 +18,7 @@ export class SocketProblem {
   }
 
   /** Call this with each new state of the WebSocket. */
-  async follow(state: SocketState): Promise<void> {
+  async update(state: SocketState): Promise<void> {
     if (state.phase === 'connecting') return;
     this.#turn += 1;
     const turn = this.#turn;

@@ -145,8 +145,8 @@ describe('a live socket', () => {
   it('connects at once when nudged while waiting, and only once', () => {
     const { socket, states } = setUp();
     FakeWebSocket.last.disconnect();
-    socket.nudge();
-    socket.nudge();
+    socket.reconnectNow();
+    socket.reconnectNow();
     expect(states.at(-1)?.phase).toBe('connecting');
     vi.advanceTimersByTime(2_000);
     expect(FakeWebSocket.created).toHaveLength(2);
@@ -155,7 +155,7 @@ describe('a live socket', () => {
   it('keeps a healthy connection when nudged', () => {
     const { socket } = setUp();
     FakeWebSocket.last.send('hello');
-    socket.nudge();
+    socket.reconnectNow();
     expect(FakeWebSocket.created).toHaveLength(1);
   });
 
@@ -164,7 +164,7 @@ describe('a live socket', () => {
     FakeWebSocket.last.send('hello');
     // The machine slept: timers stood still, the clock did not.
     vi.setSystemTime(1_000_000 + 3_600_000);
-    socket.nudge();
+    socket.reconnectNow();
     expect(FakeWebSocket.created).toHaveLength(2);
     expect(FakeWebSocket.created[0]?.closed).toBe(true);
   });
@@ -173,7 +173,7 @@ describe('a live socket', () => {
     const { socket, states, messages } = setUp();
     const old = FakeWebSocket.last;
     vi.setSystemTime(1_000_000 + 3_600_000);
-    socket.nudge();
+    socket.reconnectNow();
     FakeWebSocket.last.send('new');
     old.send('old');
     old.disconnect();

@@ -55,7 +55,7 @@ export class LiveSocket {
    * Connects now instead of after the wait, because the network is back, the tab came to the front, or
    * the user asked. A connection that became silent while the machine slept is replaced.
    */
-  nudge(): void {
+  reconnectNow(): void {
     if (this.#phase === 'waiting') {
       this.#connect();
     } else if (Date.now() - this.#receivedAtMs >= SILENCE_MS) {

@@ -8,5 +8,5 @@ const receiver = new Receiver((message, moved) => {
 });
 
 self.onmessage = (event: MessageEvent<ToWorker>) => {
-  receiver.take(event.data);
+  receiver.receive(event.data);
 };

@@ -43,7 +43,7 @@ class HubHosts {
   }
 
   /** Long-polls each step of the open offer. Creates effects: call it during setup. */
-  follow(): void {
+  pollProgress(): void {
     const poll = new Loader<undefined>(() => (this.pendingCommand ? 'machines' : undefined), {
       minReloadMs: 0,
       read: async (path, signal): Promise<undefined> => {

@@ -46,73 +46,73 @@ describe('Arranger', () => {
     const { fleet, arranger, names } = setUp();
     const byName = request('none');
     fleet.known = false;
-    arranger.follow(byName, 0, 0, false);
+    arranger.update(byName, 0, 0, false);
     expect(names()).toBe('');
     fleet.known = true;
-    arranger.follow(byName, 1, 0, false);
+    arranger.update(byName, 1, 0, false);
     expect(names()).toBe('db-1 web-2 web-10');
   });
 
   it('follows a new request at once, even while the order is held', () => {
     const { arranger, names } = setUp();
-    arranger.follow(request('none'), 0, 0, true);
-    arranger.follow(request('level'), 1, 0, true);
+    arranger.update(request('none'), 0, 0, true);
+    arranger.update(request('level'), 1, 0, true);
     expect(names()).toBe('web-2 db-1 web-10');
-    arranger.follow(request('none', 'web'), 2, 0, true);
+    arranger.update(request('none', 'web'), 2, 0, true);
     expect(names()).toBe('web-2 web-10');
   });
 
   it('shows a new host within a second, but not while the order is held', () => {
     const { fleet, arranger, names } = setUp();
     const byName = request('none');
-    arranger.follow(byName, 0, 0, false);
+    arranger.update(byName, 0, 0, false);
     fleet.set('api-1', 0);
-    arranger.follow(byName, 999, 0, false);
-    arranger.follow(byName, 5_000, 0, true);
+    arranger.update(byName, 999, 0, false);
+    arranger.update(byName, 5_000, 0, true);
     expect(names()).toBe('db-1 web-2 web-10');
-    arranger.follow(byName, 5_250, 0, false);
+    arranger.update(byName, 5_250, 0, false);
     expect(names()).toBe('api-1 db-1 web-2 web-10');
   });
 
   it('arranges the hosts of a new snapshot at once, even while the order is held', () => {
     const { fleet, arranger, names } = setUp();
     const byName = request('none');
-    arranger.follow(byName, 0, 0, false);
+    arranger.update(byName, 0, 0, false);
     fleet.set('api-1', 0);
     fleet.generation += 1;
-    arranger.follow(byName, 1, 0, true);
+    arranger.update(byName, 1, 0, true);
     expect(names()).toBe('api-1 db-1 web-2 web-10');
   });
 
   it('moves hosts between levels every two seconds', () => {
     const { fleet, arranger, names } = setUp();
     const byLevel = request('level');
-    arranger.follow(byLevel, 0, 0, false);
+    arranger.update(byLevel, 0, 0, false);
     fleet.set('web-10', 2);
-    arranger.follow(byLevel, 1_999, 0, false);
+    arranger.update(byLevel, 1_999, 0, false);
     expect(names()).toBe('web-2 db-1 web-10');
-    arranger.follow(byLevel, 2_000, 0, false);
+    arranger.update(byLevel, 2_000, 0, false);
     expect(names()).toBe('web-2 web-10 db-1');
   });
 
   it('shows the hosts that match the filter now', () => {
     const { fleet, arranger, names } = setUp();
     const high = request('none', 'level:high');
-    arranger.follow(high, 0, 0, false);
+    arranger.update(high, 0, 0, false);
     expect(names()).toBe('web-2');
     fleet.set('db-1', 2);
     fleet.set('web-2', 1);
-    arranger.follow(high, 2_000, 0, false);
+    arranger.update(high, 2_000, 0, false);
     expect(names()).toBe('db-1');
   });
 
   it('keeps its arrangement when no host has moved', () => {
     const { fleet, arranger } = setUp();
     const byLevel = request('level');
-    arranger.follow(byLevel, 0, 0, false);
+    arranger.update(byLevel, 0, 0, false);
     const before = arranger.current;
     fleet.set('web-2', 2);
-    arranger.follow(byLevel, 2_000, 0, false);
+    arranger.update(byLevel, 2_000, 0, false);
     expect(arranger.current).toBe(before);
   });
 });

@@ -1,7 +1,7 @@
 /** Arranges the hosts on the map, and follows the fleet at a pace that people can follow. */
 
 import { untrack } from 'svelte';
-import { followsAlerts, dependsOnSamples, isEmpty, type Filter } from '../filter/filter';
+import { dependsOnAlerts, dependsOnSamples, isEmpty, type Filter } from '../filter/filter';
 import { matcher } from '../filter/match';
 import type { Fleet } from '../fleet/fleet.svelte';
 import { NameRanks } from '../fleet/names';
@@ -21,7 +21,7 @@ const METRICS_MS = 2_000;
 
 const EMPTY: Arrangement = { order: new Uint32Array(0), groups: [] };
 
-export type FollowedFleet = Pick<
+export type ArrangedFleet = Pick<
   Fleet,
   'known' | 'generation' | 'membership' | 'version' | 'store'
 >;
@@ -36,14 +36,14 @@ interface Arranged {
 }
 
 export class Arranger {
-  readonly #fleet: FollowedFleet;
+  readonly #fleet: ArrangedFleet;
   readonly #names = new NameRanks();
   #last: Arranged | undefined;
 
   /** A new object only when a host has moved. */
   current: Arrangement = $state.raw(EMPTY);
 
-  constructor(fleet: FollowedFleet) {
+  constructor(fleet: ArrangedFleet) {
     this.#fleet = fleet;
   }
 
@@ -51,7 +51,7 @@ export class Arranger {
    * Call this with every tick and every new request. A request is followed at once, the fleet at its
    * pace, but not while the order is held.
    */
-  follow(
+  update(
     request: MapRequest,
     nowMs: number,
     serverNowMs: number,
@@ -99,7 +99,7 @@ export class Arranger {
     if (isFrozen) return false;
     const elapsedMs = nowMs - last.atMs;
     return (
-      (followsAlerts(request.filter) && alerted !== last.alerted && elapsedMs >= MEMBERS_MS) ||
+      (dependsOnAlerts(request.filter) && alerted !== last.alerted && elapsedMs >= MEMBERS_MS) ||
       (membership !== last.membership && elapsedMs >= MEMBERS_MS) ||
       (version !== last.version && elapsedMs >= METRICS_MS && dependsOnMetrics(request))
     );

@@ -39,7 +39,7 @@ export class MapScreen {
   #measured: { readonly space: Space; readonly viewport: number } | undefined;
 
   /** Attach it to the frame of the map, to follow its size. */
-  readonly follow = (frame: HTMLElement): (() => void) => {
+  readonly observeSize = (frame: HTMLElement): (() => void) => {
     this.#frame = frame;
     const measure = () => {
       this.#measure();

@@ -64,7 +64,7 @@ it('lists the changes of one operation as one entry', () => {
     route: String(at_ms),
     by: '',
     lines: [String(at_ms)],
-    followed: [],
+    sideEffects: [],
     canUndo: true,
   });
   expect(merged([entry('a', 2), entry('b', 3), entry('a', 1)])).toMatchObject([

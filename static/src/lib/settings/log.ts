@@ -15,7 +15,7 @@ export interface Entry {
   readonly by: string;
   readonly lines: readonly string[];
   /** What only followed a rename. */
-  readonly followed: readonly string[];
+  readonly sideEffects: readonly string[];
   readonly canUndo: boolean;
 }
 
@@ -43,7 +43,7 @@ function entriesOf(
     at_ms,
     by,
     lines: part_of?.is_rename ? [] : describeEdits(part, edits),
-    followed: part_of?.is_rename ? describeEdits(part, edits) : [],
+    sideEffects: part_of?.is_rename ? describeEdits(part, edits) : [],
     // Operators see the entries of the status page, and change only its notes and incidents.
     canUndo:
       !undone.has(id) &&
@@ -60,10 +60,10 @@ export function merged(entries: readonly Entry[]): Entry[] {
   for (const entry of entries.toSorted((a, b) => a.at_ms - b.at_ms)) {
     const first = operations.get(entry.operation);
     const lines = [...(first?.lines ?? []), ...entry.lines];
-    const followed = [...(first?.followed ?? []), ...entry.followed];
+    const sideEffects = [...(first?.sideEffects ?? []), ...entry.sideEffects];
     if (first?.route.startsWith('machines/') && !first.canUndo && entry.canUndo)
       lines.splice(1, 0, CHANGES.onlySettings);
-    operations.set(entry.operation, { ...(first?.canUndo ? first : entry), lines, followed });
+    operations.set(entry.operation, { ...(first?.canUndo ? first : entry), lines, sideEffects });
   }
   return [...operations.values()].reverse();
 }
@@ -86,7 +86,7 @@ export async function readLog(isAdmin: boolean): Promise<{ entries: Entry[]; pro
         at_ms,
         by,
         lines: [summary],
-        followed: [],
+        sideEffects: [],
         canUndo: can_undo,
       }));
     }),

@@ -79,7 +79,7 @@ const listEdit = (key: string, list: readonly unknown[]): Edit => ({
 });
 
 /** The `notes` under the new names of `rows`. A note goes with the last entry that it is about. */
-export function followingNotes(notes: readonly Note[], rows: readonly Row[]): Note[] {
+export function updatedNotes(notes: readonly Note[], rows: readonly Row[]): Note[] {
   const renamed = (name: string) => {
     const row = rows.find(({ published }) => published && slug(published) === slug(name));
     if (row === undefined) return [name];
@@ -103,7 +103,7 @@ export function editsFor(page: unknown, rows: readonly Row[]): Edit[] {
   const [notes, stored] = [notesOf(page), entriesOf(page).map(rowOf)];
   const lists = [
     ['show', shown(stored), shown(rows)],
-    ['note', followingNotes(notes, stored), followingNotes(notes, rows)],
+    ['note', updatedNotes(notes, stored), updatedNotes(notes, rows)],
   ] as const;
   return lists
     .filter(([, before, after]) => JSON.stringify(before) !== JSON.stringify(after))

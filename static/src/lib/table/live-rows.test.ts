@@ -11,10 +11,10 @@ it('a row is called for samples of its own host, until it is gone', () => {
   });
   rows.start();
   const called: string[] = [];
-  const stop = rows.follow(3, () => called.push('old'));
+  const stop = rows.subscribe(3, () => called.push('old'));
   change(Uint32Array.of(1, 3));
   // Svelte may create the new row of a host before it removes the old one.
-  const stopNew = rows.follow(3, () => called.push('new'));
+  const stopNew = rows.subscribe(3, () => called.push('new'));
   stop();
   change(Uint32Array.of(3));
   stopNew();

@@ -21,7 +21,7 @@ export class LiveRows {
    * Calls `onSample` at each sample of a host until the returned function is called. That function
    * must write no signal: Svelte would keep what a clean-up writes in memory.
    */
-  follow(index: number, onSample: () => void): () => void {
+  subscribe(index: number, onSample: () => void): () => void {
     this.#onSample.set(index, onSample);
     return () => {
       if (this.#onSample.get(index) === onSample) this.#onSample.delete(index);

@@ -14,7 +14,7 @@ export const CHANGES = {
   text: 'Who changed what, and when. Edits to your own configuration files are not listed.',
   none: 'Nothing has been changed yet.',
   onlySettings: 'Undo restores only these settings:',
-  followed: 'Settings that followed the rename',
+  sideEffects: 'Settings that followed the rename',
   more: 'Show older changes',
 } as const;
 

@@ -5,37 +5,37 @@ import * as text from './status';
 describe('the notice about the page', () => {
   it('counts down to the next attempt', () => {
     const state = { phase: 'waiting', retryAtMs: 12_300, why: 'lost' } as const;
-    expect(text.pageNotice(state, true, 10_000)).toMatchObject({
+    expect(text.connectionNotice(state, true, 10_000)).toMatchObject({
       summary: 'Connection to the server lost.',
       next: 'Trying again in 3 s…',
     });
-    expect(text.pageNotice(state, true, 99_000)?.next).toBe('Trying again in 1 s…');
+    expect(text.connectionNotice(state, true, 99_000)?.next).toBe('Trying again in 1 s…');
   });
 
   it('does not call a connection lost that never was', () => {
     const state = { phase: 'waiting', retryAtMs: 1, why: 'unreachable' } as const;
-    expect(text.pageNotice(state, false, 0)?.summary).toBe('The server cannot be reached.');
+    expect(text.connectionNotice(state, false, 0)?.summary).toBe('The server cannot be reached.');
   });
 
   it('offers to reload a page of another version', () => {
     const state = { phase: 'waiting', retryAtMs: 1, why: 'incompatible' } as const;
-    expect(text.pageNotice(state, true, 0)).toMatchObject({ action: 'reload' });
+    expect(text.connectionNotice(state, true, 0)).toMatchObject({ action: 'reload' });
   });
 
   it('is absent while the page is connected, and while it opens', () => {
-    expect(text.pageNotice({ phase: 'open' }, true, 0)).toBeNull();
-    expect(text.pageNotice({ phase: 'connecting' }, false, 0)).toBeNull();
+    expect(text.connectionNotice({ phase: 'open' }, true, 0)).toBeNull();
+    expect(text.connectionNotice({ phase: 'connecting' }, false, 0)).toBeNull();
   });
 });
 
 it('the state of the page is no better in the head than in the notice', () => {
   const open = { phase: 'open' } as const;
-  expect(text.pageCondition(open, false, true).text).toBe('connected');
-  expect(text.pageCondition(open, true, true).text).toBe('no data');
-  expect(text.pageCondition(open, true, false).text).toBe('offline');
+  expect(text.connectionCondition(open, false, true).text).toBe('connected');
+  expect(text.connectionCondition(open, true, true).text).toBe('no data');
+  expect(text.connectionCondition(open, true, false).text).toBe('offline');
   // What arrives without a network was already under way.
-  expect(text.pageCondition(open, false, false).text).toBe('connected');
-  expect(text.pageCondition({ phase: 'connecting' }, false, false).text).toBe('offline');
+  expect(text.connectionCondition(open, false, false).text).toBe('connected');
+  expect(text.connectionCondition({ phase: 'connecting' }, false, false).text).toBe('offline');
 });
 
 describe('the state of the broker', () => {

@@ -35,7 +35,7 @@ export const UPDATES = {
 
 const UNKNOWN: Condition = { health: 'unknown', text: 'unknown' };
 
-export function pageCondition(state: SocketState, isQuiet: boolean, online: boolean): Condition {
+export function connectionCondition(state: SocketState, isQuiet: boolean, online: boolean): Condition {
   // As in the notice: a network may be gone long before a connection over it counts as broken.
   if (!online && (isQuiet || state.phase !== 'open')) return { health: 'bad', text: 'offline' };
   switch (state.phase) {
@@ -121,7 +121,7 @@ export const BROKEN: Notice = {
 };
 
 /** About the page's own connection; `null` while it is open, or not tried yet. */
-export function pageNotice(state: SocketState, wasOpen: boolean, nowMs: number): Notice | null {
+export function connectionNotice(state: SocketState, wasOpen: boolean, nowMs: number): Notice | null {
   if (state.phase === 'open' || (state.phase === 'connecting' && !wasOpen)) return null;
   // The form to sign in follows, or another connection.
   if (state.phase === 'waiting' && state.why === 'signed-out') return null;
@@ -260,7 +260,7 @@ export function partsOf(known: Known, alerts: AlertsStatus): Part[] {
       ? { id, ...((isReceiving ? SOUND[name] : undefined) ?? UNKNOWN) }
       : { id, health, ...fault, isFaulty: true };
   return [
-    { id: 'server', ...pageCondition(state, isQuiet, online) },
+    { id: 'server', ...connectionCondition(state, isQuiet, online) },
     { id: 'broker', ...brokerCondition(link, isReceiving) },
     part('analyzer', 'bad', analyzerCondition(pipeline, isReceiving), pipeline?.state),
     // It has a notice of its own, so the head of the page does not repeat it.
