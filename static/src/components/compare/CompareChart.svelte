@@ -103,7 +103,7 @@
     const index = fleet.indexOf(line.host);
     if (index !== undefined) return fleet.store.freshness(index, clock.serverNowMs);
     // Only history has this host, so its latest value is not a present one.
-    if (alerts.silent.has(line.host)) return 'silent';
+    if (alerts.offlineHosts.has(line.host)) return 'silent';
     return fleet.known && summaries.get(line) ? 'late' : 'fresh';
   }
 

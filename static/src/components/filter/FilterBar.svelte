@@ -51,7 +51,7 @@
   });
 
   const silence = $derived(
-    fleet.canDetectLateness ? messages.silentHosts(fleet.late, fleet.counts.SILENT) : '',
+    fleet.canDetectLateness ? messages.offlineHosts(fleet.late, fleet.counts.SILENT) : '',
   );
 </script>
 

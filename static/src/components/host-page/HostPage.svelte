@@ -77,7 +77,7 @@
   const index = $derived(fleet.membership === 0 ? undefined : fleet.store.indexOf(host));
   const freshness = $derived.by(() => {
     if (!connection.isOpen) return undefined;
-    if (alerts.silent.has(host)) return 'silent';
+    if (alerts.offlineHosts.has(host)) return 'silent';
     if (index === undefined || !fleet.canDetectLateness) return undefined;
     return fleet.store.freshness(index, clock.serverNowMs);
   });

@@ -33,7 +33,7 @@
       <span><bdi>{hostTitle(host)}</bdi> <small>{TRACKERS.version(tracker)}</small></span>
       {#if tracker?.state === 'current'}
         <Badge tone="good">{TRACKERS.upgraded}</Badge>
-      {:else if alerts.silent.has(host)}
+      {:else if alerts.offlineHosts.has(host)}
         <Badge tone="unknown">{TRACKERS.offline}</Badge>
       {/if}
     </li>

@@ -55,7 +55,7 @@ export class AlertMirror {
   #paused: ReadonlySet<string> | undefined;
   #haveSilencesChanged = false;
   #haveHostsChanged = false;
-  #hasSilentChanged = false;
+  #hasOfflineChanged = false;
   #haveReasonsChanged = false;
   #alerting = UNKNOWN_ALERTING;
   #status: AlertsStatus = { state: 'reading' };
@@ -70,7 +70,7 @@ export class AlertMirror {
     this.#status = status;
     this.#alerting = alerting;
     this.#storage = message.storage;
-    this.#takeSilent(message);
+    this.#updateOffline(message);
     if ((message.paused ?? active) !== undefined) this.#paused = new Set(message.paused);
     this.#updateReasons(message);
     this.#updateSilences(message);
@@ -100,7 +100,7 @@ export class AlertMirror {
     if (!this.#hasChanged) return undefined;
     this.#hasChanged = false;
     const hosts = this.#haveHostsChanged ? { hosts: this.#hosts } : {};
-    const silent = this.#hasSilentChanged ? { silent: new Set(this.#silent) } : {};
+    const silent = this.#hasOfflineChanged ? { silent: new Set(this.#silent) } : {};
     const paused = this.#paused && { paused: this.#paused };
     this.#paused = undefined;
     const reasons = this.#haveReasonsChanged ? { reasons: new Map(this.#reasons) } : {};
@@ -108,7 +108,7 @@ export class AlertMirror {
       ? { silences: new Map(this.#silences), planned: new Map(this.#planned) }
       : {};
     this.#haveSilencesChanged = false;
-    this.#haveHostsChanged = this.#hasSilentChanged = this.#haveReasonsChanged = false;
+    this.#haveHostsChanged = this.#hasOfflineChanged = this.#haveReasonsChanged = false;
     return {
       status: this.#status,
       alerting: this.#alerting,
@@ -124,13 +124,13 @@ export class AlertMirror {
     };
   }
 
-  #takeSilent({ active, hosts = [], silent = [] }: SentAlerts): void {
+  #updateOffline({ active, hosts = [], silent = [] }: SentAlerts): void {
     const sizeBefore = this.#silent.size;
     const hasNew = silent.some((host) => !this.#silent.has(host));
     if (active !== undefined) this.#silent.clear();
     for (const [host] of hosts) this.#silent.delete(host);
     for (const host of silent) this.#silent.add(host);
-    this.#hasSilentChanged ||= hasNew || this.#silent.size !== sizeBefore;
+    this.#hasOfflineChanged ||= hasNew || this.#silent.size !== sizeBefore;
   }
 
   #updateSilences({ active, silences = [], planned = [] }: SentAlerts): void {

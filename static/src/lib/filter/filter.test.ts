@@ -20,7 +20,7 @@ const store = storeOf(
   { host: 'web-2.ams', level: 0, cpu: 12.3, disk: 81, receivedMs: 95_000 },
   { host: 'db.fra', level: 1, cpu: 30, receivedBps: 12e6, receivedMs: 10_000 },
 );
-store.silent = new Set(['db.fra', 'dead']);
+store.offlineHosts = new Set(['db.fra', 'dead']);
 store.setInfo(0, { host: 'web-1.fra', labels: { role: 'web', place: 'Frankfurt am Main' } });
 
 const SCRAPED = 'node:errors{device="a b",mode=">"}:value';

@@ -89,13 +89,13 @@ function termsMatcher(filter: Filter, store: Store, serverNowMs: number): AlertT
     const { host } = alert;
     const index = store.indexOf(host);
     if (index !== undefined) return matches(index) && (open.length === 0 ? true : undefined);
-    const isSilent = store.isSilent(host);
+    const isOffline = store.isOffline(host);
     const check = checkOf(alert);
     const own = check === undefined ? [host] : [check, checkTitle(check)];
     const mayMatch =
       names.every((fits) => own.some((name) => fits(name.toLowerCase()))) &&
-      allows(filter.levels, isSilent ? 'SILENT' : 'UNKNOWN') &&
-      allows(filter.states, isSilent ? 'silent' : 'late') &&
+      allows(filter.levels, isOffline ? 'SILENT' : 'UNKNOWN') &&
+      allows(filter.states, isOffline ? 'silent' : 'late') &&
       filter.comparisons.length + filter.items.length === 0;
     return mayMatch && filter.labels.length > 0 ? undefined : mayMatch;
   };

@@ -34,7 +34,7 @@ describe('a fleet', () => {
         4: { host: 'well', receivedMs: 9_900 },
       }),
     );
-    fleet.takeSilent(new Set(['dead']));
+    fleet.setOfflineHosts(new Set(['dead']));
     fleet.settle(10_500, 10_000, -Infinity);
     expect(fleet.counts).toEqual({ SILENT: 1, HIGH: 1, UNKNOWN: 2, MEDIUM: 0, LOW: 1 });
     expect([fleet.late, fleet.canDetectLateness]).toEqual([1, true]);
@@ -83,7 +83,7 @@ describe('a fleet', () => {
       return fleet.version;
     });
     expect(steps).toEqual([1, 2, 2, 2, 2]);
-    fleet.takeSilent(new Set(['a']));
+    fleet.setOfflineHosts(new Set(['a']));
     fleet.settle(32_000, 32_000, -Infinity);
     expect([fleet.version, fleet.counts.SILENT]).toEqual([3, 1]);
   });

@@ -90,9 +90,9 @@ export class Fleet {
   }
 
   /** Takes the names of all hosts that the observer calls silent. */
-  takeSilent(hosts: ReadonlySet<string>): void {
-    this.#changed ||= hosts !== this.#store.silent;
-    this.#store.silent = hosts;
+  setOfflineHosts(hosts: ReadonlySet<string>): void {
+    this.#changed ||= hosts !== this.#store.offlineHosts;
+    this.#store.offlineHosts = hosts;
   }
 
   /** Takes the levels that raised alerts give their hosts at least. */

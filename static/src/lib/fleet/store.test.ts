@@ -55,7 +55,7 @@ describe('freshness', () => {
     expect(at(3_001)).toEqual(['late', 'fresh']);
     expect(at(15_000)).toEqual(['late', 'fresh']);
     expect(at(86_400_000)).toEqual(['late', 'late']);
-    store.silent = new Set(['slow']);
+    store.offlineHosts = new Set(['slow']);
     expect(at(3_001)).toEqual(['late', 'silent']);
   });
 

@@ -67,7 +67,7 @@ export interface Store {
   /** The level of a host, unless it is silent, or its figures are too old or too few to call it well. */
   grade(index: number, serverNowMs: number): Grade;
   /** Whether the observer calls a host silent, be it in the fleet or not. */
-  isSilent(host: string): boolean;
+  isOffline(host: string): boolean;
 }
 
 const LEVEL_COLUMNS = ['level', 'cpuLevel', 'memoryLevel', 'swapLevel', 'diskLevel'] as const;
@@ -84,7 +84,7 @@ export class HostStore implements Store {
   /** Silence counts up to here, by the server's clock: later samples could not have arrived yet. */
   lateCountsUntilMs = Infinity;
   /** Names of the hosts that the observer calls silent. */
-  silent: ReadonlySet<string> = new Set();
+  offlineHosts: ReadonlySet<string> = new Set();
   paused: ReadonlySet<string> = new Set();
 
   /** What alerts make of the `LEVEL_COLUMNS` of their hosts. */
@@ -118,12 +118,12 @@ export class HostStore implements Store {
   }
 
   freshness(index: number, serverNowMs: number): Freshness {
-    if (this.silent.size > 0 && this.isSilent(this.#infos[index]?.host ?? '')) return 'silent';
+    if (this.offlineHosts.size > 0 && this.isOffline(this.#infos[index]?.host ?? '')) return 'silent';
     const untilMs = Math.min(serverNowMs, this.lateCountsUntilMs);
     const fromMs = Math.max(this.#columns.receivedMs[index] ?? NaN, this.lateCountsFromMs);
-    const silenceMs = untilMs - fromMs;
+    const idleMs = untilMs - fromMs;
     const intervalMs = this.#columns.intervalMs[index] ?? DEFAULT_INTERVAL_MS;
-    return silenceMs > LATE_INTERVALS * intervalMs ? 'late' : 'fresh';
+    return idleMs > LATE_INTERVALS * intervalMs ? 'late' : 'fresh';
   }
 
   grade(index: number, serverNowMs: number): Grade {
@@ -139,8 +139,8 @@ export class HostStore implements Store {
     return level === 'LOW' && (items?.failed || items?.warning) ? 'MEDIUM' : level;
   }
 
-  isSilent(host: string): boolean {
-    return this.silent.has(host);
+  isOffline(host: string): boolean {
+    return this.offlineHosts.has(host);
   }
 
   /** Adds a host, or replaces what rarely changes about it. */

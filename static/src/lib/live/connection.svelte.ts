@@ -319,7 +319,7 @@ export class Connection {
     if (batch.addHostCommand !== undefined) this.addHostCommand = batch.addHostCommand;
     if (batch.serverVersion !== undefined) this.serverVersion = batch.serverVersion;
     if (batch.alerts !== undefined) alerts.receive(batch.alerts);
-    this.#fleet.takeSilent(alerts.silent);
+    this.#fleet.setOfflineHosts(alerts.offlineHosts);
     if (batch.alerts !== undefined) this.#fleet.setMinLevels(alerts.leastLevels);
     this.#fleet.setPausedHosts(alerts.paused);
     const wasKnown = this.#fleet.known;

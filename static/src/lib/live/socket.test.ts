@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { Backoff } from '../backoff';
-import { LiveSocket, SILENCE_MS, type SocketState } from './socket';
+import { LiveSocket, IDLE_TIMEOUT_MS, type SocketState } from './socket';
 
 /** Stands in for the browser's WebSocket; the test acts as the server. */
 class FakeWebSocket {
@@ -126,9 +126,9 @@ describe('a live socket', () => {
     const { states } = setUp();
     const first = FakeWebSocket.last;
     first.send('hello');
-    vi.advanceTimersByTime(SILENCE_MS - 1);
+    vi.advanceTimersByTime(IDLE_TIMEOUT_MS - 1);
     first.send('heartbeat');
-    vi.advanceTimersByTime(SILENCE_MS - 1);
+    vi.advanceTimersByTime(IDLE_TIMEOUT_MS - 1);
     expect(states.at(-1)?.phase).toBe('open');
     vi.advanceTimersByTime(1);
     expect(states.at(-1)).toMatchObject({ phase: 'waiting', why: 'silent' });
@@ -137,7 +137,7 @@ describe('a live socket', () => {
 
   it('ends a handshake that takes 15 s', () => {
     const { states } = setUp();
-    vi.advanceTimersByTime(SILENCE_MS);
+    vi.advanceTimersByTime(IDLE_TIMEOUT_MS);
     expect(states.at(-1)?.phase).toBe('waiting');
     expect(FakeWebSocket.last.closed).toBe(true);
   });

@@ -7,7 +7,7 @@
 import { Backoff } from '../backoff';
 
 /** A connection without a message for this long is broken; the server sends one at least every 5 s. */
-export const SILENCE_MS = 15_000;
+export const IDLE_TIMEOUT_MS = 15_000;
 
 /** The code with which the server closes a connection when somebody has to sign in. */
 const SIGN_IN_CODE = 4401;
@@ -38,7 +38,7 @@ export class LiveSocket {
   #openedAtMs = 0;
   #receivedAtMs = 0;
   #retryTimer: ReturnType<typeof setTimeout> | undefined;
-  #silenceTimer: ReturnType<typeof setTimeout> | undefined;
+  #idleTimer: ReturnType<typeof setTimeout> | undefined;
 
   /** `address` is called for each attempt. */
   constructor(address: () => string, listener: SocketListener, backoff = new Backoff()) {
@@ -58,7 +58,7 @@ export class LiveSocket {
   reconnectNow(): void {
     if (this.#phase === 'waiting') {
       this.#connect();
-    } else if (Date.now() - this.#receivedAtMs >= SILENCE_MS) {
+    } else if (Date.now() - this.#receivedAtMs >= IDLE_TIMEOUT_MS) {
       this.#drop();
       this.#connect();
     }
@@ -92,7 +92,7 @@ export class LiveSocket {
   #connect(): void {
     clearTimeout(this.#retryTimer);
     this.#enter({ phase: 'connecting' });
-    this.#restartSilenceTimer();
+    this.#restartIdleTimer();
     const socket = new WebSocket(this.#address());
     this.#socket = socket;
     // A dropped socket may still have events, which must not affect its successor.
@@ -107,7 +107,7 @@ export class LiveSocket {
   }
 
   #receive(data: unknown): void {
-    this.#restartSilenceTimer();
+    this.#restartIdleTimer();
     if (this.#phase !== 'open') {
       this.#openedAtMs = this.#receivedAtMs;
       this.#enter({ phase: 'open' });
@@ -115,17 +115,17 @@ export class LiveSocket {
     if (typeof data === 'string') this.#listener.message(data);
   }
 
-  #restartSilenceTimer(): void {
+  #restartIdleTimer(): void {
     this.#receivedAtMs = Date.now();
-    clearTimeout(this.#silenceTimer);
-    this.#silenceTimer = setTimeout(() => {
+    clearTimeout(this.#idleTimer);
+    this.#idleTimer = setTimeout(() => {
       this.fail('silent');
-    }, SILENCE_MS);
+    }, IDLE_TIMEOUT_MS);
   }
 
   #drop(): void {
     clearTimeout(this.#retryTimer);
-    clearTimeout(this.#silenceTimer);
+    clearTimeout(this.#idleTimer);
     const socket = this.#socket;
     this.#socket = null;
     socket?.close();

@@ -74,7 +74,7 @@ it('a silent host is first, and an unknown one stands before the healthy', () =>
     { host: 'e-high', level: 2 },
     { host: 'f-dead' },
   );
-  fleet.silent = new Set(['f-dead']);
+  fleet.offlineHosts = new Set(['f-dead']);
   const all = Uint32Array.from(fleet.all());
   const indices = sorted(all, 'level', 'descending', fleet, new NameRanks().of(fleet), 0);
   expect([...indices]).toEqual([5, 4, 2, 3, 1, 0]);

@@ -3,8 +3,8 @@ import { parseFilter } from '../filter/filter';
 import * as messages from './filter';
 
 it('hosts that are not fresh are counted in one sentence', () => {
-  expect(messages.silentHosts(0, 0)).toBe('');
-  expect(messages.silentHosts(2, 1)).toBe('1 host is offline, 2 hosts are late.');
+  expect(messages.offlineHosts(0, 0)).toBe('');
+  expect(messages.offlineHosts(2, 1)).toBe('1 host is offline, 2 hosts are late.');
 });
 
 it.each([

@@ -58,7 +58,7 @@ export function listed(count: number, total: number): string {
 }
 
 /** How many hosts of the fleet are not fresh; empty when all are. */
-export function silentHosts(late: number, silent: number): string {
+export function offlineHosts(late: number, silent: number): string {
   const parts = [
     ...(silent > 0 ? [`${hosts(silent)} ${silent === 1 ? 'is' : 'are'} offline`] : []),
     ...(late > 0 ? [`${hosts(late)} ${late === 1 ? 'is' : 'are'} late`] : []),
