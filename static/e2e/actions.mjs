@@ -8,7 +8,7 @@ import assert from 'node:assert/strict';
 import { it, journey } from './tiers.mjs';
 
 /** A control that needs more is not within reach. */
-const MOST_TABS = 150;
+const MAX_TABS = 150;
 
 class Hands {
   count = 0;
@@ -57,7 +57,7 @@ class Hands {
         focused.compareDocumentPosition(element) === Node.DOCUMENT_POSITION_PRECEDING;
       return isBefore ? 'Shift+Tab' : 'Tab';
     };
-    for (let keys = 0; keys < MOST_TABS; keys += 1) {
+    for (let keys = 0; keys < MAX_TABS; keys += 1) {
       const key = await control.evaluate(nextKey);
       if (key === undefined) return;
       await this.#page.keyboard.press(key);

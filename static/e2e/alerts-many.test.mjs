@@ -12,7 +12,7 @@ const HOSTS = [...hostNames(30), 'sim-0025', 'sim-1025'];
 const DATABASES = HOSTS.filter((host) => host.startsWith('db-'));
 
 const HOUR_MS = 3_600_000;
-const MOST_TABS = 15;
+const MAX_TABS = 15;
 
 describe('working with alerts', () => {
   const stage = useStage();
@@ -48,7 +48,7 @@ describe('working with alerts', () => {
   const alertsLink = () => page.locator('header').getByRole('link', { name: /^Alerts/ });
 
   async function enter(control) {
-    await tabTo(page, control, MOST_TABS);
+    await tabTo(page, control, MAX_TABS);
     await page.keyboard.press('Enter');
   }
 

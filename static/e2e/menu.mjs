@@ -3,13 +3,13 @@
 import assert from 'node:assert/strict';
 
 /** Few enough to reach a control without thinking about it. */
-const MOST_TABS = 12;
+const MAX_TABS = 12;
 
 const menu = (page) => page.getByRole('button', { name: 'More views' });
 const entry = (page, name) => page.getByRole('banner').getByRole('link', { name });
 
 /** Presses Tab until `control` has the focus. */
-export async function tabTo(page, control, most = MOST_TABS) {
+export async function tabTo(page, control, most = MAX_TABS) {
   await control.waitFor();
   for (let tabs = 0; !(await control.evaluate((one) => one === document.activeElement)); tabs++) {
     assert.ok(tabs < most, `${control} is too far away`);

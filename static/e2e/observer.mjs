@@ -38,7 +38,7 @@ export async function startObserved(stage, virtualHost, hosts) {
 }
 
 /** The most alerts in one answer. */
-const MOST_LISTED = 1_000;
+const MAX_LISTED = 1_000;
 
 export class Observer {
   #publisher;
@@ -115,8 +115,8 @@ export class Observer {
   /** Waits until the server knows which alerts are active. */
   async isKnown() {
     await until(async () => {
-      const { alerts } = await this.#ask(`alerts?limit=${MOST_LISTED}`);
-      const expected = Math.min(MOST_LISTED, this.#active.size);
+      const { alerts } = await this.#ask(`alerts?limit=${MAX_LISTED}`);
+      const expected = Math.min(MAX_LISTED, this.#active.size);
       return alerts.length === expected && alerts.every(({ id }) => this.#active.has(id));
     });
   }

@@ -24,7 +24,7 @@ const FILES_AT_A_TIME = Number(process.env.E2E_FILES_AT_A_TIME ?? 4);
 const TIMEOUT_MS = 1_800_000;
 
 /** These take longest, so they start early. */
-const LONGEST = ['pipeline', 'broker', 'machines', 'history', 'host', 'limits'];
+const SLOWEST = ['pipeline', 'broker', 'machines', 'history', 'host', 'limits'];
 
 const SUFFIX = '.test.mjs';
 
@@ -63,7 +63,7 @@ const withBroker = chosen.filter(has(/brokerUrl\(|observer\.mjs/));
 const withFleet = chosen.filter(has(/fleetAddress\(/));
 const unfinishedWithFleet = new Set(withFleet.map(fileOf));
 
-const files = [...new Set([...withFleet, ...LONGEST, ...chosen])]
+const files = [...new Set([...withFleet, ...SLOWEST, ...chosen])]
   .filter((name) => chosen.includes(name))
   .map(fileOf);
 

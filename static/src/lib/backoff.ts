@@ -3,8 +3,8 @@
  * is random below it, so that a thousand pages do not all return in the same instant.
  */
 
-const SHORTEST_MS = 500;
-const LONGEST_MS = 10_000;
+const MIN_WAIT_MS = 500;
+const MAX_WAIT_MS = 10_000;
 
 export class Backoff {
   #failures = 0;
@@ -17,9 +17,9 @@ export class Backoff {
 
   /** How long to wait before the next attempt, in milliseconds. */
   nextMs(): number {
-    const ceilingMs = Math.min(LONGEST_MS, SHORTEST_MS * 2 ** (this.#failures + 1));
+    const ceilingMs = Math.min(MAX_WAIT_MS, MIN_WAIT_MS * 2 ** (this.#failures + 1));
     this.#failures += 1;
-    return Math.round(SHORTEST_MS + this.#random() * (ceilingMs - SHORTEST_MS));
+    return Math.round(MIN_WAIT_MS + this.#random() * (ceilingMs - MIN_WAIT_MS));
   }
 
   /** Call this after a success: the next failure counts as the first. */

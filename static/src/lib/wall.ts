@@ -15,7 +15,7 @@ export interface Worst {
 const GRADE = 128;
 
 /** More tiles cannot be read across a room, however large the screen is. */
-const MOST_IN_LINE = 8;
+const MAX_PER_LINE = 8;
 
 const SMALLEST_PX = { width: 175, height: 95 };
 
@@ -25,12 +25,12 @@ const SHAPE = 1.9;
 const orZero = (value = 0) => (Number.isNaN(value) ? 0 : value);
 
 /**
- * The worst `most` of these hosts: `alerted` ones, then by grade. Within a grade, hosts `withAlerts`
+ * The worst `max` of these hosts: `alerted` ones, then by grade. Within a grade, hosts `withAlerts`
  * come first, also silenced ones. Where only some have room, those with the highest percentage are taken.
  */
 export function worst(
   indices: Uint32Array,
-  most: number,
+  max: number,
   alerted: ReadonlySet<number | undefined>,
   store: Store,
   serverNowMs: number,
@@ -47,11 +47,11 @@ export function worst(
     scores[i] = (2 * rank + (withAlerts?.has(index) ? 1 : 0)) * GRADE + percentage;
   });
   // Sorting bare numbers is cheap; only the few hosts above the limit are sorted by name.
-  const cutoff = scores.toSorted().at(-most) ?? 0;
+  const cutoff = scores.toSorted().at(-max) ?? 0;
   const taken: { host: string; title: string; grade: number }[] = [];
   for (const isAtCutoff of [false, true]) {
     scores.forEach((score, i) => {
-      if (taken.length === most || !(isAtCutoff ? score === cutoff : score > cutoff)) return;
+      if (taken.length === max || !(isAtCutoff ? score === cutoff : score > cutoff)) return;
       const info = store.info(indices[i] ?? -1);
       taken.push({
         host: info?.host ?? '',
@@ -70,13 +70,13 @@ export interface Layout {
 }
 
 export function layout(hosts: number, widthPx: number, heightPx: number): Layout {
-  const fitting = (share: number) => Math.max(1, Math.min(MOST_IN_LINE, Math.floor(share)));
-  const mostColumns = fitting(widthPx / SMALLEST_PX.width);
-  const tiles = Math.min(hosts, mostColumns * fitting(heightPx / SMALLEST_PX.height));
+  const fitting = (share: number) => Math.max(1, Math.min(MAX_PER_LINE, Math.floor(share)));
+  const maxColumns = fitting(widthPx / SMALLEST_PX.width);
+  const tiles = Math.min(hosts, maxColumns * fitting(heightPx / SMALLEST_PX.height));
   const size = (columns: number) =>
     Math.min(widthPx / columns, (SHAPE * heightPx) / Math.ceil(tiles / columns));
   let best = 1;
-  for (let columns = 2; columns <= mostColumns; columns += 1) {
+  for (let columns = 2; columns <= maxColumns; columns += 1) {
     if (size(columns) > size(best)) best = columns;
   }
   return { tiles, columns: best };

@@ -104,10 +104,10 @@ describe('a past moment', () => {
 
 describe('the history of a host', () => {
   it('is requested a few charts at a time, and cancelled when it is of no use', async () => {
-    let [waiting, most, cancelled] = [0, 0, 0];
+    let [waiting, max, cancelled] = [0, 0, 0];
     const neverRespond = ({ signal }: ApiRequest) =>
       new Promise<never>((_, reject) => {
-        most = Math.max(most, (waiting += 1));
+        max = Math.max(max, (waiting += 1));
         signal?.addEventListener('abort', () => {
           [waiting, cancelled] = [waiting - 1, cancelled + 1];
           reject(new Error('cancelled'));
@@ -121,7 +121,7 @@ describe('the history of a host', () => {
     for (const name of ['7 d', '30 d', '1 y']) await chooseRange(name);
     api.on(HISTORY, historyOf);
     await chooseRange('6 h');
-    expect([most, waiting]).toEqual([3, 0]);
+    expect([max, waiting]).toEqual([3, 0]);
     expect(cancelled).toBeGreaterThan(0);
     expect(text(chart('disks-0'))).toContain('37.0%');
   });

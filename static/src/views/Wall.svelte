@@ -139,7 +139,7 @@
     {#if openCount > 0}<WallAlerts
         {open}
         total={openCount}
-        most={upright.current ? 3 : 8}
+        max={upright.current ? 3 : 8}
         {nowMs}
       />{/if}
     <ul bind:clientWidth={width} bind:clientHeight={height} style:--columns={columns}>

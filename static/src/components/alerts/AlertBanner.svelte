@@ -16,7 +16,7 @@
   import AlertBadge from './AlertBadge.svelte';
 
   /** A narrow screen shows only the first. */
-  const MOST = 3;
+  const MAX_SHOWN = 3;
 
   const inBanner = new OrderFreeze();
   const inView = new OrderFreeze();
@@ -24,7 +24,7 @@
   let listed: readonly AlertEntry[] = [];
   const shown = $derived.by(() => {
     // A link must not change while somebody is about to follow it.
-    if (!inBanner.isFrozen || listed.length === 0) listed = mostUrgent(alerts.active, MOST);
+    if (!inBanner.isFrozen || listed.length === 0) listed = mostUrgent(alerts.active, MAX_SHOWN);
     return listed;
   });
 

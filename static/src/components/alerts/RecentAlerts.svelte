@@ -10,9 +10,9 @@
   import HistoryNotice from '../HistoryNotice.svelte';
   import AlertList from './AlertList.svelte';
 
-  const MOST = 5;
+  const MAX_SHOWN = 5;
 
-  const recent = new Loader<AlertListResponse>(() => alertsPath({ state: 'cleared', limit: MOST }), {
+  const recent = new Loader<AlertListResponse>(() => alertsPath({ state: 'cleared', limit: MAX_SHOWN }), {
     version: () => alerts.active.map(({ id }) => id).join(),
   });
   /** The server orders them by their end, but a row shows the start. */

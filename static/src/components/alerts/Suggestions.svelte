@@ -16,7 +16,7 @@
   const { id, typed, before = '', withHosts = true, withLabels, withOthers }: Props = $props();
 
   /** A browser is slow with many suggestions. */
-  const MOST = 50;
+  const MAX_SHOWN = 50;
 
   const hosts = $derived(withHosts ? targets.matching(typed) : []);
   const labels = $derived(
@@ -25,11 +25,11 @@
 </script>
 
 <datalist {id}>
-  {#each hosts.slice(0, MOST) as host (host)}
+  {#each hosts.slice(0, MAX_SHOWN) as host (host)}
     <option value={before + host} label={hostName(host) === host ? undefined : hostName(host)}
     ></option>
   {/each}
-  {#each [...labels.slice(0, MOST), ...(withOthers ? targets.others.map(hostName) : [])] as value (value)}
+  {#each [...labels.slice(0, MAX_SHOWN), ...(withOthers ? targets.others.map(hostName) : [])] as value (value)}
     <option {value}></option>
   {/each}
 </datalist>

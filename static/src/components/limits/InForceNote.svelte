@@ -10,7 +10,7 @@
 
   const { topic, detail }: { topic: Topic; detail: Loader<ThresholdDetail> } = $props();
 
-  const MOST_NAMED = 4;
+  const MAX_NAMED = 4;
   const response = $derived(detail.problem ? undefined : detail.latest);
   const now = $derived(response?.effective);
   const narrower = $derived(response?.overrides ?? []);
@@ -29,12 +29,12 @@
 {#if narrower.length > 0}
   <div class="callout" data-narrower>
     <b>{SCOPE.winners}</b>
-    {#each narrower.slice(0, MOST_NAMED) as entry (entry)}
+    {#each narrower.slice(0, MAX_NAMED) as entry (entry)}
       <p>
         {targetName(entry.target)}: {entryText(topic, entry)}
         <Origin part={PARTS[topic]} source={entry.source} />
       </p>
     {/each}
-    {#if narrower.length > MOST_NAMED}<p>{SCOPE.more(narrower.length - MOST_NAMED)}</p>{/if}
+    {#if narrower.length > MAX_NAMED}<p>{SCOPE.more(narrower.length - MAX_NAMED)}</p>{/if}
   </div>
 {/if}

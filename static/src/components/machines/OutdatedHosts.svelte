@@ -10,7 +10,7 @@
   import { TRACKERS } from '../../lib/words/machines';
   import Badge from '../../ui/Badge.svelte';
 
-  const MOST_SHOWN = 10;
+  const MAX_SHOWN = 10;
 
   const hosts = $derived(trackerHosts(fleet));
   const seen = new SvelteSet<string>();
@@ -27,7 +27,7 @@
 
 <b role="status">{TRACKERS.summary(hosts, connection.serverVersion)}</b>
 <ul class="card entries">
-  {#each listed.slice(0, MOST_SHOWN) as host (host)}
+  {#each listed.slice(0, MAX_SHOWN) as host (host)}
     {@const tracker = trackerOf(fleet, host)}
     <li>
       <span><bdi>{hostTitle(host)}</bdi> <small>{TRACKERS.version(tracker)}</small></span>
@@ -39,7 +39,7 @@
     </li>
   {/each}
 </ul>
-{#if listed.length > MOST_SHOWN}<small>{TRACKERS.more(listed.length - MOST_SHOWN)}</small>{/if}
+{#if listed.length > MAX_SHOWN}<small>{TRACKERS.more(listed.length - MAX_SHOWN)}</small>{/if}
 
 <style>
   ul > li {

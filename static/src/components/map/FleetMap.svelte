@@ -80,7 +80,7 @@
   /** Place of each host, by index; -1 for hosts that are not on the map. */
   const positions = $derived.by(() => {
     // Not `Math.max(...order)`, which fails with very many arguments.
-    const length = arrangement.order.reduce((most, index) => Math.max(most, index + 1), 0);
+    const length = arrangement.order.reduce((max, index) => Math.max(max, index + 1), 0);
     const positions = new Int32Array(length).fill(-1);
     arrangement.order.forEach((index, position) => (positions[index] = position));
     return positions;

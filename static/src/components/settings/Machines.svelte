@@ -26,7 +26,7 @@
   import SectionHead from './SectionHead.svelte';
 
   /** More are found by the search. */
-  const MOST_SHOWN = 25;
+  const MAX_SHOWN = 25;
 
   const rules = settingsOf('rules');
   const hosts = settingsOf('hosts');
@@ -73,11 +73,11 @@
     <button type="button" class="end" onclick={openUpgrade}>{TRACKERS.upgrade}</button>
   </div>
 {/if}
-{#if all.length > MOST_SHOWN || wanted !== ''}
+{#if all.length > MAX_SHOWN || wanted !== ''}
   <Field label={LIST.find} type="search" bind:value={wanted} />
 {/if}
 <ul class="card entries">
-  {#each found.slice(0, MOST_SHOWN) as host (host)}
+  {#each found.slice(0, MAX_SHOWN) as host (host)}
     {@const isCluster = hubHosts.credentialsOf(host)?.is_cluster === true}
     {@const info = fleet.membership > 0 ? fleet.store.info(fleet.indexOf(host) ?? -1) : undefined}
     <li>
@@ -102,6 +102,6 @@
 </ul>
 {#if found.length === 0}
   <p class="soft">{all.length === 0 ? LIST.empty : LIST.none}</p>
-{:else if found.length > MOST_SHOWN}
-  <p class="soft">{LIST.more(found.length - MOST_SHOWN)}</p>
+{:else if found.length > MAX_SHOWN}
+  <p class="soft">{LIST.more(found.length - MAX_SHOWN)}</p>
 {/if}

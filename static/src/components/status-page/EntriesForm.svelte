@@ -29,7 +29,7 @@
   const { part, children }: { part: Part; children: Snippet } = $props();
 
   /** More checks and hosts are found by the search. */
-  const MOST_OFFERED = 10;
+  const MAX_LISTED = 10;
   const KEYS = [...Object.keys(PAGE_TEXTS), 'logo'];
 
   const form = provideForm(new Form());
@@ -75,7 +75,7 @@
   );
   /** A ticked row keeps its place, and stays in sight when the search changes. */
   const offered = $derived.by(() => {
-    const found = matching.slice(0, MOST_OFFERED).map((row) => ticked.get(keyOf(row)) ?? row);
+    const found = matching.slice(0, MAX_LISTED).map((row) => ticked.get(keyOf(row)) ?? row);
     return [...[...ticked.values()].filter((row) => row.isShown && !found.includes(row)), ...found];
   });
   const shown = $derived(rows.filter(({ isShown }) => isShown));
@@ -135,7 +135,7 @@
   </div>
   {@render children()}
   <p class="soft">{MESSAGES.warning}</p>
-  {#if others.length > MOST_OFFERED}
+  {#if others.length > MAX_LISTED}
     <Field
       label={MESSAGES.search}
       type="search"
@@ -175,8 +175,8 @@
       </li>
     {/each}
   </ul>
-  {#if matching.length > MOST_OFFERED}
-    <p class="soft">{MESSAGES.others(matching.length - MOST_OFFERED)}</p>
+  {#if matching.length > MAX_LISTED}
+    <p class="soft">{MESSAGES.others(matching.length - MAX_LISTED)}</p>
   {:else if matching.length === 0 && search !== ''}
     <p class="soft">{MESSAGES.noMatch}</p>
   {/if}

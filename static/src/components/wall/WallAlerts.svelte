@@ -11,12 +11,12 @@
     open: readonly AlertEntry[];
     /** With those that the page was not sent. */
     total: number;
-    most: number;
+    max: number;
     nowMs: number;
   }
-  const { open, total, most, nowMs }: Props = $props();
+  const { open, total, max, nowMs }: Props = $props();
 
-  const shown = $derived(open.slice(0, most));
+  const shown = $derived(open.slice(0, max));
 </script>
 
 <ul>

@@ -10,7 +10,7 @@ import type {
   StorageProblem,
 } from '../generated';
 import { UNKNOWN_ALERTING, type ActiveAlerts } from './alert-mirror';
-import { leastLevels } from './colour';
+import { minLevels } from './colour';
 import { isOpen } from './list';
 import { isDormant } from './recurrence';
 
@@ -37,9 +37,9 @@ export class Alerts {
   #reasons: ReadonlyMap<string, EndReason> = $state.raw(new Map());
   readonly #byHost: ReadonlyMap<string, readonly AlertEntry[]> = $derived(byHost(this.active));
   /** The levels that the listed alerts give their hosts at least. */
-  readonly leastLevels: ReadonlyMap<string, readonly number[]> = $derived(
+  readonly minLevels: ReadonlyMap<string, readonly number[]> = $derived(
     // eslint-disable-next-line svelte/prefer-svelte-reactivity -- replaced as a whole
-    new Map([...this.#byHost].map(([host, list]) => [host, leastLevels(list)])),
+    new Map([...this.#byHost].map(([host, list]) => [host, minLevels(list)])),
   );
   // eslint-disable-next-line svelte/prefer-svelte-reactivity -- replaced as a whole
   #silences: ReadonlyMap<string, readonly Silence[]> = $state.raw(new Map());

@@ -6,17 +6,17 @@ const items = Array.from({ length: 100 }, (_, i) => i);
 
 it('sends each item once, four at a time', async () => {
   const sent: number[] = [];
-  let [running, most] = [0, 0];
+  let [running, max] = [0, 0];
   const onDone = vi.fn();
   const send = async (item: number) => {
     running += 1;
-    most = Math.max(most, running);
+    max = Math.max(max, running);
     await Promise.resolve();
     sent.push(item);
     running -= 1;
   };
   expect(await sendEach(items, send, onDone)).toEqual({ left: [], error: undefined });
-  expect([sent, most, onDone.mock.calls.length]).toEqual([items, 4, 100]);
+  expect([sent, max, onDone.mock.calls.length]).toEqual([items, 4, 100]);
 });
 
 it('goes on after a failure, and returns what failed', async () => {

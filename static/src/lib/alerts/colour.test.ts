@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { fieldsOf, storeOf } from '../live/fixtures';
-import { alertLevelOf, leastLevels, levelOfAlert } from './colour';
+import { alertLevelOf, minLevels, levelOfAlert } from './colour';
 import { alertOf } from './fixtures';
 
 const LOAD = alertOf({ resource: 'load' });
@@ -14,8 +14,8 @@ describe('the colour of an alert', () => {
 
   it.each(['failed', 'missing'] as const)('makes the host of a %s thing red', (kind) => {
     const alert = { ...LOAD, kind, resource: 'service:cron.service' };
-    expect(leastLevels([alert])).toEqual([2, 0, 0, 0, 0]);
-    expect(leastLevels([{ ...alert, level: 'MEDIUM' }])).toEqual([1, 0, 0, 0, 0]);
+    expect(minLevels([alert])).toEqual([2, 0, 0, 0, 0]);
+    expect(minLevels([{ ...alert, level: 'MEDIUM' }])).toEqual([1, 0, 0, 0, 0]);
   });
 
   it('goes only to what it is about, and only while it is raised', () => {
@@ -31,17 +31,17 @@ describe('the colour of an alert', () => {
       undefined,
       'MEDIUM',
     ]);
-    expect(leastLevels(alerts)).toEqual([2, 0, 0, 0, 1]);
+    expect(minLevels(alerts)).toEqual([2, 0, 0, 0, 1]);
   });
 
   it('stays with its host through new samples, and leaves it the newest level', () => {
     const store = storeOf({ host: 'a', level: 0 }, { host: 'b', level: 0 });
     const levels = () => [...store.columns.level.slice(0, 2)];
-    expect([...store.setLeastLevels(new Map([['a', leastLevels([LOAD])]]))]).toEqual([0]);
+    expect([...store.setMinLevels(new Map([['a', minLevels([LOAD])]]))]).toEqual([0]);
     expect(levels()).toEqual([2, 0]);
     store.setFields(0, fieldsOf({ level: 1 }), 0);
     expect(levels()).toEqual([2, 0]);
-    expect([...store.setLeastLevels(new Map())]).toEqual([0]);
+    expect([...store.setMinLevels(new Map())]).toEqual([0]);
     expect(levels()).toEqual([1, 0]);
   });
 });

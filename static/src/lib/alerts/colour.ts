@@ -61,7 +61,7 @@ export function withAlerts<Own extends Level | 'UNKNOWN' | undefined>(
 }
 
 /** The least level of a host, then of its CPU, memory, swap and disks, as numbers of a row; 0 for none. */
-export function leastLevels(alerts: readonly AlertEntry[]): number[] {
+export function minLevels(alerts: readonly AlertEntry[]): number[] {
   const about = ['cpu', 'memory', 'swap', 'disk:'].map((series) => alertLevelOf(alerts, series));
   // A space alert of any disk counts for the column of the fullest one.
   about[3] ??= highestLevel(alerts, ({ resource = '' }) => /^disk_(free|used):/.test(resource));

@@ -4,7 +4,7 @@ import { formatHash, parseHash } from '../route';
 import * as messages from '../words/alerts';
 import { Alerts } from './alerts.svelte';
 import { UNKNOWN_ALERTING } from './alert-mirror';
-import { leastLevels } from './colour';
+import { minLevels } from './colour';
 import { chartsOfAlert, pathOf, rangeAround } from './diagnosis';
 import { alertOf, MINUTE_MS } from './fixtures';
 import { chartLink, mostUrgent, ordered } from './list';
@@ -19,8 +19,8 @@ describe('a recurring alert', () => {
   };
 
   it('colours its host only during an episode', () => {
-    expect(leastLevels([failing])).toEqual([2, 2, 0, 0, 0]);
-    expect(leastLevels([dormant])).toEqual([0, 0, 0, 0, 0]);
+    expect(minLevels([failing])).toEqual([2, 2, 0, 0, 0]);
+    expect(minLevels([dormant])).toEqual([0, 0, 0, 0, 0]);
   });
 
   it('is less urgent than a warning between episodes', () => {

@@ -17,7 +17,7 @@ import { metricName } from '../words/metrics';
 import { isAbout } from './colour';
 
 const MINUTE_MS = 60_000;
-const MOST_ITEM_CHARTS = 3;
+const MAX_ITEM_CHARTS = 3;
 
 /** The minutes of which an alert keeps every sample; `undefined` until they are over, for live charts. */
 export function rangeAround(startMs: number, nowMs: number): TimeRange | undefined {
@@ -48,7 +48,7 @@ export function chartsOfAlert(
   const ofItem = item === undefined ? [] : chartsOfItem(item, lists, stored);
   // A container that crashes at its start has no CPU or memory values.
   const filled = ofItem.filter((chart) => resourcesOf(chart).some((one) => units.has(one)));
-  if (alert.kind === 'failed' && filled.length > 0) return filled.slice(0, MOST_ITEM_CHARTS);
+  if (alert.kind === 'failed' && filled.length > 0) return filled.slice(0, MAX_ITEM_CHARTS);
 
   const ofHost = chartsOf(series, CHART_NAMES);
   const own = [

@@ -95,13 +95,13 @@ export function ordered(
   );
 }
 
-/** Up to `most` open alerts, the highest level first, without sorting all of `newestFirst`. */
-export function mostUrgent(newestFirst: readonly AlertEntry[], most: number): AlertEntry[] {
+/** Up to `max` open alerts, the highest level first, without sorting all of `newestFirst`. */
+export function mostUrgent(newestFirst: readonly AlertEntry[], max: number): AlertEntry[] {
   // The server removes the end of a silence when it has come, so this needs no clock.
   const open = newestFirst.filter((alert) => isOpen(alert, 0));
   return Object.values(RANK)
-    .flatMap((wanted) => open.filter((alert) => rank(alert) === wanted).slice(0, most))
-    .slice(0, most);
+    .flatMap((wanted) => open.filter((alert) => rank(alert) === wanted).slice(0, max))
+    .slice(0, max);
 }
 
 const MINUTE_MS = 60_000;

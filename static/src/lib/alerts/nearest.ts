@@ -13,15 +13,15 @@ export function nearest(typed: string, names: Iterable<string>): string | undefi
   const wanted = folded(typed);
   let best: string | undefined;
   // Two edits turn a very short name into any other.
-  let most = Math.min(MAX_EDITS, wanted.length >> 1);
+  let max = Math.min(MAX_EDITS, wanted.length >> 1);
   for (const name of names) {
     const whole = folded(name);
     const part = whole.includes('=') ? whole.replace(/.*?=/, '') : whole.replace(/\..*/, '');
-    while (most >= 0 && (isNear(wanted, whole, most) || isNear(wanted, part, most))) {
+    while (max >= 0 && (isNear(wanted, whole, max) || isNear(wanted, part, max))) {
       best = name;
-      most -= 1;
+      max -= 1;
     }
-    if (most < 0) break;
+    if (max < 0) break;
   }
   return best;
 }

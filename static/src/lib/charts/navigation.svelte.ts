@@ -8,7 +8,7 @@ import type { Span, TimeRange } from './range';
 const STEPS_PER_RANGE = 1_200;
 
 /** The default range keeps its length when less than this is empty: samples may be a minute apart. */
-const LEAST_EMPTY_MS = 90_000;
+const MIN_EMPTY_MS = 90_000;
 
 export class Navigation {
   readonly #hostNowMs: () => number;
@@ -34,7 +34,7 @@ export class Navigation {
 
   readonly #hasLittleData: boolean = $derived.by(() => {
     const { fromMs } = ranges.spanAt(ranges.DEFAULT_RANGE, this.#hostNowMs());
-    return Number.isFinite(this.#firstMs) && this.#firstMs > fromMs + LEAST_EMPTY_MS;
+    return Number.isFinite(this.#firstMs) && this.#firstMs > fromMs + MIN_EMPTY_MS;
   });
 
   readonly range: TimeRange = $derived.by(() => {

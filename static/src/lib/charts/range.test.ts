@@ -9,7 +9,7 @@ import {
   rangeQuery,
   scaled,
   selected,
-  SHORTEST_MS,
+  MIN_LENGTH_MS,
   spanAt,
   type TimeRange,
 } from './range';
@@ -52,7 +52,7 @@ describe('a span', () => {
     const span = { fromMs: 0, toMs: 100_000 };
     expect(scaled(span, 0.5, 25_000, NOW_MS)).toEqual(between(12_500, 62_500));
     expect(scaled(span, 0.001, 50_000, NOW_MS)).toEqual(
-      between(50_000 - SHORTEST_MS / 2, 50_000 + SHORTEST_MS / 2),
+      between(50_000 - MIN_LENGTH_MS / 2, 50_000 + MIN_LENGTH_MS / 2),
     );
   });
 

@@ -41,7 +41,7 @@ export function grown({ fromMs, toMs }: Span, firstMs: number): Span {
 }
 
 /** The shortest range to zoom to; a shorter one would have hardly a sample. */
-export const SHORTEST_MS = 10_000;
+export const MIN_LENGTH_MS = 10_000;
 
 /** From one time up to, but not including, a later one. */
 export interface Span {
@@ -114,7 +114,7 @@ export function spanAt(range: TimeRange, nowMs: number): Span {
  */
 export function scaled(span: Span, factor: number, aroundMs: number, nowMs: number): TimeRange {
   const length = span.toMs - span.fromMs;
-  const wanted = Math.max(SHORTEST_MS, length * factor);
+  const wanted = Math.max(MIN_LENGTH_MS, length * factor);
   const share = Math.min(1, Math.max(0, (aroundMs - span.fromMs) / length));
   return clampedRange(aroundMs - share * wanted, wanted, nowMs);
 }
@@ -136,7 +136,7 @@ export function neighbour(range: TimeRange, factor: number): TimeRange | null {
 export function selected(oneMs: number, otherMs: number): TimeRange | null {
   const [from, to] = oneMs < otherMs ? [oneMs, otherMs] : [otherMs, oneMs];
   if (to <= from) return null;
-  const missing = Math.max(0, SHORTEST_MS - (to - from));
+  const missing = Math.max(0, MIN_LENGTH_MS - (to - from));
   return between(from - missing / 2, to + missing / 2);
 }
 

@@ -158,12 +158,12 @@ export class Timeline {
     this.#hasCustomMetrics = true;
   }
 
-  #addSparse(series: string, sample: TailSample, most = MAX_SAMPLES): void {
+  #addSparse(series: string, sample: TailSample, max = MAX_SAMPLES): void {
     const { timestampMs } = sample;
     const tail = this.sparseTails.get(series) ?? [];
     if (tail.at(-1)?.timestampMs === timestampMs) return;
     const earlier = tail.filter((one) => one.timestampMs < timestampMs);
-    this.sparseTails.set(series, [...earlier, sample].slice(-most));
+    this.sparseTails.set(series, [...earlier, sample].slice(-max));
   }
 
   #addSamples(detail: Detail, maxGapMs: number): void {

@@ -114,8 +114,8 @@ export const targetsOf = ({ places: locations }: Check): string[] => [
   ...new Set(locations.flatMap(({ target }) => target ?? [])),
 ];
 
-/** Up to `most` places for a chart, in their order. The `chosen` one is always among them. */
-export function drawnLocations(hosts: readonly string[], chosen: string, most: number): string[] {
-  const first = hosts.slice(0, most);
-  return first.includes(chosen) ? first : [...first.slice(0, most - 1), chosen];
+/** Up to `max` places for a chart, in their order. The `chosen` one is always among them. */
+export function drawnLocations(hosts: readonly string[], chosen: string, max: number): string[] {
+  const first = hosts.slice(0, max);
+  return first.includes(chosen) ? first : [...first.slice(0, max - 1), chosen];
 }

@@ -5,7 +5,7 @@ import { conditionsOf, jsonOf, type Condition } from './conditions';
 import { FIELDS, fits, KINDS, type FormField, type Kind } from './fields';
 
 const SCHEME = /^\s*([a-z][a-z0-9+]*):\/\//i;
-const LONGEST_NAME = 64;
+const MAX_NAME_LENGTH = 64;
 
 export interface Draft {
   /** Empty while a stored address with a hidden part is kept. */
@@ -52,7 +52,7 @@ const slugOf = (text: string): string =>
     .replace(/\p{M}/gu, '')
     .replace(/[^\w.]+/g, '-')
     .replace(/^[-.]+|[-.]+$/g, '')
-    .slice(0, LONGEST_NAME - 5);
+    .slice(0, MAX_NAME_LENGTH - 5);
 
 /** A name that is not `taken`: from `title`, else the host of `url` or the name that DNS is asked for. */
 export function nameFor(url: string, taken: readonly string[], title = ''): string {

@@ -12,7 +12,7 @@ import { failure } from '../words/settings';
 /** The server's limits. */
 const MAX_BYTES = 256 << 20;
 const MAX_TEXT_BYTES = 2 << 20;
-const LONGEST_NAME = 64;
+const MAX_NAME_LENGTH = 64;
 
 const UPLOAD_TIMEOUT_MS = 30 * 60_000;
 
@@ -63,7 +63,7 @@ export function rowsOf(entries: readonly ImportedEntry[], existing: readonly str
     const isFree = !ofHub.has(idOf(entry.kind, entry.name));
     let freeName = entry.name;
     for (let count = 2; !isFree && taken.has(idOf(entry.kind, freeName)); count += 1)
-      freeName = `${entry.name.slice(0, LONGEST_NAME - 1 - String(count).length)}-${count}`;
+      freeName = `${entry.name.slice(0, MAX_NAME_LENGTH - 1 - String(count).length)}-${count}`;
     taken.add(idOf(entry.kind, freeName));
     const isChosen = isFree && entry.table !== undefined;
     return { ...entry, freeName, isChosen, isSaved: false, problem: '' };

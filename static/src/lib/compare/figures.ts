@@ -14,7 +14,7 @@ export interface ComparedMetric {
 const COMMON = new Map<string, string>(Object.entries(COMMON_METRIC_NAMES));
 
 /** More entries would make the menu slow. The address can name any other. */
-const MAX_OFFERED = 2_000;
+const MAX_LISTED = 2_000;
 
 /** The metric in an address; the CPU for a text that is none, unless a host has `sent` it. */
 export function comparedMetricOf(id = '', sent: ReadonlySet<string> = new Set()): ComparedMetric {
@@ -27,7 +27,7 @@ export const COMMON_METRICS: readonly ComparedMetric[] = [...COMMON.keys()].map(
 /** The other metrics to offer: the `chosen` one, and those that the hosts have sent. */
 export function otherMetrics(chosen: string, sent: ReadonlySet<string>): string[] {
   const others = [...new Set([chosen, ...sent])].filter((name) => !COMMON.has(name));
-  return sortByName(others.slice(0, MAX_OFFERED), (name) => name);
+  return sortByName(others.slice(0, MAX_LISTED), (name) => name);
 }
 
 /** The series of one host whose sum is the figure. Other interfaces count the `duplicates`, too. */

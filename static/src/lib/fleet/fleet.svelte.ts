@@ -97,7 +97,7 @@ export class Fleet {
 
   /** Takes the levels that raised alerts give their hosts at least. */
   setMinLevels(levels: ReadonlyMap<string, readonly number[]>): void {
-    const indices = Uint32Array.from(this.#store.setLeastLevels(levels));
+    const indices = Uint32Array.from(this.#store.setMinLevels(levels));
     if (indices.length === 0) return;
     this.#changed = true;
     for (const listener of this.#listeners) listener(indices);

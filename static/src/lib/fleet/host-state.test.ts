@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { leastLevels } from '../alerts/colour';
+import { minLevels } from '../alerts/colour';
 import { alertOf } from '../alerts/fixtures';
 import type { AlertEntry } from '../generated';
 import { storeOf } from '../live/fixtures';
@@ -16,7 +16,7 @@ delete CLOCK.resource;
 function describe(host: Parameters<typeof storeOf>[0], raised: AlertEntry[] = []) {
   const store = storeOf(host);
   store.lateCountsFromMs = 0;
-  store.setLeastLevels(new Map([[host.host, leastLevels(raised)]]));
+  store.setMinLevels(new Map([[host.host, minLevels(raised)]]));
   const state = stateOf(store, 0, store.grade(0, 0), () => raised);
   return [state, hostProblems(store, 0, state, raised, 0).join(', ')];
 }

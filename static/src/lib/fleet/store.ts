@@ -88,7 +88,7 @@ export class HostStore implements Store {
   paused: ReadonlySet<string> = new Set();
 
   /** What alerts make of the `LEVEL_COLUMNS` of their hosts. */
-  #leastLevels: ReadonlyMap<string, readonly number[]> = new Map();
+  #minLevels: ReadonlyMap<string, readonly number[]> = new Map();
   /** The analyzer's levels of those hosts, by index, for the time after their alerts. */
   readonly #analysed = new Map<number, readonly number[]>();
 
@@ -190,28 +190,28 @@ export class HostStore implements Store {
     const promisedMs = at(FIELD.promisedIntervalMs);
     const seenMs = at(FIELD.seenIntervalMs);
     columns.intervalMs[index] = promisedMs || seenMs || DEFAULT_INTERVAL_MS;
-    if (this.#leastLevels.size > 0) this.#lift(index);
+    if (this.#minLevels.size > 0) this.#lift(index);
   }
 
   /** Lifts the levels of hosts to those of their alerts. Returns the hosts whose levels may differ now. */
-  setLeastLevels(levels: ReadonlyMap<string, readonly number[]>): Set<number> {
+  setMinLevels(levels: ReadonlyMap<string, readonly number[]>): Set<number> {
     const before = [...this.#analysed.keys()];
     for (const [index, analysed] of this.#analysed) {
       LEVEL_COLUMNS.forEach((name, i) => (this.#columns[name][index] = analysed[i] ?? NaN));
     }
     this.#analysed.clear();
-    this.#leastLevels = levels;
+    this.#minLevels = levels;
     for (const host of levels.keys()) this.#lift(this.indexOf(host) ?? -1);
     return new Set([...before, ...this.#analysed.keys()].filter((index) => this.has(index)));
   }
 
   #lift(index: number): void {
-    const least = this.#leastLevels.get(this.#infos[index]?.host ?? '');
-    if (!least?.[0]) return;
+    const min = this.#minLevels.get(this.#infos[index]?.host ?? '');
+    if (!min?.[0]) return;
     const analysed = LEVEL_COLUMNS.map((name) => this.#columns[name][index] ?? NaN);
     this.#analysed.set(index, analysed);
     LEVEL_COLUMNS.forEach((name, i) => {
-      const level = least[i] ?? 0;
+      const level = min[i] ?? 0;
       if (level > ((analysed[i] ?? 0) || 0)) this.#columns[name][index] = level;
     });
   }
@@ -224,7 +224,7 @@ export class HostStore implements Store {
     this.#byName.clear();
     for (const [name, index] of other.#byName) this.#byName.set(name, index);
     this.#analysed.clear();
-    this.setLeastLevels(this.#leastLevels);
+    this.setMinLevels(this.#minLevels);
   }
 
   #grow(index: number): void {

@@ -320,7 +320,7 @@ export class Connection {
     if (batch.serverVersion !== undefined) this.serverVersion = batch.serverVersion;
     if (batch.alerts !== undefined) alerts.receive(batch.alerts);
     this.#fleet.setOfflineHosts(alerts.offlineHosts);
-    if (batch.alerts !== undefined) this.#fleet.setMinLevels(alerts.leastLevels);
+    if (batch.alerts !== undefined) this.#fleet.setMinLevels(alerts.minLevels);
     this.#fleet.setPausedHosts(alerts.paused);
     const wasKnown = this.#fleet.known;
     this.#fleet.apply(batch);

@@ -78,36 +78,36 @@ const MIN_COARSE_PITCH = 0.75;
 /** A shape with text. Its measures are in rem at a zoom of 1. */
 interface TextShape {
   readonly shape: 'tiles' | 'names';
-  readonly leastWidth: number;
+  readonly minWidth: number;
   /** The width that it needs beside the name. */
   readonly besideName: number;
   readonly height: number;
   readonly gap: number;
-  readonly leastZoom: number;
-  readonly mostZoom: number;
+  readonly minZoom: number;
+  readonly maxZoom: number;
 }
 
 const TILES: TextShape = {
   shape: 'tiles',
-  leastWidth: 7.5,
+  minWidth: 7.5,
   besideName: 2.9,
   height: TILE_HEIGHT,
   gap: 0.4,
-  leastZoom: 0.88,
-  mostZoom: 2,
+  minZoom: 0.88,
+  maxZoom: 2,
 };
 const NAMES: TextShape = {
   shape: 'names',
-  leastWidth: 3,
+  minWidth: 3,
   besideName: 1.75,
   height: 1.45,
   gap: 0.2,
-  leastZoom: 0.78,
-  mostZoom: 1,
+  minZoom: 0.78,
+  maxZoom: 1,
 };
 
 /** On a phone, names may take this many times the height of the space. */
-const MOST_SCROLLED = 1.7;
+const MAX_SCROLLED_HEIGHT = 1.7;
 
 /** A tile is at most this high beside its width. */
 const MAX_ASPECT = 0.7;
@@ -120,8 +120,8 @@ const MAX_GAP = 0.25;
 const USUAL_GROUPS = 1.5;
 
 /** The size of cells stays while the height remains within these shares, so that it does not flicker. */
-const LEAST_KEPT = 0.8;
-const MOST_KEPT = 1.1;
+const MIN_KEPT_SHARE = 0.8;
+const MAX_KEPT_SHARE = 1.1;
 
 export function layOut(groups: GroupSizes, space: Space, before?: Layout): Layout {
   return (
@@ -138,27 +138,27 @@ function keep(groups: GroupSizes, space: Space, before: Layout | undefined): Lay
   if (before?.width !== space.width) return undefined;
   const layout = { ...before, ...blocksOf(groups, space, before) };
   const share = layout.height / space.height;
-  return share >= LEAST_KEPT && share <= MOST_KEPT ? layout : undefined;
+  return share >= MIN_KEPT_SHARE && share <= MAX_KEPT_SHARE ? layout : undefined;
 }
 
 /** The layout with the largest text, and then the largest tiles; `undefined` when no text is legible. */
 function withText(text: TextShape, groups: GroupSizes, space: Space): Layout | undefined {
   const { rem } = space;
   const gap = Math.round(text.gap * rem);
-  const needed = Math.max(text.leastWidth, groups.nameWidth * NAME_SIZE + text.besideName) * rem;
-  const leastY = Math.ceil(text.height * text.leastZoom * rem) + gap;
+  const needed = Math.max(text.minWidth, groups.nameWidth * NAME_SIZE + text.besideName) * rem;
+  const minPitchY = Math.ceil(text.height * text.minZoom * rem) + gap;
   const area = ({ pitchX, pitchY }: Layout) => pitchX * pitchY;
   let best: Layout | undefined;
-  for (let lanes = 1; lanes <= mostLanes(groups, space); lanes += 1) {
+  for (let lanes = 1; lanes <= maxLanes(groups, space); lanes += 1) {
     const available = laneWidth(space, lanes) + gap;
-    for (let columns = 1; available / columns - gap >= needed * text.leastZoom; columns += 1) {
+    for (let columns = 1; available / columns - gap >= needed * text.minZoom; columns += 1) {
       const pitchX = Math.min(Math.floor(available / columns), Math.round(MAX_TILE_WIDTH * rem));
       const blocksAt = (pitchY: number) => blocksOf(groups, space, { pitchX, pitchY, gap, lanes });
       const fits = (pitchY: number) => blocksAt(pitchY).height <= space.height;
-      if (!fits(leastY)) continue;
-      const pitchY = largest(leastY, Math.floor(pitchX * MAX_ASPECT), fits);
+      if (!fits(minPitchY)) continue;
+      const pitchY = largest(minPitchY, Math.floor(pitchX * MAX_ASPECT), fits);
       const zoom = Math.min(
-        text.mostZoom,
+        text.maxZoom,
         (pitchX - gap) / needed,
         (pitchY - gap) / (text.height * rem),
       );
@@ -173,12 +173,12 @@ function withText(text: TextShape, groups: GroupSizes, space: Space): Layout | u
 /** Nothing is pointed at on a phone, so names are worth a little scrolling there. */
 function scrolledNames(groups: GroupSizes, space: Space): Layout | undefined {
   if (!space.isCoarse) return undefined;
-  return withText(NAMES, groups, { ...space, height: Math.floor(space.height * MOST_SCROLLED) });
+  return withText(NAMES, groups, { ...space, height: Math.floor(space.height * MAX_SCROLLED_HEIGHT) });
 }
 
-/** The largest whole number up to `most` that fits; `least` does. */
-function largest(least: number, most: number, fits: (number: number) => boolean): number {
-  let [low, high] = [least, most];
+/** The largest whole number up to `max` that fits; `min` does. */
+function largest(min: number, max: number, fits: (number: number) => boolean): number {
+  let [low, high] = [min, max];
   while (low < high) {
     const middle = (low + high + 1) >> 1;
     if (fits(middle)) low = middle;
@@ -189,8 +189,8 @@ function largest(least: number, most: number, fits: (number: number) => boolean)
 
 function cells(groups: GroupSizes, space: Space): Layout {
   const { rem } = space;
-  const least = Math.round((space.isCoarse ? MIN_COARSE_PITCH : MIN_PITCH) * rem);
-  const lanesThere = mostLanes(groups, space);
+  const min = Math.round((space.isCoarse ? MIN_COARSE_PITCH : MIN_PITCH) * rem);
+  const lanesThere = maxLanes(groups, space);
   const sized = (pitch: number, lanes: number): Layout => {
     const gap = Math.max(1, Math.round(Math.min(pitch * GAP_SHARE, MAX_GAP * rem)));
     const sizes = { pitchX: pitch, pitchY: pitch, gap, lanes };
@@ -204,7 +204,7 @@ function cells(groups: GroupSizes, space: Space): Layout {
   };
   let best: Layout | undefined;
   for (let lanes = 1; lanes <= lanesThere; lanes += 1) {
-    const beyond = best === undefined ? least : best.pitchX + 1;
+    const beyond = best === undefined ? min : best.pitchX + 1;
     for (let pitch = Math.floor(MAX_PITCH * rem); pitch >= beyond; pitch -= 1) {
       const layout = sized(pitch, lanes);
       if (layout.height > space.height) continue;
@@ -214,15 +214,15 @@ function cells(groups: GroupSizes, space: Space): Layout {
   }
   if (best !== undefined) return best;
   // Nothing fits, so the page has to scroll: as little as possible.
-  let shortest = sized(least, 1);
+  let shortest = sized(min, 1);
   for (let lanes = 2; lanes <= lanesThere; lanes += 1) {
-    const layout = sized(least, lanes);
+    const layout = sized(min, lanes);
     if (layout.height < shortest.height) shortest = layout;
   }
   return shortest;
 }
 
-function mostLanes(groups: GroupSizes, space: Space): number {
+function maxLanes(groups: GroupSizes, space: Space): number {
   if (!groups.sideBySide) return 1;
   const gap = LANE_GAP * space.rem;
   const fitting = Math.floor((space.width + gap) / (MIN_LANE * space.rem + gap));

@@ -66,12 +66,12 @@ export type Resource = (typeof RESOURCES)[number];
 export function leadingResource(columns: Columns, index: number): Resource {
   const level = columns.level[index] ?? NaN;
   let leading: Resource = 'cpu';
-  let most = -1;
+  let max = -1;
   for (const resource of level > 0 ? RESOURCES : []) {
     // Some analyses have a level without a percentage.
     const percentage = (columns[resource][index] ?? 0) || 0;
-    if (columns[`${resource}Level`][index] !== level || percentage <= most) continue;
-    [leading, most] = [resource, percentage];
+    if (columns[`${resource}Level`][index] !== level || percentage <= max) continue;
+    [leading, max] = [resource, percentage];
   }
   return leading;
 }

@@ -45,7 +45,7 @@ const BELL_SIZE = 0.85;
 const MAX_WIDTH = 11;
 
 /** No screen has room for the names of more hosts. */
-const MOST_NAMED = 4_000;
+const MAX_NAMED = 4_000;
 
 /** This share of the names is never shortened: one long name must not cost all others theirs. */
 const WHOLE_SHARE = 0.95;
@@ -260,7 +260,7 @@ export const tileName = (store: Store, index: number): string =>
   nameParts(store.info(index) ?? { host: '' })[0];
 
 export function nameWidth(store: Store, order: Uint32Array): number {
-  if (order.length > MOST_NAMED) return Infinity;
+  if (order.length > MAX_NAMED) return Infinity;
   const widths = Float32Array.from(order, (index) => textWidth(tileName(store, index), true));
   return Math.min(MAX_WIDTH, widths.sort()[Math.floor(order.length * WHOLE_SHARE)] ?? 0);
 }

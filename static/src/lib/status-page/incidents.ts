@@ -12,7 +12,7 @@ export interface Incident {
 }
 
 /** The most that a form offers. */
-const MOST_INCIDENTS = 5;
+const MAX_INCIDENTS = 5;
 
 export const statusAddress = (): string => new URL('status/', document.baseURI).href;
 
@@ -40,7 +40,7 @@ export function withWithdrawn(
 export async function loadIncidents(): Promise<Incident[]> {
   const incidents = await allIncidents();
   const hasEnded = ({ until_ms }: Incident) => Number(until_ms !== undefined);
-  return incidents.toSorted((a, b) => hasEnded(a) - hasEnded(b)).slice(0, MOST_INCIDENTS);
+  return incidents.toSorted((a, b) => hasEnded(a) - hasEnded(b)).slice(0, MAX_INCIDENTS);
 }
 
 /** A note joins the incident that ran at its time. Without an incident it is an announcement. */

@@ -72,29 +72,29 @@ export const CARD_COLUMNS = DEFAULT_COLUMNS.filter((one) => one !== 'load' && on
 
 /** The least width of a column in rem, and its share of the width that is left. */
 interface Width {
-  readonly least: number;
+  readonly min: number;
   readonly share: number;
 }
 
 export const WIDTHS: Readonly<Record<FixedColumn, Width>> = {
-  name: { least: 8, share: 12.5 },
-  level: { least: 7.5, share: 21 },
-  cpu: { least: 4.8, share: 5 },
-  chart: { least: 6, share: 6 },
-  memory: { least: 8, share: 6 },
-  swap: { least: 4.5, share: 3 },
-  disk: { least: 4.8, share: 5 },
-  load: { least: 3.5, share: 1 },
-  received: { least: 5.5, share: 1 },
-  sent: { least: 5.5, share: 1 },
-  temperature: { least: 4, share: 1 },
-  uptime: { least: 4.5, share: 1 },
-  age: { least: 4, share: 1 },
-  labels: { least: 9, share: 14 },
+  name: { min: 8, share: 12.5 },
+  level: { min: 7.5, share: 21 },
+  cpu: { min: 4.8, share: 5 },
+  chart: { min: 6, share: 6 },
+  memory: { min: 8, share: 6 },
+  swap: { min: 4.5, share: 3 },
+  disk: { min: 4.8, share: 5 },
+  load: { min: 3.5, share: 1 },
+  received: { min: 5.5, share: 1 },
+  sent: { min: 5.5, share: 1 },
+  temperature: { min: 4, share: 1 },
+  uptime: { min: 4.5, share: 1 },
+  age: { min: 4, share: 1 },
+  labels: { min: 9, share: 14 },
 };
 
 export const widthOfColumn = (column: Column): Width =>
-  isMetricColumn(column) ? { least: 7.5, share: 4 } : WIDTHS[column];
+  isMetricColumn(column) ? { min: 7.5, share: 4 } : WIDTHS[column];
 
 /** Where the store has the figures of a column; the other columns are sorted in their own way. */
 export const SORT_COLUMN: Readonly<Partial<Record<SortKey, keyof Columns>>> = COMPARED;
@@ -150,7 +150,7 @@ export function fitting(columns: readonly Column[], widthRem: number, gapRem: nu
   // A metric is there only because somebody chose it.
   const byImportance = BY_IMPORTANCE.toSpliced(2, 0, ...columns.filter(isMetricColumn));
   for (const column of byImportance.filter((one) => columns.includes(one))) {
-    taken += widthOfColumn(column).least + gapRem;
+    taken += widthOfColumn(column).min + gapRem;
     if (taken - gapRem > widthRem && fits.length > 0) break;
     fits.push(column);
   }

@@ -46,7 +46,7 @@ export interface TableLayout {
 /** The width in which the name of every host is whole. */
 function nameRem({ longestName }: Catalogue, widthOf: TextWidth): number {
   const needed = PICK_REM + 0.95 * widthOf(longestName, true);
-  return Math.min(MAX_NAME_REM, Math.max(WIDTHS.name.least, Math.ceil(needed * 2) / 2));
+  return Math.min(MAX_NAME_REM, Math.max(WIDTHS.name.min, Math.ceil(needed * 2) / 2));
 }
 
 /** Room goes to the names first, then to the figures, then to a column for each label. */
@@ -58,15 +58,15 @@ export function layOutTable(
 ): TableLayout {
   const name = nameRem(catalogue, widthOf);
   const chosen = columns.filter((column) => column !== 'labels');
-  const metricColumns = fitting(chosen, widthRem - name + WIDTHS.name.least, GAP_REM);
+  const metricColumns = fitting(chosen, widthRem - name + WIDTHS.name.min, GAP_REM);
   const hidden = chosen.filter((column) => !metricColumns.includes(column));
   const shown: (Column | LabelColumn)[] = [...metricColumns];
   const tracks: string[] = [];
   let available = widthRem + GAP_REM - STATUS_REM;
   for (const column of metricColumns) {
-    const least = column === 'name' ? name : widthOfColumn(column).least;
-    available -= least + GAP_REM;
-    tracks.push(`minmax(${least}rem, ${widthOfColumn(column).share}fr)`);
+    const min = column === 'name' ? name : widthOfColumn(column).min;
+    available -= min + GAP_REM;
+    tracks.push(`minmax(${min}rem, ${widthOfColumn(column).share}fr)`);
   }
   for (const [label, values] of columns.includes('labels') ? catalogue.labels : []) {
     const longest = [...values.keys()].reduce((a, b) => (b.length > a.length ? b : a), '');
@@ -74,11 +74,11 @@ export function layOutTable(
     if (longest === '') continue;
     // A value has padding, a heading the arrow of the order.
     const needed = Math.max(0.8 * widthOf(longest) + 0.7, 0.8 * widthOf(label, true) + 0.9);
-    const least = Math.min(MAX_LABEL_REM, Math.ceil(needed * 10) / 10);
-    available -= least + GAP_REM;
+    const min = Math.min(MAX_LABEL_REM, Math.ceil(needed * 10) / 10);
+    available -= min + GAP_REM;
     if (available < 0) break;
     shown.push(labelColumn(label));
-    tracks.push(`minmax(${least}rem, 3fr)`);
+    tracks.push(`minmax(${min}rem, 3fr)`);
   }
   return { shown, hidden, template: tracks.join(' ') };
 }

@@ -57,7 +57,7 @@ export const SILENCE = {
   hours: (count: number) => `${count}\u00a0h`,
   custom: 'Custom',
   customHours: 'Hours',
-  customHint: (most: number) => `At most ${most}.`,
+  customHint: (max: number) => `At most ${max}.`,
 } as const;
 
 export const TARGET = {

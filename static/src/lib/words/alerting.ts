@@ -10,7 +10,7 @@ export interface AlertingProblem {
 }
 
 /** A notice names this many targets, and counts the others. */
-const MOST_NAMED = 2;
+const MAX_NAMED = 2;
 
 export const DETAILS = 'Details';
 
@@ -30,7 +30,7 @@ export function alertingProblem(alerting: Alerting, nowMs: number): AlertingProb
   const why = errors.map(({ cause, effect }) => `${cause ? `${cause}. ` : ''}${effect}.`);
   if (failing.length > 0) {
     const names =
-      failing.length > MOST_NAMED
+      failing.length > MAX_NAMED
         ? `${failing.length} channels`
         : failing.map(({ name }) => name).join(' and ');
     summary.push(`Notifications to ${names} keep failing.`);

@@ -29,7 +29,7 @@ export const ADD = {
   label: 'Add a host or a label',
   example: 'web-1, web-2 or role=db',
   button: 'Add',
-  full: (most: number) => `A chart has room for ${most} hosts. Remove one first.`,
+  full: (max: number) => `A chart has room for ${max} hosts. Remove one first.`,
   unknown: (text: string) => `No host has the name or label “${text}”.`,
 } as const;
 

@@ -198,9 +198,9 @@ export function replayHeadline(
 export function replayDetails(replay: LimitReplay, leftOut: LeftOutHosts): string {
   const { hosts_read, hosts_with_data, lowest, highest, unit, brief_peaks } = replay;
   if (hosts_with_data === 0) return '';
-  const [most] = replay.most;
+  const [max] = replay.most;
   return [
-    most && hosts_with_data > 1 && `Most often on ${hostTitle(most.host)} (${times(most.alerts)}).`,
+    max && hosts_with_data > 1 && `Most often on ${hostTitle(max.host)} (${times(max.alerts)}).`,
     lowest !== undefined &&
       highest !== undefined &&
       `Values ranged from ${format.amount(lowest, unit)} to ${format.amount(highest, unit)}.`,

@@ -92,7 +92,7 @@ export const TABLE_MENU = {
   metric: 'Add a metric as a column',
   example: 'disk_free:/var',
   add: 'Add',
-  full: (most: number) => `The table has room for ${most} metrics. Remove one first.`,
+  full: (max: number) => `The table has room for ${max} metrics. Remove one first.`,
   hidden: (names: readonly string[]) => `No room for: ${names.join(', ')}.`,
 } as const;
 
