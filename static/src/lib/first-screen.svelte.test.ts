@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { nextScreen, type Facts } from './first-screen.svelte';
+import { nextScreen, type ScreenFacts } from './first-screen.svelte';
 
-const ONE: Facts = { total: 1, first: 'nas', isSettled: true, isInUse: false };
-const TWO: Facts = { ...ONE, total: 2 };
+const ONE: ScreenFacts = { total: 1, first: 'nas', isSettled: true, isInUse: false };
+const TWO: ScreenFacts = { ...ONE, total: 2 };
 const NAS = { host: 'nas' };
 
 it('the only machine is shown once no other can be about to arrive', () => {

@@ -12,7 +12,7 @@ const SETTLE_MS = 3_000;
 /** `waiting` for the first host, or for others that may follow it at once. */
 export type Screen = 'waiting' | 'table' | { readonly host: string };
 
-export interface Facts {
+export interface ScreenFacts {
   readonly total: number;
   /** The host that came first. */
   readonly first: string | undefined;
@@ -23,7 +23,7 @@ export interface Facts {
 }
 
 /** A table stays when hosts go, and a host stays under its reader when hosts come. */
-export function nextScreen(before: Screen, { total, first, isSettled, isInUse }: Facts): Screen {
+export function nextScreen(before: Screen, { total, first, isSettled, isInUse }: ScreenFacts): Screen {
   if (first === undefined) return 'waiting';
   if (before === 'table') return before;
   if (before !== 'waiting' && (total === 1 ? before.host === first : isInUse)) return before;

@@ -4,7 +4,7 @@ import { GRADES, noCounts, urgency, type Counts } from './fleet/levels';
 import { compareNames, titleOf } from './fleet/names';
 import type { Store } from './fleet/store';
 
-export interface Worst {
+export interface WorstHosts {
   /** The worst first; equally bad ones by name, so that tiles seldom change places. */
   readonly hosts: readonly string[];
   /** Of all hosts. */
@@ -35,7 +35,7 @@ export function worst(
   store: Store,
   serverNowMs: number,
   withAlerts?: ReadonlySet<number>,
-): Worst {
+): WorstHosts {
   const { cpu, memory, disk } = store.columns;
   const counts = noCounts();
   const scores = new Float32Array(indices.length);
@@ -64,12 +64,12 @@ export function worst(
   return { hosts: taken.map(({ host }) => host), counts };
 }
 
-export interface Layout {
+export interface WallLayout {
   readonly tiles: number;
   readonly columns: number;
 }
 
-export function layout(hosts: number, widthPx: number, heightPx: number): Layout {
+export function layout(hosts: number, widthPx: number, heightPx: number): WallLayout {
   const fitting = (share: number) => Math.max(1, Math.min(MAX_PER_LINE, Math.floor(share)));
   const maxColumns = fitting(widthPx / SMALLEST_PX.width);
   const tiles = Math.min(hosts, maxColumns * fitting(heightPx / SMALLEST_PX.height));

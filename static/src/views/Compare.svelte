@@ -11,7 +11,7 @@
   import { clock } from '../lib/clock.svelte';
   import { COMMON_METRICS, comparedMetricOf, otherMetrics, type ComparedMetric } from '../lib/compare/figures';
   import { labelled, listed } from '../lib/compare/hosts';
-  import { HostLine, type Shared } from '../lib/compare/line.svelte';
+  import { HostLine, type SharedChartState } from '../lib/compare/line.svelte';
   import { fleet } from '../lib/fleet/fleet.svelte';
   import { MAX_PICKED } from '../lib/fleet/picked';
   import { connection } from '../lib/live/connection.svelte';
@@ -29,7 +29,7 @@
   let heading: HTMLElement;
 
   const hasHistory = $derived(connection.history?.state !== 'off');
-  const shared: Shared = {
+  const shared: SharedChartState = {
     timeline,
     navigation,
     get metric() {

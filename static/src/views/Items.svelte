@@ -130,7 +130,7 @@
     return (counted ?? []).reduce((all, one) => all + Number(one[count]), 0);
   }
 
-  function groupOf({ facts }: table.Row): string {
+  function groupOf({ facts }: table.ItemRow): string {
     const name = facts[group ?? ''];
     const { total = 0, hosts = 0 } = response?.groups.find((one) => one.name === name) ?? {};
     return `${FLEET.group(group ?? '', name)} · ${FLEET.listed(total, total, hosts)}`;
@@ -140,14 +140,14 @@
     return titleOf(kinds.find((one) => one.kind === row.kind) ?? row);
   }
 
-  function mainValues(row: table.Row): table.Row['values'] {
+  function mainValues(row: table.ItemRow): table.ItemRow['values'] {
     const columns = table.mainColumns(kinds.find((one) => one.kind === row.kind)?.columns ?? []);
     return Object.fromEntries(
       Object.entries(row.values).filter(([name]) => columns.some((one) => one.name === name)),
     );
   }
 
-  function hrefOf(row: table.Row): string {
+  function hrefOf(row: table.ItemRow): string {
     const { host, name } = row;
     if (row.kind === CHECK) return link({ check: name }, { place: host });
     return link({ host }, { tab: 'lists', item: `${row.kind}:${name}` });

@@ -9,7 +9,7 @@
   import { focusNewView } from '../lib/view-focus';
   import { targetCondition, targetFacts, TARGETS } from '../lib/words/alerting';
   import { MORE } from '../lib/words/page';
-  import { LINKS, partsOf, STATUS, toneOf, UPDATES, type Condition } from '../lib/words/status';
+  import { LINKS, partsOf, STATUS, toneOf, UPDATES, type HealthStatus } from '../lib/words/status';
   import Badge from '../ui/Badge.svelte';
   import Command from '../ui/Command.svelte';
 
@@ -27,7 +27,7 @@
   </p>
 {/snippet}
 
-{#snippet state({ health, text }: Condition)}
+{#snippet state({ health, text }: HealthStatus)}
   <Badge tone={toneOf(health)} data-mood={health}><span>{text}</span></Badge>
 {/snippet}
 

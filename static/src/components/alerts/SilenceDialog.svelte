@@ -4,7 +4,7 @@
   import type { AlertAction } from '../../lib/alerts/actions';
   import { silence, silenceLabel } from '../../lib/alerts/api';
   import { CHECK } from '../../lib/alerts/kinds';
-  import type { Rule } from '../../lib/alerts/list';
+  import type { AlertSelector } from '../../lib/alerts/list';
   import { newPlan, planned, type Planned } from '../../lib/alerts/plan';
   import { targets } from '../../lib/alerts/targets.svelte';
   import { clock } from '../../lib/clock.svelte';
@@ -21,7 +21,7 @@
   const { action, closed }: { action: AlertAction; closed: (isDone: boolean) => void } = $props();
   const { subject, alerts, label = '', isMaintenance = false } = untrack(() => action);
 
-  type Subject = (Rule & { readonly host: string }) | { readonly label: string };
+  type Subject = (AlertSelector & { readonly host: string }) | { readonly label: string };
 
   const HOUR_MS = 3_600_000;
   const HOURS = [1, 4, 24, 'custom'] as const;
@@ -39,7 +39,7 @@
   const forMs = $derived.by(() =>
     Math.round((hours === 'custom' ? Number(customHours) : hours) * HOUR_MS),
   );
-  const given: readonly (Rule & { readonly host: string })[] = $derived(
+  const given: readonly (AlertSelector & { readonly host: string })[] = $derived(
     subject ? [subject] : isWholeHost ? hosts.map((host) => ({ host })) : alerts,
   );
   const hasUptime = $derived(

@@ -27,7 +27,7 @@
   import { apiAddress, request } from '../../lib/request';
   import { visitor } from '../../lib/visitor.svelte';
   import * as messages from '../../lib/words/host-page';
-  import ChartKey from './ChartLegend.svelte';
+  import ChartLegend from './ChartLegend.svelte';
   import ChartMarks from './ChartMarks.svelte';
   import ChartMenu from './ChartMenu.svelte';
   import ChartTable from './ChartTable.svelte';
@@ -266,7 +266,7 @@
     {/if}
   </div>
 
-  <ChartKey {chart} {thresholds} usual={usualNote} {change} />
+  <ChartLegend {chart} {thresholds} usual={usualNote} {change} />
   {#if chart.lines.length > 0}<ChartTable {chart} {summaries} {areGone} {atCursor} {alerts} />{/if}
 </figure>
 

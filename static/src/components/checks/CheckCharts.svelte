@@ -9,7 +9,7 @@
   import { Timeline } from '../../lib/charts/timeline.svelte';
   import { drawnLocations } from '../../lib/checks/checks';
   import { clock } from '../../lib/clock.svelte';
-  import { HostLine, type Shared } from '../../lib/compare/line.svelte';
+  import { HostLine, type SharedChartState } from '../../lib/compare/line.svelte';
   import { hostTitle } from '../../lib/fleet/display-names.svelte';
   import { MAX_PICKED } from '../../lib/fleet/picked';
   import { connection } from '../../lib/live/connection.svelte';
@@ -48,7 +48,7 @@
   const palette = $derived(readPalette(theme.forCanvas));
   const hasHistory = $derived(connection.history?.state !== 'off');
   const metric = $derived({ id: `${CHECK}:${name}:duration`, name: ONE.charts });
-  const shared: Shared = {
+  const shared: SharedChartState = {
     timeline,
     navigation,
     unit: 'ms',

@@ -2,7 +2,7 @@
 <script lang="ts">
   import { untrack } from 'svelte';
   import { draftOf, kindOf, targetOf, withoutScheme } from '../../lib/checks/draft';
-  import { fieldsOf, KINDS, type Kind } from '../../lib/checks/fields';
+  import { fieldsOf, KINDS, type CheckKind } from '../../lib/checks/fields';
   import { hubChecks, save, type HubCheck } from '../../lib/checks/saving';
   import type { Checks } from '../../lib/generated';
   import { Loader } from '../../lib/loader.svelte';
@@ -46,7 +46,7 @@
   /** The address as it was before another kind took its scheme. */
   let typed = '';
 
-  function choose(kind: Kind) {
+  function choose(kind: CheckKind) {
     if (kindOf(draft.address) !== undefined) typed = draft.address;
     const rest = withoutScheme(draft.address);
     draft.kind = kind;

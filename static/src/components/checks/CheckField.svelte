@@ -1,6 +1,6 @@
 <!-- The field of one key in the form of a check. -->
 <script lang="ts">
-  import type { Draft } from '../../lib/checks/draft';
+  import type { CheckDraft } from '../../lib/checks/draft';
   import { isNarrow, type FormField } from '../../lib/checks/fields';
   import { PARTS } from '../../lib/settings/part.svelte';
   import { isHidden } from '../../lib/settings/values';
@@ -11,7 +11,7 @@
   import SecretField from '../settings/SecretField.svelte';
   import JsonConditions from './JsonConditions.svelte';
 
-  let { field, draft = $bindable() }: { field: FormField; draft: Draft } = $props();
+  let { field, draft = $bindable() }: { field: FormField; draft: CheckDraft } = $props();
 
   const { key, input, label } = $derived(field);
   const common = $derived({ label, hint: field.hint, path: ['check', '*', key] });

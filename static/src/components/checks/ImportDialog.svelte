@@ -1,6 +1,6 @@
 <!-- Imports the checks and jobs of another tool: first the file, then a preview to choose from. -->
 <script lang="ts">
-  import { preview, save, sourceOf, withValues, type Row } from '../../lib/checks/importing';
+  import { preview, save, sourceOf, withValues, type ImportRow } from '../../lib/checks/importing';
   import { manualLink } from '../../lib/manual/link';
   import { Form, validationError } from '../../lib/settings/form.svelte';
   import { IMPORT as MESSAGES } from '../../lib/words/check-import';
@@ -21,7 +21,7 @@
 
   const rows = $derived(shown?.rows ?? []);
   const chosen = $derived(rows.filter((row) => row.isChosen).length);
-  const count = (kind: Row['kind']) => rows.filter((row) => row.kind === kind).length;
+  const count = (kind: ImportRow['kind']) => rows.filter((row) => row.kind === kind).length;
 
   async function convert(source: File | string) {
     if (typeof source === 'string') text = source;
@@ -50,7 +50,7 @@
   }
 
   /** Without the credentials and the query of a URL. */
-  function about({ kind, table = {} }: Row): string {
+  function about({ kind, table = {} }: ImportRow): string {
     const url = typeof table.url === 'string' ? table.url : '';
     const target = url.replace(/\/\/.*@/, '//').replace(/[?#].*/, '');
     const parts = [MESSAGES.kinds[kind], target, table.every, table.cron];

@@ -1,13 +1,13 @@
 <!-- The conditions of a check on a JSON response, one in each row. -->
 <script lang="ts">
   import { tick } from 'svelte';
-  import { isFilled, needsValue, type Condition } from '../../lib/checks/conditions';
+  import { isFilled, needsValue, type JsonCondition } from '../../lib/checks/conditions';
   import type { Path } from '../../lib/settings/values';
   import { CONDITIONS as MESSAGES, OPERATORS } from '../../lib/words/check-form';
   import Field from '../../ui/Field.svelte';
   import SelectField from '../../ui/SelectField.svelte';
 
-  let { path, rows = $bindable() }: { path: Path; rows: Condition[] } = $props();
+  let { path, rows = $bindable() }: { path: Path; rows: JsonCondition[] } = $props();
 
   let adder: HTMLElement | undefined = $state();
 

@@ -11,7 +11,7 @@
   import { clock } from '../../lib/clock.svelte';
   import { readColours } from '../../lib/colours';
   import { onGrid } from '../../lib/compare/grid';
-  import type { HostLine, Shared } from '../../lib/compare/line.svelte';
+  import type { HostLine, SharedChartState } from '../../lib/compare/line.svelte';
   import { hostTitle } from '../../lib/fleet/display-names.svelte';
   import { fleet } from '../../lib/fleet/fleet.svelte';
   import { MAX_PICKED } from '../../lib/fleet/picked';
@@ -29,7 +29,7 @@
 
   interface Props {
     lines: readonly HostLine[];
-    shared: Shared;
+    shared: SharedChartState;
     /** Adds a button to each host. */
     remove?: (host: string) => void;
     /** For a view in which the chart is one part among others. */

@@ -21,7 +21,7 @@
     queryForResource,
     tabOf,
     TOPICS,
-    type Tab,
+    type HostTab,
   } from '../../lib/host-page/tabs';
   import { chartsOfItem, listOf } from '../../lib/lists/item-charts';
   import { splitLists, titleOf } from '../../lib/lists/kinds';
@@ -145,7 +145,7 @@
   const item = $derived(named === 'lists' ? route.query.item : undefined);
   const thing = $derived(listOf(kind ?? '', things));
   const tab = $derived(kind !== undefined && !thing && isLive ? 'system' : named);
-  const isOn = (wanted: Tab) => item === undefined && (tab === wanted || tab === 'all');
+  const isOn = (wanted: HostTab) => item === undefined && (tab === wanted || tab === 'all');
   const removedItem = $derived(removed.find((one) => `${one.kind}:${one.name}` === item));
   const shownCharts = $derived.by(() => {
     if (item !== undefined) {

@@ -1,7 +1,7 @@
 <!-- The tabs of a host's page. Each kind of things that the host has gets one, by its own title. -->
 <script lang="ts">
   import type { HeldList } from '../../lib/generated';
-  import type { Tab } from '../../lib/host-page/tabs';
+  import type { HostTab } from '../../lib/host-page/tabs';
   import { titleOf } from '../../lib/lists/kinds';
   import { kindLink, tabLink } from '../../lib/lists/links';
   import { worstOf } from '../../lib/lists/rows';
@@ -11,11 +11,11 @@
   import Tabs from '../../ui/Tabs.svelte';
 
   interface Props {
-    current: Tab;
+    current: HostTab;
     /** On the tab `lists`. */
     kind: string | undefined;
     /** The parts of Metrics that have charts. */
-    topics: readonly Tab[];
+    topics: readonly HostTab[];
     things: readonly HeldList[];
     /** The lists under System; `undefined` without a live host. */
     facts: readonly HeldList[] | undefined;
@@ -30,7 +30,7 @@
     return state && { tone: STATE_TONES[state], meaning: STATE_NAMES[state], count };
   }
 
-  const plain = (tab: Tab) => ({
+  const plain = (tab: HostTab) => ({
     text: TAB_NAMES[tab],
     href: tabLink(tab === 'overview' ? {} : { tab }),
     isCurrent: tab === current,

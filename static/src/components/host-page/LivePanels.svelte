@@ -9,7 +9,7 @@
   import type { Detail } from '../../lib/fleet/detail';
   import * as format from '../../lib/format';
   import { fullnessOf, levelOf, percentageOf } from '../../lib/host-page/analysis';
-  import type { Tab } from '../../lib/host-page/tabs';
+  import type { HostTab } from '../../lib/host-page/tabs';
   import * as messages from '../../lib/words/host-page';
   import Table, { type Column } from '../../ui/Table.svelte';
   import Meter from '../Meter.svelte';
@@ -18,14 +18,14 @@
 
   interface Props {
     detail: Detail;
-    tab: Tab;
+    tab: HostTab;
     isFresh: boolean;
     /** Further panels. */
     children: Snippet;
   }
   const { detail, tab, isFresh, children }: Props = $props();
 
-  const isOn = (wanted: Tab) => tab === wanted || tab === 'all';
+  const isOn = (wanted: HostTab) => tab === wanted || tab === 'all';
 
   const analysis = $derived(detail.analysis);
   const cores = $derived(analysis.cores_percentage ?? []);

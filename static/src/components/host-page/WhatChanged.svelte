@@ -2,7 +2,7 @@
 <script lang="ts">
   import { pathOf } from '../../lib/alerts/diagnosis';
   import { isRealHost } from '../../lib/alerts/kinds';
-  import { isOfRule, type Rule } from '../../lib/alerts/list';
+  import { isOfRule, type AlertSelector } from '../../lib/alerts/list';
   import { HOUR_MS, type Span } from '../../lib/charts/range';
   import { clock } from '../../lib/clock.svelte';
   import type { HostChanges } from '../../lib/generated';
@@ -19,7 +19,7 @@
     host: string;
     span: Span;
     /** The problem whose alerts are left out. */
-    except?: Rule;
+    except?: AlertSelector;
   }
   const { host, span, except }: Props = $props();
 

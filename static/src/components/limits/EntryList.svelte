@@ -2,7 +2,7 @@
 <script lang="ts">
   import { untrack } from 'svelte';
   import type { Threshold, ThresholdTarget as Target } from '../../lib/generated';
-  import { save, type Topic } from '../../lib/limits/api';
+  import { save, type ThresholdPart } from '../../lib/limits/api';
   import { Loader } from '../../lib/loader.svelte';
   import { Form } from '../../lib/settings/form.svelte';
   import { settingsOf } from '../../lib/settings/part.svelte';
@@ -16,7 +16,7 @@
   import SectionHead from '../settings/SectionHead.svelte';
 
   interface Props {
-    topic: Topic;
+    topic: ThresholdPart;
     manual?: string;
     /** Opens the form, for a new entry without a target. */
     edit: (target?: Target) => Promise<unknown>;

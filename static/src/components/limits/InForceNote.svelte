@@ -1,14 +1,14 @@
 <!-- What applies to a target now and where that comes from, and the more specific settings that win. -->
 <script lang="ts">
   import type { ThresholdDetail } from '../../lib/generated';
-  import type { Topic } from '../../lib/limits/api';
+  import type { ThresholdPart } from '../../lib/limits/api';
   import type { Loader } from '../../lib/loader.svelte';
   import { PARTS } from '../../lib/settings/part.svelte';
   import { entryText, THRESHOLD, SCOPE, targetName } from '../../lib/words/limits';
   import { failure, SETTINGS } from '../../lib/words/settings';
   import Origin from '../settings/Origin.svelte';
 
-  const { topic, detail }: { topic: Topic; detail: Loader<ThresholdDetail> } = $props();
+  const { topic, detail }: { topic: ThresholdPart; detail: Loader<ThresholdDetail> } = $props();
 
   const MAX_NAMED = 4;
   const response = $derived(detail.problem ? undefined : detail.latest);

@@ -13,14 +13,14 @@
     textOf,
     valuesOf,
     type RuleField,
-    type Typed,
+    type TypedValues,
   } from '../../lib/limits/draft';
   import type { ThresholdFormRequest } from '../../lib/limits/open';
   import { ALL, hasLevel } from '../../lib/limits/target';
   import { MetricNames } from '../../lib/metric-names.svelte';
   import { Form, validationError } from '../../lib/settings/form.svelte';
   import { PARTS } from '../../lib/settings/part.svelte';
-  import type { Table } from '../../lib/settings/values';
+  import type { SettingsTable } from '../../lib/settings/values';
   import * as messages from '../../lib/words/limits';
   import { THRESHOLD } from '../../lib/words/limits';
   import { FORM } from '../../lib/words/settings';
@@ -39,7 +39,7 @@
   const form = new Form();
   let name = $state(metrics[0] ?? '');
   let scope = $state.raw(first ?? ALL);
-  let typed: Typed = $state.raw({});
+  let typed: TypedValues = $state.raw({});
   let movesColour = $state(false);
 
   const metric = $derived(name.trim());
@@ -112,7 +112,7 @@
     });
   }
 
-  async function saveInstead(rules: Table | null, { currentTarget }: MouseEvent) {
+  async function saveInstead(rules: SettingsTable | null, { currentTarget }: MouseEvent) {
     const dialog = (currentTarget as HTMLElement).closest('dialog');
     if (await form.run(() => save(target, { rules }))) dialog?.close();
   }

@@ -5,7 +5,7 @@
   import type { HeldList } from '../../lib/generated';
   import { hasParts } from '../../lib/lists/kinds';
   import { itemLink, kindLink } from '../../lib/lists/links';
-  import { lastDayOf, type Removed } from '../../lib/lists/removed';
+  import { lastDayOf, type RemovedItem } from '../../lib/lists/removed';
   import { rowsOf } from '../../lib/lists/rows';
   import { link, route } from '../../lib/route.svelte';
   import { ITEM, REMOVED, stateText } from '../../lib/words/lists';
@@ -21,7 +21,7 @@
     /** Such as `container:db`. */
     item: string;
     hostList: HeldList | undefined;
-    removed: Removed | undefined;
+    removed: RemovedItem | undefined;
     /** Of the tab that it is on. */
     tabTitle: string;
     hasCharts: boolean;

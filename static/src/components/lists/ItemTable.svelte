@@ -4,7 +4,7 @@
   import { alertLevelOf } from '../../lib/alerts/colour';
   import { hostTitle } from '../../lib/fleet/display-names.svelte';
   import type { AlertEntry, Column as ValueColumn } from '../../lib/generated';
-  import { COLUMN, nextSort, type Row } from '../../lib/lists/rows';
+  import { COLUMN, nextSort, type ItemRow } from '../../lib/lists/rows';
   import { link } from '../../lib/route.svelte';
   import { visitor } from '../../lib/visitor.svelte';
   import { ROW } from '../../lib/words/alert-list';
@@ -18,7 +18,7 @@
 
   interface Props {
     caption: string;
-    rows: readonly Row[];
+    rows: readonly ItemRow[];
     numbers: readonly ValueColumn[];
     /** The fact that has a column, such as the Compose project. */
     fact?: string | undefined;
@@ -26,13 +26,13 @@
     without?: readonly string[];
     hasHosts?: boolean;
     /** For rows of several kinds, which have no columns in common. */
-    kindTitle?: ((row: Row) => string) | undefined;
-    summary?: ((row: Row) => Row['values']) | undefined;
-    group?: ((row: Row) => string) | undefined;
+    kindTitle?: ((row: ItemRow) => string) | undefined;
+    summary?: ((row: ItemRow) => ItemRow['values']) | undefined;
+    group?: ((row: ItemRow) => string) | undefined;
     /** A raised one colours its value. */
     alerts?: readonly AlertEntry[];
     nowMs: number;
-    href: (row: Row) => string;
+    href: (row: ItemRow) => string;
     sort: Sort;
     sorted: (sort: Sort) => void;
   }
@@ -53,12 +53,12 @@
     sorted,
   }: Props = $props();
 
-  const keyOf = ({ kind, name }: Row) => `${kind}:${name}`;
-  const usesHost = ({ values }: Row) =>
+  const keyOf = ({ kind, name }: ItemRow) => `${kind}:${name}`;
+  const usesHost = ({ values }: ItemRow) =>
     numbers.some(({ name, part_of }) => part_of !== undefined && name in values);
 
-  const columns = $derived.by((): Column<Row>[] => {
-    const all: Column<Row>[] = [];
+  const columns = $derived.by((): Column<ItemRow>[] => {
+    const all: Column<ItemRow>[] = [];
     const sortable = (id: keyof typeof HEADINGS, kind?: 'state' | 'name' | 'number') =>
       all.push({ id, heading: HEADINGS[id], isSortable: true, ...(kind && { kind }) });
     if (rows.some(({ state }) => state)) sortable('state', 'state');
@@ -69,7 +69,7 @@
       all.push({
         id: 'fact',
         heading: columnName(fact),
-        text: ({ facts }: Row) => facts[fact] ?? '',
+        text: ({ facts }: ItemRow) => facts[fact] ?? '',
       });
     for (const { name } of numbers)
       all.push({ id: COLUMN + name, heading: columnName(name), kind: 'number', isSortable: true });
@@ -88,11 +88,11 @@
     sortBy={(by: string) => {
       sorted(nextSort(sort, by));
     }}
-    key={(row: Row) => `${row.host} ${keyOf(row)}`}
-    attributes={({ name, state }: Row) => ({ 'data-item': name, 'data-state': state })}
+    key={(row: ItemRow) => `${row.host} ${keyOf(row)}`}
+    attributes={({ name, state }: ItemRow) => ({ 'data-item': name, 'data-state': state })}
     hasCards
   >
-    {#snippet cell(row: Row, id: string)}
+    {#snippet cell(row: ItemRow, id: string)}
       {#if id === 'name'}
         <a href={href(row)}><bdi>{row.name}</bdi></a>
         <span class="soft">{stateText(row.text)}</span>

@@ -1,12 +1,12 @@
 <!-- Named texts in a line, such as the facts or the values of an item. -->
 <script lang="ts">
-  import type { Row } from '../../lib/lists/rows';
+  import type { ItemRow } from '../../lib/lists/rows';
   import { factName, itemValue } from '../../lib/words/lists';
   import { columnName } from '../../lib/words/metrics';
 
   interface Props {
-    facts?: Row['facts'];
-    values?: Row['values'];
+    facts?: ItemRow['facts'];
+    values?: ItemRow['values'];
     /** The facts that are shown elsewhere. */
     without?: readonly (string | undefined)[];
   }

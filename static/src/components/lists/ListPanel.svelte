@@ -6,7 +6,7 @@
   import type { AlertEntry, HeldList } from '../../lib/generated';
   import { hasParts, titleOf } from '../../lib/lists/kinds';
   import { itemLink } from '../../lib/lists/links';
-  import type { Removed } from '../../lib/lists/removed';
+  import type { RemovedItem } from '../../lib/lists/removed';
   import * as table from '../../lib/lists/rows';
   import { MAX_IN_FILE } from '../../lib/lists/states';
   import { printing } from '../../lib/printing.svelte';
@@ -24,7 +24,7 @@
     host: string;
     hostList: HeldList;
     /** Those of the host, of any kind. */
-    removed: readonly Removed[];
+    removed: readonly RemovedItem[];
     alerts: readonly AlertEntry[];
     /** Whether samples of the host arrive. */
     isFresh: boolean;
@@ -115,7 +115,7 @@
       without={Object.keys(facts)}
       {alerts}
       {nowMs}
-      href={({ kind, name }: table.Row) => itemLink(kind, name)}
+      href={({ kind, name }: table.ItemRow) => itemLink(kind, name)}
       {sort}
       sorted={(next: Sort) => (sort = next)}
     />

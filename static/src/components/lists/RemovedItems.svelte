@@ -1,26 +1,26 @@
 <!-- What a host no longer reports. Each name leads to the last day of its history. -->
 <script lang="ts">
   import { itemLink } from '../../lib/lists/links';
-  import type { Removed } from '../../lib/lists/removed';
+  import type { RemovedItem } from '../../lib/lists/removed';
   import { HEADINGS, REMOVED } from '../../lib/words/lists';
   import { itemName } from '../../lib/words/metrics';
   import Table, { type Column } from '../../ui/Table.svelte';
 
   interface Props {
     heading: string;
-    removed: readonly Removed[];
+    removed: readonly RemovedItem[];
     isOpen?: boolean;
     /** Whether they are of several kinds. */
     isMixed?: boolean;
   }
   const { heading, removed, isOpen = false, isMixed = false }: Props = $props();
 
-  const COLUMNS: Column<Removed>[] = [
+  const COLUMNS: Column<RemovedItem>[] = [
     { id: 'name', heading: HEADINGS.name, kind: 'name' },
     {
       id: 'seen',
       heading: REMOVED.lastSeen,
-      text: ({ lastHourMs }: Removed) => REMOVED.when(lastHourMs),
+      text: ({ lastHourMs }: RemovedItem) => REMOVED.when(lastHourMs),
     },
   ];
 
@@ -32,7 +32,7 @@
     <summary>{heading} <small>{removed.length}</small></summary>
     {#if open}
       <Table caption={heading} columns={COLUMNS} rows={removed} hasCards>
-        {#snippet cell({ kind, name }: Removed)}
+        {#snippet cell({ kind, name }: RemovedItem)}
           <a href={itemLink(kind, name, true)}><bdi>{isMixed ? itemName(kind, name) : name}</bdi></a
           >
         {/snippet}

@@ -11,7 +11,7 @@
   import type { OrderFreeze } from '../../lib/hold.svelte';
   import type { Arrangement, Grouping } from '../../lib/map/grouping';
   import { describeHost, accessibleLabel } from '../../lib/map/host-words';
-  import { layOut, originOf, positionAt, type Layout } from '../../lib/map/layout';
+  import { layOut, originOf, positionAt, type MapLayout } from '../../lib/map/layout';
   import { step } from '../../lib/map/navigate';
   import type { MapPalette } from '../../lib/map/palette';
   import { MapScreen } from '../../lib/map/screen.svelte';
@@ -57,7 +57,7 @@
   let isTouched = $state(false);
   let isDismissed = $state(false);
 
-  let before: { grouping: Grouping; layout: Layout } | undefined;
+  let before: { grouping: Grouping; layout: MapLayout } | undefined;
   const layout = $derived.by(() => {
     // Follows `membership`, as tiles show display names.
     if (screen.size === undefined || fleet.membership === 0) return undefined;

@@ -6,7 +6,7 @@
   import { clock } from '../../lib/clock.svelte';
   import { fleet } from '../../lib/fleet/fleet.svelte';
   import { stateOf } from '../../lib/fleet/host-state';
-  import type { Layout } from '../../lib/map/layout';
+  import type { MapLayout } from '../../lib/map/layout';
   import { leadingResource } from '../../lib/map/look';
   import { Painter, type CellSource } from '../../lib/map/painter';
   import { readPalette, type MapPalette } from '../../lib/map/palette';
@@ -19,7 +19,7 @@
   interface Props {
     /** Indices of hosts, by place. */
     order: Uint32Array;
-    layout: Layout | undefined;
+    layout: MapLayout | undefined;
     screen: MapScreen;
     /** Whether the figures are old. */
     isStale: boolean;

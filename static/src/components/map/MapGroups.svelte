@@ -5,14 +5,14 @@
   import { selection } from '../../lib/filter/selection.svelte';
   import { fleet } from '../../lib/fleet/fleet.svelte';
   import { tally, type Arrangement, type Grouping } from '../../lib/map/grouping';
-  import type { Layout } from '../../lib/map/layout';
+  import type { MapLayout } from '../../lib/map/layout';
   import { groupName, describeTally } from '../../lib/words/map';
   import GroupHeading from './GroupHeading.svelte';
 
   interface Props {
     arrangement: Arrangement;
     grouping: Grouping;
-    layout: Layout | undefined;
+    layout: MapLayout | undefined;
     /** Device pixels of one CSS pixel. */
     scale: number;
   }

@@ -9,9 +9,9 @@
     NAME_PATH,
     singleScopeOf,
     valuesOf,
-    type Notification,
+    type Channel,
   } from '../../lib/notifications/draft';
-  import type { Scope } from '../../lib/notifications/scope';
+  import type { RouteScope } from '../../lib/notifications/scope';
   import { serviceOf, SERVICES } from '../../lib/notifications/services';
   import { RequestError } from '../../lib/request';
   import { Form, validationError } from '../../lib/settings/form.svelte';
@@ -34,7 +34,7 @@
   interface Props {
     part: Part;
     /** `undefined` for a new one. */
-    before: Notification | undefined;
+    before: Channel | undefined;
     /** For the links in notifications, if the rules have no address yet. */
     pageUrl: string;
     closed: () => void;
@@ -47,7 +47,7 @@
 
   let service = $state.raw(firstService);
   let values = $state(valuesOf(firstService, first?.table));
-  let scope: Scope | undefined = $state.raw(
+  let scope: RouteScope | undefined = $state.raw(
     first ? singleScopeOf(first) : { kind: 'all', text: '' },
   );
   let extras = $state(extrasOf(first));

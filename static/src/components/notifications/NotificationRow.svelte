@@ -8,7 +8,7 @@
     destinationOf,
     extrasOf,
     removalOf,
-    type Notification,
+    type Channel,
   } from '../../lib/notifications/draft';
   import { scopeOf } from '../../lib/notifications/scope';
   import { Form } from '../../lib/settings/form.svelte';
@@ -24,16 +24,16 @@
 
   interface Props {
     part: Part;
-    notification: Notification;
+    channel: Channel;
     edit: () => void;
     removed: () => void;
   }
-  const { part, notification, edit, removed }: Props = $props();
+  const { part, channel, edit, removed }: Props = $props();
 
   const form = new Form();
   let result: Tried | 'sending' | undefined = $state.raw();
 
-  const { name, source, service, filters, delays } = $derived(notification);
+  const { name, source, service, filters, delays } = $derived(channel);
   const canSendRequests = $derived(part.state?.is_present === true && !part.isLocked);
   const actsOnHub = $derived(['exec', 'publish'].includes(service.type.toLowerCase()));
   const scopes = $derived(
@@ -41,7 +41,7 @@
       .map(scopeOf)
       .map(({ kind, text }, at) => SCOPE.summary[kind](text) + EXTRAS.delayed(delays[at])),
   );
-  const { hasLogLines, summary, summaryAt } = $derived(extrasOf(notification));
+  const { hasLogLines, summary, summaryAt } = $derived(extrasOf(channel));
 
   const status = $derived(connection.alerting.targets.find((target) => target.name === name));
   const condition = $derived(status && targetCondition(status, connection.alerting));
@@ -78,7 +78,7 @@
       {/if}
       {#if source === 'file'}<Origin {part} {source} />{/if}
     </p>
-    <p class="soft">{[service.name, destinationOf(notification)].filter(Boolean).join(' · ')}</p>
+    <p class="soft">{[service.name, destinationOf(channel)].filter(Boolean).join(' · ')}</p>
     <p class="soft">
       {[
         scopes.length > 0 ? MESSAGES.gets(scopes) : MESSAGES.noRoute,

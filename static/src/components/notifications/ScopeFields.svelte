@@ -4,14 +4,14 @@
   import { targets } from '../../lib/alerts/targets.svelte';
   import { readLabel } from '../../lib/fleet/label';
   import { manualLink } from '../../lib/manual/link';
-  import { FILTER_PATH, SCOPES, type Scope } from '../../lib/notifications/scope';
+  import { FILTER_PATH, SCOPES, type RouteScope } from '../../lib/notifications/scope';
   import { SCOPE } from '../../lib/words/notifications';
   import Field from '../../ui/Field.svelte';
   import SelectField from '../../ui/SelectField.svelte';
   import Suggestions from '../alerts/Suggestions.svelte';
 
   /** `undefined` stands for routes that no single choice gives. */
-  let { scope = $bindable() }: { scope: Scope | undefined } = $props();
+  let { scope = $bindable() }: { scope: RouteScope | undefined } = $props();
 
   const id = $props.id();
   const canBeKept = untrack(() => scope === undefined);
@@ -20,9 +20,9 @@
   const kind = $derived(scope?.kind);
   const text = $derived(scope?.text ?? '');
   /** Arrow keys pass through the other choices, which must not cost what was typed. */
-  const typed: Partial<Record<Scope['kind'], string>> = {};
+  const typed: Partial<Record<RouteScope['kind'], string>> = {};
 
-  function choose(chosen: Scope['kind'] | '') {
+  function choose(chosen: RouteScope['kind'] | '') {
     if (scope) typed[scope.kind] = scope.text;
     scope = chosen === '' ? undefined : { kind: chosen, text: typed[chosen] ?? '' };
   }
@@ -45,7 +45,7 @@
   label={SCOPE.legend}
   hint={kind === 'high' ? SCOPE.highHint : undefined}
   options={canBeKept ? (['', ...offered] as const) : offered}
-  textOf={(choice: Scope['kind'] | '') => (choice === '' ? SCOPE.kept : SCOPE.choices[choice])}
+  textOf={(choice: RouteScope['kind'] | '') => (choice === '' ? SCOPE.kept : SCOPE.choices[choice])}
   bind:value={() => kind ?? '', choose}
 />
 {#if kind === 'hosts' || kind === 'label' || kind === 'filter'}

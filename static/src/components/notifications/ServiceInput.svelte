@@ -1,14 +1,14 @@
 <!-- The field for one key of a service. -->
 <script lang="ts">
   import { untrack } from 'svelte';
-  import type { Values } from '../../lib/notifications/draft';
+  import type { ChannelValues } from '../../lib/notifications/draft';
   import type { ServiceField } from '../../lib/notifications/services';
   import { NOTIFICATION_FORM as MESSAGES } from '../../lib/words/notifications';
   import Field from '../../ui/Field.svelte';
   import SelectField from '../../ui/SelectField.svelte';
   import SecretField from '../settings/SecretField.svelte';
 
-  let { field, value = $bindable() }: { field: ServiceField; value: Values[string] } = $props();
+  let { field, value = $bindable() }: { field: ServiceField; value: ChannelValues[string] } = $props();
 
   const { key, hint, example, choices } = $derived(field);
   const label = $derived(field.optional && !field.rare ? MESSAGES.optional(field.label) : field.label);

@@ -5,7 +5,7 @@
   import { Loader } from '../../lib/loader.svelte';
   import { send } from '../../lib/request';
   import { Form } from '../../lib/settings/form.svelte';
-  import { readLog, type Entry } from '../../lib/settings/log';
+  import { readLog, type LogEntry } from '../../lib/settings/log';
   import { confirm } from '../../lib/settings/saved';
   import { visitor } from '../../lib/visitor.svelte';
   import { CHANGES } from '../../lib/words/changes';
@@ -24,7 +24,7 @@
   let tried = $state('');
   let head: { focus: () => void };
 
-  async function undo({ route }: Entry) {
+  async function undo({ route }: LogEntry) {
     tried = route;
     await form.run(async () => {
       const response = await send<Partial<Offer>>('POST', route);

@@ -25,7 +25,7 @@
       : people.response?.accounts.filter(({ kind }) => kind !== 'link' && kind !== 'token').length,
   );
 
-  const hasNotification = $derived(
+  const hasChannel = $derived(
     connection.alerting.targets.length > 0 ||
       [rules.state?.own, rules.state?.page].some(
         (table) => Object.keys(tableAt(table, ['reaction'])).length > 0,
@@ -36,7 +36,7 @@
   const canHaveAdmin = $derived(visitor.may('admin') || hasUsersFile);
   const steps = $derived(
     [
-      { label: STEPS.notified, tab: 'notifications', isDone: hasNotification, works: true },
+      { label: STEPS.notified, tab: 'notifications', isDone: hasChannel, works: true },
       { label: STEPS.host, tab: 'machines', isDone: fleet.total > 1, works: canAddHosts() },
       // Setting up a hub makes its first user.
       { label: STEPS.user, tab: 'people', isDone: (users ?? 0) > 1, works: hasUsersFile },

@@ -1,15 +1,15 @@
 <!-- The notification channels, from the rules file and from the dashboard. -->
 <script lang="ts">
   import { manualLink } from '../../lib/manual/link';
-  import { notificationsOf, type Notification } from '../../lib/notifications/draft';
+  import { channelsOf, type Channel } from '../../lib/notifications/draft';
   import { route } from '../../lib/route.svelte';
   import { Form } from '../../lib/settings/form.svelte';
   import { settingsOf } from '../../lib/settings/part.svelte';
   import { isHidden } from '../../lib/settings/values';
   import { NOTIFICATIONS as MESSAGES } from '../../lib/words/notifications';
   import EmptyState from '../../ui/EmptyState.svelte';
-  import NotificationForm from '../notifications/NotificationForm.svelte';
-  import NotificationRow from '../notifications/NotificationRow.svelte';
+  import ChannelForm from '../notifications/NotificationForm.svelte';
+  import ChannelRow from '../notifications/NotificationRow.svelte';
   import FormProblem from '../../ui/FormProblem.svelte';
   import PartNotice from './PartNotice.svelte';
   import SectionHead from './SectionHead.svelte';
@@ -19,9 +19,9 @@
   const here = new URL('.', document.baseURI);
 
   let head: { focus: () => void };
-  let edited: Notification | undefined = $state.raw();
+  let edited: Channel | undefined = $state.raw();
 
-  const notifications = $derived(part.state ? notificationsOf(part.state) : []);
+  const channels = $derived(part.state ? channelsOf(part.state) : []);
   const mayEdit = $derived(part.state !== undefined && !part.isLocked);
   const pageUrl = $derived(part.state?.page.page_url);
   /** The first admin may have come through a tunnel, or before the hub had its name. */
@@ -52,13 +52,13 @@
   {/if}
 </SectionHead>
 <PartNotice {part} />
-{#if part.state?.is_present && notifications.length === 0}<EmptyState {...MESSAGES.none} />{/if}
+{#if part.state?.is_present && channels.length === 0}<EmptyState {...MESSAGES.none} />{/if}
 <ul class="card entries">
-  {#each notifications as notification (`${notification.source} ${notification.name}`)}
-    <NotificationRow
+  {#each channels as channel (`${channel.source} ${channel.name}`)}
+    <ChannelRow
       {part}
-      {notification}
-      edit={() => (edited = notification)}
+      {channel}
+      edit={() => (edited = channel)}
       removed={() => {
         head.focus();
       }}
@@ -78,5 +78,5 @@
 {/if}
 <FormProblem {form} />
 {#if mayEdit && (edited !== undefined || route.query.show === 'new')}
-  <NotificationForm {part} before={edited} pageUrl={here.href} {closed} />
+  <ChannelForm {part} before={edited} pageUrl={here.href} {closed} />
 {/if}

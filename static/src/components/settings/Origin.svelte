@@ -1,10 +1,10 @@
 <!-- Where a value comes from. -->
 <script lang="ts">
-  import type { Part, Source } from '../../lib/settings/part.svelte';
+  import type { Part, ValueSource } from '../../lib/settings/part.svelte';
   import { SOURCES } from '../../lib/words/settings';
   import Badge from '../../ui/Badge.svelte';
 
-  const { part, source }: { part: Part; source: Source } = $props();
+  const { part, source }: { part: Part; source: ValueSource } = $props();
 
   const file = $derived(source === 'file' ? part.state?.own_file : part.state?.page_file);
 </script>

@@ -5,7 +5,7 @@
   import { manualLink } from '../../lib/manual/link';
   import { openDialog } from '../../lib/open-dialog';
   import { route } from '../../lib/route.svelte';
-  import { Accounts, type Action } from '../../lib/settings/people.svelte';
+  import { Accounts, type AccountAction } from '../../lib/settings/people.svelte';
   import { visitor } from '../../lib/visitor.svelte';
   import { GROUPS } from '../../lib/words/people';
   import { SETTINGS } from '../../lib/words/settings';
@@ -36,9 +36,9 @@
     keepFocus(kind);
   }
 
-  async function act(person: Person, action: Action) {
-    await openDialog(AccountDialog, { person, action, accounts });
-    keepFocus(groupOf(person));
+  async function act(account: Person, action: AccountAction) {
+    await openDialog(AccountDialog, { account, action, accounts });
+    keepFocus(groupOf(account));
   }
 
   $effect(() => {
@@ -69,8 +69,8 @@
         {/if}
       </SectionHead>
       <ul class="card entries" aria-label={heading}>
-        {#each accounts.all.filter((one) => groupOf(one) === kind) as person (person.name)}
-          <AccountRow {person} {accounts} open={(action: Action) => act(person, action)} />
+        {#each accounts.all.filter((one) => groupOf(one) === kind) as account (account.name)}
+          <AccountRow {account} {accounts} open={(action: AccountAction) => act(account, action)} />
         {/each}
       </ul>
     {/each}

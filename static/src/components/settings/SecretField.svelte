@@ -1,7 +1,7 @@
 <!-- A field for a secret, which can be replaced or kept, and never read. -->
 <script lang="ts">
   import { untrack } from 'svelte';
-  import { isHidden, type Hidden, type Path } from '../../lib/settings/values';
+  import { isHidden, type StoredSecret, type Path } from '../../lib/settings/values';
   import { FORM } from '../../lib/words/settings';
   import Field from '../../ui/Field.svelte';
   import TextAreaField from '../../ui/TextAreaField.svelte';
@@ -17,7 +17,7 @@
     /** For a text of several lines, which is shown while it is typed. */
     hasLines?: boolean;
     /** What to send: the typed text, the stand-in of the stored secret, or `undefined` for none. */
-    value: string | Hidden | undefined;
+    value: string | StoredSecret | undefined;
   }
   let {
     label,

@@ -2,7 +2,7 @@
 <script lang="ts">
   import { manualLink } from '../../lib/manual/link';
   import { settingsOf } from '../../lib/settings/part.svelte';
-  import { entriesOf, rowOf, type Entry } from '../../lib/status-page/entries';
+  import { entriesOf, rowOf, type StatusEntry } from '../../lib/status-page/entries';
   import { statusAddress } from '../../lib/status-page/incidents';
   import { visitor } from '../../lib/visitor.svelte';
   import { ENTRIES, NOTES, STATUS_PAGE as MESSAGES } from '../../lib/words/status-page';
@@ -25,7 +25,7 @@
   const mayChoose = $derived(visitor.may('admin') && !part.isLocked);
 </script>
 
-{#snippet fixed(entries: readonly Entry[], source: 'file' | 'page')}
+{#snippet fixed(entries: readonly StatusEntry[], source: 'file' | 'page')}
   {#each entries.map(rowOf) as { name, kind, subject }, index (index)}
     <li>
       <span><bdi>{name}</bdi> <small>{ENTRIES.kinds[kind]} {subject}</small></span>

@@ -18,7 +18,7 @@
     newRow,
     notesOf,
     rowOf,
-    type Row,
+    type EntryRow,
   } from '../../lib/status-page/entries';
   import { ENTRIES as MESSAGES, PAGE_TEXTS } from '../../lib/words/status-page';
   import Field from '../../ui/Field.svelte';
@@ -36,7 +36,7 @@
   const checks = new LiveLoader<Checks>(() => 'checks', checksVersion);
 
   /** The stored entries, and then those that were ticked since. */
-  let rows: Row[] = $state([]);
+  let rows: EntryRow[] = $state([]);
   let texts: Record<string, string> = $state({});
   let search = $state('');
 
@@ -82,7 +82,7 @@
   const lostNotes = $derived(notesOf(page).length - updatedNotes(notesOf(page), rows).length);
   const turnsOff = $derived(own.length + shown.length === 0 && published.length > 0);
 
-  function tick(row: Row, isShown: boolean) {
+  function tick(row: EntryRow, isShown: boolean) {
     if (rows.includes(row)) row.isShown = isShown;
     else rows.push({ ...row, isShown });
     // The paths of the fields have changed.
@@ -90,7 +90,7 @@
   }
 
   /** A refusal counts the entries of both files. */
-  const pathOf = (row: Row, key: string) => ['show', String(own.length + shown.indexOf(row)), key];
+  const pathOf = (row: EntryRow, key: string) => ['show', String(own.length + shown.indexOf(row)), key];
 
   async function submit(event: SubmitEvent) {
     event.preventDefault();

@@ -15,7 +15,7 @@
     labelColumn,
     labelOf,
     metricOf,
-    type Column,
+    type HostColumn,
     type LabelColumn,
   } from '../../lib/table/columns';
   import type { LiveRows } from '../../lib/table/live-rows';
@@ -33,7 +33,7 @@
     /** Position in the whole list, from 0. */
     position: number;
     id: string;
-    columns: readonly (Column | LabelColumn)[];
+    columns: readonly (HostColumn | LabelColumn)[];
     /** Whether labels without a column are shown with the name. */
     hasLabels: boolean;
     /** The hosts that are picked for a comparison. */

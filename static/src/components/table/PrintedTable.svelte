@@ -9,13 +9,13 @@
   import { printing } from '../../lib/printing.svelte';
   import { route } from '../../lib/route.svelte';
   import { cellText } from '../../lib/table/cells';
-  import type { Column } from '../../lib/table/columns';
+  import type { HostColumn } from '../../lib/table/columns';
   import { alerts as alertCount, silenceMark } from '../../lib/words/alerts';
   import { STATE_NAMES } from '../../lib/words/common';
   import * as messages from '../../lib/words/table';
   import Table from '../../ui/Table.svelte';
 
-  const { hosts, columns }: { hosts: Uint32Array; columns: readonly Column[] } = $props();
+  const { hosts, columns }: { hosts: Uint32Array; columns: readonly HostColumn[] } = $props();
 
   /** About fifty sheets. A browser takes too long to lay out many more. */
   const MAX_ROWS = 2_000;
@@ -28,7 +28,7 @@
       .map((id) => ({ id, heading: messages.heading(id), text: (index: number) => text(index, id) })),
   );
 
-  function text(index: number, column: Exclude<Column, 'chart'>): string {
+  function text(index: number, column: Exclude<HostColumn, 'chart'>): string {
     const { store } = fleet;
     const { serverNowMs } = clock;
     const info = store.info(index) ?? { host: '' };

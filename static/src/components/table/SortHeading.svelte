@@ -1,11 +1,11 @@
 <!-- The heading of a column. A click sorts by it, another one reverses the order. -->
 <script lang="ts">
-  import { isNumber, isSortKey, type Column, type LabelColumn } from '../../lib/table/columns';
+  import { isNumber, isSortKey, type HostColumn, type LabelColumn } from '../../lib/table/columns';
   import { table } from '../../lib/table/table.svelte';
   import * as messages from '../../lib/words/table';
   import Icon from '../../ui/Icon.svelte';
 
-  const { column }: { column: Column | LabelColumn } = $props();
+  const { column }: { column: HostColumn | LabelColumn } = $props();
 
   const direction = $derived(column === table.sortKey ? table.direction : undefined);
 </script>

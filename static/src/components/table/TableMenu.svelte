@@ -9,7 +9,7 @@
     isSortKey,
     labelColumn,
     metricOf,
-    type Column,
+    type HostColumn,
   } from '../../lib/table/columns';
   import { table } from '../../lib/table/table.svelte';
   import { CSV } from '../../lib/words/common';
@@ -24,10 +24,10 @@
   const keys = $derived(new Set([...COLUMNS, ...columns, ...labels, sortKey].filter(isSortKey)));
 
   /** Metrics that were removed keep their boxes, which have the focus then. */
-  let removed: readonly Column[] = $state.raw([]);
+  let removed: readonly HostColumn[] = $state.raw([]);
   const metrics = $derived([...new Set([...columns, ...removed])].filter(isMetricColumn).sort());
 
-  function toggle(column: Column) {
+  function toggle(column: HostColumn) {
     removed = metrics;
     table.choose(
       columns.includes(column) ? columns.filter((other) => other !== column) : [...columns, column],

@@ -1,12 +1,12 @@
 <!-- The entries of a menu that download uptime and outages: of `subject`, or of all checks and hosts. -->
 <script lang="ts">
-  import { csvPath, type Subject } from '../../lib/checks/uptime';
+  import { csvPath, type UptimeSubject } from '../../lib/checks/uptime';
   import type { Period } from '../../lib/generated';
   import { apiAddress } from '../../lib/request';
   import { CSV } from '../../lib/words/uptime';
   import Icon from '../../ui/Icon.svelte';
 
-  const { period, subject }: { period: Period; subject?: Subject } = $props();
+  const { period, subject }: { period: Period; subject?: UptimeSubject } = $props();
 </script>
 
 {#each ['uptime', 'outages'] as const as report (report)}

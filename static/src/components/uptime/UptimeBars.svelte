@@ -1,12 +1,12 @@
 <!-- The uptime of a period as bars. -->
 <script lang="ts">
-  import type { Recorded } from '../../lib/checks/uptime';
+  import type { RecordedUptime } from '../../lib/checks/uptime';
   import { clock } from '../../lib/clock.svelte';
   import type { Times } from '../../lib/generated';
   import { barsLabel, barTime, summary } from '../../lib/words/uptime';
   import Bars from './Bars.svelte';
 
-  const { uptime, title }: { uptime: Recorded; title: string } = $props();
+  const { uptime, title }: { uptime: RecordedUptime; title: string } = $props();
 </script>
 
 <Bars

@@ -1,7 +1,7 @@
 <!-- The uptime of one check or host: a row of periods, the bars of one of them, and the outages. -->
 <script lang="ts">
   import { LiveLoader } from '../../lib/checks/followed.svelte';
-  import { recorded, timeIn, uptimePath, wholly, type Subject } from '../../lib/checks/uptime';
+  import { recorded, timeIn, uptimePath, wholly, type UptimeSubject } from '../../lib/checks/uptime';
   import { clock } from '../../lib/clock.svelte';
   import { checkTitle, hostTitle } from '../../lib/fleet/display-names.svelte';
   import type { Uptime } from '../../lib/generated';
@@ -16,7 +16,7 @@
   import UptimeBars from './UptimeBars.svelte';
 
   interface Props {
-    subject: Subject;
+    subject: UptimeSubject;
     /** The uptime is reloaded at once when this changes. */
     condition: unknown;
   }

@@ -2,13 +2,13 @@
 
 import type { AlertEntry, AlertList, AlertReport, NewLabelSilence } from '../generated';
 import { apiAddress, request, send } from '../request';
-import type { Rule } from './list';
+import type { AlertSelector } from './list';
 import type { Planned } from './plan';
 
 /** The most that one answer can hold. */
 export const MAX_ALERTS = 1_000;
 
-export interface AlertQuery extends Rule {
+export interface AlertQuery extends AlertSelector {
   readonly state: 'active' | 'cleared' | 'all';
   readonly from?: number | undefined;
   readonly to?: number | undefined;
@@ -17,7 +17,7 @@ export interface AlertQuery extends Rule {
   readonly before?: string | undefined;
 }
 
-export interface NewSilence extends Rule, Planned {
+export interface NewSilence extends AlertSelector, Planned {
   readonly host: string;
   readonly for_ms: number;
   readonly by: string;
@@ -41,7 +41,7 @@ export async function readAlert(id: string, signal: AbortSignal): Promise<AlertR
 }
 
 /** All active alerts of a rule, however many answers that takes. */
-export async function readAllActive(rule: Rule): Promise<AlertEntry[]> {
+export async function readAllActive(rule: AlertSelector): Promise<AlertEntry[]> {
   const all: AlertEntry[] = [];
   let before: string | undefined;
   do {

@@ -8,7 +8,7 @@ const AT_A_TIME = 4;
 /** After so many failures in a row the server is down, and each further one may take 15 s. */
 const MAX_FAILURES = 8;
 
-export interface Outcome<Item> {
+export interface BulkOutcome<Item> {
   /** The items that failed or were not tried. */
   readonly left: readonly Item[];
   /** The last failure. */
@@ -21,7 +21,7 @@ export async function sendEach<Item>(
   send: (item: Item) => Promise<void>,
   onDone: () => void,
   isCancelled = () => false,
-): Promise<Outcome<Item>> {
+): Promise<BulkOutcome<Item>> {
   const left = new Set(items);
   const waiting = items.values();
   let error: RequestError | undefined;

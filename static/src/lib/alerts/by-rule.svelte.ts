@@ -7,16 +7,16 @@ import type { AlertEntry, AlertList } from '../generated';
 import { Loader } from '../loader.svelte';
 import { alerts } from './alerts.svelte';
 import { alertsPath, MAX_ALERTS } from './api';
-import { isOfRule, type Rule } from './list';
+import { isOfRule, type AlertSelector } from './list';
 
 /** With so many alerts something changes all the time. */
 const REFRESH_MS = 3_000;
 
 export class ActiveByRule extends Loader<AlertList> {
-  readonly #rule: () => Rule;
+  readonly #rule: () => AlertSelector;
 
   /** Creates effects: to be called while a component is set up. */
-  constructor(rule: () => Rule) {
+  constructor(rule: () => AlertSelector) {
     const path = () => {
       const { host, resource, kind } = rule();
       if (alerts.areAllListed || (host ?? resource ?? kind) === undefined) return undefined;

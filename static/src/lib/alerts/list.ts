@@ -11,7 +11,7 @@ import { CHECK, checkOf, CUT_OFF, isRealHost, LIST } from './kinds';
 import { isDormant, latestEpisode, startOf } from './recurrence';
 
 export const TABS = ['active', 'history', 'silences'] as const;
-export type Tab = (typeof TABS)[number];
+export type AlertTab = (typeof TABS)[number];
 
 export const ORDERS = ['newest', 'oldest', 'level', 'host', 'rule'] as const;
 export type Order = (typeof ORDERS)[number];
@@ -20,7 +20,7 @@ export type Order = (typeof ORDERS)[number];
 export const FEW_ALERTS = 8;
 
 /** Selects alerts by exact values; `undefined` means any. */
-export interface Rule {
+export interface AlertSelector {
   readonly host?: string | undefined;
   readonly resource?: string | undefined;
   readonly kind?: string | undefined;
@@ -31,7 +31,7 @@ export function oneOrFirst<T extends string>(words: readonly [T, ...T[]], text?:
   return words.find((word) => word === text) ?? words[0];
 }
 
-export function isOfRule(alert: AlertEntry, { host, resource, kind }: Rule): boolean {
+export function isOfRule(alert: AlertEntry, { host, resource, kind }: AlertSelector): boolean {
   return (
     (host === undefined || alert.host === host) &&
     (resource === undefined || alert.resource === resource) &&

@@ -18,7 +18,7 @@ export function drawnAs(series: string, symbol = familyUnit(series)): Unit {
 }
 
 /** The tab that a chart belongs to. */
-export type Topic = 'cpu' | 'disks' | 'network' | 'lists' | 'other';
+export type ChartTopic = 'cpu' | 'disks' | 'network' | 'lists' | 'other';
 
 export interface Line {
   readonly name: string;
@@ -39,7 +39,7 @@ export interface Stack {
 export interface Chart {
   readonly id: string;
   readonly heading: string;
-  readonly topic: Topic;
+  readonly topic: ChartTopic;
   readonly unit: Unit;
   /** The unit of a plain chart, if it is written behind each value. */
   readonly symbol?: string;
@@ -96,7 +96,7 @@ export function chartsOf(
   const available = new Set(series);
   const only = (resource: string, name: string): Line[] =>
     available.has(resource) ? [{ name, parts: [resource] }] : [];
-  const chart = (id: string, topic: Topic, heading: string, ...lines: Line[]): Chart => {
+  const chart = (id: string, topic: ChartTopic, heading: string, ...lines: Line[]): Chart => {
     const unit = id === 'load' ? 'load' : drawnAs(lines[0]?.parts[0] ?? '');
     return { id, topic, heading, unit, lines };
   };
@@ -104,7 +104,7 @@ export function chartsOf(
   const ofEach = (
     prefix: string,
     id: string,
-    topic: Topic,
+    topic: ChartTopic,
     heading: (part: number, parts: number) => string,
   ): Chart[] =>
     inParts(linesUnder(prefix, available)).map((lines, i, all) =>
@@ -185,7 +185,7 @@ export function interfaceChartsOf(series: readonly string[], names: ChartNames):
 const SYMBOLS: readonly string[] = ['', '%', 'B', 'B/s', 's', '/s', '°C'];
 
 /** The chart of one series, in any unit. */
-export function plainChart(series: string, name: string, unit: string, topic: Topic): Chart {
+export function plainChart(series: string, name: string, unit: string, topic: ChartTopic): Chart {
   const isShort = SYMBOLS.includes(unit);
   return {
     id: series.replace(':', '-'),

@@ -11,7 +11,7 @@ export interface TailSample {
 }
 
 /** The place of a sample among those of its host. `interval_ms` is the time between samples. */
-export interface Numbered {
+export interface SampleIdentity {
   readonly timestamp_ms: number;
   readonly run?: string | undefined;
   readonly sequence?: number | undefined;
@@ -62,8 +62,8 @@ export function gapMs(intervalMs: number, pushIntervalMs: number): number {
  * gets only some analyses; their numbers show that the others exist.
  */
 export function isContinued(
-  before: Numbered | undefined,
-  next: Numbered,
+  before: SampleIdentity | undefined,
+  next: SampleIdentity,
   maxGapMs: number,
 ): boolean {
   if (before?.sequence === undefined || next.sequence === undefined) return false;

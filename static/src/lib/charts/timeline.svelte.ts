@@ -17,7 +17,7 @@ import {
   MAX_SAMPLES,
   mergedTails,
   sampleOf,
-  type Numbered,
+  type SampleIdentity,
   type TailSample,
 } from './live-tail';
 import { Semaphore } from './semaphore';
@@ -49,7 +49,7 @@ export class Timeline {
   resolution: Resolution | undefined = $state.raw();
   readonly semaphore = new Semaphore(MAX_REQUESTS);
   readonly #tail = new LiveTail();
-  #newest: Numbered | undefined;
+  #newest: SampleIdentity | undefined;
   #hasCustomMetrics = false;
   #samplesSinceReload = 0;
   #stackedSinceReload = 0;
@@ -190,7 +190,7 @@ export class Timeline {
   }
 
   #add(
-    sample: Numbered,
+    sample: SampleIdentity,
     values: readonly (readonly [name: string, value: number])[],
     maxGapMs: number,
     unseenMs: number,

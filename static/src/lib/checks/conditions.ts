@@ -1,8 +1,8 @@
 /** The key `json` of a check as rows of its form, each with one operator. */
 
-import { isTable, type Table } from '../settings/values';
+import { isTable, type SettingsTable } from '../settings/values';
 
-export interface Condition {
+export interface JsonCondition {
   path: string;
   /** An operator of the checks file, `absent`, or one on the length such as `length.above`. */
   operator: string;
@@ -11,7 +11,7 @@ export interface Condition {
 
 export const needsValue = (operator: string): boolean => !['exists', 'absent'].includes(operator);
 
-export const isFilled = ({ path, value }: Condition): boolean => (path + value).trim() !== '';
+export const isFilled = ({ path, value }: JsonCondition): boolean => (path + value).trim() !== '';
 
 /** Quotes keep the spaces and commas of a value. */
 const shown = (value: unknown): string =>
@@ -27,15 +27,15 @@ function typed(text: string): string {
   }
 }
 
-function entryOf(path: string, operator: string, value: unknown): Table {
+function entryOf(path: string, operator: string, value: unknown): SettingsTable {
   const [outer = '', inner] = operator.split('.');
   if (!needsValue(operator)) return { path, exists: operator === 'exists' };
   return { path, [outer]: inner === undefined ? value : { [inner]: value } };
 }
 
-type Part = [path: string, operator: string, value: unknown];
+type ConditionTuple = [path: string, operator: string, value: unknown];
 
-function ofOperator(path: string, operator: string, value: unknown): Part[] {
+function ofOperator(path: string, operator: string, value: unknown): ConditionTuple[] {
   if (operator === 'exists')
     return [[path, /^(false|off|no|0)$/i.test(String(value)) ? 'absent' : 'exists', '']];
   if (operator === 'length')
@@ -46,7 +46,7 @@ function ofOperator(path: string, operator: string, value: unknown): Part[] {
   return values.map((one) => [path, operator, one]);
 }
 
-function partsOf(json: unknown, path = ''): Part[] {
+function partsOf(json: unknown, path = ''): ConditionTuple[] {
   if (Array.isArray(json))
     return json
       .filter(isTable)
@@ -57,7 +57,7 @@ function partsOf(json: unknown, path = ''): Part[] {
   return Object.entries(json).flatMap(([key, one]) => partsOf(one, path ? `${path}.${key}` : key));
 }
 
-function rowOf([path, operator, value]: Part): Condition {
+function rowOf([path, operator, value]: ConditionTuple): JsonCondition {
   const isVerbatim = operator === 'matches' || !needsValue(operator);
   return {
     path,
@@ -66,9 +66,9 @@ function rowOf([path, operator, value]: Part): Condition {
   };
 }
 
-export const conditionsOf = (json: unknown): Condition[] => partsOf(json).map(rowOf);
+export const conditionsOf = (json: unknown): JsonCondition[] => partsOf(json).map(rowOf);
 
-function valueOf({ operator, value }: Condition): unknown {
+function valueOf({ operator, value }: JsonCondition): unknown {
   if (operator === 'matches') return value;
   if (!operator.endsWith('one_of')) return typed(value);
   const items = value.match(/\s*"(?:[^"\\]|\\.)*"\s*(?=,|$)|[^,]+/g) ?? [];
@@ -76,7 +76,7 @@ function valueOf({ operator, value }: Condition): unknown {
 }
 
 /** Typed values are strings, which also match numbers and booleans. Unchanged rows keep their type. */
-export function jsonOf(conditions: readonly Condition[], stored: unknown): unknown {
+export function jsonOf(conditions: readonly JsonCondition[], stored: unknown): unknown {
   const [rows, parts] = [conditions.filter(isFilled), partsOf(stored)];
   const isSame = (a: unknown, b: unknown) => JSON.stringify(a) === JSON.stringify(b);
   if (isSame(rows, parts.map(rowOf))) return stored;

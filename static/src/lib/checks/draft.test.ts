@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { Table } from '../settings/values';
-import { draftOf, isName, validate, nameFor, tableOf, urlOf, type Draft } from './draft';
+import type { SettingsTable } from '../settings/values';
+import { draftOf, isName, validate, nameFor, tableOf, urlOf, type CheckDraft } from './draft';
 
 const HIDDEN = { hidden: true };
 const STORED = {
@@ -11,9 +11,9 @@ const STORED = {
   enabled: false,
 };
 
-const typed = (changes: Partial<Draft>): Draft => ({ ...draftOf(), ...changes });
+const typed = (changes: Partial<CheckDraft>): CheckDraft => ({ ...draftOf(), ...changes });
 
-function withText(stored: Table, key: string, text: string): Draft {
+function withText(stored: SettingsTable, key: string, text: string): CheckDraft {
   const draft = draftOf(stored);
   draft.texts[key] = text;
   return draft;
@@ -61,7 +61,7 @@ describe('the form of a check', () => {
   });
 
   it('needs a new address for another kind, and drops the keys that do not fit it', () => {
-    const draft: Draft = { ...draftOf(STORED), kind: 'ping' };
+    const draft: CheckDraft = { ...draftOf(STORED), kind: 'ping' };
     expect(validate(draft, STORED)).toEqual({ key: 'url' });
     const table = tableOf({ ...draft, address: 'a.test' }, STORED);
     expect(table).toEqual({ url: 'ping://a.test', enabled: false });

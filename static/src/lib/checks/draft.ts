@@ -1,20 +1,20 @@
 /** A check as it stands in its form, and the table of settings that the form makes of it. */
 
-import { isHidden, isMissing, type Hidden, type Table } from '../settings/values';
-import { conditionsOf, jsonOf, type Condition } from './conditions';
-import { FIELDS, fits, KINDS, type FormField, type Kind } from './fields';
+import { isHidden, isMissing, type StoredSecret, type SettingsTable } from '../settings/values';
+import { conditionsOf, jsonOf, type JsonCondition } from './conditions';
+import { FIELDS, fits, KINDS, type FormField, type CheckKind } from './fields';
 
 const SCHEME = /^\s*([a-z][a-z0-9+]*):\/\//i;
 const MAX_NAME_LENGTH = 64;
 
-export interface Draft {
+export interface CheckDraft {
   /** Empty while a stored address with a hidden part is kept. */
   address: string;
-  kind: Kind;
+  kind: CheckKind;
   /** By the key of their field. A switch is `true` or `false`. */
   texts: Record<string, string>;
-  secrets: Record<string, string | Hidden | undefined>;
-  conditions: Condition[];
+  secrets: Record<string, string | StoredSecret | undefined>;
+  conditions: JsonCondition[];
   hasSecretPath: boolean;
 }
 
@@ -22,7 +22,7 @@ export interface Draft {
 export type DraftError = { readonly key: 'url' } | { readonly key: 'headers'; readonly line: number };
 
 /** The kind that the scheme of `address` names. */
-export function kindOf(address: string): Kind | undefined {
+export function kindOf(address: string): CheckKind | undefined {
   const scheme = SCHEME.exec(address)?.[1]?.toLowerCase();
   return KINDS.find((kind) => kind === (scheme === 'https' ? 'http' : scheme));
 }
@@ -30,7 +30,7 @@ export function kindOf(address: string): Kind | undefined {
 export const withoutScheme = (address: string): string => address.replace(SCHEME, '');
 
 /** The address with its scheme. */
-export function urlOf({ address, kind }: Pick<Draft, 'address' | 'kind'>): string {
+export function urlOf({ address, kind }: Pick<CheckDraft, 'address' | 'kind'>): string {
   const typed = address.trim();
   return typed === '' || SCHEME.test(typed)
     ? typed
@@ -38,7 +38,7 @@ export function urlOf({ address, kind }: Pick<Draft, 'address' | 'kind'>): strin
 }
 
 /** The harmless part of the address of a stored check. */
-export const targetOf = (check: Table): string =>
+export const targetOf = (check: SettingsTable): string =>
   isHidden(check.url) ? (check.url.hint ?? '') : '';
 
 export const isName = (name: string): boolean => /^(?!\.+$)[\w.-]{1,64}$/.test(name);
@@ -76,15 +76,15 @@ function shown({ input, default: byDefault }: FormField, value: unknown): string
 }
 
 /** A hint without an omission is the value itself. */
-function shownSecret(value: unknown): string | Hidden | undefined {
+function shownSecret(value: unknown): string | StoredSecret | undefined {
   if (!isHidden(value)) return undefined;
   return value.hint?.includes('…') === false ? value.hint : value;
 }
 
 /** The form of a `stored` check, or an empty one. */
-export function draftOf(stored: Table = {}): Draft {
+export function draftOf(stored: SettingsTable = {}): CheckDraft {
   const target = targetOf(stored);
-  const draft: Draft = {
+  const draft: CheckDraft = {
     address: target.includes('…') ? '' : target,
     hasSecretPath: stored.secret_path !== false && (target.includes('…') || isMissing(stored.url)),
     kind: kindOf(target) ?? 'http',
@@ -136,7 +136,7 @@ function valueOf({ input }: FormField, text: string): unknown {
   }
 }
 
-export function validate(draft: Draft, stored: Table = {}): DraftError | undefined {
+export function validate(draft: CheckDraft, stored: SettingsTable = {}): DraftError | undefined {
   const keepsUrl = isHidden(stored.url) && draft.kind === draftOf(stored).kind;
   if (urlOf(draft) === '' && !keepsUrl) return { key: 'url' };
   const { headers } = draft.secrets;
@@ -147,7 +147,7 @@ export function validate(draft: Draft, stored: Table = {}): DraftError | undefin
 }
 
 /** The table of a draft without a mistake. Keys of `stored` stay as they are unless they were changed. */
-export function tableOf(draft: Draft, stored: Table = {}): Table {
+export function tableOf(draft: CheckDraft, stored: SettingsTable = {}): SettingsTable {
   const before = draftOf(stored);
   const { kind } = draft;
   const table = Object.fromEntries(Object.entries(stored).filter(([key]) => fits(key, kind)));

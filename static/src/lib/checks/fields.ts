@@ -3,7 +3,7 @@
 import described from './keys.json';
 
 export const KINDS = ['http', 'tls', 'tcp', 'ping', 'dns'] as const;
-export type Kind = (typeof KINDS)[number];
+export type CheckKind = (typeof KINDS)[number];
 
 export interface FormField {
   readonly key: string;
@@ -34,13 +34,13 @@ export const FIELDS = described.flatMap(({ key, is_address, field }) =>
   field ? { key, is_address, ...field } : [],
 ) as readonly FormField[];
 
-export const fits = (key: string, kind: Kind): boolean =>
+export const fits = (key: string, kind: CheckKind): boolean =>
   described.some((one) => one.key === key && one.kinds.includes(kind));
 
 export const isNarrow = ({ input }: FormField): boolean => ['text', 'list'].includes(input);
 
 /** Among the options, narrow fields come first so that they share rows, and conditions last. */
-export function fieldsOf(section: FormField['section'], kind: Kind): FormField[] {
+export function fieldsOf(section: FormField['section'], kind: CheckKind): FormField[] {
   const rank = (field: FormField) =>
     section !== 'options' || isNarrow(field) ? 0 : field.input === 'conditions' ? 2 : 1;
   const fields = FIELDS.filter((field) => field.section === section && fits(field.key, kind));

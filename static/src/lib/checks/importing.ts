@@ -16,7 +16,7 @@ const MAX_NAME_LENGTH = 64;
 
 const UPLOAD_TIMEOUT_MS = 30 * 60_000;
 
-export interface Row extends ImportedEntry {
+export interface ImportRow extends ImportedEntry {
   /** The name under which it is saved; not its own if the hub has that. */
   readonly freeName: string;
   isChosen: boolean;
@@ -56,10 +56,10 @@ export const withValues = (text: string, values: Readonly<Record<string, string>
 const idOf = (kind: string, name: string) => (kind === 'job' ? `job:${name}` : name);
 
 /** An entry never replaces a check or job of the hub: it gets another name, and is not chosen. */
-export function rowsOf(entries: readonly ImportedEntry[], existing: readonly string[]): Row[] {
+export function rowsOf(entries: readonly ImportedEntry[], existing: readonly string[]): ImportRow[] {
   const ofHub = new Set(existing.map((name) => name.toLowerCase()));
   const taken = new Set([...ofHub, ...entries.map(({ kind, name }) => idOf(kind, name))]);
-  const rows = entries.map((entry): Row => {
+  const rows = entries.map((entry): ImportRow => {
     const isFree = !ofHub.has(idOf(entry.kind, entry.name));
     let freeName = entry.name;
     for (let count = 2; !isFree && taken.has(idOf(entry.kind, freeName)); count += 1)
@@ -68,12 +68,12 @@ export function rowsOf(entries: readonly ImportedEntry[], existing: readonly str
     const isChosen = isFree && entry.table !== undefined;
     return { ...entry, freeName, isChosen, isSaved: false, problem: '' };
   });
-  const isPlain = (row: Row) => Number(row.isChosen && row.notes.length === 0);
+  const isPlain = (row: ImportRow) => Number(row.isChosen && row.notes.length === 0);
   return rows.sort((a, b) => isPlain(a) - isPlain(b));
 }
 
 /** Throws `RequestError`. */
-export async function preview(body: File | string): Promise<CheckImport & { rows: Row[] }> {
+export async function preview(body: File | string): Promise<CheckImport & { rows: ImportRow[] }> {
   const options = { method: 'POST', body, headers: { 'content-type': 'application/octet-stream' } };
   const address = apiAddress('check-import');
   const converted = (await request(address, options, fetch, UPLOAD_TIMEOUT_MS)) as CheckImport;
@@ -91,7 +91,7 @@ export async function preview(body: File | string): Promise<CheckImport & { rows
 }
 
 /** Saves the chosen rows. At a refusal that names one of them, it goes on without that row. */
-export async function save(rows: readonly Row[]): Promise<void> {
+export async function save(rows: readonly ImportRow[]): Promise<void> {
   const undos: (() => Promise<unknown>)[] = [];
   for (const kind of ['check', 'job']) {
     const part = kind === 'check' ? PARTS.checks : PARTS.rules;

@@ -4,15 +4,15 @@ import type { Checks } from '../generated';
 import { send } from '../request';
 import { validationError } from '../settings/form.svelte';
 import type { Part } from '../settings/part.svelte';
-import { tableAt, type Table } from '../settings/values';
+import { tableAt, type SettingsTable } from '../settings/values';
 import { DRAFT_ERRORS } from '../words/check-form';
-import { isName, validate, nameFor, tableOf, urlOf, type Draft } from './draft';
+import { isName, validate, nameFor, tableOf, urlOf, type CheckDraft } from './draft';
 
 /** A check or a job of the hub, and the file that has it. */
 export interface HubCheck {
   readonly name: string;
   readonly title: string;
-  readonly table: Table;
+  readonly table: SettingsTable;
   readonly source: 'page' | 'file';
   readonly isPaused: boolean;
 }
@@ -30,7 +30,7 @@ export function hubChecks({ state }: Part, key: 'check' | 'job' = 'check'): HubC
 }
 
 /** A typed name that is valid stays as it is, so that it can join the check of other locations. */
-async function newName(part: Part, draft: Draft): Promise<string> {
+async function newName(part: Part, draft: CheckDraft): Promise<string> {
   const typed = draft.texts.display_name?.trim() ?? '';
   const own = hubChecks(part).map(({ name }) => name);
   if (isName(typed) && !own.some((name) => name.toLowerCase() === typed.toLowerCase()))
@@ -40,7 +40,7 @@ async function newName(part: Part, draft: Draft): Promise<string> {
 }
 
 /** Returns the name of the check. Throws `RequestError`. */
-export async function save(part: Part, draft: Draft, edited?: HubCheck): Promise<string> {
+export async function save(part: Part, draft: CheckDraft, edited?: HubCheck): Promise<string> {
   const error = validate(draft, edited?.table);
   if (error !== undefined) {
     const message = error.key === 'url' ? DRAFT_ERRORS.noAddress : DRAFT_ERRORS.header(error.line);

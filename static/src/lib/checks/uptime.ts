@@ -5,39 +5,39 @@ import type { Period, PeriodUptime, Times, Uptime } from '../generated';
 export const PERIODS = ['24h', '7d', '30d', '365d'] as const satisfies Period[];
 
 /** A check or a host. */
-export type Subject = { readonly check: string } | { readonly host: string };
+export type UptimeSubject = { readonly check: string } | { readonly host: string };
 
-export function uptimePath(subject: Subject): string {
+export function uptimePath(subject: UptimeSubject): string {
   return 'check' in subject
     ? `checks/${encodeURIComponent(subject.check)}/uptime`
     : `hosts/${encodeURIComponent(subject.host)}/uptime`;
 }
 
 /** Without a subject, the report has all checks and hosts. */
-export function csvPath(report: 'uptime' | 'outages', period: Period, subject?: Subject): string {
+export function csvPath(report: 'uptime' | 'outages', period: Period, subject?: UptimeSubject): string {
   return `${report}?${new URLSearchParams({ period, ...subject, format: 'csv' }).toString()}`;
 }
 
 /** The parts of a bar, from its bottom. */
 export const PARTS = ['up', 'maintenance', 'unknown', 'down'] as const;
-export type Part = (typeof PARTS)[number];
+export type BarPart = (typeof PARTS)[number];
 
-export const timeIn = (times: Times, part: Part): number => times[`${part}_ms`];
+export const timeIn = (times: Times, part: BarPart): number => times[`${part}_ms`];
 
 export const lengthOf = (times: Times): number =>
   PARTS.reduce((sum, part) => sum + timeIn(times, part), 0);
 
 /** A time of the length 1 that is wholly `part`. */
-export const wholly = (part: Part): Times => ({
+export const wholly = (part: BarPart): Times => ({
   ...{ up_ms: 0, down_ms: 0, unknown_ms: 0, maintenance_ms: 0 },
   [`${part}_ms`]: 1,
 });
 
 /** `firstMs` is set if the period begins with the first result, and not at its full length. */
-export type Recorded = PeriodUptime & { readonly firstMs?: number };
+export type RecordedUptime = PeriodUptime & { readonly firstMs?: number };
 
 /** The periods that differ. The one with the first result begins there, and is the last. */
-export function recorded({ periods, first_ms: firstMs }: Uptime): Recorded[] {
+export function recorded({ periods, first_ms: firstMs }: Uptime): RecordedUptime[] {
   if (firstMs === undefined) return [];
   const whole = periods.filter(({ from_ms }) => from_ms >= firstMs);
   const begun = periods[whole.length];
@@ -75,7 +75,7 @@ export function barPaths(bars: readonly Times[], slots = bars.length) {
   Array.from({ length: slots }, (_, slot) => bars[slot - slots + bars.length]).forEach(
     (times, slot) => {
       const left = slot * BAR.step + gap / 2;
-      const draw = (part: Part | 'free', bottom: number, height: number) => {
+      const draw = (part: BarPart | 'free', bottom: number, height: number) => {
         const [y, up] = [bottom, height].map((value) => Number(value.toFixed(1)));
         if (up) paths[part] += `M${left} ${y ?? 0}v${-up}h${width}v${up}z`;
       };
@@ -84,7 +84,7 @@ export function barPaths(bars: readonly Times[], slots = bars.length) {
         return;
       }
       const length = lengthOf(times);
-      const heightOf = (part: Part) =>
+      const heightOf = (part: BarPart) =>
         length === 0 ? 0 : ((BAR.height - DOWN_EXTRA) * timeIn(times, part)) / length;
       const [up, maintenance] = [heightOf('up'), heightOf('maintenance')];
       draw('up', BAR.height, up);

@@ -18,7 +18,7 @@ import { DEFAULT_INTERVAL_MS } from '../live/rows';
 import { summands, type ComparedMetric } from './figures';
 
 /** What all lines of the chart share; reactive. */
-export interface Shared {
+export interface SharedChartState {
   /** Limits the requests of all lines, and has their troubles by host. */
   readonly timeline: Timeline;
   readonly navigation: Navigation;
@@ -33,9 +33,9 @@ export class HostLine {
   readonly host: string;
   readonly timeline = new Timeline();
   readonly loader: HistoryLoader;
-  readonly #shared: Shared;
+  readonly #shared: SharedChartState;
 
-  constructor(host: string, shared: Shared) {
+  constructor(host: string, shared: SharedChartState) {
     this.host = host;
     this.#shared = shared;
     this.loader = new HistoryLoader(shared.timeline, host);

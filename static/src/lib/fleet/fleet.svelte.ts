@@ -6,7 +6,7 @@ import { POINT_NUMBERS, type Batch } from '../live/mirror';
 import { FIELD_COUNT } from '../live/rows';
 import { withLists, type Detail } from './detail';
 import { GRADES, noCounts, type Counts } from './levels';
-import { Series } from './series';
+import { CpuSeries } from './series';
 import { HostStore, type Store } from './store';
 
 /** Time between two steps of `version`: rows that move more often cannot be read. */
@@ -18,7 +18,7 @@ export class Fleet {
   #staged: { readonly generation: number; readonly store: HostStore } | undefined;
   #generation = 0;
   // eslint-disable-next-line svelte/prefer-svelte-reactivity -- points are drawn, not rendered
-  readonly #series = new Map<number, Series>();
+  readonly #series = new Map<number, CpuSeries>();
   // eslint-disable-next-line svelte/prefer-svelte-reactivity -- called, not rendered
   readonly #listeners = new Set<(indices: Uint32Array) => void>();
   #changed = false;
@@ -65,7 +65,7 @@ export class Fleet {
   }
 
   /** Recent points of a row in sight; it fills as they arrive. */
-  series(index: number): Series | undefined {
+  series(index: number): CpuSeries | undefined {
     return this.#series.get(index);
   }
 
@@ -80,7 +80,7 @@ export class Fleet {
     const wanted = new Set(rows);
     for (const index of this.#series.keys()) if (!wanted.has(index)) this.#series.delete(index);
     for (const index of wanted) {
-      if (!this.#series.has(index)) this.#series.set(index, new Series());
+      if (!this.#series.has(index)) this.#series.set(index, new CpuSeries());
     }
     untrack(() => {
       const kept = [...this.#details].filter(([host]) => hosts.includes(host));

@@ -1,15 +1,15 @@
 import { describe, expect, it } from 'vitest';
 import { CLOSEST_POINTS_MS, POINTS_KEPT } from '../generated/constants';
-import { isolated, Series } from './series';
+import { isolated, CpuSeries } from './series';
 
-const points = (series: Series) => {
+const points = (series: CpuSeries) => {
   const found: [number, number][] = [];
   series.forEach((timeMs, percentage) => found.push([timeMs, percentage]));
   return found;
 };
 
-function seriesOf(...points: [number, number][]): Series {
-  const series = new Series();
+function seriesOf(...points: [number, number][]): CpuSeries {
+  const series = new CpuSeries();
   for (const [time, value] of points) series.insert(time, value);
   return series;
 }
@@ -33,7 +33,7 @@ describe('a series', () => {
   });
 
   it('drops the oldest point when it is full', () => {
-    const series = new Series();
+    const series = new CpuSeries();
     for (let i = 0; i < POINTS_KEPT + 5; i += 1) series.insert(1_000 * i, 0);
     expect(series.length).toBe(POINTS_KEPT);
     expect(points(series)[0]?.[0]).toBe(5_000);
@@ -43,7 +43,7 @@ describe('a series', () => {
   it.each([100, 400, 700, 800, 1_000])(
     'covers two minutes of a host that samples every %d ms',
     (stepMs) => {
-      const series = new Series();
+      const series = new CpuSeries();
       for (let timeMs = 0; timeMs <= 400_000; timeMs += stepMs) series.insert(timeMs, 0);
       const times = points(series).map(([timeMs]) => timeMs);
       expect(times.length).toBeLessThanOrEqual(POINTS_KEPT);
@@ -54,7 +54,7 @@ describe('a series', () => {
   );
 
   it('drops a point that is older than a full series', () => {
-    const series = new Series();
+    const series = new CpuSeries();
     for (let i = 0; i < POINTS_KEPT; i += 1) series.insert(1_000 * (1 + i), 0);
     series.insert(1, 50);
     expect(series.length).toBe(POINTS_KEPT);

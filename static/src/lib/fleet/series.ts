@@ -6,7 +6,7 @@ import { CLOSEST_POINTS_MS, POINTS_KEPT } from '../generated/constants';
  * The last points of one host in the order of time, at least two minutes. For a host that samples
  * often, points that are close together are dropped, or they would cover only a few seconds.
  */
-export class Series {
+export class CpuSeries {
   readonly #timesMs: number[] = [];
   readonly #percentages: number[] = [];
 

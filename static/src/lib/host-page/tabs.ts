@@ -12,12 +12,12 @@ export const TOPICS = ['cpu', 'disks', 'network', 'other'] as const;
 
 /** The values of `tab` in the address. `all` has the content of all others, for printing. */
 const TABS = ['overview', ...TOPICS, 'lists', 'uptime', 'system', 'rules', 'all'] as const;
-export type Tab = (typeof TABS)[number];
+export type HostTab = (typeof TABS)[number];
 
 /** Of many disks the overview has the first chart. */
 const IN_OVERVIEW = ['cpu', 'memory', 'load', 'network', 'disk-traffic', 'disks-0'];
 
-export function chartsOn(tab: Tab, charts: readonly Chart[]): readonly Chart[] {
+export function chartsOn(tab: HostTab, charts: readonly Chart[]): readonly Chart[] {
   if (tab === 'all') return charts;
   return charts.filter(({ id, topic, stack }) =>
     tab === 'overview' ? stack !== undefined || IN_OVERVIEW.includes(id) : topic === tab,
@@ -25,7 +25,7 @@ export function chartsOn(tab: Tab, charts: readonly Chart[]): readonly Chart[] {
 }
 
 /** The tab of an address. Without a live host there are only charts and uptime. */
-export function tabOf(query: Query, charts: readonly Chart[], isLive: boolean): Tab {
+export function tabOf(query: Query, charts: readonly Chart[], isLive: boolean): HostTab {
   const tab = TABS.find((one) => one === query.tab) ?? 'overview';
   if (TOPICS.some((topic) => topic === tab) && chartsOn(tab, charts).length === 0)
     return 'overview';

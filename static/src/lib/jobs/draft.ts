@@ -1,18 +1,18 @@
 /** A job as it stands in its form, its table of settings, and its ping URL. Pure. */
 
-import type { Table } from '../settings/values';
+import type { SettingsTable } from '../settings/values';
 
 export const SCHEDULES = ['every', 'cron'] as const;
 
 const TEXTS = ['display_name', 'group', 'every', 'cron', 'zone', 'grace'] as const;
 
-export interface Draft extends Record<(typeof TEXTS)[number], string> {
+export interface JobDraft extends Record<(typeof TEXTS)[number], string> {
   schedule: (typeof SCHEDULES)[number];
   post_only: boolean;
 }
 
 /** The form of a `stored` job, or of a new one. Both kinds of schedule begin as daily. */
-export function draftOf(stored: Table, localZone: string): Draft {
+export function draftOf(stored: SettingsTable, localZone: string): JobDraft {
   const text = (key: string, otherwise = '') => {
     const value = stored[key];
     return typeof value === 'string' || typeof value === 'number' ? String(value) : otherwise;
@@ -32,7 +32,7 @@ export function draftOf(stored: Table, localZone: string): Draft {
 }
 
 /** Keys of `stored` that have no field, such as the token, stay as they are. */
-export function tableOf(draft: Draft, stored: Table): Table {
+export function tableOf(draft: JobDraft, stored: SettingsTable): SettingsTable {
   const unused = draft.schedule === 'cron' ? ['every'] : ['cron', 'zone'];
   const table: Record<string, unknown> = { ...stored, post_only: draft.post_only || undefined };
   for (const key of TEXTS) table[key] = (!unused.includes(key) && draft[key].trim()) || undefined;

@@ -7,7 +7,7 @@ import { validationError } from '../settings/form.svelte';
 import { PARTS } from '../settings/part.svelte';
 import type { Path } from '../settings/values';
 import { JOB_FORM } from '../words/jobs';
-import { newToken, tableOf, type Draft } from './draft';
+import { newToken, tableOf, type JobDraft } from './draft';
 
 /** A token that was just stored. The server never returns it. */
 export interface NewUrl {
@@ -28,14 +28,14 @@ export function homeOf(name: string) {
   return { part: job === undefined ? PARTS.checks : PARTS.rules, path };
 }
 
-function store(name: string, draft: Draft, stored: HubCheck['table']) {
+function store(name: string, draft: JobDraft, stored: HubCheck['table']) {
   const value = { ...tableOf(draft, stored) };
   if (value.display_name === jobOf(name)) delete value.display_name;
   return PARTS.rules.change([{ path: [...homeOf(name).path], value }]);
 }
 
 /** This and the following throw `RequestError`. */
-export async function addJob(draft: Draft): Promise<NewUrl> {
+export async function addJob(draft: JobDraft): Promise<NewUrl> {
   const title = draft.display_name.trim();
   if (title === '') throw validationError(['job', '', 'display_name'], JOB_FORM.noName);
   const taken = hubChecks(PARTS.rules, 'job').map(({ name }) => name);
@@ -43,7 +43,7 @@ export async function addJob(draft: Draft): Promise<NewUrl> {
   return { name, token, sinceMs: (await store(name, draft, { token })).at_ms };
 }
 
-export const editJob = ({ name, table }: HubCheck, draft: Draft) => store(name, draft, table);
+export const editJob = ({ name, table }: HubCheck, draft: JobDraft) => store(name, draft, table);
 
 export async function replaceUrl(name: string): Promise<NewUrl> {
   const [token, path] = [newToken(), [...homeOf(name).path, 'token']];

@@ -7,9 +7,9 @@ import { RequestError } from '../request';
 import { validationError } from '../settings/form.svelte';
 import { PARTS } from '../settings/part.svelte';
 import { announce } from '../settings/saved';
-import type { Table } from '../settings/values';
+import type { SettingsTable } from '../settings/values';
 
-export type Topic = 'rules' | 'levels';
+export type ThresholdPart = 'rules' | 'levels';
 
 /** The fields of a form know only their key, not where the file has it. */
 function atKey(error: unknown): never {
@@ -20,9 +20,9 @@ function atKey(error: unknown): never {
 /** Changes these keys of each topic, or removes the dashboard’s entry with `null`. Throws `RequestError`. */
 export async function save(
   target: ThresholdTarget,
-  values: Readonly<Partial<Record<Topic, Table | null>>>,
+  values: Readonly<Partial<Record<ThresholdPart, SettingsTable | null>>>,
 ): Promise<void> {
-  const made: [Topic, number][] = [];
+  const made: [ThresholdPart, number][] = [];
   const undo = async () => {
     for (const [topic, id] of made.toReversed()) {
       await PARTS[topic].undo(id);
@@ -64,5 +64,5 @@ export function whileTyping<Body>(
 }
 
 /** Follows the threshold of `target`, while there is one. */
-export const detailOf = (topic: Topic, target: () => ThresholdTarget | false) =>
+export const detailOf = (topic: ThresholdPart, target: () => ThresholdTarget | false) =>
   whileTyping<ThresholdDetail>(`settings/${topic}/threshold`, target);

@@ -1,6 +1,6 @@
 /** The fields of the threshold form, and the table that they make. Pure. */
 
-import type { Table } from '../settings/values';
+import type { SettingsTable } from '../settings/values';
 
 export interface RuleField {
   readonly key: string;
@@ -23,9 +23,9 @@ export const FIELDS: readonly RuleField[] = [
 ];
 
 /** The texts of fields, by key. */
-export type Typed = Readonly<Record<string, string>>;
+export type TypedValues = Readonly<Record<string, string>>;
 
-export function textOf(values: Table, key: string): string {
+export function textOf(values: SettingsTable, key: string): string {
   const value = values[key];
   return typeof value === 'string' || typeof value === 'number' ? String(value) : '';
 }
@@ -36,11 +36,11 @@ export function numberOf(text: string): number | undefined {
   return digits === undefined ? undefined : Number(digits.replace(',', '.'));
 }
 
-export const isOn = (values: Table): boolean =>
+export const isOn = (values: SettingsTable): boolean =>
   ('raise' in values || 'raise_below' in values) && values.enabled !== false;
 
 /** What is `typed`, or else what applies now. */
-export function draftOf(effective: Table, typed: Typed): Typed {
+export function draftOf(effective: SettingsTable, typed: TypedValues): TypedValues {
   const text = ({ key, resetBy = '' }: RuleField) =>
     typed[key] ??
     (resetBy in typed && textOf(typed, resetBy).trim() !== textOf(effective, resetBy)
@@ -50,7 +50,7 @@ export function draftOf(effective: Table, typed: Typed): Typed {
 }
 
 /** The values of these texts, with `null` for an empty one. */
-export function valuesOf(typed: Typed): Table {
+export function valuesOf(typed: TypedValues): SettingsTable {
   const valueOf = (key: string, text: string) =>
     text.includes('%') || FIELDS.some((field) => field.key === key && field.isTime)
       ? text
@@ -64,7 +64,7 @@ export function valuesOf(typed: Typed): Table {
 }
 
 /** The levels with HIGH from `high`. MEDIUM stays, unless it would leave no room. */
-export function levelsWithHigh(levels: Table, high: number): Table {
+export function levelsWithHigh(levels: SettingsTable, high: number): SettingsTable {
   const medium = numberOf(textOf(levels, 'medium')) ?? high;
   return { medium: medium < high ? medium : Math.max(high - 10, high / 2), high };
 }

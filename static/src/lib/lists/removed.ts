@@ -5,7 +5,7 @@ import type { HeldList, StoredSeries } from '../generated';
 import { isOfList, readMetric } from '../metrics';
 import { listOf } from './item-charts';
 
-export interface Removed {
+export interface RemovedItem {
   readonly kind: string;
   readonly name: string;
   /** The start of the hour of its last value; 0 when history does not know it. */
@@ -13,11 +13,11 @@ export interface Removed {
 }
 
 /** The latest first. What an unknown or shortened list lacks may still be there. */
-export function removedOf(lists: readonly HeldList[], stored: readonly StoredSeries[]): Removed[] {
+export function removedOf(lists: readonly HeldList[], stored: readonly StoredSeries[]): RemovedItem[] {
   const listed = new Set(
     lists.flatMap(({ list }) => list.items.map(({ name }) => `${list.kind}:${name}`)),
   );
-  const removed = new Map<string, Removed>();
+  const removed = new Map<string, RemovedItem>();
   for (const { resource, last_hour_ms = 0 } of stored.filter((one) => isOfList(one.resource))) {
     const { kind, item: name = '' } = readMetric(resource);
     const [key, hostList] = [`${kind}:${name}`, listOf(kind, lists)];
@@ -29,5 +29,5 @@ export function removedOf(lists: readonly HeldList[], stored: readonly StoredSer
 }
 
 /** The last day of its history. */
-export const lastDayOf = ({ lastHourMs }: Removed): TimeRange | undefined =>
+export const lastDayOf = ({ lastHourMs }: RemovedItem): TimeRange | undefined =>
   between(lastHourMs - 23 * HOUR_MS, lastHourMs + HOUR_MS) ?? undefined;

@@ -13,7 +13,7 @@ import {
   rowsOf,
   unalerted,
   worstOf,
-  type Row,
+  type ItemRow,
 } from './rows';
 
 const HOST_LIST = hostListOf([
@@ -24,7 +24,7 @@ const HOST_LIST = hostListOf([
   { name: 'mail', state: 'failed', text: 'exited with 137' },
 ]);
 const ITEMS = rowsOf('nas', HOST_LIST, true);
-const names = (rows: readonly Row[]) => rows.map(({ name }) => name).join(' ');
+const names = (rows: readonly ItemRow[]) => rows.map(({ name }) => name).join(' ');
 
 it('the worst items come first, and equal ones by name', () => {
   expect(names(ordered(ITEMS, nextSort(undefined, 'state')))).toBe('mail db new web-2 web-10');

@@ -10,7 +10,7 @@ import { itemOfResource } from './item-charts';
 import { ITEM_STATES, shownState } from './states';
 
 /** An item of one host, in the form in which the server sends those of the fleet. */
-export type Row = FleetItem & { readonly missing?: boolean };
+export type ItemRow = FleetItem & { readonly missing?: boolean };
 
 /** Precedes the name of a column of numbers in a sort key. The server takes the same keys. */
 export const COLUMN = 'column:';
@@ -34,7 +34,7 @@ export function readSort({ sort = '', order }: Query): Sort | undefined {
 }
 
 /** The items of a list by name, with the states to show. */
-export function rowsOf(host: string, { list, metrics }: HeldList, isFresh: boolean): Row[] {
+export function rowsOf(host: string, { list, metrics }: HeldList, isFresh: boolean): ItemRow[] {
   return sortByName(list.items, ({ name }) => name).map((item) => {
     const values = (list.columns ?? []).flatMap(({ name }) => {
       const metric = metrics[`${list.kind}:${item.name}:${name}`];
@@ -48,7 +48,7 @@ export function rowsOf(host: string, { list, metrics }: HeldList, isFresh: boole
 }
 
 /** The rows that match `text` by their name, state, text or facts. */
-export function found(rows: readonly Row[], text: string): Row[] {
+export function found(rows: readonly ItemRow[], text: string): ItemRow[] {
   const matches = wordsTest(text);
   return rows.filter(({ name, state, text: said, facts }) =>
     matches([name, state, said, ...Object.values(facts)]),
@@ -56,10 +56,10 @@ export function found(rows: readonly Row[], text: string): Row[] {
 }
 
 /** Sorts rows that are in the order of their names. Those without the value come last. */
-export function ordered(byName: readonly Row[], { by, direction }: Sort): readonly Row[] {
+export function ordered(byName: readonly ItemRow[], { by, direction }: Sort): readonly ItemRow[] {
   const sign = direction === 'ascending' ? 1 : -1;
   if (by === 'name') return sign > 0 ? byName : byName.toReversed();
-  const valueOf = ({ state, since_ms, values }: Row) => {
+  const valueOf = ({ state, since_ms, values }: ItemRow) => {
     if (by === 'state') return state && -ITEM_STATES.indexOf(state);
     return by === 'since' ? since_ms : values[by.slice(COLUMN.length)]?.value;
   };
@@ -71,7 +71,7 @@ export function ordered(byName: readonly Row[], { by, direction }: Sort): readon
 }
 
 /** The columns in which some row has a value. */
-export const filledColumns = (columns: readonly Column[], rows: readonly Row[]): Column[] =>
+export const filledColumns = (columns: readonly Column[], rows: readonly ItemRow[]): Column[] =>
   columns.filter(({ name }) => rows.some(({ values }) => Object.hasOwn(values, name)));
 
 /** More numbers than this leave the names too little room. */
@@ -84,7 +84,7 @@ export function mainColumns(filled: readonly Column[]): readonly Column[] {
 }
 
 /** The facts that are the same for all of several rows. */
-export function commonFacts([first, ...others]: readonly Row[]): Record<string, string> {
+export function commonFacts([first, ...others]: readonly ItemRow[]): Record<string, string> {
   const facts = others.length === 0 ? [] : Object.entries(first?.facts ?? {});
   return Object.fromEntries(
     facts.filter(([name, text]) => others.every((row) => row.facts[name] === text)),

@@ -126,7 +126,7 @@ describe('the mirror', () => {
   it('hands over the states that changed, and only those', () => {
     const mirror = mirrorOf(1);
     next(mirror);
-    mirror.setConditions({ link: { state: 'closed', since_ms: 5 } });
+    mirror.setHubStates({ link: { state: 'closed', since_ms: 5 } });
     mirror.recordTime(12_000, 0);
     const batch = next(mirror);
     expect([batch.link?.state, batch.history, batch.pipeline]).toEqual([

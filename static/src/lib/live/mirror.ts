@@ -37,7 +37,7 @@ export const POINT_NUMBERS = 3;
 export type HostEntry = readonly [index: number, info: Info];
 
 /** States of the parts between hosts and page, and of the checks; those that changed. */
-export interface Conditions {
+export interface HubStates {
   readonly link?: Link;
   readonly history?: History;
   readonly pipeline?: Pipeline;
@@ -54,7 +54,7 @@ export interface ServerSettings {
 }
 
 /** One update for the page; made to cross from worker to page cheaply. */
-export interface Batch extends Conditions, ServerSettings {
+export interface Batch extends HubStates, ServerSettings {
   /** Server clock minus the clock of this machine, in milliseconds. */
   readonly clockOffsetMs: number;
   /** When the server sent the newest message received, by its clock. */
@@ -100,7 +100,7 @@ export class Mirror {
   /** Hosts of the newest snapshot still to be handed over. */
   readonly #snapshotLeft = new Set<number>();
   #arrived = 0;
-  #conditions: Conditions = {};
+  #conditions: HubStates = {};
   #settings: ServerSettings = {};
   #metrics: MetricColumns | undefined;
   #itemsChanged = false;
@@ -134,7 +134,7 @@ export class Mirror {
       addHostCommand: snapshot.add_host_command,
       serverVersion: snapshot.server_version,
     };
-    this.setConditions(snapshot);
+    this.setHubStates(snapshot);
     // In the order of names, so that the page has little left to do to list them.
     this.#addHosts(sortByName(snapshot.hosts, ([, info]) => info.host));
     this.#addRows(snapshot.rows, snapshot.server_time_ms);
@@ -154,7 +154,7 @@ export class Mirror {
   }
 
   /** Takes the states that `sent` has; the others stay. */
-  setConditions({ link, history, pipeline, checks }: Conditions): void {
+  setHubStates({ link, history, pipeline, checks }: HubStates): void {
     this.#conditions = {
       ...this.#conditions,
       ...(link && { link }),

@@ -170,7 +170,7 @@ export class Receiver {
         this.#resubscribe();
         break;
       case 'resumed':
-        this.#mirror.setConditions(message);
+        this.#mirror.setHubStates(message);
         this.#resubscribe();
         break;
       case 'changes':
@@ -180,10 +180,10 @@ export class Receiver {
       case 'history':
       case 'pipeline':
         // Missed messages are sent again after `resumed`, which already has the states of now.
-        if (isCurrent) this.#mirror.setConditions(message);
+        if (isCurrent) this.#mirror.setHubStates(message);
         break;
       case 'checks':
-        this.#mirror.setConditions({ checks: message });
+        this.#mirror.setHubStates({ checks: message });
         break;
       case 'alerts':
         this.#mirror.alerts.receive(message);

@@ -2,10 +2,10 @@
 
 import { labelText, readLabel } from '../fleet/label';
 import { validationError } from '../settings/form.svelte';
-import type { Path, Table } from '../settings/values';
+import type { Path, SettingsTable } from '../settings/values';
 import { EDIT } from '../words/machines';
 
-export const labelLines = (labels: Table): string[] =>
+export const labelLines = (labels: SettingsTable): string[] =>
   Object.entries(labels).map(([name, value]) => labelText(name, String(value)));
 
 /** Throws the refusal for the field at `path`. The hub checks names and values. */

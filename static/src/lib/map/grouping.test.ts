@@ -7,11 +7,11 @@ import {
   parseGrouping,
   tally,
   type Arrangement,
-  type Described,
+  type GroupableHost,
   type Grouping,
 } from './grouping';
 
-interface TestHost extends Described {
+interface TestHost extends GroupableHost {
   readonly level?: Grade;
 }
 

@@ -35,7 +35,7 @@ export interface Arrangement {
 }
 
 /** What `arrange` needs of a host. */
-export interface Described {
+export interface GroupableHost {
   readonly host: string;
   readonly labels?: Readonly<Record<string, string>>;
 }
@@ -83,7 +83,7 @@ function isDigit(code: number): boolean {
 export function arrange(
   hosts: readonly number[] | Uint32Array,
   grouping: Grouping,
-  describe: (index: number) => Described | undefined,
+  describe: (index: number) => GroupableHost | undefined,
   gradeOf: (index: number) => Grade,
 ): Arrangement {
   if (grouping === 'none') {
@@ -110,7 +110,7 @@ function byGrade(hosts: Iterable<number>, gradeOf: (index: number) => Grade): Me
 function byKey(
   hosts: Iterable<number>,
   grouping: Exclude<Grouping, 'none' | 'level'>,
-  describe: (index: number) => Described | undefined,
+  describe: (index: number) => GroupableHost | undefined,
 ): Members[] {
   const label = grouping === 'name' ? undefined : grouping.slice('label:'.length);
   const members = new Map<string, number[]>();
@@ -137,7 +137,7 @@ function byKey(
 }
 
 /** `undefined` for a missing label, also when it is named like a built-in property. */
-function labelOf(labels: Described['labels'], name: string): string | undefined {
+function labelOf(labels: GroupableHost['labels'], name: string): string | undefined {
   return labels !== undefined && Object.hasOwn(labels, name) ? labels[name] : undefined;
 }
 

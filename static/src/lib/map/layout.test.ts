@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { layOut, originOf, positionAt, type Layout, type Space, type GroupSizes } from './layout';
+import { layOut, originOf, positionAt, type MapLayout, type Space, type GroupSizes } from './layout';
 
 const SCREEN: Space = { width: 1_208, height: 560, rem: 16, isCoarse: false };
 const PHONE: Space = { width: 336 * 3, height: 560 * 3, rem: 48, isCoarse: true };
@@ -30,7 +30,7 @@ function randomFrom(seed: number): () => number {
 }
 
 /** Checks that all cells are inside the map, and that no blocks or headings overlap. */
-function expectValid(layout: Layout) {
+function expectValid(layout: MapLayout) {
   for (const block of layout.blocks) {
     expect(block.columns * layout.pitchX - layout.gap).toBeLessThanOrEqual(block.width);
     expect(block.x + block.width).toBeLessThanOrEqual(layout.width);

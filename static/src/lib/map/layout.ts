@@ -42,7 +42,7 @@ export interface Block {
   readonly width: number;
 }
 
-export interface Layout {
+export interface MapLayout {
   readonly shape: 'tiles' | 'names' | 'cells';
   /** The size of texts, beside their usual one. */
   readonly zoom: number;
@@ -123,7 +123,7 @@ const USUAL_GROUPS = 1.5;
 const MIN_KEPT_SHARE = 0.8;
 const MAX_KEPT_SHARE = 1.1;
 
-export function layOut(groups: GroupSizes, space: Space, before?: Layout): Layout {
+export function layOut(groups: GroupSizes, space: Space, before?: MapLayout): MapLayout {
   return (
     keep(groups, space, before) ??
     withText(TILES, groups, space) ??
@@ -134,7 +134,7 @@ export function layOut(groups: GroupSizes, space: Space, before?: Layout): Layou
 }
 
 /** The same sizes as before, if the groups have changed little. */
-function keep(groups: GroupSizes, space: Space, before: Layout | undefined): Layout | undefined {
+function keep(groups: GroupSizes, space: Space, before: MapLayout | undefined): MapLayout | undefined {
   if (before?.width !== space.width) return undefined;
   const layout = { ...before, ...blocksOf(groups, space, before) };
   const share = layout.height / space.height;
@@ -142,13 +142,13 @@ function keep(groups: GroupSizes, space: Space, before: Layout | undefined): Lay
 }
 
 /** The layout with the largest text, and then the largest tiles; `undefined` when no text is legible. */
-function withText(text: TextShape, groups: GroupSizes, space: Space): Layout | undefined {
+function withText(text: TextShape, groups: GroupSizes, space: Space): MapLayout | undefined {
   const { rem } = space;
   const gap = Math.round(text.gap * rem);
   const needed = Math.max(text.minWidth, groups.nameWidth * NAME_SIZE + text.besideName) * rem;
   const minPitchY = Math.ceil(text.height * text.minZoom * rem) + gap;
-  const area = ({ pitchX, pitchY }: Layout) => pitchX * pitchY;
-  let best: Layout | undefined;
+  const area = ({ pitchX, pitchY }: MapLayout) => pitchX * pitchY;
+  let best: MapLayout | undefined;
   for (let lanes = 1; lanes <= maxLanes(groups, space); lanes += 1) {
     const available = laneWidth(space, lanes) + gap;
     for (let columns = 1; available / columns - gap >= needed * text.minZoom; columns += 1) {
@@ -171,7 +171,7 @@ function withText(text: TextShape, groups: GroupSizes, space: Space): Layout | u
 }
 
 /** Nothing is pointed at on a phone, so names are worth a little scrolling there. */
-function scrolledNames(groups: GroupSizes, space: Space): Layout | undefined {
+function scrolledNames(groups: GroupSizes, space: Space): MapLayout | undefined {
   if (!space.isCoarse) return undefined;
   return withText(NAMES, groups, { ...space, height: Math.floor(space.height * MAX_SCROLLED_HEIGHT) });
 }
@@ -187,11 +187,11 @@ function largest(min: number, max: number, fits: (number: number) => boolean): n
   return low;
 }
 
-function cells(groups: GroupSizes, space: Space): Layout {
+function cells(groups: GroupSizes, space: Space): MapLayout {
   const { rem } = space;
   const min = Math.round((space.isCoarse ? MIN_COARSE_PITCH : MIN_PITCH) * rem);
   const lanesThere = maxLanes(groups, space);
-  const sized = (pitch: number, lanes: number): Layout => {
+  const sized = (pitch: number, lanes: number): MapLayout => {
     const gap = Math.max(1, Math.round(Math.min(pitch * GAP_SHARE, MAX_GAP * rem)));
     const sizes = { pitchX: pitch, pitchY: pitch, gap, lanes };
     return {
@@ -202,7 +202,7 @@ function cells(groups: GroupSizes, space: Space): Layout {
       ...blocksOf(groups, space, sizes),
     };
   };
-  let best: Layout | undefined;
+  let best: MapLayout | undefined;
   for (let lanes = 1; lanes <= lanesThere; lanes += 1) {
     const beyond = best === undefined ? min : best.pitchX + 1;
     for (let pitch = Math.floor(MAX_PITCH * rem); pitch >= beyond; pitch -= 1) {
@@ -237,8 +237,8 @@ function laneWidth(space: Space, lanes: number): number {
 function blocksOf(
   groups: GroupSizes,
   space: Space,
-  { pitchX, pitchY, gap, lanes }: Pick<Layout, 'pitchX' | 'pitchY' | 'gap' | 'lanes'>,
-): Pick<Layout, 'blocks' | 'height'> {
+  { pitchX, pitchY, gap, lanes }: Pick<MapLayout, 'pitchX' | 'pitchY' | 'gap' | 'lanes'>,
+): Pick<MapLayout, 'blocks' | 'height'> {
   const heading = groups.hasHeadings ? Math.round(HEADING * space.rem) : 0;
   const bandGap = Math.round(BAND_GAP * space.rem);
   const lane = laneWidth(space, lanes);
@@ -271,7 +271,7 @@ function median(sizes: readonly number[]): number {
 }
 
 /** The upper left corner of the cell at a place. */
-export function originOf(layout: Layout, position: number): Point {
+export function originOf(layout: MapLayout, position: number): Point {
   const block = blockOf(layout, position);
   if (block === undefined) return { x: 0, y: 0 };
   const within = position - block.first;
@@ -282,12 +282,12 @@ export function originOf(layout: Layout, position: number): Point {
 }
 
 /** The block that holds a place. */
-export function blockOf(layout: Layout, position: number): Block | undefined {
+export function blockOf(layout: MapLayout, position: number): Block | undefined {
   return layout.blocks.find(({ first, count }) => position >= first && position < first + count);
 }
 
 /** The place at a point; the gap after a cell belongs to it, so that pointing does not flicker. */
-export function positionAt(layout: Layout, { x, y }: Point): number | undefined {
+export function positionAt(layout: MapLayout, { x, y }: Point): number | undefined {
   for (const block of layout.blocks) {
     const column = Math.floor((x - block.x) / layout.pitchX);
     const row = Math.floor((y - block.y) / layout.pitchY);

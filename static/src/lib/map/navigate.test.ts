@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { layOut, originOf, type Layout } from './layout';
+import { layOut, originOf, type MapLayout } from './layout';
 import { step } from './navigate';
 
 /** Two shelves of two groups, 10 columns each, the last row of each group short. */
-const LAYOUT: Layout = {
+const LAYOUT: MapLayout = {
   shape: 'cells',
   zoom: 1,
   pitchX: 10,

@@ -1,9 +1,9 @@
 /** Moves from cell to cell by keyboard. Pure. */
 
-import { blockOf, type Block, type Layout } from './layout';
+import { blockOf, type Block, type MapLayout } from './layout';
 
 /** The place that `key` leads to from `position`; `undefined` for keys that the map does not use. */
-export function step(layout: Layout, position: number, key: string): number | undefined {
+export function step(layout: MapLayout, position: number, key: string): number | undefined {
   const last = layout.blocks.reduce((sum, { count }) => sum + count, 0) - 1;
   const block = blockOf(layout, position);
   if (block === undefined) return undefined;
@@ -30,12 +30,12 @@ export function step(layout: Layout, position: number, key: string): number | un
 }
 
 /** The start of this group, or of the one before when already there. */
-function groupBefore(layout: Layout, block: Block, position: number): number {
+function groupBefore(layout: MapLayout, block: Block, position: number): number {
   if (position > block.first) return block.first;
   return layout.blocks[layout.blocks.indexOf(block) - 1]?.first ?? 0;
 }
 
-function above(layout: Layout, block: Block, position: number): number {
+function above(layout: MapLayout, block: Block, position: number): number {
   if (position - block.columns >= block.first) return position - block.columns;
   const next = nearest(
     layout.blocks.filter(({ top }) => top < block.top),
@@ -45,7 +45,7 @@ function above(layout: Layout, block: Block, position: number): number {
   return next === undefined ? position : inColumn(layout, next, block, position, next.rows - 1);
 }
 
-function below(layout: Layout, block: Block, position: number): number {
+function below(layout: MapLayout, block: Block, position: number): number {
   const end = block.first + block.count;
   if (position + block.columns < end) return position + block.columns;
   // The last row may be short: from above its empty part, down leads to its last cell.
@@ -59,7 +59,7 @@ function below(layout: Layout, block: Block, position: number): number {
   return next === undefined ? position : inColumn(layout, next, block, position, 0);
 }
 
-function centre(layout: Layout, block: Block, position: number): number {
+function centre(layout: MapLayout, block: Block, position: number): number {
   return block.x + (((position - block.first) % block.columns) + 0.5) * layout.pitchX;
 }
 
@@ -74,7 +74,7 @@ function nearest(
 }
 
 /** In a row of `next`, the cell closest to the column of `position`. */
-function inColumn(layout: Layout, next: Block, block: Block, position: number, row: number): number {
+function inColumn(layout: MapLayout, next: Block, block: Block, position: number, row: number): number {
   const x = centre(layout, block, position);
   const column = Math.floor((x - next.x) / layout.pitchX);
   const within = row * next.columns + Math.max(0, Math.min(next.columns - 1, column));

@@ -6,14 +6,14 @@
 import type { Grade } from '../fleet/levels';
 import { inFrame, notInFrame } from '../frames';
 import { drawAtlas, drawSilenceMark } from './atlas';
-import type { Layout } from './layout';
+import type { MapLayout } from './layout';
 import { lookOf, LOOKS, RESOURCES, tileKey } from './look';
 import type { MapPalette } from './palette';
 import { drawName, drawTile, type Tile } from './tile';
 
 /** Where to draw which hosts, and in which colours. */
 export interface Scene {
-  readonly layout: Layout;
+  readonly layout: MapLayout;
   /** Indices of hosts, by place. */
   readonly order: Uint32Array;
   readonly palette: MapPalette;
@@ -144,7 +144,7 @@ export class Painter {
   #drawIfChanged(
     { layout, order, palette, rem }: Scene,
     context: CanvasRenderingContext2D,
-    block: Layout['blocks'][number],
+    block: MapLayout['blocks'][number],
     within: number,
   ): boolean {
     const position = block.first + within;

@@ -3,12 +3,12 @@ import {
   editsOf,
   extrasOf,
   freeName,
-  notificationsOf,
+  channelsOf,
   removalOf,
   singleScopeOf,
   valuesOf,
 } from './draft';
-import { filterOf, scopeOf, type Scope } from './scope';
+import { filterOf, scopeOf, type RouteScope } from './scope';
 import { serviceOf } from './services';
 
 const HERE = 'http://hub.example/';
@@ -26,7 +26,7 @@ const tables = {
 const sent = (value: unknown): unknown => JSON.parse(JSON.stringify(value));
 
 describe('the scope of a notification', () => {
-  it.each<[Scope, string]>([
+  it.each<[RouteScope, string]>([
     [{ kind: 'all', text: '' }, ''],
     [{ kind: 'down', text: '' }, 'kind=down'],
     [{ kind: 'offline', text: '' }, 'kind=silent|stopped|pipeline'],
@@ -41,7 +41,7 @@ describe('the scope of a notification', () => {
     expect(scopeOf(filter)).toEqual(scope);
   });
 
-  it.each<Scope>([
+  it.each<RouteScope>([
     { kind: 'hosts', text: ' , ' },
     { kind: 'hosts', text: 'a level=HIGH' },
     { kind: 'label', text: 'two words' },
@@ -52,7 +52,7 @@ describe('the scope of a notification', () => {
 });
 
 describe('the edits of a notification', () => {
-  const [a, b] = notificationsOf(tables);
+  const [a, b] = channelsOf(tables);
   if (!a || !b) throw new Error('two are listed');
   const draft = { name: 'a', service: a.service, values: valuesOf(a.service, a.table) };
 
@@ -78,7 +78,7 @@ describe('the edits of a notification', () => {
     const hook = { type: 'webhook', url: missing, headers: { Key: missing } };
     const restored = { own: {}, page: { page_url: missing, reaction: { hook } } };
     const values = { url: HERE, 'headers.Key': 'k' };
-    const edits = notificationsOf(restored).flatMap((one) =>
+    const edits = channelsOf(restored).flatMap((one) =>
       editsOf({ ...one, values, scope: undefined }, one, restored, HERE),
     );
     expect(sent(edits.map(({ value }) => value))).toEqual([
@@ -92,7 +92,7 @@ describe('the edits of a notification', () => {
     (after) => {
       const c = { type: 'ntfy', log_lines: true, summary: 'daily', summary_at: '07:00' };
       const stored = { ...tables, page: { reaction: { c }, route: [{ to: ['c'], after }] } };
-      const [before = a] = notificationsOf(stored);
+      const [before = a] = channelsOf(stored);
       const saved = (extras = extrasOf(before)) =>
         editsOf(
           { ...before, values: {}, scope: singleScopeOf(before), extras },

@@ -8,20 +8,20 @@ import {
   isTable,
   tableAt,
   valueAt,
-  type Hidden,
-  type Table,
+  type StoredSecret,
+  type SettingsTable,
 } from '../settings/values';
 import { NOTIFICATION_FORM as MESSAGES } from '../words/notifications';
-import { filterOf, scopeOf, type Scope } from './scope';
+import { filterOf, scopeOf, type RouteScope } from './scope';
 import { serviceOf, takesSummary, type Service, type ServiceField } from './services';
 
 export type Tables = Pick<PartSettings, 'own' | 'page'>;
 
-export interface Notification {
+export interface Channel {
   readonly name: string;
   readonly source: 'file' | 'page';
   readonly service: Service;
-  readonly table: Table;
+  readonly table: SettingsTable;
   /** One for each route that leads to it. */
   readonly filters: readonly string[];
   /** The `after` of each of these routes; empty without a delay. */
@@ -38,14 +38,14 @@ export interface Extras {
 }
 
 /** What is typed, or the stand-in of a stored secret, by key. */
-export type Values = Record<string, string | Hidden | undefined>;
+export type ChannelValues = Record<string, string | StoredSecret | undefined>;
 
-export interface Draft {
+export interface ChannelDraft {
   readonly name: string;
   readonly service: Service;
-  readonly values: Values;
+  readonly values: ChannelValues;
   /** `undefined` leaves its routes as they are. */
-  readonly scope: Scope | undefined;
+  readonly scope: RouteScope | undefined;
   /** Absent leaves them as they are. */
   readonly extras?: Extras;
 }
@@ -56,8 +56,8 @@ const listAt = (tree: unknown, key: string): unknown[] => {
   const list = valueAt(tree, [key]);
   return Array.isArray(list) ? list : [];
 };
-const routesOf = (file: Table) => listAt(file, 'route').filter(isTable);
-const routesTo = (file: Table, name: string) =>
+const routesOf = (file: SettingsTable) => listAt(file, 'route').filter(isTable);
+const routesTo = (file: SettingsTable, name: string) =>
   routesOf(file).filter((route) => listAt(route, 'to').includes(name));
 
 function textOf(value: unknown): string {
@@ -66,7 +66,7 @@ function textOf(value: unknown): string {
 }
 
 /** Its service, with a field such as `headers.X-Key` for each missing secret that has none. */
-function serviceFor(table: Table): Service {
+function serviceFor(table: SettingsTable): Service {
   const service = serviceOf(textOf(table.type));
   const paths = Object.keys(table).flatMap((key) => [
     [key],
@@ -86,8 +86,8 @@ function serviceFor(table: Table): Service {
 }
 
 /** Those of the page, then those of the operator's file. */
-export function notificationsOf({ own, page }: Tables): Notification[] {
-  const of = (source: Notification['source'], file: Table) =>
+export function channelsOf({ own, page }: Tables): Channel[] {
+  const of = (source: Channel['source'], file: SettingsTable) =>
     Object.keys(tableAt(file, ['reaction'])).map((name) => {
       const table = tableAt(file, ['reaction', name]);
       const filters = routesTo(file, name).map((route) => textOf(route.where));
@@ -98,28 +98,28 @@ export function notificationsOf({ own, page }: Tables): Notification[] {
 }
 
 /** Where it sends to, as far as that is no secret. */
-export function destinationOf({ table }: Notification): string {
+export function destinationOf({ table }: Channel): string {
   const { to, chat, room, url } = table;
   return textOf(to ?? chat ?? room) || (isHidden(url) ? (url.hint ?? '') : '');
 }
 
 /** `undefined` unless exactly one route leads to it. */
-export const singleScopeOf = ({ filters: [first, second] }: Notification): Scope | undefined =>
+export const singleScopeOf = ({ filters: [first, second] }: Channel): RouteScope | undefined =>
   first === undefined || second !== undefined ? undefined : scopeOf(first);
 
-export function valuesOf({ fields }: Service, table: Table = {}): Values {
+export function valuesOf({ fields }: Service, table: SettingsTable = {}): ChannelValues {
   const typed = (value: unknown) => (isHidden(value) ? value : textOf(value));
   return Object.fromEntries(fields.map(({ key }) => [key, typed(table[key])]));
 }
 
-export const extrasOf = (stored: Notification | undefined): Extras => ({
+export const extrasOf = (stored: Channel | undefined): Extras => ({
   after: (stored?.delays[0] ?? '').replace(/^(\d+)m$/, '$1'),
   hasLogLines: stored?.table.log_lines === true,
   summary: textOf(stored?.table.summary),
   summaryAt: textOf(stored?.table.summary_at),
 });
 
-function keysOf({ hasLogLines, summary, summaryAt }: Extras, service: Service): Table {
+function keysOf({ hasLogLines, summary, summaryAt }: Extras, service: Service): SettingsTable {
   const period = (takesSummary(service) && summary) || undefined;
   return {
     log_lines: hasLogLines || undefined,
@@ -130,13 +130,13 @@ function keysOf({ hasLogLines, summary, summaryAt }: Extras, service: Service): 
 
 /** `type`, with a number if that name is taken. */
 export function freeName(type: string, tables: Tables): string {
-  const taken = new Set(notificationsOf(tables).map(({ name }) => name));
+  const taken = new Set(channelsOf(tables).map(({ name }) => name));
   let name = type;
   for (let number = 2; taken.has(name); number += 1) name = `${type}-${number}`;
   return name;
 }
 
-function valueOf(field: ServiceField, typed: Values[string], stored: unknown): unknown {
+function valueOf(field: ServiceField, typed: ChannelValues[string], stored: unknown): unknown {
   if (typeof typed !== 'string') return typed;
   // A password may begin or end with a space.
   const text = field.key === 'password' ? typed : typed.trim();
@@ -149,7 +149,7 @@ function valueOf(field: ServiceField, typed: Values[string], stored: unknown): u
 }
 
 /** Takes `name` out of each route, and removes a route that leads nowhere else. */
-function unrouted(page: Table, name: string): Edit[] {
+function unrouted(page: SettingsTable, name: string): Edit[] {
   return routesTo(page, name).map((entry) => {
     const to = listAt(entry, 'to').filter((one) => one !== name);
     return { path: ['route'], entry, value: to.length > 0 ? { ...entry, to } : null };
@@ -161,8 +161,8 @@ function unrouted(page: Table, name: string): Edit[] {
  * for a mistake that the service cannot know.
  */
 export function editsOf(
-  { name, service, values, scope, extras: typed }: Draft,
-  before: Notification | undefined,
+  { name, service, values, scope, extras: typed }: ChannelDraft,
+  before: Channel | undefined,
   tables: Tables,
   pageUrl: string,
 ): Edit[] {

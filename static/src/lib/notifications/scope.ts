@@ -6,7 +6,7 @@ import { SCOPE } from '../words/notifications';
 
 export const SCOPES = ['all', 'high', 'down', 'offline', 'hosts', 'label', 'filter'] as const;
 
-export interface Scope {
+export interface RouteScope {
   kind: (typeof SCOPES)[number];
   /** What is typed for hosts, a label or a filter. */
   text: string;
@@ -25,7 +25,7 @@ const FILTERS = {
 const HOST = /^[\w.*?-]+$/;
 
 /** The filter of `scope`; empty for every alert. Throws `RequestError` for a wrong text. */
-export function filterOf({ kind, text }: Scope): string {
+export function filterOf({ kind, text }: RouteScope): string {
   if (kind === 'hosts') {
     const hosts = text.split(/[\s,]+/).filter(Boolean);
     if (hosts.length > 0 && hosts.every((host) => HOST.test(host))) {
@@ -47,7 +47,7 @@ const quoted = (value: string) =>
   /^[\w./-]+$/.test(value) ? value : `"${value.replace(/["\\*?]/g, '\\$&')}"`;
 
 /** The choice that gives `filter`. */
-export function scopeOf(filter: string): Scope {
+export function scopeOf(filter: string): RouteScope {
   const kind = (['all', 'high', 'down', 'offline'] as const).find((one) => FILTERS[one] === filter);
   if (kind !== undefined) return { kind, text: '' };
   const hosts = /^host=(.+)$/.exec(filter)?.[1]?.split('|');

@@ -6,7 +6,7 @@ import { CHANGES } from '../words/changes';
 import { describeEdits } from '../words/change-sentences';
 import { failure } from '../words/settings';
 
-export interface Entry {
+export interface LogEntry {
   /** The route that undoes it, which also tells it from all others. */
   readonly route: string;
   /** The same for the changes that one rename or removal made. */
@@ -35,7 +35,7 @@ function entriesOf(
   part: (typeof PARTS)[number],
   changes: readonly Change[],
   isAdmin: boolean,
-): Entry[] {
+): LogEntry[] {
   const undone = new Set(changes.map(({ undoes }) => undoes));
   return changes.map(({ id, at_ms, by, edits, part_of }) => ({
     route: `settings/${part}/changes/${id}/undo`,
@@ -55,8 +55,8 @@ function entriesOf(
 }
 
 /** One entry for each operation, newest first. */
-export function merged(entries: readonly Entry[]): Entry[] {
-  const operations = new Map<string, Entry>();
+export function merged(entries: readonly LogEntry[]): LogEntry[] {
+  const operations = new Map<string, LogEntry>();
   for (const entry of entries.toSorted((a, b) => a.at_ms - b.at_ms)) {
     const first = operations.get(entry.operation);
     const lines = [...(first?.lines ?? []), ...entry.lines];
@@ -69,7 +69,7 @@ export function merged(entries: readonly Entry[]): Entry[] {
 }
 
 /** Newest first, and why some logs are missing. */
-export async function readLog(isAdmin: boolean): Promise<{ entries: Entry[]; problems: string[] }> {
+export async function readLog(isAdmin: boolean): Promise<{ entries: LogEntry[]; problems: string[] }> {
   const logs = await Promise.allSettled([
     ...PARTS.map(async (part) =>
       entriesOf(

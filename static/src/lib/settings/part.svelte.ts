@@ -12,10 +12,10 @@ import type {
 import { RequestError, send } from '../request';
 import { failure } from '../words/settings';
 import { announce } from './saved';
-import { valueAt, type Path, type Table } from './values';
+import { valueAt, type Path, type SettingsTable } from './values';
 
 /** Where a value comes from. */
-export type Source = 'page' | 'file' | 'default';
+export type ValueSource = 'page' | 'file' | 'default';
 
 /** How many forms are open. */
 let forms = 0;
@@ -44,7 +44,7 @@ export class Part {
     return valueAt(this.state?.page, path) ?? valueAt(this.state?.own, path);
   }
 
-  source(path: Path): Source {
+  source(path: Path): ValueSource {
     if (valueAt(this.state?.page, path) !== undefined) return 'page';
     return valueAt(this.state?.own, path) === undefined ? 'default' : 'file';
   }
@@ -75,7 +75,7 @@ export class Part {
   /** `undefined` when there was nothing to change. */
   async changeThreshold(
     target: ThresholdTarget,
-    values: Table | null,
+    values: SettingsTable | null,
   ): Promise<Change | undefined> {
     const body = { seen: this.#seen ?? this.state?.revision, target, values };
     return (await this.#changing<{ change?: Change }>('threshold', body)).change;

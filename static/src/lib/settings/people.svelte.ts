@@ -66,4 +66,4 @@ export class Accounts {
 }
 
 /** What a dialog does to an account. */
-export type Action = 'password' | 'reset' | 'remove';
+export type AccountAction = 'password' | 'reset' | 'remove';

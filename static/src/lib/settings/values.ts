@@ -1,21 +1,21 @@
 /** Values in the tables of settings. */
 
 export type Path = readonly string[];
-export type Table = Readonly<Record<string, unknown>>;
+export type SettingsTable = Readonly<Record<string, unknown>>;
 
 /** Stands for a stored secret. Sent back, it keeps that. */
-export interface Hidden {
+export interface StoredSecret {
   readonly hidden: true;
   readonly hint?: string;
 }
 
-export const isTable = (value: unknown): value is Table =>
+export const isTable = (value: unknown): value is SettingsTable =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
 /** A secret that a restored download lacks is not stored, so forms ask for it. */
 export const isMissing = (value: unknown): boolean => isTable(value) && value.is_missing === true;
 
-export const isHidden = (value: unknown): value is Hidden =>
+export const isHidden = (value: unknown): value is StoredSecret =>
   isTable(value) && value.hidden === true && !isMissing(value);
 
 /** `undefined` where there is nothing. */
@@ -23,7 +23,7 @@ export const valueAt = (tree: unknown, path: Path): unknown =>
   path.reduce((at, key) => (isTable(at) && Object.hasOwn(at, key) ? at[key] : undefined), tree);
 
 /** Empty where there is no table. */
-export function tableAt(tree: unknown, path: Path): Table {
+export function tableAt(tree: unknown, path: Path): SettingsTable {
   const value = valueAt(tree, path);
   return isTable(value) ? value : {};
 }

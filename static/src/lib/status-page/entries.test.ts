@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { editsFor, entriesOf, newRow, rowOf, type Row } from './entries';
+import { editsFor, entriesOf, newRow, rowOf, type EntryRow } from './entries';
 import { newNote } from './incidents';
 
 const AT = '2026-01-31T18:05:00Z';
@@ -15,7 +15,7 @@ const PAGE = {
   ],
 };
 
-const rows = (change: (row: Row) => Partial<Row> = () => ({})) =>
+const rows = (change: (row: EntryRow) => Partial<EntryRow> = () => ({})) =>
   entriesOf(PAGE)
     .map(rowOf)
     .map((row) => ({ ...row, ...change(row) }));

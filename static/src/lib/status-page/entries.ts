@@ -3,7 +3,7 @@
 import type { Edit } from '../generated';
 import { isTable, valueAt } from '../settings/values';
 
-export interface Entry {
+export interface StatusEntry {
   readonly check?: string;
   readonly host?: string;
   /** What visitors read. */
@@ -24,7 +24,7 @@ export interface Withdrawal {
 }
 
 /** An entry in the form. */
-export interface Row {
+export interface EntryRow {
   readonly kind: 'check' | 'host';
   readonly subject: string;
   /** Its name on the status page now. */
@@ -41,7 +41,7 @@ function listAt(file: unknown, key: string, needed: string): unknown[] {
   return Array.isArray(list) ? list.filter(isGood) : [];
 }
 
-export const entriesOf = (file: unknown) => listAt(file, 'show', 'name') as Entry[];
+export const entriesOf = (file: unknown) => listAt(file, 'show', 'name') as StatusEntry[];
 
 export const notesOf = (file: unknown) => listAt(file, 'note', 'text') as Note[];
 
@@ -50,7 +50,7 @@ export const withdrawalsOf = (file: unknown) =>
 
 export const aboutOf = ({ about }: Note): string[] => (about === undefined ? [] : [about].flat());
 
-export const newRow = (kind: Row['kind'], subject: string, name = subject, group = ''): Row => ({
+export const newRow = (kind: EntryRow['kind'], subject: string, name = subject, group = ''): EntryRow => ({
   kind,
   subject,
   isShown: false,
@@ -58,12 +58,12 @@ export const newRow = (kind: Row['kind'], subject: string, name = subject, group
   group,
 });
 
-export function rowOf({ check, host, name, group }: Entry): Row {
+export function rowOf({ check, host, name, group }: StatusEntry): EntryRow {
   const row = newRow(check === undefined ? 'host' : 'check', check ?? host ?? '', name, group);
   return { ...row, published: name, isShown: true };
 }
 
-export const keyOf = ({ kind, subject }: Row): string => `${kind} ${subject}`;
+export const keyOf = ({ kind, subject }: EntryRow): string => `${kind} ${subject}`;
 
 /** Names with the same letters and digits mean the same entry. */
 const slug = (name: string) =>
@@ -79,7 +79,7 @@ const listEdit = (key: string, list: readonly unknown[]): Edit => ({
 });
 
 /** The `notes` under the new names of `rows`. A note goes with the last entry that it is about. */
-export function updatedNotes(notes: readonly Note[], rows: readonly Row[]): Note[] {
+export function updatedNotes(notes: readonly Note[], rows: readonly EntryRow[]): Note[] {
   const renamed = (name: string) => {
     const row = rows.find(({ published }) => published && slug(published) === slug(name));
     if (row === undefined) return [name];
@@ -93,13 +93,13 @@ export function updatedNotes(notes: readonly Note[], rows: readonly Row[]): Note
 }
 
 /** The edits that make `page` show `rows`; none for a list that stays as it is. */
-export function editsFor(page: unknown, rows: readonly Row[]): Edit[] {
-  const entry = ({ kind, subject, name, group }: Row) => ({
+export function editsFor(page: unknown, rows: readonly EntryRow[]): Edit[] {
+  const entry = ({ kind, subject, name, group }: EntryRow) => ({
     [kind]: subject,
     name: name.trim(),
     ...(group.trim() !== '' && { group: group.trim() }),
   });
-  const shown = (list: readonly Row[]) => list.filter(({ isShown }) => isShown).map(entry);
+  const shown = (list: readonly EntryRow[]) => list.filter(({ isShown }) => isShown).map(entry);
   const [notes, stored] = [notesOf(page), entriesOf(page).map(rowOf)];
   const lists = [
     ['show', shown(stored), shown(rows)],

@@ -10,7 +10,7 @@ import {
   isMetricColumn,
   labelOf,
   metricOf,
-  type Column,
+  type HostColumn,
   type LabelColumn,
 } from './columns';
 
@@ -29,7 +29,7 @@ const FORMATS: Readonly<Record<ComparedName, (value: number) => string>> = {
 };
 
 /** The columns whose cells are a single value. */
-export type ValueColumn = Exclude<Column | LabelColumn, 'name' | 'level' | 'chart'>;
+export type ValueColumn = Exclude<HostColumn | LabelColumn, 'name' | 'level' | 'chart'>;
 
 /** The text of a cell; empty when the host does not report it. Only `age` needs the time. */
 export function cellText(

@@ -24,7 +24,7 @@ export type FixedColumn = (typeof COLUMNS)[number];
 
 /** The column of any metric, whose values the server sends on request. */
 export type MetricColumn = `metric:${string}`;
-export type Column = FixedColumn | MetricColumn;
+export type HostColumn = FixedColumn | MetricColumn;
 
 export const metricColumn = (name: string): MetricColumn => `metric:${name}`;
 export const metricOf = (column: MetricColumn): string => column.slice('metric:'.length);
@@ -52,10 +52,10 @@ export const isNumber = (column: string): boolean =>
 export const SORT_SHORTCUTS = ['cpu', 'memory', 'disk'] as const;
 
 /** What a list can be sorted by. */
-export type SortKey = Exclude<Column, 'chart'> | LabelColumn;
+export type SortKey = Exclude<HostColumn, 'chart'> | LabelColumn;
 export type Direction = 'ascending' | 'descending';
 
-export const DEFAULT_COLUMNS: readonly Column[] = [
+export const DEFAULT_COLUMNS: readonly HostColumn[] = [
   'name',
   'level',
   'cpu',
@@ -93,7 +93,7 @@ export const WIDTHS: Readonly<Record<FixedColumn, Width>> = {
   labels: { min: 9, share: 14 },
 };
 
-export const widthOfColumn = (column: Column): Width =>
+export const widthOfColumn = (column: HostColumn): Width =>
   isMetricColumn(column) ? { min: 7.5, share: 4 } : WIDTHS[column];
 
 /** Where the store has the figures of a column; the other columns are sorted in their own way. */
@@ -103,7 +103,7 @@ export function isSortKey(text: string | undefined): text is SortKey {
   return isColumn(text) ? text !== 'chart' : isLabelColumn(text ?? '');
 }
 
-function isColumn(text: string | undefined): text is Column {
+function isColumn(text: string | undefined): text is HostColumn {
   return COLUMNS.some((column) => column === text) || isMetricColumn(text ?? '');
 }
 
@@ -116,14 +116,14 @@ export function firstDirection(key: SortKey): Direction {
 export function parseColumns(
   text: string | undefined,
   defaults = DEFAULT_COLUMNS,
-): readonly Column[] {
+): readonly HostColumn[] {
   const named = (text ?? '').split(',').map((one) => one.replace(/%2C|%25/g, decodeURIComponent));
   const chosen = inOrder(named);
   return text === undefined || chosen.length === 1 ? defaults : chosen;
 }
 
 /** Metrics stand behind the other values, in the order in which they were chosen. */
-function inOrder(named: readonly string[]): Column[] {
+function inOrder(named: readonly string[]): HostColumn[] {
   const metrics = [...new Set(named)].filter(isMetricColumn).slice(0, MAX_METRIC_COLUMNS);
   return COLUMNS.flatMap((column) => [
     ...(column === 'age' ? metrics : []),
@@ -133,7 +133,7 @@ function inOrder(named: readonly string[]): Column[] {
 
 /** Writes columns for the address; `undefined` for the default. */
 export function formatColumns(
-  columns: readonly Column[],
+  columns: readonly HostColumn[],
   defaults = DEFAULT_COLUMNS,
 ): string | undefined {
   // The name of a metric may have commas.
@@ -144,8 +144,8 @@ export function formatColumns(
 }
 
 /** The columns that fit into a width, in rem: the least important are left out first. */
-export function fitting(columns: readonly Column[], widthRem: number, gapRem: number): Column[] {
-  const fits: Column[] = [];
+export function fitting(columns: readonly HostColumn[], widthRem: number, gapRem: number): HostColumn[] {
+  const fits: HostColumn[] = [];
   let taken = 0;
   // A metric is there only because somebody chose it.
   const byImportance = BY_IMPORTANCE.toSpliced(2, 0, ...columns.filter(isMetricColumn));
@@ -158,7 +158,7 @@ export function fitting(columns: readonly Column[], widthRem: number, gapRem: nu
 }
 
 /** The most important first. */
-const BY_IMPORTANCE: readonly Column[] = [
+const BY_IMPORTANCE: readonly HostColumn[] = [
   'name',
   'level',
   'cpu',

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
 import { catalogueOf } from '../filter/catalogue';
 import { storeOf } from '../live/fixtures';
-import type { Column } from './columns';
+import type { HostColumn } from './columns';
 import { layOutTable } from './layout';
 
-const COLUMNS: Column[] = ['name', 'level', 'cpu', 'labels'];
+const COLUMNS: HostColumn[] = ['name', 'level', 'cpu', 'labels'];
 
 function layOut(host: string, widthRem: number, columns = COLUMNS) {
   const catalogue = catalogueOf(

@@ -6,7 +6,7 @@ import {
   labelColumn,
   widthOfColumn,
   WIDTHS,
-  type Column,
+  type HostColumn,
   type LabelColumn,
 } from './columns';
 
@@ -36,9 +36,9 @@ const MAX_LABEL_REM = 12;
 export type TextWidth = (text: string, isBold?: boolean) => number;
 
 export interface TableLayout {
-  readonly shown: readonly (Column | LabelColumn)[];
+  readonly shown: readonly (HostColumn | LabelColumn)[];
   /** Chosen columns without room. */
-  readonly hidden: readonly Column[];
+  readonly hidden: readonly HostColumn[];
   /** `grid-template-columns` of a row. */
   readonly template: string;
 }
@@ -51,7 +51,7 @@ function nameRem({ longestName }: Catalogue, widthOf: TextWidth): number {
 
 /** Room goes to the names first, then to the figures, then to a column for each label. */
 export function layOutTable(
-  columns: readonly Column[],
+  columns: readonly HostColumn[],
   catalogue: Catalogue,
   widthRem: number,
   widthOf: TextWidth,
@@ -60,7 +60,7 @@ export function layOutTable(
   const chosen = columns.filter((column) => column !== 'labels');
   const metricColumns = fitting(chosen, widthRem - name + WIDTHS.name.min, GAP_REM);
   const hidden = chosen.filter((column) => !metricColumns.includes(column));
-  const shown: (Column | LabelColumn)[] = [...metricColumns];
+  const shown: (HostColumn | LabelColumn)[] = [...metricColumns];
   const tracks: string[] = [];
   let available = widthRem + GAP_REM - STATUS_REM;
   for (const column of metricColumns) {
@@ -84,7 +84,7 @@ export function layOutTable(
 }
 
 /** Height of a card with these columns. */
-export function cardHeightRem(columns: readonly Column[]): number {
+export function cardHeightRem(columns: readonly HostColumn[]): number {
   const metricColumns = columns.filter((column) => !['name', 'level', 'labels'].includes(column)).length;
   return CARD_REM + Math.ceil(metricColumns / METRICS_PER_LINE) * CARD_LINE_REM;
 }

@@ -1,7 +1,7 @@
 /** Draws a sparkline directly on its canvas, so that a hundred of them cost little. */
 
 import type { Attachment } from 'svelte/attachments';
-import type { Series } from '../fleet/series';
+import type { CpuSeries } from '../fleet/series';
 import { inFrame, notInFrame } from '../frames';
 import { CLOSEST_POINTS_MS } from '../generated/constants';
 import type { ChartColours } from '../theme.svelte';
@@ -18,7 +18,7 @@ const DOT_RADIUS = 1.6;
 const MARGIN = 3;
 
 export interface Spark {
-  readonly series: Series | undefined;
+  readonly series: CpuSeries | undefined;
   readonly intervalMs: number;
   readonly colours: ChartColours;
 }
@@ -115,7 +115,7 @@ interface TimedPoint {
 }
 
 /** Points from a time on, split at gaps. */
-export function runs(series: Series, fromMs: number, gapMs: number): TimedPoint[][] {
+export function runs(series: CpuSeries, fromMs: number, gapMs: number): TimedPoint[][] {
   const found: TimedPoint[][] = [];
   let beforeMs = -Infinity;
   series.forEach((timeMs, percentage) => {

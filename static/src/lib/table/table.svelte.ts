@@ -11,7 +11,7 @@ import {
   formatColumns,
   isSortKey,
   parseColumns,
-  type Column,
+  type HostColumn,
   type Direction,
   type SortKey,
 } from './columns';
@@ -39,9 +39,9 @@ class Table {
   /** As in the style sheet: a phone shows cards. */
   readonly isCards = $derived(this.#phone.current);
   readonly defaults = $derived(this.isCards ? CARD_COLUMNS : DEFAULT_COLUMNS);
-  readonly columns: readonly Column[] = $derived(parseColumns(this.#columnsText, this.defaults));
+  readonly columns: readonly HostColumn[] = $derived(parseColumns(this.#columnsText, this.defaults));
   /** Chosen columns without room. */
-  hidden: readonly Column[] = $state.raw([]);
+  hidden: readonly HostColumn[] = $state.raw([]);
 
   /** Without a direction, sorting by the same column again reverses the order. */
   sortBy(key: SortKey, direction?: Direction): void {
@@ -55,7 +55,7 @@ class Table {
     storeChoice('order', next.order);
   }
 
-  choose(columns: readonly Column[]): void {
+  choose(columns: readonly HostColumn[]): void {
     this.#storedColumns = formatColumns(columns, this.defaults);
     storeChoice('columns', this.#storedColumns);
     route.change({ columns: this.#storedColumns }, 'replace');

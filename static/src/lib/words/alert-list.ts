@@ -1,6 +1,6 @@
 /** The words of the Alerts view: its tabs, filters, rows and empty states. */
 
-import type { Order, Tab } from '../alerts/list';
+import type { Order, AlertTab } from '../alerts/list';
 import * as format from '../format';
 import type { AlertEntry, AlertingState } from '../generated';
 import { alerts, condition, hostName, moment, NONE_ACTIVE, subjectName } from './alerts';
@@ -25,7 +25,7 @@ export const VIEW = {
   retry: 'Try again',
 } as const;
 
-export const TAB_NAMES: Readonly<Record<Tab, string>> = {
+export const TAB_NAMES: Readonly<Record<AlertTab, string>> = {
   active: 'Active',
   history: 'History',
   silences: 'Silences',

@@ -2,7 +2,7 @@
 
 import * as format from '../format';
 import type { Alerting, TargetStatus } from '../generated';
-import type { Condition } from './status';
+import type { HealthStatus } from './status';
 
 export interface AlertingProblem {
   readonly summary: string;
@@ -39,13 +39,13 @@ export function alertingProblem(alerting: Alerting, nowMs: number): AlertingProb
   return summary.length > 0 ? { summary: summary.join(' '), why: why.join(' ') } : null;
 }
 
-export function observerCondition({ state }: Alerting): Condition {
+export function observerCondition({ state }: Alerting): HealthStatus {
   if (state === 'on') return { health: 'good', text: 'on' };
   return state === 'off' ? { health: 'bad', text: 'off' } : { health: 'unknown', text: 'unknown' };
 }
 
 /** The state of a target is known only while the observer reports it. */
-export function targetCondition(target: TargetStatus, { state }: Alerting): Condition {
+export function targetCondition(target: TargetStatus, { state }: Alerting): HealthStatus {
   const { last_success_ms = -1, last_failure_ms = -1 } = target;
   if (state !== 'on') return { health: 'unknown', text: 'unknown' };
   if (isFailing(target)) return { health: 'bad', text: 'keeps failing' };

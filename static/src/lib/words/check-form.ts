@@ -1,8 +1,8 @@
 /** The words with which checks are added and changed. */
 
-import type { Kind } from '../checks/fields';
+import type { CheckKind } from '../checks/fields';
 
-export const CHECK_KINDS: Readonly<Record<Kind, { label: string; example: string; hint: string }>> = {
+export const CHECK_KINDS: Readonly<Record<CheckKind, { label: string; example: string; hint: string }>> = {
   http: {
     label: 'HTTP',
     example: 'https://shop.example.com/health',

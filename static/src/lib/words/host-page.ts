@@ -15,7 +15,7 @@ import type {
   RuleLimit,
   UnreadableSource,
 } from '../generated';
-import type { Tab } from '../host-page/tabs';
+import type { HostTab } from '../host-page/tabs';
 import { withoutStop } from './common';
 
 export const LABEL = 'Label';
@@ -99,7 +99,7 @@ export const FREE_RANGE = {
 
 export const TABS_LABEL = 'Sections of this host';
 export const METRICS = 'Metrics';
-export const TAB_NAMES: Readonly<Record<Tab, string>> = {
+export const TAB_NAMES: Readonly<Record<HostTab, string>> = {
   overview: 'Overview',
   cpu: 'CPU and memory',
   disks: 'Disks',

@@ -4,11 +4,11 @@ import { hostTitle } from '../fleet/display-names.svelte';
 import { labelText } from '../fleet/label';
 import * as format from '../format';
 import type { LimitReplay, Threshold, ThresholdTarget } from '../generated';
-import type { Topic } from '../limits/api';
+import type { ThresholdPart } from '../limits/api';
 import { isOn, numberOf, textOf } from '../limits/draft';
 import { isPattern, type Scope } from '../limits/target';
 import { familyUnit } from '../metrics';
-import type { Table } from '../settings/values';
+import type { SettingsTable } from '../settings/values';
 import { hosts } from './common';
 import { metricName } from './metrics';
 
@@ -118,14 +118,14 @@ export function unitHint(unit: string): string | undefined {
   return example && `With a unit, such as ${example}.`;
 }
 
-function amountText(values: Table, key: string, unit: string): string {
+function amountText(values: SettingsTable, key: string, unit: string): string {
   const text = textOf(values, key);
   const value = text.includes('%') ? undefined : numberOf(text);
   return value === undefined ? text : format.amount(value, unit);
 }
 
 /** `at or above 90% for 5m` */
-export function thresholdText(values: Table, metric: string): string {
+export function thresholdText(values: SettingsTable, metric: string): string {
   if (!isOn(values)) return values.enabled === false ? 'turned off' : 'no threshold';
   const sides = [
     ['at or above', 'raise'],
@@ -138,10 +138,10 @@ export function thresholdText(values: Table, metric: string): string {
   return bounds.join(' or ') + (/^0\D*$/.test(hold) ? '' : ` for ${hold}`);
 }
 
-export const redFrom = (values: Table): string => amountText(values, 'high', '%');
+export const redFrom = (values: SettingsTable): string => amountText(values, 'high', '%');
 
 /** A threshold, or levels as `Medium from 25%, High from 75%`. */
-export const entryText = (topic: Topic, { values, target }: Threshold): string =>
+export const entryText = (topic: ThresholdPart, { values, target }: Threshold): string =>
   topic === 'rules'
     ? thresholdText(values, target.metric)
     : `Medium from ${amountText(values, 'medium', '%')}, High from ${redFrom(values)}`;

@@ -73,14 +73,14 @@ export const CONFIRM = {
 } as const;
 
 /** The line below the name of an account. */
-export function facts(person: Person, isOwn: boolean, nowMs: number): string {
-  const { kind, role, browsers, ends_ms: endsMs, made_by: maker } = person;
+export function facts(account: Person, isOwn: boolean, nowMs: number): string {
+  const { kind, role, browsers, ends_ms: endsMs, made_by: maker } = account;
   const end = (timeMs: number) => `${timeMs <= nowMs ? 'expired' : 'expires'} ${localTime(timeMs)}`;
   return [
     isOwn && 'you',
     kind === 'token' && role,
     kind === 'sso' && `${role} via single sign-on groups`,
-    person.has_second_factor && '2FA on',
+    account.has_second_factor && '2FA on',
     browsers > 0 && `signed in on ${count(browsers)} ${browsers === 1 ? 'browser' : 'browsers'}`,
     endsMs === undefined ? kind === 'token' && 'never expires' : end(endsMs),
     maker !== undefined && `created by ${maker}`,

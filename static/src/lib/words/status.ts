@@ -12,7 +12,7 @@ export type Health = 'good' | 'waiting' | 'bad' | 'unknown';
 
 export const toneOf = (health: Health): Tone => (health === 'waiting' ? 'warning' : health);
 
-export interface Condition {
+export interface HealthStatus {
   readonly health: Health;
   readonly text: string;
 }
@@ -33,9 +33,9 @@ export const UPDATES = {
   rate: (perSecond: number) => `${format.count(perSecond)}/s`,
 } as const;
 
-const UNKNOWN: Condition = { health: 'unknown', text: 'unknown' };
+const UNKNOWN: HealthStatus = { health: 'unknown', text: 'unknown' };
 
-export function connectionCondition(state: SocketState, isQuiet: boolean, online: boolean): Condition {
+export function connectionCondition(state: SocketState, isQuiet: boolean, online: boolean): HealthStatus {
   // As in the notice: a network may be gone long before a connection over it counts as broken.
   if (!online && (isQuiet || state.phase !== 'open')) return { health: 'bad', text: 'offline' };
   switch (state.phase) {
@@ -48,7 +48,7 @@ export function connectionCondition(state: SocketState, isQuiet: boolean, online
   }
 }
 
-export function brokerCondition(link: Link | undefined, isReceiving: boolean): Condition {
+export function brokerCondition(link: Link | undefined, isReceiving: boolean): HealthStatus {
   // The last known state says nothing about now.
   if (!isReceiving || link === undefined) return UNKNOWN;
   switch (link.state) {
@@ -73,7 +73,7 @@ export function brokerCondition(link: Link | undefined, isReceiving: boolean): C
 export function analyzerCondition(
   pipeline: Pipeline | undefined,
   isReceiving: boolean,
-): Condition | null {
+): HealthStatus | null {
   if (!isReceiving) return null;
   if (pipeline?.state === 'no_analyzer') return { health: 'bad', text: 'down' };
   if (pipeline?.state === 'stalled') return { health: 'bad', text: 'stalled' };
@@ -225,7 +225,7 @@ export function alertsLag(status: AlertsStatus, isReceiving: boolean): Lag | nul
 }
 
 /** The state of one part between hosts and page. */
-export interface Part extends Condition {
+export interface Part extends HealthStatus {
   readonly id: keyof typeof LINKS;
   /** Replaces the explanation in `LINKS`. */
   readonly explanation?: string;
@@ -245,7 +245,7 @@ interface Known {
 }
 
 /** The states in which a part has no fault, by the names that the server gives them. */
-const SOUND: Readonly<Partial<Record<string, Condition>>> = {
+const SOUND: Readonly<Partial<Record<string, HealthStatus>>> = {
   flowing: { health: 'good', text: 'working' },
   on: { health: 'good', text: 'stored' },
   off: { health: 'unknown', text: 'off' },
@@ -255,7 +255,7 @@ const SOUND: Readonly<Partial<Record<string, Condition>>> = {
 
 export function partsOf(known: Known, alerts: AlertsStatus): Part[] {
   const { state, isQuiet, online, isReceiving, link, pipeline, history } = known;
-  const part = (id: Part['id'], health: Health, fault: Condition | Lag | null, name = ''): Part =>
+  const part = (id: Part['id'], health: Health, fault: HealthStatus | Lag | null, name = ''): Part =>
     fault === null
       ? { id, ...((isReceiving ? SOUND[name] : undefined) ?? UNKNOWN) }
       : { id, health, ...fault, isFaulty: true };

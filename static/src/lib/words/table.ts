@@ -14,7 +14,7 @@ import {
   labelOf,
   metricOf,
   SORT_SHORTCUTS,
-  type Column,
+  type HostColumn,
   type FixedColumn,
   type LabelColumn,
 } from '../table/columns';
@@ -57,13 +57,13 @@ const COLUMN_EXPLANATIONS: Readonly<Record<FixedColumn, string>> = {
   labels: 'Labels and tags',
 };
 
-export function heading(column: Column | LabelColumn): string {
+export function heading(column: HostColumn | LabelColumn): string {
   if (isMetricColumn(column)) return metricName(metricOf(column));
   return isLabelColumn(column) ? labelOf(column) : COLUMN_NAMES[column];
 }
 
 /** With the key that sorts by the column, if it has one. */
-export function explanation(column: Column | LabelColumn): string {
+export function explanation(column: HostColumn | LabelColumn): string {
   if (isLabelColumn(column)) return 'A label of the host';
   if (isMetricColumn(column)) return metricOf(column);
   const key = SORT_SHORTCUTS.find((one) => one === column)?.[0]?.toUpperCase();
@@ -112,7 +112,7 @@ export const CHART_LABEL = 'Chart of recent CPU';
 export const NOT_SENT = 'not reported';
 
 /** The button in a column heading, for screen readers. */
-export function sortBy(column: Column | LabelColumn, direction: string | undefined): string {
+export function sortBy(column: HostColumn | LabelColumn, direction: string | undefined): string {
   // Begins with the visible word, by which voice control finds the button.
   const name = `${heading(column)}: ${explanation(column)}, sort by it`;
   return direction === undefined ? name : `${name}, now ${direction}`;

@@ -1,6 +1,6 @@
 /** The words of the uptime of checks and hosts. */
 
-import { lengthOf, timeIn, type Part, type Recorded } from '../checks/uptime';
+import { lengthOf, timeIn, type BarPart, type RecordedUptime } from '../checks/uptime';
 import * as format from '../format';
 import type { Outage, Period, Times } from '../generated';
 import { moment } from './alerts';
@@ -21,15 +21,15 @@ export const column = (period: Period) => `Uptime ${PERIOD_NAMES[period].short}`
 
 export const lastPeriod = (period: Period) => `Last ${PERIOD_NAMES[period].long}`;
 
-export const periodName = ({ period, firstMs }: Recorded) =>
+export const periodName = ({ period, firstMs }: RecordedUptime) =>
   firstMs === undefined ? PERIOD_NAMES[period].long : 'All time';
 
-export const ago = ({ period, firstMs }: Recorded, nowMs: number) =>
+export const ago = ({ period, firstMs }: RecordedUptime, nowMs: number) =>
   `${firstMs === undefined ? PERIOD_NAMES[period].long : format.age(nowMs - firstMs)} ago`;
 
 export const NOW = 'now';
 
-export const PART_NAMES: Readonly<Record<Part, string>> = {
+export const PART_NAMES: Readonly<Record<BarPart, string>> = {
   up: 'Up',
   down: 'Down',
   unknown: 'Unknown',
@@ -37,7 +37,7 @@ export const PART_NAMES: Readonly<Record<Part, string>> = {
 };
 
 /** In the order in which they are named. */
-export const NAMED_PARTS = Object.keys(PART_NAMES) as Part[];
+export const NAMED_PARTS = Object.keys(PART_NAMES) as BarPart[];
 
 export const UNKNOWN = 'unknown';
 
@@ -69,7 +69,7 @@ export function coverage(total: Times): string {
 }
 
 /** The start and end of a bar: `03:00 – 03:30`. */
-export function barTime(uptime: Recorded, index: number, nowMs: number): string {
+export function barTime(uptime: RecordedUptime, index: number, nowMs: number): string {
   const fromMs = uptime.from_ms + index * uptime.step_ms;
   const untilMs = fromMs + uptime.step_ms;
   const until = untilMs > nowMs ? NOW : moment(untilMs, nowMs);

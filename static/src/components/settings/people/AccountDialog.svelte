@@ -1,21 +1,21 @@
 <!-- Sets a password, resets a second factor, or removes an account. -->
 <script lang="ts">
   import type { Person } from '../../../lib/generated';
-  import type { Accounts, Action } from '../../../lib/settings/people.svelte';
+  import type { Accounts, AccountAction } from '../../../lib/settings/people.svelte';
   import { visitor } from '../../../lib/visitor.svelte';
   import { CONFIRM, ROW } from '../../../lib/words/people';
   import Dialog from '../../../ui/Dialog.svelte';
   import Field from '../../../ui/Field.svelte';
 
   interface Props {
-    person: Person;
-    action: Action;
+    account: Person;
+    action: AccountAction;
     accounts: Accounts;
     closed: () => void;
   }
-  const { person, action, accounts, closed }: Props = $props();
+  const { account, action, accounts, closed }: Props = $props();
 
-  const { name, kind } = $derived(person);
+  const { name, kind } = $derived(account);
   const made = $derived(accounts.madeBy(name));
   let password = $state('');
   let keepsMade = $state(false);
@@ -49,7 +49,7 @@
   </Dialog>
 {:else}
   <Dialog
-    heading={CONFIRM.remove(person)}
+    heading={CONFIRM.remove(account)}
     submit={() => accounts.change(name, 'DELETE', keepsMade ? '?keep_tokens=true' : '')}
     submitLabel={kind === 'link' || kind === 'token' ? ROW.revoke : ROW.remove}
     isDangerous

@@ -3,30 +3,30 @@
   import { clock } from '../../../lib/clock.svelte';
   import type { Person } from '../../../lib/generated';
   import { Form } from '../../../lib/settings/form.svelte';
-  import type { Accounts, Action } from '../../../lib/settings/people.svelte';
+  import type { Accounts, AccountAction } from '../../../lib/settings/people.svelte';
   import { visitor } from '../../../lib/visitor.svelte';
   import { facts, ROLE_NAMES, ROW } from '../../../lib/words/people';
   import FormProblem from '../../../ui/FormProblem.svelte';
   import Menu from '../../../ui/Menu.svelte';
 
   interface Props {
-    person: Person;
+    account: Person;
     accounts: Accounts;
-    open: (action: Action) => Promise<void>;
+    open: (action: AccountAction) => Promise<void>;
   }
-  const { person, accounts, open }: Props = $props();
+  const { account, accounts, open }: Props = $props();
 
   const id = $props.id();
   const form = new Form();
-  const { name, kind } = $derived(person);
+  const { name, kind } = $derived(account);
   const isOwn = $derived(name === visitor.name);
   /** Arrow keys pass through other roles, so a choice is saved only by a button. */
-  let role = $derived(person.role);
+  let role = $derived(account.role);
   let select: HTMLSelectElement | undefined = $state();
 
   async function saveRole() {
     await form.run(() => accounts.change(name, 'PUT', '/role', { role }));
-    role = person.role;
+    role = account.role;
     select?.focus();
   }
 
@@ -40,11 +40,11 @@
 <li data-account={name}>
   <div>
     <strong {id}><bdi>{name}</bdi></strong>
-    <p class="soft">{facts(person, isOwn, clock.serverNowMs)}</p>
+    <p class="soft">{facts(account, isOwn, clock.serverNowMs)}</p>
     <FormProblem {form} />
   </div>
   {#if accounts.isLocked}
-    {#if kind === 'user'}{ROLE_NAMES[person.role]}{/if}
+    {#if kind === 'user'}{ROLE_NAMES[account.role]}{/if}
   {:else if kind === 'link' || kind === 'token'}
     {@render button(ROW.revoke, () => open('remove'))}
   {:else}
@@ -55,13 +55,13 @@
             <option {value}>{label}</option>
           {/each}
         </select>
-        {#if role !== person.role}{@render button(ROW.saveRole, saveRole, 'primary')}{/if}
+        {#if role !== account.role}{@render button(ROW.saveRole, saveRole, 'primary')}{/if}
       {/if}
       <Menu label={ROW.menu(name)}>
         {#if !isOwn}
           {#if kind === 'user'}{@render button(ROW.password, () => open('password'))}{/if}
-          {#if person.has_second_factor}{@render button(ROW.reset, () => open('reset'))}{/if}
-          {#if person.browsers > 0}{@render button(ROW.signOut, signOut)}{/if}
+          {#if account.has_second_factor}{@render button(ROW.reset, () => open('reset'))}{/if}
+          {#if account.browsers > 0}{@render button(ROW.signOut, signOut)}{/if}
         {/if}
         {@render button(ROW.remove, () => open('remove'), 'danger')}
       </Menu>
