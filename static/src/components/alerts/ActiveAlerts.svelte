@@ -34,7 +34,7 @@
   import AlertGrid from './AlertGrid.svelte';
   import RecentAlerts from './RecentAlerts.svelte';
 
-  const ofRule = new ActiveByRule(() => route.query);
+  const selectedAlerts = new ActiveByRule(() => route.query);
   const orderFreeze = new OrderFreeze();
   const freezable = new FreezableList<AlertEntry>(({ id }) => id);
   const form = new Form();
@@ -57,7 +57,7 @@
   /** In whole seconds, so that the list is not sorted with every tick. */
   const nowMs = $derived(Math.floor(clock.serverNowMs / 1_000) * 1_000);
   const matching = $derived(
-    ordered(ofRule.active.filter(matches), oneOrFirst(ORDERS, route.query.by), nowMs, subjectName),
+    ordered(selectedAlerts.active.filter(matches), oneOrFirst(ORDERS, route.query.by), nowMs, subjectName),
   );
   const open = $derived(matching.filter((alert) => isOpen(alert, nowMs)).length);
   const request = $derived.by(() => {
@@ -65,7 +65,7 @@
     return JSON.stringify([q, by, host, kind, resource]);
   });
   const shown = $derived(freezable.next(matching, request, orderFreeze.isFrozen));
-  const isOver = (alert: AlertEntry) => !ofRule.active.some(({ id }) => id === alert.id);
+  const isOver = (alert: AlertEntry) => !selectedAlerts.active.some(({ id }) => id === alert.id);
 
   const isFiltered = $derived.by(() => {
     const { q, host, kind, resource } = route.query;
@@ -97,7 +97,7 @@
       const { host, resource, kind: type } = route.query;
       const all =
         some ??
-        (ofRule.isComplete
+        (selectedAlerts.isComplete
           ? matching
           : (await readAllActive({ host, resource, kind: type })).filter(matches));
       // A second acknowledgement would replace the name and the note of the first.
@@ -124,16 +124,16 @@
 
 {#if isFilterable}
   <FilterBar
-    listed={messages.listed(matching.length, Math.max(alerts.total, ofRule.active.length), open)}
+    listed={messages.listed(matching.length, Math.max(alerts.total, selectedAlerts.active.length), open)}
   >
     <span class="not-on-phone"><OrderNote isFrozen={orderFreeze.isFrozen} /></span>
     <AlertFilters alerts={alerts.active} />
   </FilterBar>
 {/if}
-{#if !ofRule.isComplete && !ofRule.isLoading}
+{#if !selectedAlerts.isComplete && !selectedAlerts.isLoading}
   <p class="soft">
-    {messages.onlyNewest((ofRule.problem ? alerts : ofRule).active.length)}
-    {ofRule.problem && failure(ofRule.problem)}
+    {messages.onlyNewest((selectedAlerts.problem ? alerts : selectedAlerts).active.length)}
+    {selectedAlerts.problem && failure(selectedAlerts.problem)}
   </p>
 {/if}
 <FormProblem {form} />
@@ -150,10 +150,10 @@
   <EmptyState {...messages.NO_ALERTS[connection.alerting.state]}
     ><ManualLink href={manualLink('alerts')} topic="alerts" /></EmptyState
   >
-{:else if ofRule.isLoading}
+{:else if selectedAlerts.isLoading}
   <EmptyState {...messages.EMPTY.notLoaded} quiet />
 {:else}
-  <EmptyState {...ofRule.isComplete ? messages.EMPTY.noMatch : messages.EMPTY.noListedMatch}>
+  <EmptyState {...selectedAlerts.isComplete ? messages.EMPTY.noMatch : messages.EMPTY.noListedMatch}>
     <button type="button" onclick={showAll}>{messages.FILTERS.clear}</button>
   </EmptyState>
 {/if}

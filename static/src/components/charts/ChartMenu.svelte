@@ -32,8 +32,8 @@
 
   /** Where its series turn red, if that is before their alert. */
   function earlierRed({ value, isBelow, lines }: ThresholdLine): number | undefined {
-    const own = lines.flatMap((line) => chart.lines[line]?.parts ?? []);
-    const highs = levelThresholds.filter((one) => own.includes(one.resource)).map(({ high }) => high);
+    const lineSeries = lines.flatMap((line) => chart.lines[line]?.parts ?? []);
+    const highs = levelThresholds.filter((one) => lineSeries.includes(one.resource)).map(({ high }) => high);
     return !isBelow && Math.min(...highs) < value ? Math.min(...highs) : undefined;
   }
 </script>

@@ -183,7 +183,7 @@
       response && messages.resolution(response.stepMs, isRaw, chart.stack !== undefined),
       usualNote,
       chart.lines.some(({ parts, isOthers }) => parts.length > 1 && !isOthers) &&
-        messages.SUMMARY.ofSum,
+        messages.SUMMARY.sumNote,
       matchMedia('(pointer: coarse)').matches ? messages.TOUCH_HELP : messages.CHART_HELP,
     ].filter((note) => typeof note === 'string'),
   );

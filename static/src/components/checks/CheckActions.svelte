@@ -19,7 +19,7 @@
     name: string;
     title: string;
     /** Its settings, if the hub runs it and the visitor is an admin. */
-    ofHub: HubCheck | undefined;
+    hubCheck: HubCheck | undefined;
     /** Gets the refusals. */
     form: Form;
     /** Must take the focus, as the menu may be gone then. */
@@ -27,7 +27,7 @@
     isRow?: boolean;
     children?: Snippet;
   }
-  const { name, title, ofHub, form, removed, isRow = false, children }: Props = $props();
+  const { name, title, hubCheck, form, removed, isRow = false, children }: Props = $props();
 
   const { part, path } = $derived(homeOf(name));
   const isJob = $derived(jobOf(name) !== undefined);
@@ -47,16 +47,16 @@
   {#snippet button()}
     {#if isRow}<Icon name="more" />{:else}{ACTIONS.menu}<Icon name="down" />{/if}
   {/snippet}
-  {@const isEditable = ofHub?.source === 'page' && !part.isLocked}
+  {@const isEditable = hubCheck?.source === 'page' && !part.isLocked}
   {#if isEditable}
-    <button type="button" onclick={() => (isJob ? openJob(ofHub) : (isEdited = true))}
+    <button type="button" onclick={() => (isJob ? openJob(hubCheck) : (isEdited = true))}
       >{MESSAGES.edit}</button
     >
     {#if isJob}
-      <button type="button" onclick={() => openReplaceUrl(ofHub)}>{REPLACE_URL.action}</button>
+      <button type="button" onclick={() => openReplaceUrl(hubCheck)}>{REPLACE_URL.action}</button>
     {/if}
-    <button type="button" onclick={() => set(['enabled'], ofHub.isPaused ? null : false)}
-      >{ofHub.isPaused ? MESSAGES.resume : MESSAGES.pause}</button
+    <button type="button" onclick={() => set(['enabled'], hubCheck.isPaused ? null : false)}
+      >{hubCheck.isPaused ? MESSAGES.resume : MESSAGES.pause}</button
     >
   {/if}
   {#if visitor.may('operator')}
@@ -69,4 +69,4 @@
     <button type="button" class="danger" onclick={remove}>{MESSAGES.remove}</button>
   {/if}
 </Menu>
-{#if isEdited}<CheckDialog check={ofHub} closed={() => (isEdited = false)} />{/if}
+{#if isEdited}<CheckDialog check={hubCheck} closed={() => (isEdited = false)} />{/if}

@@ -27,12 +27,12 @@
 
   const running = new Loader<Checks>(() => 'checks');
   const others = $derived(running.response?.checks ?? []);
-  const own = $derived(hubChecks(part));
+  const checksOfHub = $derived(hubChecks(part));
   const groups = $derived(
-    new Set([...others, ...own.map(({ table }) => table)].flatMap(({ group }) => group ?? [])),
+    new Set([...others, ...checksOfHub.map(({ table }) => table)].flatMap(({ group }) => group ?? [])),
   );
   const isTyped = ({ name }: { name: string }) => name === draft.texts.display_name?.trim();
-  const joins = $derived(!edited && others.some(isTyped) && !own.some(isTyped));
+  const joins = $derived(!edited && others.some(isTyped) && !checksOfHub.some(isTyped));
 
   const target = targetOf(edited?.table ?? {});
   const isKept = $derived(target.includes('…') && draft.kind === kindOf(target));

@@ -59,14 +59,14 @@
 
   const isAdmin = $derived(visitor.may('admin'));
   const defined = $derived(job === undefined ? hubChecks(part) : hubJobs());
-  const ofHub = $derived(isAdmin ? defined.find((one) => one.name === name) : undefined);
-  const title = $derived(check?.display_name ?? ofHub?.title ?? job ?? name);
-  const target = $derived(ofHub ? targetOf(ofHub.table) : check && targetsOf(check)[0]);
+  const hubCheck = $derived(isAdmin ? defined.find((one) => one.name === name) : undefined);
+  const title = $derived(check?.display_name ?? hubCheck?.title ?? job ?? name);
+  const target = $derived(hubCheck ? targetOf(hubCheck.table) : check && targetsOf(check)[0]);
 
   const notice = $derived.by(() => {
     if (check?.job?.is_paused) return JOB_PAGE.isPaused;
-    if (ofHub?.isPaused && job === undefined) return HUB_CHECKS.isPaused;
-    if (newest.isMissing && ofHub) return part.state?.is_present ? HUB_CHECKS.isWaiting : '';
+    if (hubCheck?.isPaused && job === undefined) return HUB_CHECKS.isPaused;
+    if (newest.isMissing && hubCheck) return part.state?.is_present ? HUB_CHECKS.isWaiting : '';
     if (newest.isMissing && isAdmin && !part.state && !part.problem) return '';
     if (newest.isMissing) return job === undefined ? messages.ONE.gone : JOB_PAGE.gone;
     if (newest.problem) return messages.failed(newest.problem.serverMessage);
@@ -74,8 +74,8 @@
   });
 
   const subject = $derived({ host: CHECKS_HOST, resource: `${CHECK}:${name}` });
-  const ofCheck = new ActiveByRule(() => subject);
-  const ofCertificate = new ActiveByRule(() => ({
+  const checkAlerts = new ActiveByRule(() => subject);
+  const certificateAlerts = new ActiveByRule(() => ({
     ...subject,
     resource: `${CERTIFICATE}:${name}`,
   }));
@@ -118,7 +118,7 @@
       {/if}
     </div>
     <div>
-      <CheckActions {name} {title} {ofHub} {form} removed={focusHeading}>
+      <CheckActions {name} {title} {hubCheck} {form} removed={focusHeading}>
         <a href={link('alerts', { show: 'history', ...subject })}>{messages.ONE.past}</a>
         {#if check}
           <CsvButton
@@ -146,20 +146,20 @@
       {/if}
       {#if check?.group !== undefined}<Badge><bdi>{check.group}</bdi></Badge>{/if}
       {#if title !== (job ?? name)}<small>{messages.ONE.id(name)}</small>{/if}
-      {#if ofHub?.source === 'file'}<Origin {part} source="file" />{/if}
+      {#if hubCheck?.source === 'file'}<Origin {part} source="file" />{/if}
     </p>
   </header>
 
   <FormProblem {form} />
-  <HostAlerts alerts={[...ofCheck.active, ...ofCertificate.active]} />
+  <HostAlerts alerts={[...checkAlerts.active, ...certificateAlerts.active]} />
   <!-- An alert names the cause itself. -->
-  {#if cause && ofCheck.active.length === 0}<p
+  {#if cause && checkAlerts.active.length === 0}<p
       class="callout"
       class:bad={check?.verdict === 'down'}
     >
       <b>{cause}</b>
     </p>{/if}
-  {#if ofHub && newest.isMissing}<PartNotice {part} />{/if}
+  {#if hubCheck && newest.isMissing}<PartNotice {part} />{/if}
   {#if notice}
     <HistoryNotice serverMessage={notice} />
   {:else if !check && connection.hasNoServer}
@@ -179,7 +179,7 @@
       hasPhases={!targetsOf(check).some((one) => one.startsWith('ping:'))}
     />
   {/if}
-  {#if check ?? (newest.isMissing && (!ofHub || ofHub.isPaused))}
+  {#if check ?? (newest.isMissing && (!hubCheck || hubCheck.isPaused))}
     <UptimeReport
       subject={{ check: name }}
       condition={[newest.response?.verdict, check?.in_maintenance].join()}

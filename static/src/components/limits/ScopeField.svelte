@@ -22,7 +22,7 @@
 
   // The choices stay as they are while the form is open.
   const labels = untrack(() => fleet.store.info(fleet.indexOf(host ?? '') ?? -1)?.labels ?? {});
-  const ofLabels = Object.entries(labels).map(([name, value]) => labelScope(name, value));
+  const labelScopes = Object.entries(labels).map(([name, value]) => labelScope(name, value));
 
   function type(text: string) {
     typed = text;
@@ -47,7 +47,7 @@
 {:else}
   <fieldset>
     <legend>{SCOPE.legend}</legend>
-    {#each [{ kind: 'host', host } as const, ...ofLabels, ALL] as choice (JSON.stringify(choice))}
+    {#each [{ kind: 'host', host } as const, ...labelScopes, ALL] as choice (JSON.stringify(choice))}
       <label class="form-choice">
         <input
           type="radio"

@@ -18,23 +18,23 @@
   const at = (key: string) => ['host', host, key];
   const textIn = (table: unknown, key: string) => (valueAt(table, at(key)) ?? '') as string;
 
-  const ofPage = $derived(tableAt(hosts.state?.page, at('labels')));
-  const ofFile = $derived(tableAt(hosts.state?.own, at('labels')));
-  const ofTracker = $derived.by(() => {
+  const dashboardLabels = $derived(tableAt(hosts.state?.page, at('labels')));
+  const operatorLabels = $derived(tableAt(hosts.state?.own, at('labels')));
+  const trackerLabels = $derived.by(() => {
     const all = Object.entries(fleet.store.info(fleet.indexOf(host) ?? -1)?.labels ?? {});
-    const isOfHub = (name: string) => Object.hasOwn(ofPage, name) || Object.hasOwn(ofFile, name);
+    const isOfHub = (name: string) => Object.hasOwn(dashboardLabels, name) || Object.hasOwn(operatorLabels, name);
     return Object.fromEntries(all.filter(([name]) => !isOfHub(name)));
   });
   const others = $derived(
     [
-      { text: EDIT.ofTracker, lines: labelLines(ofTracker) },
-      { text: EDIT.ofFile, lines: labelLines(ofFile) },
+      { text: EDIT.fromTracker, lines: labelLines(trackerLabels) },
+      { text: EDIT.fromFile, lines: labelLines(operatorLabels) },
     ].flatMap(({ text, lines }) => (lines.length > 0 ? `${text} ${lines.join(', ')}.` : [])),
   );
 
   const stored = () => ({
     display_name: textIn(rules.state?.page, 'display_name'),
-    labels: labelLines(ofPage).join('\n'),
+    labels: labelLines(dashboardLabels).join('\n'),
     note: textIn(hosts.state?.page, 'note'),
   });
   /** What others change meanwhile is kept, unless this form changes the same field. */

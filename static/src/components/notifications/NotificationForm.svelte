@@ -36,10 +36,10 @@
     /** `undefined` for a new one. */
     before: Channel | undefined;
     /** For the links in notifications, if the rules have no address yet. */
-    pageUrl: string;
+    dashboardUrl: string;
     closed: () => void;
   }
-  const { part, before, pageUrl, closed }: Props = $props();
+  const { part, before, dashboardUrl, closed }: Props = $props();
 
   const form = new Form();
   const first = untrack(() => before);
@@ -70,7 +70,7 @@
   async function withEdits<T>(request: (edits: Edit[]) => Promise<T>): Promise<T> {
     try {
       return await request(
-        editsOf({ name, service, values, scope, extras }, first, tables, pageUrl),
+        editsOf({ name, service, values, scope, extras }, first, tables, dashboardUrl),
       );
     } catch (error) {
       if (!(error instanceof RequestError) || error.field[0] !== 'reaction') throw error;

@@ -57,7 +57,7 @@
         <small>{job ? scheduleOf(job) : targetOf(check.table)}</small>
         {#if source === 'file'}<Origin part={homeOf(name).part} {source} />{/if}
       </div>
-      <CheckActions {name} {title} ofHub={check} {form} removed={() => head?.focus()} isRow />
+      <CheckActions {name} {title} hubCheck={check} {form} removed={() => head?.focus()} isRow />
     </li>
   {/each}
 </ul>

@@ -23,10 +23,10 @@
 
   const channels = $derived(part.state ? channelsOf(part.state) : []);
   const mayEdit = $derived(part.state !== undefined && !part.isLocked);
-  const pageUrl = $derived(part.state?.page.page_url);
+  const dashboardUrl = $derived(part.state?.page.page_url);
   /** The first admin may have come through a tunnel, or before the hub had its name. */
   const otherAddress = $derived(
-    isHidden(pageUrl) && pageUrl.hint !== here.origin ? pageUrl.hint : undefined,
+    isHidden(dashboardUrl) && dashboardUrl.hint !== here.origin ? dashboardUrl.hint : undefined,
   );
 
   function closed() {
@@ -78,5 +78,5 @@
 {/if}
 <FormProblem {form} />
 {#if mayEdit && (edited !== undefined || route.query.show === 'new')}
-  <ChannelForm {part} before={edited} pageUrl={here.href} {closed} />
+  <ChannelForm {part} before={edited} dashboardUrl={here.href} {closed} />
 {/if}

@@ -34,7 +34,7 @@
 
   const typed = () => (typeof value === 'string' ? value : '');
   const type = (text: string) => (value = text || stored);
-  const own = $derived({
+  const controlAttributes = $derived({
     placeholder: stored ? (stored.hint ?? '••••••••') : placeholder,
     required: required && !stored,
   });
@@ -47,7 +47,7 @@
     hint={stored ? FORM.stored : hint}
     rows={2}
     spellcheck="false"
-    {...own}
+    {...controlAttributes}
     bind:value={typed, type}
   />
 {:else}
@@ -57,7 +57,7 @@
     hint={stored ? FORM.stored : hint}
     type={isPlain ? 'text' : 'password'}
     autocomplete={isPlain ? 'off' : 'new-password'}
-    {...own}
+    {...controlAttributes}
     bind:value={typed, type}
   />
 {/if}

@@ -19,9 +19,9 @@
   let isPosting = $state(false);
   let head: { focus: () => void } | undefined = $state();
 
-  const own = $derived(entriesOf(part.state?.own));
+  const operatorEntries = $derived(entriesOf(part.state?.own));
   const chosen = $derived(entriesOf(part.state?.page));
-  const isOn = $derived(own.length + chosen.length > 0);
+  const isOn = $derived(operatorEntries.length + chosen.length > 0);
   const mayChoose = $derived(visitor.may('admin') && !part.isLocked);
 </script>
 
@@ -57,7 +57,7 @@
   {#snippet entries()}
     {#if isOn || mayChoose}<h4>{ENTRIES.heading}</h4>{/if}
     <ul class="card entries">
-      {@render fixed(own, 'file')}
+      {@render fixed(operatorEntries, 'file')}
       {#if !mayChoose}{@render fixed(chosen, 'page')}{/if}
     </ul>
   {/snippet}

@@ -40,28 +40,28 @@
   let texts: Record<string, string> = $state({});
   let search = $state('');
 
-  const page = $derived(part.state?.page);
-  const own = $derived(entriesOf(part.state?.own).map(rowOf));
+  const dashboardFile = $derived(part.state?.page);
+  const operatorEntries = $derived(entriesOf(part.state?.own).map(rowOf));
   const textIn = (file: unknown, key: string) => {
     const text = valueAt(file, [key]);
     return typeof text === 'string' ? text : '';
   };
 
   // A new note must not reset the form.
-  const stored = $derived(JSON.stringify([entriesOf(page), KEYS.map((key) => textIn(page, key))]));
+  const stored = $derived(JSON.stringify([entriesOf(dashboardFile), KEYS.map((key) => textIn(dashboardFile, key))]));
   $effect.pre(() => {
     if (stored) untrack(reset);
   });
 
   function reset() {
-    rows = entriesOf(page).map(rowOf);
-    texts = Object.fromEntries(KEYS.map((key) => [key, textIn(page, key)]));
+    rows = entriesOf(dashboardFile).map(rowOf);
+    texts = Object.fromEntries(KEYS.map((key) => [key, textIn(dashboardFile, key)]));
   }
 
   const published = $derived(rows.filter((row) => row.published !== undefined));
   const ticked = $derived(new Map(rows.slice(published.length).map((row) => [keyOf(row), row])));
   const others = $derived.by(() => {
-    const listed = new Set([...own, ...published].map(keyOf));
+    const listed = new Set([...operatorEntries, ...published].map(keyOf));
     return [
       ...(checks.response?.checks ?? []).map(({ name, display_name, group }) =>
         newRow('check', name, display_name, group),
@@ -79,8 +79,8 @@
     return [...[...ticked.values()].filter((row) => row.isShown && !found.includes(row)), ...found];
   });
   const shown = $derived(rows.filter(({ isShown }) => isShown));
-  const lostNotes = $derived(notesOf(page).length - updatedNotes(notesOf(page), rows).length);
-  const turnsOff = $derived(own.length + shown.length === 0 && published.length > 0);
+  const lostNotes = $derived(notesOf(dashboardFile).length - updatedNotes(notesOf(dashboardFile), rows).length);
+  const turnsOff = $derived(operatorEntries.length + shown.length === 0 && published.length > 0);
 
   function tick(row: EntryRow, isShown: boolean) {
     if (rows.includes(row)) row.isShown = isShown;
@@ -90,14 +90,14 @@
   }
 
   /** A refusal counts the entries of both files. */
-  const pathOf = (row: EntryRow, key: string) => ['show', String(own.length + shown.indexOf(row)), key];
+  const pathOf = (row: EntryRow, key: string) => ['show', String(operatorEntries.length + shown.indexOf(row)), key];
 
   async function submit(event: SubmitEvent) {
     event.preventDefault();
     const typed = KEYS.map((key) => ({ key, text: (texts[key] ?? '').trim() }));
-    const changed = typed.filter(({ key, text }) => text !== textIn(page, key).trim());
+    const changed = typed.filter(({ key, text }) => text !== textIn(dashboardFile, key).trim());
     const edits = [
-      ...editsFor(page, rows),
+      ...editsFor(dashboardFile, rows),
       ...changed.map(({ key, text }) => ({ path: [key], value: text || null })),
     ];
     await form.run(() => {

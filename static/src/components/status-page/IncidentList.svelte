@@ -25,8 +25,8 @@
   /** They keep their rows, and so the focus, while the status page catches up. */
   let changed: readonly Incident[] = $state.raw([]);
 
-  const ofFile = $derived(withdrawalsOf(part.state?.own));
-  const all = $derived([...ofFile, ...withdrawalsOf(part.state?.page)]);
+  const operatorWithdrawals = $derived(withdrawalsOf(part.state?.own));
+  const all = $derived([...operatorWithdrawals, ...withdrawalsOf(part.state?.page)]);
   const rows = $derived(withWithdrawn([...changed, ...(published.response ?? [])], all));
 
   async function toggle(incident: Incident) {
@@ -55,7 +55,7 @@
         <bdi>{title}</bdi>
         {#if isWithdrawn}<Badge>{MESSAGES.withdrawn}</Badge>{/if}
       </span>
-      {#if ofFile.some((one) => one.incident === incident.id)}
+      {#if operatorWithdrawals.some((one) => one.incident === incident.id)}
         <Origin {part} source="file" />
       {:else if !part.isLocked}
         <button

@@ -10,9 +10,9 @@
     /** A data URL; empty without a logo. */
     value: string;
     /** Whether the operator's file has a logo, which this one replaces. */
-    hasOwn: boolean;
+    hasOperatorLogo: boolean;
   }
-  let { form, value = $bindable(), hasOwn }: Props = $props();
+  let { form, value = $bindable(), hasOperatorLogo }: Props = $props();
 
   let input: HTMLInputElement | undefined = $state();
   let picker: HTMLElement | undefined = $state();
@@ -30,7 +30,7 @@
   }
 </script>
 
-<Field label={LOGO.label} path={['logo']} hint={hasOwn ? LOGO.ofFile : undefined}>
+<Field label={LOGO.label} path={['logo']} hint={hasOperatorLogo ? LOGO.fromFile : undefined}>
   {#snippet children(attributes)}
     <div class="cluster">
       {#if value}<img src={value} alt={LOGO.preview} />{/if}

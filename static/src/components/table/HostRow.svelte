@@ -107,7 +107,7 @@
     <span class="figure">{text}</span>
     <span class="unseen">{LEVEL_NAMES[level]}</span>
     {#if column === 'memory' && info.memory_total_bytes !== undefined}
-      <small class="total not-on-phone">{messages.ofBytes(info.memory_total_bytes)}</small>
+      <small class="total not-on-phone">{messages.totalNote(info.memory_total_bytes)}</small>
     {/if}
     <Meter percentage={live.store.columns[column][index] ?? NaN} {level} />
   {:else}

@@ -51,13 +51,13 @@ export function alertLevelOf(
   );
 }
 
-/** The level of `series`: its `own`, unless an alert about it has a higher one. */
-export function withAlerts<Own extends Level | 'UNKNOWN' | undefined>(
-  own: Own,
+/** The level of `series`: its `analysedLevel`, unless an alert about it has a higher one. */
+export function withAlerts<Analysed extends Level | 'UNKNOWN' | undefined>(
+  analysedLevel: Analysed,
   alerts: readonly AlertEntry[],
   series: string,
-): Own | AlertLevel {
-  return own === 'HIGH' ? own : (alertLevelOf(alerts, series) ?? own);
+): Analysed | AlertLevel {
+  return analysedLevel === 'HIGH' ? analysedLevel : (alertLevelOf(alerts, series) ?? analysedLevel);
 }
 
 /** The least level of a host, then of its CPU, memory, swap and disks, as numbers of a row; 0 for none. */
@@ -67,7 +67,7 @@ export function minLevels(alerts: readonly AlertEntry[]): number[] {
   about[3] ??= highestLevel(alerts, ({ resource = '' }) => /^disk_(free|used):/.test(resource));
   // An alert without a level, such as that of a wrong clock, is a warning.
   const hasAny = alerts.some((one) => one.cleared_ms === undefined && !isDormant(one));
-  const ofHost =
+  const hostLevel =
     highestLevel(alerts, ({ resource }) => resource !== undefined) ?? (hasAny && 'MEDIUM');
-  return [ofHost, ...about].map((level) => (level === 'HIGH' ? 2 : level ? 1 : 0));
+  return [hostLevel, ...about].map((level) => (level === 'HIGH' ? 2 : level ? 1 : 0));
 }

@@ -45,19 +45,19 @@ export function chartsOfAlert(
   ]);
   const series = [...units.keys()];
   const item = itemOfResource(alert.resource ?? '', lists);
-  const ofItem = item === undefined ? [] : chartsOfItem(item, lists, stored);
+  const itemCharts = item === undefined ? [] : chartsOfItem(item, lists, stored);
   // A container that crashes at its start has no CPU or memory values.
-  const filled = ofItem.filter((chart) => resourcesOf(chart).some((one) => units.has(one)));
+  const filled = itemCharts.filter((chart) => resourcesOf(chart).some((one) => units.has(one)));
   if (alert.kind === 'failed' && filled.length > 0) return filled.slice(0, MAX_ITEM_CHARTS);
 
-  const ofHost = chartsOf(series, CHART_NAMES);
-  const own = [
-    ...ofItem,
+  const hostCharts = chartsOf(series, CHART_NAMES);
+  const alertChart = [
+    ...itemCharts,
     ...interfaceChartsOf(series, CHART_NAMES),
-    ...ofHost,
-    ...otherChartsOf(units, ofHost, metricName),
+    ...hostCharts,
+    ...otherChartsOf(units, hostCharts, metricName),
   ].find((chart) => resourcesOf(chart).some((one) => isAbout(alert, one)));
-  return own ? [own] : ofHost.filter(({ id }) => id === 'cpu' || id === 'memory');
+  return alertChart ? [alertChart] : hostCharts.filter(({ id }) => id === 'cpu' || id === 'memory');
 }
 
 /** An SVG path with one unit of width for each value, and a height of 1. `null` is a gap. */

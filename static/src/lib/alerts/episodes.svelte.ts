@@ -40,18 +40,18 @@ async function readPast(query: AlertQuery, semaphore: Semaphore, signal: AbortSi
 export class Episodes {
   #range: Range | undefined = $state.raw();
   readonly #past: Loader<Past, Range>;
-  readonly #ofHost: ActiveByRule;
+  readonly #hostAlerts: ActiveByRule;
 
   /** Requests share `semaphore` with those of the charts. Creates effects. */
   constructor(host: string, semaphore: Semaphore) {
-    this.#ofHost = new ActiveByRule(() => ({ host }));
+    this.#hostAlerts = new ActiveByRule(() => ({ host }));
     this.#past = new Loader<Past, Range>(() => this.#range, {
       read: (range, signal) =>
         readPast({ ...range, host, state: 'all', limit: MAX_EPISODES }, semaphore, signal),
     });
   }
 
-  readonly active: readonly AlertEntry[] = $derived.by(() => this.#ofHost.active);
+  readonly active: readonly AlertEntry[] = $derived.by(() => this.#hostAlerts.active);
 
   /** Changes when an alert is raised, returns or is cleared: then the past has to be read again. */
   readonly activeKey: string = $derived(

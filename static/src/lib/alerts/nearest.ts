@@ -32,8 +32,8 @@ function isNear(a: string, b: string, edits: number): boolean {
   if (Math.abs(a.length - b.length) > edits) return false;
   let at = 0;
   while (at < a.length && a[at] === b[at]) at += 1;
-  const skipping = (ofA: number, ofB: number) =>
-    isNear(a.slice(at + ofA), b.slice(at + ofB), edits - 1);
+  const skipping = (skipA: number, skipB: number) =>
+    isNear(a.slice(at + skipA), b.slice(at + skipB), edits - 1);
   const isSwapped = a[at] === b[at + 1] && a[at + 1] === b[at];
   return skipping(1, 1) || skipping(1, 0) || skipping(0, 1) || (isSwapped && skipping(2, 2));
 }

@@ -101,7 +101,7 @@ export function chartsOf(
     return { id, topic, heading, unit, lines };
   };
   /** A line for each series with this prefix, in as many charts as they need. */
-  const ofEach = (
+  const chartsPerSeries = (
     prefix: string,
     id: string,
     topic: ChartTopic,
@@ -157,10 +157,10 @@ export function chartsOf(
       ...only('disk_reads', names.read),
       ...only('disk_writes', names.written),
     ),
-    ...ofEach('busy:', 'busy', 'disks', names.busy),
-    ...ofEach('disk:', 'disks', 'disks', names.disks),
-    ...ofEach('inodes:', 'inodes', 'disks', names.inodes),
-    ...ofEach('temperature:', 'temperatures', 'other', names.temperatures),
+    ...chartsPerSeries('busy:', 'busy', 'disks', names.busy),
+    ...chartsPerSeries('disk:', 'disks', 'disks', names.disks),
+    ...chartsPerSeries('inodes:', 'inodes', 'disks', names.inodes),
+    ...chartsPerSeries('temperature:', 'temperatures', 'other', names.temperatures),
   ];
   return charts.filter(({ lines }) => lines.length > 0);
 }

@@ -75,7 +75,7 @@ function thresholdsOf(
   { rules, levelThresholds, cores, duplicates }: ActiveRules,
 ): Omit<ThresholdLine, 'names' | 'lines'>[] {
   const levels = levelThresholds.find((one) => one.resource === series);
-  const ofLevel = { LOW: 0, MEDIUM: levels?.medium, HIGH: levels?.high };
+  const levelValues = { LOW: 0, MEDIUM: levels?.medium, HIGH: levels?.high };
   const ruleOf = (name: string) => rules.find(({ limit: threshold }) => threshold?.resource === name);
   return resourcesFor(series).flatMap((resource) => {
     const { kind, item = '', column, family } = readMetric(resource);
@@ -91,6 +91,6 @@ function thresholdsOf(
     const metric = resource === 'iowait' ? series : isOfHottest ? kind : resource;
     const line = (value: number | undefined, isBelow: boolean) =>
       value === undefined ? [] : [{ value: value * factor, isBelow, metric, text: rule.text }];
-    return [...line(from ?? (from_level && ofLevel[from_level]), false), ...line(below, true)];
+    return [...line(from ?? (from_level && levelValues[from_level]), false), ...line(below, true)];
   });
 }

@@ -45,7 +45,7 @@ export function plot(input: PlotInput): Attachment<HTMLElement> {
     let isUnderMouse = false;
 
     /** Of the cursors of all charts, only the one under the mouse sets the time. */
-    const ofMouse: Gestures = {
+    const mouseGestures: Gestures = {
       ...input.gestures,
       point: (instantMs) => {
         if (isUnderMouse) input.gestures.point(instantMs);
@@ -73,7 +73,7 @@ export function plot(input: PlotInput): Attachment<HTMLElement> {
         chart?.destroy();
         createdFor = shape;
         chart = new library(
-          plotOptions(() => picture ?? first, { width, height }, ofMouse),
+          plotOptions(() => picture ?? first, { width, height }, mouseGestures),
           alignedData(picture),
           element,
         );

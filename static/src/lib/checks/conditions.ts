@@ -35,12 +35,12 @@ function entryOf(path: string, operator: string, value: unknown): SettingsTable 
 
 type ConditionTuple = [path: string, operator: string, value: unknown];
 
-function ofOperator(path: string, operator: string, value: unknown): ConditionTuple[] {
+function tuplesOfOperator(path: string, operator: string, value: unknown): ConditionTuple[] {
   if (operator === 'exists')
     return [[path, /^(false|off|no|0)$/i.test(String(value)) ? 'absent' : 'exists', '']];
   if (operator === 'length')
     return Object.entries(isTable(value) ? value : { equals: value }).flatMap(([inner, one]) =>
-      ofOperator(path, `length.${inner}`, one),
+      tuplesOfOperator(path, `length.${inner}`, one),
     );
   const values: unknown[] = operator.endsWith('not') ? [value].flat() : [value];
   return values.map((one) => [path, operator, one]);
@@ -50,8 +50,8 @@ function partsOf(json: unknown, path = ''): ConditionTuple[] {
   if (Array.isArray(json))
     return json
       .filter(isTable)
-      .flatMap(({ path: own, ...operators }) =>
-        Object.entries(operators).flatMap(([name, value]) => ofOperator(String(own), name, value)),
+      .flatMap(({ path: entryPath, ...operators }) =>
+        Object.entries(operators).flatMap(([name, value]) => tuplesOfOperator(String(entryPath), name, value)),
       );
   if (!isTable(json)) return path === '' ? [] : [[path, 'equals', json]];
   return Object.entries(json).flatMap(([key, one]) => partsOf(one, path ? `${path}.${key}` : key));

@@ -57,10 +57,10 @@ const idOf = (kind: string, name: string) => (kind === 'job' ? `job:${name}` : n
 
 /** An entry never replaces a check or job of the hub: it gets another name, and is not chosen. */
 export function rowsOf(entries: readonly ImportedEntry[], existing: readonly string[]): ImportRow[] {
-  const ofHub = new Set(existing.map((name) => name.toLowerCase()));
-  const taken = new Set([...ofHub, ...entries.map(({ kind, name }) => idOf(kind, name))]);
+  const existingNames = new Set(existing.map((name) => name.toLowerCase()));
+  const taken = new Set([...existingNames, ...entries.map(({ kind, name }) => idOf(kind, name))]);
   const rows = entries.map((entry): ImportRow => {
-    const isFree = !ofHub.has(idOf(entry.kind, entry.name));
+    const isFree = !existingNames.has(idOf(entry.kind, entry.name));
     let freeName = entry.name;
     for (let count = 2; !isFree && taken.has(idOf(entry.kind, freeName)); count += 1)
       freeName = `${entry.name.slice(0, MAX_NAME_LENGTH - 1 - String(count).length)}-${count}`;

@@ -32,11 +32,11 @@ export function hubChecks({ state }: Part, key: 'check' | 'job' = 'check'): HubC
 /** A typed name that is valid stays as it is, so that it can join the check of other locations. */
 async function newName(part: Part, draft: CheckDraft): Promise<string> {
   const typed = draft.texts.display_name?.trim() ?? '';
-  const own = hubChecks(part).map(({ name }) => name);
-  if (isName(typed) && !own.some((name) => name.toLowerCase() === typed.toLowerCase()))
+  const hubNames = hubChecks(part).map(({ name }) => name);
+  if (isName(typed) && !hubNames.some((name) => name.toLowerCase() === typed.toLowerCase()))
     return typed;
   const { checks } = await send<Checks>('GET', 'checks');
-  return nameFor(urlOf(draft), [...own, ...checks.map(({ name }) => name)], typed);
+  return nameFor(urlOf(draft), [...hubNames, ...checks.map(({ name }) => name)], typed);
 }
 
 /** Returns the name of the check. Throws `RequestError`. */

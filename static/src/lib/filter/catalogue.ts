@@ -15,12 +15,12 @@ export function catalogueOf(store: Store): Catalogue {
   let longestName = '';
   for (const index of store.all()) {
     const info = store.info(index);
-    const [title, own] = [titleOf(info), info?.labels ?? {}];
+    const [title, hostLabels] = [titleOf(info), info?.labels ?? {}];
     if (title.length > longestName.length) longestName = title;
-    for (const name in own) {
+    for (const name in hostLabels) {
       let values = labels.get(name);
       if (values === undefined) labels.set(name, (values = new Map<string, number>()));
-      increment(values, own[name] ?? '');
+      increment(values, hostLabels[name] ?? '');
       increment(hosts, name);
     }
   }

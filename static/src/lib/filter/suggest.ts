@@ -55,7 +55,7 @@ export function metricsWanted(text: string): string | undefined {
 }
 
 /** Metrics that begin with `typed`, or only their kinds before a colon is typed; or items. */
-function ofMetrics(typed: string, metrics: readonly FleetMetric[]): Suggestion[] {
+function metricSuggestions(typed: string, metrics: readonly FleetMetric[]): Suggestion[] {
   if (typed.length < MIN_METRIC_LENGTH) return [];
   if (typed.startsWith('item:')) {
     return metrics.flatMap(({ name, hosts }) => {
@@ -116,7 +116,7 @@ function completions(
   for (const one of [
     ...terms.map((term) => ({ term })),
     ...ranked.slice(0, MAX_SUGGESTIONS + 1),
-    ...ofMetrics(typed.replace(/["']/g, ''), metrics),
+    ...metricSuggestions(typed.replace(/["']/g, ''), metrics),
   ]) {
     if (one.term.toLowerCase() !== typed && !unique.has(one.term)) unique.set(one.term, one);
   }

@@ -39,12 +39,12 @@ export function gaugesOf(
 ): Gauge[] {
   const { cpu_percentage: cpu, load_average: load, uptime_seconds: seconds } = analysis;
   const share = (id: string, name: string, filled: number, note: string, resource = id): Gauge => {
-    const own = levelOf(analysis, resource);
-    const level = withAlerts(own, alerts, resource);
+    const analysedLevel = levelOf(analysis, resource);
+    const level = withAlerts(analysedLevel, alerts, resource);
     const gauge = { id, name, filled, note, level, value: format.wholePercentage(filled) };
-    if (level !== own || (own !== 'MEDIUM' && own !== 'HIGH')) return gauge;
+    if (level !== analysedLevel || (analysedLevel !== 'MEDIUM' && analysedLevel !== 'HIGH')) return gauge;
     const levels = levelThresholds.find((one) => one.resource === resource);
-    const [word, from] = [LEVEL_NAMES[own], own === 'HIGH' ? levels?.high : levels?.medium];
+    const [word, from] = [LEVEL_NAMES[analysedLevel], analysedLevel === 'HIGH' ? levels?.high : levels?.medium];
     return { ...gauge, reason: from === undefined ? word : GAUGES.levelFrom(word, from) };
   };
   const size = (usage: Usage) => format.usedOfTotal(usage.used_bytes, usage.total_bytes);
@@ -60,7 +60,7 @@ export function gaugesOf(
     .toSorted((a, b) => hasAlert(b) - hasAlert(a) || fullnessOf(b) - fullnessOf(a));
   if (disk) {
     const [mount, filled] = [disk.mount_point, fullnessOf(disk)];
-    const note = filled > percentageOf(disk) ? GAUGES.ofInodes : size(disk);
+    const note = filled > percentageOf(disk) ? GAUGES.inodesNote : size(disk);
     gauges.push(share('disk', GAUGES.disk(mount), filled, note, `disk:${mount}`));
   }
   if (load) {

@@ -31,9 +31,9 @@ export async function save(
     }
   };
   for (const topic of ['rules', 'levels'] as const) {
-    const own = values[topic];
-    if (own === undefined) continue;
-    const change = await PARTS[topic].changeThreshold(target, own).catch(atKey);
+    const partValues = values[topic];
+    if (partValues === undefined) continue;
+    const change = await PARTS[topic].changeThreshold(target, partValues).catch(atKey);
     if (change === undefined) continue;
     made.push([topic, change.id]);
     thresholdsChanged.atMs = performance.now();

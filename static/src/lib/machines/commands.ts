@@ -13,8 +13,8 @@ export function hostCommand(
   action: 'add' | 'rename' | 'remove' | 'upgrade',
   ...names: string[]
 ): string {
-  const own = connection.addHostCommand;
-  const fits = action === 'add' ? own !== '' : own.endsWith(' host add');
-  const command = fits ? own : BY_COMMAND.command;
+  const addCommand = connection.addHostCommand;
+  const fits = action === 'add' ? addCommand !== '' : addCommand.endsWith(' host add');
+  const command = fits ? addCommand : BY_COMMAND.command;
   return [action === 'add' ? command : command.replace(/add$/, action), ...names].join(' ');
 }

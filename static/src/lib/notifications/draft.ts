@@ -86,7 +86,7 @@ function serviceFor(table: SettingsTable): Service {
 }
 
 /** Those of the page, then those of the operator's file. */
-export function channelsOf({ own, page }: Tables): Channel[] {
+export function channelsOf({ own: operatorFile, page: dashboardFile }: Tables): Channel[] {
   const of = (source: Channel['source'], file: SettingsTable) =>
     Object.keys(tableAt(file, ['reaction'])).map((name) => {
       const table = tableAt(file, ['reaction', name]);
@@ -94,7 +94,7 @@ export function channelsOf({ own, page }: Tables): Channel[] {
       const delays = routesTo(file, name).map((route) => textOf(route.after));
       return { name, source, table, filters, delays, service: serviceFor(table) };
     });
-  return [...of('page', page), ...of('file', own)];
+  return [...of('page', dashboardFile), ...of('file', operatorFile)];
 }
 
 /** Where it sends to, as far as that is no secret. */
@@ -149,8 +149,8 @@ function valueOf(field: ServiceField, typed: ChannelValues[string], stored: unkn
 }
 
 /** Takes `name` out of each route, and removes a route that leads nowhere else. */
-function unrouted(page: SettingsTable, name: string): Edit[] {
-  return routesTo(page, name).map((entry) => {
+function unrouted(dashboardFile: SettingsTable, name: string): Edit[] {
+  return routesTo(dashboardFile, name).map((entry) => {
     const to = listAt(entry, 'to').filter((one) => one !== name);
     return { path: ['route'], entry, value: to.length > 0 ? { ...entry, to } : null };
   });
@@ -164,7 +164,7 @@ export function editsOf(
   { name, service, values, scope, extras: typed }: ChannelDraft,
   before: Channel | undefined,
   tables: Tables,
-  pageUrl: string,
+  dashboardUrl: string,
 ): Edit[] {
   if (before === undefined) {
     if (!/^[\w-]{1,64}$/.test(name)) throw validationError(NAME_PATH, MESSAGES.wrongName);
@@ -202,11 +202,11 @@ export function editsOf(
     (tables.page.page_url ?? tables.own.page_url) === undefined ||
     isMissing(tables.page.page_url)
   ) {
-    edits.push({ path: ['page_url'], value: pageUrl });
+    edits.push({ path: ['page_url'], value: dashboardUrl });
   }
   return edits;
 }
 
-export function removalOf(name: string, { page }: Tables): Edit[] {
-  return [{ path: ['reaction', name], value: null }, ...unrouted(page, name)];
+export function removalOf(name: string, { page: dashboardFile }: Tables): Edit[] {
+  return [{ path: ['reaction', name], value: null }, ...unrouted(dashboardFile, name)];
 }

@@ -92,15 +92,15 @@ export function updatedNotes(notes: readonly Note[], rows: readonly EntryRow[]):
   });
 }
 
-/** The edits that make `page` show `rows`; none for a list that stays as it is. */
-export function editsFor(page: unknown, rows: readonly EntryRow[]): Edit[] {
+/** The edits that make `dashboardFile` show `rows`; none for a list that stays as it is. */
+export function editsFor(dashboardFile: unknown, rows: readonly EntryRow[]): Edit[] {
   const entry = ({ kind, subject, name, group }: EntryRow) => ({
     [kind]: subject,
     name: name.trim(),
     ...(group.trim() !== '' && { group: group.trim() }),
   });
   const shown = (list: readonly EntryRow[]) => list.filter(({ isShown }) => isShown).map(entry);
-  const [notes, stored] = [notesOf(page), entriesOf(page).map(rowOf)];
+  const [notes, stored] = [notesOf(dashboardFile), entriesOf(dashboardFile).map(rowOf)];
   const lists = [
     ['show', shown(stored), shown(rows)],
     ['note', updatedNotes(notes, stored), updatedNotes(notes, rows)],

@@ -4,7 +4,7 @@ import { KINDS } from '../alerts/kinds';
 import * as messages from './alerts';
 import { dayAndTime, listed } from './alert-list';
 
-const ofHost = { id: 'a', host: 'web-1', since_ms: 1, timestamp_ms: 1 };
+const describeHostAlerts = { id: 'a', host: 'web-1', since_ms: 1, timestamp_ms: 1 };
 
 describe('an alert in words', () => {
   it.each([
@@ -13,15 +13,15 @@ describe('an alert in words', () => {
     [alertOf({ kind: 'failed', resource: 'check:job:backup' }), 'Job backup: down or failed'],
     [alertOf({ resource: 'check:job:duration' }), 'Check job duration: threshold crossed'],
     [alertOf({ kind: 'failed', resource: 'hub-pings' }), 'Pings of jobs: down or failed'],
-    [{ ...ofHost, kind: 'silent' as const }, 'Host offline'],
-    [{ ...ofHost, kind: 'smoke' as never }, 'smoke'],
+    [{ ...describeHostAlerts, kind: 'silent' as const }, 'Host offline'],
+    [{ ...describeHostAlerts, kind: 'smoke' as never }, 'smoke'],
   ])('%#: names the rule', (alert, rule) => {
     expect(messages.rule(alert)).toBe(rule);
   });
 
   it('exists for every kind', () => {
     for (const kind of KINDS) {
-      expect(messages.condition({ ...ofHost, kind })).not.toBe('');
+      expect(messages.condition({ ...describeHostAlerts, kind })).not.toBe('');
       expect(messages.kindName(kind)).not.toBe(kind);
     }
   });
@@ -35,9 +35,9 @@ describe('an alert in words', () => {
 it('alerts are counted', () => {
   expect(listed(1, 1, 0)).toBe('1 alert, 0 open');
   expect(listed(3, 1_200, 2)).toBe('3 of 1,200 alerts, 2 open');
-  expect(messages.ofHost(1, [alertOf()])).toMatch(/^1 alert: CPU at 93% \(as of .+\)$/);
+  expect(messages.describeHostAlerts(1, [alertOf()])).toMatch(/^1 alert: CPU at 93% \(as of .+\)$/);
   expect(
-    messages.ofHost(
+    messages.describeHostAlerts(
       7,
       Array.from({ length: 7 }, () => alertOf()),
     ),
@@ -90,7 +90,7 @@ it('the figures of an active alert have the time of its last message', () => {
     `as of ${messages.moment(atMs, nowMs)}`,
   );
   expect(messages.asOf(alertOf({ cleared_ms: atMs }), nowMs)).toBe('');
-  expect(messages.asOf({ ...ofHost, kind: 'silent' }, nowMs)).toBe('');
+  expect(messages.asOf({ ...describeHostAlerts, kind: 'silent' }, nowMs)).toBe('');
   expect(messages.moment(atMs, atMs).length).toBeLessThan(messages.moment(atMs, nowMs).length);
   expect(messages.moment(9e15, nowMs)).toBe('–');
 });

@@ -183,7 +183,7 @@ export function alerts(count: number): string {
 }
 
 /** All active alerts of a host: `count` of them, of which the newest are in `listed`. */
-export function ofHost(count: number, listed: readonly AlertEntry[]): string {
+export function describeHostAlerts(count: number, listed: readonly AlertEntry[]): string {
   const shown = listed.slice(0, 5).map(datedCondition);
   const left = count - shown.length;
   if (left > 0 && shown.length > 0) shown.push(`${left} more`);

@@ -54,37 +54,37 @@ function entryName(part: SettingsPart, key: string, entry: unknown): string {
   return `the ${partName(part)} of ${[at('hosts'), ...labels].filter(Boolean).join(', ')}`;
 }
 
-function ofList(part: SettingsPart, key: string, before: unknown[], after: unknown[]): string[] {
+function describeListChange(part: SettingsPart, key: string, before: unknown[], after: unknown[]): string[] {
   const only = (list: unknown[], other: unknown[]) =>
     list.filter((entry) => !other.some((one) => isSame(one, entry)));
   const name = (entry: unknown) => entryName(part, key, entry);
   const gone = only(before, after);
   const lines = only(after, before).flatMap((entry) => {
     const at = gone.findIndex((one) => name(one) === name(entry));
-    return ofThing(name(entry), [], at < 0 ? null : gone.splice(at, 1)[0], entry);
+    return describeChange(name(entry), [], at < 0 ? null : gone.splice(at, 1)[0], entry);
   });
-  return [...gone.flatMap((entry) => ofThing(name(entry), [], entry, null)), ...lines];
+  return [...gone.flatMap((entry) => describeChange(name(entry), [], entry, null)), ...lines];
 }
 
 const keysOf = (...tables: unknown[]) => [
   ...new Set(tables.flatMap((table) => Object.keys(tableAt(table, [])))),
 ];
 
-/** `keys` lead from `thing` to the value that changed. */
-function ofThing(thing: string, keys: Path, before: unknown, after: unknown): string[] {
+/** `keys` lead from `subject` to the value that changed. */
+function describeChange(subject: string, keys: Path, before: unknown, after: unknown): string[] {
   if (isSame(before, after)) return [];
   const key = keys.at(-1);
   if (hasKeys(before) && hasKeys(after) && key !== 'labels') {
     return keysOf(before, after).flatMap((one) =>
-      ofThing(thing, [...keys, one], valueAt(before, [one]), valueAt(after, [one])),
+      describeChange(subject, [...keys, one], valueAt(before, [one]), valueAt(after, [one])),
     );
   }
   if (keys.at(-2) === 'labels' && (before ?? after) === '') {
-    if (isSame(before, null)) return [`Added the tag ${key ?? ''} to ${thing}.`];
-    if (isSame(after, null)) return [`Removed the tag ${key ?? ''} from ${thing}.`];
+    if (isSame(before, null)) return [`Added the tag ${key ?? ''} to ${subject}.`];
+    if (isSame(after, null)) return [`Removed the tag ${key ?? ''} from ${subject}.`];
   }
   const named = KEY_NAMES.get(keys.join());
-  const what = named ? `the ${named} of ${thing}` : key ? `“${spaced(keys)}” in ${thing}` : thing;
+  const what = named ? `the ${named} of ${subject}` : key ? `“${spaced(keys)}” in ${subject}` : subject;
   const [from, to] = [shown(before, key), shown(after, key)];
   if (isSame(after, null)) return [`Removed ${what} (${from}).`];
   if (isSame(before, null))
@@ -93,7 +93,7 @@ function ofThing(thing: string, keys: Path, before: unknown, after: unknown): st
 }
 
 /** What `path` leads into, and the keys within that. */
-function thingAt(part: SettingsPart, path: Path): [thing: string, keys: Path] {
+function subjectAt(part: SettingsPart, path: Path): [subject: string, keys: Path] {
   const [first, name = '', ...keys] = path;
   if (first === 'default') return [`the ${partName(part)} of all hosts`, path.slice(1)];
   if (first === 'reaction') return [`the notification channel ${name}`, keys];
@@ -111,14 +111,14 @@ function thingAt(part: SettingsPart, path: Path): [thing: string, keys: Path] {
 const withoutToken = (job: unknown) =>
   isTable(job) ? Object.fromEntries(Object.entries(job).filter(([key]) => key !== 'token')) : job;
 
-function ofEdit(part: SettingsPart, { path, before, after }: Changed): string[] {
+function describeEdit(part: SettingsPart, { path, before, after }: Changed): string[] {
   const [first = '', name, key, subject] = path;
   if (name === undefined && ['group', 'route', 'show', 'note'].includes(first)) {
-    return ofList(part, first, [before ?? []].flat(), [after ?? []].flat());
+    return describeListChange(part, first, [before ?? []].flat(), [after ?? []].flat());
   }
   if (name === undefined && first !== 'logo' && hasKeys(before ?? after)) {
     return keysOf(before, after).flatMap((one) =>
-      ofEdit(part, {
+      describeEdit(part, {
         path: [first, one],
         before: valueAt(before, [one]),
         after: valueAt(after, [one]),
@@ -131,7 +131,7 @@ function ofEdit(part: SettingsPart, { path, before, after }: Changed): string[] 
   if (first === 'job' && key === 'token')
     return [`Replaced the ping URL of the job ${name ?? ''}.`];
   if (first === 'job')
-    return ofThing(...thingAt(part, path), withoutToken(before), withoutToken(after));
+    return describeChange(...subjectAt(part, path), withoutToken(before), withoutToken(after));
   if (first === 'host' && path.length === 4) {
     const on = `on ${name ?? ''}`;
     if (key === 'dismissed') {
@@ -147,13 +147,13 @@ function ofEdit(part: SettingsPart, { path, before, after }: Changed): string[] 
       ];
     }
   }
-  return ofThing(...thingAt(part, path), before, after);
+  return describeChange(...subjectAt(part, path), before, after);
 }
 
 export function describeEdits(part: SettingsPart, edits: readonly Changed[]): string[] {
-  const lines = edits.flatMap((edit) => ofEdit(part, edit));
+  const lines = edits.flatMap((edit) => describeEdit(part, edit));
   // Two secrets look alike.
   const saved = ({ path }: Changed) =>
-    `Saved ${thingAt(part, path)[0]} again; only a secret or the order may have changed.`;
+    `Saved ${subjectAt(part, path)[0]} again; only a secret or the order may have changed.`;
   return lines.length > 0 ? lines : [...new Set(edits.map(saved))];
 }

@@ -128,7 +128,7 @@ export const GAUGES = {
   memory: 'Memory',
   swap: 'Swap',
   disk: (mountPoint: string) => `Disk ${mountPoint}`,
-  ofInodes: 'of its inodes',
+  inodesNote: 'of its inodes',
   load: 'Load',
   earlierLoad: (five: number, fifteen: number) =>
     `5/15 min: ${format.load(five)} ${format.load(fifteen)}`,
@@ -201,7 +201,7 @@ export const SUMMARY = {
   average: 'Avg',
   maximum: 'Max',
   none: 'none',
-  ofSum:
+  sumNote:
     'Min and Max are values that the sum of all interfaces certainly reached. Metrics > Network has the exact values of each interface.',
 };
 

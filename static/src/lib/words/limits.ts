@@ -67,7 +67,7 @@ export const SCOPE = {
   more: (count: number) => `and ${format.count(count)} more`,
 } as const;
 
-const OF_PATTERN = new Map([
+const PATTERN_NAMES = new Map([
   ['disk:*', 'Each disk'],
   ['inodes:*', 'Inodes of each disk'],
   ['network:*', 'Traffic of each interface'],
@@ -79,7 +79,7 @@ const OF_PATTERN = new Map([
 export function metricTitle(metric: string): string {
   const [, kind, column] = /^(\w+):\*:(\w+)$/.exec(metric) ?? [];
   if (kind !== undefined) return metricName(`${kind}:\0:${column ?? ''}`).replace(' \0', '');
-  return OF_PATTERN.get(metric) ?? (isPattern(metric) ? metric : metricName(metric));
+  return PATTERN_NAMES.get(metric) ?? (isPattern(metric) ? metric : metricName(metric));
 }
 
 export function scopeName(scope: Scope): string {

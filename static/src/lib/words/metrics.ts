@@ -8,7 +8,7 @@ const withAcronyms = (text: string) =>
   text.replace(/\b(cpu|crc|gpu|io|oom|raid|smart|tls|ups)\b/g, (word) => word.toUpperCase());
 
 /** Shorter than the descriptions of their families. */
-const OF_HOST = new Map([
+const HOST_METRIC_NAMES = new Map([
   ['cpu', 'CPU'],
   ['cpu_iowait', 'I/O wait'],
   ['iowait', 'I/O wait'],
@@ -22,7 +22,7 @@ const OF_HOST = new Map([
 ]);
 
 /** The words before the item, by kind. */
-const OF_ITEM = new Map([
+const ITEM_METRIC_NAMES = new Map([
   ['figure', ''],
   ['service', ''],
   ['event', ''],
@@ -39,7 +39,7 @@ const OF_ITEM = new Map([
 
 /** `Container db`, `Free space of /var`, `nginx.service` */
 export function itemName(kind: string, item: string): string {
-  return (OF_ITEM.get(kind) ?? `${capitalised(withAcronyms(kind))} `) + item;
+  return (ITEM_METRIC_NAMES.get(kind) ?? `${capitalised(withAcronyms(kind))} `) + item;
 }
 
 /** `Memory`, `Read bytes`, `OOM kills` */
@@ -51,7 +51,7 @@ export function columnName(column: string): string {
 /** `CPU`, `Disk /var`, `Container db memory` */
 export function metricName(name: string): string {
   const { kind, item, column, family } = readMetric(name);
-  if (item === undefined) return OF_HOST.get(kind) ?? family?.help ?? capitalised(kind);
+  if (item === undefined) return HOST_METRIC_NAMES.get(kind) ?? family?.help ?? capitalised(kind);
   // A single number of an item needs no name of its own.
   if (column === undefined || column === 'value') return itemName(kind, item);
   if (kind === 'network') return `Traffic ${column} by ${item}`;

@@ -73,11 +73,11 @@ export const CONFIRM = {
 } as const;
 
 /** The line below the name of an account. */
-export function facts(account: Person, isOwn: boolean, nowMs: number): string {
+export function facts(account: Person, isCurrentUser: boolean, nowMs: number): string {
   const { kind, role, browsers, ends_ms: endsMs, made_by: maker } = account;
   const end = (timeMs: number) => `${timeMs <= nowMs ? 'expired' : 'expires'} ${localTime(timeMs)}`;
   return [
-    isOwn && 'you',
+    isCurrentUser && 'you',
     kind === 'token' && role,
     kind === 'sso' && `${role} via single sign-on groups`,
     account.has_second_factor && '2FA on',

@@ -44,7 +44,7 @@ export const LOGO = {
   replace: 'Replace logo…',
   remove: 'Remove logo',
   preview: 'Preview of the logo',
-  ofFile: 'An uploaded logo replaces the one in the status page’s file.',
+  fromFile: 'An uploaded logo replaces the one in the status page’s file.',
   tooLarge: (file: string) => `“${file}” is larger than 20 MiB. Choose a smaller image.`,
   unreadable: (file: string) =>
     `“${file}” is not a readable image. Choose a PNG, JPEG, WebP or SVG file.`,

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { AlertEntry } from '../generated';
 import { storageNotices } from './storage';
 
-const own = (resource: string, note: string): AlertEntry => ({
+const observerAlerts = (resource: string, note: string): AlertEntry => ({
   id: resource,
   host: 'resources.pipeline',
   kind: 'failed',
@@ -15,7 +15,7 @@ const own = (resource: string, note: string): AlertEntry => ({
 test('a full disk and a damaged state of the observer are notices with their remedy', () => {
   const notices = storageNotices(
     [{ kind: 'disk_full', text: 'make room' }],
-    [own('hub-database', 'run `resources repair`'), own('notification:phone', '403')],
+    [observerAlerts('hub-database', 'run `resources repair`'), observerAlerts('notification:phone', '403')],
   );
   expect(notices.map(({ summary, next }) => `${summary} ${next}`)).toEqual([
     'The hub’s disk is full. make room',
@@ -25,7 +25,7 @@ test('a full disk and a damaged state of the observer are notices with their rem
 
 test('a state on a read-only disk is not called damaged', () => {
   const alert = {
-    ...own('hub-database', 'check that disk'),
+    ...observerAlerts('hub-database', 'check that disk'),
     item: { problem: 'cannot be written' },
   };
   expect(storageNotices([], [alert])[0]?.summary).toBe('A database of the hub cannot be written.');

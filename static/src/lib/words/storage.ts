@@ -9,20 +9,20 @@ const HEADINGS: Readonly<Record<StorageProblem['kind'], string>> = {
   damaged: 'A database of the hub is damaged',
 };
 
-/** The problems of the server, and the damage among the observer's `own` alerts. */
+/** The problems of the server, and the damage among the observer's `observerAlerts` alerts. */
 export function storageNotices(
   problems: readonly StorageProblem[],
-  own: readonly AlertEntry[],
+  observerAlerts: readonly AlertEntry[],
 ): Notice[] {
-  const ofServer = problems.map(({ kind, text }) => ({ kind, heading: HEADINGS[kind], text }));
-  const ofObserver = own
+  const serverProblems = problems.map(({ kind, text }) => ({ kind, heading: HEADINGS[kind], text }));
+  const observerProblems = observerAlerts
     .filter(({ resource }) => resource === 'hub-database')
     .map(({ item, note = '' }) => ({
       kind: 'damaged',
       heading: item?.problem ? `A database of the hub ${item.problem}` : HEADINGS.damaged,
       text: note,
     }));
-  return [...ofServer, ...ofObserver].map(({ kind, heading, text }) => ({
+  return [...serverProblems, ...observerProblems].map(({ kind, heading, text }) => ({
     health: kind === 'disk_low' ? 'waiting' : 'bad',
     summary: `${heading}.`,
     next: text,

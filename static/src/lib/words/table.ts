@@ -207,6 +207,6 @@ export function printedCaption(
 }
 
 /** `of 16 GiB` */
-export function ofBytes(totalBytes: number): string {
+export function totalNote(totalBytes: number): string {
   return `of ${format.bytes(totalBytes).replace(/\.0\b/, '')}`;
 }

@@ -19,7 +19,7 @@
   const id = $props.id();
   const form = new Form();
   const { name, kind } = $derived(account);
-  const isOwn = $derived(name === visitor.name);
+  const isCurrentUser = $derived(name === visitor.name);
   /** Arrow keys pass through other roles, so a choice is saved only by a button. */
   let role = $derived(account.role);
   let select: HTMLSelectElement | undefined = $state();
@@ -40,7 +40,7 @@
 <li data-account={name}>
   <div>
     <strong {id}><bdi>{name}</bdi></strong>
-    <p class="soft">{facts(account, isOwn, clock.serverNowMs)}</p>
+    <p class="soft">{facts(account, isCurrentUser, clock.serverNowMs)}</p>
     <FormProblem {form} />
   </div>
   {#if accounts.isLocked}
@@ -58,7 +58,7 @@
         {#if role !== account.role}{@render button(ROW.saveRole, saveRole, 'primary')}{/if}
       {/if}
       <Menu label={ROW.menu(name)}>
-        {#if !isOwn}
+        {#if !isCurrentUser}
           {#if kind === 'user'}{@render button(ROW.password, () => open('password'))}{/if}
           {#if account.has_second_factor}{@render button(ROW.reset, () => open('reset'))}{/if}
           {#if account.browsers > 0}{@render button(ROW.signOut, signOut)}{/if}
