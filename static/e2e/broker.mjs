@@ -86,9 +86,7 @@ export class Broker {
     // No event says that the port of another process is open.
     while (!(await responses(this.#ports[0]))) {
       if (Date.now() > deadline) {
-        throw new Error(
-          `RabbitMQ did not start: ${readFileSync(join(this.#dir, 'out'), 'utf8')}`,
-        );
+        throw new Error(`RabbitMQ did not start: ${readFileSync(join(this.#dir, 'out'), 'utf8')}`);
       }
       await sleep(50);
     }

@@ -60,7 +60,10 @@ function measureAt(location, atMs) {
     atMs < downMs ? passes('shop') : fails('shop', 'status 503', downMs),
   ].map((item) => ({ ...item, read_ms: atMs }));
   const lists = [{ kind: 'check', every_ms: HOUR_MS, columns: COLUMNS, items }];
-  return [location, measureOf(location, { interval_ms: HOUR_MS, timestamp_ms: atMs, lists, labels: {} })];
+  return [
+    location,
+    measureOf(location, { interval_ms: HOUR_MS, timestamp_ms: atMs, lists, labels: {} }),
+  ];
 }
 
 describe('checks', () => {

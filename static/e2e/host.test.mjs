@@ -40,7 +40,14 @@ describe('the page of a host', () => {
 
   before(async () => {
     const broker = brokerUrl('host');
-    const machine = ['--host', SERVER_HOST, '--interval', `${INTERVAL_MS}ms`, '--processes-above', '0'];
+    const machine = [
+      '--host',
+      SERVER_HOST,
+      '--interval',
+      `${INTERVAL_MS}ms`,
+      '--processes-above',
+      '0',
+    ];
     server = stage.keep(await startAll({ brokerUrl: broker, args: machine }));
     const publisher = stage.keep(await Publisher.connect(broker));
     await publisher.measures([

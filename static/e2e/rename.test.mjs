@@ -96,10 +96,15 @@ describe('a rename or a removal', () => {
   async function connect(installCommand) {
     await post('machines/offers', installCommand);
     await until(async () => (await get('machines')).offer.lines !== undefined);
-    const script = await fetchInstaller((await get('machines')).offer.lines.systemd, installCommand.host);
+    const script = await fetchInstaller(
+      (await get('machines')).offer.lines.systemd,
+      installCommand.host,
+    );
     await tracker?.stop();
     tracker = stage.keep(await install(hub, script));
-    await until(async () => (await get('machines/changes')).changes[0]?.host === installCommand.host);
+    await until(
+      async () => (await get('machines/changes')).changes[0]?.host === installCommand.host,
+    );
   }
 
   it('leaves the former name of a host in no store', async () => {

@@ -27,7 +27,13 @@ const LOAD_TIMEOUT_MS = 20 * MINUTE;
  * Starts a hub with its data in `dir`, or continues the one that is there. `hosts` beyond the
  * demo fleet are simulated. A single host is healthy; a fleet has the incidents of `story.mjs`.
  */
-export async function startDemo({ folder: dir, hosts = 10, month = true, interval = 1000, listen }) {
+export async function startDemo({
+  folder: dir,
+  hosts = 10,
+  month = true,
+  interval = 1000,
+  listen,
+}) {
   const running = [];
   const keep = (part) => (running.unshift(part), part);
   const startFile = join(dir, 'start');

@@ -23,7 +23,9 @@
     {#if problem}
       <p class="callout">{HISTORY.failed(problem.serverMessage ?? problem.message)}</p>
     {:else if report}
-      {#each historyProblems(report) as text, position (position)}<p class="callout">{text}</p>{/each}
+      {#each historyProblems(report) as text, position (position)}<p class="callout">
+          {text}
+        </p>{/each}
       <dl class="card">
         {#each historyFacts(report) as [name, value] (name)}
           <dt class="soft">{name}</dt>

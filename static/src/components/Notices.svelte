@@ -45,7 +45,10 @@
 <!-- Always present, or screen readers would miss it; without the countdown, which they would repeat. -->
 <p class="unseen" role="status">{(notice ?? problem)?.summary}</p>
 {#if !isWall}
-  {#if notice}{@render callout(notice, fleet.total > 0 && !fleet.canDetectLateness ? LAST_KNOWN : '')}{/if}
+  {#if notice}{@render callout(
+      notice,
+      fleet.total > 0 && !fleet.canDetectLateness ? LAST_KNOWN : '',
+    )}{/if}
   {#each storage as one, position (position)}{@render callout(one)}{/each}
   {#if problem}
     <p class="callout bad" data-alerting>

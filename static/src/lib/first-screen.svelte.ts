@@ -23,7 +23,10 @@ export interface ScreenFacts {
 }
 
 /** A table stays when hosts go, and a host stays under its reader when hosts come. */
-export function nextScreen(before: Screen, { total, first, isSettled, isInUse }: ScreenFacts): Screen {
+export function nextScreen(
+  before: Screen,
+  { total, first, isSettled, isInUse }: ScreenFacts,
+): Screen {
   if (first === undefined) return 'waiting';
   if (before === 'table') return before;
   if (before !== 'waiting' && (total === 1 ? before.host === first : isInUse)) return before;

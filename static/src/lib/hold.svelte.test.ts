@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { frozenOrder, OrderFreeze, FreezableList } from './hold.svelte';
+import { FreezableList, frozenOrder, OrderFreeze } from './hold.svelte';
 
 let orderFreeze: OrderFreeze;
 let list: EventTarget;

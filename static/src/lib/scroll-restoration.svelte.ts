@@ -57,7 +57,8 @@ export function restoreScrollPosition(
       const maxScrollY = document.documentElement.scrollHeight - window.innerHeight;
       frames += 1;
       if (last === undefined) atFirstVisit?.();
-      else if (maxScrollY + 1 >= last.scrollY || frames > MAX_FRAMES) window.scrollTo(0, last.scrollY);
+      else if (maxScrollY + 1 >= last.scrollY || frames > MAX_FRAMES)
+        window.scrollTo(0, last.scrollY);
       else request = requestAnimationFrame(scrollBack);
     });
     return () => {

@@ -30,7 +30,7 @@
   import type { CsvFile } from '../lib/csv';
   import * as format from '../lib/format';
   import type { Check, Checks } from '../lib/generated';
-  import { OrderFreeze, FreezableList } from '../lib/hold.svelte';
+  import { FreezableList, OrderFreeze } from '../lib/hold.svelte';
   import { connection } from '../lib/live/connection.svelte';
   import { manualLink } from '../lib/manual/link';
   import { openDialog } from '../lib/open-dialog';
@@ -93,7 +93,8 @@
   /** A held row also stays under its heading. */
   let lifted = new Set<string>();
   const groupOf = $derived.by(() => {
-    if (!orderFreeze.isFrozen) lifted = new Set(sorted.filter(needsAttention).map(({ name }) => name));
+    if (!orderFreeze.isFrozen)
+      lifted = new Set(sorted.filter(needsAttention).map(({ name }) => name));
     if (!sorted.some(({ group }) => group !== undefined)) return undefined;
     return ({ name, group }: Check) =>
       lifted.has(name) ? messages.ALL.attention : (group ?? messages.ALL.ungrouped);
@@ -279,7 +280,9 @@
   {/if}
   <div class="cluster">
     {#if rows.length < listed.length}
-      <button type="button" onclick={() => (shownCount += ROWS_AT_A_TIME)}>{messages.ALL.more}</button>
+      <button type="button" onclick={() => (shownCount += ROWS_AT_A_TIME)}
+        >{messages.ALL.more}</button
+      >
       <span class="soft">{messages.ALL.listed(rows.length, listed.length)}</span>
     {/if}
     {#if paused > 0}<a href={link('settings', { tab: 'checks' })}>{messages.ALL.paused(paused)}</a

@@ -9,7 +9,12 @@
   import { columnsFor } from '../lib/charts/plot.svelte';
   import { Timeline } from '../lib/charts/timeline.svelte';
   import { clock } from '../lib/clock.svelte';
-  import { COMMON_METRICS, comparedMetricOf, otherMetrics, type ComparedMetric } from '../lib/compare/figures';
+  import {
+    COMMON_METRICS,
+    comparedMetricOf,
+    otherMetrics,
+    type ComparedMetric,
+  } from '../lib/compare/figures';
   import { labelled, listed } from '../lib/compare/hosts';
   import { HostLine, type SharedChartState } from '../lib/compare/line.svelte';
   import { fleet } from '../lib/fleet/fleet.svelte';
@@ -19,7 +24,7 @@
   import { route } from '../lib/route.svelte';
   import { focusNewView } from '../lib/view-focus';
   import * as messages from '../lib/words/compare';
-  import { historyLagging, describeHistoryError } from '../lib/words/host-page';
+  import { describeHistoryError, historyLagging } from '../lib/words/host-page';
   import { MORE } from '../lib/words/page';
   import EmptyState from '../ui/EmptyState.svelte';
 
@@ -76,7 +81,8 @@
     const isLive = navigation.range.kind === 'last';
     if (!hasHistory) return describeHistoryError('off', '', isLive);
     if (!isStored(metric.id)) return messages.liveOnly(metric.id);
-    if (historyError !== undefined) return describeHistoryError(historyError.kind, historyError.message, isLive);
+    if (historyError !== undefined)
+      return describeHistoryError(historyError.kind, historyError.message, isLive);
     return history?.state === 'lagging' ? historyLagging(history.reason) : '';
   });
 

@@ -22,7 +22,13 @@
     const { sortKey, direction, orderFreeze } = table;
     const request = { sortKey, direction, filter: route.query.q ?? '', first: selection.named };
     const serverNowMs = untrack(() => clock.serverNowMs);
-    return hostOrder.next(selection.indices, request, orderFreeze.isFrozen, fleet.store, serverNowMs);
+    return hostOrder.next(
+      selection.indices,
+      request,
+      orderFreeze.isFrozen,
+      fleet.store,
+      serverNowMs,
+    );
   });
   const picked = $derived(parsePicked(route.query.hosts));
 

@@ -181,7 +181,9 @@
   <div class="cluster">
     <h2 class="view" {@attach (heading: HTMLElement) => void focusNewView(heading)}>{title}</h2>
     <span class="soft" role="status">
-      {response?.total ? FLEET.listed(response.items.length, response.total, response.hosts.length) : ''}
+      {response?.total
+        ? FLEET.listed(response.items.length, response.total, response.hosts.length)
+        : ''}
     </span>
     <span class="not-on-phone"><ItemText facts={shared} without={[fact]} /></span>
     {#if response?.total}
@@ -291,7 +293,9 @@
     <EmptyState {...connection.hasNoServer ? NO_SERVER : { ...LOADING, quiet: true }} />
   {:else if isFiltered && !problem}
     <EmptyState heading={messages.NO_MATCH.heading} text={messages.NO_MATCH.text}>
-      <button type="button" class="primary" onclick={clearFilters}>{messages.NO_MATCH.action}</button>
+      <button type="button" class="primary" onclick={clearFilters}
+        >{messages.NO_MATCH.action}</button
+      >
     </EmptyState>
   {:else if kind === CONTAINER && !problem}
     <EmptyState heading={messages.NO_CONTAINERS.heading} text={messages.NO_CONTAINERS.text}>

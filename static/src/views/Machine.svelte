@@ -11,7 +11,12 @@
   const host = $derived(firstScreen.host);
 </script>
 
-<svelte:document onpointermove={keepHost} onpointerdown={keepHost} onkeydown={keepHost} onwheel={keepHost} />
+<svelte:document
+  onpointermove={keepHost}
+  onpointerdown={keepHost}
+  onkeydown={keepHost}
+  onwheel={keepHost}
+/>
 
 {#snippet actions()}
   <span role="status">

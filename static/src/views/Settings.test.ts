@@ -63,7 +63,10 @@ describe('adding a host', () => {
       } as const;
       return change({ id: revision, asked: body as NewOffer, address: 'hub', lines, ...state });
     });
-    api.on('DELETE machines/offers/*', () => installCommand && change({ ...installCommand, stage: 'cancelled' }));
+    api.on(
+      'DELETE machines/offers/*',
+      () => installCommand && change({ ...installCommand, stage: 'cancelled' }),
+    );
   }
 
   it('sends log lines only if its checkbox is ticked', async () => {

@@ -13,7 +13,7 @@
   import { selection } from '../../lib/filter/selection.svelte';
   import { fleet } from '../../lib/fleet/fleet.svelte';
   import type { AlertEntry } from '../../lib/generated';
-  import { OrderFreeze, FreezableList } from '../../lib/hold.svelte';
+  import { FreezableList, OrderFreeze } from '../../lib/hold.svelte';
   import { connection } from '../../lib/live/connection.svelte';
   import { manualLink } from '../../lib/manual/link';
   import { openDialog } from '../../lib/open-dialog';
@@ -57,7 +57,12 @@
   /** In whole seconds, so that the list is not sorted with every tick. */
   const nowMs = $derived(Math.floor(clock.serverNowMs / 1_000) * 1_000);
   const matching = $derived(
-    ordered(selectedAlerts.active.filter(matches), oneOrFirst(ORDERS, route.query.by), nowMs, subjectName),
+    ordered(
+      selectedAlerts.active.filter(matches),
+      oneOrFirst(ORDERS, route.query.by),
+      nowMs,
+      subjectName,
+    ),
   );
   const open = $derived(matching.filter((alert) => isOpen(alert, nowMs)).length);
   const request = $derived.by(() => {
@@ -124,7 +129,11 @@
 
 {#if isFilterable}
   <FilterBar
-    listed={messages.listed(matching.length, Math.max(alerts.total, selectedAlerts.active.length), open)}
+    listed={messages.listed(
+      matching.length,
+      Math.max(alerts.total, selectedAlerts.active.length),
+      open,
+    )}
   >
     <span class="not-on-phone"><OrderNote isFrozen={orderFreeze.isFrozen} /></span>
     <AlertFilters alerts={alerts.active} />
@@ -153,7 +162,9 @@
 {:else if selectedAlerts.isLoading}
   <EmptyState {...messages.EMPTY.notLoaded} quiet />
 {:else}
-  <EmptyState {...selectedAlerts.isComplete ? messages.EMPTY.noMatch : messages.EMPTY.noListedMatch}>
+  <EmptyState
+    {...selectedAlerts.isComplete ? messages.EMPTY.noMatch : messages.EMPTY.noListedMatch}
+  >
     <button type="button" onclick={showAll}>{messages.FILTERS.clear}</button>
   </EmptyState>
 {/if}

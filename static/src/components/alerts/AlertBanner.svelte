@@ -47,13 +47,19 @@
     {#each shown as alert (alert.id)}
       {@const nowMs = clock.serverNowMs}
       {@const details = messages.BANNER.details(alert, currentValue(alert, fleet, nowMs), nowMs)}
-      <a class="alert" href={link({ alert: alert.id })} title="{messages.condition(alert)}, {details}">
+      <a
+        class="alert"
+        href={link({ alert: alert.id })}
+        title="{messages.condition(alert)}, {details}"
+      >
         <span><b><bdi>{messages.subjectName(alert)}</bdi></b>: {messages.condition(alert)}</span>
         <small>{details}</small>
         <AlertBadge {alert} />
       </a>
     {:else}
-      <p class="soft">{messages.BANNER.calm(alerts.total, alerts.count, connection.alerting.state)}</p>
+      <p class="soft">
+        {messages.BANNER.calm(alerts.total, alerts.count, connection.alerting.state)}
+      </p>
     {/each}
     <a class="end" href={link('alerts')}><b>{messages.BANNER.all(alerts.count)}</b></a>
   </section>

@@ -77,7 +77,11 @@
 
 {#if historyError}
   <HistoryNotice
-    serverMessage={describeHistoryError(historyError.kind, historyError.message, navigation.range.kind === 'last')}
+    serverMessage={describeHistoryError(
+      historyError.kind,
+      historyError.message,
+      navigation.range.kind === 'last',
+    )}
     retry={historyError.kind === 'failed' ? reload : undefined}
   />
 {/if}

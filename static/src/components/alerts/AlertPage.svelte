@@ -67,7 +67,9 @@
   <p class="screen-only">
     <a href={route.fleetView === 'alerts' ? route.fleetLink : link('alerts')}>{ALERT.all}</a>
   </p>
-  {#if report.problem && !report.isMissing}<HistoryNotice serverMessage={failure(report.problem)} />{/if}
+  {#if report.problem && !report.isMissing}<HistoryNotice
+      serverMessage={failure(report.problem)}
+    />{/if}
   {#if alert}
     {@const href = subjectLink(alert)}
     <header class="cluster">

@@ -59,7 +59,8 @@
     );
     isSending = false;
     if (succeeded > 0) left = outcome.left;
-    if (outcome.error) throw validationError([], BATCH.failure(outcome.left.length, total, outcome.error));
+    if (outcome.error)
+      throw validationError([], BATCH.failure(outcome.left.length, total, outcome.error));
     if (!isClosed) confirm(messages.done);
   }
 </script>

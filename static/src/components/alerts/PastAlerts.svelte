@@ -19,7 +19,9 @@
   const { host, resource, kind, before } = $derived(route.query);
   const isFiltered = $derived((host ?? resource ?? kind) !== undefined);
   const query = $derived({ state: 'cleared', host, resource, kind, before } as const);
-  const page = new Loader<AlertListResponse>(() => alertsPath({ ...query, limit: ALERTS_PER_PAGE }));
+  const page = new Loader<AlertListResponse>(() =>
+    alertsPath({ ...query, limit: ALERTS_PER_PAGE }),
+  );
   const { response, problem } = $derived(page);
 
   /** Filters stay once they are shown, or clearing one would take the focus with it. */

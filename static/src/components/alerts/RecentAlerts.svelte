@@ -12,9 +12,12 @@
 
   const MAX_SHOWN = 5;
 
-  const recent = new Loader<AlertListResponse>(() => alertsPath({ state: 'cleared', limit: MAX_SHOWN }), {
-    version: () => alerts.active.map(({ id }) => id).join(),
-  });
+  const recent = new Loader<AlertListResponse>(
+    () => alertsPath({ state: 'cleared', limit: MAX_SHOWN }),
+    {
+      version: () => alerts.active.map(({ id }) => id).join(),
+    },
+  );
   /** The server orders them by their end, but a row shows the start. */
   const shown = $derived(recent.response?.alerts.toSorted((a, b) => b.since_ms - a.since_ms) ?? []);
 </script>

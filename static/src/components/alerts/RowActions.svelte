@@ -44,7 +44,9 @@
 
 {#snippet special()}
   {#if metrics.length > 0}
-    {@render button(ROW.threshold, () => openThresholdForm({ metrics, scope: { kind: 'host', host } }))}
+    {@render button(ROW.threshold, () =>
+      openThresholdForm({ metrics, scope: { kind: 'host', host } }),
+    )}
   {:else if resource.startsWith(`${LIST}:`)}
     {@render button(ROW.ignore, () => openDismissDialog(host, resource))}
   {:else if alert.item?.missing}

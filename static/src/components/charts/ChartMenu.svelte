@@ -25,7 +25,8 @@
     /** Sentences about how the chart is drawn. */
     notes: readonly string[];
   }
-  const { chart, host, range, thresholds, levelThresholds, cores, change, file, notes }: Props = $props();
+  const { chart, host, range, thresholds, levelThresholds, cores, change, file, notes }: Props =
+    $props();
 
   const series = $derived(resourcesOf(chart));
   const resource = $derived(series.length === 1 && !chart.stack ? series[0] : undefined);
@@ -33,7 +34,9 @@
   /** Where its series turn red, if that is before their alert. */
   function earlierRed({ value, isBelow, lines }: ThresholdLine): number | undefined {
     const lineSeries = lines.flatMap((line) => chart.lines[line]?.parts ?? []);
-    const highs = levelThresholds.filter((one) => lineSeries.includes(one.resource)).map(({ high }) => high);
+    const highs = levelThresholds
+      .filter((one) => lineSeries.includes(one.resource))
+      .map(({ high }) => high);
     return !isBelow && Math.min(...highs) < value ? Math.min(...highs) : undefined;
   }
 </script>

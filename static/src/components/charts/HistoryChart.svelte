@@ -157,7 +157,9 @@
       ? undefined
       : chart.lines.map((_, i) => {
           const value = data.lines[i]?.average[cursorColumn] ?? null;
-          return value === null ? messages.SUMMARY.none : formatValue(chart.unit, value, chart.symbol);
+          return value === null
+            ? messages.SUMMARY.none
+            : formatValue(chart.unit, value, chart.symbol);
         }),
   );
 
@@ -189,11 +191,11 @@
   );
 
   $effect(() => {
-    for (const series of resources) timeline.follow(series);
+    for (const series of resources) timeline.recordSeries(series);
     if (pattern !== undefined) timeline.recordStack(pattern);
   });
 
-  loader.follow(
+  loader.start(
     () => historyKey,
     () => {
       const { fromMs } = navigation.wholeSpan;
@@ -208,7 +210,9 @@
   $effect(() => {
     if (hasHistory && response === undefined) return;
     // With its alert, the time in which a host was offline stays in sight.
-    navigation.reportFirstTime(Math.min(firstTimeMs(data), ...alerts.map(({ since_ms }) => since_ms)));
+    navigation.reportFirstTime(
+      Math.min(firstTimeMs(data), ...alerts.map(({ since_ms }) => since_ms)),
+    );
   });
 
   $effect(() => {

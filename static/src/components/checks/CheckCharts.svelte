@@ -63,7 +63,9 @@
     },
   };
 
-  const location = $derived(locations.find((one) => one === route.query.place) ?? locations[0] ?? '');
+  const location = $derived(
+    locations.find((one) => one === route.query.place) ?? locations[0] ?? '',
+  );
   /** As a text, so that another response with the same locations changes nothing. */
   const names = $derived(drawnLocations(locations, location, MAX_PICKED).join());
   const hosts = $derived(names.split(','));
@@ -107,12 +109,17 @@
 <div class="stack" bind:clientWidth={width}>
   {#if historyError}
     <HistoryNotice
-      serverMessage={describeHistoryError(historyError.kind, historyError.message, navigation.range.kind === 'last')}
+      serverMessage={describeHistoryError(
+        historyError.kind,
+        historyError.message,
+        navigation.range.kind === 'last',
+      )}
       retry={historyError.kind === 'failed' ? reload : undefined}
     />
   {/if}
   <CompareChart {lines} {shared} isSmall><RangeBar {navigation} /></CompareChart>
-  {#if locations.length > lines.length}<small>{ONE.onlySome(lines.length, locations.length)}</small>{/if}
+  {#if locations.length > lines.length}<small>{ONE.onlySome(lines.length, locations.length)}</small
+    >{/if}
 
   {#if hasPhases && chosen}
     <details bind:open={showsPhases}>

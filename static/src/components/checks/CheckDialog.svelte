@@ -29,7 +29,9 @@
   const others = $derived(running.response?.checks ?? []);
   const checksOfHub = $derived(hubChecks(part));
   const groups = $derived(
-    new Set([...others, ...checksOfHub.map(({ table }) => table)].flatMap(({ group }) => group ?? [])),
+    new Set(
+      [...others, ...checksOfHub.map(({ table }) => table)].flatMap(({ group }) => group ?? []),
+    ),
   );
   const isTyped = ({ name }: { name: string }) => name === draft.texts.display_name?.trim();
   const joins = $derived(!edited && others.some(isTyped) && !checksOfHub.some(isTyped));

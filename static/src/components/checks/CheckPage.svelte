@@ -53,7 +53,9 @@
     RESULTS_EVERY_MS,
   );
   const isLive = $derived(connection.isLive && newest.problem === undefined);
-  const check = $derived(newest.response && (isLive ? newest.response : lastKnown(newest.response)));
+  const check = $derived(
+    newest.response && (isLive ? newest.response : lastKnown(newest.response)),
+  );
   const locations = $derived(check?.places.map(({ host }) => host) ?? []);
   const cause = $derived(check && messages.causeOf(check));
 
@@ -137,7 +139,10 @@
     </div>
     <p class="cluster soft">
       {#if check?.since_ms !== undefined && !check.job?.is_paused}
-        <b>{messages.VOTE_NAMES[check.verdict]} {messages.since(check.since_ms, clock.serverNowMs)}</b>
+        <b
+          >{messages.VOTE_NAMES[check.verdict]}
+          {messages.since(check.since_ms, clock.serverNowMs)}</b
+        >
       {/if}
       {check?.job ? scheduleOf(check.job) : target}
       {#if locations.length === 1}

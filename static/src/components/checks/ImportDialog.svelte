@@ -134,7 +134,8 @@
   {/if}
   {#snippet actions()}
     {#if shown}
-      <button type="button" onclick={() => ([shown, values] = [undefined, {}])}>{MESSAGES.back}</button
+      <button type="button" onclick={() => ([shown, values] = [undefined, {}])}
+        >{MESSAGES.back}</button
       >
     {/if}
   {/snippet}

@@ -67,7 +67,8 @@
   const notice = $derived.by(() => {
     const isLive = navigation.range.kind === 'last';
     if (!hasHistory) return messages.describeHistoryError('off', '', isLive);
-    if (historyError) return messages.describeHistoryError(historyError.kind, historyError.message, isLive);
+    if (historyError)
+      return messages.describeHistoryError(historyError.kind, historyError.message, isLive);
     if (connection.isReceiving && connection.history?.state === 'lagging')
       return messages.historyLagging(connection.history.reason);
     return undefined;
@@ -174,7 +175,10 @@
 
 <section class="stack" aria-label={messages.CHARTS} bind:this={section}>
   {#if notice}
-    <HistoryNotice serverMessage={notice} retry={historyError?.kind === 'failed' ? reload : undefined} />
+    <HistoryNotice
+      serverMessage={notice}
+      retry={historyError?.kind === 'failed' ? reload : undefined}
+    />
   {/if}
   {#if episodes.problem}
     <HistoryNotice

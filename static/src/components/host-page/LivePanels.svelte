@@ -69,7 +69,10 @@
 
 <!-- Mount points and labels of sensors may repeat, so the lists below have no keys. -->
 <!-- eslint-disable svelte/require-each-key -->
-<section aria-label={isFresh ? messages.DETAILS : messages.LAST_KNOWN_DETAILS} class:soft={!isFresh}>
+<section
+  aria-label={isFresh ? messages.DETAILS : messages.LAST_KNOWN_DETAILS}
+  class:soft={!isFresh}
+>
   {#if isOn('other') && customMetrics.length > 0}
     {@render table(
       messages.PANELS.figures,

@@ -4,7 +4,7 @@
   import type { ThresholdPart } from '../../lib/limits/api';
   import type { Loader } from '../../lib/loader.svelte';
   import { PARTS } from '../../lib/settings/part.svelte';
-  import { entryText, THRESHOLD, SCOPE, targetName } from '../../lib/words/limits';
+  import { entryText, SCOPE, targetName, THRESHOLD } from '../../lib/words/limits';
   import { failure, SETTINGS } from '../../lib/words/settings';
   import Origin from '../settings/Origin.svelte';
 

@@ -6,7 +6,7 @@
   import { numberOf, textOf } from '../../lib/limits/draft';
   import { ALL, hasLevel } from '../../lib/limits/target';
   import { validationError } from '../../lib/settings/form.svelte';
-  import { LEVEL, THRESHOLD, SCOPE, scopeName } from '../../lib/words/limits';
+  import { LEVEL, SCOPE, scopeName, THRESHOLD } from '../../lib/words/limits';
   import Dialog from '../../ui/Dialog.svelte';
   import Field from '../../ui/Field.svelte';
   import CurrentValueNote from './InForceNote.svelte';

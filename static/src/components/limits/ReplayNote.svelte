@@ -14,7 +14,13 @@
   const { latest, response, problem } = $derived(replay);
 </script>
 
-<div class="card" class:soft={!response} role="status" aria-busy={!response && !problem} data-replay>
+<div
+  class="card"
+  class:soft={!response}
+  role="status"
+  aria-busy={!response && !problem}
+  data-replay
+>
   {#if problem !== undefined || latest === undefined}
     <p>{problem ? REPLAY.failed(failure(problem)) : REPLAY.counting}</p>
   {:else}

@@ -32,7 +32,9 @@
   const { host, item, hostList, removed, tabTitle, hasCharts, isFresh, nowMs }: Props = $props();
 
   const [kind, name] = $derived(partsOf(item));
-  const row = $derived(hostList && rowsOf(host, hostList, isFresh).find((one) => one.name === name));
+  const row = $derived(
+    hostList && rowsOf(host, hostList, isFresh).find((one) => one.name === name),
+  );
   const usesHost = $derived(hostList !== undefined && hasParts(hostList.list));
 
   /** The link that was followed is gone, and so is its focus. */
@@ -58,7 +60,11 @@
       title={ITEM.back(tabTitle)}><Icon name="left" /></a
     >
     <h3 tabindex="-1" {@attach takeFocus}>
-      <bdi>{hostList?.list.item_title ? `${hostList.list.item_title} ${name}` : itemName(kind, name)}</bdi>
+      <bdi
+        >{hostList?.list.item_title
+          ? `${hostList.list.item_title} ${name}`
+          : itemName(kind, name)}</bdi
+      >
     </h3>
     <StateBadge
       state={row?.state}

@@ -22,7 +22,8 @@
   const operatorLabels = $derived(tableAt(hosts.state?.own, at('labels')));
   const trackerLabels = $derived.by(() => {
     const all = Object.entries(fleet.store.info(fleet.indexOf(host) ?? -1)?.labels ?? {});
-    const isOfHub = (name: string) => Object.hasOwn(dashboardLabels, name) || Object.hasOwn(operatorLabels, name);
+    const isOfHub = (name: string) =>
+      Object.hasOwn(dashboardLabels, name) || Object.hasOwn(operatorLabels, name);
     return Object.fromEntries(all.filter(([name]) => !isOfHub(name)));
   });
   const others = $derived(

@@ -39,7 +39,8 @@
 
   async function togglePause() {
     // A pause from the operator's file can only be overruled.
-    const isPausedInDashboard = valueAt(rules.state?.page, path) === true && !valueAt(rules.state?.own, path);
+    const isPausedInDashboard =
+      valueAt(rules.state?.page, path) === true && !valueAt(rules.state?.own, path);
     const resumed = isPausedInDashboard ? null : false;
     await form.run(() => rules.change([{ path, value: isPaused ? resumed : true }]));
   }

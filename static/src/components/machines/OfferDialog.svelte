@@ -5,15 +5,15 @@
   import type { NewOffer, Offer } from '../../lib/generated';
   import { MAX_HOST_BYTES } from '../../lib/generated/constants';
   import { canAddHosts } from '../../lib/machines/commands';
-  import { isInstalling, isOpen, hubHosts } from '../../lib/machines/machines.svelte';
+  import { hubHosts, isInstalling, isOpen } from '../../lib/machines/machines.svelte';
   import { link, route } from '../../lib/route.svelte';
   import { Form, validationError } from '../../lib/settings/form.svelte';
   import { PARTS } from '../../lib/settings/part.svelte';
   import { visitor } from '../../lib/visitor.svelte';
   import {
     BY_COMMAND,
-    NEEDS_BROKER,
     INSTALL_COMMAND,
+    NEEDS_BROKER,
     OWN_TRACKER,
     stage,
     TRACKERS,
@@ -50,12 +50,16 @@
     hubHosts.state?.offer?.id === created?.id ? hubHosts.state?.offer : undefined,
   );
   const isChanged = $derived(JSON.stringify(fields) !== JSON.stringify(fieldsOf(installCommand)));
-  const lacksAddress = $derived(installCommand?.stage === 'ready' && installCommand.address === undefined);
+  const lacksAddress = $derived(
+    installCommand?.stage === 'ready' && installCommand.address === undefined,
+  );
   const isLive = $derived(installCommand?.stage === 'live');
   const isHub = $derived(isLoaded && former !== undefined && hubHosts.isHub(former));
   /** A command for other values than those in the fields must not be copied. */
   const needsCommand = $derived(
-    isLive ? former === undefined : !installCommand || !isOpen(installCommand) || isChanged || lacksAddress,
+    isLive
+      ? former === undefined
+      : !installCommand || !isOpen(installCommand) || isChanged || lacksAddress,
   );
   const running = $derived(isWaiting && needsCommand ? hubHosts.pendingCommand : undefined);
 
@@ -84,10 +88,13 @@
     if (host === undefined && (former !== undefined || fields.name.trim() !== '')) {
       throw validationError(['host'], WRONG_NAME);
     }
-    if (fields.failureLogs && fields.noInspector) throw validationError([], INSTALL_COMMAND.logsNeedInspector);
+    if (fields.failureLogs && fields.noInspector)
+      throw validationError([], INSTALL_COMMAND.logsNeedInspector);
     // What the hub has chosen stays its choice, unless somebody changed it.
-    const relay = fields.relay === (created?.is_relayed ?? false) ? created?.asked.relay : fields.relay;
-    const isChosen = address !== shownAddress || created?.asked.address === address || relay === true;
+    const relay =
+      fields.relay === (created?.is_relayed ?? false) ? created?.asked.relay : fields.relay;
+    const isChosen =
+      address !== shownAddress || created?.asked.address === address || relay === true;
     return {
       ...(isUpgrade && { upgrade: true }),
       ...(host !== undefined && { host }),
@@ -170,7 +177,12 @@
 
   function leave() {
     if (isLive) for (const part of [PARTS.rules, PARTS.hosts]) void part.load();
-    if (isLive && former !== undefined && route.host === former && installCommand?.host !== undefined) {
+    if (
+      isLive &&
+      former !== undefined &&
+      route.host === former &&
+      installCommand?.host !== undefined
+    ) {
       location.replace(link({ host: installCommand.host }));
     }
     closed(wantsDisplayName);
@@ -178,7 +190,8 @@
 </script>
 
 {#snippet choice(key: 'relay' | 'checker' | 'noInspector' | 'failureLogs' | 'replace' | 'merge')}
-  <label class="form-choice"><input type="checkbox" bind:checked={fields[key]} />{INSTALL_COMMAND[key]}</label
+  <label class="form-choice"
+    ><input type="checkbox" bind:checked={fields[key]} />{INSTALL_COMMAND[key]}</label
   >
 {/snippet}
 
@@ -198,7 +211,11 @@
 {/snippet}
 
 <Dialog
-  heading={isUpgrade ? TRACKERS.upgrade : former === undefined ? INSTALL_COMMAND.add : INSTALL_COMMAND.rename(former)}
+  heading={isUpgrade
+    ? TRACKERS.upgrade
+    : former === undefined
+      ? INSTALL_COMMAND.add
+      : INSTALL_COMMAND.rename(former)}
   submit={isLoaded && !whyCommand && !isHub && needsCommand && !running
     ? () => getCommand()
     : undefined}
@@ -211,7 +228,9 @@
     {#if !isHub}<p>{INSTALL_COMMAND.renameText}</p>{/if}
     <p>
       {INSTALL_COMMAND.displayName}
-      <button type="button" class="link" onclick={editInstead}>{INSTALL_COMMAND.setDisplayName}</button>
+      <button type="button" class="link" onclick={editInstead}
+        >{INSTALL_COMMAND.setDisplayName}</button
+      >
     </p>
   {/if}
   {#if isUpgrade}<p>{TRACKERS.how}</p>{/if}
@@ -235,7 +254,9 @@
       <p role="status">{stage({ stage: 'preparing' })}</p>
     {:else if running}
       <p class="callout" role="alert">
-        {isInstalling(running) ? INSTALL_COMMAND.busy(running) : INSTALL_COMMAND.stillValid(running)}
+        {isInstalling(running)
+          ? INSTALL_COMMAND.busy(running)
+          : INSTALL_COMMAND.stillValid(running)}
       </p>
     {:else if installCommand && (isLive || (!isChanged && !lacksAddress))}
       <InstallSteps offer={installCommand} />
@@ -249,7 +270,10 @@
       <details {@attach openOptions}>
         <summary>{INSTALL_COMMAND.options}</summary>
         {#if !isUpgrade}
-          {#if former === undefined}{@render name(INSTALL_COMMAND.name, INSTALL_COMMAND.nameHint)}{/if}
+          {#if former === undefined}{@render name(
+              INSTALL_COMMAND.name,
+              INSTALL_COMMAND.nameHint,
+            )}{/if}
           {@render choice(former === undefined ? 'replace' : 'merge')}
         {/if}
         {#if !lacksAddress}{@render address(INSTALL_COMMAND.addressHint)}{/if}

@@ -23,9 +23,12 @@
       (one) => !isUpgrade || one !== 'docker',
     ),
   );
-  const minutes = $derived(Math.max(1, Math.round((installCommand.ends_ms - clock.serverNowMs) / 60_000)));
+  const minutes = $derived(
+    Math.max(1, Math.round((installCommand.ends_ms - clock.serverNowMs) / 60_000)),
+  );
   const problem = $derived(
-    installCommand.problem && failure(new RequestError(installCommand.problem, undefined, installCommand.problem)),
+    installCommand.problem &&
+      failure(new RequestError(installCommand.problem, undefined, installCommand.problem)),
   );
 
   /** The next thing to do gets the focus, unless somebody is changing the options. */
@@ -67,7 +70,10 @@
   <p class="callout">{STEPS.hidden}</p>
 {/if}
 <!-- An upgrade stays ready; the list of its hosts shows the progress. -->
-{#if !isUpgrade || installCommand.stage !== 'ready'}<div class="cluster" data-stage={installCommand.stage}>
+{#if !isUpgrade || installCommand.stage !== 'ready'}<div
+    class="cluster"
+    data-stage={installCommand.stage}
+  >
     {#if installCommand.stage === 'live'}
       <Shape tone="good" isColoured />
     {:else if isOpen(installCommand)}
@@ -75,7 +81,9 @@
     {/if}
     <b role="status">{stage(installCommand)}</b>
     {#if installCommand.stage === 'live' && installCommand.host !== undefined}
-      <p {@attach focusLast}><a href={link({ host: installCommand.host })}>{STEPS.open(installCommand.host)}</a></p>
+      <p {@attach focusLast}>
+        <a href={link({ host: installCommand.host })}>{STEPS.open(installCommand.host)}</a>
+      </p>
     {/if}
   </div>{/if}
 {#if problem && installCommand.stage !== 'expired'}

@@ -10,7 +10,7 @@
   import { inFrame, notInFrame } from '../../lib/frames';
   import type { OrderFreeze } from '../../lib/hold.svelte';
   import type { Arrangement, Grouping } from '../../lib/map/grouping';
-  import { describeHost, accessibleLabel } from '../../lib/map/host-words';
+  import { accessibleLabel, describeHost } from '../../lib/map/host-words';
   import { layOut, originOf, positionAt, type MapLayout } from '../../lib/map/layout';
   import { step } from '../../lib/map/navigate';
   import type { MapPalette } from '../../lib/map/palette';

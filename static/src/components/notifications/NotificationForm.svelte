@@ -113,7 +113,12 @@
   <details open={hasExtras}>
     <summary>{FORM.more}</summary>
     {#if first === undefined}
-      <Field label={MESSAGES.name} path={NAME_PATH} placeholder={usualName} bind:value={typedName} />
+      <Field
+        label={MESSAGES.name}
+        path={NAME_PATH}
+        placeholder={usualName}
+        bind:value={typedName}
+      />
     {/if}
     {#each service.fields.filter((field) => field.rare) as field (field)}
       <ServiceInput {field} bind:value={values[field.key]} />

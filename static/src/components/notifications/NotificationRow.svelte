@@ -4,12 +4,7 @@
   import * as format from '../../lib/format';
   import type { Tried } from '../../lib/generated';
   import { connection } from '../../lib/live/connection.svelte';
-  import {
-    destinationOf,
-    extrasOf,
-    removalOf,
-    type Channel,
-  } from '../../lib/notifications/draft';
+  import { destinationOf, extrasOf, removalOf, type Channel } from '../../lib/notifications/draft';
   import { scopeOf } from '../../lib/notifications/scope';
   import { Form } from '../../lib/settings/form.svelte';
   import type { Part } from '../../lib/settings/part.svelte';

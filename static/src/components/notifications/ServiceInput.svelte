@@ -8,10 +8,13 @@
   import SelectField from '../../ui/SelectField.svelte';
   import SecretField from '../settings/SecretField.svelte';
 
-  let { field, value = $bindable() }: { field: ServiceField; value: ChannelValues[string] } = $props();
+  let { field, value = $bindable() }: { field: ServiceField; value: ChannelValues[string] } =
+    $props();
 
   const { key, hint, example, choices } = $derived(field);
-  const label = $derived(field.optional && !field.rare ? MESSAGES.optional(field.label) : field.label);
+  const label = $derived(
+    field.optional && !field.rare ? MESSAGES.optional(field.label) : field.label,
+  );
   const path = $derived(['reaction', '*', key]);
   const isPlain = $derived(['url', 'user', 'template'].includes(key));
   const placeholder = $derived(

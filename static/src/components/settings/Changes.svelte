@@ -39,7 +39,9 @@
 </script>
 
 <SectionHead heading={SECTIONS.changes} help={CHANGES.text} bind:this={head} />
-{#each log.response?.problems ?? [] as problem (problem)}<p class="form-problem">{problem}</p>{/each}
+{#each log.response?.problems ?? [] as problem (problem)}<p class="form-problem">
+    {problem}
+  </p>{/each}
 {#if log.response === undefined}
   <p class="soft">{SETTINGS.loading}</p>
 {:else if log.response.entries.length === 0}

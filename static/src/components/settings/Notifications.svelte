@@ -8,9 +8,9 @@
   import { isHidden } from '../../lib/settings/values';
   import { NOTIFICATIONS as MESSAGES } from '../../lib/words/notifications';
   import EmptyState from '../../ui/EmptyState.svelte';
+  import FormProblem from '../../ui/FormProblem.svelte';
   import ChannelForm from '../notifications/NotificationForm.svelte';
   import ChannelRow from '../notifications/NotificationRow.svelte';
-  import FormProblem from '../../ui/FormProblem.svelte';
   import PartNotice from './PartNotice.svelte';
   import SectionHead from './SectionHead.svelte';
 

@@ -1,7 +1,7 @@
 <!-- A field for a secret, which can be replaced or kept, and never read. -->
 <script lang="ts">
   import { untrack } from 'svelte';
-  import { isHidden, type StoredSecret, type Path } from '../../lib/settings/values';
+  import { isHidden, type Path, type StoredSecret } from '../../lib/settings/values';
   import { FORM } from '../../lib/words/settings';
   import Field from '../../ui/Field.svelte';
   import TextAreaField from '../../ui/TextAreaField.svelte';

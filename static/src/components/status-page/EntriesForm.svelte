@@ -13,11 +13,11 @@
   import {
     editsFor,
     entriesOf,
-    updatedNotes,
     keyOf,
     newRow,
     notesOf,
     rowOf,
+    updatedNotes,
     type EntryRow,
   } from '../../lib/status-page/entries';
   import { ENTRIES as MESSAGES, PAGE_TEXTS } from '../../lib/words/status-page';
@@ -48,7 +48,9 @@
   };
 
   // A new note must not reset the form.
-  const stored = $derived(JSON.stringify([entriesOf(dashboardFile), KEYS.map((key) => textIn(dashboardFile, key))]));
+  const stored = $derived(
+    JSON.stringify([entriesOf(dashboardFile), KEYS.map((key) => textIn(dashboardFile, key))]),
+  );
   $effect.pre(() => {
     if (stored) untrack(reset);
   });
@@ -79,7 +81,9 @@
     return [...[...ticked.values()].filter((row) => row.isShown && !found.includes(row)), ...found];
   });
   const shown = $derived(rows.filter(({ isShown }) => isShown));
-  const lostNotes = $derived(notesOf(dashboardFile).length - updatedNotes(notesOf(dashboardFile), rows).length);
+  const lostNotes = $derived(
+    notesOf(dashboardFile).length - updatedNotes(notesOf(dashboardFile), rows).length,
+  );
   const turnsOff = $derived(operatorEntries.length + shown.length === 0 && published.length > 0);
 
   function tick(row: EntryRow, isShown: boolean) {
@@ -90,7 +94,11 @@
   }
 
   /** A refusal counts the entries of both files. */
-  const pathOf = (row: EntryRow, key: string) => ['show', String(operatorEntries.length + shown.indexOf(row)), key];
+  const pathOf = (row: EntryRow, key: string) => [
+    'show',
+    String(operatorEntries.length + shown.indexOf(row)),
+    key,
+  ];
 
   async function submit(event: SubmitEvent) {
     event.preventDefault();

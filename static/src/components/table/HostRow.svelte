@@ -91,7 +91,8 @@
     levelOfNumber(live.store.columns[`${column}Level`][index]);
 
   function titleOf(column: ValueColumn): string | undefined {
-    if (column === 'uptime' && info.booted_ms !== undefined) return messages.upSince(info.booted_ms);
+    if (column === 'uptime' && info.booted_ms !== undefined)
+      return messages.upSince(info.booted_ms);
     if (isUsage(column)) return messages.raisedLevel(column, levelOf(column));
     return column === 'age' ? messages.sampleTimes(live.store.columns, index) : undefined;
   }

@@ -25,7 +25,9 @@
   <HostBadge {state} />
   <span class="marks">
     {#if alertCount > 0}
-      <small class="alerts" title={alertMessages.describeHostAlerts(alertCount, alerts.of(info.host))}
+      <small
+        class="alerts"
+        title={alertMessages.describeHostAlerts(alertCount, alerts.of(info.host))}
         >{alertMessages.alerts(alertCount)}</small
       >
     {/if}

@@ -25,7 +25,11 @@
   const printed = $derived(
     columns
       .filter((id) => id !== 'chart')
-      .map((id) => ({ id, heading: messages.heading(id), text: (index: number) => text(index, id) })),
+      .map((id) => ({
+        id,
+        heading: messages.heading(id),
+        text: (index: number) => text(index, id),
+      })),
   );
 
   function text(index: number, column: Exclude<HostColumn, 'chart'>): string {

@@ -80,7 +80,8 @@
         </label>
       {/each}
     </fieldset>
-    {#if hidden.length > 0}<small>{messages.TABLE_MENU.hidden(hidden.map(messages.heading))}</small>{/if}
+    {#if hidden.length > 0}<small>{messages.TABLE_MENU.hidden(hidden.map(messages.heading))}</small
+      >{/if}
   </div>
   <div><MetricField /></div>
   <hr />

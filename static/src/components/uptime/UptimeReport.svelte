@@ -1,7 +1,13 @@
 <!-- The uptime of one check or host: a row of periods, the bars of one of them, and the outages. -->
 <script lang="ts">
   import { LiveLoader } from '../../lib/checks/followed.svelte';
-  import { recorded, timeIn, uptimePath, wholly, type UptimeSubject } from '../../lib/checks/uptime';
+  import {
+    recorded,
+    timeIn,
+    uptimePath,
+    wholly,
+    type UptimeSubject,
+  } from '../../lib/checks/uptime';
   import { clock } from '../../lib/clock.svelte';
   import { checkTitle, hostTitle } from '../../lib/fleet/display-names.svelte';
   import type { Uptime } from '../../lib/generated';
@@ -38,10 +44,10 @@
   <div class="cluster">
     <h3 title={messages.MEANING}>{messages.HEADING}</h3>
     {#if shown}
-      {#if periods.length === 1}<b data-period={shown.period}>{messages.percent(shown.total)}</b><small
-          >{messages.coverage(shown.total)}</small
+      {#if periods.length === 1}<b data-period={shown.period}>{messages.percent(shown.total)}</b
+        ><small>{messages.coverage(shown.total)}</small>{/if}
+      {#if report.response?.outages.length === 0}<span class="soft">{messages.OUTAGES.none}</span
         >{/if}
-      {#if report.response?.outages.length === 0}<span class="soft">{messages.OUTAGES.none}</span>{/if}
       <div class="end">
         <Menu label={messages.CSV.menu}><Reports period={shown.period} {subject} /></Menu>
       </div>

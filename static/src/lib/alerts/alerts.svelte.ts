@@ -29,7 +29,7 @@ export class Alerts {
   #counts: ReadonlyMap<string, number> = $state.raw(new Map());
   /** Hosts with a raised `silent` or `stopped` alert, listed or not. No other host is silent. */
   // eslint-disable-next-line svelte/prefer-svelte-reactivity -- replaced as a whole
-  silent: ReadonlySet<string> = $state.raw(new Set());
+  offlineHosts: ReadonlySet<string> = $state.raw(new Set());
   /** Hosts about which no alert is raised. */
   // eslint-disable-next-line svelte/prefer-svelte-reactivity -- replaced as a whole
   paused: ReadonlySet<string> = $state.raw(new Set());
@@ -129,7 +129,7 @@ export class Alerts {
   receive(newest: ActiveAlerts): void {
     this.#newest = newest;
     if (newest.hosts !== undefined) this.#counts = newest.hosts;
-    if (newest.silent !== undefined) this.silent = newest.silent;
+    if (newest.silent !== undefined) this.offlineHosts = newest.silent;
     if (newest.paused !== undefined) this.paused = newest.paused;
     if (newest.reasons !== undefined) this.#reasons = newest.reasons;
     if (newest.silences !== undefined) this.#silences = newest.silences;

@@ -74,7 +74,9 @@ describe('an action on alerts', () => {
 
   it('fails with the error of the server', async () => {
     response = () => Response.json({ error: 'the broker is away' }, { status: 503 });
-    await expect(acknowledge('a', 'Ada')).rejects.toMatchObject({ serverMessage: 'the broker is away' });
+    await expect(acknowledge('a', 'Ada')).rejects.toMatchObject({
+      serverMessage: 'the broker is away',
+    });
     response = () => new Response('<html>', { status: 502 });
     await expect(endSilence('s', 'Ada')).rejects.toMatchObject({ status: 502 });
   });

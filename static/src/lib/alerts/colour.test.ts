@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { fieldsOf, storeOf } from '../live/fixtures';
-import { alertLevelOf, minLevels, levelOfAlert } from './colour';
+import { alertLevelOf, levelOfAlert, minLevels } from './colour';
 import { alertOf } from './fixtures';
 
 const LOAD = alertOf({ resource: 'load' });

@@ -2,7 +2,7 @@
 
 import { untrack } from 'svelte';
 import { Loader } from '../loader.svelte';
-import { HistoryError, readHistory, type HistoryResponse, type HistoryQuery } from './history';
+import { HistoryError, readHistory, type HistoryQuery, type HistoryResponse } from './history';
 import type { Timeline } from './timeline.svelte';
 
 const isTemporary = (problem: unknown) =>

@@ -15,7 +15,9 @@ function legends(series: string[], thresholds: RuleLimit[], more: Partial<Active
   const rules = thresholds.map((threshold) => ({ name: '', text: '', limit: threshold }));
   const activeRules = { rules, levelThresholds: [], cores: 4, duplicates: [], ...more };
   return [...chartsFrom(...series), ...PLAIN].flatMap((chart) =>
-    thresholdLines(chart, activeRules).map((threshold) => thresholdLine(chart, threshold, activeRules.cores)),
+    thresholdLines(chart, activeRules).map((threshold) =>
+      thresholdLine(chart, threshold, activeRules.cores),
+    ),
   );
 }
 

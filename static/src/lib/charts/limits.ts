@@ -44,7 +44,9 @@ export function thresholdLines(chart: Chart, activeRules: ActiveRules): Threshol
   const thresholds: (ThresholdLine & { names: string[]; lines: number[] })[] = [];
   for (const [line, { name, parts }] of chart.lines.entries()) {
     for (const threshold of parts.length === 1 ? thresholdsOf(parts[0] ?? '', activeRules) : []) {
-      const same = thresholds.find((one) => one.value === threshold.value && one.isBelow === threshold.isBelow);
+      const same = thresholds.find(
+        (one) => one.value === threshold.value && one.isBelow === threshold.isBelow,
+      );
       if (same === undefined) thresholds.push({ ...threshold, names: [name], lines: [line] });
       else if (!same.lines.includes(line)) {
         same.names.push(name);
@@ -52,14 +54,19 @@ export function thresholdLines(chart: Chart, activeRules: ActiveRules): Threshol
       }
     }
   }
-  return thresholds.map((one) => (one.names.length < chart.lines.length ? one : { ...one, names: [] }));
+  return thresholds.map((one) =>
+    one.names.length < chart.lines.length ? one : { ...one, names: [] },
+  );
 }
 
 /**
  * Whether a limit is drawn across its chart. It is not when a line that it does not concern comes nearer
  * to it than its own lines, as it would seem to belong to that line.
  */
-export function isAcross(threshold: ThresholdLine, summaries: readonly (Summary | null)[]): boolean {
+export function isAcross(
+  threshold: ThresholdLine,
+  summaries: readonly (Summary | null)[],
+): boolean {
   const reach = (isOwn: boolean) =>
     Math.max(
       ...summaries.map((summary, line) => {
@@ -76,7 +83,8 @@ function thresholdsOf(
 ): Omit<ThresholdLine, 'names' | 'lines'>[] {
   const levels = levelThresholds.find((one) => one.resource === series);
   const levelValues = { LOW: 0, MEDIUM: levels?.medium, HIGH: levels?.high };
-  const ruleOf = (name: string) => rules.find(({ limit: threshold }) => threshold?.resource === name);
+  const ruleOf = (name: string) =>
+    rules.find(({ limit: threshold }) => threshold?.resource === name);
   return resourcesFor(series).flatMap((resource) => {
     const { kind, item = '', column, family } = readMetric(resource);
     // The rule of a kind, such as `disk`, is for each item without a rule of its own.

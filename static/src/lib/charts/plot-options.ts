@@ -254,7 +254,9 @@ export function valueRange(
   thresholds: readonly number[] = [],
 ): [number, number] {
   const [bottom, top] = rangeOfLines(unit, lowest, highest, usual);
-  const near = thresholds.filter((threshold) => Math.abs(threshold - bottom) <= MAX_STRETCH * (top - bottom));
+  const near = thresholds.filter(
+    (threshold) => Math.abs(threshold - bottom) <= MAX_STRETCH * (top - bottom),
+  );
   if (unit === 'percentage') return [bottom, top];
   return [Math.min(bottom, ...near), Math.max(top, ...near.map((threshold) => threshold * 1.05))];
 }

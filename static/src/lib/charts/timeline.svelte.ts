@@ -10,7 +10,7 @@ import { valuesOfStack } from '../lists/stacks';
 import { hasHistory, isSparse, readMetric } from '../metrics';
 import { joined, joinedSparse, joinedStack, type ChartData } from './chart-data';
 import type { Resolution } from './export';
-import type { HistoryResponse, HistoryError } from './history';
+import type { HistoryError, HistoryResponse } from './history';
 import {
   isContinued,
   LiveTail,
@@ -108,7 +108,11 @@ export class Timeline {
     untrack(() => {
       const timestampMs = hostList.timestamp_ms;
       if (this.sparseTails.get(pattern)?.at(-1)?.timestampMs === timestampMs) return;
-      this.#addSparse(pattern, { timestampMs, values: valuesOfStack(pattern, hostList) }, MAX_STACKED);
+      this.#addSparse(
+        pattern,
+        { timestampMs, values: valuesOfStack(pattern, hostList) },
+        MAX_STACKED,
+      );
       // History must have the oldest ones before they are dropped here.
       this.#stackedSinceReload += 1;
       if (this.#stackedSinceReload === MAX_STACKED - 10) this.#markOutdated();

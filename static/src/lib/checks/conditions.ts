@@ -51,7 +51,9 @@ function partsOf(json: unknown, path = ''): ConditionTuple[] {
     return json
       .filter(isTable)
       .flatMap(({ path: entryPath, ...operators }) =>
-        Object.entries(operators).flatMap(([name, value]) => tuplesOfOperator(String(entryPath), name, value)),
+        Object.entries(operators).flatMap(([name, value]) =>
+          tuplesOfOperator(String(entryPath), name, value),
+        ),
       );
   if (!isTable(json)) return path === '' ? [] : [[path, 'equals', json]];
   return Object.entries(json).flatMap(([key, one]) => partsOf(one, path ? `${path}.${key}` : key));

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { SettingsTable } from '../settings/values';
-import { draftOf, isName, validate, nameFor, tableOf, urlOf, type CheckDraft } from './draft';
+import { draftOf, isName, nameFor, tableOf, urlOf, validate, type CheckDraft } from './draft';
 
 const HIDDEN = { hidden: true };
 const STORED = {

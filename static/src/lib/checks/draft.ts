@@ -1,8 +1,8 @@
 /** A check as it stands in its form, and the table of settings that the form makes of it. */
 
-import { isHidden, isMissing, type StoredSecret, type SettingsTable } from '../settings/values';
+import { isHidden, isMissing, type SettingsTable, type StoredSecret } from '../settings/values';
 import { conditionsOf, jsonOf, type JsonCondition } from './conditions';
-import { FIELDS, fits, KINDS, type FormField, type CheckKind } from './fields';
+import { FIELDS, fits, KINDS, type CheckKind, type FormField } from './fields';
 
 const SCHEME = /^\s*([a-z][a-z0-9+]*):\/\//i;
 const MAX_NAME_LENGTH = 64;
@@ -19,7 +19,8 @@ export interface CheckDraft {
 }
 
 /** What is wrong at a key, where the checker would not see what was typed. */
-export type DraftError = { readonly key: 'url' } | { readonly key: 'headers'; readonly line: number };
+export type DraftError =
+  { readonly key: 'url' } | { readonly key: 'headers'; readonly line: number };
 
 /** The kind that the scheme of `address` names. */
 export function kindOf(address: string): CheckKind | undefined {

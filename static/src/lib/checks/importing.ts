@@ -56,7 +56,10 @@ export const withValues = (text: string, values: Readonly<Record<string, string>
 const idOf = (kind: string, name: string) => (kind === 'job' ? `job:${name}` : name);
 
 /** An entry never replaces a check or job of the hub: it gets another name, and is not chosen. */
-export function rowsOf(entries: readonly ImportedEntry[], existing: readonly string[]): ImportRow[] {
+export function rowsOf(
+  entries: readonly ImportedEntry[],
+  existing: readonly string[],
+): ImportRow[] {
   const existingNames = new Set(existing.map((name) => name.toLowerCase()));
   const taken = new Set([...existingNames, ...entries.map(({ kind, name }) => idOf(kind, name))]);
   const rows = entries.map((entry): ImportRow => {

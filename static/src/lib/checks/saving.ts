@@ -6,7 +6,7 @@ import { validationError } from '../settings/form.svelte';
 import type { Part } from '../settings/part.svelte';
 import { tableAt, type SettingsTable } from '../settings/values';
 import { DRAFT_ERRORS } from '../words/check-form';
-import { isName, validate, nameFor, tableOf, urlOf, type CheckDraft } from './draft';
+import { isName, nameFor, tableOf, urlOf, validate, type CheckDraft } from './draft';
 
 /** A check or a job of the hub, and the file that has it. */
 export interface HubCheck {

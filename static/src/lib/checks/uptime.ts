@@ -14,7 +14,11 @@ export function uptimePath(subject: UptimeSubject): string {
 }
 
 /** Without a subject, the report has all checks and hosts. */
-export function csvPath(report: 'uptime' | 'outages', period: Period, subject?: UptimeSubject): string {
+export function csvPath(
+  report: 'uptime' | 'outages',
+  period: Period,
+  subject?: UptimeSubject,
+): string {
   return `${report}?${new URLSearchParams({ period, ...subject, format: 'csv' }).toString()}`;
 }
 

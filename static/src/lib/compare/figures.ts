@@ -22,7 +22,9 @@ export function comparedMetricOf(id = '', sent: ReadonlySet<string> = new Set())
   return name === undefined ? comparedMetricOf('cpu') : { id, name };
 }
 
-export const COMMON_METRICS: readonly ComparedMetric[] = [...COMMON.keys()].map((id) => comparedMetricOf(id));
+export const COMMON_METRICS: readonly ComparedMetric[] = [...COMMON.keys()].map((id) =>
+  comparedMetricOf(id),
+);
 
 /** The other metrics to offer: the `chosen` one, and those that the hosts have sent. */
 export function otherMetrics(chosen: string, sent: ReadonlySet<string>): string[] {

@@ -100,7 +100,9 @@ export class HostLine {
   get isUnknown(): boolean {
     const { hasHistory, timeline } = this.#shared;
     if (!fleet.known || fleet.indexOf(this.host) !== undefined) return false;
-    return !hasHistory || !this.#isName || timeline.historyErrors.get(this.host)?.kind === 'unknown';
+    return (
+      !hasHistory || !this.#isName || timeline.historyErrors.get(this.host)?.kind === 'unknown'
+    );
   }
 
   /** The requests for its rows of history. */
@@ -116,7 +118,7 @@ export class HostLine {
   }
 
   /** Takes samples and loads history for as long as the calling effect lives. */
-  follow(): void {
+  start(): void {
     $effect(() => {
       const detail = this.#detail;
       if (!detail) return;
@@ -125,14 +127,14 @@ export class HostLine {
       });
     });
     $effect(() => {
-      this.timeline.follow(this.#shared.metric.id);
+      this.timeline.recordSeries(this.#shared.metric.id);
     });
     $effect(() => (this.loader.isLoading ? this.#shared.navigation.beginLoading() : undefined));
     $effect(() => {
       const { navigation, hasHistory } = this.#shared;
       if (!hasHistory || this.loader.response) navigation.reportFirstTime(firstTimeMs(this.data));
     });
-    this.loader.follow(
+    this.loader.start(
       () => this.#historyKey || undefined,
       () => {
         const { navigation, columns } = this.#shared;

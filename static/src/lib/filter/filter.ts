@@ -232,7 +232,13 @@ export function isEmpty(filter: Filter): boolean {
 }
 
 /** Whether new samples can change which hosts match. */
-export function dependsOnSamples({ levels, states, comparisons, items, excluded }: Filter): boolean {
+export function dependsOnSamples({
+  levels,
+  states,
+  comparisons,
+  items,
+  excluded,
+}: Filter): boolean {
   const own = levels.length + states.length + comparisons.length + items.length;
   return own > 0 || excluded.some(dependsOnSamples);
 }

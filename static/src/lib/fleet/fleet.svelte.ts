@@ -168,7 +168,12 @@ export class Fleet {
   }
 
   /** Call this a few times a second: it counts hosts and lets lists follow, if something changed. */
-  settle(nowMs: number, serverNowMs: number, lateCountsFromMs: number, lateCountsUntilMs = Infinity): void {
+  settle(
+    nowMs: number,
+    serverNowMs: number,
+    lateCountsFromMs: number,
+    lateCountsUntilMs = Infinity,
+  ): void {
     untrack(() => {
       this.canDetectLateness = lateCountsFromMs !== Infinity;
       // Whether a host is called OK depends on it.

@@ -10,7 +10,9 @@ const messageOf = (replaces: boolean, hosts: Record<string, number | null>): Met
 it('a page that takes several messages as one has the same values', () => {
   const values = new MetricValues();
   values.receive(messageOf(true, { old: 1 }));
-  values.receive(merged(messageOf(true, { a: 1, b: 2, c: 3 }), messageOf(false, { b: 5, c: null })));
+  values.receive(
+    merged(messageOf(true, { a: 1, b: 2, c: 3 }), messageOf(false, { b: 5, c: null })),
+  );
   expect(['old', 'a', 'b', 'c'].map((host) => values.value('uptime', host))).toEqual([
     NaN,
     1,

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { CLOSEST_POINTS_MS, POINTS_KEPT } from '../generated/constants';
-import { isolated, CpuSeries } from './series';
+import { CpuSeries, isolated } from './series';
 
 const points = (series: CpuSeries) => {
   const found: [number, number][] = [];

@@ -118,7 +118,8 @@ export class HostStore implements Store {
   }
 
   freshness(index: number, serverNowMs: number): Freshness {
-    if (this.offlineHosts.size > 0 && this.isOffline(this.#infos[index]?.host ?? '')) return 'silent';
+    if (this.offlineHosts.size > 0 && this.isOffline(this.#infos[index]?.host ?? ''))
+      return 'silent';
     const untilMs = Math.min(serverNowMs, this.lateCountsUntilMs);
     const fromMs = Math.max(this.#columns.receivedMs[index] ?? NaN, this.lateCountsFromMs);
     const idleMs = untilMs - fromMs;

@@ -52,7 +52,9 @@ export function sampleAt(
 ): BusySample | undefined {
   const distance = ({ timestamp_ms }: BusySample) => Math.abs(timestamp_ms - atMs);
   const within = (maxDistanceMs: number) =>
-    samples.filter((one) => distance(one) <= maxDistanceMs).sort((a, b) => distance(a) - distance(b));
+    samples
+      .filter((one) => distance(one) <= maxDistanceMs)
+      .sort((a, b) => distance(a) - distance(b));
   return (
     within(reachMs(shown)).sort((a, b) => b.cpu_percentage - a.cpu_percentage)[0] ??
     within(KEPT_EVERY_MS)[0]

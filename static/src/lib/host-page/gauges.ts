@@ -42,9 +42,13 @@ export function gaugesOf(
     const analysedLevel = levelOf(analysis, resource);
     const level = withAlerts(analysedLevel, alerts, resource);
     const gauge = { id, name, filled, note, level, value: format.wholePercentage(filled) };
-    if (level !== analysedLevel || (analysedLevel !== 'MEDIUM' && analysedLevel !== 'HIGH')) return gauge;
+    if (level !== analysedLevel || (analysedLevel !== 'MEDIUM' && analysedLevel !== 'HIGH'))
+      return gauge;
     const levels = levelThresholds.find((one) => one.resource === resource);
-    const [word, from] = [LEVEL_NAMES[analysedLevel], analysedLevel === 'HIGH' ? levels?.high : levels?.medium];
+    const [word, from] = [
+      LEVEL_NAMES[analysedLevel],
+      analysedLevel === 'HIGH' ? levels?.high : levels?.medium,
+    ];
     return { ...gauge, reason: from === undefined ? word : GAUGES.levelFrom(word, from) };
   };
   const size = (usage: Usage) => format.usedOfTotal(usage.used_bytes, usage.total_bytes);

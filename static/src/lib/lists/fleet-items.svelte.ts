@@ -25,10 +25,7 @@ export type ItemQuery = Readonly<
 > & { readonly limit: number };
 
 /** `round` makes it reload as well. Creates effects: call it during setup. */
-export function loadItems(
-  query: () => ItemQuery | undefined,
-  round = () => 0,
-): Loader<FleetItems> {
+export function loadItems(query: () => ItemQuery | undefined, round = () => 0): Loader<FleetItems> {
   const path = () => {
     const fields = Object.entries(query() ?? {}).filter(([, value]) => value !== undefined);
     const search = fields.map(([name, value]) => `${name}=${encodeURIComponent(String(value))}`);

@@ -13,7 +13,10 @@ export interface RemovedItem {
 }
 
 /** The latest first. What an unknown or shortened list lacks may still be there. */
-export function removedOf(lists: readonly HeldList[], stored: readonly StoredSeries[]): RemovedItem[] {
+export function removedOf(
+  lists: readonly HeldList[],
+  stored: readonly StoredSeries[],
+): RemovedItem[] {
   const listed = new Set(
     lists.flatMap(({ list }) => list.items.map(({ name }) => `${list.kind}:${name}`)),
   );

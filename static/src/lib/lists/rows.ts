@@ -96,7 +96,9 @@ export function worstOf(lists: readonly HeldList[]): ItemState | undefined {
   const has = ({ list, unknown }: HeldList, wanted: ItemState) =>
     list.items.some(({ state }) => state === wanted) ||
     (wanted === 'unknown' && (unknown !== undefined || Boolean(list.omitted)));
-  return ITEM_STATES.find((state) => state !== 'ok' && lists.some((hostList) => has(hostList, state)));
+  return ITEM_STATES.find(
+    (state) => state !== 'ok' && lists.some((hostList) => has(hostList, state)),
+  );
 }
 
 /** The lists with only the problems that no alert names, the worst first. */

@@ -53,9 +53,7 @@ export function linesOfStack(
   const ranked = [...peaks].sort((a, b) => b[1] - a[1]).map(([series]) => series);
   // The server sends its sum of the small items under the pattern itself.
   const allFit = ranked.length <= MAX_LINES && !peaks.has(pattern);
-  const named = ranked
-    .filter((series) => series !== pattern)
-    .slice(0, MAX_LINES - Number(!allFit));
+  const named = ranked.filter((series) => series !== pattern).slice(0, MAX_LINES - Number(!allFit));
   const lines = named.map((series) => ({ name: readMetric(series).item ?? '', parts: [series] }));
   const parts = ranked.filter((series) => !named.includes(series));
   const others = allFit ? [] : [{ name: STACK.others, parts, isOthers: true }];

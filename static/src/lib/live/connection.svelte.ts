@@ -241,7 +241,12 @@ export class Connection {
       this.pipeline,
       serverNowMs,
     );
-    this.#fleet.settle(nowMs, serverNowMs, lateCountsFromMs, this.#newestServerMs + LATENESS_GRACE_MS);
+    this.#fleet.settle(
+      nowMs,
+      serverNowMs,
+      lateCountsFromMs,
+      this.#newestServerMs + LATENESS_GRACE_MS,
+    );
   }
 
   #receive(message: FromWorker): void {

@@ -207,7 +207,10 @@ export class Mirror {
         this.#infos.delete(index);
       }
       indices[taken] = index;
-      fields.set(this.#fields.subarray(index * FIELD_COUNT, (index + 1) * FIELD_COUNT), taken * FIELD_COUNT);
+      fields.set(
+        this.#fields.subarray(index * FIELD_COUNT, (index + 1) * FIELD_COUNT),
+        taken * FIELD_COUNT,
+      );
       taken += 1;
     }
     const batch: Batch = {

@@ -3,7 +3,7 @@ import { HostStore } from '../fleet/store';
 import * as format from '../format';
 import type { Row } from '../generated';
 import { ROW_FIELDS } from '../generated/constants';
-import { DIVISOR, FIELD, FIELD_COUNT, SENT_FIELD_COUNT, readPoints, readRow } from './rows';
+import { DIVISOR, FIELD, FIELD_COUNT, readPoints, readRow, SENT_FIELD_COUNT } from './rows';
 
 /** The page's names of figures, where the server has others. */
 const NAMES: Readonly<Record<string, string>> = {
@@ -27,7 +27,9 @@ const NAMES: Readonly<Record<string, string>> = {
 
 it('figures are in the order in which the server sends them', () => {
   const names = Object.keys(FIELD);
-  expect(names.slice(0, SENT_FIELD_COUNT)).toEqual(ROW_FIELDS.map((field) => NAMES[field] ?? field));
+  expect(names.slice(0, SENT_FIELD_COUNT)).toEqual(
+    ROW_FIELDS.map((field) => NAMES[field] ?? field),
+  );
   expect(Object.values(FIELD)).toEqual(names.map((_, position) => position));
   expect([names.length, DIVISOR.length]).toEqual([FIELD_COUNT, SENT_FIELD_COUNT]);
 });

@@ -66,12 +66,7 @@ const INTERVAL_WEIGHT = 0.25;
  * Applies one row, `[index, mask, value, …]`, to the figures of its host, which begin at `start`.
  * Figures that only a newer server knows come last, and are ignored.
  */
-export function readRow(
-  row: Row,
-  fields: Float64Array,
-  start: number,
-  serverTimeMs: number,
-): void {
+export function readRow(row: Row, fields: Float64Array, start: number, serverTimeMs: number): void {
   const bits = row[1] % MASK_END;
   let next = 2;
   const time = start + FIELD.timestampMs;

@@ -23,7 +23,9 @@ export class SocketProblem {
     this.#turn += 1;
     const turn = this.#turn;
     const hasFailed = state.phase === 'waiting' && ['unreachable', 'silent'].includes(state.why);
-    const { isResponse, problem } = hasFailed ? await this.#probe() : { isResponse: false, problem: '' };
+    const { isResponse, problem } = hasFailed
+      ? await this.#probe()
+      : { isResponse: false, problem: '' };
     if (turn !== this.#turn) return;
     this.#hasResponded = isResponse;
     this.#report(problem);

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { Backoff } from '../backoff';
-import { LiveSocket, IDLE_TIMEOUT_MS, type SocketState } from './socket';
+import { IDLE_TIMEOUT_MS, LiveSocket, type SocketState } from './socket';
 
 /** Stands in for the browser's WebSocket; the test acts as the server. */
 class FakeWebSocket {

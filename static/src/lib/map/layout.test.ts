@@ -1,5 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { layOut, originOf, positionAt, type MapLayout, type Space, type GroupSizes } from './layout';
+import {
+  layOut,
+  originOf,
+  positionAt,
+  type GroupSizes,
+  type MapLayout,
+  type Space,
+} from './layout';
 
 const SCREEN: Space = { width: 1_208, height: 560, rem: 16, isCoarse: false };
 const PHONE: Space = { width: 336 * 3, height: 560 * 3, rem: 48, isCoarse: true };

@@ -134,7 +134,11 @@ export function layOut(groups: GroupSizes, space: Space, before?: MapLayout): Ma
 }
 
 /** The same sizes as before, if the groups have changed little. */
-function keep(groups: GroupSizes, space: Space, before: MapLayout | undefined): MapLayout | undefined {
+function keep(
+  groups: GroupSizes,
+  space: Space,
+  before: MapLayout | undefined,
+): MapLayout | undefined {
   if (before?.width !== space.width) return undefined;
   const layout = { ...before, ...blocksOf(groups, space, before) };
   const share = layout.height / space.height;
@@ -173,7 +177,10 @@ function withText(text: TextShape, groups: GroupSizes, space: Space): MapLayout 
 /** Nothing is pointed at on a phone, so names are worth a little scrolling there. */
 function scrolledNames(groups: GroupSizes, space: Space): MapLayout | undefined {
   if (!space.isCoarse) return undefined;
-  return withText(NAMES, groups, { ...space, height: Math.floor(space.height * MAX_SCROLLED_HEIGHT) });
+  return withText(NAMES, groups, {
+    ...space,
+    height: Math.floor(space.height * MAX_SCROLLED_HEIGHT),
+  });
 }
 
 /** The largest whole number up to `max` that fits; `min` does. */

@@ -74,7 +74,13 @@ function nearest(
 }
 
 /** In a row of `next`, the cell closest to the column of `position`. */
-function inColumn(layout: MapLayout, next: Block, block: Block, position: number, row: number): number {
+function inColumn(
+  layout: MapLayout,
+  next: Block,
+  block: Block,
+  position: number,
+  row: number,
+): number {
   const x = centre(layout, block, position);
   const column = Math.floor((x - next.x) / layout.pitchX);
   const within = row * next.columns + Math.max(0, Math.min(next.columns - 1, column));

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import {
+  channelsOf,
   editsOf,
   extrasOf,
   freeName,
-  channelsOf,
   removalOf,
   singleScopeOf,
   valuesOf,

@@ -8,8 +8,8 @@ import {
   isTable,
   tableAt,
   valueAt,
-  type StoredSecret,
   type SettingsTable,
+  type StoredSecret,
 } from '../settings/values';
 import { NOTIFICATION_FORM as MESSAGES } from '../words/notifications';
 import { filterOf, scopeOf, type RouteScope } from './scope';

@@ -69,7 +69,9 @@ export function merged(entries: readonly LogEntry[]): LogEntry[] {
 }
 
 /** Newest first, and why some logs are missing. */
-export async function readLog(isAdmin: boolean): Promise<{ entries: LogEntry[]; problems: string[] }> {
+export async function readLog(
+  isAdmin: boolean,
+): Promise<{ entries: LogEntry[]; problems: string[] }> {
   const logs = await Promise.allSettled([
     ...PARTS.map(async (part) =>
       entriesOf(

@@ -50,7 +50,12 @@ export const withdrawalsOf = (file: unknown) =>
 
 export const aboutOf = ({ about }: Note): string[] => (about === undefined ? [] : [about].flat());
 
-export const newRow = (kind: EntryRow['kind'], subject: string, name = subject, group = ''): EntryRow => ({
+export const newRow = (
+  kind: EntryRow['kind'],
+  subject: string,
+  name = subject,
+  group = '',
+): EntryRow => ({
   kind,
   subject,
   isShown: false,

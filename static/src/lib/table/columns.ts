@@ -144,7 +144,11 @@ export function formatColumns(
 }
 
 /** The columns that fit into a width, in rem: the least important are left out first. */
-export function fitting(columns: readonly HostColumn[], widthRem: number, gapRem: number): HostColumn[] {
+export function fitting(
+  columns: readonly HostColumn[],
+  widthRem: number,
+  gapRem: number,
+): HostColumn[] {
   const fits: HostColumn[] = [];
   let taken = 0;
   // A metric is there only because somebody chose it.

@@ -85,6 +85,8 @@ export function layOutTable(
 
 /** Height of a card with these columns. */
 export function cardHeightRem(columns: readonly HostColumn[]): number {
-  const metricColumns = columns.filter((column) => !['name', 'level', 'labels'].includes(column)).length;
+  const metricColumns = columns.filter(
+    (column) => !['name', 'level', 'labels'].includes(column),
+  ).length;
   return CARD_REM + Math.ceil(metricColumns / METRICS_PER_LINE) * CARD_LINE_REM;
 }

@@ -11,8 +11,8 @@ import {
   formatColumns,
   isSortKey,
   parseColumns,
-  type HostColumn,
   type Direction,
+  type HostColumn,
   type SortKey,
 } from './columns';
 
@@ -39,7 +39,9 @@ class Table {
   /** As in the style sheet: a phone shows cards. */
   readonly isCards = $derived(this.#phone.current);
   readonly defaults = $derived(this.isCards ? CARD_COLUMNS : DEFAULT_COLUMNS);
-  readonly columns: readonly HostColumn[] = $derived(parseColumns(this.#columnsText, this.defaults));
+  readonly columns: readonly HostColumn[] = $derived(
+    parseColumns(this.#columnsText, this.defaults),
+  );
   /** Chosen columns without room. */
   hidden: readonly HostColumn[] = $state.raw([]);
 

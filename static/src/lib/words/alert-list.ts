@@ -1,6 +1,6 @@
 /** The words of the Alerts view: its tabs, filters, rows and empty states. */
 
-import type { Order, AlertTab } from '../alerts/list';
+import type { AlertTab, Order } from '../alerts/list';
 import * as format from '../format';
 import type { AlertEntry, AlertingState } from '../generated';
 import { alerts, condition, hostName, moment, NONE_ACTIVE, subjectName } from './alerts';

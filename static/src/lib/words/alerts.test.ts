@@ -103,8 +103,12 @@ describe('the end of an alert', () => {
     ).toBe(7);
     expect(messages.end('recovered')).toBe('Recovered');
     expect(messages.end('rule_removed', { item: { missing: true } })).toBe('Dismissed');
-    expect(messages.end('rule_removed', { progress: { revision: 0, paused: true } })).toBe('Paused');
+    expect(messages.end('rule_removed', { progress: { revision: 0, paused: true } })).toBe(
+      'Paused',
+    );
     expect(messages.end('newer' as never)).toBe('Ended');
-    expect(messages.mark(alertOf({ cleared_ms: 1, reason: 'gone' }))).toContain('No longer reported');
+    expect(messages.mark(alertOf({ cleared_ms: 1, reason: 'gone' }))).toContain(
+      'No longer reported',
+    );
   });
 });

@@ -54,7 +54,12 @@ function entryName(part: SettingsPart, key: string, entry: unknown): string {
   return `the ${partName(part)} of ${[at('hosts'), ...labels].filter(Boolean).join(', ')}`;
 }
 
-function describeListChange(part: SettingsPart, key: string, before: unknown[], after: unknown[]): string[] {
+function describeListChange(
+  part: SettingsPart,
+  key: string,
+  before: unknown[],
+  after: unknown[],
+): string[] {
   const only = (list: unknown[], other: unknown[]) =>
     list.filter((entry) => !other.some((one) => isSame(one, entry)));
   const name = (entry: unknown) => entryName(part, key, entry);
@@ -84,7 +89,11 @@ function describeChange(subject: string, keys: Path, before: unknown, after: unk
     if (isSame(after, null)) return [`Removed the tag ${key ?? ''} from ${subject}.`];
   }
   const named = KEY_NAMES.get(keys.join());
-  const what = named ? `the ${named} of ${subject}` : key ? `“${spaced(keys)}” in ${subject}` : subject;
+  const what = named
+    ? `the ${named} of ${subject}`
+    : key
+      ? `“${spaced(keys)}” in ${subject}`
+      : subject;
   const [from, to] = [shown(before, key), shown(after, key)];
   if (isSame(after, null)) return [`Removed ${what} (${from}).`];
   if (isSame(before, null))

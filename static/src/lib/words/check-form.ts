@@ -2,7 +2,9 @@
 
 import type { CheckKind } from '../checks/fields';
 
-export const CHECK_KINDS: Readonly<Record<CheckKind, { label: string; example: string; hint: string }>> = {
+export const CHECK_KINDS: Readonly<
+  Record<CheckKind, { label: string; example: string; hint: string }>
+> = {
   http: {
     label: 'HTTP',
     example: 'https://shop.example.com/health',

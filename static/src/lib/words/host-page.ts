@@ -271,7 +271,11 @@ export function describeDuration(milliseconds: number): string {
 }
 
 /** Why the charts have no history. */
-export function describeHistoryError(kind: HistoryErrorKind, reason: string, isLive: boolean): string {
+export function describeHistoryError(
+  kind: HistoryErrorKind,
+  reason: string,
+  isLive: boolean,
+): string {
   const live = isLive ? ' New samples are still drawn.' : '';
   switch (kind) {
     case 'off':
@@ -376,7 +380,9 @@ function summarisedThreshold({ resource, from, from_level }: RuleLimit): string[
 export function rulesSummary({ rules, notifications, timestamp_ms }: HostRules): string {
   if (timestamp_ms === undefined) return 'none reported yet.';
   if (rules.some(({ name }) => name === 'paused')) return 'none, as this host is paused.';
-  const thresholds = rules.flatMap(({ limit: threshold }) => (threshold ? summarisedThreshold(threshold) : []));
+  const thresholds = rules.flatMap(({ limit: threshold }) =>
+    threshold ? summarisedThreshold(threshold) : [],
+  );
   const alerts =
     thresholds.length === 0
       ? 'no threshold for CPU, memory or disks'

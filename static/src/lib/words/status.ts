@@ -35,12 +35,18 @@ export const UPDATES = {
 
 const UNKNOWN: HealthStatus = { health: 'unknown', text: 'unknown' };
 
-export function connectionCondition(state: SocketState, isQuiet: boolean, online: boolean): HealthStatus {
+export function connectionCondition(
+  state: SocketState,
+  isQuiet: boolean,
+  online: boolean,
+): HealthStatus {
   // As in the notice: a network may be gone long before a connection over it counts as broken.
   if (!online && (isQuiet || state.phase !== 'open')) return { health: 'bad', text: 'offline' };
   switch (state.phase) {
     case 'open':
-      return isQuiet ? { health: 'waiting', text: 'no data' } : { health: 'good', text: 'connected' };
+      return isQuiet
+        ? { health: 'waiting', text: 'no data' }
+        : { health: 'good', text: 'connected' };
     case 'connecting':
       return { health: 'waiting', text: 'connecting' };
     case 'waiting':
@@ -121,7 +127,11 @@ export const BROKEN: Notice = {
 };
 
 /** About the page's own connection; `null` while it is open, or not tried yet. */
-export function connectionNotice(state: SocketState, wasOpen: boolean, nowMs: number): Notice | null {
+export function connectionNotice(
+  state: SocketState,
+  wasOpen: boolean,
+  nowMs: number,
+): Notice | null {
   if (state.phase === 'open' || (state.phase === 'connecting' && !wasOpen)) return null;
   // The form to sign in follows, or another connection.
   if (state.phase === 'waiting' && state.why === 'signed-out') return null;
@@ -255,7 +265,12 @@ const SOUND: Readonly<Partial<Record<string, HealthStatus>>> = {
 
 export function partsOf(known: Known, alerts: AlertsStatus): Part[] {
   const { state, isQuiet, online, isReceiving, link, pipeline, history } = known;
-  const part = (id: Part['id'], health: Health, fault: HealthStatus | Lag | null, name = ''): Part =>
+  const part = (
+    id: Part['id'],
+    health: Health,
+    fault: HealthStatus | Lag | null,
+    name = '',
+  ): Part =>
     fault === null
       ? { id, ...((isReceiving ? SOUND[name] : undefined) ?? UNKNOWN) }
       : { id, health, ...fault, isFaulty: true };

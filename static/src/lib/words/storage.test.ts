@@ -15,7 +15,10 @@ const observerAlerts = (resource: string, note: string): AlertEntry => ({
 test('a full disk and a damaged state of the observer are notices with their remedy', () => {
   const notices = storageNotices(
     [{ kind: 'disk_full', text: 'make room' }],
-    [observerAlerts('hub-database', 'run `resources repair`'), observerAlerts('notification:phone', '403')],
+    [
+      observerAlerts('hub-database', 'run `resources repair`'),
+      observerAlerts('notification:phone', '403'),
+    ],
   );
   expect(notices.map(({ summary, next }) => `${summary} ${next}`)).toEqual([
     'The hub’s disk is full. make room',

@@ -14,7 +14,11 @@ export function storageNotices(
   problems: readonly StorageProblem[],
   observerAlerts: readonly AlertEntry[],
 ): Notice[] {
-  const serverProblems = problems.map(({ kind, text }) => ({ kind, heading: HEADINGS[kind], text }));
+  const serverProblems = problems.map(({ kind, text }) => ({
+    kind,
+    heading: HEADINGS[kind],
+    text,
+  }));
   const observerProblems = observerAlerts
     .filter(({ resource }) => resource === 'hub-database')
     .map(({ item, note = '' }) => ({

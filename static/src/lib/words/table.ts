@@ -14,8 +14,8 @@ import {
   labelOf,
   metricOf,
   SORT_SHORTCUTS,
-  type HostColumn,
   type FixedColumn,
+  type HostColumn,
   type LabelColumn,
 } from '../table/columns';
 import { condition } from './alerts';

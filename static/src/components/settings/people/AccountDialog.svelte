@@ -1,7 +1,7 @@
 <!-- Sets a password, resets a second factor, or removes an account. -->
 <script lang="ts">
   import type { Person } from '../../../lib/generated';
-  import type { Accounts, AccountAction } from '../../../lib/settings/people.svelte';
+  import type { AccountAction, Accounts } from '../../../lib/settings/people.svelte';
   import { visitor } from '../../../lib/visitor.svelte';
   import { CONFIRM, ROW } from '../../../lib/words/people';
   import Dialog from '../../../ui/Dialog.svelte';

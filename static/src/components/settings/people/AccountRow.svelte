@@ -3,7 +3,7 @@
   import { clock } from '../../../lib/clock.svelte';
   import type { Person } from '../../../lib/generated';
   import { Form } from '../../../lib/settings/form.svelte';
-  import type { Accounts, AccountAction } from '../../../lib/settings/people.svelte';
+  import type { AccountAction, Accounts } from '../../../lib/settings/people.svelte';
   import { visitor } from '../../../lib/visitor.svelte';
   import { facts, ROLE_NAMES, ROW } from '../../../lib/words/people';
   import FormProblem from '../../../ui/FormProblem.svelte';
