@@ -13,7 +13,7 @@
 
   const LOADERS: Readonly<Record<Section, () => Promise<{ default: Component }>>> = {
     notifications: () => import('../components/settings/Notifications.svelte'),
-    limits: () => import('../components/settings/Limits.svelte'),
+    limits: () => import('../components/settings/Thresholds.svelte'),
     machines: () => import('../components/settings/Machines.svelte'),
     checks: () => import('../components/settings/Checks.svelte'),
     status: () => import('../components/settings/StatusPage.svelte'),

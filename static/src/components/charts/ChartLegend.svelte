@@ -1,8 +1,8 @@
 <!-- What the marks in a chart mean: its thresholds and its usual range. -->
 <script lang="ts">
   import type { Chart } from '../../lib/charts/charts';
-  import type { ThresholdLine } from '../../lib/charts/limits';
   import { DASHES } from '../../lib/charts/palette';
+  import type { ThresholdLine } from '../../lib/charts/thresholds';
   import * as messages from '../../lib/words/host-page';
 
   interface Props {

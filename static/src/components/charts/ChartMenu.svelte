@@ -1,8 +1,8 @@
 <!-- The menu of a chart: its thresholds, its download, and what its marks mean. -->
 <script lang="ts">
   import { resourcesOf, type Chart } from '../../lib/charts/charts';
-  import type { ThresholdLine } from '../../lib/charts/limits';
   import { rangeQuery, type TimeRange } from '../../lib/charts/range';
+  import type { ThresholdLine } from '../../lib/charts/thresholds';
   import type { CsvFile } from '../../lib/csv';
   import type { ResourceThresholds } from '../../lib/generated';
   import { link } from '../../lib/route.svelte';

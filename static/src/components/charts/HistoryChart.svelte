@@ -7,12 +7,12 @@
   import { exportRequests } from '../../lib/charts/export';
   import type { HistoryResponse } from '../../lib/charts/history';
   import { HistoryLoader } from '../../lib/charts/history-loader.svelte';
-  import { isAcross, thresholdLines } from '../../lib/charts/limits';
   import type { Navigation } from '../../lib/charts/navigation.svelte';
   import type { ChartPalette } from '../../lib/charts/palette';
   import { columnsFor } from '../../lib/charts/plot.svelte';
   import type { Picture } from '../../lib/charts/plot-options';
   import { isIn, rangeKey } from '../../lib/charts/range';
+  import { isAcross, thresholdLines } from '../../lib/charts/thresholds';
   import type { Timeline } from '../../lib/charts/timeline.svelte';
   import * as times from '../../lib/charts/times';
   import { formatValue } from '../../lib/charts/units';
@@ -20,11 +20,11 @@
   import type { CsvFile } from '../../lib/csv';
   import * as format from '../../lib/format';
   import type { AlertEntry, ResourceThresholds, RuleText } from '../../lib/generated';
-  import { openThresholdForm } from '../../lib/limits/open';
-  import { metricsOfSeries } from '../../lib/limits/target';
   import { linesOfStack } from '../../lib/lists/stacks';
   import { Loader } from '../../lib/loader.svelte';
   import { apiAddress, request } from '../../lib/request';
+  import { openThresholdForm } from '../../lib/thresholds/open';
+  import { metricsOfSeries } from '../../lib/thresholds/target';
   import { visitor } from '../../lib/visitor.svelte';
   import * as messages from '../../lib/words/host-page';
   import ChartLegend from './ChartLegend.svelte';

@@ -3,10 +3,10 @@
   import { tick, untrack, type Snippet } from 'svelte';
   import type { Episodes } from '../../lib/alerts/episodes.svelte';
   import type { Chart } from '../../lib/charts/charts';
-  import { chartOfResource } from '../../lib/charts/limits';
   import type { Navigation } from '../../lib/charts/navigation.svelte';
   import { readPalette } from '../../lib/charts/palette';
   import { rangeKey } from '../../lib/charts/range';
+  import { chartOfResource } from '../../lib/charts/thresholds';
   import type { Timeline } from '../../lib/charts/timeline.svelte';
   import type { Detail } from '../../lib/fleet/detail';
   import type { RuleText } from '../../lib/generated';

@@ -6,10 +6,10 @@
   import type { Checks, NextRuns } from '../../lib/generated';
   import { draftOf, SCHEDULES } from '../../lib/jobs/draft';
   import { addJob, editJob, type NewUrl } from '../../lib/jobs/saving';
-  import { whileTyping } from '../../lib/limits/api';
   import { Loader } from '../../lib/loader.svelte';
   import { Form } from '../../lib/settings/form.svelte';
   import { PARTS } from '../../lib/settings/part.svelte';
+  import { whileTyping } from '../../lib/thresholds/api';
   import { CHECK_FORM } from '../../lib/words/check-form';
   import { EXAMPLES, JOB_FORM as MESSAGES, timeIn } from '../../lib/words/jobs';
   import { failure } from '../../lib/words/settings';

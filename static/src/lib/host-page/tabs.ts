@@ -2,7 +2,7 @@
 
 import { LIST, partsOf } from '../alerts/kinds';
 import type { Chart } from '../charts/charts';
-import { chartOfResource } from '../charts/limits';
+import { chartOfResource } from '../charts/thresholds';
 import type { HeldList } from '../generated';
 import { itemOfResource } from '../lists/item-charts';
 import type { Query } from '../route';

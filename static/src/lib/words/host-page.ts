@@ -2,8 +2,8 @@
 
 import type { Chart, ChartNames } from '../charts/charts';
 import type { HistoryErrorKind } from '../charts/history';
-import type { ThresholdLine } from '../charts/limits';
 import type { Length } from '../charts/range';
+import type { ThresholdLine } from '../charts/thresholds';
 import { formatAxisValue, formatValue } from '../charts/units';
 import type { Freshness } from '../fleet/store';
 import * as format from '../format';

@@ -4,11 +4,11 @@ import { hostTitle } from '../fleet/display-names.svelte';
 import { labelText } from '../fleet/label';
 import * as format from '../format';
 import type { LimitReplay, Threshold, ThresholdTarget } from '../generated';
-import type { ThresholdPart } from '../limits/api';
-import { isOn, numberOf, textOf } from '../limits/draft';
-import { isPattern, type Scope } from '../limits/target';
 import { familyUnit } from '../metrics';
 import type { SettingsTable } from '../settings/values';
+import type { ThresholdPart } from '../thresholds/api';
+import { isOn, numberOf, textOf } from '../thresholds/draft';
+import { isPattern, type Scope } from '../thresholds/target';
 import { hosts } from './common';
 import { metricName } from './metrics';
 

@@ -2,8 +2,13 @@
 <script lang="ts">
   import type { LimitReplay } from '../../lib/generated';
   import type { Loader } from '../../lib/loader.svelte';
-  import { REPLAY, replayDetails, replayHeadline, type LeftOutHosts } from '../../lib/words/limits';
   import { failure } from '../../lib/words/settings';
+  import {
+    REPLAY,
+    replayDetails,
+    replayHeadline,
+    type LeftOutHosts,
+  } from '../../lib/words/thresholds';
 
   interface Props {
     replay: Loader<LimitReplay>;

@@ -2,14 +2,14 @@
 <script lang="ts">
   import { untrack } from 'svelte';
   import type { ThresholdTarget as Target } from '../../lib/generated';
-  import { detailOf, save } from '../../lib/limits/api';
-  import { numberOf, textOf } from '../../lib/limits/draft';
-  import { ALL, hasLevel } from '../../lib/limits/target';
   import { validationError } from '../../lib/settings/form.svelte';
-  import { LEVEL, SCOPE, scopeName, THRESHOLD } from '../../lib/words/limits';
+  import { detailOf, save } from '../../lib/thresholds/api';
+  import { numberOf, textOf } from '../../lib/thresholds/draft';
+  import { ALL, hasLevel } from '../../lib/thresholds/target';
+  import { LEVEL, SCOPE, scopeName, THRESHOLD } from '../../lib/words/thresholds';
   import Dialog from '../../ui/Dialog.svelte';
   import Field from '../../ui/Field.svelte';
-  import CurrentValueNote from './InForceNote.svelte';
+  import CurrentValueNote from './CurrentValueNote.svelte';
   import ScopeField from './ScopeField.svelte';
 
   /** Without `fixed`, metric and hosts are typed. */

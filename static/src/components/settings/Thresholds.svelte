@@ -1,11 +1,11 @@
 <!-- The thresholds that raise alerts, and the levels that colour resources. -->
 <script lang="ts">
   import type { ThresholdTarget as Target } from '../../lib/generated';
-  import { openThresholdForm } from '../../lib/limits/open';
   import { manualLink } from '../../lib/manual/link';
   import { openDialog } from '../../lib/open-dialog';
-  import EntryList from '../limits/EntryList.svelte';
-  import LevelForm from '../limits/LevelForm.svelte';
+  import { openThresholdForm } from '../../lib/thresholds/open';
+  import EntryList from '../thresholds/EntryList.svelte';
+  import LevelForm from '../thresholds/LevelForm.svelte';
 
   const editThreshold = (target?: Target) =>
     openThresholdForm(

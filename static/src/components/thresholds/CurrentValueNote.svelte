@@ -1,11 +1,11 @@
 <!-- What applies to a target now and where that comes from, and the more specific settings that win. -->
 <script lang="ts">
   import type { ThresholdDetail } from '../../lib/generated';
-  import type { ThresholdPart } from '../../lib/limits/api';
   import type { Loader } from '../../lib/loader.svelte';
   import { PARTS } from '../../lib/settings/part.svelte';
-  import { entryText, SCOPE, targetName, THRESHOLD } from '../../lib/words/limits';
+  import type { ThresholdPart } from '../../lib/thresholds/api';
   import { failure, SETTINGS } from '../../lib/words/settings';
+  import { entryText, SCOPE, targetName, THRESHOLD } from '../../lib/words/thresholds';
   import Origin from '../settings/Origin.svelte';
 
   const { topic, detail }: { topic: ThresholdPart; detail: Loader<ThresholdDetail> } = $props();

@@ -3,7 +3,11 @@
   import { untrack } from 'svelte';
   import type { LimitReplay } from '../../lib/generated';
   import { MAX_HISTORY_NAMES } from '../../lib/generated/constants';
-  import { detailOf, save, whileTyping } from '../../lib/limits/api';
+  import { MetricNames } from '../../lib/metric-names.svelte';
+  import { Form, validationError } from '../../lib/settings/form.svelte';
+  import { PARTS } from '../../lib/settings/part.svelte';
+  import type { SettingsTable } from '../../lib/settings/values';
+  import { detailOf, save, whileTyping } from '../../lib/thresholds/api';
   import {
     draftOf,
     FIELDS,
@@ -14,21 +18,17 @@
     valuesOf,
     type RuleField,
     type TypedValues,
-  } from '../../lib/limits/draft';
-  import type { ThresholdFormRequest } from '../../lib/limits/open';
-  import { ALL, hasLevel } from '../../lib/limits/target';
-  import { MetricNames } from '../../lib/metric-names.svelte';
-  import { Form, validationError } from '../../lib/settings/form.svelte';
-  import { PARTS } from '../../lib/settings/part.svelte';
-  import type { SettingsTable } from '../../lib/settings/values';
-  import * as messages from '../../lib/words/limits';
-  import { THRESHOLD } from '../../lib/words/limits';
+  } from '../../lib/thresholds/draft';
+  import type { ThresholdFormRequest } from '../../lib/thresholds/open';
+  import { ALL, hasLevel } from '../../lib/thresholds/target';
   import { FORM } from '../../lib/words/settings';
+  import * as messages from '../../lib/words/thresholds';
+  import { THRESHOLD } from '../../lib/words/thresholds';
   import Dialog from '../../ui/Dialog.svelte';
   import Field from '../../ui/Field.svelte';
   import SelectField from '../../ui/SelectField.svelte';
   import PartNotice from '../settings/PartNotice.svelte';
-  import CurrentValueNote from './InForceNote.svelte';
+  import CurrentValueNote from './CurrentValueNote.svelte';
   import ReplayNote from './ReplayNote.svelte';
   import ScopeField from './ScopeField.svelte';
 

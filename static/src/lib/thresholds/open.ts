@@ -15,7 +15,7 @@ export interface ThresholdFormRequest {
 export async function openThresholdForm(request: ThresholdFormRequest): Promise<void> {
   // Saving needs the revisions of both parts.
   const [{ default: Form }] = await Promise.all([
-    import('../../components/limits/LimitForm.svelte'),
+    import('../../components/thresholds/ThresholdForm.svelte'),
     PARTS.rules.load(),
     PARTS.levels.load(),
   ]);

@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 import type { RuleLimit } from '../generated';
 import { CHART_NAMES, thresholdLine } from '../words/host-page';
 import { chartsOf, plainChart } from './charts';
-import { chartOfResource, isAcross, thresholdLines, type ActiveRules } from './limits';
 import { valueRange } from './plot-options';
+import { chartOfResource, isAcross, thresholdLines, type ActiveRules } from './thresholds';
 
 const chartsFrom = (...series: string[]) => chartsOf(series, CHART_NAMES);
 
