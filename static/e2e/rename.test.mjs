@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { before, describe } from 'node:test';
 import { it, until, useStage } from './harness.mjs';
-import { fetchInstaller, install, startNats, startServing } from './machine-hub.mjs';
+import { fetchInstaller, install, startNats, startServing } from './installing-hub.mjs';
 import { useHub } from './settings.mjs';
 
 /** What keeps a former name on purpose. */

@@ -2,8 +2,8 @@
   import type { Component } from 'svelte';
   import AccountMenu from './components/AccountMenu.svelte';
   import FleetHead from './components/FleetHead.svelte';
+  import AddButton from './components/hosts/AddButton.svelte';
   import HubFaults from './components/HubFaults.svelte';
-  import AddButton from './components/machines/AddButton.svelte';
   import MoreMenu from './components/MoreMenu.svelte';
   import Navigation from './components/Navigation.svelte';
   import Notices from './components/Notices.svelte';
@@ -34,7 +34,7 @@
   let table: Promise<{ default: Component }> | undefined;
 
   /** The views other than the table are loaded when one of them is first opened. */
-  const VIEWS: Readonly<Record<View | 'machine', () => Promise<{ default: Component }>>> = {
+  const VIEWS: Readonly<Record<View | 'onlyHost', () => Promise<{ default: Component }>>> = {
     // A separate task, so that the first one does not become too long.
     table: () => (table ??= new Promise((resolve) => setTimeout(resolve, 0, { default: Fleet }))),
     map: () => import('./views/Map.svelte'),
@@ -44,7 +44,7 @@
     check: () => import('./views/Check.svelte'),
     items: () => import('./views/Items.svelte'),
     host: () => import('./views/Host.svelte'),
-    machine: () => import('./views/Machine.svelte'),
+    onlyHost: () => import('./views/OnlyHost.svelte'),
     compare: () => import('./views/Compare.svelte'),
     wall: () => import('./views/Wall.svelte'),
     manual: () => import('./views/Manual.svelte'),
@@ -88,7 +88,7 @@
   const addHostCommand = $derived(visitor.seesAddHostCommand ? connection.addHostCommand : '');
 
   /** By itself, so that other changes of the address do not load the view again. */
-  const name = $derived(firstScreen.host === undefined ? route.view : 'machine');
+  const name = $derived(firstScreen.host === undefined ? route.view : 'onlyHost');
   const view = $derived(VIEWS[name]());
 
   /** These views are empty without a host. */
@@ -179,7 +179,7 @@
   </header>
 {/if}
 
-<div class="page" data-view={name === 'machine' ? 'host' : name} class:wall={isWall}>
+<div class="page" data-view={name === 'onlyHost' ? 'host' : name} class:wall={isWall}>
   {#if !visitor.mustSignIn}<Notices {isWall} />{/if}
 
   <main>

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
-import { startNats, startServing } from '../machine-hub.mjs';
+import { startNats, startServing } from '../installing-hub.mjs';
 import { Program, startAnalyzer, startSimulation, startWeb, until } from '../programs.mjs';
 import { HOSTS } from './fleet.mjs';
 import { connectPublisher } from './nats.mjs';

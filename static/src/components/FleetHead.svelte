@@ -2,7 +2,7 @@
 <script lang="ts">
   import { firstScreen } from '../lib/first-screen.svelte';
   import { fleet } from '../lib/fleet/fleet.svelte';
-  import { trackerHosts } from '../lib/machines/trackers';
+  import { trackerHosts } from '../lib/hosts/trackers';
   import { link, route } from '../lib/route.svelte';
   import { table } from '../lib/table/table.svelte';
   import { visitor } from '../lib/visitor.svelte';
@@ -10,7 +10,7 @@
   import AlertBanner from './alerts/AlertBanner.svelte';
   import FilterActions from './filter/FilterActions.svelte';
   import FilterBar from './filter/FilterBar.svelte';
-  import AddButton from './machines/AddButton.svelte';
+  import AddButton from './hosts/AddButton.svelte';
   import OrderNote from './OrderNote.svelte';
   import Summary from './Summary.svelte';
   import TableMenu from './table/TableMenu.svelte';

@@ -14,7 +14,7 @@
   const LOADERS: Readonly<Record<Section, () => Promise<{ default: Component }>>> = {
     notifications: () => import('../components/settings/Notifications.svelte'),
     limits: () => import('../components/settings/Thresholds.svelte'),
-    machines: () => import('../components/settings/Machines.svelte'),
+    machines: () => import('../components/settings/Hosts.svelte'),
     checks: () => import('../components/settings/Checks.svelte'),
     status: () => import('../components/settings/StatusPage.svelte'),
     people: () => import('../components/settings/People.svelte'),

@@ -7,12 +7,12 @@
   import type { Form } from '../../lib/settings/form.svelte';
   import { visitor } from '../../lib/visitor.svelte';
   import { CHECK_ACTIONS as MESSAGES } from '../../lib/words/check-form';
+  import { ACTIONS } from '../../lib/words/hosts';
   import { REPLACE_URL } from '../../lib/words/jobs';
-  import { ACTIONS } from '../../lib/words/machines';
   import Icon from '../../ui/Icon.svelte';
   import Menu from '../../ui/Menu.svelte';
+  import { openSilence } from '../hosts/dialogs';
   import { openJob, openReplaceUrl } from '../jobs/dialogs';
-  import { openSilence } from '../machines/dialogs';
   import CheckDialog from './CheckDialog.svelte';
 
   interface Props {

@@ -13,8 +13,8 @@
   import Badge from '../../ui/Badge.svelte';
   import Icon from '../../ui/Icon.svelte';
   import HostBadge from '../HostBadge.svelte';
+  import HostNotes from '../hosts/HostNotes.svelte';
   import Instant from '../Instant.svelte';
-  import HostNotes from '../machines/MachineNotes.svelte';
 
   interface Props {
     host: string;

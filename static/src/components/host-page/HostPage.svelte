@@ -45,11 +45,11 @@
   import RangeBar from '../charts/RangeBar.svelte';
   import CsvButton from '../CsvButton.svelte';
   import HistoryNotice from '../HistoryNotice.svelte';
+  import HostActions from '../hosts/HostActions.svelte';
   import FactLists from '../lists/FactLists.svelte';
   import ItemHeader from '../lists/ItemHeader.svelte';
   import ListPanel from '../lists/ListPanel.svelte';
   import RemovedItems from '../lists/RemovedItems.svelte';
-  import HostActions from '../machines/HostActions.svelte';
   import UptimeReport from '../uptime/UptimeReport.svelte';
   import Gauges from './Gauges.svelte';
   import HostCharts from './HostCharts.svelte';

@@ -11,7 +11,7 @@
   import { CHANGES } from '../../lib/words/changes';
   import { SAVED, SECTIONS, SETTINGS } from '../../lib/words/settings';
   import FormProblem from '../../ui/FormProblem.svelte';
-  import { openInstallDialog } from '../machines/dialogs';
+  import { openInstallDialog } from '../hosts/dialogs';
   import SectionHead from './SectionHead.svelte';
 
   const AT_A_TIME = 50;

@@ -2,9 +2,9 @@
 <script lang="ts">
   import { fleet } from '../../lib/fleet/fleet.svelte';
   import type { People } from '../../lib/generated';
+  import { canAddHosts } from '../../lib/hosts/commands';
   import { connection } from '../../lib/live/connection.svelte';
   import { Loader } from '../../lib/loader.svelte';
-  import { canAddHosts } from '../../lib/machines/commands';
   import { link } from '../../lib/route.svelte';
   import { settingsOf } from '../../lib/settings/part.svelte';
   import { tableAt } from '../../lib/settings/values';

@@ -5,13 +5,13 @@ import { PARTS } from '../../lib/settings/part.svelte';
 
 /** Adds a host, or renames the one that is called `former`. */
 export async function openInstallDialog(former?: string): Promise<void> {
-  const { default: Dialog } = await import('./OfferDialog.svelte');
+  const { default: Dialog } = await import('./InstallDialog.svelte');
   const wantsDisplayName = await openDialog(Dialog, { former });
   if (wantsDisplayName && former !== undefined) await openEdit(former);
 }
 
 export const openUpgrade = async () =>
-  openDialog((await import('./OfferDialog.svelte')).default, {
+  openDialog((await import('./InstallDialog.svelte')).default, {
     former: undefined,
     isUpgrade: true,
   });

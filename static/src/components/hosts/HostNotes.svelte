@@ -2,11 +2,11 @@
 <script lang="ts">
   import { alerts } from '../../lib/alerts/alerts.svelte';
   import { fleet } from '../../lib/fleet/fleet.svelte';
+  import { trackerOf } from '../../lib/hosts/trackers';
   import { connection } from '../../lib/live/connection.svelte';
-  import { trackerOf } from '../../lib/machines/trackers';
   import { settingsOf } from '../../lib/settings/part.svelte';
   import { visitor } from '../../lib/visitor.svelte';
-  import { ACTIONS, EDIT, TRACKERS } from '../../lib/words/machines';
+  import { ACTIONS, EDIT, TRACKERS } from '../../lib/words/hosts';
   import { openUpgrade } from './dialogs';
 
   const { host }: { host: string } = $props();

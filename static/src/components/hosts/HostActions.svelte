@@ -7,7 +7,7 @@
   import { PARTS } from '../../lib/settings/part.svelte';
   import { valueAt } from '../../lib/settings/values';
   import { visitor } from '../../lib/visitor.svelte';
-  import { ACTIONS } from '../../lib/words/machines';
+  import { ACTIONS } from '../../lib/words/hosts';
   import FormProblem from '../../ui/FormProblem.svelte';
   import Icon from '../../ui/Icon.svelte';
   import Menu from '../../ui/Menu.svelte';

@@ -1,7 +1,7 @@
 <!-- The first screen while there is one host: its page, and how to add another. -->
 <script lang="ts">
+  import AddButton from '../components/hosts/AddButton.svelte';
   import HostPage from '../components/host-page/HostPage.svelte';
-  import AddButton from '../components/machines/AddButton.svelte';
   import { firstScreen } from '../lib/first-screen.svelte';
   import { fleet } from '../lib/fleet/fleet.svelte';
   import { visitor } from '../lib/visitor.svelte';

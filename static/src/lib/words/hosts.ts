@@ -2,7 +2,7 @@
 
 import * as format from '../format';
 import type { Offer, OfferStage, Tracker } from '../generated';
-import type { TrackerHosts } from '../machines/trackers';
+import type { TrackerHosts } from '../hosts/trackers';
 import { hosts } from './common';
 
 export const ACTIONS = {

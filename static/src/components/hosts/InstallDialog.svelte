@@ -4,8 +4,8 @@
   import { readHostName } from '../../lib/fleet/host-name';
   import type { NewOffer, Offer } from '../../lib/generated';
   import { MAX_HOST_BYTES } from '../../lib/generated/constants';
-  import { canAddHosts } from '../../lib/machines/commands';
-  import { hubHosts, isInstalling, isOpen } from '../../lib/machines/machines.svelte';
+  import { canAddHosts } from '../../lib/hosts/commands';
+  import { hubHosts, isInstalling, isOpen } from '../../lib/hosts/hub-hosts.svelte';
   import { link, route } from '../../lib/route.svelte';
   import { Form, validationError } from '../../lib/settings/form.svelte';
   import { PARTS } from '../../lib/settings/part.svelte';
@@ -18,13 +18,13 @@
     stage,
     TRACKERS,
     WRONG_NAME,
-  } from '../../lib/words/machines';
+  } from '../../lib/words/hosts';
   import { FORM, SETTINGS } from '../../lib/words/settings';
   import Command from '../../ui/Command.svelte';
   import Dialog from '../../ui/Dialog.svelte';
   import Field from '../../ui/Field.svelte';
   import ByCommand from './ByCommand.svelte';
-  import InstallSteps from './OfferSteps.svelte';
+  import InstallSteps from './InstallSteps.svelte';
   import OutdatedHosts from './OutdatedHosts.svelte';
 
   interface Props {

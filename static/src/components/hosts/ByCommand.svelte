@@ -2,11 +2,11 @@
 <script lang="ts">
   import { readHostName } from '../../lib/fleet/host-name';
   import { MAX_HOST_BYTES } from '../../lib/generated/constants';
+  import { hostCommand } from '../../lib/hosts/commands';
   import { connection } from '../../lib/live/connection.svelte';
-  import { hostCommand } from '../../lib/machines/commands';
   import { link } from '../../lib/route.svelte';
   import { visitor } from '../../lib/visitor.svelte';
-  import { BY_COMMAND, INSTALL_COMMAND, WRONG_NAME } from '../../lib/words/machines';
+  import { BY_COMMAND, INSTALL_COMMAND, WRONG_NAME } from '../../lib/words/hosts';
   import { SETTINGS } from '../../lib/words/settings';
   import Command from '../../ui/Command.svelte';
   import Field from '../../ui/Field.svelte';

@@ -3,13 +3,13 @@
   import { untrack } from 'svelte';
   import { hostTitle } from '../../lib/fleet/display-names.svelte';
   import type { RemovedMachine } from '../../lib/generated';
+  import { hostCommand } from '../../lib/hosts/commands';
+  import { hubHosts } from '../../lib/hosts/hub-hosts.svelte';
   import { connection } from '../../lib/live/connection.svelte';
-  import { hostCommand } from '../../lib/machines/commands';
-  import { hubHosts } from '../../lib/machines/machines.svelte';
   import { link, route } from '../../lib/route.svelte';
   import { Form } from '../../lib/settings/form.svelte';
   import { PARTS } from '../../lib/settings/part.svelte';
-  import { REMOVE } from '../../lib/words/machines';
+  import { REMOVE } from '../../lib/words/hosts';
   import Command from '../../ui/Command.svelte';
   import Dialog from '../../ui/Dialog.svelte';
 

@@ -3,7 +3,7 @@
 import { labelText, readLabel } from '../fleet/label';
 import { validationError } from '../settings/form.svelte';
 import type { Path, SettingsTable } from '../settings/values';
-import { EDIT } from '../words/machines';
+import { EDIT } from '../words/hosts';
 
 export const labelLines = (labels: SettingsTable): string[] =>
   Object.entries(labels).map(([name, value]) => labelText(name, String(value)));

@@ -6,7 +6,7 @@ import { job } from './actions.mjs';
 import { connectPublisher } from './demo/nats.mjs';
 import { it, overflow, until, useStage } from './harness.mjs';
 import { measureOf, VERSION } from './hosts.mjs';
-import { fetchInstaller, install, startNats, startServing } from './machine-hub.mjs';
+import { fetchInstaller, install, startNats, startServing } from './installing-hub.mjs';
 import { useHub } from './settings.mjs';
 
 const FLEET = '#/?show=table';

@@ -2,11 +2,11 @@
 <script lang="ts">
   import { clock } from '../../lib/clock.svelte';
   import type { Offer, OfferLines } from '../../lib/generated';
-  import { isOpen } from '../../lib/machines/machines.svelte';
+  import { isOpen } from '../../lib/hosts/hub-hosts.svelte';
   import { manualLink } from '../../lib/manual/link';
   import { RequestError } from '../../lib/request';
   import { link } from '../../lib/route.svelte';
-  import { stage, STEPS } from '../../lib/words/machines';
+  import { stage, STEPS } from '../../lib/words/hosts';
   import { failure } from '../../lib/words/settings';
   import Command from '../../ui/Command.svelte';
   import Shape from '../../ui/Shape.svelte';

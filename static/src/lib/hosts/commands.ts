@@ -2,7 +2,7 @@
 
 import { connection } from '../live/connection.svelte';
 import { visitor } from '../visitor.svelte';
-import { BY_COMMAND } from '../words/machines';
+import { BY_COMMAND } from '../words/hosts';
 
 /** Other hosts need a broker, unless the operator has named a command that adds them in another way. */
 export const canAddHosts = (): boolean =>

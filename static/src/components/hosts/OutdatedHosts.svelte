@@ -5,9 +5,9 @@
   import { hostTitle } from '../../lib/fleet/display-names.svelte';
   import { fleet } from '../../lib/fleet/fleet.svelte';
   import { sortByName } from '../../lib/fleet/names';
+  import { trackerHosts, trackerOf } from '../../lib/hosts/trackers';
   import { connection } from '../../lib/live/connection.svelte';
-  import { trackerHosts, trackerOf } from '../../lib/machines/trackers';
-  import { TRACKERS } from '../../lib/words/machines';
+  import { TRACKERS } from '../../lib/words/hosts';
   import Badge from '../../ui/Badge.svelte';
 
   const MAX_SHOWN = 10;
