@@ -21,13 +21,13 @@
   import { loadKindLinks } from './lib/lists/kinds.svelte';
   import { connection } from './lib/live/connection.svelte';
   import { SocketProblem } from './lib/live/socket-problem';
+  import * as messages from './lib/messages/app';
+  import { STATE_NAMES } from './lib/messages/common';
+  import { NOTICE_ACTIONS } from './lib/messages/status';
   import { link, route, type View } from './lib/route.svelte';
   import { loadChoice } from './lib/storage';
   import { expectNewView } from './lib/view-focus';
   import { visitor } from './lib/visitor.svelte';
-  import { STATE_NAMES } from './lib/words/common';
-  import * as messages from './lib/words/page';
-  import { NOTICE_ACTIONS } from './lib/words/status';
   import EmptyState from './ui/EmptyState.svelte';
   import Fleet from './views/Fleet.svelte';
 

@@ -1,7 +1,7 @@
 <!-- Who is signed in, and the buttons to sign out. -->
 <script lang="ts">
+  import { ACCOUNT, ROLE_DESCRIPTIONS } from '../lib/messages/sign-in';
   import { visitor } from '../lib/visitor.svelte';
-  import { ACCOUNT, ROLE_DESCRIPTIONS } from '../lib/words/login';
   import Icon from '../ui/Icon.svelte';
   import Menu from '../ui/Menu.svelte';
 

@@ -1,7 +1,7 @@
 <!-- Downloads a chart or a table as CSV. Directly inside a `Menu` it is one of its entries. -->
 <script lang="ts">
   import type { CsvFile } from '../lib/csv';
-  import { CSV } from '../lib/words/common';
+  import { CSV } from '../lib/messages/common';
   import Icon from '../ui/Icon.svelte';
 
   interface Props {

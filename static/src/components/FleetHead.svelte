@@ -3,10 +3,10 @@
   import { firstScreen } from '../lib/first-screen.svelte';
   import { fleet } from '../lib/fleet/fleet.svelte';
   import { trackerHosts } from '../lib/hosts/trackers';
+  import { HOST_VIEWS, NAVIGATION, outdatedTrackers } from '../lib/messages/app';
   import { link, route } from '../lib/route.svelte';
   import { table } from '../lib/table/table.svelte';
   import { visitor } from '../lib/visitor.svelte';
-  import { HOST_VIEWS, NAVIGATION, outdatedTrackers } from '../lib/words/page';
   import AlertBanner from './alerts/AlertBanner.svelte';
   import FilterActions from './filter/FilterActions.svelte';
   import FilterBar from './filter/FilterBar.svelte';

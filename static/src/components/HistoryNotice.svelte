@@ -1,6 +1,6 @@
 <!-- Explains why history or another part of the data is missing or behind. -->
 <script lang="ts">
-  import { TRY_AGAIN } from '../lib/words/host-page';
+  import { TRY_AGAIN } from '../lib/messages/host-page';
 
   interface Props {
     message: string;

@@ -3,7 +3,12 @@
   import { clock } from '../lib/clock.svelte';
   import { connection } from '../lib/live/connection.svelte';
   import { Loader } from '../lib/loader.svelte';
-  import { HISTORY, historyFacts, historyProblems, type HistoryReport } from '../lib/words/history';
+  import {
+    HISTORY,
+    historyFacts,
+    historyProblems,
+    type HistoryReport,
+  } from '../lib/messages/history';
 
   /** The size changes with every write, so the server announces no change. */
   const REFRESH_MS = 10_000;

@@ -1,7 +1,7 @@
 <!-- The state of a host. -->
 <script lang="ts">
   import { STATE_TONES, type HostState } from '../lib/fleet/host-state';
-  import { STATE_NAMES } from '../lib/words/common';
+  import { STATE_NAMES } from '../lib/messages/common';
   import Badge from '../ui/Badge.svelte';
 
   const { state }: { state: HostState } = $props();

@@ -2,8 +2,8 @@
 <script lang="ts">
   import { alerts } from '../lib/alerts/alerts.svelte';
   import { connection } from '../lib/live/connection.svelte';
+  import { LINKS, partsOf, toneOf } from '../lib/messages/status';
   import { link, route } from '../lib/route.svelte';
-  import { LINKS, partsOf, toneOf } from '../lib/words/status';
   import Badge from '../ui/Badge.svelte';
 
   const faults = $derived.by(() => {

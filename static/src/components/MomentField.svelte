@@ -2,8 +2,8 @@
 <script lang="ts">
   import { inputValue } from '../lib/charts/times';
   import * as format from '../lib/format';
+  import { pickInCalendar, PLACEHOLDERS } from '../lib/messages/times';
   import { fromTyped } from '../lib/typed-time';
-  import { pickInCalendar, PLACEHOLDERS } from '../lib/words/times';
   import Icon from '../ui/Icon.svelte';
 
   interface Props {

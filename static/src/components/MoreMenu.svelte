@@ -4,10 +4,10 @@
   import { fleet } from '../lib/fleet/fleet.svelte';
   import * as format from '../lib/format';
   import type { KindLink } from '../lib/lists/kinds.svelte';
+  import { MORE, NAVIGATION, THEME_LABELS } from '../lib/messages/app';
   import { link, route, type View } from '../lib/route.svelte';
   import { theme } from '../lib/theme.svelte';
   import { visitor } from '../lib/visitor.svelte';
-  import { MORE, NAVIGATION, THEME_LABELS } from '../lib/words/page';
   import Badge from '../ui/Badge.svelte';
   import Icon from '../ui/Icon.svelte';
   import Menu from '../ui/Menu.svelte';

@@ -6,8 +6,8 @@
   import * as format from '../lib/format';
   import type { KindLink } from '../lib/lists/kinds.svelte';
   import { connection } from '../lib/live/connection.svelte';
+  import { NAVIGATION } from '../lib/messages/app';
   import { link, route, type View } from '../lib/route.svelte';
-  import { NAVIGATION } from '../lib/words/page';
   import Badge from '../ui/Badge.svelte';
   import Icon from '../ui/Icon.svelte';
 

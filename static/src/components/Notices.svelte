@@ -5,12 +5,12 @@
   import { clock } from '../lib/clock.svelte';
   import { fleet } from '../lib/fleet/fleet.svelte';
   import { connection } from '../lib/live/connection.svelte';
+  import { alertingProblem, DETAILS } from '../lib/messages/alerting';
+  import { OPEN_TO_OTHERS } from '../lib/messages/sign-in';
+  import { LAST_KNOWN, NOTICE_ACTIONS, type Notice } from '../lib/messages/status';
+  import { storageNotices } from '../lib/messages/storage';
   import { link, route } from '../lib/route.svelte';
   import { visitor } from '../lib/visitor.svelte';
-  import { alertingProblem, DETAILS } from '../lib/words/alerting';
-  import { OPEN_TO_OTHERS } from '../lib/words/login';
-  import { LAST_KNOWN, NOTICE_ACTIONS, type Notice } from '../lib/words/status';
-  import { storageNotices } from '../lib/words/storage';
 
   const { isWall }: { isWall: boolean } = $props();
 

@@ -1,6 +1,6 @@
 <!-- Says that a list keeps its order for now. Its room is always reserved, so that nothing moves. -->
 <script lang="ts">
-  import { ORDER_PAUSED } from '../lib/words/common';
+  import { ORDER_PAUSED } from '../lib/messages/common';
 
   const { isFrozen }: { isFrozen: boolean } = $props();
 </script>

@@ -2,10 +2,10 @@
 <script lang="ts">
   import { onDestroy, tick } from 'svelte';
   import { connection } from '../lib/live/connection.svelte';
+  import { NOT_LOADED } from '../lib/messages/app';
+  import * as messages from '../lib/messages/sign-in';
   import { focusNewView } from '../lib/view-focus';
   import { visitor } from '../lib/visitor.svelte';
-  import * as messages from '../lib/words/login';
-  import { NOT_LOADED } from '../lib/words/page';
   import EmptyState from '../ui/EmptyState.svelte';
   import Field from '../ui/Field.svelte';
 

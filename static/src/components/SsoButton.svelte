@@ -1,8 +1,8 @@
 <!-- Leads to the OpenID Connect provider, and says why the last sign-in there failed. -->
 <script lang="ts">
+  import { failure } from '../lib/messages/sign-in';
+  import { OR_LOCAL, SSO_FAILURES } from '../lib/messages/sso';
   import { RequestError, send } from '../lib/request';
-  import { failure } from '../lib/words/login';
-  import { OR_LOCAL, SSO_FAILURES } from '../lib/words/sso';
 
   const { label }: { label: string } = $props();
 

@@ -7,9 +7,9 @@
   import { STATE_TONES } from '../lib/fleet/host-state';
   import { GRADES, type Grade } from '../lib/fleet/levels';
   import * as format from '../lib/format';
+  import { STATE_NAMES } from '../lib/messages/common';
+  import * as messages from '../lib/messages/filter';
   import { route } from '../lib/route.svelte';
-  import { STATE_NAMES } from '../lib/words/common';
-  import * as messages from '../lib/words/filter';
   import Icon from '../ui/Icon.svelte';
   import Shape from '../ui/Shape.svelte';
 

@@ -3,8 +3,8 @@
  * spreadsheet; the page chooses the rows and their order.
  */
 
+import { withoutStop } from './messages/common';
 import { apiAddress, requestCsv, RequestError, type Fetch } from './request';
-import { withoutStop } from './words/common';
 
 export interface CsvFile {
   /** Without the ending. */

@@ -1,7 +1,7 @@
 /** Shows in the browser's tab how urgent things are: in its title and its icon. */
 
 import type { Counts } from './fleet/levels';
-import { title } from './words/page';
+import { title } from './messages/app';
 
 const SIZE = 32;
 

@@ -2,9 +2,9 @@
 
 import { Backoff } from './backoff';
 import type { Lack, Login, Remedy, Role } from './generated';
+import * as messages from './messages/sign-in';
 import { RequestError, send } from './request';
 import { loadChoice, storeChoice } from './storage';
-import * as messages from './words/login';
 
 /** Each may do what those before it may. */
 const ROLES: readonly Role[] = ['viewer', 'operator', 'admin'];

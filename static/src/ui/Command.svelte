@@ -1,6 +1,6 @@
 <!-- A command for a terminal, with a button that copies it. A click selects the whole command. -->
 <script lang="ts">
-  import { COPY_LABELS } from '../lib/words/page';
+  import { COPY_LABELS } from '../lib/messages/app';
 
   const { command }: { command: string } = $props();
 

@@ -1,9 +1,9 @@
 <!-- A modal dialog with a form. It shows an error at the `Field` with its path, and closes on success. -->
 <script lang="ts">
   import { onDestroy, untrack, type Snippet } from 'svelte';
+  import { FORM } from '../lib/messages/settings';
   import { Form, provideForm } from '../lib/settings/form.svelte';
   import { pinRevisions } from '../lib/settings/part.svelte';
-  import { FORM } from '../lib/words/settings';
   import FormProblem from './FormProblem.svelte';
   import TemporaryNote from './TemporaryNote.svelte';
 

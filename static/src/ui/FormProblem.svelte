@@ -1,7 +1,7 @@
 <!-- The refusal of a form that no field shows, and the text for a service that runs elsewhere. -->
 <script lang="ts">
+  import { FORM } from '../lib/messages/settings';
   import type { Form } from '../lib/settings/form.svelte';
-  import { FORM } from '../lib/words/settings';
   import Command from './Command.svelte';
 
   const { form }: { form: Form } = $props();

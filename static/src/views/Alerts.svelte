@@ -13,12 +13,12 @@
   import { fleet } from '../lib/fleet/fleet.svelte';
   import * as format from '../lib/format';
   import { connection } from '../lib/live/connection.svelte';
+  import { EMPTY, TAB_NAMES, VIEW } from '../lib/messages/alert-list';
+  import { alertsLag } from '../lib/messages/status';
   import { openDialog } from '../lib/open-dialog';
   import { route } from '../lib/route.svelte';
   import { focusNewView } from '../lib/view-focus';
   import { visitor } from '../lib/visitor.svelte';
-  import { EMPTY, TAB_NAMES, VIEW } from '../lib/words/alert-list';
-  import { alertsLag } from '../lib/words/status';
   import EmptyState from '../ui/EmptyState.svelte';
   import Menu from '../ui/Menu.svelte';
   import Tabs from '../ui/Tabs.svelte';

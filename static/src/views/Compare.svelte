@@ -20,12 +20,12 @@
   import { fleet } from '../lib/fleet/fleet.svelte';
   import { MAX_PICKED } from '../lib/fleet/picked';
   import { connection } from '../lib/live/connection.svelte';
+  import { MORE } from '../lib/messages/app';
+  import * as messages from '../lib/messages/compare';
+  import { describeHistoryError, historyLagging } from '../lib/messages/host-page';
   import { familyUnit, hasHistory as isStored } from '../lib/metrics';
   import { route } from '../lib/route.svelte';
   import { focusNewView } from '../lib/view-focus';
-  import * as messages from '../lib/words/compare';
-  import { describeHistoryError, historyLagging } from '../lib/words/host-page';
-  import { MORE } from '../lib/words/page';
   import EmptyState from '../ui/EmptyState.svelte';
 
   const timeline = new Timeline();

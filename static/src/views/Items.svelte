@@ -21,11 +21,11 @@
     STATE_TONES,
   } from '../lib/lists/states';
   import { connection } from '../lib/live/connection.svelte';
+  import { LOADING, NO_SERVER } from '../lib/messages/app';
+  import { CSV } from '../lib/messages/common';
+  import * as messages from '../lib/messages/lists';
   import { link, route } from '../lib/route.svelte';
   import { focusNewView } from '../lib/view-focus';
-  import { CSV } from '../lib/words/common';
-  import * as messages from '../lib/words/lists';
-  import { LOADING, NO_SERVER } from '../lib/words/page';
   import EmptyState from '../ui/EmptyState.svelte';
   import Menu from '../ui/Menu.svelte';
   import Shape from '../ui/Shape.svelte';

@@ -7,8 +7,8 @@
   import { connection } from '../lib/live/connection.svelte';
   import { manualLink } from '../lib/manual/link';
   import { movedLink } from '../lib/manual/moved';
+  import { MANUAL, noPage } from '../lib/messages/manual';
   import { route } from '../lib/route.svelte';
-  import { MANUAL, noPage } from '../lib/words/manual';
 
   const inOrder = chapters.flatMap((chapter) => chapter.pages);
 

@@ -9,9 +9,9 @@
   import { connection } from '../lib/live/connection.svelte';
   import { Arranger } from '../lib/map/arranger.svelte';
   import { parseGrouping } from '../lib/map/grouping';
+  import * as messages from '../lib/messages/map';
   import { route } from '../lib/route.svelte';
   import { table } from '../lib/table/table.svelte';
-  import * as messages from '../lib/words/map';
 
   const arranger = new Arranger(fleet);
   const { orderFreeze } = table;

@@ -4,8 +4,8 @@
   import HostPage from '../components/host-page/HostPage.svelte';
   import { firstScreen } from '../lib/first-screen.svelte';
   import { fleet } from '../lib/fleet/fleet.svelte';
+  import { moreHosts } from '../lib/messages/app';
   import { visitor } from '../lib/visitor.svelte';
-  import { moreHosts } from '../lib/words/page';
 
   const { keepHost } = firstScreen;
   const host = $derived(firstScreen.host);

@@ -2,10 +2,10 @@
 <script lang="ts">
   import type { Component } from 'svelte';
   import { connection } from '../lib/live/connection.svelte';
+  import { SECTIONS, SETTINGS } from '../lib/messages/settings';
   import { link, route } from '../lib/route.svelte';
   import { focusNewView } from '../lib/view-focus';
   import { visitor } from '../lib/visitor.svelte';
-  import { SECTIONS, SETTINGS } from '../lib/words/settings';
   import Tabs from '../ui/Tabs.svelte';
   import TemporaryNote from '../ui/TemporaryNote.svelte';
 

@@ -6,10 +6,17 @@
   import { clock } from '../lib/clock.svelte';
   import { connection } from '../lib/live/connection.svelte';
   import { manualLink } from '../lib/manual/link';
+  import { targetCondition, targetFacts, TARGETS } from '../lib/messages/alerting';
+  import { MORE } from '../lib/messages/app';
+  import {
+    LINKS,
+    partsOf,
+    STATUS,
+    toneOf,
+    UPDATES,
+    type HealthStatus,
+  } from '../lib/messages/status';
   import { focusNewView } from '../lib/view-focus';
-  import { targetCondition, targetFacts, TARGETS } from '../lib/words/alerting';
-  import { MORE } from '../lib/words/page';
-  import { LINKS, partsOf, STATUS, toneOf, UPDATES, type HealthStatus } from '../lib/words/status';
   import Badge from '../ui/Badge.svelte';
   import Command from '../ui/Command.svelte';
 

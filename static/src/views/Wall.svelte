@@ -17,16 +17,16 @@
   import { GRADES } from '../lib/fleet/levels';
   import * as format from '../lib/format';
   import { connection } from '../lib/live/connection.svelte';
+  import { alertingProblem } from '../lib/messages/alerting';
+  import { CONNECTING, MORE } from '../lib/messages/app';
+  import { hosts as countOfHosts, STATE_NAMES } from '../lib/messages/common';
+  import { OPEN_TO_OTHERS } from '../lib/messages/sign-in';
+  import { alertsLag } from '../lib/messages/status';
+  import * as messages from '../lib/messages/wall';
   import { route } from '../lib/route.svelte';
   import { focusNewView } from '../lib/view-focus';
   import { visitor } from '../lib/visitor.svelte';
   import { layout, worst } from '../lib/wall';
-  import { alertingProblem } from '../lib/words/alerting';
-  import { hosts as countOfHosts, STATE_NAMES } from '../lib/words/common';
-  import { OPEN_TO_OTHERS } from '../lib/words/login';
-  import { CONNECTING, MORE } from '../lib/words/page';
-  import { alertsLag } from '../lib/words/status';
-  import * as messages from '../lib/words/wall';
 
   /** Tiles that change places more often cannot be read. */
   const CHOOSE_EVERY_MS = 3_000;

@@ -3,7 +3,7 @@
   import type { AlertAction } from '../../lib/alerts/actions';
   import { acknowledge } from '../../lib/alerts/api';
   import type { AlertEntry } from '../../lib/generated';
-  import { ACKNOWLEDGE, alertsName, EDIT_NOTE } from '../../lib/words/alert-actions';
+  import { ACKNOWLEDGE, alertsName, EDIT_NOTE } from '../../lib/messages/alert-actions';
   import BatchDialog from './BatchDialog.svelte';
   import SilenceDialog from './SilenceDialog.svelte';
 

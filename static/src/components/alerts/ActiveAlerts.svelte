@@ -16,13 +16,13 @@
   import { FreezableList, OrderFreeze } from '../../lib/hold.svelte';
   import { connection } from '../../lib/live/connection.svelte';
   import { manualLink } from '../../lib/manual/link';
+  import { subjectName } from '../../lib/messages/alerts';
+  import * as messages from '../../lib/messages/alert-list';
+  import { failure } from '../../lib/messages/settings';
   import { openDialog } from '../../lib/open-dialog';
   import { route } from '../../lib/route.svelte';
   import { Form, validationError } from '../../lib/settings/form.svelte';
   import { visitor } from '../../lib/visitor.svelte';
-  import { subjectName } from '../../lib/words/alerts';
-  import * as messages from '../../lib/words/alert-list';
-  import { failure } from '../../lib/words/settings';
   import EmptyState from '../../ui/EmptyState.svelte';
   import FormProblem from '../../ui/FormProblem.svelte';
   import Icon from '../../ui/Icon.svelte';

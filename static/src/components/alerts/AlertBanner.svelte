@@ -11,8 +11,8 @@
   import type { AlertEntry } from '../../lib/generated';
   import { OrderFreeze } from '../../lib/hold.svelte';
   import { connection } from '../../lib/live/connection.svelte';
+  import * as messages from '../../lib/messages/alerts';
   import { link } from '../../lib/route.svelte';
-  import * as messages from '../../lib/words/alerts';
   import AlertBadge from './AlertBadge.svelte';
 
   /** A narrow screen shows only the first. */

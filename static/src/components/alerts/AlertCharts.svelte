@@ -18,10 +18,10 @@
   import { RulesLoader } from '../../lib/host-page/rules-loader.svelte';
   import { connection } from '../../lib/live/connection.svelte';
   import { DEFAULT_INTERVAL_MS } from '../../lib/live/rows';
+  import { ALERT } from '../../lib/messages/diagnosis';
+  import { describeHistoryError } from '../../lib/messages/host-page';
   import { link } from '../../lib/route.svelte';
   import { theme } from '../../lib/theme.svelte';
-  import { ALERT } from '../../lib/words/diagnosis';
-  import { describeHistoryError } from '../../lib/words/host-page';
   import HistoryChart from '../charts/HistoryChart.svelte';
   import HistoryNotice from '../HistoryNotice.svelte';
   import PastProcesses from '../host-page/PastProcesses.svelte';

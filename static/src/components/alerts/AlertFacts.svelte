@@ -7,9 +7,9 @@
   import { fleet } from '../../lib/fleet/fleet.svelte';
   import * as format from '../../lib/format';
   import type { AlertDelivery, AlertEntry } from '../../lib/generated';
-  import * as messages from '../../lib/words/alerts';
-  import { dayAndTime, ROW } from '../../lib/words/alert-list';
-  import { ALERT, delivery } from '../../lib/words/diagnosis';
+  import * as messages from '../../lib/messages/alerts';
+  import { dayAndTime, ROW } from '../../lib/messages/alert-list';
+  import { ALERT, delivery } from '../../lib/messages/diagnosis';
 
   interface Props {
     alert: AlertEntry;

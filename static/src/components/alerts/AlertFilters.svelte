@@ -4,9 +4,9 @@
   import { ORDERS } from '../../lib/alerts/list';
   import { targets } from '../../lib/alerts/targets.svelte';
   import type { AlertEntry } from '../../lib/generated';
+  import { hostName, KIND_NAMES, resourceName } from '../../lib/messages/alerts';
+  import { FILTERS, ORDER_NAMES } from '../../lib/messages/alert-list';
   import { route } from '../../lib/route.svelte';
-  import { hostName, KIND_NAMES, resourceName } from '../../lib/words/alerts';
-  import { FILTERS, ORDER_NAMES } from '../../lib/words/alert-list';
   import Icon from '../../ui/Icon.svelte';
   import Suggestions from './Suggestions.svelte';
 

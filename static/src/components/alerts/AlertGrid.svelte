@@ -10,9 +10,9 @@
   import type { AlertEntry } from '../../lib/generated';
   import type { OrderFreeze } from '../../lib/hold.svelte';
   import { step } from '../../lib/keyboard';
+  import { LIST_LABEL } from '../../lib/messages/alerts';
+  import { about, ROW, VIEW } from '../../lib/messages/alert-list';
   import { remPx } from '../../lib/text-size.svelte';
-  import { LIST_LABEL } from '../../lib/words/alerts';
-  import { about, ROW, VIEW } from '../../lib/words/alert-list';
   import LongList from '../LongList.svelte';
   import AlertRow from './AlertRow.svelte';
 

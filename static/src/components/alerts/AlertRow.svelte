@@ -10,10 +10,10 @@
   import { fleet } from '../../lib/fleet/fleet.svelte';
   import * as format from '../../lib/format';
   import type { AlertEntry } from '../../lib/generated';
+  import * as messages from '../../lib/messages/alerts';
+  import { COLUMNS, dayAndTime, ROW } from '../../lib/messages/alert-list';
   import { link } from '../../lib/route.svelte';
   import { visitor } from '../../lib/visitor.svelte';
-  import * as messages from '../../lib/words/alerts';
-  import { COLUMNS, dayAndTime, ROW } from '../../lib/words/alert-list';
   import AlertBadge from './AlertBadge.svelte';
   import RowActions from './RowActions.svelte';
 

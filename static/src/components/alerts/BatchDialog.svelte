@@ -3,11 +3,11 @@
   import { onDestroy, type Snippet } from 'svelte';
   import { sendEach } from '../../lib/alerts/bulk';
   import { MAX_BY_CHARACTERS, MAX_NOTE_CHARACTERS } from '../../lib/generated/constants';
+  import { BATCH, NO_NAME } from '../../lib/messages/alert-actions';
   import { validationError } from '../../lib/settings/form.svelte';
   import { confirm } from '../../lib/settings/saved';
   import { loadChoice, storeChoice } from '../../lib/storage';
   import { visitor } from '../../lib/visitor.svelte';
-  import { BATCH, NO_NAME } from '../../lib/words/alert-actions';
   import Dialog from '../../ui/Dialog.svelte';
   import Field from '../../ui/Field.svelte';
 

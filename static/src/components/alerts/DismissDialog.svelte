@@ -1,8 +1,8 @@
 <!-- Confirms that a missing item was removed on purpose, or that a list may stay unknown. -->
 <script lang="ts">
   import { LIST, partsOf } from '../../lib/alerts/kinds';
+  import { dismissItem, ignoreList } from '../../lib/messages/diagnosis';
   import { settingsOf } from '../../lib/settings/part.svelte';
-  import { dismissItem, ignoreList } from '../../lib/words/diagnosis';
   import Dialog from '../../ui/Dialog.svelte';
 
   const { host, resource, closed }: { host: string; resource: string; closed: () => void } =

@@ -6,9 +6,9 @@
   import type { CsvFile } from '../../lib/csv';
   import type { AlertList as AlertListResponse } from '../../lib/generated';
   import { Loader } from '../../lib/loader.svelte';
+  import { EMPTY, FILTERS, VIEW } from '../../lib/messages/alert-list';
+  import { failure } from '../../lib/messages/settings';
   import { route } from '../../lib/route.svelte';
-  import { EMPTY, FILTERS, VIEW } from '../../lib/words/alert-list';
-  import { failure } from '../../lib/words/settings';
   import EmptyState from '../../ui/EmptyState.svelte';
   import HistoryNotice from '../HistoryNotice.svelte';
   import AlertFilters from './AlertFilters.svelte';

@@ -3,7 +3,7 @@
   import { firstDays, localZone, REPEATS, WEEKDAYS, type Plan } from '../../lib/alerts/plan';
   import { clock } from '../../lib/clock.svelte';
   import { MAX_NOTE_CHARACTERS } from '../../lib/generated/constants';
-  import { DAYS, FORM } from '../../lib/words/schedule';
+  import { DAYS, FORM } from '../../lib/messages/schedule';
   import Field from '../../ui/Field.svelte';
   import SelectField from '../../ui/SelectField.svelte';
   import MomentField from '../MomentField.svelte';

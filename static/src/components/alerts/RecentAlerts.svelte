@@ -4,9 +4,9 @@
   import { alertsPath } from '../../lib/alerts/api';
   import type { AlertList as AlertListResponse } from '../../lib/generated';
   import { Loader } from '../../lib/loader.svelte';
+  import { VIEW } from '../../lib/messages/alert-list';
+  import { failure } from '../../lib/messages/settings';
   import { link } from '../../lib/route.svelte';
-  import { VIEW } from '../../lib/words/alert-list';
-  import { failure } from '../../lib/words/settings';
   import HistoryNotice from '../HistoryNotice.svelte';
   import AlertList from './AlertList.svelte';
 

@@ -10,10 +10,10 @@
   import { LIST } from '../../lib/alerts/kinds';
   import { historyLink } from '../../lib/alerts/list';
   import type { AlertEntry } from '../../lib/generated';
+  import { about, ROW } from '../../lib/messages/alert-list';
   import { openDialog } from '../../lib/open-dialog';
   import { openThresholdForm } from '../../lib/thresholds/open';
   import { metricsOfAlert } from '../../lib/thresholds/target';
-  import { about, ROW } from '../../lib/words/alert-list';
   import Menu from '../../ui/Menu.svelte';
   import ActionDialog from './ActionDialog.svelte';
 

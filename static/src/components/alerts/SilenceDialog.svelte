@@ -9,10 +9,10 @@
   import { targets } from '../../lib/alerts/targets.svelte';
   import { clock } from '../../lib/clock.svelte';
   import { MAX_SILENCE_MS } from '../../lib/generated/constants';
+  import { silenced } from '../../lib/messages/alerts';
+  import { alertsName, SILENCE } from '../../lib/messages/alert-actions';
+  import { FORM } from '../../lib/messages/schedule';
   import { validationError } from '../../lib/settings/form.svelte';
-  import { silenced } from '../../lib/words/alerts';
-  import { alertsName, SILENCE } from '../../lib/words/alert-actions';
-  import { FORM } from '../../lib/words/schedule';
   import Field from '../../ui/Field.svelte';
   import BatchDialog from './BatchDialog.svelte';
   import PlanFields from './PlanFields.svelte';

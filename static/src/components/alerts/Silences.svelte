@@ -10,13 +10,13 @@
   import { sortByName } from '../../lib/fleet/names';
   import * as format from '../../lib/format';
   import type { Silence } from '../../lib/generated';
+  import { moment, silenced } from '../../lib/messages/alerts';
+  import { BATCH, groupName, SILENCES } from '../../lib/messages/alert-actions';
+  import { dayAndTime, EMPTY } from '../../lib/messages/alert-list';
+  import { LIST, repeats } from '../../lib/messages/schedule';
   import { confirm } from '../../lib/settings/saved';
   import { loadChoice } from '../../lib/storage';
   import { visitor } from '../../lib/visitor.svelte';
-  import { moment, silenced } from '../../lib/words/alerts';
-  import { BATCH, groupName, SILENCES } from '../../lib/words/alert-actions';
-  import { dayAndTime, EMPTY } from '../../lib/words/alert-list';
-  import { LIST, repeats } from '../../lib/words/schedule';
   import Badge from '../../ui/Badge.svelte';
   import EmptyState from '../../ui/EmptyState.svelte';
   import HistoryNotice from '../HistoryNotice.svelte';

@@ -1,7 +1,7 @@
 <!-- Suggests hosts, by name or display name, and labels for the input whose `list` is `id`. -->
 <script lang="ts">
   import { targets } from '../../lib/alerts/targets.svelte';
-  import { hostName } from '../../lib/words/alerts';
+  import { hostName } from '../../lib/messages/alerts';
 
   interface Props {
     id: string;

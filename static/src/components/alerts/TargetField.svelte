@@ -5,8 +5,8 @@
   import { targets } from '../../lib/alerts/targets.svelte';
   import { readLabel } from '../../lib/fleet/label';
   import * as format from '../../lib/format';
+  import { TARGET } from '../../lib/messages/alert-actions';
   import { validationError } from '../../lib/settings/form.svelte';
-  import { TARGET } from '../../lib/words/alert-actions';
   import Field from '../../ui/Field.svelte';
   import Suggestions from './Suggestions.svelte';
 

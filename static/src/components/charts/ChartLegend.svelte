@@ -3,7 +3,7 @@
   import type { Chart } from '../../lib/charts/charts';
   import { DASHES } from '../../lib/charts/palette';
   import type { ThresholdLine } from '../../lib/charts/thresholds';
-  import * as messages from '../../lib/words/host-page';
+  import * as messages from '../../lib/messages/host-page';
 
   interface Props {
     chart: Chart;

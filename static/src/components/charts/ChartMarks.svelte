@@ -9,7 +9,7 @@
   import { axisWidthPx, RIGHT_PX } from '../../lib/charts/plot-options';
   import type { Span } from '../../lib/charts/range';
   import type { AlertEntry } from '../../lib/generated';
-  import * as messages from '../../lib/words/alerts';
+  import * as messages from '../../lib/messages/alerts';
 
   interface Props {
     chart: Chart;

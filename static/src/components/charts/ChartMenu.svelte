@@ -5,9 +5,9 @@
   import type { ThresholdLine } from '../../lib/charts/thresholds';
   import type { CsvFile } from '../../lib/csv';
   import type { ResourceThresholds } from '../../lib/generated';
+  import { CSV } from '../../lib/messages/common';
+  import * as messages from '../../lib/messages/host-page';
   import { link } from '../../lib/route.svelte';
-  import { CSV } from '../../lib/words/common';
-  import * as messages from '../../lib/words/host-page';
   import Menu from '../../ui/Menu.svelte';
   import CsvButton from '../CsvButton.svelte';
 

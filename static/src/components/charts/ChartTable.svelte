@@ -5,7 +5,7 @@
   import type { Summary } from '../../lib/charts/chart-data';
   import { formatValue } from '../../lib/charts/units';
   import type { AlertEntry } from '../../lib/generated';
-  import { SUMMARY } from '../../lib/words/host-page';
+  import { SUMMARY } from '../../lib/messages/host-page';
   import Table, { type Column } from '../../ui/Table.svelte';
   import LineSwatch from './LineSwatch.svelte';
 

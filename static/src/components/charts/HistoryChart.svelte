@@ -22,11 +22,11 @@
   import type { AlertEntry, ResourceThresholds, RuleText } from '../../lib/generated';
   import { linesOfStack } from '../../lib/lists/stacks';
   import { Loader } from '../../lib/loader.svelte';
+  import * as messages from '../../lib/messages/host-page';
   import { apiAddress, request } from '../../lib/request';
   import { openThresholdForm } from '../../lib/thresholds/open';
   import { metricsOfSeries } from '../../lib/thresholds/target';
   import { visitor } from '../../lib/visitor.svelte';
-  import * as messages from '../../lib/words/host-page';
   import ChartLegend from './ChartLegend.svelte';
   import ChartMarks from './ChartMarks.svelte';
   import ChartMenu from './ChartMenu.svelte';

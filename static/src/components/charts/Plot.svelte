@@ -9,7 +9,7 @@
   import type { Navigation } from '../../lib/charts/navigation.svelte';
   import { plot } from '../../lib/charts/plot.svelte';
   import type { Gestures, Picture } from '../../lib/charts/plot-options';
-  import * as messages from '../../lib/words/host-page';
+  import * as messages from '../../lib/messages/host-page';
 
   interface Props {
     picture: Picture;

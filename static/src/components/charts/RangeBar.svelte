@@ -3,7 +3,7 @@
   import type { Navigation } from '../../lib/charts/navigation.svelte';
   import { LENGTHS } from '../../lib/charts/range';
   import { isShortcut } from '../../lib/keyboard';
-  import * as messages from '../../lib/words/host-page';
+  import * as messages from '../../lib/messages/host-page';
   import Icon, { type IconName } from '../../ui/Icon.svelte';
   import Menu from '../../ui/Menu.svelte';
   import RangeFields from './RangeFields.svelte';

@@ -4,9 +4,9 @@
   import type { Navigation } from '../../lib/charts/navigation.svelte';
   import { between, rangeKey } from '../../lib/charts/range';
   import { inputValue } from '../../lib/charts/times';
+  import { FREE_RANGE } from '../../lib/messages/host-page';
+  import { unreadableTime } from '../../lib/messages/times';
   import { fromTyped } from '../../lib/typed-time';
-  import { FREE_RANGE } from '../../lib/words/host-page';
-  import { unreadableTime } from '../../lib/words/times';
   import MomentField from '../MomentField.svelte';
 
   const { navigation, done }: { navigation: Navigation; done: () => void } = $props();

@@ -1,9 +1,9 @@
 <!-- Leads the charts to a typed time, and pins it. -->
 <script lang="ts">
   import type { Navigation } from '../../lib/charts/navigation.svelte';
+  import { TIME_FIELD as messages } from '../../lib/messages/host-page';
+  import { unreadableTime } from '../../lib/messages/times';
   import { fromTyped } from '../../lib/typed-time';
-  import { TIME_FIELD as messages } from '../../lib/words/host-page';
-  import { unreadableTime } from '../../lib/words/times';
 
   const { navigation, done }: { navigation: Navigation; done: () => void } = $props();
 

@@ -1,7 +1,7 @@
 <!-- The button that adds a check on the hub. Its parent has read the part `checks`. -->
 <script lang="ts">
+  import { CHECK_FORM } from '../../lib/messages/check-form';
   import { PARTS } from '../../lib/settings/part.svelte';
-  import { CHECK_FORM } from '../../lib/words/check-form';
   import Icon from '../../ui/Icon.svelte';
   import CheckDialog from './CheckDialog.svelte';
 

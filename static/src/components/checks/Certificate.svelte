@@ -2,7 +2,7 @@
 <script lang="ts">
   import { certificateOf } from '../../lib/checks/checks';
   import type { CheckPlace } from '../../lib/generated';
-  import { certificateLeft, RENEW } from '../../lib/words/checks';
+  import { certificateLeft, RENEW } from '../../lib/messages/checks';
   import Badge from '../../ui/Badge.svelte';
 
   const { locations }: { locations: readonly CheckPlace[] } = $props();

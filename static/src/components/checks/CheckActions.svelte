@@ -4,11 +4,11 @@
   import { CHECK, CHECKS_HOST, jobOf } from '../../lib/alerts/kinds';
   import type { HubCheck } from '../../lib/checks/saving';
   import { homeOf } from '../../lib/jobs/saving';
+  import { CHECK_ACTIONS as MESSAGES } from '../../lib/messages/check-form';
+  import { ACTIONS } from '../../lib/messages/hosts';
+  import { REPLACE_URL } from '../../lib/messages/jobs';
   import type { Form } from '../../lib/settings/form.svelte';
   import { visitor } from '../../lib/visitor.svelte';
-  import { CHECK_ACTIONS as MESSAGES } from '../../lib/words/check-form';
-  import { ACTIONS } from '../../lib/words/hosts';
-  import { REPLACE_URL } from '../../lib/words/jobs';
   import Icon from '../../ui/Icon.svelte';
   import Menu from '../../ui/Menu.svelte';
   import { openSilence } from '../hosts/dialogs';

@@ -14,11 +14,11 @@
   import { MAX_PICKED } from '../../lib/fleet/picked';
   import { connection } from '../../lib/live/connection.svelte';
   import { DEFAULT_INTERVAL_MS } from '../../lib/live/rows';
+  import { HEADINGS, ONE } from '../../lib/messages/checks';
+  import { describeHistoryError } from '../../lib/messages/host-page';
+  import { columnName } from '../../lib/messages/metrics';
   import { route } from '../../lib/route.svelte';
   import { theme } from '../../lib/theme.svelte';
-  import { HEADINGS, ONE } from '../../lib/words/checks';
-  import { describeHistoryError } from '../../lib/words/host-page';
-  import { columnName } from '../../lib/words/metrics';
   import HistoryChart from '../charts/HistoryChart.svelte';
   import RangeBar from '../charts/RangeBar.svelte';
   import CompareChart from '../compare/CompareChart.svelte';

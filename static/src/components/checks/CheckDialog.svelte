@@ -6,8 +6,8 @@
   import { hubChecks, save, type HubCheck } from '../../lib/checks/saving';
   import type { Checks } from '../../lib/generated';
   import { Loader } from '../../lib/loader.svelte';
+  import { CHECK_FORM as MESSAGES, CHECK_KINDS } from '../../lib/messages/check-form';
   import { PARTS } from '../../lib/settings/part.svelte';
-  import { CHECK_FORM as MESSAGES, CHECK_KINDS } from '../../lib/words/check-form';
   import Dialog from '../../ui/Dialog.svelte';
   import Field from '../../ui/Field.svelte';
   import CheckField from './CheckField.svelte';

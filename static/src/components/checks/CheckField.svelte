@@ -2,9 +2,9 @@
 <script lang="ts">
   import type { CheckDraft } from '../../lib/checks/draft';
   import { isNarrow, type FormField } from '../../lib/checks/fields';
+  import { CHECK_FORM } from '../../lib/messages/check-form';
   import { PARTS } from '../../lib/settings/part.svelte';
   import { isHidden } from '../../lib/settings/values';
-  import { CHECK_FORM } from '../../lib/words/check-form';
   import Field from '../../ui/Field.svelte';
   import SelectField from '../../ui/SelectField.svelte';
   import TextAreaField from '../../ui/TextAreaField.svelte';

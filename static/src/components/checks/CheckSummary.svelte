@@ -4,8 +4,8 @@
   import { clock } from '../../lib/clock.svelte';
   import * as format from '../../lib/format';
   import type { Check } from '../../lib/generated';
-  import { HEADINGS, locationsPassing, responseTime } from '../../lib/words/checks';
-  import { jobFacts } from '../../lib/words/jobs';
+  import { HEADINGS, locationsPassing, responseTime } from '../../lib/messages/checks';
+  import { jobFacts } from '../../lib/messages/jobs';
   import Certificate from './Certificate.svelte';
   import Results from './Results.svelte';
 

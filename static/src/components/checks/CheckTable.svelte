@@ -3,10 +3,10 @@
   import { certificateOf, passing, responseMs, targetsOf, titleOf } from '../../lib/checks/checks';
   import { clock } from '../../lib/clock.svelte';
   import type { Check, Period } from '../../lib/generated';
+  import * as messages from '../../lib/messages/checks';
+  import { activity, scheduleOf } from '../../lib/messages/jobs';
+  import * as uptimeMessages from '../../lib/messages/uptime';
   import { link } from '../../lib/route.svelte';
-  import * as messages from '../../lib/words/checks';
-  import { activity, scheduleOf } from '../../lib/words/jobs';
-  import * as uptimeMessages from '../../lib/words/uptime';
   import Badge from '../../ui/Badge.svelte';
   import Table, { type Column } from '../../ui/Table.svelte';
   import UptimeBars from '../uptime/UptimeBars.svelte';

@@ -2,8 +2,8 @@
 <script lang="ts">
   import { preview, save, sourceOf, withValues, type ImportRow } from '../../lib/checks/importing';
   import { manualLink } from '../../lib/manual/link';
+  import { IMPORT as MESSAGES } from '../../lib/messages/check-import';
   import { Form, validationError } from '../../lib/settings/form.svelte';
-  import { IMPORT as MESSAGES } from '../../lib/words/check-import';
   import Dialog from '../../ui/Dialog.svelte';
   import Field from '../../ui/Field.svelte';
   import TextAreaField from '../../ui/TextAreaField.svelte';

@@ -2,8 +2,8 @@
 <script lang="ts">
   import { tick } from 'svelte';
   import { isFilled, needsValue, type JsonCondition } from '../../lib/checks/conditions';
+  import { CONDITIONS as MESSAGES, OPERATORS } from '../../lib/messages/check-form';
   import type { Path } from '../../lib/settings/values';
-  import { CONDITIONS as MESSAGES, OPERATORS } from '../../lib/words/check-form';
   import Field from '../../ui/Field.svelte';
   import SelectField from '../../ui/SelectField.svelte';
 

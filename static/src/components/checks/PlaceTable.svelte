@@ -6,8 +6,8 @@
   import { hostTitle } from '../../lib/fleet/display-names.svelte';
   import * as format from '../../lib/format';
   import type { Check, CheckPlace } from '../../lib/generated';
+  import * as messages from '../../lib/messages/checks';
   import { link } from '../../lib/route.svelte';
-  import * as messages from '../../lib/words/checks';
   import Table, { type Column } from '../../ui/Table.svelte';
   import Since from '../lists/Since.svelte';
   import Certificate from './Certificate.svelte';

@@ -4,7 +4,7 @@
   import { clock } from '../../lib/clock.svelte';
   import * as format from '../../lib/format';
   import type { CheckResult } from '../../lib/generated';
-  import { RESULTS } from '../../lib/words/checks';
+  import { RESULTS } from '../../lib/messages/checks';
   import Bars from '../uptime/Bars.svelte';
 
   interface Props {

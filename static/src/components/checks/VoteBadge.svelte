@@ -2,8 +2,8 @@
 <script lang="ts">
   import { isSlow, VOTE_TONES } from '../../lib/checks/checks';
   import type { CheckPlace, Vote } from '../../lib/generated';
-  import { SLOW, VOTE_NAMES } from '../../lib/words/checks';
-  import { PAUSED } from '../../lib/words/common';
+  import { SLOW, VOTE_NAMES } from '../../lib/messages/checks';
+  import { PAUSED } from '../../lib/messages/common';
   import Badge from '../../ui/Badge.svelte';
 
   interface Props {

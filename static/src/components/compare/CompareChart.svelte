@@ -16,10 +16,10 @@
   import { fleet } from '../../lib/fleet/fleet.svelte';
   import { MAX_PICKED } from '../../lib/fleet/picked';
   import * as format from '../../lib/format';
+  import * as compareMessages from '../../lib/messages/compare';
+  import * as messages from '../../lib/messages/host-page';
   import { link } from '../../lib/route.svelte';
   import { theme } from '../../lib/theme.svelte';
-  import * as compareMessages from '../../lib/words/compare';
-  import * as messages from '../../lib/words/host-page';
   import Icon from '../../ui/Icon.svelte';
   import Table, { type Column } from '../../ui/Table.svelte';
   import LineSwatch from '../charts/LineSwatch.svelte';

@@ -4,9 +4,9 @@
   import { hostTitle } from '../../lib/fleet/display-names.svelte';
   import { fleet } from '../../lib/fleet/fleet.svelte';
   import { MAX_PICKED } from '../../lib/fleet/picked';
+  import { ADD } from '../../lib/messages/compare';
   import { route } from '../../lib/route.svelte';
   import { focusNewView } from '../../lib/view-focus';
-  import { ADD } from '../../lib/words/compare';
 
   const { hosts }: { hosts: readonly string[] } = $props();
 

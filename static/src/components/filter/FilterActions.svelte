@@ -5,9 +5,9 @@
   import { onlyLabel } from '../../lib/filter/suggest';
   import { fleet } from '../../lib/fleet/fleet.svelte';
   import { MAX_PICKED } from '../../lib/fleet/picked';
+  import { ACTIONS } from '../../lib/messages/filter';
   import { link } from '../../lib/route.svelte';
   import { visitor } from '../../lib/visitor.svelte';
-  import { ACTIONS } from '../../lib/words/filter';
 
   const label = $derived(onlyLabel(selection.filter, selection.catalogue));
 

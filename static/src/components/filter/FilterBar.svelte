@@ -7,7 +7,7 @@
   import { unknownLabel } from '../../lib/filter/suggest';
   import { fleet } from '../../lib/fleet/fleet.svelte';
   import { manualLink } from '../../lib/manual/link';
-  import * as messages from '../../lib/words/filter';
+  import * as messages from '../../lib/messages/filter';
   import Menu from '../../ui/Menu.svelte';
   import ManualLink from '../ManualLink.svelte';
   import FilterField from './FilterField.svelte';

@@ -4,10 +4,10 @@
   import { selection } from '../../lib/filter/selection.svelte';
   import { completed, metricsWanted, suggest } from '../../lib/filter/suggest';
   import { isShortcut } from '../../lib/keyboard';
+  import { hosts } from '../../lib/messages/common';
+  import * as messages from '../../lib/messages/filter';
   import { MetricNames } from '../../lib/metric-names.svelte';
   import { route } from '../../lib/route.svelte';
-  import { hosts } from '../../lib/words/common';
-  import * as messages from '../../lib/words/filter';
   import Icon from '../../ui/Icon.svelte';
 
   interface Props {

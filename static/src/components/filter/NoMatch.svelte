@@ -1,7 +1,7 @@
 <!-- Shown when no host matches the filter, with a button that resets it. -->
 <script lang="ts">
+  import * as messages from '../../lib/messages/filter';
   import { route } from '../../lib/route.svelte';
-  import * as messages from '../../lib/words/filter';
   import EmptyState from '../../ui/EmptyState.svelte';
 
   interface Props {

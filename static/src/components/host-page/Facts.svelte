@@ -4,7 +4,7 @@
   import type { Detail } from '../../lib/fleet/detail';
   import * as format from '../../lib/format';
   import { coresOf } from '../../lib/host-page/gauges';
-  import * as messages from '../../lib/words/host-page';
+  import * as messages from '../../lib/messages/host-page';
   import Instant from '../Instant.svelte';
   import Panel from './Panel.svelte';
 

@@ -3,8 +3,8 @@
   import { alerts } from '../../lib/alerts/alerts.svelte';
   import type { Detail } from '../../lib/fleet/detail';
   import { coresOf, gaugesOf } from '../../lib/host-page/gauges';
-  import { LEVEL_NAMES } from '../../lib/words/common';
-  import * as messages from '../../lib/words/host-page';
+  import { LEVEL_NAMES } from '../../lib/messages/common';
+  import * as messages from '../../lib/messages/host-page';
   import Shape from '../../ui/Shape.svelte';
   import { GRADE_TONES } from '../../ui/tone';
   import Meter from '../Meter.svelte';

@@ -3,7 +3,7 @@
   import { ordered } from '../../lib/alerts/list';
   import { clock } from '../../lib/clock.svelte';
   import type { AlertEntry } from '../../lib/generated';
-  import { LIST_LABEL } from '../../lib/words/alerts';
+  import { LIST_LABEL } from '../../lib/messages/alerts';
   import AlertList from '../alerts/AlertList.svelte';
 
   const { alerts }: { alerts: readonly AlertEntry[] } = $props();

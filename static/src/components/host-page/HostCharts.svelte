@@ -12,11 +12,11 @@
   import type { RuleText } from '../../lib/generated';
   import { loadCoresOf } from '../../lib/host-page/gauges';
   import { connection } from '../../lib/live/connection.svelte';
+  import * as alertMessages from '../../lib/messages/alerts';
+  import * as messages from '../../lib/messages/host-page';
+  import { failure } from '../../lib/messages/settings';
   import { route } from '../../lib/route.svelte';
   import { theme } from '../../lib/theme.svelte';
-  import * as alertMessages from '../../lib/words/alerts';
-  import * as messages from '../../lib/words/host-page';
-  import { failure } from '../../lib/words/settings';
   import HistoryChart from '../charts/HistoryChart.svelte';
   import HistoryNotice from '../HistoryNotice.svelte';
   import PastProcesses from './PastProcesses.svelte';

@@ -8,8 +8,8 @@
   import { fleet } from '../../lib/fleet/fleet.svelte';
   import { stateOf } from '../../lib/fleet/host-state';
   import type { Freshness } from '../../lib/fleet/store';
+  import * as messages from '../../lib/messages/host-page';
   import { route } from '../../lib/route.svelte';
-  import * as messages from '../../lib/words/host-page';
   import Badge from '../../ui/Badge.svelte';
   import Icon from '../../ui/Icon.svelte';
   import HostBadge from '../HostBadge.svelte';

@@ -6,8 +6,8 @@
   import { titleOf } from '../../lib/lists/kinds';
   import { itemLink, kindLink } from '../../lib/lists/links';
   import { unalerted, worstOf } from '../../lib/lists/rows';
-  import * as messages from '../../lib/words/host-page';
-  import { PROBLEMS_LABEL, problemsOf } from '../../lib/words/lists';
+  import * as messages from '../../lib/messages/host-page';
+  import { PROBLEMS_LABEL, problemsOf } from '../../lib/messages/lists';
   import HistoryNotice from '../HistoryNotice.svelte';
   import StateBadge from '../lists/StateBadge.svelte';
   import HostAlerts from './HostAlerts.svelte';

@@ -2,8 +2,8 @@
 <script lang="ts">
   import type { RuleText } from '../../lib/generated';
   import type { RulesLoader } from '../../lib/host-page/rules-loader.svelte';
+  import { LOADING, RULES } from '../../lib/messages/host-page';
   import { link } from '../../lib/route.svelte';
-  import { LOADING, RULES } from '../../lib/words/host-page';
   import Instant from '../Instant.svelte';
   import Panel from './Panel.svelte';
 

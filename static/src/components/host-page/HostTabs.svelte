@@ -6,8 +6,8 @@
   import { kindLink, tabLink } from '../../lib/lists/links';
   import { worstOf } from '../../lib/lists/rows';
   import { STATE_TONES } from '../../lib/lists/states';
-  import { METRICS, TAB_NAMES, TABS_LABEL } from '../../lib/words/host-page';
-  import { STATE_NAMES } from '../../lib/words/lists';
+  import { METRICS, TAB_NAMES, TABS_LABEL } from '../../lib/messages/host-page';
+  import { STATE_NAMES } from '../../lib/messages/lists';
   import Tabs from '../../ui/Tabs.svelte';
 
   interface Props {

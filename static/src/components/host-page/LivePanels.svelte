@@ -10,7 +10,7 @@
   import * as format from '../../lib/format';
   import { fullnessOf, levelOf, percentageOf } from '../../lib/host-page/analysis';
   import type { HostTab } from '../../lib/host-page/tabs';
-  import * as messages from '../../lib/words/host-page';
+  import * as messages from '../../lib/messages/host-page';
   import Table, { type Column } from '../../ui/Table.svelte';
   import Meter from '../Meter.svelte';
   import Facts from './Facts.svelte';

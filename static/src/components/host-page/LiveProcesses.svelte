@@ -2,8 +2,8 @@
 <script lang="ts">
   import type { Process } from '../../lib/generated';
   import { processesPath } from '../../lib/host-page/busy-samples';
-  import { CSV } from '../../lib/words/common';
-  import { PANELS } from '../../lib/words/host-page';
+  import { CSV } from '../../lib/messages/common';
+  import { PANELS } from '../../lib/messages/host-page';
   import Panel from './Panel.svelte';
   import ProcessTable from './ProcessTable.svelte';
 

@@ -2,8 +2,8 @@
 <script lang="ts">
   import type { Snippet } from 'svelte';
   import type { CsvFile } from '../../lib/csv';
-  import { CSV } from '../../lib/words/common';
-  import { optionsOf } from '../../lib/words/host-page';
+  import { CSV } from '../../lib/messages/common';
+  import { optionsOf } from '../../lib/messages/host-page';
   import Menu from '../../ui/Menu.svelte';
   import CsvButton from '../CsvButton.svelte';
 

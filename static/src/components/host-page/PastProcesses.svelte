@@ -4,7 +4,7 @@
   import type { Timeline } from '../../lib/charts/timeline.svelte';
   import * as busy from '../../lib/host-page/busy-samples';
   import { Loader } from '../../lib/loader.svelte';
-  import { LOADING, PAST } from '../../lib/words/host-page';
+  import { LOADING, PAST } from '../../lib/messages/host-page';
   import Icon from '../../ui/Icon.svelte';
   import HistoryNotice from '../HistoryNotice.svelte';
   import Panel from './Panel.svelte';

@@ -3,7 +3,7 @@
   import * as format from '../../lib/format';
   import type { Process } from '../../lib/generated';
   import type { ProcessMetric } from '../../lib/host-page/busy-samples';
-  import { PANELS } from '../../lib/words/host-page';
+  import { PANELS } from '../../lib/messages/host-page';
   import Table, { type Column } from '../../ui/Table.svelte';
 
   interface Props {

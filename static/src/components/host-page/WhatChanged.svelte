@@ -8,11 +8,11 @@
   import type { HostChanges } from '../../lib/generated';
   import { connection } from '../../lib/live/connection.svelte';
   import { Loader } from '../../lib/loader.svelte';
+  import * as messages from '../../lib/messages/alerts';
+  import { CHANGED } from '../../lib/messages/diagnosis';
+  import { metricName } from '../../lib/messages/metrics';
+  import { failure, SETTINGS } from '../../lib/messages/settings';
   import { link } from '../../lib/route.svelte';
-  import * as messages from '../../lib/words/alerts';
-  import { CHANGED } from '../../lib/words/diagnosis';
-  import { metricName } from '../../lib/words/metrics';
-  import { failure, SETTINGS } from '../../lib/words/settings';
   import Panel from './Panel.svelte';
 
   interface Props {

@@ -1,6 +1,6 @@
 <!-- Opens the dialog that adds a host. -->
 <script lang="ts">
-  import { ADD_HOST } from '../../lib/words/page';
+  import { ADD_HOST } from '../../lib/messages/app';
   import Icon from '../../ui/Icon.svelte';
 
   const { isQuiet = false }: { isQuiet?: boolean } = $props();

@@ -4,10 +4,10 @@
   import { MAX_HOST_BYTES } from '../../lib/generated/constants';
   import { hostCommand } from '../../lib/hosts/commands';
   import { connection } from '../../lib/live/connection.svelte';
+  import { BY_COMMAND, INSTALL_COMMAND, WRONG_NAME } from '../../lib/messages/hosts';
+  import { SETTINGS } from '../../lib/messages/settings';
   import { link } from '../../lib/route.svelte';
   import { visitor } from '../../lib/visitor.svelte';
-  import { BY_COMMAND, INSTALL_COMMAND, WRONG_NAME } from '../../lib/words/hosts';
-  import { SETTINGS } from '../../lib/words/settings';
   import Command from '../../ui/Command.svelte';
   import Field from '../../ui/Field.svelte';
 

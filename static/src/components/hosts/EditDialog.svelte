@@ -3,10 +3,10 @@
   import { fleet } from '../../lib/fleet/fleet.svelte';
   import type { Edit } from '../../lib/generated';
   import { labelLines, readLabels } from '../../lib/hosts/labels';
+  import { EDIT } from '../../lib/messages/hosts';
   import { PARTS, type Part } from '../../lib/settings/part.svelte';
   import { announce } from '../../lib/settings/saved';
   import { tableAt, valueAt } from '../../lib/settings/values';
-  import { EDIT } from '../../lib/words/hosts';
   import Dialog from '../../ui/Dialog.svelte';
   import Field from '../../ui/Field.svelte';
   import TextAreaField from '../../ui/TextAreaField.svelte';

@@ -3,11 +3,11 @@
   import { onMount, type Snippet } from 'svelte';
   import { alerts } from '../../lib/alerts/alerts.svelte';
   import { hostTitle } from '../../lib/fleet/display-names.svelte';
+  import { ACTIONS } from '../../lib/messages/hosts';
   import { Form } from '../../lib/settings/form.svelte';
   import { PARTS } from '../../lib/settings/part.svelte';
   import { valueAt } from '../../lib/settings/values';
   import { visitor } from '../../lib/visitor.svelte';
-  import { ACTIONS } from '../../lib/words/hosts';
   import FormProblem from '../../ui/FormProblem.svelte';
   import Icon from '../../ui/Icon.svelte';
   import Menu from '../../ui/Menu.svelte';

@@ -4,9 +4,9 @@
   import { fleet } from '../../lib/fleet/fleet.svelte';
   import { trackerOf } from '../../lib/hosts/trackers';
   import { connection } from '../../lib/live/connection.svelte';
+  import { ACTIONS, EDIT, TRACKERS } from '../../lib/messages/hosts';
   import { settingsOf } from '../../lib/settings/part.svelte';
   import { visitor } from '../../lib/visitor.svelte';
-  import { ACTIONS, EDIT, TRACKERS } from '../../lib/words/hosts';
   import { openUpgrade } from './dialogs';
 
   const { host }: { host: string } = $props();

@@ -6,10 +6,6 @@
   import { MAX_HOST_BYTES } from '../../lib/generated/constants';
   import { canAddHosts } from '../../lib/hosts/commands';
   import { hubHosts, isInstalling, isOpen } from '../../lib/hosts/hub-hosts.svelte';
-  import { link, route } from '../../lib/route.svelte';
-  import { Form, validationError } from '../../lib/settings/form.svelte';
-  import { PARTS } from '../../lib/settings/part.svelte';
-  import { visitor } from '../../lib/visitor.svelte';
   import {
     BY_COMMAND,
     INSTALL_COMMAND,
@@ -18,8 +14,12 @@
     stage,
     TRACKERS,
     WRONG_NAME,
-  } from '../../lib/words/hosts';
-  import { FORM, SETTINGS } from '../../lib/words/settings';
+  } from '../../lib/messages/hosts';
+  import { FORM, SETTINGS } from '../../lib/messages/settings';
+  import { link, route } from '../../lib/route.svelte';
+  import { Form, validationError } from '../../lib/settings/form.svelte';
+  import { PARTS } from '../../lib/settings/part.svelte';
+  import { visitor } from '../../lib/visitor.svelte';
   import Command from '../../ui/Command.svelte';
   import Dialog from '../../ui/Dialog.svelte';
   import Field from '../../ui/Field.svelte';

@@ -4,10 +4,10 @@
   import type { Offer, OfferLines } from '../../lib/generated';
   import { isOpen } from '../../lib/hosts/hub-hosts.svelte';
   import { manualLink } from '../../lib/manual/link';
+  import { stage, STEPS } from '../../lib/messages/hosts';
+  import { failure } from '../../lib/messages/settings';
   import { RequestError } from '../../lib/request';
   import { link } from '../../lib/route.svelte';
-  import { stage, STEPS } from '../../lib/words/hosts';
-  import { failure } from '../../lib/words/settings';
   import Command from '../../ui/Command.svelte';
   import Shape from '../../ui/Shape.svelte';
   import ManualLink from '../ManualLink.svelte';

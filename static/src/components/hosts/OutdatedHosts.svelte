@@ -7,7 +7,7 @@
   import { sortByName } from '../../lib/fleet/names';
   import { trackerHosts, trackerOf } from '../../lib/hosts/trackers';
   import { connection } from '../../lib/live/connection.svelte';
-  import { TRACKERS } from '../../lib/words/hosts';
+  import { TRACKERS } from '../../lib/messages/hosts';
   import Badge from '../../ui/Badge.svelte';
 
   const MAX_SHOWN = 10;

@@ -6,10 +6,10 @@
   import { hostCommand } from '../../lib/hosts/commands';
   import { hubHosts } from '../../lib/hosts/hub-hosts.svelte';
   import { connection } from '../../lib/live/connection.svelte';
+  import { REMOVE } from '../../lib/messages/hosts';
   import { link, route } from '../../lib/route.svelte';
   import { Form } from '../../lib/settings/form.svelte';
   import { PARTS } from '../../lib/settings/part.svelte';
-  import { REMOVE } from '../../lib/words/hosts';
   import Command from '../../ui/Command.svelte';
   import Dialog from '../../ui/Dialog.svelte';
 

@@ -1,7 +1,7 @@
 <!-- The button that adds a job, for admins. -->
 <script lang="ts">
+  import { JOB_FORM } from '../../lib/messages/jobs';
   import { settingsOf } from '../../lib/settings/part.svelte';
-  import { JOB_FORM } from '../../lib/words/jobs';
   import Icon from '../../ui/Icon.svelte';
   import { openNewJob } from './dialogs';
 

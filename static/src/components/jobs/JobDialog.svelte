@@ -7,12 +7,12 @@
   import { draftOf, SCHEDULES } from '../../lib/jobs/draft';
   import { addJob, editJob, type NewUrl } from '../../lib/jobs/saving';
   import { Loader } from '../../lib/loader.svelte';
+  import { CHECK_FORM } from '../../lib/messages/check-form';
+  import { EXAMPLES, JOB_FORM as MESSAGES, timeIn } from '../../lib/messages/jobs';
+  import { failure } from '../../lib/messages/settings';
   import { Form } from '../../lib/settings/form.svelte';
   import { PARTS } from '../../lib/settings/part.svelte';
   import { whileTyping } from '../../lib/thresholds/api';
-  import { CHECK_FORM } from '../../lib/words/check-form';
-  import { EXAMPLES, JOB_FORM as MESSAGES, timeIn } from '../../lib/words/jobs';
-  import { failure } from '../../lib/words/settings';
   import Dialog from '../../ui/Dialog.svelte';
   import Field from '../../ui/Field.svelte';
 

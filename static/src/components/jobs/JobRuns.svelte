@@ -3,9 +3,9 @@
   import { SvelteSet } from 'svelte/reactivity';
   import { LiveLoader, RESULTS_EVERY_MS } from '../../lib/checks/followed.svelte';
   import type { JobRun, JobRuns, RunOutcome } from '../../lib/generated';
-  import { runTime } from '../../lib/words/checks';
-  import { OUTCOME_NAMES, RUNS } from '../../lib/words/jobs';
-  import { failure } from '../../lib/words/settings';
+  import { runTime } from '../../lib/messages/checks';
+  import { OUTCOME_NAMES, RUNS } from '../../lib/messages/jobs';
+  import { failure } from '../../lib/messages/settings';
   import Badge from '../../ui/Badge.svelte';
   import Icon from '../../ui/Icon.svelte';
   import Table, { type Column } from '../../ui/Table.svelte';

@@ -5,7 +5,7 @@
   import type { Checks } from '../../lib/generated';
   import { cronSuffix, pingUrl } from '../../lib/jobs/draft';
   import { hubJobs, type NewUrl } from '../../lib/jobs/saving';
-  import { PING_URL as MESSAGES } from '../../lib/words/jobs';
+  import { PING_URL as MESSAGES } from '../../lib/messages/jobs';
   import Badge from '../../ui/Badge.svelte';
   import Command from '../../ui/Command.svelte';
   import Dialog from '../../ui/Dialog.svelte';

@@ -2,7 +2,7 @@
 <script lang="ts">
   import type { HubCheck } from '../../lib/checks/saving';
   import { replaceUrl, type NewUrl } from '../../lib/jobs/saving';
-  import { REPLACE_URL as MESSAGES } from '../../lib/words/jobs';
+  import { REPLACE_URL as MESSAGES } from '../../lib/messages/jobs';
   import Dialog from '../../ui/Dialog.svelte';
 
   interface Props {

@@ -5,8 +5,8 @@
   import { itemLink } from '../../lib/lists/links';
   import { rowsOf } from '../../lib/lists/rows';
   import { MAX_IN_FILE } from '../../lib/lists/states';
-  import { PANEL } from '../../lib/words/lists';
-  import { columnName } from '../../lib/words/metrics';
+  import { PANEL } from '../../lib/messages/lists';
+  import { columnName } from '../../lib/messages/metrics';
   import Panel from '../host-page/Panel.svelte';
   import ItemText from './ItemText.svelte';
   import ListNotices from './ListNotices.svelte';

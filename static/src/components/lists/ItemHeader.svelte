@@ -7,9 +7,9 @@
   import { itemLink, kindLink } from '../../lib/lists/links';
   import { lastDayOf, type RemovedItem } from '../../lib/lists/removed';
   import { rowsOf } from '../../lib/lists/rows';
+  import { ITEM, REMOVED, stateText } from '../../lib/messages/lists';
+  import { itemName } from '../../lib/messages/metrics';
   import { link, route } from '../../lib/route.svelte';
-  import { ITEM, REMOVED, stateText } from '../../lib/words/lists';
-  import { itemName } from '../../lib/words/metrics';
   import Badge from '../../ui/Badge.svelte';
   import Icon from '../../ui/Icon.svelte';
   import ItemText from './ItemText.svelte';

@@ -5,11 +5,11 @@
   import { hostTitle } from '../../lib/fleet/display-names.svelte';
   import type { AlertEntry, Column as ValueColumn } from '../../lib/generated';
   import { COLUMN, nextSort, type ItemRow } from '../../lib/lists/rows';
+  import { ROW } from '../../lib/messages/alert-list';
+  import { HEADINGS, itemValue, stateText } from '../../lib/messages/lists';
+  import { columnName } from '../../lib/messages/metrics';
   import { link } from '../../lib/route.svelte';
   import { visitor } from '../../lib/visitor.svelte';
-  import { ROW } from '../../lib/words/alert-list';
-  import { HEADINGS, itemValue, stateText } from '../../lib/words/lists';
-  import { columnName } from '../../lib/words/metrics';
   import type { Sort } from '../../ui/sort';
   import Table, { type Column } from '../../ui/Table.svelte';
   import ItemText from './ItemText.svelte';

@@ -1,8 +1,8 @@
 <!-- Named texts in a line, such as the facts or the values of an item. -->
 <script lang="ts">
   import type { ItemRow } from '../../lib/lists/rows';
-  import { factName, itemValue } from '../../lib/words/lists';
-  import { columnName } from '../../lib/words/metrics';
+  import { factName, itemValue } from '../../lib/messages/lists';
+  import { columnName } from '../../lib/messages/metrics';
 
   interface Props {
     facts?: ItemRow['facts'];

@@ -1,7 +1,7 @@
 <!-- Why the items of a list are unknown or incomplete, and how to see more. -->
 <script lang="ts">
   import type { HeldList } from '../../lib/generated';
-  import * as messages from '../../lib/words/lists';
+  import * as messages from '../../lib/messages/lists';
 
   /** `nowMs` is by the host's clock. */
   const { hostList, nowMs }: { hostList: HeldList; nowMs: number } = $props();

@@ -9,9 +9,9 @@
   import type { RemovedItem } from '../../lib/lists/removed';
   import * as table from '../../lib/lists/rows';
   import { MAX_IN_FILE } from '../../lib/lists/states';
+  import { CSV } from '../../lib/messages/common';
+  import { PANEL, REMOVED } from '../../lib/messages/lists';
   import { printing } from '../../lib/printing.svelte';
-  import { CSV } from '../../lib/words/common';
-  import { PANEL, REMOVED } from '../../lib/words/lists';
   import Menu from '../../ui/Menu.svelte';
   import type { Sort } from '../../ui/sort';
   import CsvButton from '../CsvButton.svelte';

@@ -2,8 +2,8 @@
 <script lang="ts">
   import { itemLink } from '../../lib/lists/links';
   import type { RemovedItem } from '../../lib/lists/removed';
-  import { HEADINGS, REMOVED } from '../../lib/words/lists';
-  import { itemName } from '../../lib/words/metrics';
+  import { HEADINGS, REMOVED } from '../../lib/messages/lists';
+  import { itemName } from '../../lib/messages/metrics';
   import Table, { type Column } from '../../ui/Table.svelte';
 
   interface Props {

@@ -2,7 +2,7 @@
 <script lang="ts">
   import type { ItemState } from '../../lib/generated';
   import { STATE_TONES } from '../../lib/lists/states';
-  import { RUNNING, STATE_NAMES } from '../../lib/words/lists';
+  import { RUNNING, STATE_NAMES } from '../../lib/messages/lists';
   import Badge from '../../ui/Badge.svelte';
 
   const { state, isRunning = false }: { state: ItemState | undefined; isRunning?: boolean } =

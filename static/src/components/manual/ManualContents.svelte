@@ -2,8 +2,8 @@
 <script lang="ts">
   import { chapters, home, type Page } from 'virtual:manual';
   import { manualLink } from '../../lib/manual/link';
+  import { MANUAL } from '../../lib/messages/manual';
   import { link, route } from '../../lib/route.svelte';
-  import { MANUAL } from '../../lib/words/manual';
   import Icon from '../../ui/Icon.svelte';
 
   const { name, page }: { name: string; page: Promise<Page> | undefined } = $props();

@@ -16,7 +16,7 @@
 
 <script lang="ts">
   import { manualLink } from '../../lib/manual/link';
-  import { MANUAL, resultCount } from '../../lib/words/manual';
+  import { MANUAL, resultCount } from '../../lib/messages/manual';
 
   const { query }: { query: string } = $props();
 

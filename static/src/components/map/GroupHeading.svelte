@@ -5,8 +5,8 @@
   import { GRADES } from '../../lib/fleet/levels';
   import * as format from '../../lib/format';
   import type { Group, Tally } from '../../lib/map/grouping';
-  import { hosts, STATE_NAMES } from '../../lib/words/common';
-  import { groupName } from '../../lib/words/map';
+  import { hosts, STATE_NAMES } from '../../lib/messages/common';
+  import { groupName } from '../../lib/messages/map';
   import Shape from '../../ui/Shape.svelte';
 
   interface Props {

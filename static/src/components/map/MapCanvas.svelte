@@ -12,9 +12,9 @@
   import { readPalette, type MapPalette } from '../../lib/map/palette';
   import type { MapScreen } from '../../lib/map/screen.svelte';
   import { tileName } from '../../lib/map/tile';
+  import { ALERT_SIGN } from '../../lib/messages/map';
   import { printing } from '../../lib/printing.svelte';
   import { theme } from '../../lib/theme.svelte';
-  import { ALERT_SIGN } from '../../lib/words/map';
 
   interface Props {
     /** Indices of hosts, by place. */

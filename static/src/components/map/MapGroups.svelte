@@ -6,7 +6,7 @@
   import { fleet } from '../../lib/fleet/fleet.svelte';
   import { tally, type Arrangement, type Grouping } from '../../lib/map/grouping';
   import type { MapLayout } from '../../lib/map/layout';
-  import { describeTally, groupName } from '../../lib/words/map';
+  import { describeTally, groupName } from '../../lib/messages/map';
   import GroupHeading from './GroupHeading.svelte';
 
   interface Props {

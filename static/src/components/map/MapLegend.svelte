@@ -5,9 +5,16 @@
   import { drawCell } from '../../lib/map/atlas';
   import { lookOf } from '../../lib/map/look';
   import type { MapPalette } from '../../lib/map/palette';
+  import { STATE_NAMES } from '../../lib/messages/common';
+  import {
+    COLOURS,
+    LATE,
+    LEGEND,
+    MORE_CPU,
+    WITH_ALERTS,
+    WITH_SILENCE,
+  } from '../../lib/messages/map';
   import { link } from '../../lib/route.svelte';
-  import { STATE_NAMES } from '../../lib/words/common';
-  import { COLOURS, LATE, LEGEND, MORE_CPU, WITH_ALERTS, WITH_SILENCE } from '../../lib/words/map';
 
   interface Props {
     palette: MapPalette;

@@ -1,7 +1,7 @@
 <!-- Shows the host under the pointer or the focus. Screen readers have the label of its cell. -->
 <script lang="ts">
-  import type { HostDescription } from '../../lib/map/host-words';
-  import { OPEN } from '../../lib/words/map';
+  import type { HostDescription } from '../../lib/map/host-description';
+  import { OPEN } from '../../lib/messages/map';
   import Badge from '../../ui/Badge.svelte';
   import HostBadge from '../HostBadge.svelte';
 

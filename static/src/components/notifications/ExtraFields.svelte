@@ -1,8 +1,8 @@
 <!-- What a notification channel gets besides alerts: log lines and a summary. -->
 <script lang="ts">
+  import { EXTRAS } from '../../lib/messages/notifications';
   import type { Extras } from '../../lib/notifications/draft';
   import { takesSummary, type Service } from '../../lib/notifications/services';
-  import { EXTRAS } from '../../lib/words/notifications';
   import Field from '../../ui/Field.svelte';
   import SelectField from '../../ui/SelectField.svelte';
 

@@ -3,6 +3,13 @@
   import { untrack } from 'svelte';
   import type { Edit, Tried } from '../../lib/generated';
   import {
+    EXTRAS,
+    NOTIFICATION_FORM as MESSAGES,
+    NOTIFICATIONS,
+    withoutTable,
+  } from '../../lib/messages/notifications';
+  import { FORM } from '../../lib/messages/settings';
+  import {
     editsOf,
     extrasOf,
     freeName,
@@ -16,13 +23,6 @@
   import { RequestError } from '../../lib/request';
   import { Form, validationError } from '../../lib/settings/form.svelte';
   import type { Part } from '../../lib/settings/part.svelte';
-  import {
-    EXTRAS,
-    NOTIFICATION_FORM as MESSAGES,
-    NOTIFICATIONS,
-    withoutTable,
-  } from '../../lib/words/notifications';
-  import { FORM } from '../../lib/words/settings';
   import Dialog from '../../ui/Dialog.svelte';
   import Field from '../../ui/Field.svelte';
   import SelectField from '../../ui/SelectField.svelte';

@@ -4,13 +4,13 @@
   import * as format from '../../lib/format';
   import type { Tried } from '../../lib/generated';
   import { connection } from '../../lib/live/connection.svelte';
+  import { targetCondition } from '../../lib/messages/alerting';
+  import { EXTRAS, NOTIFICATIONS as MESSAGES, SCOPE } from '../../lib/messages/notifications';
+  import { toneOf } from '../../lib/messages/status';
   import { destinationOf, extrasOf, removalOf, type Channel } from '../../lib/notifications/draft';
   import { scopeOf } from '../../lib/notifications/scope';
   import { Form } from '../../lib/settings/form.svelte';
   import type { Part } from '../../lib/settings/part.svelte';
-  import { targetCondition } from '../../lib/words/alerting';
-  import { EXTRAS, NOTIFICATIONS as MESSAGES, SCOPE } from '../../lib/words/notifications';
-  import { toneOf } from '../../lib/words/status';
   import Badge from '../../ui/Badge.svelte';
   import FormProblem from '../../ui/FormProblem.svelte';
   import Menu from '../../ui/Menu.svelte';

@@ -4,8 +4,8 @@
   import { targets } from '../../lib/alerts/targets.svelte';
   import { readLabel } from '../../lib/fleet/label';
   import { manualLink } from '../../lib/manual/link';
+  import { SCOPE } from '../../lib/messages/notifications';
   import { FILTER_PATH, SCOPES, type RouteScope } from '../../lib/notifications/scope';
-  import { SCOPE } from '../../lib/words/notifications';
   import Field from '../../ui/Field.svelte';
   import SelectField from '../../ui/SelectField.svelte';
   import Suggestions from '../alerts/Suggestions.svelte';

@@ -1,9 +1,9 @@
 <!-- The field for one key of a service. -->
 <script lang="ts">
   import { untrack } from 'svelte';
+  import { NOTIFICATION_FORM as MESSAGES } from '../../lib/messages/notifications';
   import type { ChannelValues } from '../../lib/notifications/draft';
   import type { ServiceField } from '../../lib/notifications/services';
-  import { NOTIFICATION_FORM as MESSAGES } from '../../lib/words/notifications';
   import Field from '../../ui/Field.svelte';
   import SelectField from '../../ui/SelectField.svelte';
   import SecretField from '../settings/SecretField.svelte';

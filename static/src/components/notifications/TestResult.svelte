@@ -1,7 +1,7 @@
 <!-- How a test notification went. It is always there, so that screen readers announce its text. -->
 <script lang="ts">
   import type { Tried } from '../../lib/generated';
-  import { SENDING, testResult } from '../../lib/words/notifications';
+  import { SENDING, testResult } from '../../lib/messages/notifications';
 
   const { result }: { result: Tried | 'sending' | undefined } = $props();
 

@@ -2,12 +2,12 @@
 <script lang="ts">
   import type { SecondFactorStatus } from '../../lib/generated';
   import { Loader } from '../../lib/loader.svelte';
+  import { OWN_PASSWORD } from '../../lib/messages/accounts';
+  import { failure } from '../../lib/messages/settings';
   import { send } from '../../lib/request';
   import { Form, provideForm, validationError } from '../../lib/settings/form.svelte';
   import { confirm } from '../../lib/settings/saved';
   import { visitor } from '../../lib/visitor.svelte';
-  import { OWN_PASSWORD } from '../../lib/words/people';
-  import { failure } from '../../lib/words/settings';
   import Field from '../../ui/Field.svelte';
   import FormProblem from '../../ui/FormProblem.svelte';
   import SecondFactor from './SecondFactor.svelte';

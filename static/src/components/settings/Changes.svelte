@@ -3,13 +3,13 @@
   import * as format from '../../lib/format';
   import type { Offer, SettingsOverview } from '../../lib/generated';
   import { Loader } from '../../lib/loader.svelte';
+  import { CHANGES } from '../../lib/messages/changes';
+  import { SAVED, SECTIONS, SETTINGS } from '../../lib/messages/settings';
   import { send } from '../../lib/request';
   import { Form } from '../../lib/settings/form.svelte';
   import { readLog, type LogEntry } from '../../lib/settings/log';
   import { confirm } from '../../lib/settings/saved';
   import { visitor } from '../../lib/visitor.svelte';
-  import { CHANGES } from '../../lib/words/changes';
-  import { SAVED, SECTIONS, SETTINGS } from '../../lib/words/settings';
   import FormProblem from '../../ui/FormProblem.svelte';
   import { openInstallDialog } from '../hosts/dialogs';
   import SectionHead from './SectionHead.svelte';

@@ -7,12 +7,12 @@
   import { homeOf, hubJobs } from '../../lib/jobs/saving';
   import { connection } from '../../lib/live/connection.svelte';
   import { manualLink } from '../../lib/manual/link';
+  import { HUB_CHECKS as MESSAGES } from '../../lib/messages/check-form';
+  import { PAUSED } from '../../lib/messages/common';
+  import { scheduleOf } from '../../lib/messages/jobs';
   import { link } from '../../lib/route.svelte';
   import { Form } from '../../lib/settings/form.svelte';
   import { settingsOf } from '../../lib/settings/part.svelte';
-  import { HUB_CHECKS as MESSAGES } from '../../lib/words/check-form';
-  import { PAUSED } from '../../lib/words/common';
-  import { scheduleOf } from '../../lib/words/jobs';
   import Badge from '../../ui/Badge.svelte';
   import FormProblem from '../../ui/FormProblem.svelte';
   import AddCheck from '../checks/AddCheck.svelte';

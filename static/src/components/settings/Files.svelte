@@ -1,9 +1,9 @@
 <!-- The dashboard's settings as the text of their files. -->
 <script lang="ts">
   import { manualLink } from '../../lib/manual/link';
+  import { FILES } from '../../lib/messages/changes';
   import { PARTS } from '../../lib/settings/part.svelte';
   import { visitor } from '../../lib/visitor.svelte';
-  import { FILES } from '../../lib/words/changes';
   import PartFile from './PartFile.svelte';
   import SectionHead from './SectionHead.svelte';
 

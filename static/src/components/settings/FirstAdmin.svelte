@@ -2,11 +2,11 @@
 <script lang="ts">
   import type { FirstAdmin, FirstAdminState } from '../../lib/generated';
   import { connection } from '../../lib/live/connection.svelte';
+  import { FIRST_ADMIN, NEW, OBSTACLES, OWN_PASSWORD } from '../../lib/messages/accounts';
+  import { NO_USERS } from '../../lib/messages/sign-in';
   import { send } from '../../lib/request';
   import { Form, provideForm, validationError } from '../../lib/settings/form.svelte';
   import { visitor } from '../../lib/visitor.svelte';
-  import { NO_USERS } from '../../lib/words/login';
-  import { FIRST_ADMIN, NEW, OBSTACLES, OWN_PASSWORD } from '../../lib/words/people';
   import Command from '../../ui/Command.svelte';
   import EmptyState from '../../ui/EmptyState.svelte';
   import Field from '../../ui/Field.svelte';

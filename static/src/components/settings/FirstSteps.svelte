@@ -5,12 +5,12 @@
   import { canAddHosts } from '../../lib/hosts/commands';
   import { connection } from '../../lib/live/connection.svelte';
   import { Loader } from '../../lib/loader.svelte';
+  import { STEPS } from '../../lib/messages/changes';
   import { link } from '../../lib/route.svelte';
   import { settingsOf } from '../../lib/settings/part.svelte';
   import { tableAt } from '../../lib/settings/values';
   import { storeChoice } from '../../lib/storage';
   import { visitor } from '../../lib/visitor.svelte';
-  import { STEPS } from '../../lib/words/changes';
   import Icon from '../../ui/Icon.svelte';
   import Shape from '../../ui/Shape.svelte';
 

@@ -11,12 +11,12 @@
   import { trackerHosts, trackerOf } from '../../lib/hosts/trackers';
   import { connection } from '../../lib/live/connection.svelte';
   import { manualLink } from '../../lib/manual/link';
+  import { PAUSED } from '../../lib/messages/common';
+  import { LIST, TRACKERS } from '../../lib/messages/hosts';
   import { link, route } from '../../lib/route.svelte';
   import { settingsOf } from '../../lib/settings/part.svelte';
   import { tableAt } from '../../lib/settings/values';
   import { visitor } from '../../lib/visitor.svelte';
-  import { PAUSED } from '../../lib/words/common';
-  import { LIST, TRACKERS } from '../../lib/words/hosts';
   import Badge from '../../ui/Badge.svelte';
   import Field from '../../ui/Field.svelte';
   import AddButton from '../hosts/AddButton.svelte';

@@ -1,12 +1,12 @@
 <!-- The notification channels, from the rules file and from the dashboard. -->
 <script lang="ts">
   import { manualLink } from '../../lib/manual/link';
+  import { NOTIFICATIONS as MESSAGES } from '../../lib/messages/notifications';
   import { channelsOf, type Channel } from '../../lib/notifications/draft';
   import { route } from '../../lib/route.svelte';
   import { Form } from '../../lib/settings/form.svelte';
   import { settingsOf } from '../../lib/settings/part.svelte';
   import { isHidden } from '../../lib/settings/values';
-  import { NOTIFICATIONS as MESSAGES } from '../../lib/words/notifications';
   import EmptyState from '../../ui/EmptyState.svelte';
   import FormProblem from '../../ui/FormProblem.svelte';
   import ChannelForm from '../notifications/NotificationForm.svelte';

@@ -1,7 +1,7 @@
 <!-- Where a value comes from. -->
 <script lang="ts">
+  import { SOURCES } from '../../lib/messages/settings';
   import type { Part, ValueSource } from '../../lib/settings/part.svelte';
-  import { SOURCES } from '../../lib/words/settings';
   import Badge from '../../ui/Badge.svelte';
 
   const { part, source }: { part: Part; source: ValueSource } = $props();

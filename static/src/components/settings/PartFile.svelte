@@ -2,9 +2,9 @@
 <script lang="ts">
   import { onMount } from 'svelte';
   import { neutraliseMarks } from '../../lib/bidi';
+  import { FILES, PART_NAMES } from '../../lib/messages/changes';
   import { apiAddress } from '../../lib/request';
   import type { Part } from '../../lib/settings/part.svelte';
-  import { FILES, PART_NAMES } from '../../lib/words/changes';
   import PartNotice from './PartNotice.svelte';
 
   const { part }: { part: Part } = $props();

@@ -1,7 +1,7 @@
 <!-- Says why the settings of a part cannot be read or saved, or are not in effect. -->
 <script lang="ts">
+  import { SETTINGS } from '../../lib/messages/settings';
   import type { Part } from '../../lib/settings/part.svelte';
-  import { SETTINGS } from '../../lib/words/settings';
 
   const { part }: { part: Part } = $props();
   const { state, problem } = $derived(part);

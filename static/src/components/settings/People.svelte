@@ -3,12 +3,12 @@
   import { untrack } from 'svelte';
   import type { Person } from '../../lib/generated';
   import { manualLink } from '../../lib/manual/link';
+  import { GROUPS } from '../../lib/messages/accounts';
+  import { SETTINGS } from '../../lib/messages/settings';
   import { openDialog } from '../../lib/open-dialog';
   import { route } from '../../lib/route.svelte';
   import { Accounts, type AccountAction } from '../../lib/settings/people.svelte';
   import { visitor } from '../../lib/visitor.svelte';
-  import { GROUPS } from '../../lib/words/people';
-  import { SETTINGS } from '../../lib/words/settings';
   import FirstAdmin from './FirstAdmin.svelte';
   import AccountDialog from './people/AccountDialog.svelte';
   import AccountRow from './people/AccountRow.svelte';

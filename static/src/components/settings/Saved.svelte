@@ -1,8 +1,8 @@
 <!-- Confirms a change. Unless it is brief, it stays until it is closed or the next one comes. -->
 <script lang="ts">
   import { onMount } from 'svelte';
+  import { FORM, SAVED } from '../../lib/messages/settings';
   import { Form } from '../../lib/settings/form.svelte';
-  import { FORM, SAVED } from '../../lib/words/settings';
   import Icon from '../../ui/Icon.svelte';
 
   interface Props {

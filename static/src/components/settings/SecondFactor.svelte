@@ -2,9 +2,9 @@
 <script lang="ts">
   import { tick } from 'svelte';
   import type { NewTotpKey, RecoveryCodes, SecondFactorStatus } from '../../lib/generated';
+  import { RECOVERY, SECOND_FACTOR, SET_UP, TURN_OFF } from '../../lib/messages/two-factor';
   import { send } from '../../lib/request';
   import { Form } from '../../lib/settings/form.svelte';
-  import { RECOVERY, SECOND_FACTOR, SET_UP, TURN_OFF } from '../../lib/words/second-factor';
   import Command from '../../ui/Command.svelte';
   import Dialog from '../../ui/Dialog.svelte';
   import Field from '../../ui/Field.svelte';

@@ -1,8 +1,8 @@
 <!-- A field for a secret, which can be replaced or kept, and never read. -->
 <script lang="ts">
   import { untrack } from 'svelte';
+  import { FORM } from '../../lib/messages/settings';
   import { isHidden, type Path, type StoredSecret } from '../../lib/settings/values';
-  import { FORM } from '../../lib/words/settings';
   import Field from '../../ui/Field.svelte';
   import TextAreaField from '../../ui/TextAreaField.svelte';
 

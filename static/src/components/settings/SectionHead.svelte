@@ -1,7 +1,7 @@
 <!-- Begins a section of the settings: its heading, one line of help, and its main button. -->
 <script lang="ts">
   import type { Snippet } from 'svelte';
-  import { SETTINGS } from '../../lib/words/settings';
+  import { SETTINGS } from '../../lib/messages/settings';
 
   interface Props {
     heading: string;

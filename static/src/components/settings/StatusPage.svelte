@@ -1,11 +1,11 @@
 <!-- The public status page: admins choose what it shows, and operators post notes and withdraw incidents. -->
 <script lang="ts">
   import { manualLink } from '../../lib/manual/link';
+  import { ENTRIES, NOTES, STATUS_PAGE as MESSAGES } from '../../lib/messages/status-page';
   import { settingsOf } from '../../lib/settings/part.svelte';
   import { entriesOf, rowOf, type StatusEntry } from '../../lib/status-page/entries';
   import { statusAddress } from '../../lib/status-page/incidents';
   import { visitor } from '../../lib/visitor.svelte';
-  import { ENTRIES, NOTES, STATUS_PAGE as MESSAGES } from '../../lib/words/status-page';
   import EntriesForm from '../status-page/EntriesForm.svelte';
   import IncidentList from '../status-page/IncidentList.svelte';
   import NoteDialog from '../status-page/NoteDialog.svelte';

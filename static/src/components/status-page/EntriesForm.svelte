@@ -7,6 +7,7 @@
   import { wordsTest } from '../../lib/filter/search-words';
   import { checkTitle, hostTitle } from '../../lib/fleet/display-names.svelte';
   import type { Checks } from '../../lib/generated';
+  import { ENTRIES as MESSAGES, PAGE_TEXTS } from '../../lib/messages/status-page';
   import { Form, provideForm, validationError } from '../../lib/settings/form.svelte';
   import type { Part } from '../../lib/settings/part.svelte';
   import { valueAt } from '../../lib/settings/values';
@@ -20,7 +21,6 @@
     updatedNotes,
     type EntryRow,
   } from '../../lib/status-page/entries';
-  import { ENTRIES as MESSAGES, PAGE_TEXTS } from '../../lib/words/status-page';
   import Field from '../../ui/Field.svelte';
   import FormProblem from '../../ui/FormProblem.svelte';
   import LogoField from './LogoField.svelte';

@@ -2,11 +2,11 @@
 <script lang="ts">
   import { clock } from '../../lib/clock.svelte';
   import { Loader } from '../../lib/loader.svelte';
+  import { INCIDENTS as MESSAGES, NOTES } from '../../lib/messages/status-page';
   import { Form } from '../../lib/settings/form.svelte';
   import type { Part } from '../../lib/settings/part.svelte';
   import { withdrawalsOf } from '../../lib/status-page/entries';
   import { allIncidents, withWithdrawn, type Incident } from '../../lib/status-page/incidents';
-  import { INCIDENTS as MESSAGES, NOTES } from '../../lib/words/status-page';
   import Badge from '../../ui/Badge.svelte';
   import FormProblem from '../../ui/FormProblem.svelte';
   import Origin from '../settings/Origin.svelte';

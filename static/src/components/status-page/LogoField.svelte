@@ -1,8 +1,8 @@
 <!-- Picks, previews and removes the logo of the status page. -->
 <script lang="ts">
+  import { LOGO } from '../../lib/messages/status-page';
   import type { Form } from '../../lib/settings/form.svelte';
   import { logoOf } from '../../lib/status-page/logo';
-  import { LOGO } from '../../lib/words/status-page';
   import Field from '../../ui/Field.svelte';
 
   interface Props {

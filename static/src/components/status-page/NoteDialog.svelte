@@ -2,12 +2,12 @@
 <script lang="ts">
   import { untrack } from 'svelte';
   import { clock } from '../../lib/clock.svelte';
+  import { failure, FORM } from '../../lib/messages/settings';
+  import { NOTES as MESSAGES } from '../../lib/messages/status-page';
   import { RequestError } from '../../lib/request';
   import type { Part } from '../../lib/settings/part.svelte';
   import type { Note } from '../../lib/status-page/entries';
   import { loadIncidents, newNote, type Incident } from '../../lib/status-page/incidents';
-  import { failure, FORM } from '../../lib/words/settings';
-  import { NOTES as MESSAGES } from '../../lib/words/status-page';
   import Dialog from '../../ui/Dialog.svelte';
   import TextAreaField from '../../ui/TextAreaField.svelte';
 

@@ -1,9 +1,9 @@
 <!-- The notes of the status page. Those that were posted here come first, the newest at the top. -->
 <script lang="ts">
+  import { NOTES as MESSAGES } from '../../lib/messages/status-page';
   import { Form } from '../../lib/settings/form.svelte';
   import type { Part } from '../../lib/settings/part.svelte';
   import { aboutOf, notesOf, type Note } from '../../lib/status-page/entries';
-  import { NOTES as MESSAGES } from '../../lib/words/status-page';
   import FormProblem from '../../ui/FormProblem.svelte';
   import Origin from '../settings/Origin.svelte';
   import NoteDialog from './NoteDialog.svelte';

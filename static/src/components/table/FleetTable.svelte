@@ -12,13 +12,13 @@
   import { step } from '../../lib/keyboard';
   import { loadUnalertedProblems } from '../../lib/lists/fleet-items.svelte';
   import { connection } from '../../lib/live/connection.svelte';
+  import * as messages from '../../lib/messages/table';
   import { route } from '../../lib/route.svelte';
   import { restoreScrollPosition } from '../../lib/scroll-restoration.svelte';
   import { cardHeightRem, GAP_REM, layOutTable, LINE_REM } from '../../lib/table/layout';
   import { LiveRows } from '../../lib/table/live-rows';
   import { table } from '../../lib/table/table.svelte';
   import { remPx, textWidth } from '../../lib/text-size.svelte';
-  import * as messages from '../../lib/words/table';
   import LongList from '../LongList.svelte';
   import HostRow from './HostRow.svelte';
   import SortHeading from './SortHeading.svelte';

@@ -3,8 +3,8 @@
   import { nameParts, titleOf } from '../../lib/fleet/names';
   import { MAX_PICKED } from '../../lib/fleet/picked';
   import type { Info } from '../../lib/generated';
+  import { PICKED } from '../../lib/messages/table';
   import { link } from '../../lib/route.svelte';
-  import { PICKED } from '../../lib/words/table';
   import LabelValue from './LabelValue.svelte';
 
   interface Props {

@@ -6,6 +6,8 @@
   import { fleet } from '../../lib/fleet/fleet.svelte';
   import { stateOf } from '../../lib/fleet/host-state';
   import { levelOfNumber } from '../../lib/fleet/levels';
+  import { LEVEL_NAMES } from '../../lib/messages/common';
+  import * as messages from '../../lib/messages/table';
   import { cellText, type ValueColumn } from '../../lib/table/cells';
   import {
     isLabelColumn,
@@ -19,8 +21,6 @@
     type LabelColumn,
   } from '../../lib/table/columns';
   import type { LiveRows } from '../../lib/table/live-rows';
-  import { LEVEL_NAMES } from '../../lib/words/common';
-  import * as messages from '../../lib/words/table';
   import Meter from '../Meter.svelte';
   import HostName from './HostName.svelte';
   import HostStatus from './HostStatus.svelte';

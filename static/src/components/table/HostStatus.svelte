@@ -5,9 +5,9 @@
   import { fleet } from '../../lib/fleet/fleet.svelte';
   import type { HostState } from '../../lib/fleet/host-state';
   import type { Info } from '../../lib/generated';
+  import * as alertMessages from '../../lib/messages/alerts';
+  import * as messages from '../../lib/messages/table';
   import { isBackFilling } from '../../lib/table/cells';
-  import * as alertMessages from '../../lib/words/alerts';
-  import * as messages from '../../lib/words/table';
   import HostBadge from '../HostBadge.svelte';
 
   interface Props {

@@ -1,8 +1,8 @@
 <!-- The value of a host's label, or a tag. A click adds it to the search. -->
 <script lang="ts">
   import { labelTerm, withLabel } from '../../lib/filter/filter';
+  import { showOnly } from '../../lib/messages/table';
   import { link, route } from '../../lib/route.svelte';
-  import { showOnly } from '../../lib/words/table';
 
   const { name, value }: { name: string; value: string } = $props();
 

@@ -1,12 +1,12 @@
 <!-- Adds the column of any metric to the table, with the names that the fleet has as suggestions. -->
 <script lang="ts">
+  import { hosts } from '../../lib/messages/common';
+  import { unknownMetric } from '../../lib/messages/filter';
+  import { TABLE_MENU } from '../../lib/messages/table';
   import { isMetricName } from '../../lib/metrics';
   import { MetricNames } from '../../lib/metric-names.svelte';
   import { isMetricColumn, MAX_METRIC_COLUMNS, metricColumn } from '../../lib/table/columns';
   import { table } from '../../lib/table/table.svelte';
-  import { hosts } from '../../lib/words/common';
-  import { unknownMetric } from '../../lib/words/filter';
-  import { TABLE_MENU } from '../../lib/words/table';
   import Field from '../../ui/Field.svelte';
 
   const id = $props.id();

@@ -1,8 +1,8 @@
 <!-- The hosts that are picked in the table, and the link that compares them. -->
 <script lang="ts">
   import { hostTitle } from '../../lib/fleet/display-names.svelte';
+  import { PICKED } from '../../lib/messages/table';
   import { link, route } from '../../lib/route.svelte';
-  import { PICKED } from '../../lib/words/table';
 
   interface Props {
     picked: readonly string[];

@@ -6,13 +6,13 @@
   import { fleet } from '../../lib/fleet/fleet.svelte';
   import { stateOf } from '../../lib/fleet/host-state';
   import { titleOf } from '../../lib/fleet/names';
+  import { alerts as alertCount, silenceMark } from '../../lib/messages/alerts';
+  import { STATE_NAMES } from '../../lib/messages/common';
+  import * as messages from '../../lib/messages/table';
   import { printing } from '../../lib/printing.svelte';
   import { route } from '../../lib/route.svelte';
   import { cellText } from '../../lib/table/cells';
   import type { HostColumn } from '../../lib/table/columns';
-  import { alerts as alertCount, silenceMark } from '../../lib/words/alerts';
-  import { STATE_NAMES } from '../../lib/words/common';
-  import * as messages from '../../lib/words/table';
   import Table from '../../ui/Table.svelte';
 
   const { hosts, columns }: { hosts: Uint32Array; columns: readonly HostColumn[] } = $props();

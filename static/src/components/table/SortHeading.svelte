@@ -1,8 +1,8 @@
 <!-- The heading of a column. A click sorts by it, another one reverses the order. -->
 <script lang="ts">
+  import * as messages from '../../lib/messages/table';
   import { isNumber, isSortKey, type HostColumn, type LabelColumn } from '../../lib/table/columns';
   import { table } from '../../lib/table/table.svelte';
-  import * as messages from '../../lib/words/table';
   import Icon from '../../ui/Icon.svelte';
 
   const { column }: { column: HostColumn | LabelColumn } = $props();

@@ -3,9 +3,9 @@
   import { fleet } from '../../lib/fleet/fleet.svelte';
   import { levelOfNumber } from '../../lib/fleet/levels';
   import { DEFAULT_INTERVAL_MS } from '../../lib/live/rows';
+  import { CHART_LABEL } from '../../lib/messages/table';
   import { sparkline } from '../../lib/table/sparkline.svelte';
   import { theme } from '../../lib/theme.svelte';
-  import { CHART_LABEL } from '../../lib/words/table';
 
   interface Props {
     index: number;

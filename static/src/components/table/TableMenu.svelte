@@ -3,6 +3,8 @@
   import type { CsvFile } from '../../lib/csv';
   import { selection } from '../../lib/filter/selection.svelte';
   import { fleet } from '../../lib/fleet/fleet.svelte';
+  import { CSV } from '../../lib/messages/common';
+  import * as messages from '../../lib/messages/table';
   import {
     COLUMNS,
     isMetricColumn,
@@ -12,8 +14,6 @@
     type HostColumn,
   } from '../../lib/table/columns';
   import { table } from '../../lib/table/table.svelte';
-  import { CSV } from '../../lib/words/common';
-  import * as messages from '../../lib/words/table';
   import Icon from '../../ui/Icon.svelte';
   import Menu from '../../ui/Menu.svelte';
   import CsvButton from '../CsvButton.svelte';

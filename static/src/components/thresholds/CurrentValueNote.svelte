@@ -2,10 +2,10 @@
 <script lang="ts">
   import type { ThresholdDetail } from '../../lib/generated';
   import type { Loader } from '../../lib/loader.svelte';
+  import { failure, SETTINGS } from '../../lib/messages/settings';
+  import { entryText, SCOPE, targetName, THRESHOLD } from '../../lib/messages/thresholds';
   import { PARTS } from '../../lib/settings/part.svelte';
   import type { ThresholdPart } from '../../lib/thresholds/api';
-  import { failure, SETTINGS } from '../../lib/words/settings';
-  import { entryText, SCOPE, targetName, THRESHOLD } from '../../lib/words/thresholds';
   import Origin from '../settings/Origin.svelte';
 
   const { topic, detail }: { topic: ThresholdPart; detail: Loader<ThresholdDetail> } = $props();

@@ -3,12 +3,12 @@
   import { untrack } from 'svelte';
   import type { Threshold, ThresholdTarget as Target } from '../../lib/generated';
   import { Loader } from '../../lib/loader.svelte';
+  import { failure } from '../../lib/messages/settings';
+  import * as messages from '../../lib/messages/thresholds';
   import { Form } from '../../lib/settings/form.svelte';
   import { settingsOf } from '../../lib/settings/part.svelte';
   import { save, type ThresholdPart } from '../../lib/thresholds/api';
   import { visitor } from '../../lib/visitor.svelte';
-  import { failure } from '../../lib/words/settings';
-  import * as messages from '../../lib/words/thresholds';
   import FormProblem from '../../ui/FormProblem.svelte';
   import Table, { type Column } from '../../ui/Table.svelte';
   import Origin from '../settings/Origin.svelte';

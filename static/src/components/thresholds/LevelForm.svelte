@@ -2,11 +2,11 @@
 <script lang="ts">
   import { untrack } from 'svelte';
   import type { ThresholdTarget as Target } from '../../lib/generated';
+  import { LEVEL, SCOPE, scopeName, THRESHOLD } from '../../lib/messages/thresholds';
   import { validationError } from '../../lib/settings/form.svelte';
   import { detailOf, save } from '../../lib/thresholds/api';
   import { numberOf, textOf } from '../../lib/thresholds/draft';
   import { ALL, hasLevel } from '../../lib/thresholds/target';
-  import { LEVEL, SCOPE, scopeName, THRESHOLD } from '../../lib/words/thresholds';
   import Dialog from '../../ui/Dialog.svelte';
   import Field from '../../ui/Field.svelte';
   import CurrentValueNote from './CurrentValueNote.svelte';

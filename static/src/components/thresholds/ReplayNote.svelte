@@ -2,13 +2,13 @@
 <script lang="ts">
   import type { LimitReplay } from '../../lib/generated';
   import type { Loader } from '../../lib/loader.svelte';
-  import { failure } from '../../lib/words/settings';
+  import { failure } from '../../lib/messages/settings';
   import {
     REPLAY,
     replayDetails,
     replayHeadline,
     type LeftOutHosts,
-  } from '../../lib/words/thresholds';
+  } from '../../lib/messages/thresholds';
 
   interface Props {
     replay: Loader<LimitReplay>;

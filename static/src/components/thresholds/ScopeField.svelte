@@ -3,8 +3,8 @@
   import { untrack } from 'svelte';
   import { targets } from '../../lib/alerts/targets.svelte';
   import { fleet } from '../../lib/fleet/fleet.svelte';
+  import { SCOPE, scopeName } from '../../lib/messages/thresholds';
   import { ALL, labelScope, readScope, type Scope } from '../../lib/thresholds/target';
-  import { SCOPE, scopeName } from '../../lib/words/thresholds';
   import Field from '../../ui/Field.svelte';
   import Suggestions from '../alerts/Suggestions.svelte';
 

@@ -3,6 +3,9 @@
   import { untrack } from 'svelte';
   import type { LimitReplay } from '../../lib/generated';
   import { MAX_HISTORY_NAMES } from '../../lib/generated/constants';
+  import { FORM } from '../../lib/messages/settings';
+  import * as messages from '../../lib/messages/thresholds';
+  import { THRESHOLD } from '../../lib/messages/thresholds';
   import { MetricNames } from '../../lib/metric-names.svelte';
   import { Form, validationError } from '../../lib/settings/form.svelte';
   import { PARTS } from '../../lib/settings/part.svelte';
@@ -21,9 +24,6 @@
   } from '../../lib/thresholds/draft';
   import type { ThresholdFormRequest } from '../../lib/thresholds/open';
   import { ALL, hasLevel } from '../../lib/thresholds/target';
-  import { FORM } from '../../lib/words/settings';
-  import * as messages from '../../lib/words/thresholds';
-  import { THRESHOLD } from '../../lib/words/thresholds';
   import Dialog from '../../ui/Dialog.svelte';
   import Field from '../../ui/Field.svelte';
   import SelectField from '../../ui/SelectField.svelte';

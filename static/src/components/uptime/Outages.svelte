@@ -3,7 +3,7 @@
   import { clock } from '../../lib/clock.svelte';
   import { hostTitle } from '../../lib/fleet/display-names.svelte';
   import type { Outage, Uptime } from '../../lib/generated';
-  import { OUTAGES } from '../../lib/words/uptime';
+  import { OUTAGES } from '../../lib/messages/uptime';
   import Table, { type Column } from '../../ui/Table.svelte';
   import Instant from '../Instant.svelte';
 

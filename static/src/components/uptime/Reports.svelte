@@ -2,8 +2,8 @@
 <script lang="ts">
   import { csvPath, type UptimeSubject } from '../../lib/checks/uptime';
   import type { Period } from '../../lib/generated';
+  import { CSV } from '../../lib/messages/uptime';
   import { apiAddress } from '../../lib/request';
-  import { CSV } from '../../lib/words/uptime';
   import Icon from '../../ui/Icon.svelte';
 
   const { period, subject }: { period: Period; subject?: UptimeSubject } = $props();

@@ -3,7 +3,7 @@
   import type { RecordedUptime } from '../../lib/checks/uptime';
   import { clock } from '../../lib/clock.svelte';
   import type { Times } from '../../lib/generated';
-  import { barsLabel, barTime, summary } from '../../lib/words/uptime';
+  import { barsLabel, barTime, summary } from '../../lib/messages/uptime';
   import Bars from './Bars.svelte';
 
   const { uptime, title }: { uptime: RecordedUptime; title: string } = $props();

@@ -12,8 +12,8 @@
   import { checkTitle, hostTitle } from '../../lib/fleet/display-names.svelte';
   import type { Uptime } from '../../lib/generated';
   import { connection } from '../../lib/live/connection.svelte';
+  import * as messages from '../../lib/messages/uptime';
   import { route } from '../../lib/route.svelte';
-  import * as messages from '../../lib/words/uptime';
   import Menu from '../../ui/Menu.svelte';
   import HistoryNotice from '../HistoryNotice.svelte';
   import BarShapes from './BarShapes.svelte';

@@ -3,8 +3,8 @@
   import { levelOfAlert } from '../../lib/alerts/colour';
   import { isDormant } from '../../lib/alerts/recurrence';
   import type { AlertEntry } from '../../lib/generated';
-  import { asOf, condition, recurring, subjectName } from '../../lib/words/alerts';
-  import { lasting, more } from '../../lib/words/wall';
+  import { asOf, condition, recurring, subjectName } from '../../lib/messages/alerts';
+  import { lasting, more } from '../../lib/messages/wall';
 
   interface Props {
     /** The most urgent first. */

@@ -1,9 +1,9 @@
 <!-- The controls of the wall display, in sight only while the pointer moves or they have the focus. -->
 <script lang="ts">
+  import { THEME_LABELS } from '../../lib/messages/app';
+  import { FULL_SCREEN, LEAVE } from '../../lib/messages/wall';
   import { route } from '../../lib/route.svelte';
   import { theme } from '../../lib/theme.svelte';
-  import { THEME_LABELS } from '../../lib/words/page';
-  import { FULL_SCREEN, LEAVE } from '../../lib/words/wall';
 
   const SHOWN_MS = 3_000;
 

@@ -7,9 +7,9 @@
   import { stateOf } from '../../lib/fleet/host-state';
   import { levelOfNumber } from '../../lib/fleet/levels';
   import * as format from '../../lib/format';
-  import { alerts as countOfAlerts, silenceMark } from '../../lib/words/alerts';
-  import { FRESHNESS_NAMES, STATE_NAMES } from '../../lib/words/common';
-  import { METRIC_NAMES } from '../../lib/words/wall';
+  import { alerts as countOfAlerts, silenceMark } from '../../lib/messages/alerts';
+  import { FRESHNESS_NAMES, STATE_NAMES } from '../../lib/messages/common';
+  import { METRIC_NAMES } from '../../lib/messages/wall';
   import Meter from '../Meter.svelte';
 
   interface Props {

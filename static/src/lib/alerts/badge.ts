@@ -2,7 +2,7 @@
 
 import { GRADE_TONES, type Tone } from '../../ui/tone';
 import type { AlertEntry } from '../generated';
-import { LEVEL_NAMES } from '../words/common';
+import { LEVEL_NAMES } from '../messages/common';
 import { levelOfAlert } from './colour';
 import {
   CERTIFICATE,

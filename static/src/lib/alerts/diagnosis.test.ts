@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { AlertEntry, HeldList } from '../generated';
+import * as messages from '../messages/alerts';
 import { formatHash, parseHash } from '../route';
-import * as messages from '../words/alerts';
 import { Alerts } from './alerts.svelte';
 import { UNKNOWN_ALERTING } from './alert-mirror';
 import { minLevels } from './colour';

@@ -11,9 +11,9 @@ import { between, type Span, type TimeRange } from '../charts/range';
 import type { AlertEntry, HeldList, StoredSeries } from '../generated';
 import { ALERT_MINUTES_MS } from '../generated/constants';
 import { chartsOfItem, itemOfResource } from '../lists/item-charts';
+import { CHART_NAMES } from '../messages/host-page';
+import { metricName } from '../messages/metrics';
 import { familyUnit } from '../metrics';
-import { CHART_NAMES } from '../words/host-page';
-import { metricName } from '../words/metrics';
 import { isAbout } from './colour';
 
 const MINUTE_MS = 60_000;

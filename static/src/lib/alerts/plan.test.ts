@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { PROBLEMS, repeats } from '../words/schedule';
+import { PROBLEMS, repeats } from '../messages/schedule';
 import { firstDays, localZone, newPlan, planned, type Plan } from './plan';
 
 const HOUR_MS = 3_600_000;

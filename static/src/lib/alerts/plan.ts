@@ -2,9 +2,9 @@
 
 import { inputValue } from '../charts/times';
 import type { NewSilence, Repeat, Weekday } from '../generated';
+import { PROBLEMS } from '../messages/schedule';
+import { unreadableTime } from '../messages/times';
 import { fromTyped } from '../typed-time';
-import { PROBLEMS } from '../words/schedule';
-import { unreadableTime } from '../words/times';
 
 export const WEEKDAYS: readonly Weekday[] = ['mon', 'tue', 'wed', 'thu', 'fri', 'sat', 'sun'];
 export const REPEATS = ['never', 'daily', 'weekly', 'monthly'] as const;

@@ -4,7 +4,7 @@ import { metricOf } from '../fleet/detail';
 import type { Fleet } from '../fleet/fleet.svelte';
 import * as format from '../format';
 import type { AlertEntry } from '../generated';
-import { CURRENT_VALUE } from '../words/alerts';
+import { CURRENT_VALUE } from '../messages/alerts';
 import { partsOf } from './kinds';
 
 /** `now 41%`; empty when the page has no fresh figure. Reactive. */

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { Silence } from '../generated';
-import { groupName } from '../words/alert-actions';
+import { groupName } from '../messages/alert-actions';
 import { grouped, hostsByLabel } from './silence-groups';
 
 const labels = hostsByLabel([

@@ -4,7 +4,7 @@ import { hostTitle } from '../fleet/display-names.svelte';
 import { fleet } from '../fleet/fleet.svelte';
 import { readHostName } from '../fleet/host-name';
 import { connection } from '../live/connection.svelte';
-import { hostName } from '../words/alerts';
+import { hostName } from '../messages/alerts';
 import { alerts } from './alerts.svelte';
 import { CHECKS_HOST, isRealHost, PIPELINE_HOST } from './kinds';
 import { hostsByLabel, type HostsByLabel } from './silence-groups';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { CHART_NAMES } from '../words/host-page';
-import { metricName } from '../words/metrics';
+import { CHART_NAMES } from '../messages/host-page';
+import { metricName } from '../messages/metrics';
 import { chartsOf, interfaceChartsOf, otherChartsOf, resourcesOf } from './charts';
 
 const chartsFrom = (...series: string[]) => chartsOf(series, CHART_NAMES);

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { RuleLimit } from '../generated';
-import { CHART_NAMES, thresholdLine } from '../words/host-page';
+import { CHART_NAMES, thresholdLine } from '../messages/host-page';
 import { chartsOf, plainChart } from './charts';
 import { valueRange } from './plot-options';
 import { chartOfResource, isAcross, thresholdLines, type ActiveRules } from './thresholds';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { CHART_NAMES } from '../words/host-page';
+import { CHART_NAMES } from '../messages/host-page';
 import { chartsOf, plainChart } from './charts';
 import { valueRange } from './plot-options';
 import { HOUR_MS } from './range';

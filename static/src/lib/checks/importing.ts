@@ -1,13 +1,13 @@
 /** Has the server convert the file of another tool, and saves the chosen checks and jobs. */
 
 import type { CheckImport, Checks, ImportedEntry } from '../generated';
+import { IMPORT } from '../messages/check-import';
+import { failure } from '../messages/settings';
 import { apiAddress, request, RequestError, send } from '../request';
 import { validationError } from '../settings/form.svelte';
 import { PARTS } from '../settings/part.svelte';
 import { announce } from '../settings/saved';
 import { tableAt } from '../settings/values';
-import { IMPORT } from '../words/check-import';
-import { failure } from '../words/settings';
 
 /** The server's limits. */
 const MAX_BYTES = 256 << 20;

@@ -1,11 +1,11 @@
 /** Stores the form of a check in the dashboard's settings. */
 
 import type { Checks } from '../generated';
+import { DRAFT_ERRORS } from '../messages/check-form';
 import { send } from '../request';
 import { validationError } from '../settings/form.svelte';
 import type { Part } from '../settings/part.svelte';
 import { tableAt, type SettingsTable } from '../settings/values';
-import { DRAFT_ERRORS } from '../words/check-form';
 import { isName, nameFor, tableOf, urlOf, validate, type CheckDraft } from './draft';
 
 /** A check or a job of the hub, and the file that has it. */

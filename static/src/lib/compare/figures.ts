@@ -1,9 +1,9 @@
 /** The metrics by which hosts can be compared. Pure. */
 
 import { sortByName } from '../fleet/names';
+import { COMMON_METRIC_NAMES } from '../messages/compare';
+import { metricName } from '../messages/metrics';
 import { isMetricName } from '../metrics';
-import { COMMON_METRIC_NAMES } from '../words/compare';
-import { metricName } from '../words/metrics';
 
 export interface ComparedMetric {
   /** Its name in the address; but for the sums of the network, that of its metric. */

@@ -3,7 +3,7 @@ import { minLevels } from '../alerts/colour';
 import { alertOf } from '../alerts/fixtures';
 import type { AlertEntry } from '../generated';
 import { storeOf } from '../live/fixtures';
-import { hostProblems } from '../words/table';
+import { hostProblems } from '../messages/table';
 import { sharedStates, stateOf } from './host-state';
 
 const NO_ITEMS = { failed: 0, warning: 0, unknown: 0, unknown_lists: 0 };

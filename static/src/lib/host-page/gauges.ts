@@ -4,8 +4,8 @@ import { alertLevelOf, withAlerts } from '../alerts/colour';
 import type { Analysis, Detail } from '../fleet/detail';
 import * as format from '../format';
 import type { AlertEntry, Disk, Level, ResourceThresholds, Usage } from '../generated';
-import { LEVEL_NAMES } from '../words/common';
-import { GAUGES, uptime } from '../words/host-page';
+import { LEVEL_NAMES } from '../messages/common';
+import { GAUGES, uptime } from '../messages/host-page';
 import { fullnessOf, levelOf, percentageOf } from './analysis';
 
 export interface Gauge {

@@ -1,8 +1,8 @@
 /** The commands for a hub that takes no requests of the page. */
 
 import { connection } from '../live/connection.svelte';
+import { BY_COMMAND } from '../messages/hosts';
 import { visitor } from '../visitor.svelte';
-import { BY_COMMAND } from '../words/hosts';
 
 /** Other hosts need a broker, unless the operator has named a command that adds them in another way. */
 export const canAddHosts = (): boolean =>

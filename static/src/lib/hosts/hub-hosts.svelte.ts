@@ -2,8 +2,8 @@
 
 import type { Machines, NewOffer, Offer, RemovedMachine } from '../generated';
 import { Loader } from '../loader.svelte';
+import { failure } from '../messages/settings';
 import { apiAddress, request, RequestError, send } from '../request';
-import { failure } from '../words/settings';
 
 /** The server waits a minute for a removal. */
 const REMOVAL_TIMEOUT_MS = 65_000;

@@ -1,9 +1,9 @@
 /** A host's labels as the text of a field, one per line. A tag is a label without a value. */
 
 import { labelText, readLabel } from '../fleet/label';
+import { EDIT } from '../messages/hosts';
 import { validationError } from '../settings/form.svelte';
 import type { Path, SettingsTable } from '../settings/values';
-import { EDIT } from '../words/hosts';
 
 export const labelLines = (labels: SettingsTable): string[] =>
   Object.entries(labels).map(([name, value]) => labelText(name, String(value)));

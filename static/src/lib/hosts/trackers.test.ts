@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { Fleet } from '../fleet/fleet.svelte';
 import type { Tracker } from '../generated';
 import { batchOf } from '../live/fixtures';
-import { TRACKERS } from '../words/hosts';
+import { TRACKERS } from '../messages/hosts';
 import { trackerHosts } from './trackers';
 
 const OLD: Tracker = { state: 'outdated', version: '0.2.0' };

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { isLoopback } from '../address';
-import { timeIn } from '../words/jobs';
+import { timeIn } from '../messages/jobs';
 import { draftOf, newToken, pingUrl, tableOf } from './draft';
 
 const ZONE = 'Europe/Berlin';

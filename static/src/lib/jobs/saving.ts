@@ -3,10 +3,10 @@
 import { JOB, jobOf } from '../alerts/kinds';
 import { nameFor } from '../checks/draft';
 import { hubChecks, type HubCheck } from '../checks/saving';
+import { JOB_FORM } from '../messages/jobs';
 import { validationError } from '../settings/form.svelte';
 import { PARTS } from '../settings/part.svelte';
 import type { Path } from '../settings/values';
-import { JOB_FORM } from '../words/jobs';
 import { newToken, tableOf, type JobDraft } from './draft';
 
 /** A token that was just stored. The server never returns it. */

@@ -5,8 +5,8 @@ import { alerts } from '../alerts/alerts.svelte';
 import { fleet } from '../fleet/fleet.svelte';
 import type { FleetItems } from '../generated';
 import { Loader } from '../loader.svelte';
+import { itemProblem } from '../messages/table';
 import type { RequestError } from '../request';
-import { itemProblem } from '../words/table';
 
 /** The server searches all items even for a cancelled request, so typing and scrolling must pause first. */
 const PAUSE_MS = 150;

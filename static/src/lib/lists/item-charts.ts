@@ -3,9 +3,9 @@
 import { LIST, partsOf } from '../alerts/kinds';
 import { plainChart, type Chart } from '../charts/charts';
 import type { HeldList, StoredSeries } from '../generated';
+import { WHILE_FAILED } from '../messages/lists';
+import { columnName } from '../messages/metrics';
 import { readMetric, STATE_COLUMN } from '../metrics';
-import { WHILE_FAILED } from '../words/lists';
-import { columnName } from '../words/metrics';
 
 export const listOf = (kind: string, lists: readonly HeldList[]): HeldList | undefined =>
   lists.find(({ list }) => list.kind === kind);

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { AlertEntry } from '../generated';
-import { itemValue, problemsOf } from '../words/lists';
+import { itemValue, problemsOf } from '../messages/lists';
 import { hostListOf } from './fixtures';
 import {
   commonFacts,

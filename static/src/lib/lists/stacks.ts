@@ -5,8 +5,8 @@ import type { HistoryResponse } from '../charts/history';
 import type { TailSample } from '../charts/live-tail';
 import { sortByName } from '../fleet/names';
 import type { HeldList, StoredSeries } from '../generated';
+import { STACK } from '../messages/lists';
 import { columnPattern, readMetric } from '../metrics';
-import { STACK } from '../words/lists';
 
 /** A chart for each column that is part of something, if it has items now or had some. */
 export function stacksOf(lists: readonly HeldList[], stored: readonly StoredSeries[]): Chart[] {

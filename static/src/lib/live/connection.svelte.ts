@@ -5,7 +5,7 @@ import { clock, type Clock } from '../clock.svelte';
 import { fleet, type Fleet } from '../fleet/fleet.svelte';
 import * as format from '../format';
 import type { Alerting, CheckCounts, History, Link, Look, Pipeline } from '../generated';
-import type { Notice } from '../words/status';
+import type { Notice } from '../messages/status';
 import { LatenessWindow } from './judgement';
 import type { Batch } from './mirror';
 import { noticeOf } from './notices';

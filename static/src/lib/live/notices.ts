@@ -1,8 +1,8 @@
 /** Chooses the one notice to show: the problem nearest to the page hides its consequences. */
 
 import type { Link, Pipeline } from '../generated';
-import { refusedNotice } from '../words/login';
-import * as messages from '../words/status';
+import { refusedNotice } from '../messages/sign-in';
+import * as messages from '../messages/status';
 import type { SocketState } from './socket';
 
 export interface ConnectionState {

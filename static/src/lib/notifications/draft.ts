@@ -1,6 +1,7 @@
 /** Notifications as the tables of the rules have them, and the edits that a form makes of them. */
 
 import type { Edit, PartSettings } from '../generated';
+import { NOTIFICATION_FORM as MESSAGES } from '../messages/notifications';
 import { validationError } from '../settings/form.svelte';
 import {
   isHidden,
@@ -11,7 +12,6 @@ import {
   type SettingsTable,
   type StoredSecret,
 } from '../settings/values';
-import { NOTIFICATION_FORM as MESSAGES } from '../words/notifications';
 import { filterOf, scopeOf, type RouteScope } from './scope';
 import { serviceOf, takesSummary, type Service, type ServiceField } from './services';
 

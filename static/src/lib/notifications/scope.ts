@@ -1,8 +1,8 @@
 /** Which alerts a notification gets: the choice in the form, and the filter of its route. */
 
 import { readLabel } from '../fleet/label';
+import { SCOPE } from '../messages/notifications';
 import { validationError } from '../settings/form.svelte';
-import { SCOPE } from '../words/notifications';
 
 export const SCOPES = ['all', 'high', 'down', 'offline', 'hosts', 'label', 'filter'] as const;
 

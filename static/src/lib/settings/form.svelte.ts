@@ -2,8 +2,8 @@
 
 import { getContext, setContext } from 'svelte';
 import { SvelteSet } from 'svelte/reactivity';
+import { failure } from '../messages/settings';
 import { RequestError } from '../request';
-import { failure } from '../words/settings';
 import { isWithin, type Path } from './values';
 
 /** A mistake that the form finds itself. */

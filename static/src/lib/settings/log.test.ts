@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { describeEdits } from '../words/change-sentences';
+import { describeEdits } from '../messages/edits';
 import { merged } from './log';
 
 const token = { hidden: true };

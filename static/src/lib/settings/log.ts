@@ -1,10 +1,10 @@
 /** The logs of all parts, of people and of machines, as one list. */
 
 import type { Change, SettingsChanges } from '../generated';
+import { CHANGES } from '../messages/changes';
+import { describeEdits } from '../messages/edits';
+import { failure } from '../messages/settings';
 import { RequestError, send } from '../request';
-import { CHANGES } from '../words/changes';
-import { describeEdits } from '../words/change-sentences';
-import { failure } from '../words/settings';
 
 export interface LogEntry {
   /** The route that undoes it, which also tells it from all others. */

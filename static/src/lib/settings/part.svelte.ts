@@ -9,8 +9,8 @@ import type {
   ThresholdTarget,
   Tried,
 } from '../generated';
+import { failure } from '../messages/settings';
 import { RequestError, send } from '../request';
-import { failure } from '../words/settings';
 import { announce } from './saved';
 import { valueAt, type Path, type SettingsTable } from './values';
 

@@ -1,8 +1,8 @@
 /** Users, links and tokens as reactive state, and the ways to change them. */
 
 import type { AccountEdited, People, Person, SettingsOverview } from '../generated';
+import { failure } from '../messages/settings';
 import { RequestError, send } from '../request';
-import { failure } from '../words/settings';
 import { announce } from './saved';
 
 export class Accounts {

@@ -2,7 +2,7 @@
 
 import { mount, unmount } from 'svelte';
 import Saved from '../../components/settings/Saved.svelte';
-import { SAVED } from '../words/settings';
+import { SAVED } from '../messages/settings';
 
 let shown: ReturnType<typeof mount> | undefined;
 

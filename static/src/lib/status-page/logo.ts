@@ -1,8 +1,8 @@
 /** Turns a picked image into the logo of the status page. */
 
 import { MAX_LOGO_BYTES } from '../generated/constants';
+import { LOGO } from '../messages/status-page';
 import { validationError } from '../settings/form.svelte';
-import { LOGO } from '../words/status-page';
 
 /** The most room that the status page gives it, in CSS pixels. */
 const MAX_SIZE = { width: 240, height: 48 };

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { LimitReplay } from '../generated';
-import { replayDetails, replayHeadline } from '../words/thresholds';
+import { replayDetails, replayHeadline } from '../messages/thresholds';
 import { draftOf, levelsWithHigh, valuesOf } from './draft';
 import { metricsOfSeries, readScope } from './target';
 

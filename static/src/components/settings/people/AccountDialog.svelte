@@ -1,9 +1,9 @@
 <!-- Sets a password, resets a second factor, or removes an account. -->
 <script lang="ts">
   import type { Person } from '../../../lib/generated';
+  import { CONFIRM, ROW } from '../../../lib/messages/accounts';
   import type { AccountAction, Accounts } from '../../../lib/settings/people.svelte';
   import { visitor } from '../../../lib/visitor.svelte';
-  import { CONFIRM, ROW } from '../../../lib/words/people';
   import Dialog from '../../../ui/Dialog.svelte';
   import Field from '../../../ui/Field.svelte';
 

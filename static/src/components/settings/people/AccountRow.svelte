@@ -2,10 +2,10 @@
 <script lang="ts">
   import { clock } from '../../../lib/clock.svelte';
   import type { Person } from '../../../lib/generated';
+  import { facts, ROLE_NAMES, ROW } from '../../../lib/messages/accounts';
   import { Form } from '../../../lib/settings/form.svelte';
   import type { AccountAction, Accounts } from '../../../lib/settings/people.svelte';
   import { visitor } from '../../../lib/visitor.svelte';
-  import { facts, ROLE_NAMES, ROW } from '../../../lib/words/people';
   import FormProblem from '../../../ui/FormProblem.svelte';
   import Menu from '../../../ui/Menu.svelte';
 

@@ -2,9 +2,9 @@
 <script lang="ts">
   import { untrack } from 'svelte';
   import type { Role } from '../../../lib/generated';
+  import { GROUPS, NEW } from '../../../lib/messages/accounts';
+  import { ROLE_DESCRIPTIONS } from '../../../lib/messages/sign-in';
   import type { Accounts } from '../../../lib/settings/people.svelte';
-  import { ROLE_DESCRIPTIONS } from '../../../lib/words/login';
-  import { GROUPS, NEW } from '../../../lib/words/people';
   import Command from '../../../ui/Command.svelte';
   import Dialog from '../../../ui/Dialog.svelte';
   import Field from '../../../ui/Field.svelte';

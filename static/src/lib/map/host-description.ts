@@ -5,10 +5,10 @@ import { stateOf, type HostState } from '../fleet/host-state';
 import { titleOf } from '../fleet/names';
 import type { Store } from '../fleet/store';
 import type { Info } from '../generated';
+import { alerts as alertCount, silenceMark } from '../messages/alerts';
+import { STATE_NAMES } from '../messages/common';
+import { COLUMN_NAMES, hostProblems } from '../messages/table';
 import { cellText, labelTexts } from '../table/cells';
-import { alerts as alertCount, silenceMark } from '../words/alerts';
-import { STATE_NAMES } from '../words/common';
-import { COLUMN_NAMES, hostProblems } from '../words/table';
 
 const MAX_PROBLEMS = 5;
 

@@ -8,9 +8,9 @@ import { alertMatcher } from '../filter/match';
 import { storeOf } from '../live/fixtures';
 import * as alertMessages from './alerts';
 import { alertsName } from './alert-actions';
+import { title } from './app';
 import * as messages from './checks';
 import { itemValue } from './lists';
-import { title } from './page';
 import * as uptime from './uptime';
 
 const plain = (text: string) => text.replaceAll('\u00a0', ' ');

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import * as messages from './page';
+import * as messages from './app';
 
 it('the title counts open alerts and offline and HIGH hosts', () => {
   expect(messages.title({ SILENT: 2, HIGH: 1 }, 0, true)).toBe('(2 offline, 1 high) Resources');
