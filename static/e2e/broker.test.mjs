@@ -5,8 +5,8 @@ import { before, beforeEach, describe } from 'node:test';
 import { Broker } from './broker.mjs';
 import { Publisher } from './bus.mjs';
 import { it, startAnalyzer, startSimulation, startWeb, useStage } from './harness.mjs';
+import { Indicators, LAST_KNOWN, LATE, NO_ANALYSES, SILENT } from './indicators.mjs';
 import { Observer } from './observer.mjs';
-import { LAST_KNOWN, LATE, NO_ANALYSES, SILENT, Indicators } from './signs.mjs';
 
 const HOST = 'sim-0001';
 

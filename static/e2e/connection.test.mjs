@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { beforeEach, describe } from 'node:test';
 import { FaultProxy } from './fault-proxy.mjs';
 import { fleetAddress, it, journey, startAll, UNREACHABLE, until, useStage } from './harness.mjs';
-import { LAST_KNOWN, LATE, Indicators } from './signs.mjs';
+import { Indicators, LAST_KNOWN, LATE } from './indicators.mjs';
 
 const HOST = 'sim-0001';
 const OTHER = 'sim-0002';

@@ -4,7 +4,7 @@ import { afterEach, before, beforeEach, describe } from 'node:test';
 import { Publisher } from './bus.mjs';
 import { brokerUrl, it, startAnalyzer, startSimulation, startWeb, useStage } from './harness.mjs';
 import { measureOf, stillMeasures } from './hosts.mjs';
-import { LAST_KNOWN, LATE, NO_ANALYSES, Indicators } from './signs.mjs';
+import { Indicators, LAST_KNOWN, LATE, NO_ANALYSES } from './indicators.mjs';
 
 const BROKER = brokerUrl('pipeline');
 

@@ -23,14 +23,13 @@
     detailsOf,
     LiveLoader,
     RESULTS_EVERY_MS,
-  } from '../lib/checks/followed.svelte';
+  } from '../lib/checks/live-loader.svelte';
   import { hubChecks } from '../lib/checks/saving';
   import { PERIODS } from '../lib/checks/uptime';
   import { clock } from '../lib/clock.svelte';
   import type { CsvFile } from '../lib/csv';
   import * as format from '../lib/format';
   import type { Check, Checks } from '../lib/generated';
-  import { FreezableList, OrderFreeze } from '../lib/hold.svelte';
   import { connection } from '../lib/live/connection.svelte';
   import { manualLink } from '../lib/manual/link';
   import { LOADING, NO_SERVER } from '../lib/messages/app';
@@ -38,6 +37,7 @@
   import { CSV } from '../lib/messages/common';
   import * as uptimeMessages from '../lib/messages/uptime';
   import { openDialog } from '../lib/open-dialog';
+  import { FreezableList, OrderFreeze } from '../lib/order-freeze.svelte';
   import { link, route } from '../lib/route.svelte';
   import { PARTS } from '../lib/settings/part.svelte';
   import { focusNewView } from '../lib/view-focus';

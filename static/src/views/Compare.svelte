@@ -9,14 +9,14 @@
   import { columnsFor } from '../lib/charts/plot.svelte';
   import { Timeline } from '../lib/charts/timeline.svelte';
   import { clock } from '../lib/clock.svelte';
+  import { labelled, listed } from '../lib/compare/hosts';
+  import { HostLine, type SharedChartState } from '../lib/compare/line.svelte';
   import {
     COMMON_METRICS,
     comparedMetricOf,
     otherMetrics,
     type ComparedMetric,
-  } from '../lib/compare/figures';
-  import { labelled, listed } from '../lib/compare/hosts';
-  import { HostLine, type SharedChartState } from '../lib/compare/line.svelte';
+  } from '../lib/compare/metrics';
   import { fleet } from '../lib/fleet/fleet.svelte';
   import { MAX_PICKED } from '../lib/fleet/picked';
   import { connection } from '../lib/live/connection.svelte';

@@ -17,7 +17,7 @@
     machines: () => import('../components/settings/Hosts.svelte'),
     checks: () => import('../components/settings/Checks.svelte'),
     status: () => import('../components/settings/StatusPage.svelte'),
-    people: () => import('../components/settings/People.svelte'),
+    people: () => import('../components/settings/Users.svelte'),
     account: () => import('../components/settings/Account.svelte'),
     changes: () => import('../components/settings/Changes.svelte'),
     files: () => import('../components/settings/Files.svelte'),

@@ -13,13 +13,13 @@
   import { selection } from '../../lib/filter/selection.svelte';
   import { fleet } from '../../lib/fleet/fleet.svelte';
   import type { AlertEntry } from '../../lib/generated';
-  import { FreezableList, OrderFreeze } from '../../lib/hold.svelte';
   import { connection } from '../../lib/live/connection.svelte';
   import { manualLink } from '../../lib/manual/link';
   import { subjectName } from '../../lib/messages/alerts';
   import * as messages from '../../lib/messages/alert-list';
   import { failure } from '../../lib/messages/settings';
   import { openDialog } from '../../lib/open-dialog';
+  import { FreezableList, OrderFreeze } from '../../lib/order-freeze.svelte';
   import { route } from '../../lib/route.svelte';
   import { Form, validationError } from '../../lib/settings/form.svelte';
   import { visitor } from '../../lib/visitor.svelte';

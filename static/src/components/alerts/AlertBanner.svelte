@@ -4,14 +4,14 @@
 -->
 <script lang="ts">
   import { alerts } from '../../lib/alerts/alerts.svelte';
+  import { currentValue } from '../../lib/alerts/current-value';
   import { mostUrgent } from '../../lib/alerts/list';
-  import { currentValue } from '../../lib/alerts/present';
   import { clock } from '../../lib/clock.svelte';
   import { fleet } from '../../lib/fleet/fleet.svelte';
   import type { AlertEntry } from '../../lib/generated';
-  import { OrderFreeze } from '../../lib/hold.svelte';
   import { connection } from '../../lib/live/connection.svelte';
   import * as messages from '../../lib/messages/alerts';
+  import { OrderFreeze } from '../../lib/order-freeze.svelte';
   import { link } from '../../lib/route.svelte';
   import AlertBadge from './AlertBadge.svelte';
 

@@ -8,7 +8,7 @@
   import { readPalette } from '../../lib/charts/palette';
   import type { TimeRange } from '../../lib/charts/range';
   import { Timeline } from '../../lib/charts/timeline.svelte';
-  import { LiveLoader } from '../../lib/checks/followed.svelte';
+  import { LiveLoader } from '../../lib/checks/live-loader.svelte';
   import { clock } from '../../lib/clock.svelte';
   import { clockOffsetOf, sampleIntervalMs } from '../../lib/fleet/detail';
   import { fleet } from '../../lib/fleet/fleet.svelte';

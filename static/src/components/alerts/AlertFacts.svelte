@@ -1,7 +1,7 @@
 <!-- An alert's cause, when it started and ended, its status, and who was notified when. -->
 <script lang="ts">
+  import { currentValue } from '../../lib/alerts/current-value';
   import { isSilenced } from '../../lib/alerts/list';
-  import { currentValue } from '../../lib/alerts/present';
   import { latestEpisode } from '../../lib/alerts/recurrence';
   import { clock } from '../../lib/clock.svelte';
   import { fleet } from '../../lib/fleet/fleet.svelte';

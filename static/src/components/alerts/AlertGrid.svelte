@@ -8,10 +8,10 @@
   import { untrack } from 'svelte';
   import { MediaQuery } from 'svelte/reactivity';
   import type { AlertEntry } from '../../lib/generated';
-  import type { OrderFreeze } from '../../lib/hold.svelte';
   import { step } from '../../lib/keyboard';
   import { LIST_LABEL } from '../../lib/messages/alerts';
   import { about, ROW, VIEW } from '../../lib/messages/alert-list';
+  import type { OrderFreeze } from '../../lib/order-freeze.svelte';
   import { remPx } from '../../lib/text-size.svelte';
   import LongList from '../LongList.svelte';
   import AlertRow from './AlertRow.svelte';

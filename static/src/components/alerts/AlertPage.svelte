@@ -6,7 +6,7 @@
   import { checkOf, isRealHost, jobOf } from '../../lib/alerts/kinds';
   import { chartLink, historyLink, isOfRule, subjectLink } from '../../lib/alerts/list';
   import { earlierEpisodes, startOf } from '../../lib/alerts/recurrence';
-  import { checksVersion, LiveLoader } from '../../lib/checks/followed.svelte';
+  import { checksVersion, LiveLoader } from '../../lib/checks/live-loader.svelte';
   import { clock } from '../../lib/clock.svelte';
   import type { AlertReport, Check } from '../../lib/generated';
   import { connection } from '../../lib/live/connection.svelte';

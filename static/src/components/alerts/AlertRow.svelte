@@ -3,8 +3,8 @@
   import type { Snippet } from 'svelte';
   import type { HTMLAttributes } from 'svelte/elements';
   import { alerts } from '../../lib/alerts/alerts.svelte';
+  import { currentValue } from '../../lib/alerts/current-value';
   import { isSilenced, subjectLink } from '../../lib/alerts/list';
-  import { currentValue } from '../../lib/alerts/present';
   import { startOf } from '../../lib/alerts/recurrence';
   import { clock } from '../../lib/clock.svelte';
   import { fleet } from '../../lib/fleet/fleet.svelte';

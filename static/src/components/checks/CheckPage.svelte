@@ -4,7 +4,7 @@
   import { CERTIFICATE, CHECK, CHECKS_HOST, jobOf } from '../../lib/alerts/kinds';
   import { lastKnown, targetsOf } from '../../lib/checks/checks';
   import { targetOf } from '../../lib/checks/draft';
-  import { checksVersion, LiveLoader, RESULTS_EVERY_MS } from '../../lib/checks/followed.svelte';
+  import { checksVersion, LiveLoader, RESULTS_EVERY_MS } from '../../lib/checks/live-loader.svelte';
   import { hubChecks } from '../../lib/checks/saving';
   import { clock } from '../../lib/clock.svelte';
   import { hostTitle } from '../../lib/fleet/display-names.svelte';
@@ -36,7 +36,7 @@
   import CheckActions from './CheckActions.svelte';
   import CheckCharts from './CheckCharts.svelte';
   import CheckSummary from './CheckSummary.svelte';
-  import LocationTable from './PlaceTable.svelte';
+  import LocationTable from './LocationTable.svelte';
   import VoteBadge from './VoteBadge.svelte';
 
   const { name }: { name: string } = $props();

@@ -1,7 +1,7 @@
 <!-- The last runs of a job, newest first. Operators can open their output. -->
 <script lang="ts">
   import { SvelteSet } from 'svelte/reactivity';
-  import { LiveLoader, RESULTS_EVERY_MS } from '../../lib/checks/followed.svelte';
+  import { LiveLoader, RESULTS_EVERY_MS } from '../../lib/checks/live-loader.svelte';
   import type { JobRun, JobRuns, RunOutcome } from '../../lib/generated';
   import { runTime } from '../../lib/messages/checks';
   import { OUTCOME_NAMES, RUNS } from '../../lib/messages/jobs';

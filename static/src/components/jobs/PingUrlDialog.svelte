@@ -1,7 +1,7 @@
 <!-- Shows a new ping URL, which is never shown again, and then the arrival of its first ping. -->
 <script lang="ts">
   import { isLoopback } from '../../lib/address';
-  import { checksVersion, LiveLoader } from '../../lib/checks/followed.svelte';
+  import { checksVersion, LiveLoader } from '../../lib/checks/live-loader.svelte';
   import type { Checks } from '../../lib/generated';
   import { cronSuffix, pingUrl } from '../../lib/jobs/draft';
   import { hubJobs, type NewUrl } from '../../lib/jobs/saving';

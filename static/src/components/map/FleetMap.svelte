@@ -8,7 +8,6 @@
   import { clock } from '../../lib/clock.svelte';
   import { fleet } from '../../lib/fleet/fleet.svelte';
   import { inFrame, notInFrame } from '../../lib/frames';
-  import type { OrderFreeze } from '../../lib/hold.svelte';
   import type { Arrangement, Grouping } from '../../lib/map/grouping';
   import { accessibleLabel, describeHost } from '../../lib/map/host-description';
   import { layOut, originOf, positionAt, type MapLayout } from '../../lib/map/layout';
@@ -18,6 +17,7 @@
   import { nameWidth } from '../../lib/map/tile';
   import { STATE_NAMES } from '../../lib/messages/common';
   import { KEYS, MAP } from '../../lib/messages/map';
+  import type { OrderFreeze } from '../../lib/order-freeze.svelte';
   import { link } from '../../lib/route.svelte';
   import { restoreScrollPosition } from '../../lib/scroll-restoration.svelte';
   import MapCanvas from './MapCanvas.svelte';

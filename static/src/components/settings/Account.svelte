@@ -10,8 +10,8 @@
   import { visitor } from '../../lib/visitor.svelte';
   import Field from '../../ui/Field.svelte';
   import FormProblem from '../../ui/FormProblem.svelte';
-  import SecondFactor from './SecondFactor.svelte';
   import SectionHead from './SectionHead.svelte';
+  import TwoFactor from './TwoFactor.svelte';
 
   const form = provideForm(new Form());
   const status = new Loader<SecondFactorStatus>(() => 'second-factor', { minReloadMs: 0 });
@@ -67,7 +67,7 @@
       >
     </div>
   </form>
-  <SecondFactor
+  <TwoFactor
     status={status.response}
     changed={() => {
       status.reload();

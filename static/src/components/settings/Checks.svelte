@@ -1,7 +1,7 @@
 <!-- The checks that the hub runs and its jobs, from the operator's file and from the dashboard. -->
 <script lang="ts">
   import { targetOf } from '../../lib/checks/draft';
-  import { checksVersion, LiveLoader } from '../../lib/checks/followed.svelte';
+  import { checksVersion, LiveLoader } from '../../lib/checks/live-loader.svelte';
   import { hubChecks } from '../../lib/checks/saving';
   import type { Checks } from '../../lib/generated';
   import { homeOf, hubJobs } from '../../lib/jobs/saving';

@@ -9,8 +9,8 @@
   import { isHidden } from '../../lib/settings/values';
   import EmptyState from '../../ui/EmptyState.svelte';
   import FormProblem from '../../ui/FormProblem.svelte';
-  import ChannelForm from '../notifications/NotificationForm.svelte';
-  import ChannelRow from '../notifications/NotificationRow.svelte';
+  import ChannelForm from '../notifications/ChannelForm.svelte';
+  import ChannelRow from '../notifications/ChannelRow.svelte';
   import PartNotice from './PartNotice.svelte';
   import SectionHead from './SectionHead.svelte';
 

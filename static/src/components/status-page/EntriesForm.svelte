@@ -3,7 +3,7 @@
   import { untrack, type Snippet } from 'svelte';
   import { jobOf } from '../../lib/alerts/kinds';
   import { targets } from '../../lib/alerts/targets.svelte';
-  import { checksVersion, LiveLoader } from '../../lib/checks/followed.svelte';
+  import { checksVersion, LiveLoader } from '../../lib/checks/live-loader.svelte';
   import { wordsTest } from '../../lib/filter/search-words';
   import { checkTitle, hostTitle } from '../../lib/fleet/display-names.svelte';
   import type { Checks } from '../../lib/generated';

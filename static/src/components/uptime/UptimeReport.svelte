@@ -1,6 +1,6 @@
 <!-- The uptime of one check or host: a row of periods, the bars of one of them, and the outages. -->
 <script lang="ts">
-  import { LiveLoader } from '../../lib/checks/followed.svelte';
+  import { LiveLoader } from '../../lib/checks/live-loader.svelte';
   import {
     recorded,
     timeIn,

@@ -15,7 +15,7 @@ import { fleet } from '../fleet/fleet.svelte';
 import { readHostName } from '../fleet/host-name';
 import { connection } from '../live/connection.svelte';
 import { DEFAULT_INTERVAL_MS } from '../live/rows';
-import { summands, type ComparedMetric } from './figures';
+import { summands, type ComparedMetric } from './metrics';
 
 /** What all lines of the chart share; reactive. */
 export interface SharedChartState {

@@ -6,7 +6,7 @@ import { fleet, type Fleet } from '../fleet/fleet.svelte';
 import * as format from '../format';
 import type { Alerting, CheckCounts, History, Link, Look, Pipeline } from '../generated';
 import type { Notice } from '../messages/status';
-import { LatenessWindow } from './judgement';
+import { LatenessWindow } from './lateness';
 import type { Batch } from './mirror';
 import { noticeOf } from './notices';
 import type { SocketState } from './socket';

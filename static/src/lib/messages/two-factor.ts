@@ -1,6 +1,6 @@
 /** The words of a user's two-factor authentication in the settings. */
 
-export const SECOND_FACTOR = {
+export const TWO_FACTOR = {
   heading: 'Two-factor authentication (2FA)',
   off: 'Off. With 2FA, signing in also requires a code from an authenticator app.',
   on: (left: number) =>

@@ -3,7 +3,7 @@
 import { urgency } from '../fleet/levels';
 import { NameRanks } from '../fleet/names';
 import type { Store } from '../fleet/store';
-import { FreezableList } from '../hold.svelte';
+import { FreezableList } from '../order-freeze.svelte';
 import { labelText, labelValue } from './cells';
 import {
   isLabelColumn,

@@ -1,7 +1,7 @@
 /** The order and the columns of the table: from the address, or else as the user chose them last. */
 
 import { MediaQuery } from 'svelte/reactivity';
-import { OrderFreeze } from '../hold.svelte';
+import { OrderFreeze } from '../order-freeze.svelte';
 import { route } from '../route.svelte';
 import { loadChoice, storeChoice } from '../storage';
 import {

@@ -7,12 +7,12 @@
   import { SETTINGS } from '../../lib/messages/settings';
   import { openDialog } from '../../lib/open-dialog';
   import { route } from '../../lib/route.svelte';
-  import { Accounts, type AccountAction } from '../../lib/settings/people.svelte';
+  import { Accounts, type AccountAction } from '../../lib/settings/accounts.svelte';
   import { visitor } from '../../lib/visitor.svelte';
+  import AccountDialog from './accounts/AccountDialog.svelte';
+  import AccountRow from './accounts/AccountRow.svelte';
+  import NewAccount from './accounts/NewAccount.svelte';
   import FirstAdmin from './FirstAdmin.svelte';
-  import AccountDialog from './people/AccountDialog.svelte';
-  import AccountRow from './people/AccountRow.svelte';
-  import NewAccount from './people/NewAccount.svelte';
   import SectionHead from './SectionHead.svelte';
 
   type Kind = keyof typeof GROUPS;

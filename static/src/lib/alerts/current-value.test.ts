@@ -2,8 +2,8 @@ import { expect, it } from 'vitest';
 import { Fleet } from '../fleet/fleet.svelte';
 import type { AlertEntry } from '../generated';
 import { batchOf } from '../live/fixtures';
+import { currentValue } from './current-value';
 import { alertOf } from './fixtures';
-import { currentValue } from './present';
 
 function present(more: Partial<AlertEntry>, nowMs = 1_000, lateCountsFromMs = 0) {
   const fleet = new Fleet();

@@ -2,7 +2,7 @@
 <script lang="ts">
   import type { Person } from '../../../lib/generated';
   import { CONFIRM, ROW } from '../../../lib/messages/accounts';
-  import type { AccountAction, Accounts } from '../../../lib/settings/people.svelte';
+  import type { AccountAction, Accounts } from '../../../lib/settings/accounts.svelte';
   import { visitor } from '../../../lib/visitor.svelte';
   import Dialog from '../../../ui/Dialog.svelte';
   import Field from '../../../ui/Field.svelte';

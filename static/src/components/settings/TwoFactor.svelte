@@ -2,7 +2,7 @@
 <script lang="ts">
   import { tick } from 'svelte';
   import type { NewTotpKey, RecoveryCodes, SecondFactorStatus } from '../../lib/generated';
-  import { RECOVERY, SECOND_FACTOR, SET_UP, TURN_OFF } from '../../lib/messages/two-factor';
+  import { RECOVERY, TWO_FACTOR, SET_UP, TURN_OFF } from '../../lib/messages/two-factor';
   import { send } from '../../lib/request';
   import { Form } from '../../lib/settings/form.svelte';
   import Command from '../../ui/Command.svelte';
@@ -57,7 +57,7 @@
 
 {#snippet passwordField()}
   <Field
-    label={SECOND_FACTOR.password}
+    label={TWO_FACTOR.password}
     path={['password']}
     type="password"
     autocomplete="current-password"
@@ -67,15 +67,15 @@
 {/snippet}
 
 <SectionHead
-  heading={SECOND_FACTOR.heading}
-  help={status.is_on ? SECOND_FACTOR.on(status.recovery_codes_left) : SECOND_FACTOR.off}
+  heading={TWO_FACTOR.heading}
+  help={status.is_on ? TWO_FACTOR.on(status.recovery_codes_left) : TWO_FACTOR.off}
 >
   <button type="button" onclick={open} bind:this={button}
     >{status.is_on ? TURN_OFF.open : SET_UP.open}</button
   >
 </SectionHead>
 {#if status.is_on && status.recovery_codes_left <= FEW_CODES}
-  <p class="callout">{SECOND_FACTOR.fewLeft}</p>
+  <p class="callout">{TWO_FACTOR.fewLeft}</p>
 {/if}
 <FormProblem {form} />
 

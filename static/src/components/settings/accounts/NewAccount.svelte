@@ -4,7 +4,7 @@
   import type { Role } from '../../../lib/generated';
   import { GROUPS, NEW } from '../../../lib/messages/accounts';
   import { ROLE_DESCRIPTIONS } from '../../../lib/messages/sign-in';
-  import type { Accounts } from '../../../lib/settings/people.svelte';
+  import type { Accounts } from '../../../lib/settings/accounts.svelte';
   import Command from '../../../ui/Command.svelte';
   import Dialog from '../../../ui/Dialog.svelte';
   import Field from '../../../ui/Field.svelte';

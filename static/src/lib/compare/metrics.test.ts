@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { comparedMetricOf, otherMetrics, summands } from './figures';
+import { comparedMetricOf, otherMetrics, summands } from './metrics';
 
 it('an unknown figure in the address is the CPU', () => {
   for (const id of [undefined, 'constructor', 'disk:']) {

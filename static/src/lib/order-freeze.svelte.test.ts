@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { FreezableList, frozenOrder, OrderFreeze } from './hold.svelte';
+import { FreezableList, frozenOrder, OrderFreeze } from './order-freeze.svelte';
 
 let orderFreeze: OrderFreeze;
 let list: EventTarget;

@@ -3,8 +3,8 @@
   import { clock } from '../../../lib/clock.svelte';
   import type { Person } from '../../../lib/generated';
   import { facts, ROLE_NAMES, ROW } from '../../../lib/messages/accounts';
+  import type { AccountAction, Accounts } from '../../../lib/settings/accounts.svelte';
   import { Form } from '../../../lib/settings/form.svelte';
-  import type { AccountAction, Accounts } from '../../../lib/settings/people.svelte';
   import { visitor } from '../../../lib/visitor.svelte';
   import FormProblem from '../../../ui/FormProblem.svelte';
   import Menu from '../../../ui/Menu.svelte';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { FLOWING, UP } from './fixtures';
-import { LatenessWindow } from './judgement';
+import { LatenessWindow } from './lateness';
 
 const DOWN = { state: 'down', since_ms: 0, reason: 'connection refused' } as const;
 const BLOCKED = { state: 'blocked', since_ms: 0, reason: 'low on memory' } as const;
