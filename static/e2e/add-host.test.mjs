@@ -36,7 +36,7 @@ describe('adding a host', () => {
   const copy = () => dialog().getByRole('button', { name: 'Copy' });
   const command = () => dialog().locator('code').textContent();
 
-  it('is offered first where there is one machine, also on a telephone', async () => {
+  it('is offered first where there is one machine, also on a phone', async () => {
     const page = await stage.useNewPage({ width: 360, height: 740 });
     await page.goto(web.url);
     await host().waitFor();

@@ -237,13 +237,13 @@
   {/if}
 
   {#if states.problem}
-    <HistoryNotice serverMessage={messages.failed(states.problem.serverMessage)} />
+    <HistoryNotice message={messages.failed(states.problem.serverMessage)} />
   {:else if all.length > 0 && !isLive}
-    <HistoryNotice serverMessage={messages.NOT_LIVE} />
+    <HistoryNotice message={messages.NOT_LIVE} />
   {:else if strips.problem}
-    <HistoryNotice serverMessage={messages.failed(strips.problem.serverMessage)} />
+    <HistoryNotice message={messages.failed(strips.problem.serverMessage)} />
   {:else if uptimes.problem}
-    <HistoryNotice serverMessage={uptimeMessages.failed(uptimes.problem.serverMessage)} />
+    <HistoryNotice message={uptimeMessages.failed(uptimes.problem.serverMessage)} />
   {/if}
 
   {#if states.response === undefined}

@@ -129,7 +129,7 @@
   {:else}
     {#if notice}
       <HistoryNotice
-        serverMessage={notice}
+        message={notice}
         retry={historyError?.kind === 'failed' ? timeline.reload.bind(timeline) : undefined}
       />
     {/if}

@@ -248,11 +248,11 @@
   {/if}
 
   {#if problem}
-    <HistoryNotice serverMessage={FLEET.failed(problem.serverMessage)} />
+    <HistoryNotice message={FLEET.failed(problem.serverMessage)} />
   {:else if response && !isLive}
-    <HistoryNotice serverMessage={FLEET.old} />
+    <HistoryNotice message={FLEET.old} />
   {/if}
-  {#if omitted > 0}<HistoryNotice serverMessage={PANEL.omitted(omitted)} />{/if}
+  {#if omitted > 0}<HistoryNotice message={PANEL.omitted(omitted)} />{/if}
   {#if response && unknownLists > 0}
     <details class="callout">
       <summary>{FLEET.unknownLists(unknownLists)}</summary>

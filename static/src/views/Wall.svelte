@@ -40,8 +40,8 @@
   const { notice, isLive, alerting } = $derived(connection);
   const problem = $derived(
     [
-      notice?.happened ?? alertsLag(alerts.status, connection.isReceiving)?.explanation,
-      alertingProblem(alerting, nowMs)?.happened,
+      notice?.summary ?? alertsLag(alerts.status, connection.isReceiving)?.explanation,
+      alertingProblem(alerting, nowMs)?.summary,
     ]
       .filter(Boolean)
       .join(' '),
@@ -106,7 +106,7 @@
     </p>
   {/if}
   {#if visitor.isOpenToOthers}
-    <p data-warning="open">{OPEN_TO_OTHERS.happened} {OPEN_TO_OTHERS.brief}</p>
+    <p data-warning="open">{OPEN_TO_OTHERS.summary} {OPEN_TO_OTHERS.brief}</p>
   {/if}
   {#if fleet.known}
     <div class="counts">

@@ -77,7 +77,7 @@
 
 {#if historyError}
   <HistoryNotice
-    serverMessage={describeHistoryError(
+    message={describeHistoryError(
       historyError.kind,
       historyError.message,
       navigation.range.kind === 'last',

@@ -67,9 +67,7 @@
   <p class="screen-only">
     <a href={route.fleetView === 'alerts' ? route.fleetLink : link('alerts')}>{ALERT.all}</a>
   </p>
-  {#if report.problem && !report.isMissing}<HistoryNotice
-      serverMessage={failure(report.problem)}
-    />{/if}
+  {#if report.problem && !report.isMissing}<HistoryNotice message={failure(report.problem)} />{/if}
   {#if alert}
     {@const href = subjectLink(alert)}
     <header class="cluster">
@@ -114,7 +112,7 @@
     {#if host !== undefined}
       {#key host}<AlertCharts {host} {alert} {earlier} {home} />{/key}
     {:else if checkName !== undefined && locations.length > 0}
-      <CheckCharts name={checkName} places={locations} hasPhases={false} {home} />
+      <CheckCharts name={checkName} {locations} hasPhases={false} {home} />
     {/if}
     <p class="cluster screen-only">
       {#if jobOf(checkName ?? '') !== undefined}

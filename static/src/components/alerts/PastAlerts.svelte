@@ -57,7 +57,7 @@
   <AlertFilters alerts={[...alerts.active, ...(page.latest?.alerts ?? [])]} isHistory />
 {/if}
 {#if problem}<HistoryNotice
-    serverMessage={failure(problem)}
+    message={failure(problem)}
     retry={() => {
       page.reload();
     }}

@@ -28,7 +28,7 @@
       <h3>{VIEW.resolved}</h3>
       <a class="end" href={link('alerts', { show: 'history' })}>{VIEW.allResolved}</a>
     </div>
-    {#if recent.problem}<HistoryNotice serverMessage={failure(recent.problem)} />{/if}
+    {#if recent.problem}<HistoryNotice message={failure(recent.problem)} />{/if}
     {#if shown.length > 0}
       <AlertList alerts={shown} label={VIEW.resolved} attribute="data-resolved" />
     {/if}

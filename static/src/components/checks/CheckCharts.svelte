@@ -109,7 +109,7 @@
 <div class="stack" bind:clientWidth={width}>
   {#if historyError}
     <HistoryNotice
-      serverMessage={describeHistoryError(
+      message={describeHistoryError(
         historyError.kind,
         historyError.message,
         navigation.range.kind === 'last',
@@ -126,7 +126,7 @@
       <summary>{ONE.byPhase}</summary>
       {#if locations.length > 1}
         <select
-          aria-label={HEADINGS.place}
+          aria-label={HEADINGS.location}
           value={location}
           onchange={({ currentTarget }) => {
             route.change({ place: currentTarget.value }, 'replace');

@@ -112,7 +112,7 @@
         <span role="status"
           ><VoteBadge
             vote={check.verdict}
-            places={check.places}
+            locations={check.places}
             isPaused={check.job?.is_paused}
           /></span
         >
@@ -166,7 +166,7 @@
     </p>{/if}
   {#if hubCheck && newest.isMissing}<PartNotice {part} />{/if}
   {#if notice}
-    <HistoryNotice serverMessage={notice} />
+    <HistoryNotice message={notice} />
   {:else if !check && connection.hasNoServer}
     <EmptyState heading={NO_SERVER.heading} text={messages.NO_SERVER} />
   {:else if newest.isLoading}
@@ -180,7 +180,7 @@
   {:else if check && locations.length > 0}
     <CheckCharts
       {name}
-      places={locations}
+      {locations}
       hasPhases={!targetsOf(check).some((one) => one.startsWith('ping:'))}
     />
   {/if}
@@ -192,7 +192,7 @@
   {/if}
   {#if check && Math.max(locations.length, check.places_needed ?? 0) > 1}
     <section class="card">
-      <h3>{messages.HEADINGS.places}</h3>
+      <h3>{messages.HEADINGS.locations}</h3>
       <p class="soft">{messages.agreement(check)}</p>
       <LocationTable {check} />
     </section>

@@ -17,7 +17,7 @@
     [
       [HEADINGS.response, responseTime(responseMs(check))],
       [HEADINGS.loss, loss >= 0 ? format.wholePercentage(loss) : ''],
-      [HEADINGS.places, locations.length > 1 ? locationsPassing(check) : ''],
+      [HEADINGS.locations, locations.length > 1 ? locationsPassing(check) : ''],
       ...(job ? jobFacts(job, clock.serverNowMs) : []),
     ].filter(([, value]) => value),
   );
@@ -28,7 +28,7 @@
     <p><small>{heading}</small> <b>{value}</b></p>
   {/each}
   {#if certificateOf(locations)}
-    <p><small>{HEADINGS.certificate}</small> <b><Certificate places={locations} /></b></p>
+    <p><small>{HEADINGS.certificate}</small> <b><Certificate {locations} /></b></p>
   {/if}
   <div class="results" data-outdated={!isLive}>
     <small>{HEADINGS.results}</small>

@@ -48,7 +48,7 @@
     },
     { id: 'uptime', heading: period ? uptimeMessages.column(period) : '', kind: 'number' },
     { id: 'certificate', heading: HEADINGS.certificate, kind: 'number' },
-    { id: 'places', heading: HEADINGS.places, kind: 'number' },
+    { id: 'places', heading: HEADINGS.locations, kind: 'number' },
   ]);
 </script>
 
@@ -64,7 +64,7 @@
   {#snippet cell(check: Check, column: string)}
     {@const { name, verdict, group, job, places: locations, uptime, since_ms } = check}
     {#if column === 'state'}
-      <VoteBadge vote={verdict} places={locations} isPaused={job?.is_paused} />
+      <VoteBadge vote={verdict} {locations} isPaused={job?.is_paused} />
     {:else if column === 'name'}
       {@const cause = messages.causeOf(check)}
       <a href={link({ check: name })}><bdi>{titleOf(check)}</bdi></a>
@@ -95,7 +95,7 @@
       {uptimeMessages.percent(uptime.total)}
       <small class="coverage">{uptimeMessages.coverage(uptime.total)}</small>
     {:else if column === 'certificate'}
-      <Certificate places={locations} />
+      <Certificate {locations} />
     {:else if column === 'places' && verdict === 'up' && passing(check).length < locations.length}
       <Badge tone="warning">{messages.locationsPassing(check)}</Badge>
     {:else if column === 'places' && locations.length > 1}

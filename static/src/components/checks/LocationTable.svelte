@@ -22,7 +22,7 @@
   });
   const columns: Column<CheckPlace>[] = $derived([
     { id: 'state', heading: messages.HEADINGS.state, kind: 'state' },
-    { id: 'place', heading: messages.HEADINGS.place, kind: 'name' },
+    { id: 'place', heading: messages.HEADINGS.location, kind: 'name' },
     ...(['since', 'response', 'loss', 'certificate'] as const)
       .filter((id) => id === 'since' || id === 'response' || !isEmpty[id])
       .map((id) => ({ id, heading: messages.HEADINGS[id], kind: 'number' as const })),
@@ -39,7 +39,7 @@
 >
   {#snippet cell(location: CheckPlace, column: string)}
     {#if column === 'state'}
-      <VoteBadge vote={location.vote} places={[location]} />
+      <VoteBadge vote={location.vote} locations={[location]} />
     {:else if column === 'place'}
       <a href={link({ host: location.host }, { tab: 'lists', item: `${CHECK}:${name}` })}
         ><bdi>{hostTitle(location.host)}</bdi></a
@@ -53,7 +53,7 @@
     {:else if column === 'loss' && location.loss !== undefined}
       {format.wholePercentage(location.loss)}
     {:else if column === 'certificate'}
-      <Certificate places={[location]} />
+      <Certificate locations={[location]} />
     {/if}
   {/snippet}
 </Table>

@@ -7,7 +7,7 @@
   import { readPalette } from '../../lib/charts/palette';
   import type { Picture } from '../../lib/charts/plot-options';
   import { rangeQuery } from '../../lib/charts/range';
-  import { figure as written } from '../../lib/charts/units';
+  import { formatValue } from '../../lib/charts/units';
   import { clock } from '../../lib/clock.svelte';
   import { readColours } from '../../lib/colours';
   import { onGrid } from '../../lib/compare/grid';
@@ -39,7 +39,7 @@
   }
   const { lines, shared, remove, isSmall = false, children }: Props = $props();
 
-  const { navigation, figure: metric, columns } = $derived(shared);
+  const { navigation, metric, columns } = $derived(shared);
   const { span } = $derived(navigation);
   let cursorMs: number | undefined = $state();
   let isBroken = $state(false);
@@ -81,7 +81,7 @@
   });
 
   const write = (value: number | null | undefined) =>
-    typeof value === 'number' ? written(unit, value, symbol) : '–';
+    typeof value === 'number' ? formatValue(unit, value, symbol) : '–';
 
   const column = $derived(cursorMs === undefined ? -1 : nearest(data.timesMs, cursorMs));
   const columnMs = $derived(data.timesMs[column]);

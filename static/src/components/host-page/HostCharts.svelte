@@ -175,14 +175,11 @@
 
 <section class="stack" aria-label={messages.CHARTS} bind:this={section}>
   {#if notice}
-    <HistoryNotice
-      serverMessage={notice}
-      retry={historyError?.kind === 'failed' ? reload : undefined}
-    />
+    <HistoryNotice message={notice} retry={historyError?.kind === 'failed' ? reload : undefined} />
   {/if}
   {#if episodes.problem}
     <HistoryNotice
-      serverMessage={`${alertMessages.NO_MARKS} ${failure(episodes.problem)}`}
+      message={`${alertMessages.NO_MARKS} ${failure(episodes.problem)}`}
       retry={reload}
     />
   {/if}

@@ -281,7 +281,7 @@
 
     {#if hasCharts}
       {#if skipped && nowMs - skipped.timestamp_ms < SKIPPED_FOR_MS}
-        <HistoryNotice serverMessage={skippedValues(skipped)} />
+        <HistoryNotice message={skippedValues(skipped)} />
       {/if}
       <HostCharts
         {host}
@@ -304,7 +304,7 @@
     {:else if !exists && timeline.historyErrors.size > 0}
       {@const [{ kind: errorKind, message } = { kind: 'failed', message: '' } as const] =
         timeline.historyErrors.values()}
-      <HistoryNotice serverMessage={messages.describeHistoryError(errorKind, message, false)} />
+      <HistoryNotice message={messages.describeHistoryError(errorKind, message, false)} />
     {/if}
 
     {#if isOn('uptime')}<UptimeReport subject={{ host }} condition={freshness === 'silent'} />{/if}

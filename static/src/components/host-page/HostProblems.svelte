@@ -45,7 +45,7 @@
   </ul>
 {/if}
 {#each detail?.unreadable ?? [] as source, position (position)}
-  <HistoryNotice serverMessage={messages.unreadable(source)} />
+  <HistoryNotice message={messages.unreadable(source)} />
 {/each}
 
 <style>

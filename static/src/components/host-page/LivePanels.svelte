@@ -75,7 +75,7 @@
 >
   {#if isOn('other') && customMetrics.length > 0}
     {@render table(
-      messages.PANELS.figures,
+      messages.PANELS.customMetrics,
       /^figure:/,
       [messages.PANELS.customMetric, messages.PANELS.value, messages.PANELS.measured],
       customMetrics.map(({ name, value, unit, timestamp_ms }) => [

@@ -69,7 +69,7 @@
   {:else if loader.isLoading}
     <p class="soft">{LOADING}</p>
   {:else if loader.problem}
-    <HistoryNotice serverMessage={PAST.failed(loader.problem.serverMessage)} />
+    <HistoryNotice message={PAST.failed(loader.problem.serverMessage)} />
   {:else}
     <p class="soft">{hasHistory ? PAST.none : PAST.off}</p>
   {/if}

@@ -259,7 +259,7 @@
           : INSTALL_COMMAND.stillValid(running)}
       </p>
     {:else if installCommand && (isLive || (!isChanged && !lacksAddress))}
-      <InstallSteps offer={installCommand} />
+      <InstallSteps {installCommand} />
       {#if replaced && !isLive}<small>{INSTALL_COMMAND.replaced(replaced)}</small>{/if}
     {:else if created && !installCommand}
       <p role="status">{INSTALL_COMMAND.lost}</p>

@@ -24,10 +24,10 @@
   void hubHosts.load();
 
   const isServed = $derived(hubHosts.state?.is_served);
-  const credentials = $derived(hubHosts.login(host));
+  const credentials = $derived(hubHosts.credentialsOf(host));
   const credentialsNote = $derived.by(() => {
     if (isServed !== true) return isServed === false ? REMOVE.notServed : '';
-    if (credentials) return credentials.is_cluster ? REMOVE.cluster : REMOVE.login;
+    if (credentials) return credentials.is_cluster ? REMOVE.cluster : REMOVE.credentials;
     return hubHosts.isHub(host) ? REMOVE.hub : REMOVE.noCredentials;
   });
 

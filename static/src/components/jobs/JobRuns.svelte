@@ -67,9 +67,7 @@
 
 <section class="card">
   <h3 tabindex="-1" bind:this={heading}>{RUNS.heading}</h3>
-  {#if loader.problem && !loader.isMissing}<HistoryNotice
-      serverMessage={failure(loader.problem)}
-    />{/if}
+  {#if loader.problem && !loader.isMissing}<HistoryNotice message={failure(loader.problem)} />{/if}
   {#if runs?.length === 0}
     <p class="soft">{RUNS.none}</p>
   {:else if runs}

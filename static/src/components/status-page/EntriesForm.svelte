@@ -130,7 +130,7 @@
       {@render text('title')}
       <LogoField
         {form}
-        hasOwn={valueAt(part.state?.own, ['logo']) !== undefined}
+        hasOperatorLogo={valueAt(part.state?.own, ['logo']) !== undefined}
         bind:value={() => texts.logo ?? '', (logo: string) => (texts.logo = logo)}
       />
     </div>

@@ -48,7 +48,8 @@
         </span>
       {:else}
         {outage.cause}
-        {#if outage.places.length > 0}<small>{OUTAGES.places(outage.places.map(hostTitle))}</small
+        {#if outage.places.length > 0}<small
+            >{OUTAGES.locations(outage.places.map(hostTitle))}</small
           >{/if}
       {/if}
     {/snippet}

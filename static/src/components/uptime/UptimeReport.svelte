@@ -54,7 +54,7 @@
     {/if}
   </div>
   {#if report.problem && !report.isMissing}
-    <HistoryNotice serverMessage={messages.failed(report.problem.serverMessage)} />
+    <HistoryNotice message={messages.failed(report.problem.serverMessage)} />
   {/if}
   {#if periods.length > 1}
     <div class="segmented" role="group" aria-label={messages.PERIODS_LABEL}>

@@ -207,7 +207,7 @@ export class Connection {
 
   /** Ends a wait between two attempts to connect. */
   retryNow(): void {
-    this.#port?.postMessage({ kind: 'nudge' });
+    this.#port?.postMessage({ kind: 'reconnect' });
   }
 
   /**

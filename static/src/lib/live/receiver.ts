@@ -83,7 +83,7 @@ export class Receiver {
         this.#mirror.keepOnly(this.#rows);
         this.#look();
         break;
-      case 'nudge':
+      case 'reconnect':
         this.#socket?.reconnectNow();
         break;
     }

@@ -14,7 +14,7 @@ export type ToWorker =
   | { readonly kind: 'start'; readonly address: string }
   | { readonly kind: 'applied' }
   /** Reconnect now rather than later. */
-  | { readonly kind: 'nudge' }
+  | { readonly kind: 'reconnect' }
   | {
       readonly kind: 'look';
       /** The snapshot that gave the hosts in `rows` their indices. */

@@ -21,7 +21,7 @@ export const HEADINGS = {
   state: 'State',
   name: 'Check',
   since: 'For',
-  places: 'Locations',
+  locations: 'Locations',
   location: 'Location',
   results: 'Latest results',
   response: 'Response',
