@@ -21,7 +21,7 @@ const VIEWS = {
   host: [`#/hosts/${HOST}`, '[data-chart] canvas'],
 };
 
-describe('the page for everybody', () => {
+describe('accessibility of the dashboard', () => {
   const stage = useStage();
 
   async function open([route, complete]) {

@@ -36,7 +36,7 @@ describe('adding a host', () => {
   const copy = () => dialog().getByRole('button', { name: 'Copy' });
   const command = () => dialog().locator('code').textContent();
 
-  it('is offered first where there is one machine, also on a phone', async () => {
+  it('is offered first where there is one host, also on a phone', async () => {
     const page = await stage.useNewPage({ width: 360, height: 740 });
     await page.goto(web.url);
     await host().waitFor();
@@ -66,7 +66,7 @@ describe('adding a host', () => {
     assert.equal(await command(), `${COMMAND} web-2`);
   });
 
-  it('leaves table, map and alerts of the one machine within reach', async () => {
+  it('leaves table, map and alerts of the one host within reach', async () => {
     const { page } = stage;
     await page.goto(web.url);
     await page.locator('[data-chart="cpu"] canvas').waitFor();
@@ -81,7 +81,7 @@ describe('adding a host', () => {
     await host().waitFor();
   });
 
-  it('keeps the machine under its reader when a second one comes', async () => {
+  it('stays on the first host’s page when a second host arrives', async () => {
     const { page } = stage;
     const unattended = await page.context().newPage();
     await unattended.goto(web.url);

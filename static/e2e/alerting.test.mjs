@@ -36,7 +36,7 @@ describe('alerting', () => {
     assert.ok((await overflow(page)) <= 0);
   });
 
-  it('names two machines on their host, and colours only a recovery as one', async () => {
+  it('reports two trackers that share a host name, and colours only a recovery as one', async () => {
     const { page } = stage;
     await observer.live();
     const [shared, disk] = await observer.raise([

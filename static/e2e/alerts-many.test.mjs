@@ -117,7 +117,7 @@ describe('working with alerts', () => {
     await banner().waitFor({ state: 'detached' });
   });
 
-  it('keeps the room of the banner while the pointer is in the list', async () => {
+  it('keeps the space of the banner while the pointer is in the list', async () => {
     await page.goto(server.url);
     await banner().waitFor();
     await page.locator('[data-host]').first().hover();

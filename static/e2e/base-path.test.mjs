@@ -6,7 +6,7 @@ import { fleetAddress, it, useStage } from './harness.mjs';
 
 const BASE_PATH = '/monitor/';
 
-describe('the page under a base path', () => {
+describe('the dashboard under a base path', () => {
   const stage = useStage();
   /** Every path the page asked for, with that of its WebSocket. */
   let asked;

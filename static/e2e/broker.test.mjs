@@ -33,7 +33,7 @@ describe('the page of a server without its broker', () => {
 
   const open = (route = '/') => stage.page.goto(`${web.url}#${route}`);
 
-  it('says that the broker is away, in every view and to people who want to change something', async () => {
+  it('says that the broker is down, in every view and to people who want to change something', async () => {
     const { page } = stage;
     const publisher = await Publisher.connect(broker.url);
     const observer = new Observer(publisher, web.url);

@@ -32,7 +32,7 @@ type = "log"
 to = ["diary"]
 `;
 
-describe('a host in trouble', () => {
+describe('a host with problems', () => {
   const stage = useStage({ sharesPage: true });
   let server;
   let publisher;
@@ -119,7 +119,7 @@ describe('a host in trouble', () => {
     assert.equal(await shareOfLine(page, 'memory', '--medium', 50), 0);
   });
 
-  it('has a chart of a figure of a script, with history, live values and its alert', async () => {
+  it('has a chart of a custom metric, with history, live values and its alert', async () => {
     await until(async () => {
       const address = new URL(`api/v1/hosts/${HOST}/history?resource=figure:queue`, server.url);
       return (await (await fetch(address)).json()).series?.[0]?.minimum.includes(100);

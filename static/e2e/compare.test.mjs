@@ -40,7 +40,7 @@ describe('comparing hosts', () => {
     });
   }
 
-  journey('is live, and keeps hosts, figure and range in the address', async () => {
+  journey('is live, and keeps hosts, metric and range in the address', async () => {
     const { page } = stage;
     await open(`hosts=${ONE},${TWO}&range=5m`);
     await page.locator('[data-chart] canvas').waitFor();

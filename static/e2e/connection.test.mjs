@@ -9,7 +9,7 @@ import { Indicators, LAST_KNOWN, LATE } from './indicators.mjs';
 const HOST = 'sim-0001';
 const OTHER = 'sim-0002';
 
-describe('the page without a server', () => {
+describe('the dashboard without a server', () => {
   const stage = useStage();
   const indicators = new Indicators(stage);
   let proxy;

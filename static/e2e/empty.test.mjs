@@ -7,7 +7,7 @@ import { brokerUrl, journey, Program, startAnalyzer, startWeb, useStage } from '
 /** The default virtual host, as in the command. */
 const BROKER = brokerUrl('%2f');
 
-describe('the page without a host', () => {
+describe('the dashboard without a host', () => {
   const stage = useStage();
   let web;
 

@@ -188,7 +188,7 @@ describe('a known fleet', () => {
     await isAt(`#/compare?hosts=${hosts}`);
   });
 
-  it('has a column for each label where there is room, and cuts names last', async () => {
+  it('has a column for each label where there is space, and cuts names last', async () => {
     const page = await stage.useNewPage({ width: 1920 });
     await open();
     await heading('label:role').getByRole('button').click();

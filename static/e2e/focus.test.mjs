@@ -64,7 +64,7 @@ describe('going from view to view', () => {
     assert.ok(await isFocused(link));
   });
 
-  it('takes no focus when the page is opened', async () => {
+  it('takes no focus when the dashboard is opened', async () => {
     await open('/');
     await stage.page.locator('[data-host] canvas').first().waitFor();
     assert.ok(await stage.page.evaluate(() => document.activeElement === document.body));
@@ -129,7 +129,7 @@ describe('going from view to view', () => {
     await until(async () => (await hash()).endsWith('range=1h'));
   });
 
-  it('names each figure of a row for screen readers', async () => {
+  it('names each value of a row for screen readers', async () => {
     await open(`/?q=${MATCH}`);
     const row = stage.page.getByRole('row').first();
     for (const name of ['CPU', 'Memory', 'Disk', 'Load', 'Net in']) {

@@ -212,7 +212,7 @@ describe('history on the page of a host', () => {
     await until(async () => (await pixelsAt(page, 'cpu', missed)).every((count) => count > 0));
   });
 
-  it('leaves a gap where a host was away, and fills it with samples that come late', async () => {
+  it('leaves a gap where a host was offline, and fills it with samples that come late', async () => {
     const { page } = stage;
     const host = 'lone-0001';
     const startLone = () => startSimulation(BROKER, { hosts: 1, prefix: 'lone-' });

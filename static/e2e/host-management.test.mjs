@@ -14,7 +14,7 @@ const FLEET = '#/?show=table';
 const SCANNED = ['add', 'labels', 'list', 'upgrade', 'remove'];
 const EDIT = 'Edit name, labels and note…';
 
-describe('machines', () => {
+describe('host management', () => {
   const stage = useStage();
   let brokerUrl;
   const hub = useHub(stage, async (hub) => {

@@ -127,7 +127,7 @@ describe('the page of a host', () => {
     await stage.picture('host-live');
   });
 
-  it('shows what this machine is and does', async () => {
+  it('shows what the hub’s own host is and does', async () => {
     await open(SERVER_HOST, '?tab=all');
     await hasHeading(SERVER_HOST);
     await stage.page.getByRole('status').filter({ hasText: 'Live' }).waitFor();
@@ -144,7 +144,7 @@ describe('the page of a host', () => {
     await stage.page.getByText('in sync with the hub').waitFor();
   });
 
-  journey('has a chart for each kind of figure, and new figures every second', async () => {
+  journey('has a chart for each kind of metric, and new values every second', async () => {
     const { page } = stage;
     await open(FULL, '?range=1h&tab=all');
     await hasHeading(FULL);

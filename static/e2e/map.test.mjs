@@ -45,7 +45,7 @@ describe('the map', () => {
     await stage.picture('map');
   });
 
-  it('fills the room with 60 hosts, and writes their names', async () => {
+  it('fills the space with 60 hosts, and writes their names', async () => {
     const page = await stage.useNewPage();
     await page.addInitScript(() => {
       globalThis.written = new Set();
@@ -223,7 +223,7 @@ describe('the map', () => {
     await until(async () => (await width()) === onScreen);
   });
 
-  it('is crisp and whole on a telephone with three device pixels per pixel', async () => {
+  it('is crisp and whole on a phone with three device pixels per pixel', async () => {
     const touch = { deviceScaleFactor: 3, hasTouch: true, isMobile: true };
     const page = await stage.useNewPage({ width: 360, height: 740, ...touch });
     await open('?group=name');

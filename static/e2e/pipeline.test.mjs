@@ -8,7 +8,7 @@ import { Indicators, LAST_KNOWN, LATE, NO_ANALYSES } from './indicators.mjs';
 
 const BROKER = brokerUrl('pipeline');
 
-describe('the page without analyses', () => {
+describe('the dashboard without analyses', () => {
   const stage = useStage();
   const indicators = new Indicators(stage);
   let web;
@@ -45,7 +45,7 @@ describe('the page without analyses', () => {
     await indicators.areGood();
   }
 
-  it('says that analyzers are away', async () => {
+  it('says that analyzers are down', async () => {
     await analyzer.stop();
     const expected = {
       notice: [

@@ -5,7 +5,7 @@ import { describe } from 'node:test';
 import { fleetAddress, it, until, useStage } from './harness.mjs';
 import { ANNA, installed, READ_TIMEOUT_MS, startProxy } from './proxies.mjs';
 
-describe('the page behind a proxy', { concurrency: true }, () => {
+describe('the dashboard behind a proxy', { concurrency: true }, () => {
   for (const name of ['nginx', 'caddy']) {
     const skip = installed(name) === undefined && `there is no ${name} on this machine`;
 
@@ -18,7 +18,7 @@ describe('the page behind a proxy', { concurrency: true }, () => {
       };
       const latest = () => document.querySelector('[data-chart="cpu"] tbody td')?.textContent ?? '';
 
-      it('is live: page, WebSocket and history', async () => {
+      it('is live: dashboard, WebSocket and history', async () => {
         const proxy = stage.use(await startProxy(name, new URL(fleetAddress()).host));
         const page = await stage.useNewPage({ httpCredentials: ANNA });
         // Chromium remarks on plain HTTP; the tests have no certificate that it trusts.

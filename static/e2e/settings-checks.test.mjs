@@ -202,7 +202,7 @@ describe('checks and the status page in the settings', () => {
     await stage.useNewPage();
   });
 
-  it('lists the checks of both files on a phone, and refuses a mistake at its field', async () => {
+  it('lists the checks of both files on a phone, and shows an error at its field', async () => {
     const page = await stage.useNewPage({ width: 390 });
     stage.expect(REFUSED);
     hub.file('checks.toml', `[check.own]\nurl = "tcp://${target}"\n`);

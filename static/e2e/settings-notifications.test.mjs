@@ -107,7 +107,7 @@ describe('notifications in the settings', () => {
     assert.doesNotMatch(JSON.stringify(await rules()), /secret-token|key-of-the-script/);
   });
 
-  it('sends a real alert of a label to the phone, and its end when the machine is paused', async () => {
+  it('sends a real alert of a label to the phone, and its end when the host is paused', async () => {
     await hub.open('admin', `${SETTINGS}&show=new`);
     await field('Topic URL').fill(`${phone}/topic`);
     await field('Alerts to send').selectOption('label');
@@ -180,7 +180,7 @@ describe('notifications in the settings', () => {
     await stage.picture('notifications-390');
   });
 
-  it('shows refusals at their fields, and sends no stored secret to a new address', async () => {
+  it('shows errors at their fields, and sends no stored secret to a new address', async () => {
     stage.expect(REFUSED);
     await set({ 'reaction.edited': { type: 'gotify', url: `${phone}/old`, token: 'stored' } });
     await hub.open('admin', SETTINGS);

@@ -12,7 +12,7 @@ import { PASSWORD, useHub } from './settings.mjs';
 
 const PEOPLE = '#/settings?tab=people';
 
-describe('people on the page', () => {
+describe('users in the dashboard', () => {
   const stage = useStage();
   const hub = useHub(stage, () => ({ hosts: 2 }));
 
@@ -158,7 +158,7 @@ describe('people on the page', () => {
     assert.equal(await account(`tv-${hands.way}`), undefined);
   });
 
-  it('shows refusals at their fields, and fits a phone', async () => {
+  it('shows errors at their fields, and fits a phone', async () => {
     const page = await stage.useNewPage({ width: 390 });
     stage.expect(/status of 40[09]/);
     await hub.open('admin', `${PEOPLE}&show=new`);

@@ -10,7 +10,7 @@ import { useHub } from './settings.mjs';
 const OWN = '# Mine.\n[default.cpu]\nraise = 91\n';
 const PHONE = { type: 'ntfy', url: 'http://127.0.0.1:9/a-secret-topic' };
 
-describe('settings on the page', () => {
+describe('settings on the dashboard', () => {
   const stage = useStage();
   const hub = useHub(stage, () => ({
     rules: hub.file('rules.toml', OWN),

@@ -133,7 +133,7 @@ describe('signing in', () => {
     await page.locator(':focus', { hasText: 'Turn off 2FA' }).waitFor();
   });
 
-  it('asks for the code after the password, until the second factor is turned off', async () => {
+  it('asks for the code after the password, until two-factor authentication is turned off', async () => {
     const { page } = stage;
     stage.expect(/status of (401|403|428)/);
     const { key } = (await hub.api('admin', 'POST', 'second-factor/key')).body;

@@ -39,7 +39,7 @@ describe('the table', () => {
 
   const cpu = async () => (await column('cpu')).map((text) => parseFloat(text));
 
-  journey('shows every host, and its figures change', async () => {
+  journey('shows every host, and its values change', async () => {
     await open();
     await until(async () => (await grid().getAttribute('aria-rowcount')) === String(HOSTS));
     await open(ONLY_FEW);

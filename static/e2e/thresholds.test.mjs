@@ -32,7 +32,7 @@ const HOSTS = {
 /** The CPU of web-1 in past minutes: twice at 95 % for six of them. */
 const PAST = [12, ...Array(6).fill(95), 12, 12, ...Array(6).fill(95), 12, 12];
 
-describe('limits and levels', () => {
+describe('thresholds and levels', () => {
   const stage = useStage();
   const url = brokerUrl('limits');
   const hub = useHub(stage, (it) => ({
@@ -142,7 +142,7 @@ describe('limits and levels', () => {
     await stage.page.locator('[data-gauge="load"]:not([data-level])').waitFor();
   });
 
-  it('explains a red host without an alert, and moves the colour with the limit', async () => {
+  it('explains a red host without an alert, and moves the colour with the threshold', async () => {
     const { page } = stage;
     await hub.open('operator', '#/hosts/web-1');
     await menuHas(chart('cpu'), 'Shown as High from 75%, without an alert.');
@@ -169,7 +169,7 @@ describe('limits and levels', () => {
     await menuHas(chart('cpu'), 'Alert from 99%');
   });
 
-  journey('lists limits and levels, and adds, turns off and removes them', async () => {
+  journey('lists thresholds and levels, and adds, turns off and removes them', async () => {
     stage.expect(/status of 4(00|22)/);
     const page = await stage.useNewPage({ width: 390, theme: 'dark' });
     const item = (text) => page.getByRole('row').filter({ hasText: text });

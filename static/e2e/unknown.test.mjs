@@ -10,7 +10,7 @@ import { startObserved } from './observer.mjs';
 const [WELL, LATE, DEAD, ODD] = ['a', 'b', 'c', 'd'].map((one) => `backup-${one}.fra.example.com`);
 const PHONE = { width: 390, height: 800 };
 
-describe('hosts without good news', () => {
+describe('hosts whose state is unknown', () => {
   const stage = useStage({ sharesPage: true });
   let server;
 

@@ -11,7 +11,7 @@ import { NAME } from './proxies.mjs';
 const PASSWORD = 'correct horse';
 const ROLES = { vera: 'viewer', oscar: 'operator', ada: 'admin' };
 
-describe('a page with users', () => {
+describe('a dashboard with users', () => {
   const stage = useStage();
   const dir = mkdtempSync(join(tmpdir(), 'resources-users-'));
   const file = join(dir, 'users.sqlite');
@@ -75,7 +75,7 @@ describe('a page with users', () => {
     await stage.isAccessible('sign-in-needs-https');
   });
 
-  it('fits a telephone, however long the name is', async () => {
+  it('fits a phone, however long the name is', async () => {
     const name = 'maximiliane.musterfrau@example.com';
     await user('add', name, '--role', 'operator', '--password-file', passwordFile);
     const page = await stage.useNewPage({ width: 360, height: 740 });

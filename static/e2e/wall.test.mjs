@@ -89,7 +89,7 @@ describe('the wall display', () => {
     await stage.isAccessible('wall', { inBothThemes: true });
   });
 
-  it('says in large letters when its figures are not live', async () => {
+  it('says in large letters when its values are not live', async () => {
     page = await stage.useNewPage();
     stage.expect(UNREACHABLE);
     const proxy = stage.use(await FaultProxy.start(fleetAddress()));

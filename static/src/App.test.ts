@@ -74,14 +74,14 @@ describe('the notice', () => {
   });
 });
 
-describe('the page without a host', () => {
+describe('the dashboard without a host', () => {
   it('shows the command of the server that adds one', async () => {
     await open('#/', { hosts: [], snapshot: { add_host_command: 'sudo resources host add' } });
     expect(names('heading')).toContain('No hosts yet');
     expect(text(one('main code'))).toBe('sudo resources host add');
   });
 
-  it('suggests the broker at the address of the page', async () => {
+  it('suggests the broker at the address of the dashboard', async () => {
     const name = 'dashboard.example.com';
     await open('#/', { hosts: [], snapshot: { add_host_command: '' }, origin: `http://${name}` });
     expect(text()).toContain(`amqp://USER:PASSWORD@${name} for RabbitMQ`);
@@ -91,7 +91,7 @@ describe('the page without a host', () => {
   });
 });
 
-describe('the login', () => {
+describe('signing in', () => {
   it('asks for no password where others could read it', async () => {
     const https_remedy = { text: 'This request used plain HTTP.', command: 'resources setup' };
     await open('#/', { login: { ...LOGINS.nobody, state: 'needs_https', https_remedy } });

@@ -34,7 +34,7 @@ it('messages of the WebSocket have no marks', () => {
   expect(JSON.stringify(parseMessage('{"type":"x","name":"a\u202eb"}'))).not.toMatch(MARK);
 });
 
-it('a name from an answer has no marks, and has them again in the next request', async () => {
+it('a name from a response has no marks, and has them again in the next request', async () => {
   const sent: unknown[] = [];
   const fetch = (address: string, { body }: RequestInit) => {
     sent.push(address, body);
@@ -46,7 +46,7 @@ it('a name from an answer has no marks, and has them again in the next request',
   expect(sent.slice(2)).toEqual([`${ADDRESS}?name=disk%3A%2F%E2%80%AEa`, 'disk:/\u202ea']);
 });
 
-it('the address of the page has no marks', () => {
+it('the address of the dashboard has no marks', () => {
   const { host, query } = parseHash('#/hosts/a%E2%80%AEb?q=%E2%80%8Eweb&resource=disk:/%E2%80%AE');
   expect([host, query.q]).toEqual(['ab', 'web']);
   expect(query.resource).toBe(parseJson('"disk:/\u202e"'));

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { joined } from './csv';
 
-it('answers are joined under one head', () => {
+it('responses are joined under one head', () => {
   expect(joined(['host,cpu\r\na,1\r\n', 'host,cpu\r\nb,2\r\n'])).toEqual([
     'host,cpu',
     'a,1',

@@ -155,6 +155,6 @@ it('no small value reads as zero or loses a digit', () => {
   );
 });
 
-it('a figure of a 32-bit column gets no digits that it never had', () => {
+it('a value of a 32-bit column gets no digits that it never had', () => {
   expect(format.percentage(Math.fround(7.3))).toBe('7.3%');
 });

@@ -39,7 +39,7 @@ afterEach(() => {
   vi.useRealTimers();
 });
 
-it('a new question cancels the request, and its late answer is ignored', async () => {
+it('a new query cancels the request, and its late response is ignored', async () => {
   const loader = start();
   await pass();
   query = 'b';
@@ -53,7 +53,7 @@ it('a new question cancels the request, and its late answer is ignored', async (
   expect([loader.response, loader.latest, loader.isLoading]).toEqual([undefined, 'B', true]);
 });
 
-it('only the question that stays for the pause is sent', async () => {
+it('only the query that stays for the pause is sent', async () => {
   start({ pauseMs: 100 });
   await pass(99);
   query = 'ab';

@@ -21,7 +21,7 @@ afterEach(() => {
   vi.useRealTimers();
 });
 
-it('holds while a pointer is inside, and until the click of a finger has arrived', () => {
+it('freezes while a pointer is inside, and until the click of a finger has arrived', () => {
   orderFreeze.byPointer(list as HTMLElement);
   expect(orderFreeze.isFrozen).toBe(false);
   happen('pointerenter');
@@ -34,7 +34,7 @@ it('holds while a pointer is inside, and until the click of a finger has arrived
   expect(orderFreeze.isFrozen).toBe(false);
 });
 
-it('holds while the keyboard focus is inside, wherever the pointer is', () => {
+it('freezes while the keyboard focus is inside, wherever the pointer is', () => {
   orderFreeze.byPointer(list as HTMLElement);
   orderFreeze.byKeyboard(list as HTMLElement);
   happen('pointerenter');
@@ -77,7 +77,7 @@ it('releases when the list goes away', () => {
 const frozen = (listed: string, sorted: string) =>
   frozenOrder(Array.from(listed), Array.from(sorted), (item) => item).join('');
 
-describe('a held order', () => {
+describe('a frozen order', () => {
   it.each([
     ['keeps every place when the sorting changes', 'abc', 'cba', 'abc'],
     ['puts new items last, in the order of the sorting', 'abc', 'xcyab', 'abcxy'],
@@ -94,11 +94,11 @@ describe('a held order', () => {
   });
 });
 
-describe('a holdable list', () => {
+describe('a freezable list', () => {
   const next = (list: FreezableList<string>, sorted: string, request: string, isFrozen: boolean) =>
     list.next(Array.from(sorted), request, isFrozen).join('');
 
-  it('follows the sorting until it is held, and again afterwards', () => {
+  it('follows the sorting until it is frozen, and again afterwards', () => {
     const list = new FreezableList<string>((item) => item);
     expect(next(list, 'abc', 'cpu', false)).toBe('abc');
     expect(next(list, 'cba', 'cpu', false)).toBe('cba');
@@ -107,7 +107,7 @@ describe('a holdable list', () => {
     expect(next(list, 'dcba', 'cpu', false)).toBe('dcba');
   });
 
-  it('follows another request at once, even while it is held', () => {
+  it('follows another request at once, even while it is frozen', () => {
     const list = new FreezableList<string>((item) => item);
     next(list, 'abc', 'cpu', false);
     expect(next(list, 'cba', 'memory', true)).toBe('cba');

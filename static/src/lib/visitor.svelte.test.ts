@@ -44,7 +44,7 @@ const open = (hash: string) => {
   return replaced;
 };
 
-it('nobody may act before the server has answered, which is asked until it does', async () => {
+it('nobody may act before the server has responded, and the request is retried until it does', async () => {
   vi.useFakeTimers();
   const loads = [visitor.load(), visitor.load()];
   await vi.advanceTimersByTimeAsync(0);

@@ -12,7 +12,7 @@ function fleetOf(count: number) {
   return { store, indices: Uint32Array.from(store.all()) };
 }
 
-it('hosts with alerts come first, then silent ones, then those of a high level', () => {
+it('hosts with alerts come first, then offline ones, then those of a high level', () => {
   const { store, indices } = fleetOf(10_000);
   store.columns.level[7_000] = 1;
   store.columns.level[8_000] = 2;

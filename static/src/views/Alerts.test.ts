@@ -80,7 +80,7 @@ describe('the list of active alerts', () => {
     expect(document.title).toMatch(/^\(12 alerts/);
   });
 
-  it('says when a value was measured, and shows the present one', async () => {
+  it('says when a value was measured, and shows the current one', async () => {
     await openList();
     expect(text(row('cpu'))).toMatch(/now 12% · as of .*\d:\d\d/);
     expect(text(row('disk'))).toContain('fullest disk now 20%');

@@ -59,7 +59,7 @@ describe('the mirror of active alerts', () => {
     expect(mirror.next()).toMatchObject({ status: ON, count: 0, total: 0, active: [] });
   });
 
-  it('knows the silent hosts, listed or not, and hands them over when they changed', () => {
+  it('knows the offline hosts, listed or not, and hands them over when they changed', () => {
     const mirror = new AlertMirror();
     const after = (more: Partial<Alerts>) => {
       mirror.receive(message(more));

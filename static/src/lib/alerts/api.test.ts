@@ -30,7 +30,7 @@ describe('a request for alerts', () => {
     expect(sent[0]?.address).toBe(`${API}alerts?state=cleared&host=web+1&limit=50`);
   });
 
-  it('fails with an answer that is no JSON', async () => {
+  it('fails with a response that is no JSON', async () => {
     response = () => new Response('<html>');
     await expect(readAlerts({ state: 'all' })).rejects.toMatchObject({
       message: 'something unexpected',
@@ -61,7 +61,7 @@ describe('an action on alerts', () => {
     ]);
   });
 
-  it('fails when a proxy answers with its login page', async () => {
+  it('fails when a proxy responds with its login page', async () => {
     response = () => new Response('<html>');
     for (const done of [
       acknowledge('a', 'Ada'),
@@ -81,7 +81,7 @@ describe('an action on alerts', () => {
     await expect(endSilence('s', 'Ada')).rejects.toMatchObject({ status: 502 });
   });
 
-  it('fails without a sentence when the server cannot be reached', async () => {
+  it('fails without a server message when the server cannot be reached', async () => {
     response = () => Promise.reject(new TypeError('Failed to fetch'));
     await expect(acknowledge('a', 'Ada')).rejects.toMatchObject({ serverMessage: undefined });
   });

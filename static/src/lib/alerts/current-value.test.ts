@@ -12,19 +12,19 @@ function present(more: Partial<AlertEntry>, nowMs = 1_000, lateCountsFromMs = 0)
   return currentValue(alertOf(more), fleet, nowMs);
 }
 
-it('the present figure is that of the resource', () => {
+it('the current value is that of the resource', () => {
   expect(present({})).toBe('now 41%');
   expect(present({ resource: 'disk:/var' })).toBe('fullest disk now 93%');
 });
 
 it.each([{ resource: 'swap' }, { resource: 'load' }, { host: 'gone' }, { cleared_ms: 5 }])(
-  'there is no present figure with %o',
+  'there is no current value with %o',
   (more) => {
     expect(present(more)).toBe('');
   },
 );
 
-it('the last figure of a late host, or of a page without connection, is not the present one', () => {
+it('the last value of a late host, or of a disconnected dashboard, is not the current one', () => {
   expect(present({}, 60_000)).toBe('');
   expect(present({}, 1_000, Infinity)).toBe('');
 });

@@ -39,8 +39,8 @@ async function errorKindOf(response: Promise<unknown>): Promise<string> {
   return error instanceof HistoryError ? `${error.kind}: ${error.message}` : String(error);
 }
 
-describe('the address of a question', () => {
-  it('is beside the page, under any base path', () => {
+describe('the address of a query', () => {
+  it('is beside the dashboard, under any base path', () => {
     const [address] = addresses(QUERY, 'https://example.com/monitor/#/hosts/web-1');
     const url = new URL(address ?? '');
     expect(url.pathname).toBe('/monitor/api/v1/hosts/web-1/history');
@@ -70,7 +70,7 @@ describe('the address of a question', () => {
   });
 });
 
-describe('an answer', () => {
+describe('a response', () => {
   it('is read in columns', async () => {
     const response = await readHistory(QUERY, signal(), 'http://a/', responding(200, BODY));
     expect(response.stepMs).toBe(10_000);
@@ -89,7 +89,7 @@ describe('an answer', () => {
   });
 });
 
-describe('a missing answer', () => {
+describe('a missing response', () => {
   it.each([
     [404, { error: 'no such host' }, 'unknown: no such host'],
     [503, { error: 'history is off' }, 'off: history is off'],
@@ -120,7 +120,7 @@ describe('a missing answer', () => {
     );
   });
 
-  it('is no trouble when the request was cancelled', async () => {
+  it('is no error when the request was cancelled', async () => {
     const controller = new AbortController();
     const fetch = () => {
       controller.abort(new Error('another range'));

@@ -21,7 +21,7 @@ function legends(series: string[], thresholds: RuleLimit[], more: Partial<Active
   );
 }
 
-describe('the limits in a chart', () => {
+describe('the thresholds in a chart', () => {
   const DISKS = ['disk:/', 'disk:/boot', 'disk:/var'];
   const EACH_DISK = { resource: 'disk', from: 90 };
 
@@ -65,7 +65,7 @@ describe('the limits in a chart', () => {
     expect(legends([...of('eth0'), ...of('eth1')], rules)).toEqual([]);
   });
 
-  it('may be lower limits', () => {
+  it('may be lower thresholds', () => {
     expect(legends([], [{ resource: 'figure:free', below: 3 }])).toEqual(['Alert below 3']);
   });
 
@@ -102,7 +102,7 @@ it.each([
   expect(chartOfResource(charts, resource)?.id).toBe(id);
 });
 
-describe('a limit of only some lines', () => {
+describe('a threshold of only some lines', () => {
   const ofSecond = (isBelow: boolean) => ({
     value: 50,
     isBelow,

@@ -88,7 +88,7 @@ describe('a timeline', () => {
     expect(timeline.sparseTails.size).toBe(1);
   });
 
-  it('loads history again for a new figure, not for those it began with', () => {
+  it('loads history again for a new custom metric, but not for those it began with', () => {
     const generationWith = (...names: string[]) => {
       receive({}, { figures: names.map((name) => ({ name, value: 1, timestamp_ms: 1 })) });
       vi.advanceTimersByTime(60_000);

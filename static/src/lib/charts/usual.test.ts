@@ -12,7 +12,7 @@ const CHARTS = [
 const SPAN = { fromMs: HOUR_MS + 5, toMs: 2 * HOUR_MS + 5 };
 
 describe('the usual range', () => {
-  it('is requested in whole hours for CPU, memory, load and figures of scripts', () => {
+  it('is requested in whole hours for CPU, memory, load and custom metrics', () => {
     expect(CHARTS.flatMap((chart) => usualPath('db-1', chart, SPAN) ?? [])).toEqual(
       ['cpu', 'memory', 'load_1m', 'figure%3Aqueue'].map(
         (resource) => `hosts/db-1/usual?from=3600000&to=10800000&resource=${resource}`,

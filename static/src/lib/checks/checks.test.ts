@@ -30,7 +30,7 @@ it('problems come before all groups, and checks are sorted by display name', () 
   expect(found(checks, 'web zoo').map(({ name }) => name)).toEqual(['a']);
 });
 
-it('old good news is unknown, and old bad news stays', () => {
+it('a stale success becomes unknown, and a stale failure stays', () => {
   const locations = [{ since_ms: 1 }, { vote: 'down', since_ms: 2 } as const];
   const old = lastKnown(sampleCheck(locations, { since_ms: 1 }));
   expect([old.verdict, old.since_ms]).toEqual(['unknown', undefined]);
@@ -42,14 +42,14 @@ it('old good news is unknown, and old bad news stays', () => {
   expect([down.verdict, down.since_ms]).toEqual(['down', 2]);
 });
 
-it('the response time is the median of the places that pass', () => {
+it('the response time is the median of the locations that pass', () => {
   const timedOut = { vote: 'down', duration_ms: 10_000 } as const;
   const of = (...times: number[]) =>
     responseMs(sampleCheck([timedOut, ...times.map((duration_ms) => ({ duration_ms }))]));
   expect([of(), of(0), of(100, 20), of(100, 9, 20)]).toEqual([undefined, 0, 60, 20]);
 });
 
-it('a certificate needs renewal if it does at any place', () => {
+it('a certificate needs renewal if it does at any location', () => {
   const of = (...all: [days: number, isDue: boolean][]) =>
     certificateOf(
       sampleCheck(all.map(([days, isDue]) => ({ certificate_days: days, needs_renewal: isDue })))
@@ -73,7 +73,7 @@ it.each([
   expect(found([check], text)).toHaveLength(count);
 });
 
-it('a chart of some places has the chosen one', () => {
+it('a chart of some locations has the chosen one', () => {
   expect(drawnLocations(['a', 'b', 'c'], 'a', 2)).toEqual(['a', 'b']);
   expect(drawnLocations(['a', 'b', 'c'], 'c', 2)).toEqual(['a', 'c']);
 });

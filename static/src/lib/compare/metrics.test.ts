@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { comparedMetricOf, otherMetrics, summands } from './metrics';
 
-it('an unknown figure in the address is the CPU', () => {
+it('an unknown metric in the address is the CPU', () => {
   for (const id of [undefined, 'constructor', 'disk:']) {
     expect(comparedMetricOf(id).id).toBe('cpu');
   }

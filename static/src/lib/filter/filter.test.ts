@@ -243,7 +243,7 @@ it.each([
   ['level:unknown', 'web-9', true],
   ['level:low', 'web-9', false],
   ['cpu<50', 'web-9', false],
-])('the filter %s answers an alert of %s with %s', (text, host, response) => {
+])('the filter %s, applied to an alert of %s, returns %s', (text, host, response) => {
   expect(alertMatcher(parseFilter(text), store, 100_000)({ host })).toBe(response);
 });
 

@@ -9,6 +9,6 @@ it.each([
   ['shop -FRA', false],
   ['!shop', false],
   ['blog', false],
-])('the search "%s" answers %s', (search, expected) => {
+])('the search "%s" returns %s', (search, expected) => {
   expect(wordsTest(search)(['Shop', undefined, 'fra-1'])).toBe(expected);
 });

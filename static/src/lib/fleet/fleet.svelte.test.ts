@@ -24,7 +24,7 @@ describe('a fleet', () => {
     expect([fleet.known, fleet.total]).toEqual([true, 2]);
   });
 
-  it('counts each host once, and no silent, late or unrated one as low', () => {
+  it('counts each host once, and no offline, late or unrated one as low', () => {
     const fleet = fleetOf(
       batchOf({
         0: { host: 'busy', level: 2, receivedMs: 9_900 },
@@ -76,7 +76,7 @@ describe('a fleet', () => {
     expect(fleet.version).toBe(2);
   });
 
-  it('has a new version when hosts become late or silent, although nothing arrives', () => {
+  it('has a new version when hosts become late or offline, although nothing arrives', () => {
     const fleet = fleetOf(batchOf({ 0: { host: 'a', receivedMs: 9_900 } }));
     const steps = [11_000, 14_000, 15_000, 30_000, 31_000].map((nowMs) => {
       fleet.settle(nowMs, nowMs, -Infinity);

@@ -48,7 +48,7 @@ it('an unreadable drive is mentioned on a host that is otherwise fine', () => {
   expect(describe({ host: 'a', level: 0, info })).toEqual(['ok', '1 unknown']);
 });
 
-it('no host is OK while samples cannot arrive, but bad news still counts', () => {
+it('no host is OK while samples cannot arrive, but known problems still count', () => {
   const store = storeOf({ host: 'a', level: 0 }, { host: 'b', level: 2 });
   store.lateCountsFromMs = Infinity;
   expect(sharedStates(store, [0, 1], 0, () => [])).toMatchObject({ LOW: 'unknown', HIGH: 'high' });

@@ -7,7 +7,7 @@ const messageOf = (replaces: boolean, hosts: Record<string, number | null>): Met
   hosts: Object.entries(hosts).map(([host, value]) => [host, [value]]),
 });
 
-it('a page that takes several messages as one has the same values', () => {
+it('several messages that are merged into one give the same values', () => {
   const values = new MetricValues();
   values.receive(messageOf(true, { old: 1 }));
   values.receive(

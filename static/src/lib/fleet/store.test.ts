@@ -21,13 +21,13 @@ describe('the store', () => {
     expect(store.indexOf('b')).toBe(0);
   });
 
-  it('ignores figures of an unknown host', () => {
+  it('ignores values of an unknown host', () => {
     const store = new HostStore();
     store.setFields(3, fieldsOf({ cpu: 1 }), 0);
     expect(store.size).toBe(0);
   });
 
-  it('keeps all figures as it grows', () => {
+  it('keeps all values as it grows', () => {
     const store = storeOf({ host: 'a', cpu: 50 });
     store.setInfo(5_000, { host: 'far' });
     expect(store.columns.cpu).toHaveLength(8_192);
@@ -45,7 +45,7 @@ describe('the store', () => {
 });
 
 describe('freshness', () => {
-  it('ends after three intervals, but only the observer calls a host silent', () => {
+  it('ends after three intervals, but only the observer calls a host offline', () => {
     const store = storeOf(
       { host: 'a', receivedMs: 0, promisedIntervalMs: 1_000 },
       { host: 'slow', receivedMs: 0, promisedIntervalMs: 5_000 },
@@ -59,7 +59,7 @@ describe('freshness', () => {
     expect(at(3_001)).toEqual(['late', 'silent']);
   });
 
-  it('counts silence only from when hosts can be judged', () => {
+  it('counts the time without samples only from when samples can arrive', () => {
     const store = storeOf({ host: 'a', receivedMs: 0 });
     store.lateCountsFromMs = 100_000;
     expect(store.freshness(0, 103_000)).toBe('fresh');
@@ -69,7 +69,7 @@ describe('freshness', () => {
   });
 });
 
-it('old figures keep a host high, but never low or medium', () => {
+it('old values keep a host high, but never low or medium', () => {
   const store = storeOf(
     ...[0, 1, 2, NaN].map((level) => ({ host: `h${level}`, level, receivedMs: 0 })),
   );

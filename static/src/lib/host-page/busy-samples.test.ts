@@ -34,7 +34,7 @@ describe('the busiest processes of the past', () => {
     expect(sampleAt(samples, 16 * MINUTE_MS, last(60 * MINUTE_MS))).toBeUndefined();
   });
 
-  it('are the busiest at that place of the chart in a long range', () => {
+  it('are the busiest at that position of the chart in a long range', () => {
     expect(sampleAt(samples, 0, last(7 * DAY_MS))).toBe(samples[1]);
   });
 });

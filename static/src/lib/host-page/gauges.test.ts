@@ -9,7 +9,7 @@ const gaugesWith = (more: Partial<Analysis>, cores?: number) =>
   );
 
 describe('the gauges of a host', () => {
-  it('are only those of figures that it sends', () => {
+  it('are shown only for the metrics that it sends', () => {
     expect(gaugesWith({})).toEqual([]);
     expect(gaugesWith({ cpu_percentage: 0 })).toMatchObject([{ id: 'cpu', value: '0%' }]);
   });
@@ -37,7 +37,7 @@ describe('the gauges of a host', () => {
     expect(gaugesWith({ load_average: [2, 1, 1] })[0]?.filled).toBeUndefined();
   });
 
-  it('do not divide a load that may be that of an outer machine', () => {
+  it('do not divide a load that may be that of the container’s host', () => {
     const analysis = { load_average: [40, 1, 1], cores_percentage: [1] } as Analysis;
     const [gauge] = gaugesOf(analysis, 1, true);
     expect(gauge).toMatchObject({ id: 'load', note: 'may be the outer host’s' });

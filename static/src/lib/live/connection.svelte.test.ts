@@ -43,7 +43,7 @@ it('a batch is applied, and the next one asked for', () => {
   expect([fleet.total, fleet.version, fleet.canDetectLateness]).toEqual([1, 2, true]);
 });
 
-it('the newest command that adds a machine counts, also when there is none any more', () => {
+it('the newest command that adds a host counts, also when there is none any more', () => {
   const commandAfter = (settings: ServerSettings) => {
     send({ kind: 'batch', batch: batchOf({}, settings) });
     return connection.addHostCommand;
@@ -95,12 +95,12 @@ it('the server counts as unreachable from the first failure to the next success'
   expect(seen).toEqual([false, true, true, false, false, false]);
 });
 
-it('no host is judged while the page is not connected', () => {
+it('no host counts as late while the dashboard is not connected', () => {
   connection.settle();
   expect(fleet.canDetectLateness).toBe(false);
 });
 
-it('no host is late while the page itself receives nothing', () => {
+it('no host is late while the dashboard itself receives nothing', () => {
   const clock = new Clock();
   const tickAt = (nowMs: number) => {
     vi.setSystemTime(nowMs);
@@ -123,7 +123,7 @@ it('no host is late while the page itself receives nothing', () => {
   expect([fleet.late, fleet.canDetectLateness]).toEqual([1, true]);
 });
 
-it('the first look is sent at once, and of many quick ones the last', () => {
+it('the first subscription is sent at once, and of many quick ones only the last', () => {
   connection.subscribe({ rows: [1], detail: [] });
   vi.advanceTimersByTime(0);
   expect(looks()).toEqual([{ kind: 'look', generation: 0, rows: [1], detail: [] }]);
@@ -135,7 +135,7 @@ it('the first look is sent at once, and of many quick ones the last', () => {
   expect([fleet.series(4)?.length, fleet.series(1)]).toEqual([0, undefined]);
 });
 
-it('a look has each requested metric once, and no text that is too long for a name', () => {
+it('a subscription has each requested metric once, and no text that is too long for a name', () => {
   connection.subscribeToMetrics(['uptime', 'a:'.repeat(10_000), 'uptime']);
   vi.advanceTimersByTime(1_000);
   expect(looks().at(-1)).toMatchObject({ metrics: ['uptime'] });

@@ -7,14 +7,14 @@ const BLOCKED = { state: 'blocked', since_ms: 0, reason: 'low on memory' } as co
 const NO_ANALYZER = { state: 'no_analyzer', since_ms: 0 } as const;
 const IDLE = { state: 'idle', since_ms: 50_000 } as const;
 
-it('hosts are judged from when the link came up', () => {
+it('lateness counts from when the link came up', () => {
   const lateness = new LatenessWindow();
   const link = { ...UP, since_ms: 7_000 };
   expect(lateness.fromMs(false, undefined, undefined, 59_000)).toBe(Infinity);
   expect(lateness.fromMs(true, link, FLOWING, 60_000)).toBe(7_000);
 });
 
-it('no host is judged while the page, the broker or the analyzers are away', () => {
+it('no host counts as late while the dashboard, the broker or the analyzers are disconnected', () => {
   const lateness = new LatenessWindow();
   expect(lateness.fromMs(false, UP, FLOWING, 1)).toBe(Infinity);
   expect(new LatenessWindow().fromMs(true, DOWN, FLOWING, 1)).toBe(Infinity);
@@ -30,13 +30,13 @@ it('silence counts from when the broker or the analyzers are back', () => {
   expect(lateness.fromMs(true, UP, FLOWING, 41_000)).toBe(40_000);
 });
 
-it('hosts are judged while no tracker sends', () => {
+it('lateness counts while no tracker sends', () => {
   const lateness = new LatenessWindow();
   lateness.fromMs(true, UP, FLOWING, 1_000);
   expect(lateness.fromMs(true, UP, IDLE, 50_000)).toBe(0);
 });
 
-it('judging pauses for a moment after a reconnect', () => {
+it('lateness is not detected for a moment after a reconnect', () => {
   const lateness = new LatenessWindow();
   lateness.fromMs(true, UP, FLOWING, 1_000);
   lateness.fromMs(false, UP, FLOWING, 20_000);

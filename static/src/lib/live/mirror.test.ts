@@ -45,7 +45,7 @@ describe('the mirror', () => {
     expect(mirror.next()).toBeNull();
   });
 
-  it('hands over a large snapshot in batches, the hosts of each before their figures', () => {
+  it('hands over a large snapshot in batches, the hosts of each before their fields', () => {
     const mirror = mirrorOf(BATCH_HOSTS + 1);
     const first = next(mirror);
     expect([first.complete, first.indices.length]).toEqual([false, BATCH_HOSTS]);
@@ -70,7 +70,7 @@ describe('the mirror', () => {
     expect([next(mirror).complete, next(mirror).complete]).toEqual([false, true]);
   });
 
-  it('hands over the newest figures, however often a host changed', () => {
+  it('hands over the newest fields, however often a host changed', () => {
     const mirror = mirrorOf(2);
     next(mirror);
     mirror.changes(changesOf({ rows: [[1, CPU, 500]] }));

@@ -23,7 +23,7 @@ it('there is no notice while everything works', () => {
   expect(noticeOf(healthy)).toBeNull();
 });
 
-it('the notice is about the problem nearest to the page', () => {
+it('the notice is about the problem nearest to the dashboard', () => {
   const all = { link: down, pipeline: noAnalyzer } as const;
   expect(summary({ ...all, state: waiting, online: false })).toBe('This browser is offline.');
   expect(summary({ ...all, state: waiting })).toBe('Connection to the server lost.');
@@ -34,7 +34,7 @@ it('the notice is about the problem nearest to the page', () => {
   }
 });
 
-it('somebody who has to sign in sees no notice that the server is away', () => {
+it('somebody who has to sign in sees no notice that the server is down', () => {
   expect(summary({ state: { ...waiting, why: 'signed-out' } })).toBeUndefined();
 });
 

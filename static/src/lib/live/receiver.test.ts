@@ -92,7 +92,7 @@ afterEach(() => {
   vi.unstubAllGlobals();
 });
 
-it('the next batch waits until the page has applied the one before', () => {
+it('the next batch waits until the main thread has applied the one before', () => {
   send(snapshot);
   expect(kinds()).toEqual(['state', 'state', 'batch']);
   send(row(6));

@@ -25,7 +25,7 @@ const NAMES: Readonly<Record<string, string>> = {
   fine_temperature: 'fineTemperature',
 };
 
-it('figures are in the order in which the server sends them', () => {
+it('fields are in the order in which the server sends them', () => {
   const names = Object.keys(FIELD);
   expect(names.slice(0, SENT_FIELD_COUNT)).toEqual(
     ROW_FIELDS.map((field) => NAMES[field] ?? field),
@@ -41,7 +41,7 @@ function host(): Float64Array {
 }
 
 describe('a row', () => {
-  it('holds every figure in its own unit, lowest bit first', () => {
+  it('holds every field in its own unit, lowest bit first', () => {
     const fields = host();
     const values = [1_000, 400, 2, 375, 401, 0, 800, 125, 1_250, 482, 54, 1, 0, 0, 2];
     readRow([0, 2 ** 15 - 1, ...values], fields, 0, 5_000);
@@ -70,7 +70,7 @@ describe('a row', () => {
     expect(fields[FIELD.seenIntervalMs]).toBe(2_000);
   });
 
-  it('may hold figures that only a newer server knows', () => {
+  it('may hold fields that only a newer server knows', () => {
     const fields = host();
     const mask = bit(FIELD.cpu) + 2 ** 30 + 2 ** 40;
     readRow([0, mask, 125, 'anything', { at: 'all' }] as unknown as Row, fields, 0, 0);
@@ -92,7 +92,7 @@ describe('a row', () => {
     expect(shownAfter([0, bit(FIELD.fineCpu), null])).toBe('0.0%');
   });
 
-  it('removes a figure with null', () => {
+  it('removes a field with null', () => {
     const fields = host();
     fields[FIELD.swap] = 3;
     readRow([0, bit(FIELD.swap), null], fields, 0, 0);

@@ -10,7 +10,7 @@ afterEach(() => {
   vi.unstubAllGlobals();
 });
 
-it('blames a proxy only when the server answered before and after a failure', async () => {
+it('blames a reverse proxy only when the server responded before and after a failure', async () => {
   vi.stubGlobal('document', { baseURI: 'http://hub:8080/' });
   vi.stubGlobal('location', { origin: 'http://hub:8080' });
   const reported: string[] = [];

@@ -159,7 +159,7 @@ describe('a live socket', () => {
     expect(FakeWebSocket.created).toHaveLength(1);
   });
 
-  it('replaces a connection that became silent while the machine slept', () => {
+  it('replaces a connection that went idle while the computer slept', () => {
     const { socket } = setUp();
     FakeWebSocket.last.send('hello');
     // The machine slept: timers stood still, the clock did not.

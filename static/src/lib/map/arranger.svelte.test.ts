@@ -53,7 +53,7 @@ describe('Arranger', () => {
     expect(names()).toBe('db-1 web-2 web-10');
   });
 
-  it('follows a new request at once, even while the order is held', () => {
+  it('follows a new request at once, even while the order is frozen', () => {
     const { arranger, names } = setUp();
     arranger.update(request('none'), 0, 0, true);
     arranger.update(request('level'), 1, 0, true);
@@ -62,7 +62,7 @@ describe('Arranger', () => {
     expect(names()).toBe('web-2 web-10');
   });
 
-  it('shows a new host within a second, but not while the order is held', () => {
+  it('shows a new host within a second, but not while the order is frozen', () => {
     const { fleet, arranger, names } = setUp();
     const byName = request('none');
     arranger.update(byName, 0, 0, false);
@@ -74,7 +74,7 @@ describe('Arranger', () => {
     expect(names()).toBe('api-1 db-1 web-2 web-10');
   });
 
-  it('arranges the hosts of a new snapshot at once, even while the order is held', () => {
+  it('arranges the hosts of a new snapshot at once, even while the order is frozen', () => {
     const { fleet, arranger, names } = setUp();
     const byName = request('none');
     arranger.update(byName, 0, 0, false);

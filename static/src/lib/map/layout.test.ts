@@ -76,7 +76,7 @@ describe('layOut', () => {
     [3, PHONE, 'tiles', 0.95],
     [60, PHONE, 'names', 0.95],
     [500, PHONE, 'cells', 0.9],
-  ])('fills the room with %i hosts (case %#)', (hosts, space, shape, share) => {
+  ])('fills the space with %i hosts (case %#)', (hosts, space, shape, share) => {
     const layout = layOut(whole(hosts), space);
     expect(layout.shape).toBe(shape);
     expect(layout.height / space.height).toBeGreaterThan(share);

@@ -24,12 +24,12 @@ describe('lookOf', () => {
     expect(codes.size).toBe(4 * (3 * STEPS + 2));
   });
 
-  it('is stronger with more CPU, and weakest without a figure', () => {
+  it('is stronger with more CPU, and weakest without a value', () => {
     const steps = [NaN, 0, 24.9, 25, 99, 100].map((cpu) => decode(lookOf('LOW', cpu)).step);
     expect(steps).toEqual([0, 0, 0, 1, 3, 3]);
   });
 
-  it('does not depend on the figures of a silent host', () => {
+  it('does not depend on the values of an offline host', () => {
     expect(lookOf('SILENT', 90)).toBe(lookOf('SILENT', 3));
   });
 });

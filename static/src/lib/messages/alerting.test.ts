@@ -20,7 +20,7 @@ describe('the notice about alerting', () => {
     expect(alertingProblem({ ...off, last_sign_ms: 1 }, 9)?.why).toContain('heartbeat since');
   });
 
-  it('shows a mistake in a file with its line, and what is in force meanwhile', () => {
+  it('shows an error in a file with its line, and which settings are active meanwhile', () => {
     const error = { settings: 'rules', effect: 'The previous rules stay in force' };
     const errors = [{ ...error, cause: 'r.toml, line 3: unknown field' }];
     expect(alertingProblem({ ...on(MAIL), mistakes: errors }, 9)).toEqual({

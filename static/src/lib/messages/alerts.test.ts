@@ -84,7 +84,7 @@ it('a mark names its alerts and their time', () => {
   expect(messages.marks(Array.from({ length: 5 }, () => alertOf()))).toMatch(/^5 alerts: .*; …$/);
 });
 
-it('the figures of an active alert have the time of its last message', () => {
+it('the values of an active alert have the time of its last message', () => {
   const [atMs, nowMs] = [3e9, 4e9];
   expect(messages.asOf(alertOf({ timestamp_ms: atMs }), nowMs)).toBe(
     `as of ${messages.moment(atMs, nowMs)}`,

@@ -15,14 +15,14 @@ it('the title counts open alerts and offline and HIGH hosts', () => {
 });
 
 describe('the command that starts a tracker', () => {
-  it('names the host of the page as the broker, and says that it may be another', () => {
+  it('names the host of the dashboard as the broker, and says that it may be another', () => {
     const { fillIn } = messages.startTracker('monitor.example');
     expect(fillIn).toContain('amqp://USER:PASSWORD@monitor.example for RabbitMQ');
     expect(fillIn).toContain('nats://USER:PASSWORD@monitor.example for NATS');
     expect(fillIn).toContain('Replace USER and PASSWORD, and monitor.example if');
   });
 
-  it.each(['localhost', '127.0.0.1', '[::1]', ''])('does not lead other machines to %j', (host) => {
+  it.each(['localhost', '127.0.0.1', '[::1]', ''])('does not lead other hosts to %j', (host) => {
     const { fillIn } = messages.startTracker(host);
     expect(fillIn).toContain('@BROKER for');
     expect(fillIn).toContain('BROKER, the address');

@@ -89,11 +89,11 @@ describe('an alert about checks', () => {
     expect([matches('shop'), matches('mail')]).toEqual([true, false]);
   });
 
-  it('never leads to the page of a host that is no machine', () => {
+  it('never leads to the page of a pseudo-host', () => {
     expect(chartLink(failed(CHECKS_HOST, 'newer'), 0)).toMatch(/^#\/alerts\?show=history/);
   });
 
-  it('of a place that is cut off leads to its list', () => {
+  it('of a location that is cut off leads to its list', () => {
     const alert = failed('fra', 'cut-off');
     expect(chartLink(alert, 0)).toMatch(/^#\/hosts\/fra\?.*resource=list:check$/);
   });

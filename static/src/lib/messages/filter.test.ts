@@ -20,7 +20,7 @@ it.each([
   expect(parseFilter(text).problems.map(messages.filterProblem)).toEqual([sentence]);
 });
 
-it('an unknown metric is answered with the known ones', () => {
+it('the message for an unknown metric lists the known ones', () => {
   const [sentence] = parseFilter('speed>3').problems.map(messages.filterProblem);
   expect(sentence).toMatch(/^Unknown metric in “speed>3”\. Use cpu, .*\.$/);
 });

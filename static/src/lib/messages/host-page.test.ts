@@ -34,7 +34,7 @@ describe('the clock of a host', () => {
 describe('what memory and disks are used for', () => {
   const GIB = 1024 ** 3;
 
-  it('is a short line below the figure', () => {
+  it('is a short line below the value', () => {
     const memory = { total_bytes: 16 * GIB, used_bytes: 4 * GIB };
     expect(messages.memoryParts(memory)).toBe('');
     expect(plain(messages.memoryParts({ ...memory, cached_bytes: 9 * GIB, free_bytes: GIB }))).toBe(

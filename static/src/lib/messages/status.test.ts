@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { Pipeline } from '../generated';
 import * as text from './status';
 
-describe('the notice about the page', () => {
+describe('the notice about the dashboard', () => {
   it('counts down to the next attempt', () => {
     const state = { phase: 'waiting', retryAtMs: 12_300, why: 'lost' } as const;
     expect(text.connectionNotice(state, true, 10_000)).toMatchObject({
@@ -17,18 +17,18 @@ describe('the notice about the page', () => {
     expect(text.connectionNotice(state, false, 0)?.summary).toBe('The server cannot be reached.');
   });
 
-  it('offers to reload a page of another version', () => {
+  it('offers to reload a dashboard of another version', () => {
     const state = { phase: 'waiting', retryAtMs: 1, why: 'incompatible' } as const;
     expect(text.connectionNotice(state, true, 0)).toMatchObject({ action: 'reload' });
   });
 
-  it('is absent while the page is connected, and while it opens', () => {
+  it('is absent while the dashboard is connected, and while it opens', () => {
     expect(text.connectionNotice({ phase: 'open' }, true, 0)).toBeNull();
     expect(text.connectionNotice({ phase: 'connecting' }, false, 0)).toBeNull();
   });
 });
 
-it('the state of the page is no better in the head than in the notice', () => {
+it('the state of the dashboard is no better in the head than in the notice', () => {
   const open = { phase: 'open' } as const;
   expect(text.connectionCondition(open, false, true).text).toBe('connected');
   expect(text.connectionCondition(open, true, true).text).toBe('no data');
@@ -39,7 +39,7 @@ it('the state of the page is no better in the head than in the notice', () => {
 });
 
 describe('the state of the broker', () => {
-  it('is unknown while the page itself receives nothing', () => {
+  it('is unknown while the dashboard itself receives nothing', () => {
     const link = { state: 'up', since_ms: 0 } as const;
     expect(text.brokerCondition(link, true).text).toBe('connected');
     expect(text.brokerCondition(link, false).text).toBe('unknown');

@@ -114,7 +114,7 @@ describe('the edits of a notification', () => {
     expect(() => editsOf({ ...draft, scope: undefined }, undefined, tables, HERE)).toThrow(/name/);
   });
 
-  it('have lists and numbers, and the address of the page if none is set', () => {
+  it('have lists and numbers, and the address of the dashboard if none is set', () => {
     const values = { to: '"Doe, J" <j@a.b>, k@a.b,', port: '25', password: ' x ', user: '' };
     const mail = { name: 'm', service: serviceOf('email'), values, scope: undefined };
     expect(sent(editsOf(mail, undefined, { own: {}, page: {} }, HERE))).toEqual([

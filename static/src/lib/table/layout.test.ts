@@ -13,13 +13,13 @@ function layOut(host: string, widthRem: number, columns = COLUMNS) {
   return layOutTable(columns, catalogue, widthRem, (text) => text.length / 2);
 }
 
-it('labels get a column each while there is room', () => {
+it('labels get a column each while there is space', () => {
   expect(layOut('a', 60).shown).toEqual(['name', 'level', 'cpu', 'label:role', 'label:zone']);
   expect(layOut('a', 44).shown).toEqual(['name', 'level', 'cpu', 'label:role']);
   expect(layOut('a', 60, ['name', 'cpu']).shown).toEqual(['name', 'cpu']);
 });
 
-it('a long name takes the room of other columns, but not of all', () => {
+it('a long name takes the space of other columns, but not of all', () => {
   expect(layOut('a'.repeat(30), 26)).toMatchObject({ shown: ['name', 'level'], hidden: ['cpu'] });
   expect(layOut('a'.repeat(200), 56).hidden).toEqual([]);
 });

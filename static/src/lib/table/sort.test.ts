@@ -35,7 +35,7 @@ it('names are sorted with numbers as numbers', () => {
   expect(order('name', 'descending')).toBe('web-10 web-2 db');
 });
 
-it('hosts without the figure come last in either direction', () => {
+it('hosts without the metric come last in either direction', () => {
   expect(order('load', 'ascending')).toBe('web-2 web-10 db');
   expect(order('load', 'descending')).toBe('web-10 web-2 db');
   expect(order('uptime', 'ascending')).toBe('web-2 web-10 db');
@@ -61,11 +61,11 @@ it.each(['labels', 'uptime'] as const)('each host is read once to sort by %s', (
   expect(info).toHaveBeenCalledTimes(hosts);
 });
 
-it('the host that is silent the longest has the largest age', () => {
+it('the host that has sent nothing for longest has the largest age', () => {
   expect(order('age', 'descending')).toBe('web-2 db web-10');
 });
 
-it('a silent host is first, and an unknown one stands before the healthy', () => {
+it('an offline host is first, and an unknown one stands before the healthy', () => {
   const fleet = storeOf(
     { host: 'a-low' },
     { host: 'b-medium', level: 1 },
@@ -91,7 +91,7 @@ const setCpu = (store: HostStore, index: number, cpu: number) => {
   store.setFields(index, fieldsOf({ cpu }), 0);
 };
 
-it('keeps rows in place while the order is held, whatever their CPU does', () => {
+it('keeps rows in place while the order is frozen, whatever their CPU does', () => {
   const store = storeOf({ host: 'a', cpu: 30 }, { host: 'b', cpu: 20 }, { host: 'c', cpu: 10 });
   const order = new HostOrder();
   expect(listed(order, store, false)).toBe('a b c');
@@ -101,7 +101,7 @@ it('keeps rows in place while the order is held, whatever their CPU does', () =>
   expect(listed(order, store, false)).toBe('c a b');
 });
 
-it('lists new hosts last and leaves the place of a removed one empty while held', () => {
+it('lists new hosts last and leaves the row of a removed one empty while frozen', () => {
   const store = storeOf({ host: 'a', cpu: 30 }, { host: 'b', cpu: 20 }, { host: 'c', cpu: 10 });
   const order = new HostOrder();
   listed(order, store, false);

@@ -5,7 +5,7 @@ import { draftOf, levelsWithHigh, valuesOf } from './draft';
 import { metricsOfSeries, readScope } from './target';
 
 describe('the form', () => {
-  it('shows the value that clears only while its limit stays', () => {
+  it('shows the value that clears only while its threshold stays', () => {
     const now = { raise: 90, clear: 80 };
     expect(draftOf(now, { hold: '9m' })).toMatchObject({ raise: '90', clear: '80', hold: '9m' });
     expect(draftOf(now, { raise: '70' }).clear).toBe('');
@@ -31,7 +31,7 @@ describe('the form', () => {
     expect([95, 70].map((high) => levelsWithHigh(levels, high).medium)).toEqual([80, 60]);
   });
 
-  it('offers the metric that rules judge a series by', () => {
+  it('offers the metric by which rules evaluate a series', () => {
     expect(
       ['load_1m', 'network:eth0:received', 'container:db:memory'].map(metricsOfSeries),
     ).toEqual([
