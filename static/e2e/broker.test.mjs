@@ -54,7 +54,7 @@ describe('the page of a server without its broker', () => {
     ]) {
       await open(`/${view}`);
       await page.locator(complete).waitFor();
-      await indicators.sentence(happened).waitFor();
+      await indicators.message(happened).waitFor();
       await stage.picture(`no-broker-${view.split('/')[0]}`);
     }
     await open('/alerts');
@@ -77,7 +77,7 @@ describe('the page of a server without its broker', () => {
     broker.control('set_vm_memory_high_watermark', '0.00001');
     await indicators.areBad({ notice: NO_ANALYSES });
     // No host is blamed for it.
-    for (const text of [LATE, SILENT]) assert.equal(await indicators.sentence(text).count(), 0);
+    for (const text of [LATE, SILENT]) assert.equal(await indicators.message(text).count(), 0);
     broker.control('set_vm_memory_high_watermark', '0.8');
     await indicators.areGood();
   });
@@ -90,7 +90,7 @@ describe('the page of a server without its broker', () => {
     await indicators.areGood();
     broker.control('change_password', OTHER_USER, 'another');
     broker.control('close_all_user_connections', OTHER_USER, 'maintenance');
-    await indicators.sentence('The server lost its connection to the broker.').waitFor();
+    await indicators.message('The server lost its connection to the broker.').waitFor();
     await page.getByText('Reason: ACCESS_REFUSED').waitFor();
     await stage.picture('fault-refused');
   });

@@ -81,7 +81,7 @@ describe('the import of checks and jobs', () => {
   });
 
   it('imports a large database of Uptime Kuma with its push token, on a phone', async () => {
-    const file = join(hub.folder, 'kuma.db');
+    const file = join(hub.dir, 'kuma.db');
     const script = `CREATE TABLE heartbeat (msg); INSERT INTO heartbeat VALUES (zeroblob(5000000));
       CREATE TABLE monitor (id, name, type, interval, url, push_token);
       INSERT INTO monitor VALUES (1, 'Büro', 'http', 60, 'http://${target}/office', NULL),

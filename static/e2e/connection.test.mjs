@@ -23,7 +23,7 @@ describe('the dashboard without a server', () => {
 
   const open = (route = '/') => page.goto(`${proxy.url}#${route}`);
   const hasHeading = (name) => page.getByRole('heading', { name, exact: true }).waitFor();
-  const appears = (text) => indicators.sentence(text).first().waitFor();
+  const appears = (text) => indicators.message(text).first().waitFor();
   const row = (host) => page.locator(`[data-host="${host}"]`);
   const hasValues = (chart) =>
     page.locator(`[data-chart="${chart}"] tbody tr`).first().getByText(/\d/).nth(2).waitFor();
@@ -72,7 +72,7 @@ describe('the dashboard without a server', () => {
     await appears('The server sends no data.');
     // The connection is silent, and not the hosts.
     await page.getByText(LAST_KNOWN).waitFor();
-    assert.equal(await indicators.sentence(LATE).count(), 0);
+    assert.equal(await indicators.message(LATE).count(), 0);
     await stage.picture('fault-nothing-heard');
     await appears('Connection to the server lost.');
     assert.equal(await row(HOST).count(), 1);

@@ -62,8 +62,8 @@ describe('downloads', () => {
     const saved = stage.page.waitForEvent('download');
     await hands.use(button(what));
     const name = (await saved).suggestedFilename();
-    await (await saved).saveAs(`${hub.folder}/${name}`);
-    const text = await readFile(`${hub.folder}/${name}`, 'utf8');
+    await (await saved).saveAs(`${hub.dir}/${name}`);
+    const text = await readFile(`${hub.dir}/${name}`, 'utf8');
     assert.ok(text.startsWith('\ufeff'), 'it has a byte-order mark');
     const [head, ...rows] = text.slice(1).trimEnd().split('\r\n');
     return { name, head, rows };

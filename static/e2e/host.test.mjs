@@ -40,7 +40,7 @@ describe('the page of a host', () => {
 
   before(async () => {
     const broker = brokerUrl('host');
-    const machine = [
+    const hostArguments = [
       '--host',
       SERVER_HOST,
       '--interval',
@@ -48,7 +48,7 @@ describe('the page of a host', () => {
       '--processes-above',
       '0',
     ];
-    server = stage.keep(await startAll({ brokerUrl: broker, args: machine }));
+    server = stage.keep(await startAll({ brokerUrl: broker, args: hostArguments }));
     const publisher = stage.keep(await Publisher.connect(broker));
     await publisher.measures([
       [TERSE, { cpu_percentage: 12, interval_ms: DAY_MS }],

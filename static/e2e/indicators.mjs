@@ -37,7 +37,7 @@ export class Indicators {
     return this.#page.locator('.notice');
   }
 
-  sentence(text) {
+  message(text) {
     return this.#page.getByRole('status').filter({ hasText: text });
   }
 
@@ -45,7 +45,7 @@ export class Indicators {
   async areGood() {
     const none = async (locator) => (await locator.count()) === 0;
     await until(() => none(this.notice));
-    for (const text of [LATE, SILENT]) await until(() => none(this.sentence(text)));
+    for (const text of [LATE, SILENT]) await until(() => none(this.message(text)));
     // A screen reader reads changes of an element that exists already.
     await until(async () =>
       CALM.includes(await this.#page.locator('.page > [role=status]').textContent()),
@@ -64,7 +64,7 @@ export class Indicators {
    */
   async areBad({ notice, link: [end, words, mood] = [] }) {
     try {
-      await this.sentence(notice[0]).first().waitFor();
+      await this.message(notice[0]).first().waitFor();
     } catch (cause) {
       const shown = JSON.stringify(await this.notice.allTextContents());
       throw new Error(`no notice has ${notice[0]}; the page has ${shown}`, { cause });

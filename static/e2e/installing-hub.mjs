@@ -20,7 +20,7 @@ function natsServer() {
 }
 
 /** Starts the broker of `hub`, and returns the URL of its services. */
-export async function startNats(stage, { folder: dir }) {
+export async function startNats(stage, { dir }) {
   const making = new Program('resources', [
     'hub',
     'nats',
@@ -48,7 +48,7 @@ export async function startNats(stage, { folder: dir }) {
 export async function startServing(hub, brokerUrl) {
   const program = new Program('resources', [
     ...['hub', 'serve', '--broker-url', brokerUrl, '--settings-dir', hub.settingsDir],
-    ...['--certificates', join(hub.folder, 'tls'), '--address', '127.0.0.1', '--port', '0'],
+    ...['--certificates', join(hub.dir, 'tls'), '--address', '127.0.0.1', '--port', '0'],
     // The machines of these tests do not run the program in the installer.
     ...['--tracker', hub.file('tracker', '#!/bin/sh\n'), '--log', 'info'],
   ]);
@@ -80,7 +80,7 @@ export async function install(hub, script) {
   await report('ready');
   const url = variable('broker_url').replace(/'".*"'/, derive('password'));
   const tracker = new Program('resources-tracker', [
-    ...['--broker-url', url, '--broker-ca-file', join(hub.folder, 'tls/authority.pem')],
+    ...['--broker-url', url, '--broker-ca-file', join(hub.dir, 'tls/authority.pem')],
     ...['--host', variable('host'), '--label', 'from=tracker', '--interval', '500ms'],
   ]);
   await report('started');

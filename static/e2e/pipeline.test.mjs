@@ -95,7 +95,7 @@ describe('the dashboard without analyses', () => {
 
     it('says that the host is late', async () => {
       await lastMeasure(1_000);
-      await indicators.sentence(LATE).waitFor();
+      await indicators.message(LATE).waitFor();
       await row()
         .getByText(/^No data for \d/)
         .waitFor();

@@ -49,7 +49,7 @@ describe('a rename or a removal', () => {
     brokerUrl = await startNats(stage, hub);
     const files = ['state', 'history'].flatMap((name) => [
       `--${name}`,
-      join(hub.folder, `${name}.sqlite`),
+      join(hub.dir, `${name}.sqlite`),
     ]);
     return { brokerUrl, rules: hub.file('rules.toml', ''), args: ['--host', 'own', ...files] };
   });
@@ -77,8 +77,8 @@ describe('a rename or a removal', () => {
 
   /** The files and tables that have `name`. */
   function storesWith(name) {
-    const found = readdirSync(hub.folder, { recursive: true }).flatMap((file) => {
-      const path = join(hub.folder, file);
+    const found = readdirSync(hub.dir, { recursive: true }).flatMap((file) => {
+      const path = join(hub.dir, file);
       if (/^jetstream|-(wal|shm)$|\/\.(next|ask|answer)-/.test(file)) return [];
       const text = contentOf(path);
       if (!text.startsWith('SQLite')) return text.includes(name) ? [file] : [];

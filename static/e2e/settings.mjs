@@ -10,9 +10,9 @@ export const PASSWORD = 'correct horse';
 export const USERS = { viewer: 'vera', operator: 'oscar', admin: 'ada' };
 
 class Hub {
-  folder = mkdtempSync(join(tmpdir(), 'resources-settings-'));
-  settingsDir = join(this.folder, 'settings');
-  users = join(this.folder, 'users.sqlite');
+  dir = mkdtempSync(join(tmpdir(), 'resources-settings-'));
+  settingsDir = join(this.dir, 'settings');
+  users = join(this.dir, 'users.sqlite');
   /** `resources up`. */
   program;
   #stage;
@@ -28,8 +28,8 @@ class Hub {
 
   /** Writes a file into the hub's folder, and returns its path. */
   file(name, text) {
-    writeFileSync(join(this.folder, name), text);
-    return join(this.folder, name);
+    writeFileSync(join(this.dir, name), text);
+    return join(this.dir, name);
   }
 
   /** Runs `resources user`; returns the line that it prints. */
@@ -104,7 +104,7 @@ export function useHub(stage, options = () => ({})) {
   });
   after(async () => {
     await hub.program?.stop();
-    rmSync(hub.folder, { recursive: true });
+    rmSync(hub.dir, { recursive: true });
   });
   return hub;
 }

@@ -55,7 +55,7 @@ describe('settings on the dashboard', () => {
     await entry('70 to 75').getByRole('button', { name: 'Undo' }).click();
     assert.match(await entry('75 to 70').textContent(), /ada/);
     assert.equal((await rules()).page.default.memory.raise, 70);
-    assert.equal(readFileSync(join(hub.folder, 'rules.toml'), 'utf8'), OWN);
+    assert.equal(readFileSync(join(hub.dir, 'rules.toml'), 'utf8'), OWN);
   });
 
   journey('shows and downloads its files without secrets', async () => {
@@ -67,8 +67,8 @@ describe('settings on the dashboard', () => {
     assert.ok((await overflow(page)) <= 0);
     const download = page.waitForEvent('download');
     await page.getByRole('link', { name: 'Download: Thresholds, notifications and jobs' }).click();
-    await (await download).saveAs(join(hub.folder, 'download'));
-    const text = readFileSync(join(hub.folder, 'download'), 'utf8');
+    await (await download).saveAs(join(hub.dir, 'download'));
+    const text = readFileSync(join(hub.dir, 'download'), 'utf8');
     assert.match(text, /type = "ntfy"/);
     assert.doesNotMatch(text, /a-secret-topic/);
   });

@@ -20,7 +20,7 @@ describe('signing in', () => {
   const hub = useHub(stage, async (hub) => {
     const listen = `127.0.0.1:${await freePort()}`;
     const redirectUri = `http://${listen}/monitor/api/v1/session/sso/callback`;
-    provider = stage.keep(await startProvider(hub.folder, redirectUri, groups));
+    provider = stage.keep(await startProvider(hub.dir, redirectUri, groups));
     const args = [
       ...['--base-path', '/monitor', '--oidc-page-url', `http://${listen}`],
       ...['--oidc-issuer', provider.issuer, '--oidc-ca-file', provider.certificate],

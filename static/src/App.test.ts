@@ -6,12 +6,12 @@ import { ALERTING, LOGINS, NOW_MS } from './testing/fixtures';
 const LAST_KNOWN = 'The values below are the last known.';
 
 describe('the state of alerting', () => {
-  async function isInEveryView(alerting: Alerting, sentence: string) {
+  async function isInEveryView(alerting: Alerting, message: string) {
     const server = await open('#/', { alertsMessage: { alerting } });
     server.api.on('GET history', () => ({}));
     for (const view of ['', 'map', 'hosts/web-1', 'compare', 'status', 'alerts', 'wall']) {
       await go(`#/${view}`);
-      expect(text(one(view === 'wall' ? '.problem' : '[data-alerting]')), view).toContain(sentence);
+      expect(text(one(view === 'wall' ? '.problem' : '[data-alerting]')), view).toContain(message);
     }
     return server;
   }

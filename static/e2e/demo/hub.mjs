@@ -27,13 +27,7 @@ const LOAD_TIMEOUT_MS = 20 * MINUTE;
  * Starts a hub with its data in `dir`, or continues the one that is there. `hosts` beyond the
  * demo fleet are simulated. A single host is healthy; a fleet has the incidents of `story.mjs`.
  */
-export async function startDemo({
-  folder: dir,
-  hosts = 10,
-  month = true,
-  interval = 1000,
-  listen,
-}) {
+export async function startDemo({ dir, hosts = 10, month = true, interval = 1000, listen }) {
   const running = [];
   const keep = (part) => (running.unshift(part), part);
   const startFile = join(dir, 'start');
@@ -109,13 +103,13 @@ async function startPrograms(dir, listen, isNew, keep) {
 
   // The broker's credentials name its port, which is new at each start.
   rmSync(path('nats'), { recursive: true, force: true });
-  const brokerUrl = await startNats({ keep }, { folder: dir });
+  const brokerUrl = await startNats({ keep }, { dir });
   const state = ['--state', path('observer.sqlite')];
   keep(startAnalyzer(brokerUrl, settings));
   keep(new Program('resources-observer', ['--broker-url', brokerUrl, ...state, ...settings]));
   const checks = ['--checks', file('checks.toml', ''), '--output-dir', path('checker')];
   keep(new Program('resources-checker', [...checks, ...settings]));
-  keep(await startServing({ folder: dir, settingsDir, file }, brokerUrl));
+  keep(await startServing({ dir, settingsDir, file }, brokerUrl));
   const args = [...users, ...settings, '--add-host-command', 'sudo resources host add'];
   const { url } = keep(
     await startWeb(brokerUrl, { listen, history: path('history.sqlite'), args }),
@@ -143,7 +137,7 @@ async function startPrograms(dir, listen, isNew, keep) {
 async function readOutlines(dir) {
   const running = [];
   const keep = (program) => (running.push(program), program);
-  const brokerUrl = await startNats({ keep }, { folder: dir });
+  const brokerUrl = await startNats({ keep }, { dir });
   const listener = keep(
     new Program('resources', ['listen', '#.measure', '--broker-url', brokerUrl]),
   );

@@ -25,7 +25,7 @@ const dir = resolve(values.data ?? mkdtempSync(join(tmpdir(), 'resources-demo-')
 if (!values.data) process.on('exit', () => rmSync(dir, { recursive: true, maxRetries: 3 }));
 
 const { url, receiverUrl } = await startDemo({
-  folder: dir,
+  dir,
   hosts: Number(values.hosts),
   month: !values['first-day'],
   interval: Number(values.interval),

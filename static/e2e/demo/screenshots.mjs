@@ -113,7 +113,7 @@ const hoursBehind = ((new Date().getUTCHours() + 21) % 24) - 12;
 process.env.TZ = `Etc/GMT${hoursBehind < 0 ? '' : '+'}${hoursBehind}`;
 
 const dir = mkdtempSync(join(tmpdir(), 'resources-demo-'));
-const hub = await startDemo({ folder: dir });
+const hub = await startDemo({ dir });
 const browser = await launchBrowser();
 try {
   await until(async () => (await hub.api('GET', 'alerts')).alerts.length >= ACTIVE_ALERTS);

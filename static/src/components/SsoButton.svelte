@@ -12,9 +12,9 @@
   // The word leaves the address, or a reload would show the failure again.
   $effect(() => {
     const address = new URL(location.href);
-    const word = address.searchParams.get('sso');
-    if (word === null) return;
-    problem = SSO_FAILURES.get(word) ?? '';
+    const reason = address.searchParams.get('sso');
+    if (reason === null) return;
+    problem = SSO_FAILURES.get(reason) ?? '';
     address.searchParams.delete('sso');
     history.replaceState(null, '', address);
   });

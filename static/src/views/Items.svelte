@@ -57,7 +57,7 @@
   // The tabs must not change with the search.
   const everything = loadItems(() => ({ state: 'failed', limit: 0 }));
   const kinds = $derived(everything.response?.kinds ?? []);
-  const things = $derived(fleetKinds(kinds));
+  const kindsWithTabs = $derived(fleetKinds(kinds));
   const described = $derived(kinds.find((one) => one.kind === kind));
   const title = $derived.by(() => {
     if (kind === undefined) return FLEET.everything;
@@ -66,7 +66,8 @@
 
   /** Facts about hosts, such as a pending reboot, are listed only when they are wrong or sought. */
   const kindsFor = (state: string | undefined) =>
-    kind ?? ((state ?? 'ok') === 'ok' && !text ? things.map((one) => one.kind).join() : undefined);
+    kind ??
+    ((state ?? 'ok') === 'ok' && !text ? kindsWithTabs.map((one) => one.kind).join() : undefined);
 
   const query = $derived({
     ...{ kind: kindsFor(wanted), state: wanted, text, group },
@@ -105,7 +106,7 @@
   const isFiltered = $derived((wanted ?? text) !== undefined);
 
   const tabs = $derived([
-    ...things.map((one) => {
+    ...kindsWithTabs.map((one) => {
       const state = ITEM_STATES.find((each) => each !== 'ok' && one[each] > 0);
       return {
         text: titleOf(one),
@@ -215,7 +216,7 @@
       </span>
     {/if}
   </div>
-  {#if things.some((one) => one.kind !== kind)}<Tabs label={FLEET.tabs} {tabs} />{/if}
+  {#if kindsWithTabs.some((one) => one.kind !== kind)}<Tabs label={FLEET.tabs} {tabs} />{/if}
 
   {#if Boolean(response?.total) || isFiltered}
     <div class="cluster" role="search">

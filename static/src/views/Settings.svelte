@@ -23,7 +23,7 @@
     files: () => import('../components/settings/Files.svelte'),
   };
 
-  const isOffered: Readonly<Record<Section, boolean>> = $derived({
+  const isAvailable: Readonly<Record<Section, boolean>> = $derived({
     notifications: visitor.may('admin'),
     limits: true,
     machines: visitor.may('operator'),
@@ -34,13 +34,13 @@
     changes: visitor.may('operator'),
     files: visitor.may('operator'),
   });
-  const offered = $derived((Object.keys(SECTIONS) as Section[]).filter((one) => isOffered[one]));
+  const sections = $derived((Object.keys(SECTIONS) as Section[]).filter((one) => isAvailable[one]));
   const current = $derived(
-    offered.find((one) => one === route.query.tab) ?? offered[0] ?? 'limits',
+    sections.find((one) => one === route.query.tab) ?? sections[0] ?? 'limits',
   );
   const section = $derived(LOADERS[current]());
   const tabs = $derived(
-    offered.map((tab) => ({
+    sections.map((tab) => ({
       text: SECTIONS[tab],
       href: link('settings', { tab }),
       isCurrent: tab === current,

@@ -17,9 +17,9 @@ describe('the settings', () => {
     ['Editing is locked', { editing: 'locked' }],
     ['is not running on this server', { is_present: false }],
     ['Warning: Memory can never match', { warnings: ['Memory can never match'] }],
-  ])('say “%s”', async (sentence, rules) => {
+  ])('say “%s”', async (message, rules) => {
     await openWithRules('limits', rules);
-    expect(text()).toContain(sentence);
+    expect(text()).toContain(message);
   });
 
   it("test the channels of the administrator's file, change none, and run no program", async () => {

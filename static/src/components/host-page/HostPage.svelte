@@ -116,7 +116,7 @@
   );
   const stored = $derived(inHistory.response?.series ?? []);
   const removed = $derived(isLive ? removedOf(lists, stored) : []);
-  const { things, facts } = $derived(splitLists(lists, removed));
+  const { tabLists, facts } = $derived(splitLists(lists, removed));
 
   /** The series that the host sends; those in its history while it sends none. */
   const units = $derived.by(() => {
@@ -143,8 +143,8 @@
   const named = $derived(tabOf(route.query, charts, isLive));
   const kind = $derived(named === 'lists' ? kindOf(route.query) : undefined);
   const item = $derived(named === 'lists' ? route.query.item : undefined);
-  const thing = $derived(listOf(kind ?? '', things));
-  const tab = $derived(kind !== undefined && !thing && isLive ? 'system' : named);
+  const tabList = $derived(listOf(kind ?? '', tabLists));
+  const tab = $derived(kind !== undefined && !tabList && isLive ? 'system' : named);
   const isOn = (wanted: HostTab) => item === undefined && (tab === wanted || tab === 'all');
   const removedItem = $derived(removed.find((one) => `${one.kind}:${one.name}` === item));
   const shownCharts = $derived.by(() => {
@@ -246,7 +246,7 @@
       current={tab}
       {kind}
       topics={TOPICS.filter((topic) => chartsOn(topic, charts).length > 0)}
-      {things}
+      {tabLists}
       facts={isLive ? facts : undefined}
     />
 
@@ -268,13 +268,13 @@
         {item}
         hostList={listOf(kind ?? '', lists)}
         removed={removedItem}
-        tabTitle={thing ? titleOf(thing.list) : messages.TAB_NAMES.system}
+        tabTitle={tabList ? titleOf(tabList.list) : messages.TAB_NAMES.system}
         hasCharts={hasCharts || inHistory.isLoading}
         {isFresh}
         {nowMs}
       />
     {:else if isOn('lists')}
-      {#each thing ? [thing] : things as hostList (hostList.list.kind)}
+      {#each tabList ? [tabList] : tabLists as hostList (hostList.list.kind)}
         <ListPanel {host} {hostList} {removed} alerts={episodes.active} {isFresh} {nowMs} />
       {/each}
     {/if}
@@ -311,14 +311,14 @@
 
     {#if detail && item === undefined}
       <LivePanels {detail} {tab} {isFresh}>
-        {#if facts.length > 0 && (isOn('system') || (isOn('lists') && !thing))}
+        {#if facts.length > 0 && (isOn('system') || (isOn('lists') && !tabList))}
           <FactLists {host} lists={facts} {isFresh} {nowMs} />
         {/if}
       </LivePanels>
       {#if isOn('system')}
         <RemovedItems
           heading={REMOVED.others}
-          removed={removed.filter((one) => !listOf(one.kind, things))}
+          removed={removed.filter((one) => !listOf(one.kind, tabLists))}
           isMixed
         />
       {/if}

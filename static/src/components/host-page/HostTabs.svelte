@@ -16,11 +16,11 @@
     kind: string | undefined;
     /** The parts of Metrics that have charts. */
     topics: readonly HostTab[];
-    things: readonly HeldList[];
+    tabLists: readonly HeldList[];
     /** The lists under System; `undefined` without a live host. */
     facts: readonly HeldList[] | undefined;
   }
-  const { current, kind, topics, things, facts }: Props = $props();
+  const { current, kind, topics, tabLists, facts }: Props = $props();
 
   function markOf(lists: readonly HeldList[] = []) {
     const state = worstOf(lists);
@@ -39,7 +39,7 @@
   const isOnMetrics = $derived(topics.includes(current));
   const tabs = $derived([
     plain('overview'),
-    ...things.map((hostList) => ({
+    ...tabLists.map((hostList) => ({
       text: titleOf(hostList.list),
       href: kindLink(hostList.list.kind),
       isCurrent: current === 'lists' && kind === hostList.list.kind,

@@ -55,8 +55,8 @@
   }
 </script>
 
-{#snippet button(word: string, onclick: () => unknown, classes = 'small')}
-  <button type="button" class={classes} aria-label="{word} {name}" {onclick}>{word}</button>
+{#snippet button(label: string, onclick: () => unknown, classes = 'small')}
+  <button type="button" class={classes} aria-label="{label} {name}" {onclick}>{label}</button>
 {/snippet}
 
 <li data-notification={name}>

@@ -16,7 +16,7 @@
   const id = $props.id();
   const canBeKept = untrack(() => scope === undefined);
   /** Hosts without checks are offered only to a route that is stored that way. */
-  const offered = untrack(() => SCOPES.filter((one) => one !== 'offline' || scope?.kind === one));
+  const choices = untrack(() => SCOPES.filter((one) => one !== 'offline' || scope?.kind === one));
   const kind = $derived(scope?.kind);
   const text = $derived(scope?.text ?? '');
   /** Arrow keys pass through the other choices, which must not cost what was typed. */
@@ -44,7 +44,7 @@
 <SelectField
   label={SCOPE.legend}
   hint={kind === 'high' ? SCOPE.highHint : undefined}
-  options={canBeKept ? (['', ...offered] as const) : offered}
+  options={canBeKept ? (['', ...choices] as const) : choices}
   textOf={(choice: RouteScope['kind'] | '') => (choice === '' ? SCOPE.kept : SCOPE.choices[choice])}
   bind:value={() => kind ?? '', choose}
 />

@@ -76,7 +76,7 @@
     others.filter(({ subject, name, group }) => matches([subject, name, group])),
   );
   /** A ticked row keeps its place, and stays in sight when the search changes. */
-  const offered = $derived.by(() => {
+  const listedRows = $derived.by(() => {
     const found = matching.slice(0, MAX_LISTED).map((row) => ticked.get(keyOf(row)) ?? row);
     return [...[...ticked.values()].filter((row) => row.isShown && !found.includes(row)), ...found];
   });
@@ -155,7 +155,7 @@
     />
   {/if}
   <ul class="card entries">
-    {#each [...published, ...offered] as row (`${keyOf(row)} ${row.published ?? ''}`)}
+    {#each [...published, ...listedRows] as row (`${keyOf(row)} ${row.published ?? ''}`)}
       {@const title = (row.kind === 'check' ? checkTitle : hostTitle)(row.subject)}
       <li>
         <label class="form-choice">

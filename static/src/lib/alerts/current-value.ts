@@ -13,8 +13,8 @@ export function currentValue(alert: AlertEntry, fleet: Fleet, serverNowMs: numbe
   const index = fleet.indexOf(host);
   if (cleared_ms !== undefined || index === undefined || fleet.version === 0) return '';
   if (!fleet.canDetectLateness || fleet.store.freshness(index, serverNowMs) !== 'fresh') return '';
-  const describe = (value = NaN, write = format.wholePercentage, words = CURRENT_VALUE.now) =>
-    Number.isNaN(value) ? '' : words(write(value));
+  const describe = (value = NaN, write = format.wholePercentage, template = CURRENT_VALUE.now) =>
+    Number.isNaN(value) ? '' : template(write(value));
 
   const { columns } = fleet.store;
   if (resource === 'temperature') return describe(columns.temperature[index], format.temperature);

@@ -26,9 +26,9 @@ export interface AlertSelector {
   readonly kind?: string | undefined;
 }
 
-/** The one of `words` that equals `text`, or else the first. */
-export function oneOrFirst<T extends string>(words: readonly [T, ...T[]], text?: string): T {
-  return words.find((word) => word === text) ?? words[0];
+/** The one of `choices` that equals `text`, or else the first. */
+export function oneOrFirst<T extends string>(choices: readonly [T, ...T[]], text?: string): T {
+  return choices.find((choice) => choice === text) ?? choices[0];
 }
 
 export function isOfRule(alert: AlertEntry, { host, resource, kind }: AlertSelector): boolean {

@@ -38,7 +38,7 @@ export const passing = ({ places: locations }: Check): CheckPlace[] =>
   locations.filter(({ vote }) => vote === 'up');
 
 /** The places that do not simply pass, the worst first. One that passes with a text has a warning. */
-export function troubled({ places: locations }: Check): CheckPlace[] {
+export function locationsWithProblems({ places: locations }: Check): CheckPlace[] {
   const order = Object.keys(VOTE_TONES);
   return locations
     .filter(({ vote, text }) => vote !== 'up' || text !== undefined)
@@ -73,17 +73,17 @@ export function certificateOf(locations: readonly CheckPlace[]): Certificate | u
   return days.length === 0 ? undefined : { days: Math.min(...days), needsRenewal };
 }
 
-const UNTROUBLED = 5;
+const HEALTHY_RANK = 5;
 
 function rank(check: Check): number {
   if (check.verdict === 'down') return check.in_maintenance ? 1 : 0;
-  if (check.job?.is_paused) return UNTROUBLED;
+  if (check.job?.is_paused) return HEALTHY_RANK;
   if (check.verdict !== 'up') return 2;
-  if (troubled(check).length > 0) return 3;
-  return certificateOf(check.places)?.needsRenewal ? 4 : UNTROUBLED;
+  if (locationsWithProblems(check).length > 0) return 3;
+  return certificateOf(check.places)?.needsRenewal ? 4 : HEALTHY_RANK;
 }
 
-export const needsAttention = (check: Check): boolean => rank(check) < UNTROUBLED;
+export const needsAttention = (check: Check): boolean => rank(check) < HEALTHY_RANK;
 
 /**
  * Down, unknown, up with a troubled location, and up with a certificate to renew. Healthy checks and

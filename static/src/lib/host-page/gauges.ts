@@ -45,11 +45,11 @@ export function gaugesOf(
     if (level !== analysedLevel || (analysedLevel !== 'MEDIUM' && analysedLevel !== 'HIGH'))
       return gauge;
     const levels = levelThresholds.find((one) => one.resource === resource);
-    const [word, from] = [
+    const [label, from] = [
       LEVEL_NAMES[analysedLevel],
       analysedLevel === 'HIGH' ? levels?.high : levels?.medium,
     ];
-    return { ...gauge, reason: from === undefined ? word : GAUGES.levelFrom(word, from) };
+    return { ...gauge, reason: from === undefined ? label : GAUGES.levelFrom(label, from) };
   };
   const size = (usage: Usage) => format.usedOfTotal(usage.used_bytes, usage.total_bytes);
   const gauges: Gauge[] = [];

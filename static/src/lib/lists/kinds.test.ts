@@ -21,9 +21,9 @@ it.each<[string, Item[], Partial<List>, string | undefined]>([
 });
 
 it('a kind keeps its tab while its list is unknown, or history has its containers', () => {
-  expect(splitLists([hostListOf([], { unknown: 'error' })], []).things).toHaveLength(1);
+  expect(splitLists([hostListOf([], { unknown: 'error' })], []).tabLists).toHaveLength(1);
   const empty = hostListOf([], {}, { columns: PARTS });
-  expect(splitLists([empty], [{ kind: 'container' }]).things).toHaveLength(1);
+  expect(splitLists([empty], [{ kind: 'container' }]).tabLists).toHaveLength(1);
 });
 
 it('an item is removed when history has it and a whole list lacks it', () => {

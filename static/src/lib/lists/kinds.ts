@@ -20,7 +20,7 @@ export const hasParts = ({ columns = [] }: Description): boolean =>
  * Whether the items are things, such as drives, rather than facts about their host. A fact has no
  * state (pressure), or has at most one number and a name that needs its title ("Reboot required").
  */
-function areThings(description: Description, hasStates: boolean, perHost: number): boolean {
+function needsTab(description: Description, hasStates: boolean, perHost: number): boolean {
   const { item_title, columns = [] } = description;
   if (hasParts(description) || perHost > MAX_FACTS) return true;
   return hasStates && (item_title === undefined || columns.length > 1);
@@ -39,7 +39,7 @@ const totalOf = ({ failed, warning, unknown, ok, none }: KindCounts): number =>
 export const fleetKinds = (kinds: readonly KindCounts[]): KindCounts[] =>
   kinds
     .filter((one) => one.kind !== CHECK && totalOf(one) + one.unknown_lists > 0)
-    .filter((one) => areThings(one, totalOf(one) > one.none, totalOf(one) / one.lists))
+    .filter((one) => needsTab(one, totalOf(one) > one.none, totalOf(one) / one.lists))
     .sort(inTabOrder);
 
 /** A host's lists of things, which get tabs, and of facts. An empty list is neither. */
@@ -50,10 +50,10 @@ export function splitLists(lists: readonly HeldList[], removed: readonly { kind:
       (unknown ?? list.omitted ?? list.hint) !== undefined ||
       (hasParts(list) && removed.some(({ kind }) => kind === list.kind)),
   );
-  const isThing = ({ list, list: { items } }: HeldList) =>
-    areThings(list, items.length === 0 || items.some(({ state }) => state), items.length);
+  const hasTab = ({ list, list: { items } }: HeldList) =>
+    needsTab(list, items.length === 0 || items.some(({ state }) => state), items.length);
   return {
-    things: filled.filter(isThing).sort((a, b) => inTabOrder(a.list, b.list)),
-    facts: filled.filter((hostList) => !isThing(hostList)),
+    tabLists: filled.filter(hasTab).sort((a, b) => inTabOrder(a.list, b.list)),
+    facts: filled.filter((hostList) => !hasTab(hostList)),
   };
 }

@@ -1,7 +1,7 @@
 /** Chooses the one notice to show: the problem nearest to the page hides its consequences. */
 
 import type { Link, Pipeline } from '../generated';
-import { refusedNotice } from '../messages/sign-in';
+import { socketRejectedNotice } from '../messages/sign-in';
 import * as messages from '../messages/status';
 import type { SocketState } from './socket';
 
@@ -30,7 +30,7 @@ export function noticeOf(page: ConnectionState): messages.Notice | null {
   const isOpen = state.phase === 'open';
   // A network may be gone long before a connection over it counts as broken.
   if (!online && (!isOpen || isQuiet)) return messages.OFFLINE;
-  if (!isOpen && page.socketProblem) return refusedNotice(page.socketProblem);
+  if (!isOpen && page.socketProblem) return socketRejectedNotice(page.socketProblem);
   if (!isOpen) return messages.connectionNotice(state, wasOpen, nowMs);
   if (isQuiet) return messages.QUIET;
   const brokerNotice = messages.brokerNotice(link);

@@ -58,7 +58,7 @@ export class Receiver {
   #detail: readonly string[] = [];
   #metrics: readonly string[] = [];
   /** The last `look` sent on this connection; it begins with none. */
-  #sentLook = '';
+  #sentSubscription = '';
   #isAwaitingApply = false;
   #restartedAtMs = -Infinity;
 
@@ -81,7 +81,7 @@ export class Receiver {
         this.#detail = message.detail;
         this.#metrics = message.metrics ?? [];
         this.#mirror.keepOnly(this.#rows);
-        this.#look();
+        this.#sendSubscription();
         break;
       case 'reconnect':
         this.#socket?.reconnectNow();
@@ -204,12 +204,12 @@ export class Receiver {
   }
 
   #resubscribe(): void {
-    this.#sentLook = '';
-    this.#look();
+    this.#sentSubscription = '';
+    this.#sendSubscription();
   }
 
   /** Sends the server what is on the screen, if that changed. */
-  #look(): void {
+  #sendSubscription(): void {
     const look: PageMessage = {
       type: 'look',
       rows: this.#rows.slice(0, MAX_LOOK_ROWS),
@@ -218,8 +218,8 @@ export class Receiver {
     };
     const text = restoreMarks(JSON.stringify(look));
     const isEmpty = look.rows.length + look.detail.length + this.#metrics.length === 0;
-    if (text === this.#sentLook || (isEmpty && this.#sentLook === '')) return;
-    if (this.#socket?.send(text) === true) this.#sentLook = text;
+    if (text === this.#sentSubscription || (isEmpty && this.#sentSubscription === '')) return;
+    if (this.#socket?.send(text) === true) this.#sentSubscription = text;
   }
 
   #report(message: string): void {

@@ -16,7 +16,7 @@ it('blames a reverse proxy only when the server responded before and after a fai
   const reported: string[] = [];
   let isUp = false;
   const problem = new SocketProblem(
-    (sentence) => reported.push(sentence),
+    (message) => reported.push(message),
     (address) => {
       if (!isUp) return Promise.reject(new Error('refused'));
       const isAsked = address.endsWith('socket-problem?origin=http%3A%2F%2Fhub%3A8080');

@@ -37,7 +37,7 @@ interface Rectangle {
 
 /** Measures in rem. */
 const PADDING = 0.65;
-const WORD_SIZE = 0.78;
+const LABEL_SIZE = 0.78;
 const RADIUS = 0.4;
 const BELL_SIZE = 0.85;
 
@@ -66,7 +66,7 @@ function drawFrame(
   const isFilled = grade === 'HIGH' || grade === 'SILENT';
   const line = Math.max(1, Math.round(rem / 16));
   const ink = isFilled ? palette.mark : palette.ink;
-  const word = isFilled ? palette.mark : palette.textColours[grade];
+  const labelColour = isFilled ? palette.mark : palette.textColours[grade];
 
   context.fillStyle = palette.ground;
   context.fillRect(x, y, width, height);
@@ -105,7 +105,7 @@ function drawFrame(
   context.stroke();
   context.setLineDash([]);
 
-  return { isFilled, ink, word };
+  return { isFilled, ink, labelColour };
 }
 
 export function drawTile(
@@ -115,7 +115,7 @@ export function drawTile(
   rem: number,
   palette: MapPalette,
 ): void {
-  const { isFilled, ink, word } = drawFrame(context, tile, rectangle, rem, palette);
+  const { isFilled, ink, labelColour } = drawFrame(context, tile, rectangle, rem, palette);
   const { state } = tile;
   const { x, width } = rectangle;
   const y = rectangle.y + (rectangle.height - TILE_HEIGHT * rem) / 2;
@@ -128,7 +128,7 @@ export function drawTile(
   context.font = `600 ${NAME_SIZE * rem}px ${palette.fontFamily}`;
   if (tile.alertSign !== '') {
     context.textAlign = 'right';
-    context.font = `700 ${WORD_SIZE * rem}px ${palette.fontFamily}`;
+    context.font = `700 ${LABEL_SIZE * rem}px ${palette.fontFamily}`;
     const width = Math.ceil(context.measureText(tile.alertSign).width + 0.7 * rem);
     context.fillStyle = isFilled ? palette.mark : palette.ink;
     context.beginPath();
@@ -153,19 +153,19 @@ export function drawTile(
   }
   context.fillText(shorten(context, tile.name, nameRight - left), left, Math.round(y + 1.25 * rem));
 
-  const wordLine = Math.round(y + 2.3 * rem);
+  const labelBaseline = Math.round(y + 2.3 * rem);
   const shape = Math.round(0.62 * rem);
-  drawShape(context, STATE_TONES[state], left, wordLine - shape, shape, word);
-  context.font = `550 ${WORD_SIZE * rem}px ${palette.fontFamily}`;
-  context.fillStyle = word;
-  const wordLeft = left + shape + Math.round(0.35 * rem);
+  drawShape(context, STATE_TONES[state], left, labelBaseline - shape, shape, labelColour);
+  context.font = `550 ${LABEL_SIZE * rem}px ${palette.fontFamily}`;
+  context.fillStyle = labelColour;
+  const labelLeft = left + shape + Math.round(0.35 * rem);
   // In a narrow tile, shape and colour alone show the level.
-  if (context.measureText(`${STATE_NAMES[state]} ${usageText(tile)}`).width <= right - wordLeft) {
-    context.fillText(STATE_NAMES[state], wordLeft, wordLine);
+  if (context.measureText(`${STATE_NAMES[state]} ${usageText(tile)}`).width <= right - labelLeft) {
+    context.fillText(STATE_NAMES[state], labelLeft, labelBaseline);
   }
   context.textAlign = 'right';
   context.fillStyle = ink;
-  context.fillText(usageText(tile), right, wordLine, right - wordLeft);
+  context.fillText(usageText(tile), right, labelBaseline, right - labelLeft);
   context.textAlign = 'left';
 
   drawBar(
@@ -185,12 +185,19 @@ export function drawName(
   rem: number,
   palette: MapPalette,
 ): void {
-  const { isFilled, ink, word } = drawFrame(context, tile, rectangle, rem, palette);
+  const { isFilled, ink, labelColour } = drawFrame(context, tile, rectangle, rem, palette);
   const { x, y, width, height } = rectangle;
   const [left, right] = [Math.round(x + 0.4 * rem), Math.round(x + width - 0.35 * rem)];
   const shape = Math.round(0.62 * rem);
   const middle = y + height / 2;
-  drawShape(context, STATE_TONES[tile.state], left, Math.round(middle - shape / 2), shape, word);
+  drawShape(
+    context,
+    STATE_TONES[tile.state],
+    left,
+    Math.round(middle - shape / 2),
+    shape,
+    labelColour,
+  );
   const nameLeft = left + shape + Math.round(0.25 * rem);
   context.font = `600 ${NAME_SIZE * rem}px ${palette.fontFamily}`;
   context.textBaseline = 'alphabetic';

@@ -1,6 +1,6 @@
 /** The words of the view of all checks, and of the page of one. */
 
-import { passing, troubled, VERDICTS, type Certificate } from '../checks/checks';
+import { passing, locationsWithProblems, VERDICTS, type Certificate } from '../checks/checks';
 import { hostTitle } from '../fleet/display-names.svelte';
 import * as format from '../format';
 import type { Check, CheckPlace, CheckResult, Vote } from '../generated';
@@ -66,7 +66,7 @@ export const RESULTS = {
 export function causeOf(check: Check): string {
   if (check.job?.is_paused) return '';
   if (check.cause !== undefined) return check.cause;
-  const [worst, ...others] = troubled(check);
+  const [worst, ...others] = locationsWithProblems(check);
   if (worst === undefined || (check.verdict !== 'up' && worst.text === undefined)) return '';
   if (check.places.length === 1 && worst.text !== undefined) return worst.text;
   return describeLocation(worst) + (others.length > 0 ? ` (and ${others.length} more)` : '');
@@ -116,8 +116,8 @@ export const NO_SERVER = 'Checks appear here as soon as the dashboard is connect
 
 export const NOT_LIVE = 'The dashboard is not receiving results, so it shows no check as up.';
 
-export const failed = (sentence: string | undefined) =>
-  `The checks could not be loaded: ${withoutStop(sentence ?? 'the server cannot be reached')}.`;
+export const failed = (message: string | undefined) =>
+  `The checks could not be loaded: ${withoutStop(message ?? 'the server cannot be reached')}.`;
 
 export const NO_CHECKS = {
   heading: 'No checks yet',

@@ -16,11 +16,11 @@ it.each([
     'has:disks',
     'Unknown term “has:disks”. Use has:alerts, has:failed, has:warning or has:unknown.',
   ],
-])('the problem with %s is explained', (text, sentence) => {
-  expect(parseFilter(text).problems.map(messages.filterProblem)).toEqual([sentence]);
+])('the problem with %s is explained', (text, message) => {
+  expect(parseFilter(text).problems.map(messages.filterProblem)).toEqual([message]);
 });
 
 it('the message for an unknown metric lists the known ones', () => {
-  const [sentence] = parseFilter('speed>3').problems.map(messages.filterProblem);
-  expect(sentence).toMatch(/^Unknown metric in “speed>3”\. Use cpu, .*\.$/);
+  const [message] = parseFilter('speed>3').problems.map(messages.filterProblem);
+  expect(message).toMatch(/^Unknown metric in “speed>3”\. Use cpu, .*\.$/);
 });

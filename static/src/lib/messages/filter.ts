@@ -108,8 +108,8 @@ export function unknownLabel({ name, value, known }: UnknownLabel): string {
 
 export const unknownMetric = (name: string) => `No host has the metric “${name}”. Check its name.`;
 
-export const itemsFailed = (sentence: string | undefined) =>
-  `Containers, services and drives could not be searched: ${withoutStop(sentence ?? 'the server cannot be reached')}.`;
+export const itemsFailed = (message: string | undefined) =>
+  `Containers, services and drives could not be searched: ${withoutStop(message ?? 'the server cannot be reached')}.`;
 
 export const NO_MATCH = {
   heading: 'No host matches',

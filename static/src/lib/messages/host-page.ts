@@ -354,8 +354,8 @@ export const RULES = {
   nobody: 'Nobody, because no notification channel is set up. Alerts appear only on the dashboard.',
   unreported:
     'The thresholds of this host are not known yet. They appear here once alerting is on and has received a sample of it.',
-  failed: (sentence: string | undefined) =>
-    `The thresholds could not be loaded: ${withoutStop(sentence ?? 'the server cannot be reached')}. Retrying…`,
+  failed: (message: string | undefined) =>
+    `The thresholds could not be loaded: ${withoutStop(message ?? 'the server cannot be reached')}. Retrying…`,
   reported: 'Last reported:',
   settings: 'Edit thresholds in Settings',
 };
@@ -421,8 +421,8 @@ export const PAST = {
   unpin: 'Back to now',
   none: 'No processes are stored for this time. By default history keeps them for 14 days.',
   off: 'History is off, so no processes are stored for this time.',
-  failed: (sentence: string | undefined) =>
-    `The processes could not be loaded: ${withoutStop(sentence ?? 'the server cannot be reached')}.`,
+  failed: (message: string | undefined) =>
+    `The processes could not be loaded: ${withoutStop(message ?? 'the server cannot be reached')}.`,
 };
 
 export const TIME_FIELD = {

@@ -135,8 +135,8 @@ export const FLEET = {
   unknownLists: (count: number) =>
     `${format.count(count)} ${count === 1 ? 'source is' : 'sources are'} unavailable, so failures may be missing here`,
   old: 'The dashboard is disconnected, so these are the last known values.',
-  failed: (sentence: string | undefined) =>
-    `The table could not be loaded: ${withoutStop(sentence ?? 'the server cannot be reached')}.`,
+  failed: (message: string | undefined) =>
+    `The table could not be loaded: ${withoutStop(message ?? 'the server cannot be reached')}.`,
 } as const;
 
 export const NO_CONTAINERS = {

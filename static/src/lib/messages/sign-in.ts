@@ -35,7 +35,7 @@ export const OPEN_TO_OTHERS = {
 } as const;
 
 /** The server answers, but this page gets no WebSocket; `problem` is the server's sentence. */
-export function refusedNotice(problem: string): Notice {
+export function socketRejectedNotice(problem: string): Notice {
   const summary = 'The server responds, but the WebSocket for live data cannot be opened.';
   return { health: 'bad', summary, why: asSentence(problem), next: '', action: 'retry' };
 }
@@ -53,9 +53,9 @@ export const ACCOUNT = {
 } as const;
 
 /** Why signing in or out failed, by the answer of the server, if there was one. */
-export function failure(status: number | undefined, sentence: string | undefined): string {
+export function failure(status: number | undefined, message: string | undefined): string {
   if (status === undefined) return 'The server cannot be reached. Try again when it is back.';
-  return asSentence(sentence ?? `status ${status}`);
+  return asSentence(message ?? `status ${status}`);
 }
 
 function asSentence(text: string): string {

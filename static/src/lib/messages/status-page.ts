@@ -72,7 +72,7 @@ export const NOTES = {
   hint: 'It is published immediately, as plain text.',
   about: 'About',
   announcement: 'An announcement, unrelated to any incident',
-  noIncidents: (sentence: string) => `The incidents could not be loaded. ${sentence}`,
+  noIncidents: (message: string) => `The incidents could not be loaded. ${message}`,
   incident: ({ about, from_ms, until_ms }: Incident, nowMs: number) =>
     `${about.join(', ')}: ${until_ms === undefined ? 'down since' : 'was down at'} ${format.recentTime(from_ms, nowMs)}`,
   /** A time without an offset is in the zone of the status page, and stays as it is written. */

@@ -157,7 +157,7 @@ const times = (count: number) => (count === 1 ? 'once' : `${format.count(count)}
 
 export const REPLAY = {
   counting: 'Checking the last week…',
-  failed: (sentence: string) => `No preview for the last week. ${sentence}`,
+  failed: (message: string) => `No preview for the last week. ${message}`,
 } as const;
 
 const isWholeWeek = ({ covered_ms, from_ms, to_ms }: LimitReplay) =>

@@ -91,8 +91,8 @@ export const NO_HISTORY = 'History is off on this server, so there is no uptime.
 export const NO_RECORD = 'No uptime has been recorded yet.';
 export const LOADING = 'Loading…';
 
-export const failed = (sentence: string | undefined) =>
-  `The uptime could not be loaded: ${withoutStop(sentence ?? 'the server cannot be reached')}.`;
+export const failed = (message: string | undefined) =>
+  `The uptime could not be loaded: ${withoutStop(message ?? 'the server cannot be reached')}.`;
 
 export const OUTAGES = {
   heading: 'Outages',

@@ -53,8 +53,8 @@ it.each([
     { a: { url: { hidden: true, hint: 'https://ntfy.sh' } } },
     'Added the notification channel a (URL https://ntfy.sh).',
   ],
-] as const)('words a change of %s at %s', (part, path, before, after, sentence) => {
-  expect(describeEdits(part, [{ path: path.split('.'), before, after }])).toEqual([sentence]);
+] as const)('words a change of %s at %s', (part, path, before, after, message) => {
+  expect(describeEdits(part, [{ path: path.split('.'), before, after }])).toEqual([message]);
 });
 
 it('lists the changes of one operation as one entry', () => {
