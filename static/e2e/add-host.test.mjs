@@ -27,7 +27,7 @@ describe('adding a host', () => {
     stage.keep(startSimulation(BROKER, { hosts: 1 }));
   });
 
-  const installCommand = () => stage.page.getByRole('button', { name: 'Add host' });
+  const addButton = () => stage.page.getByRole('button', { name: 'Add host' });
   const host = () => stage.page.getByRole('heading', { name: 'sim-0001' });
   const link = (name) => stage.page.getByRole('link', { name, exact: true });
   const rows = () => stage.page.getByRole('grid', { name: 'Hosts' }).locator('[data-host]');
@@ -42,7 +42,7 @@ describe('adding a host', () => {
     await host().waitFor();
     await stage.isAccessible('add-host-offer');
     assert.ok((await overflow(page)) <= 0);
-    await installCommand().click();
+    await addButton().click();
     await name().fill('not a name');
     await dialog().getByRole('alert').filter({ hasText: 'Use letters' }).waitFor();
     await stage.isAccessible('add-host');
@@ -53,7 +53,7 @@ describe('adding a host', () => {
     // Browsers share the clipboard, so no other file may use it.
     const page = await stage.useNewPage({ permissions: ['clipboard-read', 'clipboard-write'] });
     await page.goto(web.url);
-    await installCommand().click();
+    await addButton().click();
     assert.equal(await command(), COMMAND);
     // The field has the focus.
     await page.keyboard.type('web-1.example.com');
@@ -87,18 +87,18 @@ describe('adding a host', () => {
     await unattended.goto(web.url);
     await unattended.getByRole('heading', { name: 'sim-0001' }).waitFor();
     await page.goto(web.url);
-    await installCommand().click();
+    await addButton().click();
     stage.use(startSimulation(BROKER, { hosts: 1, prefix: 'new-' }));
     await unattended.locator('[data-host="new-0001"]').waitFor();
     await page.locator('a', { hasText: 'Show all 2 hosts' }).waitFor();
     await page.keyboard.press('Escape');
     await dialog().waitFor({ state: 'detached' });
-    await until(() => installCommand().evaluate((one) => one === document.activeElement));
+    await until(() => addButton().evaluate((one) => one === document.activeElement));
     assert.equal(await host().count(), 1);
     await link('Show all 2 hosts').click();
     await until(async () => (await rows().count()) === 2);
     await stage.picture('add-host-quiet');
-    await installCommand().click();
+    await addButton().click();
     await dialog().waitFor();
   });
 });

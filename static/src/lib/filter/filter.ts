@@ -30,7 +30,7 @@ export const COMPARED = {
 export type ComparedName = keyof typeof COMPARED;
 export type Operator = '>' | '>=' | '<' | '<=' | '=';
 
-/** Why a term could not be read, or is ambiguous; `filterProblem` in `words/filter.ts` explains it. */
+/** Why a term could not be read, or is ambiguous; `filterProblem` in `messages/filter.ts` explains it. */
 export interface FilterProblem {
   readonly term: string;
   readonly kind:
