@@ -34,7 +34,7 @@ const PAST = [12, ...Array(6).fill(95), 12, 12, ...Array(6).fill(95), 12, 12];
 
 describe('thresholds and levels', () => {
   const stage = useStage();
-  const url = brokerUrl('limits');
+  const url = brokerUrl('thresholds');
   const hub = useHub(stage, (it) => ({
     brokerUrl: url,
     rules: it.file('rules.toml', RULES),

@@ -9,9 +9,9 @@ const TWO = [{ name: 'x' }, { name: 'y' }];
 const PARTS = [{ name: 'cpu', part_of: 'cpu' }];
 
 it.each<[string, Item[], Partial<List>, string | undefined]>([
-  ['a drive', OK, { item_title: 'Drive', columns: TWO }, 'things'],
-  ['a service', OK, { columns: [] }, 'things'],
-  ['a container without a state', [{ name: 'a' }], { columns: PARTS }, 'things'],
+  ['a drive', OK, { item_title: 'Drive', columns: TWO }, 'tabLists'],
+  ['a service', OK, { columns: [] }, 'tabLists'],
+  ['a container without a state', [{ name: 'a' }], { columns: PARTS }, 'tabLists'],
   ['a pending reboot', OK, { item_title: 'Reboot', columns: [] }, 'facts'],
   ['pressure', [{ name: 'cpu' }], { item_title: 'Pressure', columns: TWO }, 'facts'],
   ['a list of no services', [], { columns: [] }, undefined],
