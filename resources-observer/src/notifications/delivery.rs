@@ -17,7 +17,7 @@ use super::message::{as_json, message};
 use super::metrics::ReactionMetrics;
 use super::notification::Notification;
 use super::outbox::Formed;
-use super::sender::{CANNOT_START, Retry, SendError, Sender, Sent};
+use super::sender::{FailureKind, Retry, SendError, Sender, Sent};
 use super::{Config, Mode, Reaction};
 
 /// Waits between attempts double from the first to the longest.
@@ -264,7 +264,9 @@ impl<T: Transport> DeliveryWorker<T> {
                     undelivered.listed.extend(listed.clone());
                     undelivered.not_listed = listed.end == total;
                     undelivered.again = match error.retry {
-                        _ if matches!(sender, Sender::Exec(_)) && error.class != CANNOT_START => {
+                        _ if matches!(sender, Sender::Exec(_))
+                            && error.kind != FailureKind::ProgramStart =>
+                        {
                             Again::Never
                         }
                         _ if retry_for.is_zero() => Again::Seldom,
@@ -316,7 +318,8 @@ impl<T: Transport> DeliveryWorker<T> {
             // Its text grows once it is late.
             let timed = self.for_attempt(notification);
             if timed.alerts.len() > 1 && !sender.has_room_for(&timed) {
-                let error = SendError::permanent("length", "the notification is too long");
+                let error =
+                    SendError::permanent(FailureKind::TooLong, "the notification is too long");
                 return Ok(Err((SendError { retry: Retry::WithFewerAlerts, ..error }, attempts)));
             }
             attempts += 1;
@@ -341,7 +344,7 @@ impl<T: Transport> DeliveryWorker<T> {
                 }
                 // A server may quote the log lines that it refuses, and other channels get the cause.
                 Err(error) if *is_of_page || (timed.has_log_lines() && sender.has_server()) => {
-                    SendError { cause: error.short_reason(), ..error }
+                    SendError { cause: error.kind.short_reason(), ..error }
                 }
                 Err(error) => error,
             };
@@ -424,13 +427,7 @@ impl<T: Transport> DeliveryWorker<T> {
 /// Whether a receiver keeps failing that has answered with `error` after failing for `elapsed`. A
 /// refused login or address does not mend itself.
 fn is_lasting(error: &SendError, elapsed: Duration) -> bool {
-    let is_refusal = match &*error.class {
-        "http_408" | "http_429" => false,
-        class => {
-            class.starts_with("http_4") || matches!(class, "login" | "redirect" | CANNOT_START)
-        }
-    };
-    is_refusal
+    error.kind.is_misconfiguration()
         || elapsed >= LASTING
         || matches!(error.retry, Retry::After(pause) if pause >= LASTING_PAUSE)
 }

@@ -10,11 +10,11 @@ use super::notification::{Notification, Outcome};
 
 /// The message in the trace of the notification, with the body that `write` makes of it. Lists
 /// fewer alerts when the body would be larger than receivers accept.
-pub(super) fn message(
+pub(super) fn message<E: From<String>>(
     topic: Topic,
     notification: &Notification,
-    write: impl Fn(&Notification) -> Result<String, String>,
-) -> Result<Message, String> {
+    write: impl Fn(&Notification) -> Result<String, E>,
+) -> Result<Message, E> {
     Ok(Message {
         topic,
         body: fitting(notification, write)?.into_bytes().into(),
@@ -35,10 +35,10 @@ pub(super) fn as_json(notification: &Notification) -> Result<String, String> {
     serde_json::to_string(&body).map_err(|error| error.to_string())
 }
 
-fn fitting(
+fn fitting<E: From<String>>(
     notification: &Notification,
-    write: impl Fn(&Notification) -> Result<String, String>,
-) -> Result<String, String> {
+    write: impl Fn(&Notification) -> Result<String, E>,
+) -> Result<String, E> {
     let (mut listed, mut body) = (notification.alerts.len(), write(notification)?);
     while body.len() > MAX_BODY_BYTES {
         let bytes = body.len();
@@ -70,7 +70,7 @@ mod tests {
         assert_eq!(read.id, notification.id);
         let small = notification.listing(3);
         assert_eq!(fitting(&small, as_json), as_json(&small));
-        let error = fitting(&small, |_| Ok("x".repeat(MAX_BODY_BYTES + 1))).unwrap_err();
+        let error = fitting::<String>(&small, |_| Ok("x".repeat(MAX_BODY_BYTES + 1))).unwrap_err();
         assert!(error.contains("without any alert"), "{error}");
     }
 }

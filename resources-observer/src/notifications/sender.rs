@@ -2,11 +2,11 @@
 
 mod email;
 mod endpoint;
+mod error;
 mod exec;
 mod headers;
 mod preset;
 mod publish;
-mod short_reason;
 mod template;
 mod webhook;
 
@@ -25,7 +25,7 @@ use toml::de::DeValue;
 
 use self::email::Email;
 pub(super) use self::endpoint::{Access, Endpoint};
-pub(super) use self::exec::CANNOT_START;
+pub(super) use self::error::{ConnectFailure, FailureKind, Retry, SendError};
 use self::exec::Exec;
 use self::preset::Preset;
 use self::publish::PublishTo;
@@ -84,51 +84,6 @@ pub(super) struct Sent {
 impl From<String> for Sent {
     fn from(how: String) -> Self {
         Self { how, answer: String::new(), pause: None }
-    }
-}
-
-/// Whether another attempt may succeed.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Retry {
-    Later,
-    /// The receiver says when.
-    After(Duration),
-    /// The notification may be too long.
-    WithFewerAlerts,
-    Never,
-}
-
-/// Why a notification was not sent.
-#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[error("{cause}")]
-pub(super) struct SendError {
-    /// The kind of failure, one of few words.
-    pub(super) class: Cow<'static, str>,
-    /// What happened, without any secret.
-    pub(super) cause: String,
-    pub(super) retry: Retry,
-}
-
-impl SendError {
-    pub(super) fn temporary(class: impl Into<Cow<'static, str>>, cause: impl ToString) -> Self {
-        Self { class: class.into(), cause: cause.to_string(), retry: Retry::Later }
-    }
-
-    pub(super) fn permanent(class: impl Into<Cow<'static, str>>, cause: impl ToString) -> Self {
-        Self { class: class.into(), cause: cause.to_string(), retry: Retry::Never }
-    }
-
-    /// Whether the same notification may be accepted later.
-    pub(super) const fn is_temporary(&self) -> bool {
-        matches!(self.retry, Retry::Later | Retry::After(_))
-    }
-
-    /// The text of the notification cannot be made.
-    fn template(cause: impl ToString) -> Self {
-        let cause = cause.to_string();
-        let retry =
-            if template::is_about_size(&cause) { Retry::WithFewerAlerts } else { Retry::Never };
-        Self { class: "template".into(), cause, retry }
     }
 }
 
@@ -206,8 +161,8 @@ impl Sender {
         if outcome.is_err() {
             FAILED.inc();
         }
-        let failure = outcome.as_ref().err();
-        let failure = failure.map(|SendError { class, cause, .. }| StepError { class, cause });
+        let failure = outcome.as_ref().err().map(|error| (error.kind.label(), &error.cause));
+        let failure = failure.as_ref().map(|(class, cause)| StepError { class, cause });
         let reaction = [("resources.reaction", notification.reaction.to_string())];
         let other_traces = notification.alerts.iter().skip(1).filter_map(Listed::trace);
         span.end_call(&format!("notify {kind}"), reaction, other_traces, failure);

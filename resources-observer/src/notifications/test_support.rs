@@ -18,7 +18,7 @@ use super::delivery::{Outcome, Transport};
 use super::dispatcher::{Dispatcher, HubHealth, LONGEST_SLEEP};
 use super::notification::Notification;
 use super::outbox::MAX_PARALLEL;
-use super::sender::{SendError, Sender, Sent};
+use super::sender::{ConnectFailure, FailureKind, SendError, Sender, Sent};
 use super::service::{beside, message_of};
 use super::{InForce, Mode};
 use crate::broker::BrokerState;
@@ -56,7 +56,8 @@ impl Transport for Arc<Mutex<Servers>> {
     ) -> Result<Sent, SendError> {
         let mut servers = lock(self);
         if servers.failing.contains(&notification.reaction) {
-            return Err(SendError::temporary("connect", "connection refused"));
+            let kind = FailureKind::Connect(ConnectFailure::Refused);
+            return Err(SendError::temporary(kind, "connection refused"));
         }
         let http = match sender {
             Sender::Preset(preset) => preset.headers_and_body(notification),

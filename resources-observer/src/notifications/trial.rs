@@ -10,7 +10,7 @@ use tokio::time::timeout;
 use super::Channels;
 use super::config::{Reaction, position};
 use super::notification::Notification;
-use super::sender::{SendError, Sender, Sent};
+use super::sender::{FailureKind, SendError, Sender, Sent};
 
 /// The web server waits a second longer for the result of a trial.
 const TRIAL_LIMIT: Duration = Duration::from_secs(11);
@@ -61,9 +61,9 @@ impl Channels {
             let publisher = bus.isolated_publisher();
             let error = match timeout(TRIAL_LIMIT, self.send_example(index, &publisher)).await {
                 Ok(attempts) => attempts.into_iter().find_map(|(_, outcome)| outcome.err()),
-                Err(elapsed) => Some(SendError::temporary("timeout", elapsed)),
+                Err(elapsed) => Some(SendError::temporary(FailureKind::Timeout, elapsed)),
             };
-            error.map_or_else(|| Ok(success.to_owned()), |error| Err(error.short_reason()))
+            error.map_or_else(|| Ok(success.to_owned()), |error| Err(error.kind.short_reason()))
         }))
     }
 

@@ -102,17 +102,14 @@ async fn a_message_that_grows_while_it_is_retried_loses_no_alert() {
 
 #[test]
 fn a_refused_login_keeps_failing_at_once_and_a_busy_server_only_after_a_while() {
-    let lasts =
-        |class: &'static str, elapsed| is_lasting(&SendError::temporary(class, ""), elapsed);
-    assert!(lasts("http_401", Duration::ZERO));
-    for class in ["http_429", "http_503", "timeout"] {
-        assert!(!lasts(class, LASTING / 2) && lasts(class, LASTING), "{class}");
+    use FailureKind::{HttpStatus, Timeout};
+    let lasts = |kind, elapsed| is_lasting(&SendError::temporary(kind, ""), elapsed);
+    assert!(lasts(HttpStatus(401), Duration::ZERO));
+    for kind in [HttpStatus(429), HttpStatus(503), Timeout] {
+        assert!(!lasts(kind, LASTING / 2) && lasts(kind, LASTING), "{kind:?}");
     }
-    let retry = Retry::After(LASTING_PAUSE);
-    assert!(is_lasting(
-        &SendError { retry, ..SendError::temporary("http_429", "") },
-        Duration::ZERO
-    ));
+    let busy = SendError::temporary(HttpStatus(429), "");
+    assert!(is_lasting(&SendError { retry: Retry::After(LASTING_PAUSE), ..busy }, Duration::ZERO));
 }
 
 #[tokio::test(start_paused = true)]

@@ -15,9 +15,9 @@ use serde::Deserialize;
 use toml::Spanned;
 
 use self::oauth::{OAuth, OAuthTable};
-use self::smtp::{LOGIN_REFUSED, Login, Server, TlsMode};
+use self::smtp::{Login, Server, TlsMode};
 use super::template::{Form, Template};
-use super::{Retry, SHORTEST_TIMEOUT_MS, SendError, Sent, one_line};
+use super::{FailureKind, Retry, SHORTEST_TIMEOUT_MS, SendError, Sent, one_line};
 use crate::notifications::notification::Notification;
 use crate::notifications::secret::Hidden;
 
@@ -186,11 +186,12 @@ impl Email {
             Err(error) => {
                 // The token may be revoked, or lack a right that was granted since.
                 if let Account::OAuth { tokens, .. } = &self.account
-                    && error.class == LOGIN_REFUSED
+                    && error.kind == FailureKind::Credentials
                 {
                     tokens.forget().await;
                 }
-                let (causes, hint) = (&error.cause, self.server.hint());
+                let (causes, hint) =
+                    (&error.cause, self.server.tls_mode_hint().unwrap_or_default());
                 // The only receiver is retried even then: its account gets fixed.
                 let can_be_split =
                     error.retry == Retry::WithFewerAlerts && notification.alerts.len() > 1;

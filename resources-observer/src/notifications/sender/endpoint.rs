@@ -14,7 +14,7 @@ use serde_json::Value;
 use toml::Spanned;
 use url::Url;
 
-use super::{Retry, SHORTEST_TIMEOUT_MS, SendError, Sent, one_line};
+use super::{ConnectFailure, FailureKind, Retry, SHORTEST_TIMEOUT_MS, SendError, Sent, one_line};
 use crate::http;
 use crate::notifications::secret::Secrets;
 use crate::notifications::values::HttpUrl;
@@ -151,10 +151,10 @@ impl Endpoint {
         if answer.status.is_redirection() {
             let cause =
                 format!("{how}, a redirect, which is not followed; give the URL it leads to");
-            return SendError { class: "redirect".into(), cause, retry };
+            return SendError { kind: FailureKind::Redirect, cause, retry };
         }
         let cause = if quoted.is_empty() { how } else { format!("{how}: {quoted}") };
-        SendError { class: format!("http_{}", answer.status.as_u16()).into(), cause, retry }
+        SendError { kind: FailureKind::HttpStatus(answer.status.as_u16()), cause, retry }
     }
 
     fn no_answer(&self, error: reqwest::Error) -> SendError {
@@ -162,10 +162,16 @@ impl Endpoint {
         if error.is_timeout() {
             let limit = humantime::format_duration(self.timeout);
             let cause = format!("{server} did not respond within {limit}");
-            return SendError::temporary("timeout", cause);
+            return SendError::temporary(FailureKind::Timeout, cause);
         }
-        let class = if error.is_connect() { "connect" } else { "broken" };
-        SendError::temporary(class, format!("{server} cannot be called: {}", http::cause(error)))
+        let kind = if error.is_dns() {
+            FailureKind::Connect(ConnectFailure::Dns)
+        } else if error.is_connect() {
+            FailureKind::Connect(ConnectFailure::of(&error))
+        } else {
+            FailureKind::BrokenConnection
+        };
+        SendError::temporary(kind, format!("{server} cannot be called: {}", http::cause(error)))
     }
 }
 

@@ -10,7 +10,7 @@ use resources_rules::bounded::DurationWithin;
 use serde::{Deserialize, Serialize};
 use toml::Spanned;
 
-use super::{SHORTEST_TIMEOUT_MS, SendError, one_line};
+use super::{FailureKind, SHORTEST_TIMEOUT_MS, SendError, one_line};
 use crate::notifications::message::as_json;
 use crate::notifications::notification::{Listed, Notification};
 use crate::notifications::secret::{Hidden, Secrets};
@@ -104,7 +104,7 @@ impl Exec {
             Ok(()) => Ok(format!("{program} ended with exit code 0")),
             Err(error) => {
                 let last = last_line(if errors.is_empty() { &output } else { &errors });
-                Err(SendError::temporary(class_of(&error), format!("{error}{last}")))
+                Err(SendError::temporary(kind_of(&error), format!("{error}{last}")))
             }
         }
     }
@@ -131,14 +131,11 @@ fn cannot_start(path: &str, error: &ProgramError) -> String {
     format!("cannot start {program}: {cause}{hint}")
 }
 
-/// The class of the error of a program that has done nothing.
-pub(in super::super) const CANNOT_START: &str = "start";
-
-const fn class_of(error: &ProgramError) -> &'static str {
+const fn kind_of(error: &ProgramError) -> FailureKind {
     match error {
-        ProgramError::Start { .. } => CANNOT_START,
-        ProgramError::Ended { .. } => "exit_code",
-        ProgramError::TookTooLong { .. } => "timeout",
+        ProgramError::Start { .. } => FailureKind::ProgramStart,
+        ProgramError::Ended { .. } => FailureKind::ProgramExit,
+        ProgramError::TookTooLong { .. } => FailureKind::Timeout,
     }
 }
 
@@ -226,9 +223,9 @@ mod tests {
         let exec = Exec::new(toml::from_str(text).unwrap()).unwrap();
         let mut notification = Notification::made_up("page", 0, None, true);
         notification.alerts.remove(0);
-        let SendError { class, cause, .. } = exec.send(&notification).await.unwrap_err();
+        let SendError { kind, cause, .. } = exec.send(&notification).await.unwrap_err();
         assert!(cause.ends_with("exit status: 3: no: ***"), "{cause}");
-        assert_eq!(class, "exit_code");
+        assert_eq!(kind.label(), "exit_code");
         assert_eq!(exec.masked(b"begun\n+ curl -H T0ken-1\n"), "begun\n+ curl -H ***\n");
         let mut cut_off = vec![b'\n'; MAX_OUTPUT_BYTES - 5];
         cut_off.extend(b"T0ken");

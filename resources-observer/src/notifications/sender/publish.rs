@@ -6,8 +6,8 @@ use resources_core::service::settings_file::Mistake;
 use serde::Deserialize;
 use toml::Spanned;
 
-use super::SendError;
 use super::template::{Form, Template};
+use super::{FailureKind, SendError};
 use crate::notifications::message::{as_json, message};
 use crate::notifications::notification::Notification;
 
@@ -32,7 +32,8 @@ impl PublishTo {
         let PublishTable { key: source, template } = table;
         let key = Template::read(&source, Form::Plain)?;
         let example = key.render(&Notification::made_up("test", 0, None, false));
-        example.and_then(|key| topic(&key)).map_err(|reason| Mistake::of(&source, reason))?;
+        let example = example.map_err(|error| Mistake::of(&source, error))?;
+        topic(&example).map_err(|reason| Mistake::of(&source, reason))?;
         let template = template.map(|source| Template::read(&source, Form::Json)).transpose()?;
         Ok(Self { source: source.into_inner(), key, template })
     }
@@ -42,21 +43,23 @@ impl PublishTo {
         notification: &Notification,
         publisher: &Publisher,
     ) -> Result<String, SendError> {
-        let key = self.key.render(notification).map_err(SendError::template)?;
+        let key = self.key.render(notification)?;
         let topic = topic(&key).map_err(SendError::template)?;
         let message = match &self.template {
-            Some(template) => message(topic, notification, |some| template.render(some)),
-            None => message(topic, notification, as_json),
+            Some(template) => message(topic, notification, |some| template.render(some))?,
+            None => message(topic, notification, as_json).map_err(SendError::template)?,
         };
-        match publisher.publish(&message.map_err(SendError::template)?).await {
+        match publisher.publish(&message).await {
             Ok(()) => Ok(format!("the broker has the message with key {key}")),
             Err(PublishError::Unroutable(_)) => Ok(format!("no queue takes the key {key}")),
-            Err(error @ PublishError::Refused(_)) => {
-                Err(SendError::permanent("refused", format!("publishing to {key}: {error}")))
-            }
-            Err(error) => {
-                Err(SendError::temporary("not_accepted", format!("publishing to {key}: {error}")))
-            }
+            Err(error @ PublishError::Refused(_)) => Err(SendError::permanent(
+                FailureKind::PublishRefused,
+                format!("publishing to {key}: {error}"),
+            )),
+            Err(error) => Err(SendError::temporary(
+                FailureKind::PublishNotAccepted,
+                format!("publishing to {key}: {error}"),
+            )),
         }
     }
 }

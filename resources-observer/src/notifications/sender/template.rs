@@ -4,6 +4,7 @@ mod limits;
 mod meter;
 
 use std::collections::{BTreeMap, HashSet};
+use std::error::Error as _;
 
 use minijinja::value::{Object, Serde, Value};
 use minijinja::{
@@ -14,6 +15,7 @@ use resources_model::zone::Zone;
 use toml::Spanned;
 use url::form_urlencoded::byte_serialize;
 
+use super::{Retry, SendError};
 use crate::notifications::notification::Notification;
 use crate::notifications::secret::{Hidden, MASK, Secrets};
 
@@ -70,6 +72,28 @@ impl Form {
     }
 }
 
+/// Why a template cannot be loaded or rendered.
+#[derive(Debug, thiserror::Error)]
+#[error("{message}")]
+pub(super) struct TemplateError {
+    message: String,
+    /// Whether it exceeded its memory or time, which may not happen with fewer alerts.
+    is_over_budget: bool,
+}
+
+impl From<String> for TemplateError {
+    fn from(message: String) -> Self {
+        Self { message, is_over_budget: false }
+    }
+}
+
+impl From<TemplateError> for SendError {
+    fn from(error: TemplateError) -> Self {
+        let retry = if error.is_over_budget { Retry::WithFewerAlerts } else { Retry::Never };
+        Self { retry, ..Self::template(error) }
+    }
+}
+
 /// A template that works: it was tried with example notifications.
 pub(super) struct Template {
     environment: Environment<'static>,
@@ -105,7 +129,7 @@ impl Template {
         source: String,
         form: Form,
         named: Option<BTreeMap<String, Hidden>>,
-    ) -> Result<Self, String> {
+    ) -> Result<Self, TemplateError> {
         let mut environment = limits::environment();
         // Some alerts have no resource or no level: nothing is written for it.
         environment.set_undefined_behavior(UndefinedBehavior::Chainable);
@@ -136,7 +160,8 @@ impl Template {
             {
                 return Err(format!(
                     "the template makes no JSON ({error}); {{{{ text }}}} writes its own quotes"
-                ));
+                )
+                .into());
             }
         }
         Ok(template)
@@ -185,7 +210,10 @@ impl Template {
     }
 
     /// Like [`render`](Self::render), with `***` for each secret that it names.
-    pub(super) fn render_masked(&self, notification: &Notification) -> Result<String, String> {
+    pub(super) fn render_masked(
+        &self,
+        notification: &Notification,
+    ) -> Result<String, TemplateError> {
         let mut environment = self.environment.clone();
         let named = self.environment.globals().filter(|(name, _)| [ENV, SECRETS].contains(name));
         for (variable, values) in named {
@@ -198,7 +226,7 @@ impl Template {
     }
 
     /// The text for one notification, or what failed in which line of the template.
-    pub(super) fn render(&self, notification: &Notification) -> Result<String, String> {
+    pub(super) fn render(&self, notification: &Notification) -> Result<String, TemplateError> {
         self.render_in(&self.environment, notification)
     }
 
@@ -206,7 +234,7 @@ impl Template {
         &self,
         environment: &Environment<'_>,
         notification: &Notification,
-    ) -> Result<String, String> {
+    ) -> Result<String, TemplateError> {
         let fields = Value::from(Serde(notification));
         let zone =
             Value::from_object(TemplateZone(notification.clock.zone.clone().unwrap_or_default()));
@@ -215,8 +243,14 @@ impl Template {
         let texts =
             context! { title => notification.title(), subject, text, outcome, __zone => zone };
         let context = context! { ..texts, ..fields };
-        limits::render(environment, &self.source, self.form.escape(), context)
-            .map_err(|error| self.secrets.masked(&one_line(&error)))
+        limits::render(environment, &self.source, self.form.escape(), context).map_err(|error| {
+            TemplateError {
+                message: self.secrets.masked(&one_line(&error)),
+                is_over_budget: error
+                    .source()
+                    .is_some_and(|source| source.is::<meter::OverBudget>()),
+            }
+        })
     }
 }
 
@@ -230,11 +264,6 @@ fn variables_of(source: &str, with_fields: bool) -> Result<HashSet<String>, Stri
 pub(crate) fn reads_environment(source: &str) -> bool {
     let paths = variables_of(&limits::without_constant_products(source), true).unwrap_or_default();
     paths.iter().any(|path| path.split('.').next() == Some(ENV))
-}
-
-/// Whether this error of [`Template::render`] may not occur with fewer alerts.
-pub(super) fn is_about_size(error: &str) -> bool {
-    error.ends_with(meter::TOO_MUCH) || error.ends_with(meter::TOO_LONG)
 }
 
 /// The filter that writes a time in milliseconds, by default as `2026-01-31 18:00 CET`.
@@ -259,10 +288,9 @@ fn one_line(error: &Error) -> String {
 
 #[cfg(test)]
 mod tests {
-    use super::super::{Retry, SendError};
     use super::*;
 
-    fn render(source: &str, form: Form) -> Result<String, String> {
+    fn render(source: &str, form: Form) -> Result<String, TemplateError> {
         let notification = Notification::made_up("chat", 0, None, true);
         Template::new(source.to_owned(), form, None)?.render(&notification)
     }
@@ -370,7 +398,7 @@ mod tests {
             "{{ text | indent(width=9999999999) | length }}",
         ] {
             for form in [Form::Plain, Form::Json, Form::UrlEncoded] {
-                let error = render(source, form).unwrap_err();
+                let error = render(source, form).unwrap_err().to_string();
                 assert!(error.contains("more than 1 MiB"), "{error}");
             }
         }
@@ -422,8 +450,8 @@ mod tests {
             format!("{{% block b %}}{}{{% endblock %}}", grown("text", "a ~ a")),
         ] {
             let error = render(&source, Form::Plain).unwrap_err();
-            let retry = SendError::template(&error).retry;
-            assert_eq!(retry, Retry::WithFewerAlerts, "{source:.200}: {error}");
+            let error = SendError::from(error);
+            assert_eq!(error.retry, Retry::WithFewerAlerts, "{source:.200}: {error}");
         }
     }
 
@@ -485,7 +513,7 @@ mod tests {
                 "runs for too long",
             ),
         ] {
-            let error = render(source, form).unwrap_err();
+            let error = render(source, form).unwrap_err().to_string();
             assert!(error.contains(words), "{source}: {error}");
         }
     }

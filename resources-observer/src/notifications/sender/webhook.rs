@@ -93,8 +93,11 @@ impl Webhook {
         Ok(Self { endpoint, method, headers, template, key })
     }
 
-    fn body(&self, notification: &Notification) -> Result<String, String> {
-        self.template.as_ref().map_or_else(|| as_json(notification), |it| it.render(notification))
+    fn body(&self, notification: &Notification) -> Result<String, SendError> {
+        match &self.template {
+            Some(template) => Ok(template.render(notification)?),
+            None => as_json(notification).map_err(SendError::template),
+        }
     }
 
     /// The body, without the secrets in it.
@@ -104,7 +107,7 @@ impl Webhook {
     }
 
     pub(super) async fn send(&self, notification: &Notification) -> Result<Sent, SendError> {
-        let body = self.body(notification).map_err(SendError::template)?;
+        let body = self.body(notification)?;
         let mut url = self.endpoint.url.clone();
         let is_query = self.method == Method::GET;
         if is_query {

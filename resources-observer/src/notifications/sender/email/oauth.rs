@@ -13,10 +13,9 @@ use toml::Spanned;
 use url::form_urlencoded::{Serializer, byte_serialize};
 use url::{Host, Url};
 
-use super::smtp::LOGIN_REFUSED;
 use crate::notifications::secret::{Hidden, Secrets};
 use crate::notifications::sender::endpoint::{Access, Endpoint, HttpAnswer};
-use crate::notifications::sender::{Retry, SendError};
+use crate::notifications::sender::{FailureKind, Retry, SendError};
 use crate::notifications::values::HttpUrl;
 
 /// The provider of Microsoft 365, and the scope of its mail server.
@@ -89,7 +88,7 @@ impl OAuth {
             cause: format!("no OAuth token for the e-mail: {error}"),
             // The fault is not in the notification, and can be mended at the provider.
             retry: if error.is_temporary() { error.retry } else { Retry::Later },
-            class: error.class,
+            kind: error.kind,
         })?;
         Ok(current.insert(token).text.clone())
     }
@@ -113,7 +112,7 @@ impl OAuth {
         access_token(&answer.body, now_ms).ok_or_else(|| {
             let server = self.endpoint.server();
             let cause = format!("the response of {server} has no access_token; check token_url");
-            SendError::temporary(LOGIN_REFUSED, cause)
+            SendError::temporary(FailureKind::Credentials, cause)
         })
     }
 

@@ -1,7 +1,7 @@
 //! Gives one e-mail to a server.
 
 use std::fmt;
-use std::net::{IpAddr, Ipv4Addr};
+use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::time::Duration;
 
 use lettre::Address;
@@ -14,17 +14,15 @@ use resources_core::trust::Trust;
 use rustls::client::danger::ServerCertVerifier as _;
 use rustls::pki_types::{CertificateDer, ServerName, UnixTime};
 use serde::Deserialize;
+use tokio::net::lookup_host;
 use tokio::time::timeout;
 
 use crate::notifications::secret::Secrets;
-use crate::notifications::sender::{Retry, SendError, one_line};
+use crate::notifications::sender::{ConnectFailure, FailureKind, Retry, SendError, one_line};
 
 /// Answers to `RCPT` that refuse the address itself. Others are about the login or the server, which
 /// may be mended.
-const ABOUT_ADDRESS: [&str; 4] = ["501", "550", "551", "553"];
-
-/// The class of the error of a server that does not accept the login.
-pub(super) const LOGIN_REFUSED: &str = "login";
+const ABOUT_ADDRESS: [u16; 4] = [501, 550, 551, 553];
 
 /// How much of an answer is quoted, in characters.
 const QUOTED_CHARACTERS: usize = 400;
@@ -80,7 +78,7 @@ impl Login {
 
     async fn sign_in(&self, connection: &mut AsyncSmtpConnection) -> Result<(), SendError> {
         let refused = |error: Error| match error.is_permanent() {
-            true => SendError::temporary(LOGIN_REFUSED, causes(&error)),
+            true => SendError::temporary(FailureKind::Credentials, causes(&error)),
             false => about_server(error),
         };
         if !self.is_token {
@@ -89,7 +87,7 @@ impl Login {
         }
         if !connection.server_info().supports_auth_mechanism(Mechanism::Xoauth2) {
             let cause = "it offers no XOAUTH2; sign in with user and password";
-            return Err(SendError::temporary(LOGIN_REFUSED, cause));
+            return Err(SendError::temporary(FailureKind::Credentials, cause));
         }
         let auth =
             Auth::new(Mechanism::Xoauth2, self.credentials.clone(), None).map_err(refused)?;
@@ -146,16 +144,16 @@ impl Server {
         Ok(Self { name, port, mode, parameters, trust: Trust::of_system(), hello })
     }
 
-    /// What to add to an error when the port is for another kind of TLS.
-    pub(super) const fn hint(&self) -> &'static str {
+    /// The text to append to an error if the port is usually for another TLS mode.
+    pub(super) const fn tls_mode_hint(&self) -> Option<&'static str> {
         match (self.port, self.mode) {
-            (465, TlsMode::Starttls | TlsMode::None) => "; port 465 needs tls = \"implicit\"",
-            (25 | 587, TlsMode::Implicit) => "; this port needs tls = \"starttls\"",
-            _ => "",
+            (465, TlsMode::Starttls | TlsMode::None) => Some("; port 465 needs tls = \"implicit\""),
+            (25 | 587, TlsMode::Implicit) => Some("; this port needs tls = \"starttls\""),
+            _ => None,
         }
     }
 
-    /// Returns the answer of the server. Neither it nor an error holds a secret.
+    /// Sends `message`, and returns the server's response. Secrets are masked in it and in errors.
     pub(super) async fn send(
         &self,
         login: Option<Login>,
@@ -166,9 +164,10 @@ impl Server {
         let outcome = self.converse(login.as_ref(), envelope, message, limit).await;
         let secrets = login.map(|login| login.secrets).unwrap_or_default();
         let shown = |text: &str| one_line(&secrets.masked(text), QUOTED_CHARACTERS);
-        outcome
-            .map(|answer| shown(&answer))
-            .map_err(|error| SendError { cause: shown(&error.cause), ..error })
+        outcome.map(|answer| shown(&answer)).map_err(|error| {
+            let error = SendError { cause: shown(&error.cause), ..error };
+            if self.tls_mode_hint().is_some() { blame_tls(error) } else { error }
+        })
     }
 
     async fn converse(
@@ -190,11 +189,12 @@ impl Server {
             connection.command(mail).await.map_err(about_server)?;
             connection.command(Rcpt::new(to.clone(), vec![])).await.map_err(about_recipient)?;
             connection.command(Data).await.map_err(about_server)?;
-            Ok((connection.message(message).await.map_err(about_content)?, connection))
+            let answer = connection.message(message).await.map_err(about_content)?;
+            Ok::<_, SendError>((answer, connection))
         };
         let (answer, mut connection) = timeout(limit, sending).await.map_err(|_| {
             let limit = humantime::format_duration(limit);
-            SendError::temporary("timeout", format_args!("no response within {limit}"))
+            SendError::temporary(FailureKind::Timeout, format_args!("no response within {limit}"))
         })??;
         // The server has the e-mail, whatever it answers to that.
         timeout(QUIT_LIMIT, connection.quit()).await.ok();
@@ -202,12 +202,18 @@ impl Server {
     }
 
     async fn connect(&self) -> Result<AsyncSmtpConnection, SendError> {
-        let (address, hello) = ((&*self.name, self.port), &self.hello);
+        let (addresses, hello) = (self.resolve().await?, &self.hello);
         let tls = (self.mode == TlsMode::Implicit).then(|| self.parameters.clone());
-        let connecting = AsyncSmtpConnection::connect_tokio1(address, None, hello, tls, None);
+        let connecting =
+            AsyncSmtpConnection::connect_tokio1(addresses.as_slice(), None, hello, tls, None);
         let mut connection = connecting.await.map_err(about_server)?;
         if self.mode == TlsMode::Starttls {
-            connection.starttls(self.parameters.clone(), hello).await.map_err(about_server)?;
+            let upgraded = connection.starttls(self.parameters.clone(), hello).await;
+            // lettre reports a server without STARTTLS as an error of the client.
+            upgraded.map_err(|error| match error.is_client() {
+                true => blame_tls(about_server(error)),
+                false => about_server(error),
+            })?;
         }
         if self.mode != TlsMode::None {
             self.verify(&connection)?;
@@ -215,14 +221,29 @@ impl Server {
         Ok(connection)
     }
 
+    /// lettre could resolve the name itself, but its error would not tell a failed lookup from a
+    /// failed connection.
+    async fn resolve(&self) -> Result<Vec<SocketAddr>, SendError> {
+        let addresses = lookup_host((&*self.name, self.port)).await.map_err(|error| {
+            let kind = FailureKind::Connect(ConnectFailure::Dns);
+            SendError::temporary(kind, format_args!("Connection error: {error}"))
+        })?;
+        Ok(addresses.collect())
+    }
+
     fn verify(&self, connection: &AsyncSmtpConnection) -> Result<(), SendError> {
-        let refused = |cause: &dyn fmt::Display| SendError::temporary("tls", cause);
-        let chain = connection.certificate_chain().map_err(|error| refused(&error))?;
+        use ConnectFailure::{Certificate, Tls};
+        let failed = |failure, cause: &dyn fmt::Display| {
+            SendError::temporary(FailureKind::MailTls(failure), cause)
+        };
+        let chain = connection.certificate_chain().map_err(|error| failed(Tls, &error))?;
         let chain: Vec<CertificateDer<'_>> = chain.into_iter().map(Into::into).collect();
-        let (own, others) = chain.split_first().ok_or_else(|| refused(&"it has no certificate"))?;
-        let name = ServerName::try_from(&*self.name).map_err(|error| refused(&error))?;
-        let verified = self.trust.verify_server_cert(own, others, &name, &[], UnixTime::now());
-        verified.map(drop).map_err(|error| refused(&error))
+        let (leaf, intermediates) =
+            chain.split_first().ok_or_else(|| failed(Certificate, &"it has no certificate"))?;
+        let name = ServerName::try_from(&*self.name).map_err(|error| failed(Tls, &error))?;
+        let verified =
+            self.trust.verify_server_cert(leaf, intermediates, &name, &[], UnixTime::now());
+        verified.map(drop).map_err(|error| failed(Certificate, &error))
     }
 }
 
@@ -243,24 +264,32 @@ fn given_id(name: String) -> ClientId {
 }
 
 fn about_server(error: Error) -> SendError {
-    let class = match error.status() {
-        Some(code) => format!("smtp_{code}"),
-        None if error.is_timeout() => "timeout".to_owned(),
-        None if error.is_tls() => "tls".to_owned(),
-        None => "connect".to_owned(),
+    let kind = match error.status() {
+        Some(code) => FailureKind::SmtpStatus(code.into()),
+        None if error.is_timeout() => FailureKind::Timeout,
+        None if error.is_tls() => FailureKind::MailTls(ConnectFailure::Tls),
+        None => FailureKind::Connect(ConnectFailure::of(&error)),
     };
-    SendError::temporary(class, causes(&error))
+    SendError::temporary(kind, causes(&error))
 }
 
+/// Attributes a connection failure to TLS, unless it has a known cause.
+fn blame_tls(mut error: SendError) -> SendError {
+    if error.kind == FailureKind::Connect(ConnectFailure::Other) {
+        error.kind = FailureKind::Connect(ConnectFailure::Tls);
+    }
+    error
+}
+
+/// The error for a failed `RCPT`. It is permanent only if the address itself is wrong.
 fn about_recipient(error: Error) -> SendError {
-    let code = error.status().map(|code| code.to_string()).unwrap_or_default();
-    let error = about_server(error);
-    // Servers refuse with the same codes for their policy and for a full mailbox.
-    let cause = error.cause.to_lowercase();
-    let may_be_mended = ["5.7.", "5.2.2", "relay", "quota"].iter().any(|word| cause.contains(word));
-    let is_permanent =
-        ABOUT_ADDRESS.contains(&&*code) && (cause.contains("5.1.1 ") || !may_be_mended);
-    if is_permanent { SendError::permanent(error.class, error.cause) } else { error }
+    let is_about_address = error.status().is_some_and(|code| ABOUT_ADDRESS.contains(&code.into()));
+    // Servers use the same codes for their policy and for a full mailbox, so their text decides.
+    let text = causes(&error).to_lowercase();
+    let may_be_mended = ["5.7.", "5.2.2", "relay", "quota"].iter().any(|word| text.contains(word));
+    let is_permanent = is_about_address && (text.contains("5.1.1 ") || !may_be_mended);
+    let retry = if is_permanent { Retry::Never } else { Retry::Later };
+    SendError { retry, ..about_server(error) }
 }
 
 /// A filter or a limit on size refuses the same e-mail each time, and later ones would wait behind it.

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use super::service::Service;
 use crate::notifications::sender::endpoint::{Endpoint, HttpAnswer};
-use crate::notifications::sender::{Retry, SendError, Sent};
+use crate::notifications::sender::{FailureKind, Retry, SendError, Sent};
 
 impl dyn Service {
     pub(super) fn judge(
@@ -23,7 +23,7 @@ impl dyn Service {
             let remedy = "check url, and whether a proxy asks for a login";
             let cause =
                 format!("{} with a web page, as the service never does; {remedy}", sent.how);
-            return Err(SendError::temporary("web_page", cause));
+            return Err(SendError::temporary(FailureKind::WebPage, cause));
         }
         Ok(Sent { pause: self.announced_pause(&answer), ..sent })
     }

@@ -45,19 +45,21 @@ pub(super) const STORED: &str = "__stored";
 pub(super) const RESULT: &str = "__result";
 pub(super) const WRITTEN: &str = "__written";
 
-pub(super) const TOO_MUCH: &str = "it makes more than 1 MiB of text; make it shorter";
-pub(super) const TOO_LONG: &str = "it runs for too long; make its loops shorter";
+/// The source of every error that ends a template for its use of memory or time.
+#[derive(Debug, thiserror::Error)]
+#[error("the template has exceeded its budget")]
+pub(super) struct OverBudget;
 
 fn refused(cause: &'static str) -> Error {
     Error::new(ErrorKind::InvalidOperation, cause)
 }
 
 pub(super) fn too_much() -> Error {
-    refused(TOO_MUCH)
+    refused("it makes more than 1 MiB of text; make it shorter").with_source(OverBudget)
 }
 
 pub(super) fn too_long() -> Error {
-    refused(TOO_LONG)
+    refused("it runs for too long; make its loops shorter").with_source(OverBudget)
 }
 
 fn within(bytes: usize, limit: usize) -> Result<usize, Error> {

@@ -1,0 +1,224 @@
+//! Describes why an attempt to send a notification failed, and whether to try again.
+//!
+//! Decisions read [`FailureKind`] and [`Retry`], never the message, so any message can be reworded.
+
+use std::borrow::Cow;
+use std::error::Error;
+use std::io;
+use std::time::Duration;
+
+use reqwest::StatusCode;
+
+/// A failed attempt to send a notification.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+#[error("{cause}")]
+pub(in crate::notifications) struct SendError {
+    pub(in crate::notifications) kind: FailureKind,
+    /// The message for people. It has no secrets, but may quote the server's response.
+    pub(in crate::notifications) cause: String,
+    pub(in crate::notifications) retry: Retry,
+}
+
+impl SendError {
+    pub(in crate::notifications) fn temporary(kind: FailureKind, cause: impl ToString) -> Self {
+        Self { kind, cause: cause.to_string(), retry: Retry::Later }
+    }
+
+    pub(in crate::notifications) fn permanent(kind: FailureKind, cause: impl ToString) -> Self {
+        Self { kind, cause: cause.to_string(), retry: Retry::Never }
+    }
+
+    /// The body of the notification cannot be produced.
+    pub(super) fn template(cause: impl ToString) -> Self {
+        Self::permanent(FailureKind::Template, cause)
+    }
+
+    /// Whether the same notification may be accepted later.
+    pub(in crate::notifications) const fn is_temporary(&self) -> bool {
+        matches!(self.retry, Retry::Later | Retry::After(_))
+    }
+}
+
+/// Whether another attempt may succeed.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(in crate::notifications) enum Retry {
+    Later,
+    /// The receiver has asked for this pause.
+    After(Duration),
+    /// The notification may be too long, so a part of it may succeed.
+    WithFewerAlerts,
+    Never,
+}
+
+/// What went wrong in an attempt.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(in crate::notifications) enum FailureKind {
+    /// No connection to the server could be established.
+    Connect(ConnectFailure),
+    /// TLS could not be set up for a mail server, or its certificate failed our verification.
+    MailTls(ConnectFailure),
+    /// The connection broke, or the response was not HTTP.
+    BrokenConnection,
+    /// A server or a program took too long.
+    Timeout,
+    /// A web server responded with this error status.
+    HttpStatus(u16),
+    /// A web server responded with a redirect, which is never followed.
+    Redirect,
+    /// An API responded with an HTML page, such as the sign-in page of a proxy.
+    WebPage,
+    /// A mail server responded with this error code.
+    SmtpStatus(u16),
+    /// A mail server or its OAuth provider did not accept the credentials.
+    Credentials,
+    /// The body of the notification could not be produced.
+    Template,
+    /// The notification is longer than the service allows.
+    TooLong,
+    /// A program could not be started, so it has done nothing.
+    ProgramStart,
+    /// A program ran and failed.
+    ProgramExit,
+    /// The broker does not permit publishing to the key.
+    PublishRefused,
+    /// The broker cannot take the message at the moment.
+    PublishNotAccepted,
+}
+
+impl FailureKind {
+    /// The value of `error.type` in traces. These values are released.
+    pub(super) fn label(self) -> Cow<'static, str> {
+        Cow::Borrowed(match self {
+            Self::HttpStatus(status) => return format!("http_{status}").into(),
+            Self::SmtpStatus(code) => return format!("smtp_{code}").into(),
+            Self::Connect(_) => "connect",
+            Self::MailTls(_) => "tls",
+            Self::BrokenConnection => "broken",
+            Self::Timeout => "timeout",
+            Self::Redirect => "redirect",
+            Self::WebPage => "web_page",
+            Self::Credentials => "login",
+            Self::Template => "template",
+            Self::TooLong => "length",
+            Self::ProgramStart => "start",
+            Self::ProgramExit => "exit_code",
+            Self::PublishRefused => "refused",
+            Self::PublishNotAccepted => "not_accepted",
+        })
+    }
+
+    /// Whether the failure will last until somebody corrects a setting, such as a token or a URL.
+    pub(in crate::notifications) const fn is_misconfiguration(self) -> bool {
+        match self {
+            Self::HttpStatus(408 | 429) => false,
+            Self::HttpStatus(400..=499)
+            | Self::Credentials
+            | Self::Redirect
+            | Self::ProgramStart => true,
+            _ => false,
+        }
+    }
+
+    /// The failure and its remedy, without any text from the server's response or certificate.
+    ///
+    /// An admin of the dashboard chooses which URL the hub calls. If errors quoted the response,
+    /// the admin could read every server that the hub can reach.
+    pub(in crate::notifications) fn short_reason(self) -> String {
+        let reason = match self {
+            Self::HttpStatus(status) => return describe_http_status(status),
+            Self::SmtpStatus(code) => {
+                let remedy = "check the sender, the recipients and the credentials";
+                return format!("the mail server responded {code}; {remedy}");
+            }
+            Self::Connect(failure) | Self::MailTls(failure) => failure.short_reason(),
+            Self::BrokenConnection => {
+                "the connection broke, or the response is no HTTP; check the address"
+            }
+            Self::Timeout => "the server did not respond in time; check the address and the port",
+            Self::Redirect => {
+                "the server responded with a redirect; use the address that it leads to"
+            }
+            Self::WebPage => "the server responded with a web page; check the address",
+            Self::Credentials => "the server refused the credentials; check user and password",
+            Self::Template => "the template failed; correct it",
+            Self::TooLong => "the notification is too long",
+            // The dashboard cannot create channels that fail in these ways.
+            Self::ProgramStart
+            | Self::ProgramExit
+            | Self::PublishRefused
+            | Self::PublishNotAccepted => ConnectFailure::Other.short_reason(),
+        };
+        reason.to_owned()
+    }
+}
+
+fn describe_http_status(status: u16) -> String {
+    let remedy = match status {
+        401 | 403 => "check the token or key",
+        404 | 405 | 410 => "check the address",
+        408 | 429 | 500.. => "try again later",
+        _ => "check the settings",
+    };
+    let name = StatusCode::from_u16(status).ok().and_then(|status| status.canonical_reason());
+    let name = name.map(|name| format!(" {name}")).unwrap_or_default();
+    format!("the server responded {status}{name}; {remedy}")
+}
+
+/// Why no connection could be established.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(in crate::notifications) enum ConnectFailure {
+    /// The server's name could not be resolved.
+    Dns,
+    Refused,
+    /// The server's certificate is missing or not trusted.
+    Certificate,
+    /// The TLS handshake failed for another reason.
+    Tls,
+    Other,
+}
+
+impl ConnectFailure {
+    /// Classifies `error` by the types in its chain of sources. A failed name lookup has no type
+    /// of its own, so the caller must recognize that.
+    pub(super) fn of(error: &(dyn Error + 'static)) -> Self {
+        let mut chain = std::iter::successors(Some(error), |&error| source_of(error));
+        chain.find_map(Self::of_one).unwrap_or(Self::Other)
+    }
+
+    fn of_one(error: &(dyn Error + 'static)) -> Option<Self> {
+        use rustls::Error::{InvalidCertificate, NoCertificatesPresented};
+        if let Some(error) = error.downcast_ref::<rustls::Error>() {
+            let is_certificate = matches!(error, InvalidCertificate(_) | NoCertificatesPresented);
+            return Some(if is_certificate { Self::Certificate } else { Self::Tls });
+        }
+        match error.downcast_ref::<io::Error>()?.kind() {
+            io::ErrorKind::ConnectionRefused => Some(Self::Refused),
+            // The TLS library reports this when the server closes the connection too early.
+            io::ErrorKind::UnexpectedEof => Some(Self::Tls),
+            _ => None,
+        }
+    }
+
+    const fn short_reason(self) -> &'static str {
+        match self {
+            Self::Dns => "the server's name is not known; check the address",
+            Self::Refused => "the connection was refused; check the address and the port",
+            Self::Certificate => {
+                "the hub does not trust the server's certificate; check the name in the address"
+            }
+            Self::Tls => "TLS failed; check that the server has it on this port",
+            Self::Other => "the hub cannot connect to the server; check the address and the port",
+        }
+    }
+}
+
+/// Like [`Error::source`], but without skipping the error that an [`io::Error`] wraps.
+fn source_of<'a>(error: &'a (dyn Error + 'static)) -> Option<&'a (dyn Error + 'static)> {
+    match error.downcast_ref::<io::Error>() {
+        Some(wrapper) => Some(wrapper.get_ref()?),
+        None => error.source(),
+    }
+}
+
+#[cfg(test)]
+mod tests;
