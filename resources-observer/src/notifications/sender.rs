@@ -205,9 +205,14 @@ impl Sender {
         }
     }
 
-    /// How often the service needs each raised alert again. Alertmanager has them only in memory.
+    /// The email address with this index; `None` for other types of channels.
+    pub(super) fn email_address(&self, index: usize) -> Option<&str> {
+        if let Self::Email(email) = self { email.addresses().nth(index) } else { None }
+    }
+
+    /// How often the service must be sent each raised alert again, if it forgets alerts.
     pub(super) fn resend_every(&self) -> Option<Duration> {
-        (self.kind() == "alertmanager").then_some(Duration::from_secs(60))
+        if let Self::Preset(preset) = self { preset.resend_every() } else { None }
     }
 
     /// Whether the service keeps the state of each alert, and closes it at the first end.
@@ -226,7 +231,7 @@ impl Sender {
 
     /// Whether an incident stays open at the service after an end that does not resolve it.
     pub(super) fn keeps_incidents_open(&self) -> bool {
-        matches!(self.kind(), "pagerduty" | "opsgenie" | "jsm")
+        matches!(self, Self::Preset(preset) if preset.keeps_incidents_open())
     }
 }
 

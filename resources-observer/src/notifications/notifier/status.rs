@@ -42,11 +42,9 @@ impl Notifier {
 
     pub(in crate::notifications) fn failed(&mut self, attempt: &FailedAttempt, now_ms: u64) {
         let FailedAttempt { receiver, cause, is_lasting } = attempt;
-        let key = &self.config.receivers[*receiver].key;
-        let cause = match key.split_once(" to ") {
-            Some((_, address)) if !cause.contains(address) => {
-                note_of(&format!("{address}: {cause}"))
-            }
+        let address = self.config.receivers[*receiver].address;
+        let cause = match self.config.reaction_of(*receiver).sender.email_address(address) {
+            Some(address) if !cause.contains(address) => note_of(&format!("{address}: {cause}")),
             _ => note_of(cause),
         };
         let state = &mut self.receivers[*receiver];

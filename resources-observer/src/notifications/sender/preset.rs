@@ -9,6 +9,8 @@ mod request;
 mod service;
 mod services;
 
+use std::time::Duration;
+
 use reqwest::header::{AUTHORIZATION, HeaderMap};
 use resources_core::service::settings_file::Mistake;
 use serde::Deserialize;
@@ -109,6 +111,14 @@ impl Preset {
     /// Whether the service has an incident for each alert, so that it needs a request for each.
     pub(in crate::notifications) const fn opens_incidents(&self) -> bool {
         self.kind.opens_incidents
+    }
+
+    pub(super) const fn keeps_incidents_open(&self) -> bool {
+        self.kind.keeps_incidents_open
+    }
+
+    pub(super) const fn resend_every(&self) -> Option<Duration> {
+        self.kind.resend_every
     }
 
     /// Most notifications per minute by default: no more than the service takes for long.

@@ -35,6 +35,10 @@ pub(super) struct Kind {
     pub(super) most_parallel: usize,
     /// Whether it has an incident for each alert, so that it needs a request for each.
     pub(super) opens_incidents: bool,
+    /// Whether an incident stays open when its alert ends for a reason that does not resolve it.
+    pub(super) keeps_incidents_open: bool,
+    /// How often each raised alert must be sent again, if the service has alerts only in memory.
+    pub(super) resend_every: Option<Duration>,
     pub(super) priorities: Option<Scale>,
 }
 
@@ -50,6 +54,8 @@ impl Kind {
             per_minute: 60,
             most_parallel: usize::MAX,
             opens_incidents: false,
+            keeps_incidents_open: false,
+            resend_every: None,
             priorities: None,
         }
     }

@@ -1,5 +1,3 @@
-use std::time::Duration;
-
 use reqwest::StatusCode;
 use resources_core::contract::EndReason::{self, *};
 use serde_json::{Value, json};

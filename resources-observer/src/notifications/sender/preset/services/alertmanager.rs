@@ -1,5 +1,7 @@
 //! Alertmanager.
 
+use std::time::Duration;
+
 use resources_model::zone::timestamp;
 use serde::Deserialize;
 use serde_json::json;
@@ -12,6 +14,7 @@ pub(super) const KIND: Kind = Kind {
     shown_paths: &["api/v2/alerts", "api/v1/alerts"],
     per_minute: 1_000,
     opens_incidents: true,
+    resend_every: Some(Duration::from_secs(60)),
     priorities: Some(Scale::SEVERITY),
     ..Kind::of::<Alertmanager>()
 };

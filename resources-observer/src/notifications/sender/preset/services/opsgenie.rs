@@ -15,6 +15,7 @@ pub(super) const KIND: Kind = Kind {
     shown_paths: &["v2/alerts", "v1/json/*"],
     longest: Longest::Characters(15_000),
     opens_incidents: true,
+    keeps_incidents_open: true,
     priorities: Some(Scale {
         numbers: Some(1..=5),
         words: &["P1", "P2", "P3", "P4", "P5"],

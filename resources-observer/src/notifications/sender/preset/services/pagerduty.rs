@@ -13,6 +13,7 @@ pub(super) const KIND: Kind = Kind {
     longest: Longest::Characters(1_024),
     per_minute: 120,
     opens_incidents: true,
+    keeps_incidents_open: true,
     priorities: Some(Scale::SEVERITY),
     ..Kind::of::<PagerDuty>()
 };
