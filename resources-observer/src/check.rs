@@ -79,14 +79,14 @@ fn check(
     let page = folder.of(Part::Rules.name()).map(|part| part.join(Part::Rules.file_name()));
     let page = page.filter(is_there);
     let folder = if page.is_some() { folder.clone() } else { SettingsDir::default() };
-    let InForce { rules, reactions } = editing::read(&RulesFile, source, &folder)?;
+    let InForce { rules, channels } = editing::read(&RulesFile, source, &folder)?;
     let mut heading = heading(source, of_service.as_ref(), unit)?;
     if let Some(page) = page {
         heading += &format!(" The dashboard adds {}.", page.display());
     }
     heading.push('\n');
-    let reactions = reactions.unwrap_or_default();
-    Ok(Checked { rules, reactions, heading, is_of_service: unit.is_some() })
+    let channels = channels.unwrap_or_default();
+    Ok(Checked { rules, reactions: channels, heading, is_of_service: unit.is_some() })
 }
 
 /// Says which file `source` is. That of the service must be readable by the service.

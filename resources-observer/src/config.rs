@@ -68,8 +68,8 @@ pub struct ReloadingSettings {
 
 /// Rules that never change.
 impl From<Settings> for ReloadingSettings {
-    fn from(Settings { rules, reactions, state, dry_run }: Settings) -> Self {
-        let (_, in_force) = watch::channel(InForce { rules, reactions: Some(reactions) });
+    fn from(Settings { rules, reactions: channels, state, dry_run }: Settings) -> Self {
+        let (_, in_force) = watch::channel(InForce { rules, channels: Some(channels) });
         Self { in_force, state, dry_run }
     }
 }
@@ -83,9 +83,9 @@ impl ObserverArgs {
     /// # Errors
     /// Names the setting, or the file and its line, and what is allowed.
     pub fn settings(&self) -> Result<Settings, Failure> {
-        let (rules, reactions) =
+        let (rules, channels) =
             self.rules.as_deref().map(read_rules).transpose()?.unwrap_or_default();
-        Ok(Settings { rules, reactions, state: self.location()?, dry_run: self.dry_run })
+        Ok(Settings { rules, reactions: channels, state: self.location()?, dry_run: self.dry_run })
     }
 
     /// Like [`settings`](Self::settings), but the rules are reloaded. Without `--rules` they come from

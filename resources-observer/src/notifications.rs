@@ -51,7 +51,7 @@ use resources_model::jobs::TokenDigest;
 use tokio::sync::watch;
 
 pub(crate) use self::config::OF_PAGE;
-use self::config::{Config, Reaction};
+use self::config::{Channel, Config};
 pub(crate) use self::in_force::InForce;
 pub(crate) use self::notifier::REPAIR;
 use self::sender::Sender;
@@ -89,7 +89,7 @@ impl Channels {
     }
 
     pub(crate) fn has_summaries(&self) -> bool {
-        self.0.reactions.iter().any(|reaction| reaction.summary.is_some())
+        self.0.channels.iter().any(|channel| channel.summary.is_some())
     }
 
     /// Sends the heartbeat of the rules file, if it has one, while `link` is up.
@@ -102,17 +102,17 @@ impl Channels {
     /// How long the [`test`](Self::test) of a reaction takes at most; `None` when that depends on the broker.
     #[must_use]
     pub fn longest_try(&self, name: &str) -> Option<Duration> {
-        let Reaction { sender, limits, .. } = self.find(name)?;
+        let Channel { sender, limits, .. } = self.find(name)?;
         Some(sender.longest_attempt()? * if limits.per_alert { 2 } else { 1 })
     }
 
     /// Whether a reaction needs the broker to be tested.
     #[must_use]
     pub fn needs_broker(&self, name: &str) -> bool {
-        self.find(name).is_some_and(|reaction| matches!(reaction.sender, Sender::Publish(_)))
+        self.find(name).is_some_and(|channel| matches!(channel.sender, Sender::Publish(_)))
     }
 
-    fn find(&self, name: &str) -> Option<&Reaction> {
-        self.0.reactions.iter().find(|reaction| *reaction.name == *name)
+    fn find(&self, name: &str) -> Option<&Channel> {
+        self.0.channels.iter().find(|channel| *channel.name == *name)
     }
 }

@@ -23,8 +23,8 @@ impl Format for RulesFile {
 
     fn parse(&self, path: &str, text: &str) -> Result<InForce, Failure> {
         let rules = Rules::parse(path, text).map_err(Failure::settings)?;
-        let reactions = Channels::parse(path, text).map_err(Failure::settings)?;
-        Ok(InForce { rules, reactions: Some(reactions) })
+        let channels = Channels::parse(path, text).map_err(Failure::settings)?;
+        Ok(InForce { rules, channels: Some(channels) })
     }
 
     fn named_files(&self, text: &str) -> Vec<PathBuf> {
@@ -33,7 +33,7 @@ impl Format for RulesFile {
 
     /// Secrets are not copied, so a start without one of them has only the rules for alerts.
     fn parse_part(&self, path: &str, text: &str) -> Option<(InForce, &'static str)> {
-        let part = InForce { rules: Rules::parse(path, text).ok()?, reactions: None };
+        let part = InForce { rules: Rules::parse(path, text).ok()?, channels: None };
         Some((part, "Alerts are raised by the previous rules, but nobody is notified"))
     }
 }
@@ -43,8 +43,8 @@ impl Format for RulesFile {
 /// # Errors
 /// Names the file, and the line and what is allowed there.
 pub fn read_rules(path: &Path) -> Result<(Rules, Channels), Failure> {
-    let InForce { rules, reactions } = Source::new(path).read(&RulesFile)?;
-    Ok((rules, reactions.unwrap_or_default()))
+    let InForce { rules, channels } = Source::new(path).read(&RulesFile)?;
+    Ok((rules, channels.unwrap_or_default()))
 }
 
 /// The files of secrets that the `text` of a rules file names, as `{ file = "PATH" }`.

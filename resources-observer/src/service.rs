@@ -59,7 +59,7 @@ async fn observe(
         broker: broker.clone(),
         to_notifier,
     };
-    let of_reactions = notifications::Wiring {
+    let notifier_wiring = notifications::Wiring {
         broker: broker.clone(),
         broker_limit: broker_limit(&bus),
         from_engine,
@@ -82,7 +82,7 @@ async fn observe(
         )
         .await
     };
-    let reactions = async {
+    let channels = async {
         if stop.is_cancelled() {
             return Ok(());
         }
@@ -90,7 +90,7 @@ async fn observe(
         notifications::run_with(
             in_force.clone(),
             mode,
-            Some(of_reactions),
+            Some(notifier_wiring),
             &state,
             alerts_bus.clone(),
             stop.clone(),
@@ -99,25 +99,25 @@ async fn observe(
     };
     // Polled in this order, so that the state of the alerts is opened first: of two observers that
     // start with the same files, one gets both.
-    let (alerts, reactions) = tokio::join!(biased; alerts, reactions);
-    alerts.and(reactions)
+    let (alerts, channels) = tokio::join!(biased; alerts, channels);
+    alerts.and(channels)
 }
 
 /// Logs the warnings about each version of the rules, and sends its heartbeat.
 async fn follow(mut in_force: watch::Receiver<InForce>, bus: Bus, is_dry_run: bool) {
     loop {
-        let InForce { rules, reactions } = in_force.borrow_and_update().clone();
-        let reactions = reactions.unwrap_or_default();
+        let InForce { rules, channels } = in_force.borrow_and_update().clone();
+        let channels = channels.unwrap_or_default();
         let of_bus =
             bus.inspectable().map_or_else(|| rules.warnings_without_broker(), |_| Vec::new());
-        for warning in [rules.warnings(), of_bus, reactions.warnings()].concat() {
+        for warning in [rules.warnings(), of_bus, channels.warnings()].concat() {
             tracing::warn!("rules: {warning}");
         }
         tokio::select! {
             Ok(()) = in_force.changed() => {}
             () = async {
                 if !is_dry_run {
-                    reactions.send_heartbeats(bus.link()).await;
+                    channels.send_heartbeats(bus.link()).await;
                 }
                 std::future::pending::<()>().await;
             } => {}

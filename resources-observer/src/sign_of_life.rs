@@ -114,7 +114,7 @@ mod tests {
         let (publisher, broker) = (bus.publisher(), Broker::new(bus.link(), None));
         let (set_errors, mistakes) = watch::channel(Vec::new());
         let rules = Rules::parse("r", "check.shop.places = 2").unwrap();
-        let (_, in_force) = watch::channel(InForce { rules, reactions: None });
+        let (_, in_force) = watch::channel(InForce { rules, channels: None });
         tokio::spawn(Signs { heartbeats, publisher, broker, mistakes, in_force }.publish());
         let mut next = async || {
             let delivery = timeout(EVERY * 9, stream.next()).await.ok()??;
@@ -138,7 +138,7 @@ mod tests {
     }
 
     #[test]
-    fn a_sign_with_too_many_targets_keeps_those_that_fail() {
+    fn a_sign_with_too_many_channels_keeps_those_that_fail() {
         let mut targets = vec![TargetStatus::new("x".repeat(64), "log"); 5_000];
         targets[4_999].failing_since_ms = Some(1);
         let body = message(0, SignOfLife::new(1, targets), 0).unwrap().body;

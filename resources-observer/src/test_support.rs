@@ -65,7 +65,7 @@ impl SimulatedObserver {
         file: &Path,
         time: Time,
     ) -> Result<Self, OpenError> {
-        let config = InForce { rules, reactions: Some(channels) };
+        let config = InForce { rules, channels: Some(channels) };
         let state = Location::File(file.to_owned());
         let evaluator = Evaluator::open(&config, &state, true, time.into())?;
         let notifier = SimulatedNotifier::open(&config, &state, time.into())?;
@@ -74,7 +74,7 @@ impl SimulatedObserver {
 
     /// Applies another rules file.
     pub fn reload(&mut self, (rules, channels): (Rules, Channels), time: Time) {
-        self.config = InForce { rules, reactions: Some(channels) };
+        self.config = InForce { rules, channels: Some(channels) };
         self.evaluator.reload(&self.config, time.into());
         self.notifier.reload(self.config.clone(), time.into());
     }

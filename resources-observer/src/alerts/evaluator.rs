@@ -153,8 +153,8 @@ impl Evaluator {
         self.judge.set_rules(config.rules.clone());
         // Only a whole observer publishes reports, and only those of a state that is up to date.
         if let Some(notifier) = self.notifier.as_mut().filter(|_| self.has_past) {
-            self.judge.follow_jobs(config.reactions.as_ref(), now.ms);
-            notifier.has_summaries = config.reactions.as_ref().is_some_and(Channels::has_summaries);
+            self.judge.follow_jobs(config.channels.as_ref(), now.ms);
+            notifier.has_summaries = config.channels.as_ref().is_some_and(Channels::has_summaries);
             notifier.status = None;
         }
     }

@@ -40,8 +40,8 @@ pub(super) async fn publish(
     let topic = Topic::new(Report::KEY).ok()?;
     loop {
         let Hosts { hosts, known_since_ms } = hosts.recv().await?;
-        let reactions = in_force.borrow().reactions.clone().unwrap_or_default();
-        for report in reports(hosts, &reactions, known_since_ms) {
+        let channels = in_force.borrow().channels.clone().unwrap_or_default();
+        for report in reports(hosts, &channels, known_since_ms) {
             let message = Message::json(topic.clone(), &report, now_ms(), begin_trace()).ok()?;
             let warn = |error: &PublishError| {
                 tracing::warn!(
@@ -57,7 +57,7 @@ pub(super) async fn publish(
 }
 
 /// One report for all hosts with the same rules and notifications.
-fn reports(hosts: Vec<Reported>, reactions: &Channels, known_since_ms: u64) -> Vec<Report> {
+fn reports(hosts: Vec<Reported>, channels: &Channels, known_since_ms: u64) -> Vec<Report> {
     let report = |rules, notifications| Report {
         hosts: Vec::new(),
         rules,
@@ -71,7 +71,7 @@ fn reports(hosts: Vec<Reported>, reactions: &Channels, known_since_ms: u64) -> V
         if findings.is_crowded {
             tracing::warn!(%host, "{host}: {}", Findings::crowded());
         }
-        let notifications = reactions.lines_of_host(host, labels, rules);
+        let notifications = channels.lines_of_host(host, labels, rules);
         let rules = match findings.is_empty() {
             true => &*lines.entry(Arc::as_ptr(rules)).or_insert_with(|| rules.lines(findings)),
             false => &rules.lines(findings),

@@ -42,7 +42,7 @@ pub async fn run(
     alerts_bus: Bus,
     stop: CancellationToken,
 ) -> Result<(), Failure> {
-    let (_, in_force) = watch::channel(InForce { rules, reactions: None });
+    let (_, in_force) = watch::channel(InForce { rules, channels: None });
     run_with(in_force, None, state, bus, alerts_bus, stop).await
 }
 

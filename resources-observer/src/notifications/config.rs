@@ -31,7 +31,7 @@ const MAX_LISTED_UNDER_WAY: usize = 2_000;
 /// Reactions and the routes that lead to them.
 #[derive(Debug, Default)]
 pub(super) struct Config {
-    pub(super) reactions: Vec<Reaction>,
+    pub(super) channels: Vec<Channel>,
     pub(super) receivers: Vec<Receiver>,
     pub(super) routes: Vec<Route>,
     /// The address of the page, for links in notifications.
@@ -44,8 +44,8 @@ pub(super) struct Config {
 
 impl Config {
     /// The reaction of the receiver with this index.
-    pub(super) fn reaction_of(&self, receiver: usize) -> &Reaction {
-        &self.reactions[self.receivers[receiver].reaction]
+    pub(super) fn channel_of(&self, receiver: usize) -> &Channel {
+        &self.channels[self.receivers[receiver].channel]
     }
 
     /// `notification` for an attempt at `now_ms`.
@@ -53,14 +53,14 @@ impl Config {
         let timed = notification
             .for_attempt(Clock { zone: self.zone.clone(), now_ms })
             .linked(self.page.as_ref());
-        let asks = |reaction: &Reaction| reaction.name == timed.reaction && reaction.has_log_lines;
-        if self.reactions.iter().any(asks) { timed } else { timed.without_log_lines() }
+        let asks = |channel: &Channel| channel.name == timed.channel && channel.has_log_lines;
+        if self.channels.iter().any(asks) { timed } else { timed.without_log_lines() }
     }
 
     /// Whether anything is ever sent through the reaction with this index.
-    pub(super) fn is_used(&self, reaction: usize) -> bool {
-        self.reactions[reaction].summary.is_some()
-            || self.routes.iter().any(|route| route.to.contains(&reaction))
+    pub(super) fn is_used(&self, channel: usize) -> bool {
+        self.channels[channel].summary.is_some()
+            || self.routes.iter().any(|route| route.to.contains(&channel))
     }
 }
 
@@ -69,16 +69,16 @@ impl Config {
 #[derive(Debug)]
 pub(super) struct Receiver {
     /// The index of its reaction.
-    pub(super) reaction: usize,
+    pub(super) channel: usize,
     /// Which of the addresses of the reaction it is.
     pub(super) address: usize,
     /// Names it in the stored state.
     pub(super) key: Box<str>,
 }
 
-fn receivers(reactions: &[Reaction]) -> Vec<Receiver> {
+fn receivers(channels: &[Channel]) -> Vec<Receiver> {
     let mut receivers = Vec::new();
-    for (reaction, Reaction { name, sender, .. }) in reactions.iter().enumerate() {
+    for (channel, Channel { name, sender, .. }) in channels.iter().enumerate() {
         let keys: Vec<Box<str>> = match sender {
             Sender::Email(email) => {
                 email.addresses().map(|to| format!("{name} to {to}").into()).collect()
@@ -86,14 +86,14 @@ fn receivers(reactions: &[Reaction]) -> Vec<Receiver> {
             _ => vec![name.clone()],
         };
         let keys = keys.into_iter().enumerate();
-        receivers.extend(keys.map(|(address, key)| Receiver { reaction, address, key }));
+        receivers.extend(keys.map(|(address, key)| Receiver { channel, address, key }));
     }
     receivers
 }
 
 /// A way to notify people or programs.
 #[derive(Debug)]
-pub(super) struct Reaction {
+pub(super) struct Channel {
     pub(super) name: Box<str>,
     pub(super) sender: Sender,
     pub(super) limits: Limits,
@@ -212,9 +212,9 @@ impl TryFrom<String> for RateLimit {
 }
 
 /// The index of a reaction.
-pub(super) fn position(reactions: &[Reaction], name: &str) -> Result<usize, String> {
-    reactions.iter().position(|reaction| *reaction.name == *name).ok_or_else(|| {
-        let known: Vec<&str> = reactions.iter().map(|reaction| &*reaction.name).collect();
+pub(super) fn position(channels: &[Channel], name: &str) -> Result<usize, String> {
+    channels.iter().position(|channel| *channel.name == *name).ok_or_else(|| {
+        let known: Vec<&str> = channels.iter().map(|channel| &*channel.name).collect();
         let known = if known.is_empty() {
             "none; write [reaction.NAME]".to_owned()
         } else {
@@ -236,7 +236,7 @@ pub(super) fn parse(text: &str) -> Result<Config, Mistake> {
     let file = DeTable::parse(text).map_err(mistake)?;
     let span = file.span();
     let mut file = file.into_inner();
-    let mut reactions = Vec::new();
+    let mut channels = Vec::new();
     if let Some(tables) = file.remove("reaction") {
         for (name, table) in keys(tables)? {
             if !is_name(name.get_ref()) {
@@ -244,11 +244,11 @@ pub(super) fn parse(text: &str) -> Result<Config, Mistake> {
                                '-' and '_'";
                 return Err(Mistake::of(&name, allowed));
             }
-            let reaction = reaction(&name, table).map_err(|mistake| Mistake {
+            let channel = channel(&name, table).map_err(|mistake| Mistake {
                 reason: format!("notification channel {}: {}", name.get_ref(), mistake.reason),
                 ..mistake
             });
-            reactions.push(reaction?);
+            channels.push(channel?);
         }
     }
     if let Some(routes) = file.get("route").filter(|routes| routes.get_ref().as_array().is_none()) {
@@ -256,11 +256,11 @@ pub(super) fn parse(text: &str) -> Result<Config, Mistake> {
     }
     let FileTable { page_url, time_zone, heartbeat, job: job_tokens, route: routes } =
         read(Spanned::new(span, DeValue::Table(file)))?;
-    let routes = routes.into_iter().map(|table| route(table, &reactions));
+    let routes = routes.into_iter().map(|table| route(table, &channels));
     let routes = routes.collect::<Result<_, _>>()?;
     Ok(Config {
-        receivers: receivers(&reactions),
-        reactions,
+        receivers: receivers(&channels),
+        channels,
         routes,
         page: page_url.map(|url| url.0),
         zone: time_zone,
@@ -282,10 +282,7 @@ fn keys(table: Spanned<DeValue<'_>>) -> Result<DeTable<'_>, Mistake> {
     }
 }
 
-fn reaction(
-    name: &Spanned<Cow<'_, str>>,
-    table: Spanned<DeValue<'_>>,
-) -> Result<Reaction, Mistake> {
+fn channel(name: &Spanned<Cow<'_, str>>, table: Spanned<DeValue<'_>>) -> Result<Channel, Mistake> {
     let span = table.span();
     let mut table = keys(table)?;
     let Some(kind) = table.remove("type") else {
@@ -341,7 +338,7 @@ fn reaction(
         return Err(Mistake::at(at, reason));
     }
     let retry_for = Duration::from_millis(common.retry_for.map_or(retry_ms, |time| time.0));
-    Ok(Reaction {
+    Ok(Channel {
         name: name.get_ref().as_ref().into(),
         sender,
         limits,
@@ -352,14 +349,14 @@ fn reaction(
     })
 }
 
-fn route(table: Spanned<RouteTable>, reactions: &[Reaction]) -> Result<Route, Mistake> {
+fn route(table: Spanned<RouteTable>, channels: &[Channel]) -> Result<Route, Mistake> {
     let RouteTable { filter, to, group, after, stop } = table.get_ref();
     if to.is_empty() {
         return Err(Mistake::of(&table, "a route needs a notification channel: to = [\"NAME\"]"));
     }
-    let to = to.iter().map(|name| {
-        position(reactions, name.get_ref()).map_err(|reason| Mistake::of(name, reason))
-    });
+    let to = to
+        .iter()
+        .map(|name| position(channels, name.get_ref()).map_err(|reason| Mistake::of(name, reason)));
     let to = to.collect::<Result<_, _>>()?;
     let filter = filter
         .as_ref()

@@ -12,7 +12,7 @@ use tokio::sync::{mpsc, watch};
 use tokio_util::sync::CancellationToken;
 
 use super::delivery::{Assignment, DeliveryWorker, Outcome, Transport};
-use super::metrics::ReactionMetrics;
+use super::metrics::ChannelMetrics;
 use super::outbox::{Formed, MAX_PARALLEL};
 use super::{Config, Mode};
 
@@ -83,7 +83,7 @@ impl<T: Transport> Deliveries<T> {
     fn start(&mut self, key: Box<str>, assignment: Assignment) -> Started {
         let _entered = self.runtime.enter();
         self.last_number += 1;
-        let metrics = ReactionMetrics::of(&assignment.config.reaction_of(assignment.receiver).name);
+        let metrics = ChannelMetrics::of(&assignment.config.channel_of(assignment.receiver).name);
         let assignment = watch::Sender::new(assignment);
         let worker = DeliveryWorker {
             transport: self.transport.clone(),

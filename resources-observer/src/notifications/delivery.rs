@@ -14,11 +14,11 @@ use tokio::time::{Instant, sleep, sleep_until, timeout};
 use tokio_util::sync::CancellationToken;
 
 use super::message::{as_json, message};
-use super::metrics::ReactionMetrics;
+use super::metrics::ChannelMetrics;
 use super::notification::Notification;
 use super::outbox::Formed;
 use super::sender::{FailureKind, Retry, SendError, Sender, Sent};
-use super::{Config, Mode, Reaction};
+use super::{Channel, Config, Mode};
 
 /// Waits between attempts double from the first to the longest.
 const FIRST_WAIT: Duration = Duration::from_secs(1);
@@ -136,8 +136,8 @@ pub(super) struct Assignment {
 }
 
 impl Assignment {
-    fn reaction(&self) -> &Reaction {
-        self.config.reaction_of(self.receiver)
+    fn channel(&self) -> &Channel {
+        self.config.channel_of(self.receiver)
     }
 }
 
@@ -157,7 +157,7 @@ pub(super) struct DeliveryWorker<T> {
     /// must not wait when the broker refuses either.
     pub(super) publisher: Publisher,
     pub(super) outcomes: mpsc::Sender<(u64, Outcome)>,
-    pub(super) metrics: ReactionMetrics,
+    pub(super) metrics: ChannelMetrics,
     /// The receiver asked not to be called before this.
     pub(super) not_before: Mutex<Option<Instant>>,
     pub(super) stop: CancellationToken,
@@ -168,7 +168,7 @@ impl<T: Transport> DeliveryWorker<T> {
     pub(super) async fn run(self, mut notifications: mpsc::Receiver<Formed>) {
         let mut sending = FuturesUnordered::new();
         loop {
-            let has_room = sending.len() < self.assigned().reaction().limits.parallel;
+            let has_room = sending.len() < self.assigned().channel().limits.parallel;
             tokio::select! {
                 biased;
                 () = self.stop.cancelled() => break,
@@ -221,7 +221,7 @@ impl<T: Transport> DeliveryWorker<T> {
 
     fn log_only(&self, notification: &Notification) {
         let assigned = self.assigned();
-        let Reaction { name, sender, .. } = assigned.reaction();
+        let Channel { name, sender, .. } = assigned.channel();
         tracing::info!(
             reaction = &**name,
             notification = &*notification.id,
@@ -239,8 +239,8 @@ impl<T: Transport> DeliveryWorker<T> {
         let (mut from, mut most, mut undelivered) = (0, total, Undelivered::default());
         loop {
             let assigned = self.assigned();
-            let (config, Reaction { sender, retry_for, .. }) =
-                (&assigned.config, assigned.reaction());
+            let (config, Channel { sender, retry_for, .. }) =
+                (&assigned.config, assigned.channel());
             let part = |listed| self.for_attempt(&whole.part(listed, config.page.as_ref()));
             let mut count = most.min(total - from);
             while count > 1 && !sender.has_room_for(&part(from..from + count)) {
@@ -302,7 +302,7 @@ impl<T: Transport> DeliveryWorker<T> {
                 return Err(Stopped);
             }
             let assigned = assignment.borrow_and_update().clone();
-            let Reaction { name, sender, retry_for, is_of_page, .. } = assigned.reaction();
+            let Channel { name, sender, retry_for, is_of_page, .. } = assigned.channel();
             let address = assigned.config.receivers[assigned.receiver].address;
             let wait_until = next.max(*not_before()).filter(|until| *until > Instant::now());
             if let Some(until) = wait_until {
@@ -382,7 +382,7 @@ impl<T: Transport> DeliveryWorker<T> {
         cause: &str,
         attempts: u32,
     ) -> Result<(), Stopped> {
-        let name = &self.assigned().reaction().name.clone();
+        let name = &self.assigned().channel().name.clone();
         let tries = if attempts == 1 { "1 try" } else { &format!("{attempts} tries") };
         let reason = format!("notification channel {name} failed after {tries}: {cause}");
         let message = Topic::new(&format!("{name}.notification"))

@@ -99,9 +99,9 @@ impl<T: Transport> Dispatcher<T> {
         self.notifier.start()
     }
 
-    pub(super) fn reload(&mut self, InForce { rules, reactions }: InForce, now: Now) {
+    pub(super) fn reload(&mut self, InForce { rules, channels }: InForce, now: Now) {
         self.rules = rules;
-        if let Some(Channels(config)) = reactions {
+        if let Some(Channels(config)) = channels {
             self.send_stored();
             self.deliveries.configure(&config);
             self.notifier.reconfigure(config, now.ms);

@@ -9,7 +9,7 @@ use resources_model::alert_subject::{checks_host, hub_host};
 use resources_rules::{HostRules, Rules};
 
 use super::Channels;
-use super::config::{Config, PERIODS, Reaction};
+use super::config::{Channel, Config, PERIODS};
 use super::notification::example;
 use super::outbox::{Limits, Rate};
 use super::route::{Route, Target, as_cleared, listeners, targets};
@@ -18,14 +18,14 @@ impl Channels {
     /// Each reaction and each route in words; nothing when there is none.
     #[must_use]
     pub fn explain(&self) -> String {
-        let Config { reactions, routes, .. } = &*self.0;
+        let Config { channels, routes, .. } = &*self.0;
         let mut text = String::new();
-        if !reactions.is_empty() {
+        if !channels.is_empty() {
             text.push_str("\nReactions:\n");
         }
-        for (index, reaction) in reactions.iter().enumerate() {
+        for (index, channel) in channels.iter().enumerate() {
             // Writing to a string cannot fail.
-            writeln!(text, "  {:<10} {}", reaction.name, words(reaction)).ok();
+            writeln!(text, "  {:<10} {}", channel.name, words(channel)).ok();
             if !self.0.is_used(index) {
                 writeln!(text, "  {:<10} never used: no [[route]] leads to it", "").ok();
             }
@@ -50,7 +50,7 @@ impl Channels {
         } else {
             format!("alerts with {} go", route.filter)
         };
-        let to: Vec<&str> = route.to.iter().map(|index| &*self.0.reactions[*index].name).collect();
+        let to: Vec<&str> = route.to.iter().map(|index| &*self.0.channels[*index].name).collect();
         let stop = if route.stop { "; later routes are skipped" } else { "" };
         format!(
             "{filter} to {}, {}{stop}",
@@ -68,7 +68,7 @@ impl Channels {
     /// Which reactions notify of each kind of alert that `rules` can raise for `host`.
     #[must_use]
     pub fn explain_host_with(&self, host: &HostName, labels: &Labels, rules: &Rules) -> String {
-        if self.0.reactions.is_empty() {
+        if self.0.channels.is_empty() {
             return String::new();
         }
         let shown = |RuleText { name, text, .. }: &RuleText| {
@@ -96,7 +96,7 @@ impl Channels {
         labels: &Labels,
         rules: &HostRules,
     ) -> Vec<RuleText> {
-        if self.0.reactions.is_empty() {
+        if self.0.channels.is_empty() {
             return Vec::new();
         }
         let line = |(name, kind, resource): (String, _, Option<String>)| {
@@ -117,7 +117,7 @@ impl Channels {
         let reminders = targets(routes, &reminder, None);
         let mut ends = targets(routes, &as_cleared(alert), Some(alert));
         for target in listeners(routes, &reminder, &reminders) {
-            if !ends.iter().any(|known| known.reaction == target.reaction) {
+            if !ends.iter().any(|known| known.channel == target.channel) {
                 ends.push(target);
             }
         }
@@ -132,7 +132,7 @@ impl Channels {
 
     fn target_words(&self, targets: &[Target]) -> String {
         let words = |target: &Target| {
-            let Reaction { name, limits, .. } = &self.0.reactions[target.reaction];
+            let Channel { name, limits, .. } = &self.0.channels[target.channel];
             format!(
                 "{name}, {}",
                 wait_words(target.after_ms, if limits.per_alert { 0 } else { target.group_ms })
@@ -154,10 +154,9 @@ fn wait_words(after_ms: u64, group_ms: u64) -> String {
     }
 }
 
-fn words(reaction: &Reaction) -> String {
-    let Reaction {
-        sender, limits: Limits { rate, parallel, listed, per_alert }, retry_for, ..
-    } = reaction;
+fn words(channel: &Channel) -> String {
+    let Channel { sender, limits: Limits { rate, parallel, listed, per_alert }, retry_for, .. } =
+        channel;
     let rate = rate.map_or_else(String::new, |Rate { count, period_ms }| {
         let period = PERIODS.iter().find(|(_, ms, _)| *ms == period_ms);
         format!(", at most {count} times {}", period.map_or("", |(_, _, words)| words))
@@ -168,9 +167,9 @@ fn words(reaction: &Reaction) -> String {
         true => "one notification for each alert, at once".to_owned(),
         false => format!("lists up to {listed} alerts in one notification"),
     };
-    let logs = if reaction.has_log_lines { "; includes log lines" } else { "" };
-    let summary = reaction.summary.map(|schedule| format!("; gets {schedule}")).unwrap_or_default();
-    let origin = if reaction.is_of_page { "; created in the dashboard" } else { "" };
+    let logs = if channel.has_log_lines { "; includes log lines" } else { "" };
+    let summary = channel.summary.map(|schedule| format!("; gets {schedule}")).unwrap_or_default();
+    let origin = if channel.is_of_page { "; created in the dashboard" } else { "" };
     format!(
         "{}{rate}{parallel}; {lists}; retried for {}{logs}{summary}{origin}",
         sender.target(),

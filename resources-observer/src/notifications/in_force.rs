@@ -9,5 +9,5 @@ use super::Channels;
 pub(crate) struct InForce {
     pub(crate) rules: Rules,
     /// `None` while they cannot be used. Alerts and notifications wait until then.
-    pub(crate) reactions: Option<Channels>,
+    pub(crate) channels: Option<Channels>,
 }

@@ -26,7 +26,7 @@ pub(super) struct Metrics<Count, Value> {
     pub(super) waiting: Value,
 }
 
-pub(super) type ReactionMetrics = Metrics<Counter, Gauge>;
+pub(super) type ChannelMetrics = Metrics<Counter, Gauge>;
 
 const LABEL: &str = "reaction";
 
@@ -50,10 +50,10 @@ static FAMILIES: LazyLock<Metrics<Counters, Gauges>> = LazyLock::new(|| Metrics 
     waiting: gauges_by("resources_reaction_waiting_alerts", "Alerts waiting to be sent", LABEL),
 });
 
-impl ReactionMetrics {
-    pub(super) fn of(reaction: &str) -> Self {
+impl ChannelMetrics {
+    pub(super) fn of(channel: &str) -> Self {
         let Metrics { sent, retries, rejected, truncated, waiting } = &*FAMILIES;
-        let label = &[reaction];
+        let label = &[channel];
         Self {
             sent: sent.with_label_values(label),
             retries: retries.with_label_values(label),

@@ -27,7 +27,8 @@ pub(super) struct Notification {
     /// The same for each attempt, also after a restart, so that receivers can drop repeats.
     pub(super) id: Box<str>,
     /// The name of the reaction.
-    pub(super) reaction: Box<str>,
+    #[serde(rename = "reaction")]
+    pub(super) channel: Box<str>,
     pub(super) group: Counts,
     /// How many of the counted alerts are not listed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -145,15 +146,15 @@ impl Counts {
 impl Notification {
     /// About `counts` alerts, of which some are listed.
     pub(super) fn new(
-        reaction: &str,
+        channel: &str,
         group: Counts,
         alerts: Vec<Listed>,
         page: Option<&Url>,
     ) -> Self {
         Self {
             version: VERSION,
-            id: id_of(reaction, group, &alerts),
-            reaction: reaction.into(),
+            id: id_of(channel, group, &alerts),
+            channel: channel.into(),
             group,
             truncated: not_listed(group, &alerts),
             traceparent: alerts.first().and_then(|first| first.traceparent.clone()),
@@ -165,12 +166,12 @@ impl Notification {
         }
     }
 
-    pub(super) fn of_summary(reaction: &str, summary: Summary, page: Option<&Url>) -> Self {
-        let id = id_of(&format!("{reaction} {}", summary.to_ms), Counts::default(), &[]);
+    pub(super) fn of_summary(channel: &str, summary: Summary, page: Option<&Url>) -> Self {
+        let id = id_of(&format!("{channel} {}", summary.to_ms), Counts::default(), &[]);
         Self {
             id,
             summary: Some(summary),
-            ..Self::new(reaction, Counts::default(), Vec::new(), page)
+            ..Self::new(channel, Counts::default(), Vec::new(), page)
         }
     }
 
@@ -268,7 +269,7 @@ impl Notification {
         } else {
             self.alerts[listed.clone()].iter().for_each(|one| group.add(one.alert.state));
         }
-        Self::new(&self.reaction, group, self.alerts[listed].to_vec(), page)
+        Self::new(&self.channel, group, self.alerts[listed].to_vec(), page)
     }
 
     /// The notification of the end of its alerts.
@@ -276,7 +277,7 @@ impl Notification {
         let mut alerts = self.alerts.clone();
         alerts.iter_mut().for_each(|one| one.alert.state = AlertState::Cleared);
         let count = self.group.count;
-        Self::new(&self.reaction, Counts { count, raised: 0, cleared: count }, alerts, page)
+        Self::new(&self.channel, Counts { count, raised: 0, cleared: count }, alerts, page)
     }
 
     /// An example with the ends of as many alerts as there are reasons.
@@ -291,7 +292,7 @@ impl Notification {
     }
 
     /// An example to test a reaction with: one alert, or several of which some are not listed.
-    pub(super) fn made_up(reaction: &str, now_ms: u64, page: Option<&Url>, several: bool) -> Self {
+    pub(super) fn made_up(channel: &str, now_ms: u64, page: Option<&Url>, several: bool) -> Self {
         let host =
             |name: &str| name.parse().unwrap_or_else(|_| unreachable!("{name} is a host name"));
         let level = Alert {
@@ -317,7 +318,7 @@ impl Notification {
             }));
             group = Counts { count: 3, raised: 2, cleared: 1 };
         }
-        Self::new(reaction, group, alerts, page)
+        Self::new(channel, group, alerts, page)
     }
 }
 
@@ -349,9 +350,9 @@ fn not_listed(group: Counts, listed: &[Listed]) -> Option<u64> {
 
 /// The same for the same alerts of the same reaction. After a power cut the alerts may be grouped
 /// in another way; then the id differs, so that no receiver drops alerts that it does not have.
-fn id_of(reaction: &str, group: Counts, alerts: &[Listed]) -> Box<str> {
+fn id_of(channel: &str, group: Counts, alerts: &[Listed]) -> Box<str> {
     let mut digest = ring::digest::Context::new(&ring::digest::SHA256);
-    digest.update(reaction.as_bytes());
+    digest.update(channel.as_bytes());
     for count in [group.raised, group.cleared] {
         digest.update(&count.to_be_bytes());
     }
@@ -438,7 +439,7 @@ mod tests {
     }
 
     #[test]
-    fn the_id_covers_all_alerts_and_the_reaction() {
+    fn the_id_covers_all_alerts_and_the_channel() {
         let one = Notification::made_up("chat", 5, None, false);
         assert_eq!(one.id.len(), 32);
         assert_eq!(one.id, Notification::made_up("chat", 5, None, false).id);

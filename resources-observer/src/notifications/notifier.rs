@@ -29,7 +29,7 @@ use resources_model::zone::Zone;
 
 use self::store::{Restored, Store, StoredReceiver};
 use super::Config;
-use super::metrics::{ReactionMetrics, SKIPPED_SILENCES};
+use super::metrics::{ChannelMetrics, SKIPPED_SILENCES};
 use super::outbox::{Formed, Outbox};
 use super::router::{Beginning, MAX_SILENCES, NotifiedAlert, Router};
 use crate::engine_event::Traced;
@@ -65,7 +65,7 @@ pub(super) struct Notifier {
     /// Whether a target began or stopped to fail or to work.
     has_news: bool,
     /// One for each reaction.
-    metrics: Vec<ReactionMetrics>,
+    metrics: Vec<ChannelMetrics>,
     /// The last message that was received.
     position: Option<Position>,
     unstored_reports: u32,
@@ -111,7 +111,7 @@ impl Notifier {
             deliveries: Vec::new(),
             escalation_ms: None,
             has_news: false,
-            metrics: config.reactions.iter().map(|one| ReactionMetrics::of(&one.name)).collect(),
+            metrics: config.channels.iter().map(|one| ChannelMetrics::of(&one.name)).collect(),
             config,
             router,
             store,
@@ -152,7 +152,7 @@ impl Notifier {
         let states = std::mem::replace(&mut self.receivers, states);
         self.metrics.iter().for_each(|metrics| metrics.waiting.set(0));
         self.metrics =
-            self.config.reactions.iter().map(|one| ReactionMetrics::of(&one.name)).collect();
+            self.config.channels.iter().map(|one| ChannelMetrics::of(&one.name)).collect();
         for (receiver, ReceiverState { outbox, status, .. }) in former.receivers.iter().zip(states)
         {
             let stored = StoredReceiver { outbox, status: Some(status) };
@@ -168,7 +168,7 @@ impl Notifier {
         for (index, receiver) in self.config.receivers.iter().enumerate() {
             // Its settings may have been mended.
             self.router.retry_refused(&receiver.key, |_| true);
-            if self.config.reaction_of(index).sender.keeps_incidents_open() {
+            if self.config.channel_of(index).sender.keeps_incidents_open() {
                 self.router.incidents.receivers.push(receiver.key.clone());
             }
         }
@@ -186,7 +186,7 @@ impl Notifier {
             let state = &mut self.receivers[index];
             let is_own = *receiver.key == *key;
             let is_former =
-                status.is_none() && *self.config.reactions[receiver.reaction].name == *key;
+                status.is_none() && *self.config.channels[receiver.channel].name == *key;
             if is_own || is_former {
                 (state.outbox, state.has_changes) = (outbox.clone(), true);
                 state.status = status.clone().unwrap_or_default();
@@ -290,7 +290,7 @@ impl Notifier {
 
     pub(super) fn follow_removal(&mut self, removal: &Removal) {
         if let Some(successor) = &removal.successor {
-            if self.config.reactions.iter().any(|it| it.sender.resend_every().is_some()) {
+            if self.config.channels.iter().any(|it| it.sender.resend_every().is_some()) {
                 self.router.keep_first_host(&removal.host);
             }
             self.router.rename(&removal.host, successor);
@@ -348,16 +348,16 @@ impl Notifier {
     /// Forms the notifications that are due for the receiver with this index.
     fn form(&mut self, index: usize, now_ms: u64) {
         let Self { config, router, .. } = self;
-        let (receiver, reaction) = (&config.receivers[index], config.reaction_of(index));
+        let (receiver, channel) = (&config.receivers[index], config.channel_of(index));
         let ReceiverState { outbox, has_changes, .. } = &mut self.receivers[index];
         outbox.hold(router.reboot_wait_ms(&receiver.key, now_ms), |it| {
             router.may_wait_for_reboot(it)
         });
         while let Some(formed) =
-            outbox.form(&reaction.name, now_ms, &reaction.limits, config.page.as_ref())
+            outbox.form(&channel.name, now_ms, &channel.limits, config.page.as_ref())
         {
             let truncated = formed.notification.truncated.unwrap_or_default();
-            self.metrics[receiver.reaction].truncated.inc_by(truncated);
+            self.metrics[receiver.channel].truncated.inc_by(truncated);
             self.notifications.push((index, formed.clone()));
             (*has_changes, self.has_changes) = (true, true);
         }
@@ -370,7 +370,7 @@ impl Notifier {
     pub(super) fn due_ms(&self) -> Option<u64> {
         let outboxes = self.receivers.iter().enumerate();
         let due = outboxes.filter_map(|(index, state)| {
-            state.outbox.due_ms(&self.config.reaction_of(index).limits)
+            state.outbox.due_ms(&self.config.channel_of(index).limits)
         });
         due.chain(self.router.silences.due_ms()).chain(self.escalation_ms).min()
     }
@@ -385,8 +385,8 @@ impl Notifier {
             .filter(|(_, state)| state.has_changes)
             .map(|(receiver, state)| (&*receiver.key, &state.outbox, &state.status));
         self.store.write(&mut self.router, changed, &mut self.own, self.position)?;
-        for (reaction, metrics) in self.metrics.iter().enumerate() {
-            let own = outboxes().filter(|(receiver, _)| receiver.reaction == reaction);
+        for (channel, metrics) in self.metrics.iter().enumerate() {
+            let own = outboxes().filter(|(receiver, _)| receiver.channel == channel);
             let waiting = own.map(|(_, state)| state.outbox.alert_count()).max().unwrap_or(0);
             metrics.waiting.set(i64::try_from(waiting).unwrap_or(i64::MAX));
         }

@@ -277,7 +277,7 @@ impl Outbox {
     /// Forms a notification if one is due at `now_ms`.
     pub(super) fn form(
         &mut self,
-        reaction: &str,
+        channel: &str,
         now_ms: u64,
         limits: &Limits,
         page: Option<&Url>,
@@ -290,7 +290,7 @@ impl Outbox {
             Some(at) => self.queue.remove(at)?,
             None => self.group.take()?,
         };
-        let notification = Notification::new(reaction, counts, alerts, page);
+        let notification = Notification::new(channel, counts, alerts, page);
         if let Some(rate) = limits.rate {
             self.formed_ms.push_back(now_ms);
             while self.formed_ms.len() > rate.count {

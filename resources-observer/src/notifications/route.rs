@@ -29,14 +29,14 @@ impl Route {
         self.group_ms.unwrap_or(GROUP_MS)
     }
 
-    fn target(&self, reaction: usize, alert: &AlertMessage) -> Target {
+    fn target(&self, channel: usize, alert: &AlertMessage) -> Target {
         let is_flexible = self.group_ms.is_none();
-        let usual = Target { is_flexible, ..Target::new(reaction, self.usual_group_ms()) };
+        let usual = Target { is_flexible, ..Target::new(channel, self.usual_group_ms()) };
         match self.group_ms {
             group_ms if self.after_ms > 0 => {
-                Target { after_ms: self.after_ms, ..Target::new(reaction, group_ms.unwrap_or(0)) }
+                Target { after_ms: self.after_ms, ..Target::new(channel, group_ms.unwrap_or(0)) }
             }
-            None if is_urgent(alert) => Target::new(reaction, 0),
+            None if is_urgent(alert) => Target::new(channel, 0),
             None if is_failed_check(alert) => Target { group_ms: 0, ..usual },
             _ => usual,
         }
@@ -60,7 +60,7 @@ fn is_urgent(alert: &AlertMessage) -> bool {
 /// A reaction that notifies of an alert.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct Target {
-    pub(super) reaction: usize,
+    pub(super) channel: usize,
     pub(super) group_ms: u64,
     /// Its wait while another check is down that has just failed.
     pub(super) busy_group_ms: u64,
@@ -71,8 +71,8 @@ pub(super) struct Target {
 }
 
 impl Target {
-    pub(super) const fn new(reaction: usize, group_ms: u64) -> Self {
-        Self { reaction, group_ms, busy_group_ms: group_ms, is_flexible: false, after_ms: 0 }
+    pub(super) const fn new(channel: usize, group_ms: u64) -> Self {
+        Self { channel, group_ms, busy_group_ms: group_ms, is_flexible: false, after_ms: 0 }
     }
 }
 
@@ -105,9 +105,9 @@ pub(super) fn targets_after(
         if !route.filter.matches(&key, &fields) {
             continue;
         }
-        for &reaction in route.to.iter().filter(|_| waited_ms.contains(&route.after_ms)) {
-            let new = route.target(reaction, alert);
-            match targets.iter_mut().find(|target| target.reaction == reaction) {
+        for &channel in route.to.iter().filter(|_| waited_ms.contains(&route.after_ms)) {
+            let new = route.target(channel, alert);
+            match targets.iter_mut().find(|target| target.channel == channel) {
                 Some(known) => {
                     known.group_ms = known.group_ms.min(new.group_ms);
                     known.is_flexible &= new.is_flexible;
@@ -133,7 +133,7 @@ pub(super) fn listeners(
     notified: &[Target],
 ) -> Vec<Target> {
     let mut ends = targets(routes, &as_cleared(alert), None);
-    ends.retain(|end| notified.iter().any(|target| target.reaction == end.reaction));
+    ends.retain(|end| notified.iter().any(|target| target.channel == end.channel));
     ends
 }
 
@@ -174,7 +174,7 @@ mod tests {
     fn names(routes: &[Route], alert: &Alert, raised: Option<&Alert>) -> Vec<(usize, u64)> {
         let raised = raised.cloned().map(AlertMessage::from);
         let found = targets(routes, &alert.clone().into(), raised.as_ref());
-        found.iter().map(|target| (target.reaction, target.group_ms)).collect()
+        found.iter().map(|target| (target.channel, target.group_ms)).collect()
     }
 
     #[test]

@@ -163,9 +163,9 @@ impl Sender {
         }
         let failure = outcome.as_ref().err().map(|error| (error.kind.label(), &error.cause));
         let failure = failure.as_ref().map(|(class, cause)| StepError { class, cause });
-        let reaction = [("resources.reaction", notification.reaction.to_string())];
+        let channel = [("resources.reaction", notification.channel.to_string())];
         let other_traces = notification.alerts.iter().skip(1).filter_map(Listed::trace);
-        span.end_call(&format!("notify {kind}"), reaction, other_traces, failure);
+        span.end_call(&format!("notify {kind}"), channel, other_traces, failure);
         outcome
     }
 
@@ -242,7 +242,7 @@ fn one_line(text: &str, most_characters: usize) -> String {
 
 fn log(notification: &Notification) -> String {
     tracing::info!(
-        reaction = &*notification.reaction,
+        reaction = &*notification.channel,
         notification = &*notification.id,
         trace_id = notification.trace_id(),
         count = notification.group.count,

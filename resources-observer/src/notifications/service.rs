@@ -44,14 +44,14 @@ pub(crate) struct Wiring {
 /// # Errors
 /// When the state cannot be used, or the bus is closed before `stop`.
 pub async fn run(
-    reactions: Channels,
+    channels: Channels,
     mode: Mode,
     state: &Location,
     bus: Bus,
     stop: CancellationToken,
 ) -> Result<(), Failure> {
     let (_, in_force) =
-        watch::channel(InForce { rules: Rules::default(), reactions: Some(reactions) });
+        watch::channel(InForce { rules: Rules::default(), channels: Some(channels) });
     run_with(in_force, mode, None, state, bus, stop).await
 }
 
@@ -87,7 +87,7 @@ pub(crate) async fn run_with(
     )
     .map_err(|error| error.failure(&error))?;
     let start = dispatcher.start();
-    let names: Vec<&str> = config.reactions.iter().map(|reaction| &*reaction.name).collect();
+    let names: Vec<&str> = config.channels.iter().map(|channel| &*channel.name).collect();
     tracing::info!(
         reactions = names.join(", "),
         routes = config.routes.len(),
@@ -134,7 +134,7 @@ async fn first_config(
     wiring: &mut Wiring,
 ) -> (Rules, Arc<Config>) {
     loop {
-        if let InForce { rules, reactions: Some(Channels(config)) } =
+        if let InForce { rules, channels: Some(Channels(config)) } =
             in_force.borrow_and_update().clone()
         {
             return (rules, config);

@@ -55,7 +55,7 @@ impl Transport for Arc<Mutex<Servers>> {
         _publisher: &Publisher,
     ) -> Result<Sent, SendError> {
         let mut servers = lock(self);
-        if servers.failing.contains(&notification.reaction) {
+        if servers.failing.contains(&notification.channel) {
             let kind = FailureKind::Connect(ConnectFailure::Refused);
             return Err(SendError::temporary(kind, "connection refused"));
         }
@@ -88,7 +88,7 @@ impl SimulatedNotifier {
         let (bus, stop) = (Bus::open(BusConfig::in_memory("rejected")), CancellationToken::new());
         let deliveries =
             Deliveries::new(Arc::clone(&servers), Mode::Act, bus, report, mpsc::channel(1).0, stop);
-        let config = (config.rules.clone(), config.reactions.clone().unwrap_or_default().0);
+        let config = (config.rules.clone(), config.channels.clone().unwrap_or_default().0);
         let dispatcher = Dispatcher::open(config, &beside(state), deliveries, true, now)?;
         Ok(Self { dispatcher, servers, outcomes, publishing: None, runtime })
     }

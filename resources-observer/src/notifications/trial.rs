@@ -8,7 +8,7 @@ use resources_core::service::{Failure, now_ms};
 use tokio::time::timeout;
 
 use super::Channels;
-use super::config::{Reaction, position};
+use super::config::{Channel, position};
 use super::notification::Notification;
 use super::sender::{FailureKind, SendError, Sender, Sent};
 
@@ -25,8 +25,8 @@ impl Channels {
     /// # Errors
     /// When there is no such reaction, or the attempt failed for any of its receivers.
     pub async fn test(&self, name: &str, publisher: &Publisher) -> Result<String, Failure> {
-        let index = position(&self.0.reactions, name).map_err(Failure::settings)?;
-        let target = self.0.reactions[index].sender.target();
+        let index = position(&self.0.channels, name).map_err(Failure::settings)?;
+        let target = self.0.channels[index].sender.target();
         let (mut lines, mut failures) = (Vec::new(), Vec::new());
         for (shown, outcome) in self.send_example(index, publisher).await {
             let sent = format!("  sent: {}", shown.replace('\n', "\n        "));
@@ -45,9 +45,9 @@ impl Channels {
 
     /// The same for the page, which gets no text of an answer, and starts no program.
     pub(crate) fn trial(self, name: &str) -> Result<Trial, &'static str> {
-        let index = position(&self.0.reactions, name);
+        let index = position(&self.0.channels, name);
         let index = index.map_err(|_| "there is no notification of this name")?;
-        let success = match self.0.reactions[index].sender {
+        let success = match self.0.channels[index].sender {
             Sender::Exec(_) | Sender::Publish(_) => {
                 return Err("the dashboard cannot run a program or publish a message; use \
                             `resources observer test-reaction` on the hub");
@@ -68,13 +68,13 @@ impl Channels {
     }
 
     async fn send_example(&self, index: usize, publisher: &Publisher) -> Vec<Attempt> {
-        let Reaction { name, sender, limits, .. } = &self.0.reactions[index];
+        let Channel { name, sender, limits, .. } = &self.0.channels[index];
         let page = self.0.page.as_ref();
         let mut notifications = vec![Notification::made_up(name, now_ms(), page, false)];
         if limits.per_alert {
             notifications.push(notifications[0].cleared(page));
         }
-        let receivers = self.0.receivers.iter().filter(|receiver| receiver.reaction == index);
+        let receivers = self.0.receivers.iter().filter(|receiver| receiver.channel == index);
         let addresses: Vec<usize> = receivers.map(|receiver| receiver.address).collect();
         let mut attempts = Vec::new();
         for address in addresses {

@@ -7,9 +7,9 @@ use super::{Channels, job_tokens};
 impl Channels {
     /// One line for each route that no alert reaches.
     pub(super) fn unreachable_routes(&self) -> impl Iterator<Item = String> {
-        let Config { reactions, routes, .. } = &*self.0;
+        let Config { channels, routes, .. } = &*self.0;
         // The routes of the page stand in front and never stop. The numbers are those of the file.
-        let is_of_page = |route: &&Route| route.to.iter().all(|to| reactions[*to].is_of_page);
+        let is_of_page = |route: &&Route| route.to.iter().all(|to| channels[*to].is_of_page);
         let routes = &routes[routes.iter().take_while(is_of_page).count()..];
         let last = routes
             .iter()
@@ -22,10 +22,10 @@ impl Channels {
 
     /// The same, and one line for each reaction without a route and for each token that jobs share.
     pub(crate) fn warnings(&self) -> Vec<String> {
-        let reactions = &self.0.reactions;
+        let channels = &self.0.channels;
         let is_unused = |(index, _): &(usize, _)| !self.0.is_used(*index);
-        let unused = reactions.iter().enumerate().filter(is_unused).map(|(_, reaction)| {
-            let name = &reaction.name;
+        let unused = channels.iter().enumerate().filter(is_unused).map(|(_, channel)| {
+            let name = &channel.name;
             format!("[reaction.{name}] is never used; add a [[route]] with to = [\"{name}\"]")
         });
         unused
@@ -40,14 +40,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_unused_reaction_and_a_route_behind_a_stop_are_warnings() {
+    fn an_unused_channel_and_a_route_behind_a_stop_are_warnings() {
         let text = "reaction.a.type = 'log'\nreaction.b.type = 'log'\n\
                     route = [{ to = ['a'], stop = true }, { to = ['a'], where = 'kind=silent' }]";
-        let reactions = Channels::parse("r.toml", text).unwrap();
-        let warnings = reactions.warnings();
+        let channels = Channels::parse("r.toml", text).unwrap();
+        let warnings = channels.warnings();
         assert_eq!(warnings.len(), 2);
         assert!(warnings[0].starts_with("[reaction.b] is never used"));
-        assert!(reactions.explain().contains("[[route]] 2 is never reached"));
+        assert!(channels.explain().contains("[[route]] 2 is never reached"));
     }
 
     #[test]

@@ -25,8 +25,8 @@ pub(super) fn check(own: &Table, page: &Table) -> Result<(), Refusal> {
             return Err(Refusal::at(&[key], "write a list of tables"));
         }
     }
-    for (name, reaction) in page.get("reaction").and_then(Value::as_table).into_iter().flatten() {
-        check_reaction(own, name, reaction)?;
+    for (name, channel) in page.get("reaction").and_then(Value::as_table).into_iter().flatten() {
+        check_channel(own, name, channel)?;
     }
     let mut jobs = page.get("job").and_then(Value::as_table).into_iter().flatten();
     if let Some((name, _)) = jobs.find(|(name, _)| has_job(own, name)) {
@@ -37,20 +37,20 @@ pub(super) fn check(own: &Table, page: &Table) -> Result<(), Refusal> {
     routes.enumerate().try_for_each(|(index, route)| check_route(page, &index.to_string(), route))
 }
 
-pub(super) fn has_reaction(file: &Table, name: &str) -> bool {
-    file.get("reaction").is_some_and(|reactions| reactions.get(name).is_some())
+pub(super) fn has_channel(file: &Table, name: &str) -> bool {
+    file.get("reaction").is_some_and(|channels| channels.get(name).is_some())
 }
 
 fn has_job(file: &Table, name: &str) -> bool {
     file.get("job").is_some_and(|jobs| jobs.get(name).is_some())
 }
 
-fn check_reaction(own: &Table, name: &str, reaction: &Value) -> Result<(), Refusal> {
-    if has_reaction(own, name) {
+fn check_channel(own: &Table, name: &str, channel: &Value) -> Result<(), Refusal> {
+    if has_channel(own, name) {
         let reason = "the rules file has a notification channel of this name; choose another name";
         return Err(Refusal::at(&["reaction", name], reason));
     }
-    let text = |key: &str| reaction.get(key).and_then(Value::as_str).unwrap_or_default();
+    let text = |key: &str| channel.get(key).and_then(Value::as_str).unwrap_or_default();
     if matches!(text("type").to_ascii_lowercase().as_str(), "exec" | "publish") {
         let reason = "the dashboard cannot run a program or publish a message; use the rules file";
         return Err(Refusal::at(&["reaction", name, "type"], reason));
@@ -70,7 +70,7 @@ fn check_route(page: &Table, index: &str, route: &Value) -> Result<(), Refusal> 
         return Err(Refusal::at(&["route", index, "stop"], reason));
     }
     let mut names = route.get("to").and_then(Value::as_array).into_iter().flatten();
-    if names.any(|name| !name.as_str().is_some_and(|name| has_reaction(page, name))) {
+    if names.any(|name| !name.as_str().is_some_and(|name| has_channel(page, name))) {
         let reason = "a route of the dashboard leads only to notification channels that were created in the dashboard";
         return Err(Refusal::at(&["route", index, "to"], reason));
     }
@@ -82,13 +82,13 @@ pub(super) fn remove_clashes(own: &Table, page: &mut Table) {
     if let Some(jobs) = page.get_mut("job").and_then(Value::as_table_mut) {
         jobs.retain(|name, _| !has_job(own, name));
     }
-    if let Some(reactions) = page.get_mut("reaction").and_then(Value::as_table_mut) {
-        reactions.retain(|name, _| !has_reaction(own, name));
+    if let Some(channels) = page.get_mut("reaction").and_then(Value::as_table_mut) {
+        channels.retain(|name, _| !has_channel(own, name));
     }
     let Some(routes) = page.get_mut("route").and_then(Value::as_array_mut) else { return };
     routes.retain_mut(|route| {
         let Some(names) = route.get_mut("to").and_then(Value::as_array_mut) else { return true };
-        names.retain(|name| !name.as_str().is_some_and(|name| has_reaction(own, name)));
+        names.retain(|name| !name.as_str().is_some_and(|name| has_channel(own, name)));
         !names.is_empty()
     });
 }

@@ -46,10 +46,9 @@ impl Editable for RulesFile {
 
     fn join(&self, own: Table, mut page: Table) -> Result<Table, Refusal> {
         allowed::check(&own, &page)?;
-        let reactions =
-            page.get_mut("reaction").and_then(Value::as_table_mut).into_iter().flatten();
-        for reaction in reactions.filter_map(|(_, reaction)| reaction.as_table_mut()) {
-            reaction.insert(OF_PAGE.to_owned(), Value::Boolean(true));
+        let channels = page.get_mut("reaction").and_then(Value::as_table_mut).into_iter().flatten();
+        for channel in channels.filter_map(|(_, channel)| channel.as_table_mut()) {
+            channel.insert(OF_PAGE.to_owned(), Value::Boolean(true));
         }
         Ok(join::rules(own, page))
     }
@@ -84,8 +83,8 @@ impl Editable for RulesFile {
         url.has_host().then(|| url.origin().ascii_serialization())
     }
 
-    fn warnings(InForce { rules, reactions }: &InForce) -> Vec<String> {
-        rules.warnings().into_iter().chain(reactions.iter().flat_map(Channels::warnings)).collect()
+    fn warnings(InForce { rules, channels }: &InForce) -> Vec<String> {
+        rules.warnings().into_iter().chain(channels.iter().flat_map(Channels::warnings)).collect()
     }
 
     fn is_address(path: &[&str]) -> bool {
@@ -99,7 +98,7 @@ impl Editable for RulesFile {
     }
 
     fn trial(&self, settings: InForce, name: &str) -> Result<Trial, Refusal> {
-        let trial = settings.reactions.unwrap_or_default().trial(name);
+        let trial = settings.channels.unwrap_or_default().trial(name);
         trial.map_err(|reason| Refusal::at(&["reaction", name], reason))
     }
 }

@@ -18,11 +18,11 @@ fn try_join(own: &str, page: &str) -> Result<InForce, Refusal> {
 
 /// The rules and notifications of the host `web` in words.
 fn words(own: &str, page: &str) -> String {
-    let InForce { rules, reactions } = try_join(own, page).unwrap();
+    let InForce { rules, channels } = try_join(own, page).unwrap();
     let (host, labels) = ("web".parse().unwrap(), Labels::default());
     let of_rules = rules.explain_host(&host, &labels);
     let (_, of_rules) = of_rules.split_once('\n').unwrap();
-    of_rules.to_owned() + &reactions.unwrap().explain_host_with(&host, &labels, &rules)
+    of_rules.to_owned() + &channels.unwrap().explain_host_with(&host, &labels, &rules)
 }
 
 #[test]

@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 use tokio::time::{Duration, interval};
 use tokio_util::sync::CancellationToken;
 
-use crate::react::publish;
+use crate::notifications::publish;
 use crate::receivers::Web;
 
 /// Sends the lists of three places again and again, with the shop in the `state` at two of them.

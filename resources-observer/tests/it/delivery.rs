@@ -9,7 +9,7 @@ use axum::http::StatusCode;
 use axum::response::IntoResponse as _;
 use resources_core::contract::AlertState::{Cleared, Raised};
 
-use crate::react::{Running, alert};
+use crate::notifications::{Running, alert};
 use crate::receivers::{Mail, Web};
 
 fn rules(web: &Web, keys: &str, group: &str) -> String {

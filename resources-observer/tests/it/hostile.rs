@@ -34,9 +34,9 @@ fn server<T: Send + 'static>(
 async fn notify(url: &str) -> Result<String, Failure> {
     // Long enough for the head of an answer on a machine that stalls.
     let rules = format!("[reaction.hook]\ntype = \"webhook\"\nurl = \"{url}\"\ntimeout = \"9s\"\n");
-    let reactions = Channels::parse("r.toml", &rules).expect("rules");
+    let channels = Channels::parse("r.toml", &rules).expect("rules");
     let bus = Bus::open(BusConfig::in_memory("test"));
-    in_time("it ends", reactions.test("hook", &bus.publisher())).await
+    in_time("it ends", channels.test("hook", &bus.publisher())).await
 }
 
 #[tokio::test]

@@ -12,7 +12,7 @@ use resources_core::test_support::in_time;
 use resources_observer::notifications::Channels;
 use serde_json::{Value, json};
 
-use crate::react::{Running, alert};
+use crate::notifications::{Running, alert};
 use crate::receivers::{Call, Web};
 
 const HOSTS: usize = 80;
@@ -244,8 +244,8 @@ async fn a_test_says_what_was_sent_and_answered_and_leaves_no_incident_open() {
     let bus = Bus::open(BusConfig::in_memory("test"));
     for (name, path, keys, rules) in SERVICES {
         let mut web = Web::start().await;
-        let reactions = Channels::parse("r.toml", &file(&web, name, path, keys)).expect(name);
-        let said = reactions.test("it", &bus.publisher()).await.expect(name);
+        let channels = Channels::parse("r.toml", &file(&web, name, path, keys)).expect(name);
+        let said = channels.test("it", &bus.publisher()).await.expect(name);
         assert!(
             said.contains("answered 204") && said.contains("example-host: CPU at 97%"),
             "{said}"
@@ -258,8 +258,8 @@ async fn a_test_says_what_was_sent_and_answered_and_leaves_no_incident_open() {
 
         let refusal = || (StatusCode::UNAUTHORIZED, "who are you, Pr0xy?").into_response();
         let web = Web::refusing(move |_| Some(refusal())).await;
-        let reactions = Channels::parse("r.toml", &file(&web, name, path, keys)).expect(name);
-        let said = reactions.test("it", &bus.publisher()).await.expect_err(name).to_string();
+        let channels = Channels::parse("r.toml", &file(&web, name, path, keys)).expect(name);
+        let said = channels.test("it", &bus.publisher()).await.expect_err(name).to_string();
         assert!(
             said.contains("401 Unauthorized: who are you, ***") && !said.contains("T0ken"),
             "{said}"

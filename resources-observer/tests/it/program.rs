@@ -43,11 +43,11 @@ fn it_checks_settings_rules_and_secrets_without_a_broker() {
     let folder = tempfile::tempdir().expect("a folder");
     let path = |name: &str| folder.path().join(name).display().to_string();
     let (rules, secret, state) = (path("rules.toml"), path("secret"), path("state.sqlite"));
-    let reaction = format!(
+    let channel = format!(
         "[reaction.chat]\ntype = \"webhook\"\nurl = {{ file = \"{secret}\" }}\n\
          [[route]]\nto = [\"chat\"]\n"
     );
-    std::fs::write(&rules, reaction).expect("a file");
+    std::fs::write(&rules, channel).expect("a file");
     let arguments = ["--check", "--log", "off", "--rules", &rules, "--state", &state];
     refused(&arguments, &[&secret]);
     std::fs::write(&secret, "http://127.0.0.1:9/secret-path").expect("a file");
@@ -96,8 +96,8 @@ async fn it_reports_its_health_and_stops_when_asked() {
         .expect("the program starts");
     eventually("it is healthy", async || check() == Some(0)).await;
     // Until then the second observer could be the one that gets the state.
-    let reactions = folder.path().join("state.sqlite.reactions");
-    eventually("it has its state", async || crate::react::has_started(&reactions)).await;
+    let channels = folder.path().join("state.sqlite.reactions");
+    eventually("it has its state", async || crate::notifications::has_started(&channels)).await;
     let state = state.to_str().expect("UTF-8");
     let second = observer(&["--broker-url", "memory:", "--log", "off", "--state", state]);
     let said = String::from_utf8_lossy(&second.stderr);

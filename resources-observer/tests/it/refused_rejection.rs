@@ -5,11 +5,11 @@ use resources_core::bus::Source;
 use resources_core::contract::{AlertState, Kind, TraceParent};
 use resources_core::test_support::{VirtualHost, eventually, in_time, open_bus};
 
-use crate::react::{alert, has_started, publish, silence_failing_reactions};
+use crate::notifications::{alert, has_started, publish, silence_channel_alerts};
 use crate::receivers::Web;
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_notification_that_cannot_be_rejected_delays_no_other_reaction() {
+async fn a_notification_that_cannot_be_rejected_delays_no_other_channel() {
     let broker = VirtualHost::new();
     let bus = open_bus(&broker.url(), "resources");
     let mut alerts = bus.subscribe(
@@ -41,7 +41,7 @@ async fn a_notification_that_cannot_be_rejected_delays_no_other_reaction() {
         .expect("the program starts");
     let state = file("state.sqlite.reactions");
     eventually("it has started", async || has_started(&state)).await;
-    silence_failing_reactions(&bus).await;
+    silence_channel_alerts(&bus).await;
     for number in 0..5 {
         let one = alert(&format!("{number}"), &format!("host-{number}"), AlertState::Raised);
         publish(&bus.publisher(), &one.host, Kind::Alert, &one, TraceParent::begin()).await;

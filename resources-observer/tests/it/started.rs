@@ -9,7 +9,7 @@ use resources_core::contract::{Alert, Kind, TraceParent};
 use resources_core::test_support::{eventually, open_bus, shared_broker, unique_exchange};
 use tempfile::TempDir;
 
-use crate::react::{has_started, publish, silence_failing_reactions};
+use crate::notifications::{has_started, publish, silence_channel_alerts};
 
 /// The program, which notifies of alerts from now on; it ends with the test.
 pub(crate) struct Started {
@@ -38,7 +38,7 @@ impl Started {
             .expect("the program starts");
         let started = Self { bus, child, folder };
         eventually("it has started", async || has_started(&started.state())).await;
-        silence_failing_reactions(&started.bus).await;
+        silence_channel_alerts(&started.bus).await;
         started
     }
 

@@ -18,7 +18,7 @@ use rustls::pki_types::PrivatePkcs8KeyDer;
 use rustls::{ServerConfig, ServerConnection, StreamOwned};
 use tokio::sync::mpsc;
 
-use crate::react::alert;
+use crate::notifications::alert;
 use crate::receivers::Web;
 use crate::started::Started;
 
@@ -234,7 +234,7 @@ async fn a_private_authority_is_trusted_for_the_names_it_certified() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn an_e_mail_signs_in_with_a_token_and_replaces_one_that_is_refused() {
+async fn an_email_signs_in_with_a_token_and_replaces_one_that_is_refused() {
     let asked = AtomicUsize::new(0);
     let provider = Web::refusing(move |_| {
         let token = ["revoked", "valid", "needless"][asked.fetch_add(1, Ordering::Relaxed)];

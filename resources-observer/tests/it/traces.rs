@@ -5,7 +5,7 @@ use opentelemetry_proto::tonic::trace::v1::Span;
 use resources_core::contract::{AlertState, TraceParent};
 use resources_core::test_support::{eventually, in_time};
 
-use crate::react::alert;
+use crate::notifications::alert;
 use crate::receivers::Web;
 use crate::started::Started;
 use sink::{Sink, text};

@@ -20,7 +20,7 @@ use tokio::task::JoinHandle;
 use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
 
-use crate::react::{alert, publish};
+use crate::notifications::{alert, publish};
 use crate::receivers::Web;
 
 struct Observer {
@@ -30,19 +30,19 @@ struct Observer {
 
 impl Observer {
     /// Notifies `web` of every alert under each of the names in `reactions`.
-    fn start(bus: &Bus, web: &Web, reactions: &[&str], state: Location, dry_run: bool) -> Self {
+    fn start(bus: &Bus, web: &Web, channels: &[&str], state: Location, dry_run: bool) -> Self {
         let mut text = format!(
             "[default]\ncpu = {{ raise = 90, hold = '0s' }}\nsilent = {{ at_least = '10m' }}\n\
-             [pipeline]\nafter = '5s'\n[[route]]\nto = {reactions:?}\ngroup = '0s'\n"
+             [pipeline]\nafter = '5s'\n[[route]]\nto = {channels:?}\ngroup = '0s'\n"
         );
-        for name in reactions {
+        for name in channels {
             let url = format!("http://{}/{name}", web.address);
             text += &format!("[reaction.{name}]\ntype = 'webhook'\nurl = '{url}'\n");
         }
         let rules = Rules::parse("r.toml", &text).expect("rules");
-        let reactions = Channels::parse("r.toml", &text).expect("reactions");
+        let channels = Channels::parse("r.toml", &text).expect("reactions");
         let (settings, stop) =
-            (Settings { rules, reactions, state, dry_run }, CancellationToken::new());
+            (Settings { rules, reactions: channels, state, dry_run }, CancellationToken::new());
         let running = resources_observer::run(settings, bus.clone(), stop.clone());
         Self { stop, work: tokio::spawn(async { running.await.expect("it runs to the end") }) }
     }
@@ -109,7 +109,7 @@ async fn assert_not_repeated(bus: &Bus, kind: &str, web: &mut Web) {
 }
 
 #[tokio::test]
-async fn a_refusal_is_in_the_sign_of_life_and_an_alert_through_another_target() {
+async fn a_refusal_is_in_the_sign_of_life_and_an_alert_through_another_channel() {
     let refusal = || StatusCode::UNAUTHORIZED.into_response();
     let mut web = Web::refusing(move |call| (call.path == "/phone").then(refusal)).await;
     let bus = Bus::open(BusConfig::in_memory("test"));

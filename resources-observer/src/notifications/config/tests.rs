@@ -30,11 +30,11 @@ fn uncommented() -> String {
 
 #[test]
 fn every_part_of_the_example_file_is_valid() {
-    assert!(parse(EXAMPLE).0.reactions.is_empty());
+    assert!(parse(EXAMPLE).0.channels.is_empty());
     let text = uncommented();
     resources_rules::Rules::parse("example", &text).unwrap();
     let example = parse(&text);
-    let types: Vec<_> = example.0.reactions.iter().map(|one| one.sender.target()).collect();
+    let types: Vec<_> = example.0.channels.iter().map(|one| one.sender.target()).collect();
     assert_eq!(types.len(), 6, "{types:?}");
     assert!(example.0.routes.len() >= 3);
     let explained = example.explain();
@@ -229,10 +229,10 @@ fn no_mistake_shows_a_secret() {
         format!("{run}command = [\"true\"]\nenv = \"TOKEN={SECRET}\""),
         format!("{run}command = [\"true\"]\nenv.\"TOKEN={SECRET}\" = \"\""),
     ] {
-        let reactions = Channels::parse("r.toml", &text).expect_err(&text).to_string();
+        let channels = Channels::parse("r.toml", &text).expect_err(&text).to_string();
         let rules =
             resources_rules::Rules::parse("r.toml", &text).map_err(|error| error.to_string());
-        for error in [reactions, rules.err().unwrap_or_default()] {
+        for error in [channels, rules.err().unwrap_or_default()] {
             assert!(!error.contains("s3cret"), "{text}\n{error}");
         }
     }
@@ -247,9 +247,9 @@ fn settings_in_use_show_no_secret() {
                 [reaction.mail]\ntype = \"email\"\nserver = \"smtp.example.com\"\nfrom = \"a@b.c\"\n\
                 to = [\"a@b.c\"]\nuser = \"me\"\npassword = \"s3cret\"\n\
                 [[route]]\nto = [\"hook\", \"run\", \"mail\"]";
-    let reactions = parse(text);
+    let channels = parse(text);
     let host = "db-1".parse().unwrap();
-    for shown in [reactions.explain(), reactions.explain_host(&host), format!("{reactions:?}")] {
+    for shown in [channels.explain(), channels.explain_host(&host), format!("{channels:?}")] {
         assert!(!shown.contains("s3cret"), "{shown}");
     }
 }
@@ -280,13 +280,13 @@ fn a_route_groups_alerts_for_30_seconds_by_default() {
     let text = "[reaction.a]\ntype = \"log\"\nrate = \"5/h\"\n[reaction.b]\ntype = \"log\"\n\
                 [[route]]\nwhere = \"level=HIGH\"\nto = [\"a\", \"b\"]\ngroup = \"0s\"\nstop = true\n\
                 [[route]]\nto = [\"b\"]";
-    let reactions = parse(text);
+    let channels = parse(text);
     let routes: Vec<_> =
-        reactions.0.routes.iter().map(|route| (route.usual_group_ms(), route.stop)).collect();
+        channels.0.routes.iter().map(|route| (route.usual_group_ms(), route.stop)).collect();
     assert_eq!(routes, [(0, true), (30_000, false)]);
-    let rate = reactions.0.reactions[0].limits.rate;
+    let rate = channels.0.channels[0].limits.rate;
     assert_eq!(rate, Some(Rate { count: 5, period_ms: 3_600_000 }));
-    let explained = reactions.explain();
+    let explained = channels.explain();
     assert!(explained.contains("at most 5 times an hour"), "{explained}");
     assert!(
         explained.contains("alerts with level=HIGH go to a, b, at once; later routes are skipped"),
@@ -301,10 +301,10 @@ fn a_host_is_explained_with_reminders_ends_and_the_pipeline() {
         format!("[[route]]\nwhere = \"{filter}\"\nto = [\"{name}\"]\ngroup = \"0s\"\n")
     };
     let names = ["chat", "boss", "ends", "fleet"];
-    let reactions: String =
+    let channels: String =
         names.iter().map(|name| format!("[reaction.{name}]\ntype = \"log\"\n")).collect();
     let text = [
-        reactions,
+        channels,
         route("kind=level state=raised", "chat"),
         route("kind=level repeat>=1", "boss"),
         route("resource=cpu state=cleared", "ends"),

@@ -23,7 +23,7 @@ async fn is_settled(rules: &str, bus: &Bus, formed: Formed) -> bool {
         mode: Mode::Act,
         publisher: bus.publisher(),
         outcomes,
-        metrics: ReactionMetrics::of("hook"),
+        metrics: ChannelMetrics::of("hook"),
         stop: CancellationToken::new(),
     };
     sender.send(formed).await.unwrap();

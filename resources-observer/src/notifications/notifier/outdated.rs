@@ -70,9 +70,9 @@ impl Notifier {
         }
     }
 
-    fn receivers_of(&self, channel: &str) -> Vec<usize> {
+    fn receivers_of(&self, channel_name: &str) -> Vec<usize> {
         (0..self.receivers.len())
-            .filter(|index| *self.config.reaction_of(*index).name == *channel)
+            .filter(|index| *self.config.channel_of(*index).name == *channel_name)
             .collect()
     }
 
@@ -99,15 +99,15 @@ impl Notifier {
                 self.add_end_of_escalation(index, delivery);
                 continue;
             };
-            let (target, reaction) =
-                (Target::new(receiver.reaction, 0), self.config.reaction_of(index));
+            let (target, channel) =
+                (Target::new(receiver.channel, 0), self.config.channel_of(index));
             let mut listeners = self.listeners_of(alert, &[target]);
             // Its route may have been removed since.
             if targets(&self.config.routes, alert, None)
                 .iter()
-                .all(|it| it.reaction != target.reaction)
+                .all(|it| it.channel != target.channel)
             {
-                listeners.insert(reaction.name.clone(), target.group_ms);
+                listeners.insert(channel.name.clone(), target.group_ms);
             }
             self.router.add_listeners(id, listeners);
             self.router.note_beginning(id, &receiver.key, Beginning::In(0));
@@ -121,12 +121,12 @@ impl Notifier {
     fn add_end_of_escalation(&mut self, receiver: usize, delivery: &AlertDelivery) {
         let is_waiting =
             self.receivers[receiver].outbox.listed().any(|it| it.alert.id == delivery.id);
-        let (routes, channel) = (&self.config.routes, self.config.receivers[receiver].reaction);
+        let (routes, channel_name) = (&self.config.routes, self.config.receivers[receiver].channel);
         if delivery.unacknowledged_ms.is_some()
             && !is_waiting
             && let Some(end) = self.own.recent_end(&delivery.id)
-            && is_news_for(&self.config.reaction_of(receiver).sender, end)
-            && targets(routes, end, None).iter().any(|target| target.reaction == channel)
+            && is_news_for(&self.config.channel_of(receiver).sender, end)
+            && targets(routes, end, None).iter().any(|target| target.channel == channel_name)
         {
             let listed = self.listed(end.clone(), None);
             self.add(receiver, Entry { listed, window_ms: 0, began_in: None }, delivery.at_ms);

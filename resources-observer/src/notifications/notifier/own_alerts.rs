@@ -62,7 +62,7 @@ impl<'a> Cause<'a> {
 }
 
 /// The name of the reaction whose failure `alert` is about.
-pub(super) fn failing_reaction(alert: &Alert) -> Option<&str> {
+pub(super) fn failing_channel(alert: &Alert) -> Option<&str> {
     if let AlertSubject::Channel(name) = AlertSubject::of(alert) { Some(name) } else { None }
 }
 
@@ -70,8 +70,8 @@ impl Notifier {
     /// Clears the alert of each channel that works again, or is no longer used.
     pub(super) fn clear_channel_alerts(&mut self, now_ms: u64) {
         let end_of = |alert: &AlertMessage| {
-            let name = failing_reaction(alert)?;
-            let reason = match self.config.reactions.iter().position(|it| *it.name == *name) {
+            let name = failing_channel(alert)?;
+            let reason = match self.config.channels.iter().position(|it| *it.name == *name) {
                 Some(index) if self.failing_since_ms(index).is_some() => return None,
                 Some(index) if self.statuses_of(index).any(Status::works) => EndReason::Recovered,
                 _ => EndReason::RuleRemoved,
@@ -85,10 +85,10 @@ impl Notifier {
     /// Raises an alert for each channel that keeps failing. That needs a state that is up to date, as the
     /// stream may already have one.
     pub(super) fn raise_channel_alerts(&mut self, now_ms: u64) {
-        for index in 0..self.config.reactions.len() {
-            let name = &*self.config.reactions[index].name;
+        for index in 0..self.config.channels.len() {
+            let name = &*self.config.channels[index].name;
             if let Some(since_ms) = self.failing_since_ms(index)
-                && !self.own.raised.iter().any(|alert| failing_reaction(alert) == Some(name))
+                && !self.own.raised.iter().any(|alert| failing_channel(alert) == Some(name))
             {
                 let resource = format!("{}{name}", AlertMessage::FAILING_REACTION).into();
                 let cause = self.status_of(index).last_failure.unwrap_or_default();
@@ -230,32 +230,32 @@ impl Notifier {
         alert: &AlertMessage,
         raised: Option<&AlertMessage>,
     ) -> Vec<Target> {
-        let (reactions, routes) = (&self.config.reactions, &self.config.routes);
+        let (channels, routes) = (&self.config.channels, &self.config.routes);
         let mut found =
             targets_after(routes, &(0..=self.router.escalated_ms(&alert.id)), alert, raised);
-        let Some(failing) = failing_reaction(alert) else { return found };
-        found.retain(|target| *reactions[target.reaction].name != *failing);
-        let mut hearing = found.iter().map(|target| target.reaction).filter(|&reaction| {
-            !matches!(reactions[reaction].sender, Sender::Log)
-                && self.failing_since_ms(reaction).is_none()
+        let Some(failing) = failing_channel(alert) else { return found };
+        found.retain(|target| *channels[target.channel].name != *failing);
+        let mut hearing = found.iter().map(|target| target.channel).filter(|&channel| {
+            !matches!(channels[channel].sender, Sender::Log)
+                && self.failing_since_ms(channel).is_none()
         });
         let is_heard = hearing.clone().next().is_some();
         // A route of the page must not take this alert from the reactions of the operator.
-        let is_heard_by_operator = hearing.any(|reaction| !reactions[reaction].is_of_page);
+        let is_heard_by_operator = hearing.any(|channel| !channels[channel].is_of_page);
         if is_heard_by_operator || alert.state == AlertState::Cleared {
             return found;
         }
-        for (reaction, other) in reactions.iter().enumerate() {
+        for (channel, other) in channels.iter().enumerate() {
             // A program or a subscriber may act on whatever it gets, such as restart a service.
             let is_for_people = !matches!(other.sender, Sender::Exec(_) | Sender::Publish(_));
-            let own_routes = routes.iter().filter(|route| route.to.contains(&reaction));
+            let own_routes = routes.iter().filter(|route| route.to.contains(&channel));
             if let Some(group_ms) = own_routes.map(Route::usual_group_ms).min()
                 && is_for_people
                 && !(is_heard && other.is_of_page)
                 && *other.name != *failing
-                && !found.iter().any(|target| target.reaction == reaction)
+                && !found.iter().any(|target| target.channel == channel)
             {
-                found.push(Target::new(reaction, group_ms));
+                found.push(Target::new(channel, group_ms));
             }
         }
         found

@@ -69,11 +69,11 @@ impl Notifier {
             let Some(episode) = self.router.notified(&alert.id).cloned() else { continue };
             for (index, receiver) in config.receivers.iter().enumerate() {
                 if episode.beginnings.of(&receiver.key).is_some()
-                    || !found.iter().any(|target| target.reaction == receiver.reaction)
+                    || !found.iter().any(|target| target.channel == receiver.channel)
                 {
                     continue;
                 }
-                let name = &config.reactions[receiver.reaction].name;
+                let name = &config.channels[receiver.channel].name;
                 // Format 1 noted only the reactions that are sent the end.
                 let was_noted = episode.listeners.contains_key(name)
                     || episode.beginnings.is_empty() && !listeners.contains_key(name);
@@ -95,7 +95,7 @@ impl Notifier {
             self.router.retry_refused(key, |_| true);
             (resend.has_all_due, resend.rounds) = (false, resend.rounds + 1);
         }
-        let room = state.outbox.room(&self.config.reaction_of(receiver).limits);
+        let room = state.outbox.room(&self.config.channel_of(receiver).limits);
         if resend.has_all_due || room == 0 {
             return;
         }
@@ -114,8 +114,8 @@ impl Notifier {
     /// Adds raised alerts that a receiver has, if its service needs them regularly. Only while
     /// nothing else waits, so that new alerts do not queue behind them.
     pub(super) fn add_regular(&mut self, receiver: usize, now_ms: u64) {
-        let reaction = self.config.reaction_of(receiver);
-        let Some(every) = reaction.sender.resend_every() else { return };
+        let channel = self.config.channel_of(receiver);
+        let Some(every) = channel.sender.resend_every() else { return };
         let (key, state) = (&self.config.receivers[receiver].key, &mut self.receivers[receiver]);
         let resend = &mut state.resend;
         if resend.left.is_empty() && resend.regular.is_over(now_ms) {
@@ -123,7 +123,7 @@ impl Notifier {
             resend.regular = Pause { from_ms: now_ms, length_ms };
             resend.left = self.router.begun_at(key);
         }
-        while state.outbox.alert_count() < reaction.limits.parallel as u64
+        while state.outbox.alert_count() < channel.limits.parallel as u64
             && let Some(id) = resend.left.pop()
         {
             if let Some(alert) = self.router.raised(&id) {
@@ -131,7 +131,7 @@ impl Notifier {
                 listed.first_host = self.router.episode(&id).and_then(|it| it.first_host.clone());
                 listed.is_refresh = true;
                 let entry = Entry { listed, window_ms: 0, began_in: None };
-                state.outbox.add(entry, now_ms, &reaction.limits);
+                state.outbox.add(entry, now_ms, &channel.limits);
                 (state.has_changes, self.has_changes) = (true, true);
             }
         }
@@ -160,7 +160,7 @@ impl Notifier {
             alerts.iter().for_each(|listed| _ = suspects.remove(&listed.alert.id));
             // Such an end counts as sent without a call, and proves nothing.
             let is_skipped = |listed: &Listed| {
-                self.config.reaction_of(receiver).sender.keeps_incidents_open()
+                self.config.channel_of(receiver).sender.keeps_incidents_open()
                     && listed.alert.end_reason().is_some_and(|reason| !reason.resolves_incident())
             };
             if !alerts.first().is_some_and(is_skipped) {
@@ -242,7 +242,7 @@ impl Notifier {
         if !was_away {
             return;
         }
-        let retry_for_ms = self.config.reaction_of(receiver).retry_for.as_millis();
+        let retry_for_ms = self.config.channel_of(receiver).retry_for.as_millis();
         let window_ms = u64::try_from(retry_for_ms).unwrap_or(u64::MAX).min(LONGEST_PAUSE_MS);
         (resend.has_all_due, resend.paused_until_ms) = (false, now_ms + window_ms);
         for listed in undelivered.listed.iter().filter_map(|at| notification.alerts.get(*at)) {

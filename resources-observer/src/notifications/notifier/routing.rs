@@ -5,7 +5,7 @@ use std::sync::Arc;
 use resources_core::contract::{Alert, AlertKind, AlertMessage, AlertState, TraceParent};
 
 use super::Notifier;
-use super::own_alerts::failing_reaction;
+use super::own_alerts::failing_channel;
 use crate::notifications::Config;
 use crate::notifications::notification::Listed;
 use crate::notifications::outbox::Entry;
@@ -34,7 +34,7 @@ impl Notifier {
                 self.router.add_listeners(&one.alert.id, self.listeners_of(&one.alert, &targets));
             }
             for (index, receiver) in config.receivers.iter().enumerate() {
-                let target = targets.iter().find(|target| target.reaction == receiver.reaction);
+                let target = targets.iter().find(|target| target.channel == receiver.channel);
                 if let Some(entry) =
                     target.and_then(|it| self.entry_of(&one, it, &receiver.key, now_ms))
                 {
@@ -47,24 +47,24 @@ impl Notifier {
 
     /// The reactions that send `one`.
     fn targets_for(&self, one: &NotifiedAlert) -> Vec<Target> {
-        let (Config { reactions, routes, .. }, alert) = (&*self.config, &one.alert);
+        let (Config { channels, routes, .. }, alert) = (&*self.config, &one.alert);
         let mut found = match one.occasion {
             Occasion::Escalation(waited_ms) => {
                 targets_after(routes, &(waited_ms..=waited_ms), alert, None)
             }
             _ => self.targets_of(alert, one.raised.as_ref()),
         };
-        found.retain(|target| failing_reaction(alert) != Some(&reactions[target.reaction].name));
+        found.retain(|target| failing_channel(alert) != Some(&channels[target.channel].name));
         for (name, &group_ms) in &one.listeners {
-            let index = reactions.iter().position(|reaction| reaction.name == *name);
-            if let Some(reaction) = index
-                && !found.iter().any(|target| target.reaction == reaction)
+            let index = channels.iter().position(|channel| channel.name == *name);
+            if let Some(channel) = index
+                && !found.iter().any(|target| target.channel == channel)
             {
-                found.push(Target::new(reaction, group_ms));
+                found.push(Target::new(channel, group_ms));
             }
         }
         found.retain(|target| {
-            let sender = &reactions[target.reaction].sender;
+            let sender = &channels[target.channel].sender;
             match one.occasion {
                 Occasion::EndOfIncident => sender.keeps_incidents_open(),
                 Occasion::EndOfOutage => !sender.tracks_alerts(),
@@ -90,7 +90,7 @@ impl Notifier {
         };
         // A failed check does not wait, but many that fail in a row must not be a notification each.
         let window_ms = match target.busy_group_ms {
-            _ if self.config.reactions[target.reaction].limits.per_alert => 0,
+            _ if self.config.channels[target.channel].limits.per_alert => 0,
             busy_ms if busy_ms > target.group_ms && self.router.has_recent_failure(key, now_ms) => {
                 busy_ms
             }
@@ -114,18 +114,18 @@ impl Notifier {
 
     /// Of the reactions that were `notified` of a raised alert, those that notify of its end.
     pub(super) fn listeners_of(&self, alert: &AlertMessage, notified: &[Target]) -> Listeners {
-        let Config { reactions, routes, .. } = &*self.config;
+        let Config { channels, routes, .. } = &*self.config;
         let mut found = listeners(routes, alert, notified);
-        if failing_reaction(alert).is_some() {
+        if failing_channel(alert).is_some() {
             let routed = targets(routes, alert, None);
             found.extend(notified.iter().filter(|target| !routed.contains(target)));
         }
-        found.iter().map(|one| (reactions[one.reaction].name.clone(), one.group_ms)).collect()
+        found.iter().map(|one| (channels[one.channel].name.clone(), one.group_ms)).collect()
     }
 
     /// Adds an alert to the outbox of a receiver. A raised one that finds no room is added later.
     pub(super) fn add(&mut self, receiver: usize, entry: Entry, now_ms: u64) {
-        let limits = &self.config.reaction_of(receiver).limits;
+        let limits = &self.config.channel_of(receiver).limits;
         let state = &mut self.receivers[receiver];
         let Alert { id, state: alert_state, .. } = &*entry.listed.alert;
         let raised_id = (*alert_state == AlertState::Raised).then(|| id.clone());

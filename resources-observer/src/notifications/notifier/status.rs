@@ -43,7 +43,7 @@ impl Notifier {
     pub(in crate::notifications) fn failed(&mut self, attempt: &FailedAttempt, now_ms: u64) {
         let FailedAttempt { receiver, cause, is_lasting } = attempt;
         let address = self.config.receivers[*receiver].address;
-        let cause = match self.config.reaction_of(*receiver).sender.email_address(address) {
+        let cause = match self.config.channel_of(*receiver).sender.email_address(address) {
             Some(address) if !cause.contains(address) => note_of(&format!("{address}: {cause}")),
             _ => note_of(cause),
         };
@@ -71,7 +71,7 @@ impl Notifier {
     ) {
         if self.deliveries.len() < MAX_UNREPORTED {
             self.deliveries.push(listed.delivery(
-                &self.config.reaction_of(receiver).name,
+                &self.config.channel_of(receiver).name,
                 now_ms,
                 has_failed,
             ));
@@ -90,13 +90,13 @@ impl Notifier {
 
     /// The status of each reaction.
     pub(in crate::notifications) fn statuses(&self) -> Vec<TargetStatus> {
-        (0..self.config.reactions.len()).map(|reaction| self.status_of(reaction)).collect()
+        (0..self.config.channels.len()).map(|channel| self.status_of(channel)).collect()
     }
 
     /// A reaction keeps failing when one of its receivers does, as somebody is not notified then.
     pub(super) fn status_of(&self, index: usize) -> TargetStatus {
-        let reaction = &self.config.reactions[index];
-        let mut target = TargetStatus::new(reaction.name.clone(), reaction.sender.kind());
+        let channel = &self.config.channels[index];
+        let mut target = TargetStatus::new(channel.name.clone(), channel.sender.kind());
         let own = || self.statuses_of(index);
         target.last_success_ms = own().filter_map(|status| status.last_success_ms).max();
         let failures = own().filter_map(|it| Some((it.keeps_failing, it.last_failure.as_ref()?)));
@@ -107,15 +107,15 @@ impl Notifier {
     }
 
     /// A reaction without a route sends nothing more, and could never be seen to work again.
-    pub(super) fn failing_since_ms(&self, reaction: usize) -> Option<u64> {
-        let failing = self.statuses_of(reaction).filter(|status| status.keeps_failing);
+    pub(super) fn failing_since_ms(&self, channel: usize) -> Option<u64> {
+        let failing = self.statuses_of(channel).filter(|status| status.keeps_failing);
         let since_ms = failing.filter_map(|status| status.first_failure_ms).min()?;
-        self.config.is_used(reaction).then_some(since_ms)
+        self.config.is_used(channel).then_some(since_ms)
     }
 
-    pub(super) fn statuses_of(&self, reaction: usize) -> impl Iterator<Item = &Status> {
+    pub(super) fn statuses_of(&self, channel: usize) -> impl Iterator<Item = &Status> {
         let all = self.config.receivers.iter().zip(&self.receivers);
-        all.filter(move |(receiver, _)| receiver.reaction == reaction).map(|(_, it)| &it.status)
+        all.filter(move |(receiver, _)| receiver.channel == channel).map(|(_, it)| &it.status)
     }
 }
 

@@ -2,7 +2,7 @@
 
 use super::Notifier;
 use crate::engine_event::Outlook;
-use crate::notifications::config::Reaction;
+use crate::notifications::config::Channel;
 use crate::notifications::notification::Notification;
 use crate::notifications::summary::Ledger;
 
@@ -20,9 +20,9 @@ impl Notifier {
         }
     }
 
-    fn needs_new_ledger(&self, reaction: &Reaction, now_ms: u64) -> bool {
-        let Some(schedule) = reaction.summary else { return false };
-        self.own.ledgers.get(&reaction.name).is_none_or(|ledger| {
+    fn needs_new_ledger(&self, channel: &Channel, now_ms: u64) -> bool {
+        let Some(schedule) = channel.summary else { return false };
+        self.own.ledgers.get(&channel.name).is_none_or(|ledger| {
             let due_ms =
                 schedule.next_ms(self.config.zone.clone().unwrap_or_default(), ledger.since_ms);
             due_ms <= now_ms && now_ms.abs_diff(self.started_ms) >= SETTLE_MS
@@ -40,27 +40,26 @@ impl Notifier {
         self.own.ledgers.retain(|name, ledger| {
             ledger.unmonitored_ms += absence_ms;
             let is_wanted =
-                config.reactions.iter().any(|it| it.name == *name && it.summary.is_some());
+                config.channels.iter().any(|it| it.name == *name && it.summary.is_some());
             self.own.has_changes |= absence_ms > 0 || !is_wanted;
             is_wanted && !ledger.is_from_the_future(now_ms)
         });
-        for (index, reaction) in config.reactions.iter().enumerate() {
-            let Some((outlook, schedule)) = outlook.zip(reaction.summary) else { continue };
-            if !self.needs_new_ledger(reaction, now_ms) {
+        for (index, channel) in config.channels.iter().enumerate() {
+            let Some((outlook, schedule)) = outlook.zip(channel.summary) else { continue };
+            if !self.needs_new_ledger(channel, now_ms) {
                 continue;
             }
             self.own.has_changes = true;
             let Some(ledger) =
-                self.own.ledgers.insert(reaction.name.clone(), Ledger::new(outlook, now_ms))
+                self.own.ledgers.insert(channel.name.clone(), Ledger::new(outlook, now_ms))
             else {
                 continue;
             };
             let (open, silences) = (self.router.all_raised(), &self.router.silences);
             let summary = ledger.close(schedule, open, silences, outlook, now_ms);
             let notification =
-                Notification::of_summary(&reaction.name, summary, config.page.as_ref());
-            for (at, _) in
-                config.receivers.iter().enumerate().filter(|(_, it)| it.reaction == index)
+                Notification::of_summary(&channel.name, summary, config.page.as_ref());
+            for (at, _) in config.receivers.iter().enumerate().filter(|(_, it)| it.channel == index)
             {
                 let state = &mut self.receivers[at];
                 self.notifications.extend(

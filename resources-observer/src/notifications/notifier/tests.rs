@@ -91,13 +91,13 @@ async fn a_kill_at_any_moment_loses_no_notification_and_repeats_keep_their_id() 
                 }
                 let formed = notifier.take_notifications();
                 sent.extend(
-                    formed.iter().map(|(reaction, one)| (*reaction, one.notification.clone())),
+                    formed.iter().map(|(channel, one)| (*channel, one.notification.clone())),
                 );
                 if dies(Kill::BeforeSettling) {
                     break 'round false;
                 }
-                for (reaction, one) in formed {
-                    notifier.settle(reaction, &one.notification.id, None, 0);
+                for (channel, one) in formed {
+                    notifier.settle(channel, &one.notification.id, None, 0);
                 }
                 if dies(Kill::BeforeStoringThat) {
                     break 'round false;
@@ -115,10 +115,10 @@ async fn a_kill_at_any_moment_loses_no_notification_and_repeats_keep_their_id() 
             };
         }
         assert_eq!(next, deliveries.len());
-        for reaction in [0, 1] {
+        for channel in [0, 1] {
             let mut by_id = std::collections::BTreeMap::new();
             let mut states = Vec::new();
-            for (_, notification) in sent.iter().filter(|(of, _)| *of == reaction) {
+            for (_, notification) in sent.iter().filter(|(of, _)| *of == channel) {
                 match by_id.insert(notification.id.clone(), notification.clone()) {
                     Some(before) => assert_eq!(before, *notification, "{kill:?}"),
                     None => states.extend(
@@ -141,7 +141,7 @@ async fn a_kill_at_any_moment_loses_no_notification_and_repeats_keep_their_id() 
 }
 
 #[tokio::test]
-async fn the_outbox_of_a_removed_reaction_is_deleted() {
+async fn the_outbox_of_a_removed_channel_is_deleted() {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("reactions.sqlite");
     let mut notifier = open(&path, RULES);
@@ -178,14 +178,14 @@ async fn forty_thousand_silent_hosts_that_return_make_a_few_small_notifications(
                 notifier.tick(at_ms);
                 notifier.store().unwrap();
             }
-            for (reaction, formed) in notifier.take_notifications() {
-                notifier.settle(reaction, &formed.notification.id, None, 0);
+            for (channel, formed) in notifier.take_notifications() {
+                notifier.settle(channel, &formed.notification.id, None, 0);
                 messages.push(formed.notification);
             }
         }
         notifier.tick(1_000_000);
-        for (reaction, formed) in notifier.take_notifications() {
-            notifier.settle(reaction, &formed.notification.id, None, 0);
+        for (channel, formed) in notifier.take_notifications() {
+            notifier.settle(channel, &formed.notification.id, None, 0);
             messages.push(formed.notification);
         }
     }
@@ -212,10 +212,10 @@ fn notified(
     notifier.tick(alert.timestamp_ms);
     notifier.store().unwrap();
     let mut sent = Vec::new();
-    for (reaction, formed) in notifier.take_notifications() {
+    for (channel, formed) in notifier.take_notifications() {
         let notification = formed.notification;
-        notifier.settle(reaction, &notification.id, None, 0);
-        let name = notification.reaction.to_string();
+        notifier.settle(channel, &notification.id, None, 0);
+        let name = notification.channel.to_string();
         sent.extend(notification.alerts.iter().map(|one| (name.clone(), one.alert.state)));
     }
     notifier.store().unwrap();

@@ -209,10 +209,10 @@ impl Email {
         let subject = self.subject.render(notification);
         let words = subject.and_then(|subject| Ok((subject, self.body.render(notification)?)));
         words.unwrap_or_else(|cause| {
-            let reaction = &*notification.reaction;
+            let channel = &*notification.channel;
             tracing::warn!(
-                reaction,
-                "notification channel {reaction} sends the default text, as \
+                reaction = channel,
+                "notification channel {channel} sends the default text, as \
                                       {cause}"
             );
             let body = format!("{}\n\nThis is the default text, as {cause}\n", notification.text());

@@ -146,7 +146,7 @@ fn variables(notification: &Notification) -> Vec<(&'static str, String)> {
     let text = |text: &Option<Box<str>>| text.as_deref().map(str::to_owned);
     let mut variables = vec![
         ("RESOURCES_NOTIFICATION", Some(notification.id.to_string())),
-        ("RESOURCES_REACTION", Some(notification.reaction.to_string())),
+        ("RESOURCES_REACTION", Some(notification.channel.to_string())),
         ("RESOURCES_COUNT", Some(counts.count.to_string())),
         ("RESOURCES_RAISED", Some(counts.raised.to_string())),
         ("RESOURCES_CLEARED", Some(counts.cleared.to_string())),
@@ -182,7 +182,7 @@ fn log(notification: &Notification, program: &str, output: &str, errors: &str) {
     let beginning = |text: &str| text[..text.floor_char_boundary(LOGGED_BYTES)].to_owned();
     if !(output.is_empty() && errors.is_empty()) {
         tracing::info!(
-            reaction = &*notification.reaction,
+            reaction = &*notification.channel,
             notification = &*notification.id,
             trace_id = notification.trace_id(),
             stdout = beginning(output),

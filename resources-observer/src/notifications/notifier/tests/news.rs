@@ -3,7 +3,7 @@
 use resources_core::calendar::DAY_MS;
 use serde_json::{Value, from_value, json};
 
-use super::resend::{MINUTE_MS, NONE, Stage, hook, reaction};
+use super::resend::{MINUTE_MS, NONE, Stage, channel, hook};
 use super::*;
 use crate::engine_event::Outlook;
 
@@ -177,7 +177,7 @@ fn a_summary_follows_the_rename_and_the_removal_of_a_host() {
 
 #[test]
 fn alertmanager_keeps_the_labels_of_an_alert_whose_host_is_renamed() {
-    let mut stage = Stage::new(&reaction("am", "alertmanager", ""));
+    let mut stage = Stage::new(&channel("am", "alertmanager", ""));
     stage.raise("a");
     stage.calls();
     stage.notifier.follow_removal(

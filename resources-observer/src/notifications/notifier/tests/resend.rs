@@ -11,7 +11,7 @@ use crate::notifications::notification::Listed;
 pub(super) const MINUTE_MS: u64 = 60_000;
 
 /// A reaction with a route of its own.
-pub(super) fn reaction(name: &str, kind: &str, filter: &str) -> String {
+pub(super) fn channel(name: &str, kind: &str, filter: &str) -> String {
     let keys = match kind {
         "exec" => "command = ['true']",
         "pagerduty" => "key = '0123456789abcdef0123456789abcdef'",
@@ -25,7 +25,7 @@ pub(super) fn reaction(name: &str, kind: &str, filter: &str) -> String {
 }
 
 pub(super) fn hook(name: &str) -> String {
-    reaction(name, "webhook", "")
+    channel(name, "webhook", "")
 }
 
 /// A notifier whose receivers answer at once.
@@ -89,10 +89,10 @@ impl Stage {
                     let is_own = alert.id.starts_with("reactions-");
                     let own = alert.resource.as_deref().unwrap_or("pipeline");
                     let name = if is_own { own } else { &alert.id };
-                    let mut call = format!("{} {name}", notification.reaction);
+                    let mut call = format!("{} {name}", notification.channel);
                     call.extend(alert.end_reason().map(|reason| format!(" {reason:?}")));
                     call.extend(alert.note.as_ref().map(|note| format!(" ({note})")));
-                    if self.refused.iter().any(|it| [name, &notification.reaction].contains(it)) {
+                    if self.refused.iter().any(|it| [name, &notification.channel].contains(it)) {
                         undelivered.listed.insert(at);
                         call += " refused";
                     }
@@ -145,11 +145,11 @@ fn a_service_that_wants_no_retry_gets_the_alert_after_a_start_a_success_or_an_ho
 }
 
 #[test]
-fn a_target_that_is_added_gets_the_raised_alerts_and_their_ends() {
+fn a_channel_that_is_added_gets_the_raised_alerts_and_their_ends() {
     let mut stage = Stage::new(&hook("one"));
     stage.raise("a");
     assert_eq!(stage.calls(), ["one a"]);
-    let rules = hook("one") + &hook("two") + &reaction("other", "webhook", "host=web");
+    let rules = hook("one") + &hook("two") + &channel("other", "webhook", "host=web");
     stage.restart(&rules);
     assert_eq!(stage.calls(), ["two a"]);
     stage.restart(&rules);
@@ -159,8 +159,8 @@ fn a_target_that_is_added_gets_the_raised_alerts_and_their_ends() {
 }
 
 #[test]
-fn an_upgrade_sends_an_alert_only_to_targets_that_lack_it() {
-    let rules = hook("one") + &reaction("once", "webhook", "state=raised");
+fn an_upgrade_sends_an_alert_only_to_channels_that_lack_it() {
+    let rules = hook("one") + &channel("once", "webhook", "state=raised");
     let edit = |table: &str, path: &str| {
         format!(
             "UPDATE {table} SET state = CAST(json_remove(CAST(state AS TEXT), '{path}') AS BLOB);"
@@ -181,8 +181,8 @@ fn an_upgrade_sends_an_alert_only_to_targets_that_lack_it() {
 }
 
 #[test]
-fn a_target_that_keeps_failing_is_an_alert_through_the_others_until_it_works() {
-    let others = reaction("chat", "webhook", "host=web") + &reaction("fix", "exec", "host=web");
+fn a_channel_that_keeps_failing_is_an_alert_through_the_others_until_it_works() {
+    let others = channel("chat", "webhook", "host=web") + &channel("fix", "exec", "host=web");
     let rules = hook("phone") + &others;
     let mut stage = Stage::new(&rules);
     let passing = FailedAttempt { receiver: 2, cause: "503".into(), is_lasting: false };
@@ -212,7 +212,7 @@ fn a_target_that_keeps_failing_is_an_alert_through_the_others_until_it_works() {
 fn a_route_of_the_page_does_not_take_the_alert_about_a_failure_from_the_operator() {
     let of_page = hook("page").replace("[[route]]", "of_page = true\n[[route]]");
     let mut stage =
-        Stage::new(&(of_page + &hook("phone") + &reaction("ops", "webhook", "host=web")));
+        Stage::new(&(of_page + &hook("phone") + &channel("ops", "webhook", "host=web")));
     stage.refused = vec!["phone"];
     stage.raise("a");
     let calls = stage.calls();
@@ -222,7 +222,7 @@ fn a_route_of_the_page_does_not_take_the_alert_about_a_failure_from_the_operator
 }
 
 #[test]
-fn deleting_a_failing_reaction_clears_its_alert() {
+fn deleting_a_failing_channel_clears_its_alert() {
     let mut stage = Stage::new(&(hook("chat") + &hook("phone")));
     stage.refused = vec!["phone"];
     stage.raise("a");
@@ -232,8 +232,8 @@ fn deleting_a_failing_reaction_clears_its_alert() {
 }
 
 #[test]
-fn two_failing_targets_reach_a_third_and_cause_no_loop() {
-    let mut stage = Stage::new(&(hook("a") + &hook("b") + &reaction("c", "webhook", "host=web")));
+fn two_failing_channels_reach_a_third_and_cause_no_loop() {
+    let mut stage = Stage::new(&(hook("a") + &hook("b") + &channel("c", "webhook", "host=web")));
     stage.refused = vec!["a", "b"];
     stage.receive("x", json!({}));
     let calls = stage.calls();
@@ -254,7 +254,7 @@ fn an_alert_that_is_refused_for_its_content_causes_no_loop() {
 }
 
 #[test]
-fn one_failing_address_makes_an_e_mail_reaction_fail() {
+fn one_failing_address_makes_an_email_channel_fail() {
     let rules = "[reaction.mail]\ntype = 'email'\nserver = 'a.example'\nfrom = 'a@b.c'\n\
                  to = ['b@b.c', 'c@b.c']\n[[route]]\nto = ['mail']";
     let mut notifier = Stage::new(rules).notifier;
@@ -268,7 +268,7 @@ fn one_failing_address_makes_an_e_mail_reaction_fail() {
 }
 
 #[test]
-fn an_alert_of_a_lost_state_about_a_reaction_is_cleared() {
+fn an_alert_of_a_lost_state_about_a_channel_is_cleared() {
     let mut notifier = Notifier::open(config(""), &Location::Memory, 100).unwrap();
     for (id, at_ms) in [("reactions-lost", 50), ("reactions-of-another-observer", 150)] {
         let alert = json!({
@@ -319,7 +319,7 @@ fn a_broker_that_is_away_is_one_alert_with_its_cause() {
 
 #[test]
 fn alertmanager_gets_raised_alerts_every_minute_also_acknowledged_ones() {
-    let mut stage = Stage::new(&(hook("chat") + &reaction("manager", "alertmanager", "")));
+    let mut stage = Stage::new(&(hook("chat") + &channel("manager", "alertmanager", "")));
     stage.calls();
     stage.raise("a");
     assert_eq!(stage.calls(), ["chat a", "manager a"]);
@@ -337,7 +337,7 @@ fn alertmanager_gets_raised_alerts_every_minute_also_acknowledged_ones() {
 
 #[test]
 fn the_incident_of_a_replaced_alert_is_resolved_when_its_successor_recovers() {
-    let rules = hook("chat") + &reaction("duty", "pagerduty", "");
+    let rules = hook("chat") + &channel("duty", "pagerduty", "");
     let alert = |kind: &str, reason: Option<&str>| {
         let state = if reason.is_some() { "cleared" } else { "raised" };
         json!({"resource": "disk:/", "kind": kind, "state": state, "reason": reason})
@@ -366,7 +366,7 @@ fn the_incident_of_a_replaced_alert_is_resolved_when_its_successor_recovers() {
 
 #[test]
 fn the_incident_of_the_pipeline_is_resolved_with_the_silent_host_that_replaced_it() {
-    let mut stage = Stage::new(&reaction("duty", "pagerduty", ""));
+    let mut stage = Stage::new(&channel("duty", "pagerduty", ""));
     for (id, host, kind, reason) in
         [("all", Alert::PIPELINE, "pipeline", "replaced"), ("one", "db", "silent", "recovered")]
     {
@@ -380,7 +380,7 @@ fn the_incident_of_the_pipeline_is_resolved_with_the_silent_host_that_replaced_i
 
 #[test]
 fn the_incident_of_the_pipeline_is_resolved_when_its_silent_host_returns_by_a_reboot() {
-    let mut stage = Stage::new(&reaction("duty", "pagerduty", ""));
+    let mut stage = Stage::new(&channel("duty", "pagerduty", ""));
     for (id, host, kind, reason) in [
         ("all", Alert::PIPELINE, "pipeline", None),
         ("all", Alert::PIPELINE, "pipeline", Some("replaced")),
@@ -399,7 +399,7 @@ fn the_incident_of_the_pipeline_is_resolved_when_its_silent_host_returns_by_a_re
 
 #[test]
 fn an_end_for_which_pagerduty_is_not_called_does_not_show_that_it_works() {
-    let mut stage = Stage::new(&reaction("duty", "pagerduty", ""));
+    let mut stage = Stage::new(&channel("duty", "pagerduty", ""));
     stage.raise("a");
     stage.calls();
     stage.refused = vec!["b"];

@@ -42,18 +42,18 @@ impl Running {
         let folder = tempfile::tempdir().expect("a folder");
         let state = Location::File(folder.path().join("state"));
         let bus = Bus::open(BusConfig::in_memory("test"));
-        let reactions = Channels::parse("r.toml", rules).expect("rules");
+        let channels = Channels::parse("r.toml", rules).expect("rules");
         let (served, stop) = (bus.clone(), CancellationToken::new());
         let stopped = stop.clone();
         let work = tokio::spawn(async move {
-            notifications::run(reactions, mode, &state, served, stopped)
+            notifications::run(channels, mode, &state, served, stopped)
                 .await
                 .expect("it runs to the end");
         });
         // There are no notifications of alerts from before the start.
         let kept = folder.path().join("state.reactions");
         eventually("it has started", async || has_started(&kept)).await;
-        silence_failing_reactions(&bus).await;
+        silence_channel_alerts(&bus).await;
         Self { bus, stop, work, _folder: folder }
     }
 
@@ -102,7 +102,7 @@ pub(crate) async fn publish<T: Serialize>(
 }
 
 /// Keeps the alerts about reactions that fail from the other reactions of a test.
-pub(crate) async fn silence_failing_reactions(bus: &Bus) {
+pub(crate) async fn silence_channel_alerts(bus: &Bus) {
     let silence = serde_json::json!({
         "id": "failing", "host": Alert::PIPELINE, "kind": "failed", "by": "test",
         "from_ms": now_ms(), "until_ms": now_ms() + 3_600_000, "timestamp_ms": now_ms(),
@@ -146,7 +146,7 @@ fn hook(web: &Web, name: &str, more: &str) -> String {
 }
 
 #[tokio::test]
-async fn a_web_hook_gets_the_alert_with_its_signature_and_trace() {
+async fn a_webhook_gets_the_alert_with_its_signature_and_trace() {
     let mut web = Web::start().await;
     let secret = tempfile::NamedTempFile::new().expect("a file");
     std::fs::write(&secret, "s3cret\n").expect("a file");
@@ -213,18 +213,18 @@ async fn a_notification_that_cannot_be_sent_is_rejected_with_its_cause_and_trace
     let mut causes = BTreeMap::new();
     while causes.len() < 5 {
         let rejected = running.rejected().await;
-        let reaction = rejected.topic.trim_end_matches(".notification").to_owned();
+        let channel = rejected.topic.trim_end_matches(".notification").to_owned();
         assert_eq!(rejected.trace.expect("a trace").trace_id(), trace.trace_id());
-        causes.insert(reaction, rejected.rejection.expect("a cause").to_string());
+        causes.insert(channel, rejected.rejection.expect("a cause").to_string());
     }
-    for (reaction, words) in [
+    for (channel, words) in [
         ("error", "answered 500 Internal Server Error: no room at all"),
         ("redirect", "307 Temporary Redirect, a redirect, which is not followed"),
         ("endless", "answered 500 Internal Server Error: xxx"),
         ("hang", "did not respond within 1s"),
         ("unwanted", "after 1 try: "),
     ] {
-        assert!(causes[reaction].contains(words), "{reaction}: {}", causes[reaction]);
+        assert!(causes[channel].contains(words), "{channel}: {}", causes[channel]);
     }
     // How many there is time for is up to the machine.
     assert!(tries(&causes["error"]) >= 2, "{}", causes["error"]);
@@ -401,7 +401,7 @@ async fn a_program_gets_the_alert_and_is_bounded_in_time_output_and_number() {
 async fn an_email_needs_tls_unless_the_settings_say_none() {
     let mut mail = Mail::start().await;
     let port = mail.address.port();
-    let reaction = |name: &str, tls: &str| {
+    let channel = |name: &str, tls: &str| {
         format!(
             "[reaction.{name}]\ntype = \"email\"\nserver = \"127.0.0.1\"\nport = {port}\n{tls}from = \
              \"Monitor <monitor@example.com>\"\nto = [\"ops@example.com\", \"ada@example.com\"]\n\
@@ -411,8 +411,8 @@ async fn an_email_needs_tls_unless_the_settings_say_none() {
     let rules = format!(
         "{}{}[[route]]\nto = [\"private\"]\ngroup = \"0s\"\n[[route]]\nwhere = \"host=db\"\nto = \
          [\"plain\"]\ngroup = \"0s\"\n",
-        reaction("private", ""),
-        reaction("plain", "tls = \"none\"\n"),
+        channel("private", ""),
+        channel("plain", "tls = \"none\"\n"),
     );
     let running = Running::start(&rules).await;
     running.publish(&raised("a")).await;
@@ -446,7 +446,7 @@ async fn an_email_needs_tls_unless_the_settings_say_none() {
 async fn a_refused_receiver_does_not_affect_the_others() {
     let mut mail = Mail::start().await;
     let port = mail.address.port();
-    let reaction = |name: &str, to: &str| {
+    let channel = |name: &str, to: &str| {
         format!(
             "[reaction.{name}]\ntype = \"email\"\nserver = \"127.0.0.1\"\nport = {port}\ntls = \
              \"none\"\nfrom = \"monitor@example.com\"\nto = [{to}]\nrate = \"off\"\nretry_for = \
@@ -454,8 +454,8 @@ async fn a_refused_receiver_does_not_affect_the_others() {
         )
     };
     let rules = [
-        reaction("some", "\"unknown@example.com\", \"ada@example.com\""),
-        reaction("none", "\"unknown@example.com\""),
+        channel("some", "\"unknown@example.com\", \"ada@example.com\""),
+        channel("none", "\"unknown@example.com\""),
     ];
     let running = Running::start(&rules.concat()).await;
     for id in ["a", "b"] {
@@ -535,7 +535,7 @@ async fn log_lines_that_a_receiver_quotes_are_not_in_the_cause() {
 }
 
 #[tokio::test]
-async fn a_reaction_publishes_to_another_key_except_in_a_dry_run() {
+async fn a_channel_publishes_to_another_key_except_in_a_dry_run() {
     let rules = "[reaction.film]\ntype = \"publish\"\nkey = \"terminator_detected\"\n[[route]]\nto = \
                  [\"film\"]\ngroup = \"0s\"\n";
     for mode in [Mode::Act, Mode::DryRun] {
@@ -632,7 +632,7 @@ async fn a_killed_observer_loses_no_alert_and_repeats_only_with_the_same_id() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn each_host_over_its_threshold_is_one_call_of_the_web_hook() {
+async fn each_host_over_its_threshold_is_one_call_of_the_webhook() {
     const HOSTS: usize = 200;
     let (url, exchange) = (shared_broker(), unique_exchange());
     let bus = open_bus(url, &exchange);
