@@ -8,7 +8,7 @@ use resources_core::service::reload::Source;
 use resources_core::service::{Failure, Unit, read_text};
 
 use crate::alerts::Rules;
-use crate::notifications::{Channels, InForce};
+use crate::notifications::{ActiveConfig, Channels};
 use crate::rules_file::{RulesFile, named_files};
 
 const SERVICE: &str = "resources-observer";
@@ -79,7 +79,7 @@ fn check(
     let page = folder.of(Part::Rules.name()).map(|part| part.join(Part::Rules.file_name()));
     let page = page.filter(is_there);
     let folder = if page.is_some() { folder.clone() } else { SettingsDir::default() };
-    let InForce { rules, channels } = editing::read(&RulesFile, source, &folder)?;
+    let ActiveConfig { rules, channels } = editing::read(&RulesFile, source, &folder)?;
     let mut heading = heading(source, of_service.as_ref(), unit)?;
     if let Some(page) = page {
         heading += &format!(" The dashboard adds {}.", page.display());

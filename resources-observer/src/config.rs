@@ -11,8 +11,8 @@ use tokio::sync::watch;
 
 use crate::alerts::Rules;
 use crate::check::source;
+use crate::notifications::ActiveConfig;
 use crate::notifications::Channels;
-use crate::notifications::InForce;
 use crate::rules_file::{RulesFile, read_rules};
 
 /// Rules for alerts, and where the state is stored.
@@ -61,7 +61,7 @@ pub struct Settings {
 /// Settings of the observer whose rules follow their file.
 #[derive(Debug, Clone)]
 pub struct ReloadingSettings {
-    pub(crate) in_force: watch::Receiver<InForce>,
+    pub(crate) active_config: watch::Receiver<ActiveConfig>,
     pub(crate) state: Location,
     pub(crate) dry_run: bool,
 }
@@ -69,8 +69,8 @@ pub struct ReloadingSettings {
 /// Rules that never change.
 impl From<Settings> for ReloadingSettings {
     fn from(Settings { rules, reactions: channels, state, dry_run }: Settings) -> Self {
-        let (_, in_force) = watch::channel(InForce { rules, channels: Some(channels) });
-        Self { in_force, state, dry_run }
+        let (_, active_config) = watch::channel(ActiveConfig { rules, channels: Some(channels) });
+        Self { active_config, state, dry_run }
     }
 }
 
@@ -112,12 +112,12 @@ impl ObserverArgs {
             source.copy = Some(path.with_added_extension("rules"));
         }
         // A dry run must not take the requests of the page from the observer beside it.
-        let in_force = if self.dry_run && folder.settings_dir.is_some() {
+        let active_config = if self.dry_run && folder.settings_dir.is_some() {
             watch::channel(editing::read(&RulesFile, source.as_ref(), folder)?).1
         } else {
             editing::follow(RulesFile, source, folder)?
         };
-        Ok(ReloadingSettings { in_force, state, dry_run: self.dry_run })
+        Ok(ReloadingSettings { active_config, state, dry_run: self.dry_run })
     }
 
     /// Where the state is stored.

@@ -17,13 +17,13 @@
 //! notification again nor forgets one. Only those that were being sent when the process ended are
 //! sent again, with the same id, by which receivers drop repeats (`Idempotency-Key`).
 
+mod active_config;
 mod config;
 mod deliveries;
 mod delivery;
 mod dispatcher;
 mod explain;
 mod heartbeat;
-mod in_force;
 mod job_tokens;
 mod message;
 mod metrics;
@@ -50,9 +50,9 @@ use resources_core::service::settings_file::{self, SettingsFileError};
 use resources_model::jobs::TokenDigest;
 use tokio::sync::watch;
 
+pub(crate) use self::active_config::ActiveConfig;
 pub(crate) use self::config::OF_PAGE;
 use self::config::{Channel, Config};
-pub(crate) use self::in_force::InForce;
 pub(crate) use self::notifier::REPAIR;
 use self::sender::Sender;
 pub(crate) use self::sender::reads_environment;

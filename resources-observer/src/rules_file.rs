@@ -12,19 +12,19 @@ use resources_core::service::reload::{Format, Source};
 use resources_rules::Rules;
 use toml::de::{DeTable, DeValue};
 
-use crate::notifications::{Channels, InForce};
+use crate::notifications::{ActiveConfig, Channels};
 
 pub(crate) struct RulesFile;
 
 impl Format for RulesFile {
-    type Settings = InForce;
+    type Settings = ActiveConfig;
     const NAME: &'static str = "rules";
     const FILE: &'static str = "rules file";
 
-    fn parse(&self, path: &str, text: &str) -> Result<InForce, Failure> {
+    fn parse(&self, path: &str, text: &str) -> Result<ActiveConfig, Failure> {
         let rules = Rules::parse(path, text).map_err(Failure::settings)?;
         let channels = Channels::parse(path, text).map_err(Failure::settings)?;
-        Ok(InForce { rules, channels: Some(channels) })
+        Ok(ActiveConfig { rules, channels: Some(channels) })
     }
 
     fn named_files(&self, text: &str) -> Vec<PathBuf> {
@@ -32,8 +32,8 @@ impl Format for RulesFile {
     }
 
     /// Secrets are not copied, so a start without one of them has only the rules for alerts.
-    fn parse_part(&self, path: &str, text: &str) -> Option<(InForce, &'static str)> {
-        let part = InForce { rules: Rules::parse(path, text).ok()?, channels: None };
+    fn parse_part(&self, path: &str, text: &str) -> Option<(ActiveConfig, &'static str)> {
+        let part = ActiveConfig { rules: Rules::parse(path, text).ok()?, channels: None };
         Some((part, "Alerts are raised by the previous rules, but nobody is notified"))
     }
 }
@@ -43,7 +43,7 @@ impl Format for RulesFile {
 /// # Errors
 /// Names the file, and the line and what is allowed there.
 pub fn read_rules(path: &Path) -> Result<(Rules, Channels), Failure> {
-    let InForce { rules, channels } = Source::new(path).read(&RulesFile)?;
+    let ActiveConfig { rules, channels } = Source::new(path).read(&RulesFile)?;
     Ok((rules, channels.unwrap_or_default()))
 }
 

@@ -9,7 +9,7 @@ use tokio_util::sync::CancellationToken;
 use tokio_util::task::AbortOnDropHandle;
 
 use crate::broker::Broker;
-use crate::notifications::InForce;
+use crate::notifications::ActiveConfig;
 use crate::sign_of_life::Signs;
 use crate::{ReloadingSettings, Settings, alerts, engine_event, notifications};
 
@@ -40,7 +40,7 @@ async fn observe(
     bus: Bus,
     stop: CancellationToken,
 ) -> Result<(), Failure> {
-    let ReloadingSettings { in_force, state, dry_run } = settings;
+    let ReloadingSettings { active_config, state, dry_run } = settings;
     // Alerts and signs of life of a dry run stay in this process.
     let (mode, alerts_bus) = if dry_run {
         (notifications::Mode::DryRun, Bus::open(BusConfig::in_memory("dry run")))
@@ -65,15 +65,20 @@ async fn observe(
         from_engine,
         heartbeats: to_publish,
     };
-    let signs =
-        Signs { heartbeats, publisher, broker, mistakes: mistakes(), in_force: in_force.clone() };
+    let signs = Signs {
+        heartbeats,
+        publisher,
+        broker,
+        mistakes: mistakes(),
+        active_config: active_config.clone(),
+    };
     let _signs = AbortOnDropHandle::new(tokio::spawn(signs.publish()));
-    let following = tokio::spawn(follow(in_force.clone(), bus.clone(), dry_run));
+    let following = tokio::spawn(follow(active_config.clone(), bus.clone(), dry_run));
     let _following = AbortOnDropHandle::new(following);
     let alerts = async {
         let _stop_when_it_ends = stop.clone().drop_guard();
         alerts::run_with(
-            in_force.clone(),
+            active_config.clone(),
             Some(of_alerts),
             state.clone(),
             bus,
@@ -88,7 +93,7 @@ async fn observe(
         }
         let _stop_when_it_ends = stop.clone().drop_guard();
         notifications::run_with(
-            in_force.clone(),
+            active_config.clone(),
             mode,
             Some(notifier_wiring),
             &state,
@@ -104,9 +109,9 @@ async fn observe(
 }
 
 /// Logs the warnings about each version of the rules, and sends its heartbeat.
-async fn follow(mut in_force: watch::Receiver<InForce>, bus: Bus, is_dry_run: bool) {
+async fn follow(mut active_config: watch::Receiver<ActiveConfig>, bus: Bus, is_dry_run: bool) {
     loop {
-        let InForce { rules, channels } = in_force.borrow_and_update().clone();
+        let ActiveConfig { rules, channels } = active_config.borrow_and_update().clone();
         let channels = channels.unwrap_or_default();
         let of_bus =
             bus.inspectable().map_or_else(|| rules.warnings_without_broker(), |_| Vec::new());
@@ -114,7 +119,7 @@ async fn follow(mut in_force: watch::Receiver<InForce>, bus: Bus, is_dry_run: bo
             tracing::warn!("rules: {warning}");
         }
         tokio::select! {
-            Ok(()) = in_force.changed() => {}
+            Ok(()) = active_config.changed() => {}
             () = async {
                 if !is_dry_run {
                     channels.send_heartbeats(bus.link()).await;

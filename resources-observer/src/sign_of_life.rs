@@ -12,7 +12,7 @@ use tokio::sync::{mpsc, watch};
 use tokio::time::{Instant, sleep};
 
 use crate::broker::{AFTER_REJECTION, Broker};
-use crate::notifications::InForce;
+use crate::notifications::ActiveConfig;
 
 const EVERY: Duration = Duration::from_millis(SignOfLife::EVERY_MS);
 
@@ -29,7 +29,7 @@ pub(crate) struct Signs {
     pub(crate) broker: Broker,
     pub(crate) mistakes: watch::Receiver<Vec<FileMistake>>,
     /// The web server needs the rules of checks, to reach the same verdicts.
-    pub(crate) in_force: watch::Receiver<InForce>,
+    pub(crate) active_config: watch::Receiver<ActiveConfig>,
 }
 
 impl Signs {
@@ -39,7 +39,7 @@ impl Signs {
         let (mut known_since_ms, mut heartbeat) = self.heartbeats.recv().await?;
         let mut received_at = Instant::now();
         loop {
-            heartbeat.check_rules = self.in_force.borrow().rules.quorums();
+            heartbeat.check_rules = self.active_config.borrow().rules.quorums();
             heartbeat.mistakes.clone_from(&self.mistakes.borrow_and_update());
             let message = message(known_since_ms, heartbeat.clone(), now_ms())?;
             let mut pause = LEAST_PAUSE;
@@ -114,8 +114,8 @@ mod tests {
         let (publisher, broker) = (bus.publisher(), Broker::new(bus.link(), None));
         let (set_errors, mistakes) = watch::channel(Vec::new());
         let rules = Rules::parse("r", "check.shop.places = 2").unwrap();
-        let (_, in_force) = watch::channel(InForce { rules, channels: None });
-        tokio::spawn(Signs { heartbeats, publisher, broker, mistakes, in_force }.publish());
+        let (_, active_config) = watch::channel(ActiveConfig { rules, channels: None });
+        tokio::spawn(Signs { heartbeats, publisher, broker, mistakes, active_config }.publish());
         let mut next = async || {
             let delivery = timeout(EVERY * 9, stream.next()).await.ok()??;
             ReportMessage::decode(&delivery.body).ok()

@@ -15,7 +15,7 @@ use crate::alerts::{Evaluator, StoredAlert};
 use crate::broker::BrokerState;
 pub use crate::notifications::test_support::Request;
 use crate::notifications::test_support::SimulatedNotifier;
-use crate::notifications::{Channels, InForce};
+use crate::notifications::{ActiveConfig, Channels};
 use crate::now::Now;
 use crate::sign_of_life;
 
@@ -37,7 +37,7 @@ impl From<Time> for Now {
 
 /// Dropping it is a kill.
 pub struct SimulatedObserver {
-    config: InForce,
+    config: ActiveConfig,
     evaluator: Evaluator,
     notifier: SimulatedNotifier,
     /// The engine's alerts that the broker has not confirmed.
@@ -65,7 +65,7 @@ impl SimulatedObserver {
         file: &Path,
         time: Time,
     ) -> Result<Self, OpenError> {
-        let config = InForce { rules, channels: Some(channels) };
+        let config = ActiveConfig { rules, channels: Some(channels) };
         let state = Location::File(file.to_owned());
         let evaluator = Evaluator::open(&config, &state, true, time.into())?;
         let notifier = SimulatedNotifier::open(&config, &state, time.into())?;
@@ -74,7 +74,7 @@ impl SimulatedObserver {
 
     /// Applies another rules file.
     pub fn reload(&mut self, (rules, channels): (Rules, Channels), time: Time) {
-        self.config = InForce { rules, channels: Some(channels) };
+        self.config = ActiveConfig { rules, channels: Some(channels) };
         self.evaluator.reload(&self.config, time.into());
         self.notifier.reload(self.config.clone(), time.into());
     }

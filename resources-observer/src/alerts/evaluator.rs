@@ -17,7 +17,7 @@ use super::raised::Past;
 use super::report;
 use crate::broker::BrokerState;
 use crate::engine_event::{EngineEvent, EngineStatus};
-use crate::notifications::{Channels, InForce};
+use crate::notifications::{ActiveConfig, Channels};
 use crate::now::Now;
 
 /// Alerts that are published at a time; further ones wait in the database.
@@ -90,7 +90,7 @@ impl Cursor {
 
 impl Evaluator {
     pub(crate) fn open(
-        config: &InForce,
+        config: &ActiveConfig,
         state: &Location,
         has_notifier: bool,
         now: Now,
@@ -135,7 +135,7 @@ impl Evaluator {
     }
 
     /// Takes over what earlier observers have published, and its state lacks.
-    pub(crate) fn catch_up(&mut self, past: &Past, config: &InForce, now: Now) {
+    pub(crate) fn catch_up(&mut self, past: &Past, config: &ActiveConfig, now: Now) {
         if self.is_new() {
             self.judge.engine.set_known_since_ms(past.since_ms.unwrap_or(u64::MAX).min(now.ms));
         }
@@ -149,7 +149,7 @@ impl Evaluator {
     }
 
     /// Applies `config`, and has all hosts and jobs reported again.
-    pub(crate) fn reload(&mut self, config: &InForce, now: Now) {
+    pub(crate) fn reload(&mut self, config: &ActiveConfig, now: Now) {
         self.judge.set_rules(config.rules.clone());
         // Only a whole observer publishes reports, and only those of a state that is up to date.
         if let Some(notifier) = self.notifier.as_mut().filter(|_| self.has_past) {

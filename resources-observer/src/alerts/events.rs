@@ -9,7 +9,7 @@ use resources_rules::Rules;
 use serde::Deserialize;
 use tokio::sync::{mpsc, oneshot, watch};
 
-use crate::notifications::InForce;
+use crate::notifications::ActiveConfig;
 
 /// The queue `<exchange>.on.observer-events` keeps them while no observer runs.
 const LISTENER: &str = "observer-events";
@@ -41,11 +41,11 @@ fn patterns_of(rules: &Rules) -> Vec<Pattern> {
 /// Subscribes now, and returns the work that gives the events of the rules in force to the worker.
 pub(super) fn follow(
     bus: Bus,
-    mut in_force: watch::Receiver<InForce>,
+    mut active_config: watch::Receiver<ActiveConfig>,
     is_dry_run: bool,
     worker: mpsc::Sender<EventChunk>,
 ) -> impl Future<Output = Option<()>> {
-    let mut patterns = patterns_of(&in_force.borrow().rules);
+    let mut patterns = patterns_of(&active_config.borrow().rules);
     let mut events = subscribe(&bus, &patterns, is_dry_run);
     async move {
         loop {
@@ -56,7 +56,8 @@ pub(super) fn follow(
                 }
             };
             let renamed = async {
-                let changed = in_force.wait_for(|new| patterns_of(&new.rules) != patterns).await;
+                let changed =
+                    active_config.wait_for(|new| patterns_of(&new.rules) != patterns).await;
                 changed.ok().map(|new| patterns_of(&new.rules))
             };
             // Events that were not acknowledged are delivered again.

@@ -16,7 +16,7 @@ use tokio::sync::{mpsc, watch};
 
 use super::engine::Reported;
 use crate::broker::publish_until_accepted;
-use crate::notifications::{Channels, InForce};
+use crate::notifications::{ActiveConfig, Channels};
 
 /// Most hosts in one report, and of one second. With the longest names it has room in a message.
 pub(super) const MAX_HOSTS: usize = 500;
@@ -34,13 +34,13 @@ pub(super) struct Hosts {
 /// reports may not publish them, and must go on with alerts.
 pub(super) async fn publish(
     mut hosts: mpsc::Receiver<Hosts>,
-    in_force: watch::Receiver<InForce>,
+    active_config: watch::Receiver<ActiveConfig>,
     publisher: Publisher,
 ) -> Option<()> {
     let topic = Topic::new(Report::KEY).ok()?;
     loop {
         let Hosts { hosts, known_since_ms } = hosts.recv().await?;
-        let channels = in_force.borrow().channels.clone().unwrap_or_default();
+        let channels = active_config.borrow().channels.clone().unwrap_or_default();
         for report in reports(hosts, &channels, known_since_ms) {
             let message = Message::json(topic.clone(), &report, now_ms(), begin_trace()).ok()?;
             let warn = |error: &PublishError| {

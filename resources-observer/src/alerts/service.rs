@@ -19,7 +19,7 @@ use super::raised::{self, Past};
 use super::report;
 use crate::broker::Broker;
 use crate::engine_event::EngineEvent;
-use crate::notifications::InForce;
+use crate::notifications::ActiveConfig;
 use crate::now::Now;
 use crate::state_writer::StateWriter;
 
@@ -42,8 +42,8 @@ pub async fn run(
     alerts_bus: Bus,
     stop: CancellationToken,
 ) -> Result<(), Failure> {
-    let (_, in_force) = watch::channel(InForce { rules, channels: None });
-    run_with(in_force, None, state, bus, alerts_bus, stop).await
+    let (_, active_config) = watch::channel(ActiveConfig { rules, channels: None });
+    run_with(active_config, None, state, bus, alerts_bus, stop).await
 }
 
 /// What connects the judge to the other parts of a whole observer.
@@ -58,14 +58,14 @@ pub(crate) struct Wiring {
 
 /// Like [`run`].
 pub(crate) async fn run_with(
-    mut in_force: watch::Receiver<InForce>,
+    mut active_config: watch::Receiver<ActiveConfig>,
     wiring: Option<Wiring>,
     state: Location,
     bus: Bus,
     alerts_bus: Bus,
     stop: CancellationToken,
 ) -> Result<(), Failure> {
-    let config = in_force.borrow_and_update().clone();
+    let config = active_config.borrow_and_update().clone();
     let mut evaluator = Evaluator::open(&config, &state, wiring.is_some(), Now::read())
         .map_err(|error| error.failure(&error))?;
     let is_whole = wiring.is_some();
@@ -77,7 +77,7 @@ pub(crate) async fn run_with(
     });
     // Before any link is up, so that a login without the rights for events is refused at each start.
     let (to_worker, events) = mpsc::channel(1);
-    let receiving = events::follow(bus.clone(), in_force.clone(), is_dry_run, to_worker);
+    let receiving = events::follow(bus.clone(), active_config.clone(), is_dry_run, to_worker);
     // These end when the set is dropped.
     let mut helpers = JoinSet::new();
     let reading = raised::read(alerts_bus.clone(), evaluator.empty_past(), stop.clone());
@@ -101,12 +101,12 @@ pub(crate) async fn run_with(
     helpers.spawn(receiving);
     let (to_report, hosts) = mpsc::channel(1);
     if is_whole {
-        helpers.spawn(report::publish(hosts, in_force.clone(), reports));
+        helpers.spawn(report::publish(hosts, active_config.clone(), reports));
     }
     let worker = Worker {
         evaluator,
         commit_requests: CommitRequests::watch(state.file()),
-        in_force,
+        active_config,
         past,
         events,
         to_report,
@@ -143,7 +143,7 @@ async fn publishing_failed(publishing: &mut JoinHandle<()>) -> Failure {
 struct Worker {
     evaluator: Evaluator,
     commit_requests: CommitRequests,
-    in_force: watch::Receiver<InForce>,
+    active_config: watch::Receiver<ActiveConfig>,
     past: mpsc::Receiver<Past>,
     events: mpsc::Receiver<EventChunk>,
     to_report: mpsc::Sender<report::Hosts>,
@@ -172,7 +172,7 @@ impl Worker {
             tokio::select! {
                 past = self.past.recv(), if !has_past => match past {
                     Some(past) => {
-                        let config = self.in_force.borrow_and_update().clone();
+                        let config = self.active_config.borrow_and_update().clone();
                         self.evaluator.catch_up(&past, &config, Now::read());
                     }
                     // The service stops.
@@ -182,7 +182,7 @@ impl Worker {
                     Some(chunk) => self.evaluator.receive_analyses(&chunk, Now::read()),
                     None => break,
                 },
-                Ok(()) = self.in_force.changed() => self.reload(),
+                Ok(()) = self.active_config.changed() => self.reload(),
                 Some(number) = self.confirms.recv() => self.evaluator.confirm(number),
                 Some(events) = self.events.recv(), if has_past => self.receive_events(events).await?,
                 () = self.commit_requests.next() => {
@@ -221,13 +221,13 @@ impl Worker {
     }
 
     fn reload(&mut self) {
-        let config = self.in_force.borrow_and_update().clone();
+        let config = self.active_config.borrow_and_update().clone();
         self.evaluator.reload(&config, Now::read());
     }
 
     async fn receive_events(&mut self, chunk: EventChunk) -> Result<(), Stopped> {
         // These may be the events of new rules.
-        if self.in_force.has_changed().unwrap_or(false) {
+        if self.active_config.has_changed().unwrap_or(false) {
             self.reload();
         }
         if self.evaluator.receive_events(&chunk.deliveries, chunk.link_is_up, Now::read()) {

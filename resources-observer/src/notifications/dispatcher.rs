@@ -18,7 +18,7 @@ use self::startup::Startup;
 use super::deliveries::Deliveries;
 use super::delivery::{FailedAttempt, Outcome, Settled, Transport};
 use super::notifier::Notifier;
-use super::{Channels, Config, InForce};
+use super::{ActiveConfig, Channels, Config};
 use crate::broker::BrokerState;
 use crate::engine_event::{ALERT_DELAY, EngineEvent, EngineStatus, MAX_WAITING, Outlook, Traced};
 use crate::now::Now;
@@ -99,7 +99,7 @@ impl<T: Transport> Dispatcher<T> {
         self.notifier.start()
     }
 
-    pub(super) fn reload(&mut self, InForce { rules, channels }: InForce, now: Now) {
+    pub(super) fn reload(&mut self, ActiveConfig { rules, channels }: ActiveConfig, now: Now) {
         self.rules = rules;
         if let Some(Channels(config)) = channels {
             self.send_stored();

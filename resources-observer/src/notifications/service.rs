@@ -20,7 +20,7 @@ use super::delivery::{Network, Outcome};
 use super::dispatcher::{Dispatcher, HubHealth};
 use super::outbox::MAX_PARALLEL;
 use super::sender::FAILED;
-use super::{Channels, Config, InForce, Mode};
+use super::{ActiveConfig, Channels, Config, Mode};
 use crate::broker::{Broker, publish_until_accepted};
 use crate::engine_event::EngineEvent;
 use crate::hub_certificates::HubCertificates;
@@ -50,14 +50,14 @@ pub async fn run(
     bus: Bus,
     stop: CancellationToken,
 ) -> Result<(), Failure> {
-    let (_, in_force) =
-        watch::channel(InForce { rules: Rules::default(), channels: Some(channels) });
-    run_with(in_force, mode, None, state, bus, stop).await
+    let (_, active_config) =
+        watch::channel(ActiveConfig { rules: Rules::default(), channels: Some(channels) });
+    run_with(active_config, mode, None, state, bus, stop).await
 }
 
 /// Like [`run`].
 pub(crate) async fn run_with(
-    mut in_force: watch::Receiver<InForce>,
+    mut active_config: watch::Receiver<ActiveConfig>,
     mode: Mode,
     wiring: Option<Wiring>,
     state: &Location,
@@ -72,7 +72,7 @@ pub(crate) async fn run_with(
         from_engine: mpsc::channel(1).1,
         heartbeats: mpsc::channel(1).0,
     });
-    let first = first_config(&mut in_force, &mut wiring);
+    let first = first_config(&mut active_config, &mut wiring);
     let Some((rules, config)) = stop.run_until_cancelled(first).await else { return Ok(()) };
     let (report, outcomes) = mpsc::channel(MAX_PARALLEL);
     let (failures, mut failed) = mpsc::channel(1);
@@ -102,7 +102,7 @@ pub(crate) async fn run_with(
     let _publishing = publishing.map(tokio::spawn).map(AbortOnDropHandle::new);
     let worker = Worker {
         dispatcher,
-        in_force,
+        active_config,
         outcomes,
         wiring,
         to_publish,
@@ -130,17 +130,17 @@ pub(crate) async fn run_with(
 /// Waits until there are reactions. The state stays closed until then, as it would lose the outboxes
 /// of all receivers. Signs of life go on, so that the page shows why nobody is notified.
 async fn first_config(
-    in_force: &mut watch::Receiver<InForce>,
+    active_config: &mut watch::Receiver<ActiveConfig>,
     wiring: &mut Wiring,
 ) -> (Rules, Arc<Config>) {
     loop {
-        if let InForce { rules, channels: Some(Channels(config)) } =
-            in_force.borrow_and_update().clone()
+        if let ActiveConfig { rules, channels: Some(Channels(config)) } =
+            active_config.borrow_and_update().clone()
         {
             return (rules, config);
         }
         tokio::select! {
-            Ok(()) = in_force.changed() => {}
+            Ok(()) = active_config.changed() => {}
             // Alerts are read from the stream later.
             Some(event) = wiring.from_engine.recv() => {
                 if let EngineEvent::Status { status, .. } = event
@@ -193,7 +193,7 @@ pub(super) fn beside(state: &Location) -> Location {
 /// Connects the dispatcher to the channels, the clock and the disk.
 struct Worker {
     dispatcher: Dispatcher<Network>,
-    in_force: watch::Receiver<InForce>,
+    active_config: watch::Receiver<ActiveConfig>,
     outcomes: mpsc::Receiver<(u64, Outcome)>,
     wiring: Wiring,
     to_publish: mpsc::Sender<AlertMessage>,
@@ -227,8 +227,8 @@ impl Worker {
                 1.. = wiring.from_engine.recv_many(&mut events, capacity) => {
                     events.drain(..).for_each(|it| dispatcher.receive_event(it, Now::read()));
                 }
-                Ok(()) = self.in_force.changed() => {
-                    let config = self.in_force.borrow_and_update().clone();
+                Ok(()) = self.active_config.changed() => {
+                    let config = self.active_config.borrow_and_update().clone();
                     dispatcher.reload(config, Now::read());
                 }
                 Ok(permit) = wiring.heartbeats.reserve(), if dispatcher.has_heartbeat(now) => {

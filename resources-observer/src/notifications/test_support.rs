@@ -20,7 +20,7 @@ use super::notification::Notification;
 use super::outbox::MAX_PARALLEL;
 use super::sender::{ConnectFailure, FailureKind, SendError, Sender, Sent};
 use super::service::{beside, message_of};
-use super::{InForce, Mode};
+use super::{ActiveConfig, Mode};
 use crate::broker::BrokerState;
 use crate::engine_event::EngineEvent;
 use crate::now::Now;
@@ -80,7 +80,11 @@ pub(crate) struct SimulatedNotifier {
 }
 
 impl SimulatedNotifier {
-    pub(crate) fn open(config: &InForce, state: &Location, now: Now) -> Result<Self, OpenError> {
+    pub(crate) fn open(
+        config: &ActiveConfig,
+        state: &Location,
+        now: Now,
+    ) -> Result<Self, OpenError> {
         let runtime = Builder::new_current_thread().enable_time().start_paused(true).build();
         let runtime = runtime.expect("a runtime");
         let _entered = runtime.enter();
@@ -97,7 +101,7 @@ impl SimulatedNotifier {
         self.dispatcher.start()
     }
 
-    pub(crate) fn reload(&mut self, config: InForce, now: Now) {
+    pub(crate) fn reload(&mut self, config: ActiveConfig, now: Now) {
         self.dispatcher.reload(config, now);
     }
 

@@ -6,7 +6,7 @@ use toml::{Table, Value};
 use url::Url;
 
 use super::{RulesFile, allowed};
-use crate::notifications::{Channels, InForce, OF_PAGE};
+use crate::notifications::{ActiveConfig, Channels, OF_PAGE};
 
 /// The keys of a reaction that hold no secret. Any other key is hidden, also one that is added later.
 const PUBLIC: [&str; 22] = [
@@ -83,7 +83,7 @@ impl Editable for RulesFile {
         url.has_host().then(|| url.origin().ascii_serialization())
     }
 
-    fn warnings(InForce { rules, channels }: &InForce) -> Vec<String> {
+    fn warnings(ActiveConfig { rules, channels }: &ActiveConfig) -> Vec<String> {
         rules.warnings().into_iter().chain(channels.iter().flat_map(Channels::warnings)).collect()
     }
 
@@ -97,7 +97,7 @@ impl Editable for RulesFile {
         }
     }
 
-    fn trial(&self, settings: InForce, name: &str) -> Result<Trial, Refusal> {
+    fn trial(&self, settings: ActiveConfig, name: &str) -> Result<Trial, Refusal> {
         let trial = settings.channels.unwrap_or_default().trial(name);
         trial.map_err(|reason| Refusal::at(&["reaction", name], reason))
     }

@@ -6,11 +6,11 @@ use resources_core::service::reload::Format as _;
 use serde_json::Value;
 
 use super::RulesFile;
-use crate::notifications::InForce;
+use crate::notifications::ActiveConfig;
 
 const PHONE: &str = "reaction.phone = { type = 'ntfy', url = 'http://127.0.0.1:1/topic' }\n";
 
-fn try_join(own: &str, page: &str) -> Result<InForce, Refusal> {
+fn try_join(own: &str, page: &str) -> Result<ActiveConfig, Refusal> {
     let both = RulesFile.join(own.parse().unwrap(), page.parse().unwrap())?;
     let parsed = RulesFile.parse("r.toml", &toml::to_string(&both).unwrap());
     parsed.map_err(|failure| Refusal::at(&["parser"], failure))
@@ -18,7 +18,7 @@ fn try_join(own: &str, page: &str) -> Result<InForce, Refusal> {
 
 /// The rules and notifications of the host `web` in words.
 fn words(own: &str, page: &str) -> String {
-    let InForce { rules, channels } = try_join(own, page).unwrap();
+    let ActiveConfig { rules, channels } = try_join(own, page).unwrap();
     let (host, labels) = ("web".parse().unwrap(), Labels::default());
     let of_rules = rules.explain_host(&host, &labels);
     let (_, of_rules) = of_rules.split_once('\n').unwrap();
