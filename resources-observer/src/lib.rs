@@ -18,6 +18,7 @@ mod databases;
 mod defaults;
 mod engine_event;
 pub mod filter;
+mod heartbeat;
 #[doc(hidden)]
 pub mod http;
 mod hub_certificates;
@@ -27,7 +28,6 @@ pub mod observer;
 pub mod program;
 mod rules_file;
 mod service;
-mod sign_of_life;
 mod state_writer;
 #[cfg(feature = "test-support")]
 #[doc(hidden)]

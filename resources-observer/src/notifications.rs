@@ -23,7 +23,7 @@ mod deliveries;
 mod delivery;
 mod dispatcher;
 mod explain;
-mod heartbeat;
+mod heartbeat_url;
 mod job_tokens;
 mod message;
 mod metrics;

@@ -9,8 +9,8 @@ use tokio_util::sync::CancellationToken;
 use tokio_util::task::AbortOnDropHandle;
 
 use crate::broker::Broker;
+use crate::heartbeat::HeartbeatPublisher;
 use crate::notifications::ActiveConfig;
-use crate::sign_of_life::Signs;
 use crate::{ReloadingSettings, Settings, alerts, engine_event, notifications};
 
 /// Raises alerts from the analyses of `bus`, publishes them and sends notifications, until `stop`
@@ -65,14 +65,14 @@ async fn observe(
         from_engine,
         heartbeats: to_publish,
     };
-    let signs = Signs {
+    let heartbeats = HeartbeatPublisher {
         heartbeats,
         publisher,
         broker,
         mistakes: mistakes(),
         active_config: active_config.clone(),
     };
-    let _signs = AbortOnDropHandle::new(tokio::spawn(signs.publish()));
+    let _heartbeats = AbortOnDropHandle::new(tokio::spawn(heartbeats.publish()));
     let following = tokio::spawn(follow(active_config.clone(), bus.clone(), dry_run));
     let _following = AbortOnDropHandle::new(following);
     let alerts = async {

@@ -13,11 +13,11 @@ use tokio::time::Instant;
 
 use crate::alerts::{Evaluator, StoredAlert};
 use crate::broker::BrokerState;
+use crate::heartbeat;
 pub use crate::notifications::test_support::Request;
 use crate::notifications::test_support::SimulatedNotifier;
 use crate::notifications::{ActiveConfig, Channels};
 use crate::now::Now;
-use crate::sign_of_life;
 
 /// The two clocks of the simulated hub.
 #[derive(Debug, Clone, Copy)]
@@ -158,7 +158,7 @@ impl SimulatedObserver {
         }
         messages.extend(self.notifier.publish());
         if let Some((known_since_ms, heartbeat)) = self.notifier.take_heartbeat(time.into()) {
-            messages.extend(sign_of_life::message(known_since_ms, heartbeat, time.wall_ms));
+            messages.extend(heartbeat::message(known_since_ms, heartbeat, time.wall_ms));
         }
         messages
     }

@@ -13,7 +13,7 @@ use toml::Spanned;
 use toml::de::{DeTable, DeValue};
 use url::Url;
 
-use super::heartbeat::{Heartbeat, HeartbeatTable};
+use super::heartbeat_url::{HeartbeatTable, HeartbeatUrl};
 use super::job_tokens::JobTokens;
 use super::notification::{Clock, Notification};
 use super::outbox::{Limits, MAX_PARALLEL, Rate};
@@ -38,7 +38,7 @@ pub(super) struct Config {
     pub(super) page: Option<Url>,
     /// That of the times in texts.
     pub(super) zone: Option<Zone>,
-    pub(super) heartbeat: Option<Heartbeat>,
+    pub(super) heartbeat: Option<HeartbeatUrl>,
     pub(super) job_tokens: JobTokens,
 }
 
@@ -264,7 +264,7 @@ pub(super) fn parse(text: &str) -> Result<Config, Mistake> {
         routes,
         page: page_url.map(|url| url.0),
         zone: time_zone,
-        heartbeat: heartbeat.map(Heartbeat::new).transpose()?,
+        heartbeat: heartbeat.map(HeartbeatUrl::new).transpose()?,
         job_tokens,
     })
 }

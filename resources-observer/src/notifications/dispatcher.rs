@@ -247,7 +247,7 @@ impl<T: Transport> Dispatcher<T> {
     /// Since when the engine knows alerts, and the notifier's part of the heartbeat.
     pub(super) fn take_heartbeat(&mut self) -> (u64, SignOfLife) {
         let known_since_ms = self.engine.as_ref().map_or(0, |(status, _)| status.known_since_ms);
-        let heartbeat = self.notifier.take_sign();
+        let heartbeat = self.notifier.take_heartbeat();
         self.is_heartbeat_due = self.notifier.take_news();
         (known_since_ms, heartbeat)
     }

@@ -39,17 +39,18 @@ async fn send_lists(bus: &Bus, state: &str) -> ! {
 /// Runs an observer, and the places once it is up, until the next notification.
 async fn next_notification(settings: Settings, bus: &Bus, state: &str, web: &mut Web) -> Value {
     let stop = CancellationToken::new();
-    let mut signs = bus.subscribe(Source::Alerts(Start::Next), 100.try_into().expect("not zero"));
+    let mut heartbeats =
+        bus.subscribe(Source::Alerts(Start::Next), 100.try_into().expect("not zero"));
     let observer = tokio::spawn(resources_observer::run(settings, bus.clone(), stop.clone()));
-    let sign = loop {
-        let delivery = in_time("a sign of life", signs.next()).await.expect("the bus is up");
-        if let Some(sign) =
+    let heartbeat = loop {
+        let delivery = in_time("a sign of life", heartbeats.next()).await.expect("the bus is up");
+        if let Some(heartbeat) =
             ReportMessage::decode(&delivery.body).ok().and_then(|it| it.sign_of_life)
         {
-            break sign;
+            break heartbeat;
         }
     };
-    assert_eq!(sign.check_rules, [CheckRule::new("sh*", 2.try_into().ok())]);
+    assert_eq!(heartbeat.check_rules, [CheckRule::new("sh*", 2.try_into().ok())]);
     // A notification that was in flight at the last stop is sent again.
     let notified = async {
         loop {

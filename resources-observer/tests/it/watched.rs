@@ -57,14 +57,14 @@ fn stream(bus: &Bus) -> Subscription {
     bus.subscribe(Source::Alerts(Start::First), 100.try_into().expect("not zero"))
 }
 
-async fn next_sign(stream: &mut Subscription) -> SignOfLife {
+async fn next_heartbeat(stream: &mut Subscription) -> SignOfLife {
     loop {
         let delivery = in_time("a sign of life", stream.next()).await.expect("the bus is up");
         if &*delivery.topic == Report::KEY
-            && let Some(sign) =
+            && let Some(heartbeat) =
                 ReportMessage::decode(&delivery.body).expect("a report").sign_of_life
         {
-            return sign;
+            return heartbeat;
         }
     }
 }
@@ -109,18 +109,18 @@ async fn assert_not_repeated(bus: &Bus, kind: &str, web: &mut Web) {
 }
 
 #[tokio::test]
-async fn a_refusal_is_in_the_sign_of_life_and_an_alert_through_another_channel() {
+async fn a_refusal_is_in_the_heartbeat_and_an_alert_through_another_channel() {
     let refusal = || StatusCode::UNAUTHORIZED.into_response();
     let mut web = Web::refusing(move |call| (call.path == "/phone").then(refusal)).await;
     let bus = Bus::open(BusConfig::in_memory("test"));
-    let (mut signs, mut alerts) = (stream(&bus), stream(&bus));
+    let (mut heartbeats, mut alerts) = (stream(&bus), stream(&bus));
     let observer = Observer::start(&bus, &web, &["chat", "phone"], Location::Memory, false);
-    let first = next_sign(&mut signs).await;
+    let first = next_heartbeat(&mut heartbeats).await;
     assert!(first.targets.iter().map(|target| &*target.name).eq(["chat", "phone"]));
     send_sample(&bus, 1, 99).await;
     let mut phone = first.targets[1].clone();
     while phone.failing_since_ms.is_none() {
-        phone = next_sign(&mut signs).await.targets.remove(1);
+        phone = next_heartbeat(&mut heartbeats).await.targets.remove(1);
     }
     assert!(phone.last_failure.expect("a cause").contains("401"));
     while !web.next().await.text.contains("notification:phone") {}
@@ -132,15 +132,15 @@ async fn a_refusal_is_in_the_sign_of_life_and_an_alert_through_another_channel()
 }
 
 #[tokio::test]
-async fn a_dry_run_publishes_no_sign_of_life() {
+async fn a_dry_run_publishes_no_heartbeat() {
     let (bus, web) = (Bus::open(BusConfig::in_memory("test")), Web::start().await);
-    let mut signs = stream(&bus);
+    let mut heartbeats = stream(&bus);
     let dry = Observer::start(&bus, &web, &["dry"], Location::Memory, true);
     let real = Observer::start(&bus, &web, &["real"], Location::Memory, false);
-    assert_eq!(&*next_sign(&mut signs).await.targets[0].name, "real");
+    assert_eq!(&*next_heartbeat(&mut heartbeats).await.targets[0].name, "real");
     real.end().await;
     dry.end().await;
-    assert!(timeout(Duration::from_millis(10), signs.next()).await.is_err());
+    assert!(timeout(Duration::from_millis(10), heartbeats.next()).await.is_err());
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -150,7 +150,7 @@ async fn people_are_notified_once_of_rabbitmq_that_is_away_at_the_start() {
     let state = || Location::File(folder.path().join("state"));
     let (direct, bus) = (open_bus(shared_broker(), &exchange), open_bus(&proxy.url(""), &exchange));
     let observer = Observer::start(&bus, &web, &["chat"], state(), false);
-    next_sign(&mut stream(&direct)).await;
+    next_heartbeat(&mut stream(&direct)).await;
     send_sample(&direct, 1, 99).await;
     assert_eq!(next_alert(&mut web).await["kind"], "level");
     observer.end().await;
@@ -177,7 +177,7 @@ async fn an_alert_is_sent_once_although_the_store_of_nats_is_full() {
     let nats = tokio::task::spawn_blocking(Nats::start).await.expect("a server");
     let (bus, mut web) = (open_bus(&nats.url(), "resources"), Web::start().await);
     let observer = Observer::start(&bus, &web, &["chat"], Location::Memory, false);
-    next_sign(&mut stream(&bus)).await;
+    next_heartbeat(&mut stream(&bus)).await;
     let client = nats.client().await;
     let api = async |call: &str, body: &Value| -> Value {
         let subject = format!("$JS.API.STREAM.{call}");

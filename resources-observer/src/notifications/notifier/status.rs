@@ -80,12 +80,12 @@ impl Notifier {
     }
 
     /// The notifier's part of a heartbeat.
-    pub(in crate::notifications) fn take_sign(&mut self) -> SignOfLife {
-        let mut sign = SignOfLife::new(SignOfLife::EVERY_MS, self.statuses());
-        sign.deliveries =
+    pub(in crate::notifications) fn take_heartbeat(&mut self) -> SignOfLife {
+        let mut heartbeat = SignOfLife::new(SignOfLife::EVERY_MS, self.statuses());
+        heartbeat.deliveries =
             self.deliveries.drain(..self.deliveries.len().min(MAX_REPORTED)).collect();
         self.has_news |= !self.deliveries.is_empty();
-        sign
+        heartbeat
     }
 
     /// The status of each reaction.

@@ -39,7 +39,7 @@ fn a_waiting_route_gets_only_unacknowledged_alerts_as_they_are_then_and_their_en
     stage.receive("b", worse());
     assert_eq!(stage.calls(), ["chat b"], "in spite of the acknowledgement");
     assert_eq!(stage.calls_after(15 * MINUTE_MS), ["on-call b"]);
-    let last = stage.notifier.take_sign().deliveries.pop().unwrap();
+    let last = stage.notifier.take_heartbeat().deliveries.pop().unwrap();
     assert_eq!((&*last.id, &*last.channel, last.failed), ("b", "on-call", false));
 }
 

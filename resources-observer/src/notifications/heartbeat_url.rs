@@ -26,12 +26,12 @@ pub(super) struct HeartbeatTable {
 }
 
 #[derive(Debug)]
-pub(super) struct Heartbeat {
+pub(super) struct HeartbeatUrl {
     pub(super) endpoint: Endpoint,
     pub(super) every: Duration,
 }
 
-impl Heartbeat {
+impl HeartbeatUrl {
     pub(super) fn new(
         HeartbeatTable { url, every, proxy }: HeartbeatTable,
     ) -> Result<Self, Mistake> {

@@ -20,7 +20,7 @@ const EVERY: Duration = Duration::from_millis(SignOfLife::EVERY_MS);
 const LEAST_PAUSE: Duration = Duration::from_secs(1);
 
 #[derive(Debug)]
-pub(crate) struct Signs {
+pub(crate) struct HeartbeatPublisher {
     /// From the notifier, while it and the engine work: since when the engine knows alerts, and the
     /// status of the channels.
     pub(crate) heartbeats: mpsc::Receiver<(u64, SignOfLife)>,
@@ -32,7 +32,7 @@ pub(crate) struct Signs {
     pub(crate) active_config: watch::Receiver<ActiveConfig>,
 }
 
-impl Signs {
+impl HeartbeatPublisher {
     /// Publishes signs until the notifier has ended or the bus is closed.
     pub(crate) async fn publish(mut self) -> Option<()> {
         let mut is_logged = false;
@@ -115,7 +115,9 @@ mod tests {
         let (set_errors, mistakes) = watch::channel(Vec::new());
         let rules = Rules::parse("r", "check.shop.places = 2").unwrap();
         let (_, active_config) = watch::channel(ActiveConfig { rules, channels: None });
-        tokio::spawn(Signs { heartbeats, publisher, broker, mistakes, active_config }.publish());
+        tokio::spawn(
+            HeartbeatPublisher { heartbeats, publisher, broker, mistakes, active_config }.publish(),
+        );
         let mut next = async || {
             let delivery = timeout(EVERY * 9, stream.next()).await.ok()??;
             ReportMessage::decode(&delivery.body).ok()
@@ -138,7 +140,7 @@ mod tests {
     }
 
     #[test]
-    fn a_sign_with_too_many_channels_keeps_those_that_fail() {
+    fn a_heartbeat_with_too_many_channels_keeps_those_that_fail() {
         let mut targets = vec![TargetStatus::new("x".repeat(64), "log"); 5_000];
         targets[4_999].failing_since_ms = Some(1);
         let body = message(0, SignOfLife::new(1, targets), 0).unwrap().body;
