@@ -47,14 +47,14 @@ pub(crate) fn source(named: Option<PathBuf>, default: Option<PathBuf>) -> Option
 /// # Errors
 /// When the file has a mistake, or the service cannot read it.
 pub fn check_rules(named: Option<&Path>, default: Option<&Path>) -> Result<Checked, Failure> {
-    check_rules_with_page(named, default, &SettingsDir::default())
+    check_rules_with_dashboard(named, default, &SettingsDir::default())
 }
 
 /// Like [`check_rules`], joined with the rules that were made on the page in `folder`.
 ///
 /// # Errors
 /// As [`check_rules`], for both files.
-pub fn check_rules_with_page(
+pub fn check_rules_with_dashboard(
     named: Option<&Path>,
     default: Option<&Path>,
     folder: &SettingsDir,
@@ -63,6 +63,9 @@ pub fn check_rules_with_page(
     let unit = Unit::adopt(SERVICE, own.is_some())?;
     check(own, unit.as_ref(), folder)
 }
+
+/// The former name of [`check_rules_with_dashboard`].
+pub use check_rules_with_dashboard as check_rules_with_page;
 
 fn check(
     own: Option<Source>,
@@ -76,13 +79,13 @@ fn check(
         Ok(_) => true,
         Err(error) => error.kind() != ErrorKind::NotFound && own.is_none(),
     };
-    let page = folder.of(Part::Rules.name()).map(|part| part.join(Part::Rules.file_name()));
-    let page = page.filter(is_there);
-    let folder = if page.is_some() { folder.clone() } else { SettingsDir::default() };
+    let dashboard = folder.of(Part::Rules.name()).map(|part| part.join(Part::Rules.file_name()));
+    let dashboard = dashboard.filter(is_there);
+    let folder = if dashboard.is_some() { folder.clone() } else { SettingsDir::default() };
     let ActiveConfig { rules, channels } = editing::read(&RulesFile, source, &folder)?;
     let mut heading = heading(source, of_service.as_ref(), unit)?;
-    if let Some(page) = page {
-        heading += &format!(" The dashboard adds {}.", page.display());
+    if let Some(dashboard) = dashboard {
+        heading += &format!(" The dashboard adds {}.", dashboard.display());
     }
     heading.push('\n');
     let channels = channels.unwrap_or_default();

@@ -33,7 +33,9 @@ mod state_writer;
 #[doc(hidden)]
 pub mod test_support;
 
-pub use check::{Checked, check_rules, check_rules_with_page, rules_of};
+pub use check::{
+    Checked, check_rules, check_rules_with_dashboard, check_rules_with_page, rules_of,
+};
 pub use command_line::CommandLine;
 pub use config::{ObserverArgs, ReloadingSettings, Settings};
 #[doc(hidden)]

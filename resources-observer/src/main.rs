@@ -6,7 +6,7 @@ use std::process::ExitCode;
 
 use resources_core::service::{self, Failure};
 use resources_core::text::escape_direction_marks;
-use resources_observer::{CommandLine, check_rules_with_page};
+use resources_observer::{CommandLine, check_rules_with_dashboard};
 use tokio_util::sync::CancellationToken;
 
 /// An analysis is some 40 allocations, made on one thread and freed on another, which the
@@ -39,7 +39,7 @@ fn start(args: &CommandLine) -> Result<(), Failure> {
 fn check(args: &CommandLine) -> Result<(), Failure> {
     args.service.log.init()?;
     let (named, default) = (args.observer.rules.as_deref(), args.default_rules.as_deref());
-    let checked = check_rules_with_page(named, default, &args.folder)?;
+    let checked = check_rules_with_dashboard(named, default, &args.folder)?;
     args.observer.location()?;
     args.service.bus.config(NAME).map_err(Failure::settings)?;
     let text = checked.heading + &checked.rules.explain() + &checked.reactions.explain();

@@ -51,7 +51,7 @@ use resources_model::jobs::TokenDigest;
 use tokio::sync::watch;
 
 pub(crate) use self::active_config::ActiveConfig;
-pub(crate) use self::config::OF_PAGE;
+pub(crate) use self::config::FROM_DASHBOARD_KEY;
 use self::config::{Channel, Config};
 pub(crate) use self::notifier::REPAIR;
 use self::sender::Sender;

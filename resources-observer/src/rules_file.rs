@@ -1,9 +1,9 @@
 //! The rules file as a whole: rules, reactions, and the files of secrets that it names.
 
 mod allowed;
-mod editable;
 #[cfg(test)]
-mod page_tests;
+mod dashboard_tests;
+mod editable;
 
 use std::path::{Path, PathBuf};
 

@@ -35,7 +35,7 @@ pub(super) struct Config {
     pub(super) receivers: Vec<Receiver>,
     pub(super) routes: Vec<Route>,
     /// The address of the page, for links in notifications.
-    pub(super) page: Option<Url>,
+    pub(super) dashboard_url: Option<Url>,
     /// That of the times in texts.
     pub(super) zone: Option<Zone>,
     pub(super) heartbeat: Option<HeartbeatUrl>,
@@ -52,7 +52,7 @@ impl Config {
     pub(super) fn timed(&self, notification: &Notification, now_ms: u64) -> Notification {
         let timed = notification
             .for_attempt(Clock { zone: self.zone.clone(), now_ms })
-            .linked(self.page.as_ref());
+            .linked(self.dashboard_url.as_ref());
         let asks = |channel: &Channel| channel.name == timed.channel && channel.has_log_lines;
         if self.channels.iter().any(asks) { timed } else { timed.without_log_lines() }
     }
@@ -100,14 +100,14 @@ pub(super) struct Channel {
     /// How long a notification is retried.
     pub(super) retry_for: Duration,
     /// Whether it was made on the page. Its errors then quote no answer.
-    pub(super) is_of_page: bool,
+    pub(super) is_from_dashboard: bool,
     /// Whether it gets the log lines of failures, which may hold secrets.
     pub(super) has_log_lines: bool,
     pub(super) summary: Option<Schedule>,
 }
 
 /// The key that marks a reaction of the page, once both files are joined.
-pub(crate) const OF_PAGE: &str = "of_page";
+pub(crate) const FROM_DASHBOARD_KEY: &str = "of_page";
 
 /// The rest of a rules file. Its other keys are rules, which are read apart.
 #[derive(Deserialize)]
@@ -262,7 +262,7 @@ pub(super) fn parse(text: &str) -> Result<Config, Mistake> {
         receivers: receivers(&channels),
         channels,
         routes,
-        page: page_url.map(|url| url.0),
+        dashboard_url: page_url.map(|url| url.0),
         zone: time_zone,
         heartbeat: heartbeat.map(HeartbeatUrl::new).transpose()?,
         job_tokens,
@@ -288,7 +288,8 @@ fn channel(name: &Spanned<Cow<'_, str>>, table: Spanned<DeValue<'_>>) -> Result<
     let Some(kind) = table.remove("type") else {
         return Err(Mistake::of(name, format!("it needs a type: {}", types())));
     };
-    let is_of_page = table.remove(OF_PAGE).map(read::<bool>).transpose()?.unwrap_or_default();
+    let is_from_dashboard =
+        table.remove(FROM_DASHBOARD_KEY).map(read::<bool>).transpose()?.unwrap_or_default();
     let common = COMMON_KEYS.iter().filter_map(|key| table.remove_entry(*key)).collect();
     let common: CommonTable = read(Spanned::new(span.clone(), DeValue::Table(common)))?;
     let sender = Sender::read(&read(kind)?, Spanned::new(span, DeValue::Table(table)));
@@ -343,7 +344,7 @@ fn channel(name: &Spanned<Cow<'_, str>>, table: Spanned<DeValue<'_>>) -> Result<
         sender,
         limits,
         retry_for,
-        is_of_page,
+        is_from_dashboard,
         has_log_lines,
         summary,
     })

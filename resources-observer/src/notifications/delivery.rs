@@ -241,7 +241,8 @@ impl<T: Transport> DeliveryWorker<T> {
             let assigned = self.assigned();
             let (config, Channel { sender, retry_for, .. }) =
                 (&assigned.config, assigned.channel());
-            let part = |listed| self.for_attempt(&whole.part(listed, config.page.as_ref()));
+            let part =
+                |listed| self.for_attempt(&whole.part(listed, config.dashboard_url.as_ref()));
             let mut count = most.min(total - from);
             while count > 1 && !sender.has_room_for(&part(from..from + count)) {
                 count -= count.div_ceil(8);
@@ -302,7 +303,7 @@ impl<T: Transport> DeliveryWorker<T> {
                 return Err(Stopped);
             }
             let assigned = assignment.borrow_and_update().clone();
-            let Channel { name, sender, retry_for, is_of_page, .. } = assigned.channel();
+            let Channel { name, sender, retry_for, is_from_dashboard, .. } = assigned.channel();
             let address = assigned.config.receivers[assigned.receiver].address;
             let wait_until = next.max(*not_before()).filter(|until| *until > Instant::now());
             if let Some(until) = wait_until {
@@ -343,7 +344,9 @@ impl<T: Transport> DeliveryWorker<T> {
                     return Ok(Ok(()));
                 }
                 // A server may quote the log lines that it refuses, and other channels get the cause.
-                Err(error) if *is_of_page || (timed.has_log_lines() && sender.has_server()) => {
+                Err(error)
+                    if *is_from_dashboard || (timed.has_log_lines() && sender.has_server()) =>
+                {
                     SendError { cause: error.kind.short_reason(), ..error }
                 }
                 Err(error) => error,

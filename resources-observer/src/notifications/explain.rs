@@ -169,7 +169,7 @@ fn words(channel: &Channel) -> String {
     };
     let logs = if channel.has_log_lines { "; includes log lines" } else { "" };
     let summary = channel.summary.map(|schedule| format!("; gets {schedule}")).unwrap_or_default();
-    let origin = if channel.is_of_page { "; created in the dashboard" } else { "" };
+    let origin = if channel.is_from_dashboard { "; created in the dashboard" } else { "" };
     format!(
         "{}{rate}{parallel}; {lists}; retried for {}{logs}{summary}{origin}",
         sender.target(),

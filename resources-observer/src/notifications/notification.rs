@@ -39,8 +39,8 @@ pub(super) struct Notification {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) traceparent: Option<Box<str>>,
     /// Where the page shows these alerts.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub(super) page_url: Option<Box<str>>,
+    #[serde(rename = "page_url", default, skip_serializing_if = "Option::is_none")]
+    pub(super) dashboard_url: Option<Box<str>>,
     /// Present in place of alerts.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) summary: Option<Summary>,
@@ -149,7 +149,7 @@ impl Notification {
         channel: &str,
         group: Counts,
         alerts: Vec<Listed>,
-        page: Option<&Url>,
+        dashboard_url: Option<&Url>,
     ) -> Self {
         Self {
             version: VERSION,
@@ -158,7 +158,7 @@ impl Notification {
             group,
             truncated: not_listed(group, &alerts),
             traceparent: alerts.first().and_then(|first| first.traceparent.clone()),
-            page_url: page.map(|page| page_of(page, &alerts)),
+            dashboard_url: dashboard_url.map(|dashboard_url| link_to(dashboard_url, &alerts)),
             alerts,
             summary: None,
             test: false,
@@ -166,18 +166,22 @@ impl Notification {
         }
     }
 
-    pub(super) fn of_summary(channel: &str, summary: Summary, page: Option<&Url>) -> Self {
+    pub(super) fn of_summary(channel: &str, summary: Summary, dashboard_url: Option<&Url>) -> Self {
         let id = id_of(&format!("{channel} {}", summary.to_ms), Counts::default(), &[]);
         Self {
             id,
             summary: Some(summary),
-            ..Self::new(channel, Counts::default(), Vec::new(), page)
+            ..Self::new(channel, Counts::default(), Vec::new(), dashboard_url)
         }
     }
 
     /// The same, marked as a test. Its alert has no view to link to.
-    pub(super) fn into_test(self, page: Option<&Url>) -> Self {
-        Self { test: true, page_url: page.map(|page| page_of(page, &[])), ..self }
+    pub(super) fn into_test(self, dashboard_url: Option<&Url>) -> Self {
+        Self {
+            test: true,
+            dashboard_url: dashboard_url.map(|dashboard_url| link_to(dashboard_url, &[])),
+            ..self
+        }
     }
 
     pub(super) fn has_log_lines(&self) -> bool {
@@ -233,9 +237,11 @@ impl Notification {
     }
 
     /// The same with the link to the alert that leads now.
-    pub(super) fn linked(self, page: Option<&Url>) -> Self {
-        let page_url = page.filter(|_| !self.test).map(|page| page_of(page, &self.alerts));
-        Self { page_url: page_url.or(self.page_url), ..self }
+    pub(super) fn linked(self, dashboard_url: Option<&Url>) -> Self {
+        let dashboard_url = dashboard_url
+            .filter(|_| !self.test)
+            .map(|dashboard_url| link_to(dashboard_url, &self.alerts));
+        Self { dashboard_url: dashboard_url.or(self.dashboard_url), ..self }
     }
 
     /// The trace, for logs; empty when there is none.
@@ -258,7 +264,7 @@ impl Notification {
 
     /// A notification of its own about some of the listed alerts. The part with the last one also
     /// counts those that are not listed.
-    pub(super) fn part(&self, listed: Range<usize>, page: Option<&Url>) -> Self {
+    pub(super) fn part(&self, listed: Range<usize>, dashboard_url: Option<&Url>) -> Self {
         if listed.len() == self.alerts.len() {
             return self.clone();
         }
@@ -269,15 +275,15 @@ impl Notification {
         } else {
             self.alerts[listed.clone()].iter().for_each(|one| group.add(one.alert.state));
         }
-        Self::new(&self.channel, group, self.alerts[listed].to_vec(), page)
+        Self::new(&self.channel, group, self.alerts[listed].to_vec(), dashboard_url)
     }
 
     /// The notification of the end of its alerts.
-    pub(super) fn cleared(&self, page: Option<&Url>) -> Self {
+    pub(super) fn cleared(&self, dashboard_url: Option<&Url>) -> Self {
         let mut alerts = self.alerts.clone();
         alerts.iter_mut().for_each(|one| one.alert.state = AlertState::Cleared);
         let count = self.group.count;
-        Self::new(&self.channel, Counts { count, raised: 0, cleared: count }, alerts, page)
+        Self::new(&self.channel, Counts { count, raised: 0, cleared: count }, alerts, dashboard_url)
     }
 
     /// An example with the ends of as many alerts as there are reasons.
@@ -292,7 +298,12 @@ impl Notification {
     }
 
     /// An example to test a reaction with: one alert, or several of which some are not listed.
-    pub(super) fn made_up(channel: &str, now_ms: u64, page: Option<&Url>, several: bool) -> Self {
+    pub(super) fn made_up(
+        channel: &str,
+        now_ms: u64,
+        dashboard_url: Option<&Url>,
+        several: bool,
+    ) -> Self {
         let host =
             |name: &str| name.parse().unwrap_or_else(|_| unreachable!("{name} is a host name"));
         let level = Alert {
@@ -318,7 +329,7 @@ impl Notification {
             }));
             group = Counts { count: 3, raised: 2, cleared: 1 };
         }
-        Self::new(channel, group, alerts, page)
+        Self::new(channel, group, alerts, dashboard_url)
     }
 }
 
@@ -385,14 +396,14 @@ pub(super) fn hex(bytes: &[u8]) -> String {
 }
 
 /// The view of the leading alert, which also lists the alerts that began with it.
-fn page_of(page: &Url, alerts: &[Listed]) -> Box<str> {
-    let mut page = page.clone();
+fn link_to(dashboard_url: &Url, alerts: &[Listed]) -> Box<str> {
+    let mut dashboard_url = dashboard_url.clone();
     // A removed host's alerts are deleted, and other publishers may use ids that would need escaping.
     let has_view =
         |it: &&AlertMessage| it.reason != Some(EndReason::HostRemoved) && Figure::is_name(&it.id);
     let id = leading(alerts).filter(has_view).map(|alert| &alert.id);
-    page.set_fragment(Some(&id.map_or("/alerts".into(), |id| format!("/alerts/{id}"))));
-    page.as_str().into()
+    dashboard_url.set_fragment(Some(&id.map_or("/alerts".into(), |id| format!("/alerts/{id}"))));
+    dashboard_url.as_str().into()
 }
 
 #[cfg(test)]
@@ -418,7 +429,7 @@ mod tests {
 
     #[test]
     fn the_link_leads_to_the_first_alert_that_is_still_open() {
-        let (page, host) = ("https://m.example/".parse().unwrap(), "web".parse().unwrap());
+        let (dashboard_url, host) = ("https://m.example/".parse().unwrap(), "web".parse().unwrap());
         let link = |messages: &[(&str, AlertState)]| {
             let listed = |&(id, state): &(&str, _)| {
                 Listed::new(
@@ -426,7 +437,7 @@ mod tests {
                     None,
                 )
             };
-            page_of(&page, &messages.iter().map(listed).collect::<Vec<_>>())
+            link_to(&dashboard_url, &messages.iter().map(listed).collect::<Vec<_>>())
         };
         let (raised, cleared) = (AlertState::Raised, AlertState::Cleared);
         assert_eq!(
@@ -435,7 +446,7 @@ mod tests {
         );
         assert_eq!(&*link(&[("a/../b?", raised)]), "https://m.example/#/alerts");
         let removed = Notification::of_ends(&[EndReason::HostRemoved]);
-        assert_eq!(&*page_of(&page, &removed.alerts), "https://m.example/#/alerts");
+        assert_eq!(&*link_to(&dashboard_url, &removed.alerts), "https://m.example/#/alerts");
     }
 
     #[test]

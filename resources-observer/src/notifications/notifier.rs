@@ -354,7 +354,7 @@ impl Notifier {
             router.may_wait_for_reboot(it)
         });
         while let Some(formed) =
-            outbox.form(&channel.name, now_ms, &channel.limits, config.page.as_ref())
+            outbox.form(&channel.name, now_ms, &channel.limits, config.dashboard_url.as_ref())
         {
             let truncated = formed.notification.truncated.unwrap_or_default();
             self.metrics[receiver.channel].truncated.inc_by(truncated);

@@ -280,7 +280,7 @@ impl Outbox {
         channel: &str,
         now_ms: u64,
         limits: &Limits,
-        page: Option<&Url>,
+        dashboard_url: Option<&Url>,
     ) -> Option<&Formed> {
         self.follow_clock(now_ms);
         if self.due_ms(limits)? > now_ms {
@@ -290,7 +290,7 @@ impl Outbox {
             Some(at) => self.queue.remove(at)?,
             None => self.group.take()?,
         };
-        let notification = Notification::new(channel, counts, alerts, page);
+        let notification = Notification::new(channel, counts, alerts, dashboard_url);
         if let Some(rate) = limits.rate {
             self.formed_ms.push_back(now_ms);
             while self.formed_ms.len() > rate.count {

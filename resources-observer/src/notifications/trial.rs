@@ -69,17 +69,17 @@ impl Channels {
 
     async fn send_example(&self, index: usize, publisher: &Publisher) -> Vec<Attempt> {
         let Channel { name, sender, limits, .. } = &self.0.channels[index];
-        let page = self.0.page.as_ref();
-        let mut notifications = vec![Notification::made_up(name, now_ms(), page, false)];
+        let dashboard_url = self.0.dashboard_url.as_ref();
+        let mut notifications = vec![Notification::made_up(name, now_ms(), dashboard_url, false)];
         if limits.per_alert {
-            notifications.push(notifications[0].cleared(page));
+            notifications.push(notifications[0].cleared(dashboard_url));
         }
         let receivers = self.0.receivers.iter().filter(|receiver| receiver.channel == index);
         let addresses: Vec<usize> = receivers.map(|receiver| receiver.address).collect();
         let mut attempts = Vec::new();
         for address in addresses {
             for notification in &notifications {
-                let notification = self.0.timed(notification, now_ms()).into_test(page);
+                let notification = self.0.timed(notification, now_ms()).into_test(dashboard_url);
                 let outcome = sender.send(&notification, address, publisher).await;
                 let has_failed = outcome.is_err();
                 attempts.push((sender.shown(&notification), outcome));

@@ -9,8 +9,9 @@ impl Channels {
     pub(super) fn unreachable_routes(&self) -> impl Iterator<Item = String> {
         let Config { channels, routes, .. } = &*self.0;
         // The routes of the page stand in front and never stop. The numbers are those of the file.
-        let is_of_page = |route: &&Route| route.to.iter().all(|to| channels[*to].is_of_page);
-        let routes = &routes[routes.iter().take_while(is_of_page).count()..];
+        let is_from_dashboard =
+            |route: &&Route| route.to.iter().all(|to| channels[*to].is_from_dashboard);
+        let routes = &routes[routes.iter().take_while(is_from_dashboard).count()..];
         let last = routes
             .iter()
             .position(|route| route.stop && route.after_ms == 0 && route.filter.takes_everything());

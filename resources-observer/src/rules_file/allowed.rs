@@ -9,32 +9,35 @@ const KEYS: [&str; 9] =
     ["default", "group", "host", "check", "job", "reaction", "route", "page_url", "time_zone"];
 
 /// Checks the table of the `page` beside the operator's `own`.
-pub(super) fn check(own: &Table, page: &Table) -> Result<(), Refusal> {
-    if let Some(key) = page.keys().find(|key| !KEYS.contains(&key.as_str())) {
+pub(super) fn check(own: &Table, dashboard: &Table) -> Result<(), Refusal> {
+    if let Some(key) = dashboard.keys().find(|key| !KEYS.contains(&key.as_str())) {
         let reason = format!("the dashboard sets only {}; use the rules file", KEYS.join(", "));
         return Err(Refusal::at(&[key], reason));
     }
     for key in ["default", "host", "check", "job", "reaction"] {
-        if page.get(key).is_some_and(|value| !value.is_table()) {
+        if dashboard.get(key).is_some_and(|value| !value.is_table()) {
             return Err(Refusal::at(&[key], "write a table"));
         }
     }
     for key in ["group", "route"] {
         let are_tables = |list: &Vec<Value>| list.iter().all(Value::is_table);
-        if page.get(key).is_some_and(|value| !value.as_array().is_some_and(are_tables)) {
+        if dashboard.get(key).is_some_and(|value| !value.as_array().is_some_and(are_tables)) {
             return Err(Refusal::at(&[key], "write a list of tables"));
         }
     }
-    for (name, channel) in page.get("reaction").and_then(Value::as_table).into_iter().flatten() {
+    for (name, channel) in dashboard.get("reaction").and_then(Value::as_table).into_iter().flatten()
+    {
         check_channel(own, name, channel)?;
     }
-    let mut jobs = page.get("job").and_then(Value::as_table).into_iter().flatten();
+    let mut jobs = dashboard.get("job").and_then(Value::as_table).into_iter().flatten();
     if let Some((name, _)) = jobs.find(|(name, _)| has_job(own, name)) {
         let reason = "the rules file has a job of this name; choose another name";
         return Err(Refusal::at(&["job", name], reason));
     }
-    let routes = page.get("route").and_then(Value::as_array).into_iter().flatten();
-    routes.enumerate().try_for_each(|(index, route)| check_route(page, &index.to_string(), route))
+    let routes = dashboard.get("route").and_then(Value::as_array).into_iter().flatten();
+    routes
+        .enumerate()
+        .try_for_each(|(index, route)| check_route(dashboard, &index.to_string(), route))
 }
 
 pub(super) fn has_channel(file: &Table, name: &str) -> bool {
@@ -63,14 +66,14 @@ fn check_channel(own: &Table, name: &str, channel: &Value) -> Result<(), Refusal
     Ok(())
 }
 
-fn check_route(page: &Table, index: &str, route: &Value) -> Result<(), Refusal> {
+fn check_route(dashboard: &Table, index: &str, route: &Value) -> Result<(), Refusal> {
     if route.get("stop").and_then(Value::as_bool) == Some(true) {
         let reason =
             "a route of the dashboard cannot stop those of the rules file; use `where` instead";
         return Err(Refusal::at(&["route", index, "stop"], reason));
     }
     let mut names = route.get("to").and_then(Value::as_array).into_iter().flatten();
-    if names.any(|name| !name.as_str().is_some_and(|name| has_channel(page, name))) {
+    if names.any(|name| !name.as_str().is_some_and(|name| has_channel(dashboard, name))) {
         let reason = "a route of the dashboard leads only to notification channels that were created in the dashboard";
         return Err(Refusal::at(&["route", index, "to"], reason));
     }
@@ -78,14 +81,14 @@ fn check_route(page: &Table, index: &str, route: &Value) -> Result<(), Refusal> 
 }
 
 /// Removes the jobs and reactions of `page` whose names the operator uses, and the routes to them.
-pub(super) fn remove_clashes(own: &Table, page: &mut Table) {
-    if let Some(jobs) = page.get_mut("job").and_then(Value::as_table_mut) {
+pub(super) fn remove_clashes(own: &Table, dashboard: &mut Table) {
+    if let Some(jobs) = dashboard.get_mut("job").and_then(Value::as_table_mut) {
         jobs.retain(|name, _| !has_job(own, name));
     }
-    if let Some(channels) = page.get_mut("reaction").and_then(Value::as_table_mut) {
+    if let Some(channels) = dashboard.get_mut("reaction").and_then(Value::as_table_mut) {
         channels.retain(|name, _| !has_channel(own, name));
     }
-    let Some(routes) = page.get_mut("route").and_then(Value::as_array_mut) else { return };
+    let Some(routes) = dashboard.get_mut("route").and_then(Value::as_array_mut) else { return };
     routes.retain_mut(|route| {
         let Some(names) = route.get_mut("to").and_then(Value::as_array_mut) else { return true };
         names.retain(|name| !name.as_str().is_some_and(|name| has_channel(own, name)));

@@ -6,7 +6,7 @@ use toml::{Table, Value};
 use url::Url;
 
 use super::{RulesFile, allowed};
-use crate::notifications::{ActiveConfig, Channels, OF_PAGE};
+use crate::notifications::{ActiveConfig, Channels, FROM_DASHBOARD_KEY};
 
 /// The keys of a reaction that hold no secret. Any other key is hidden, also one that is added later.
 const PUBLIC: [&str; 22] = [
@@ -44,17 +44,18 @@ const ADDRESSES: [&str; 8] =
 impl Editable for RulesFile {
     const PART: Part = Part::Rules;
 
-    fn join(&self, own: Table, mut page: Table) -> Result<Table, Refusal> {
-        allowed::check(&own, &page)?;
-        let channels = page.get_mut("reaction").and_then(Value::as_table_mut).into_iter().flatten();
+    fn join(&self, own: Table, mut dashboard: Table) -> Result<Table, Refusal> {
+        allowed::check(&own, &dashboard)?;
+        let channels =
+            dashboard.get_mut("reaction").and_then(Value::as_table_mut).into_iter().flatten();
         for channel in channels.filter_map(|(_, channel)| channel.as_table_mut()) {
-            channel.insert(OF_PAGE.to_owned(), Value::Boolean(true));
+            channel.insert(FROM_DASHBOARD_KEY.to_owned(), Value::Boolean(true));
         }
-        Ok(join::rules(own, page))
+        Ok(join::rules(own, dashboard))
     }
 
-    fn give_way(own: &Table, page: &mut Table) {
-        allowed::remove_clashes(own, page);
+    fn give_way(own: &Table, dashboard: &mut Table) {
+        allowed::remove_clashes(own, dashboard);
     }
 
     fn is_secret(path: &[&str]) -> bool {

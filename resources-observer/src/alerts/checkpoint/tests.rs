@@ -86,12 +86,12 @@ async fn a_kill_at_any_moment_loses_no_alert_and_raises_none_twice() {
                 if dies(Kill::BeforePublishing) {
                     break 'round false;
                 }
-                let page = judge.checkpoint.alerts(0, 100).unwrap();
-                published.extend(page.iter().map(|alert| alert.body.clone()));
+                let batch = judge.checkpoint.alerts(0, 100).unwrap();
+                published.extend(batch.iter().map(|alert| alert.body.clone()));
                 if dies(Kill::BeforeTheConfirm) {
                     break 'round false;
                 }
-                page.iter().for_each(|alert| judge.confirm(alert.number));
+                batch.iter().for_each(|alert| judge.confirm(alert.number));
                 if dies(Kill::BeforeDeleting) {
                     break 'round false;
                 }
@@ -107,8 +107,8 @@ async fn a_kill_at_any_moment_loses_no_alert_and_raises_none_twice() {
                 _ => 0,
             };
         }
-        let page = judge.checkpoint.alerts(0, 100).unwrap();
-        published.extend(page.into_iter().map(|alert| alert.body));
+        let batch = judge.checkpoint.alerts(0, 100).unwrap();
+        published.extend(batch.into_iter().map(|alert| alert.body));
         // Repeated byte for byte, so that a reader can drop duplicates.
         published.dedup();
         let alerts: Vec<Alert> =

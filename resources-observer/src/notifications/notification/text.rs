@@ -86,7 +86,7 @@ impl Notification {
     /// The lines, and the address of the page.
     pub(in crate::notifications) fn text(&self) -> String {
         let mut lines = self.lines(true);
-        lines.extend(self.page_url.as_deref().map(str::to_owned));
+        lines.extend(self.dashboard_url.as_deref().map(str::to_owned));
         lines.join("\n")
     }
 }

@@ -241,7 +241,7 @@ impl Notifier {
         });
         let is_heard = hearing.clone().next().is_some();
         // A route of the page must not take this alert from the reactions of the operator.
-        let is_heard_by_operator = hearing.any(|channel| !channels[channel].is_of_page);
+        let is_heard_by_operator = hearing.any(|channel| !channels[channel].is_from_dashboard);
         if is_heard_by_operator || alert.state == AlertState::Cleared {
             return found;
         }
@@ -251,7 +251,7 @@ impl Notifier {
             let own_routes = routes.iter().filter(|route| route.to.contains(&channel));
             if let Some(group_ms) = own_routes.map(Route::usual_group_ms).min()
                 && is_for_people
-                && !(is_heard && other.is_of_page)
+                && !(is_heard && other.is_from_dashboard)
                 && *other.name != *failing
                 && !found.iter().any(|target| target.channel == channel)
             {

@@ -58,7 +58,7 @@ impl Notifier {
             let (open, silences) = (self.router.all_raised(), &self.router.silences);
             let summary = ledger.close(schedule, open, silences, outlook, now_ms);
             let notification =
-                Notification::of_summary(&channel.name, summary, config.page.as_ref());
+                Notification::of_summary(&channel.name, summary, config.dashboard_url.as_ref());
             for (at, _) in config.receivers.iter().enumerate().filter(|(_, it)| it.channel == index)
             {
                 let state = &mut self.receivers[at];

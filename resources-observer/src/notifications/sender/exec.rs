@@ -153,7 +153,7 @@ fn variables(notification: &Notification) -> Vec<(&'static str, String)> {
         ("RESOURCES_OUTCOME", word(notification.outcome())),
         ("RESOURCES_TITLE", Some(notification.title())),
         ("RESOURCES_SUBJECT", Some(notification.subject())),
-        ("RESOURCES_PAGE_URL", text(&notification.page_url)),
+        ("RESOURCES_PAGE_URL", text(&notification.dashboard_url)),
         ("TRACEPARENT", text(&notification.traceparent)),
     ];
     if let Some(Listed { alert: first, .. }) = notification.alerts.first() {

@@ -143,7 +143,7 @@ impl Preset {
         self.service.request(Message {
             url: &self.endpoint.url,
             text: self.kind.longest.cut(self.service.text(notification)),
-            page: notification.page_url.as_deref(),
+            dashboard_url: notification.dashboard_url.as_deref(),
             priority: self.priority,
             notification,
         })

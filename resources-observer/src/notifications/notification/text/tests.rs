@@ -59,12 +59,12 @@ fn a_late_line_says_so_and_has_the_date_on_another_day() {
 
 #[test]
 fn one_alert_is_a_line_and_several_are_counted() {
-    let page: Url = "https://monitor.example.com/page/".parse().unwrap();
-    let one = Notification::made_up("chat", 5, Some(&page), false);
+    let dashboard_url: Url = "https://monitor.example.com/page/".parse().unwrap();
+    let one = Notification::made_up("chat", 5, Some(&dashboard_url), false);
     assert_eq!(one.subject(), "example-host: CPU at 97% since 00:00 UTC");
     let url = "https://monitor.example.com/page/#/alerts/test-5";
-    assert_eq!(one.page_url.as_deref(), Some(url));
-    let three = Notification::made_up("chat", 5, Some(&page), true);
+    assert_eq!(one.dashboard_url.as_deref(), Some(url));
+    let three = Notification::made_up("chat", 5, Some(&dashboard_url), true);
     assert_eq!(three.subject(), "CPU on example-host is at 97% (+2 more)");
     assert_eq!(
         three.text(),

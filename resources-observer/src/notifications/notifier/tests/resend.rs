@@ -209,10 +209,10 @@ fn a_channel_that_keeps_failing_is_an_alert_through_the_others_until_it_works() 
 }
 
 #[test]
-fn a_route_of_the_page_does_not_take_the_alert_about_a_failure_from_the_operator() {
-    let of_page = hook("page").replace("[[route]]", "of_page = true\n[[route]]");
+fn a_route_of_the_dashboard_does_not_take_the_alert_about_a_failure_from_the_operator() {
+    let from_dashboard = hook("page").replace("[[route]]", "of_page = true\n[[route]]");
     let mut stage =
-        Stage::new(&(of_page + &hook("phone") + &channel("ops", "webhook", "host=web")));
+        Stage::new(&(from_dashboard + &hook("phone") + &channel("ops", "webhook", "host=web")));
     stage.refused = vec!["phone"];
     stage.raise("a");
     let calls = stage.calls();

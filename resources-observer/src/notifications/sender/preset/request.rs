@@ -61,14 +61,15 @@ pub(super) struct Message<'a> {
     /// The service's own text, cut to its longest.
     pub(super) text: String,
     /// The link to the dashboard.
-    pub(super) page: Option<&'a str>,
+    pub(super) dashboard_url: Option<&'a str>,
     pub(super) priority: Priority,
     pub(super) notification: &'a Notification,
 }
 
 /// The escaped lines, and the link as it is.
 pub(super) fn with_link(notification: &Notification, escape: impl Fn(&str) -> String) -> String {
-    let link = notification.page_url.as_ref().map(|page| format!("\n{page}"));
+    let link =
+        notification.dashboard_url.as_ref().map(|dashboard_url| format!("\n{dashboard_url}"));
     escape(&notification.lines(true).join("\n")) + &link.unwrap_or_default()
 }
 

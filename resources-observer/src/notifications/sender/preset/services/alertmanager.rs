@@ -25,7 +25,7 @@ struct Alertmanager {}
 
 impl Service for Alertmanager {
     fn request(&self, message: Message<'_>) -> Option<Request> {
-        let Message { url, text, page, priority, notification } = message;
+        let Message { url, text, dashboard_url, priority, notification } = message;
         let now_ms = notification.clock.now_ms;
         let Listed { alert, first_host, .. } = notification.alerts.first()?;
         let mut annotations = json!({"summary": text});
@@ -50,8 +50,8 @@ impl Service for Alertmanager {
             "labels": labels, "annotations": annotations,
             "startsAt": timestamp(starts_ms).to_string(), "endsAt": timestamp(ends_ms).to_string(),
         });
-        if let Some(page) = page {
-            body["generatorURL"] = page.into();
+        if let Some(dashboard_url) = dashboard_url {
+            body["generatorURL"] = dashboard_url.into();
         }
         Some(Request::json(below(url, &["api", "v2", "alerts"]), &json!([body])))
     }

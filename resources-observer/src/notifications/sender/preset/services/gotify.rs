@@ -19,12 +19,12 @@ struct Gotify {
 
 impl Service for Gotify {
     fn request(&self, message: Message<'_>) -> Option<Request> {
-        let Message { url, text, page, priority, notification } = message;
+        let Message { url, text, dashboard_url, priority, notification } = message;
         let priority = priority.number(notification, 8, 4);
         let mut body =
             json!({"title": notification.title(), "message": text, "priority": priority});
-        if let Some(page) = page {
-            body["extras"] = json!({"client::notification": {"click": {"url": page}}});
+        if let Some(dashboard_url) = dashboard_url {
+            body["extras"] = json!({"client::notification": {"click": {"url": dashboard_url}}});
         }
         Some(
             Request::json(below(url, &["message"]), &body)

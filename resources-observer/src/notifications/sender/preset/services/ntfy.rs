@@ -31,7 +31,7 @@ struct Ntfy {
 
 impl Service for Ntfy {
     fn request(&self, message: Message<'_>) -> Option<Request> {
-        let Message { url, text, page, priority, notification } = message;
+        let Message { url, text, dashboard_url, priority, notification } = message;
         let tag = match notification.outcome() {
             _ if notification.summary.is_some() => "clipboard",
             Outcome::Raised => "warning",
@@ -44,7 +44,7 @@ impl Service for Ntfy {
                 .with("title", header_text(notification.title()))
                 .with("priority", priority.number(notification, 4, 3).to_string())
                 .with("tags", tag.to_owned())
-                .with("click", page.map(str::to_owned)),
+                .with("click", dashboard_url.map(str::to_owned)),
         )
     }
 

@@ -32,7 +32,7 @@ struct Opsgenie {
 
 impl Service for Opsgenie {
     fn request(&self, message: Message<'_>) -> Option<Request> {
-        let Message { url, text, page, priority, notification } = message;
+        let Message { url, text, dashboard_url, priority, notification } = message;
         let alert = &notification.alerts.first()?.alert;
         let alerts = below(url, &["v2", "alerts"]);
         if let Some(resolves) = alert.end_reason().map(EndReason::resolves_incident) {
@@ -46,8 +46,8 @@ impl Service for Opsgenie {
             "priority": format!("P{priority}"),
         });
         body["message"] = Longest::Characters(130).cut(text).into();
-        if let Some(page) = page {
-            body["details"] = json!({"page": page});
+        if let Some(dashboard_url) = dashboard_url {
+            body["details"] = json!({"page": dashboard_url});
         }
         Some(Request::json(alerts, &body))
     }

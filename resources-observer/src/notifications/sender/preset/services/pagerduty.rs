@@ -26,7 +26,7 @@ struct PagerDuty {
 
 impl Service for PagerDuty {
     fn request(&self, message: Message<'_>) -> Option<Request> {
-        let Message { url, text, page, priority, notification } = message;
+        let Message { url, text, dashboard_url, priority, notification } = message;
         let alert = &notification.alerts.first()?.alert;
         let mut body = json!({"routing_key": self.key.reveal(), "dedup_key": alert.id});
         match alert.end_reason() {
@@ -41,7 +41,10 @@ impl Service for PagerDuty {
                     "timestamp": timestamp(alert.since_ms).to_string(), "class": alert.kind,
                     "custom_details": alert,
                 });
-                body["links"] = page.map(|page| json!({"href": page})).into_iter().collect();
+                body["links"] = dashboard_url
+                    .map(|dashboard_url| json!({"href": dashboard_url}))
+                    .into_iter()
+                    .collect();
             }
         }
         Some(Request::json(below(url, &["v2", "enqueue"]), &body))

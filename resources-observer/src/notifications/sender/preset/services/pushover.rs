@@ -29,7 +29,7 @@ struct Pushover {
 
 impl Service for Pushover {
     fn request(&self, message: Message<'_>) -> Option<Request> {
-        let Message { url, text, page, priority, notification } = message;
+        let Message { url, text, dashboard_url, priority, notification } = message;
         let priority = priority.number(notification, 1, 0);
         let mut body = json!({
             "token": self.token.reveal(), "user": self.user.reveal(), "title": notification.title(), "message": text,
@@ -39,8 +39,10 @@ impl Service for Pushover {
             // An emergency is refused without its repeats, in seconds.
             (body["retry"], body["expire"]) = (120.into(), 3_600.into());
         }
-        if let Some(page) = page.filter(|page| page.len() <= 512) {
-            body["url"] = page.into();
+        if let Some(dashboard_url) =
+            dashboard_url.filter(|dashboard_url| dashboard_url.len() <= 512)
+        {
+            body["url"] = dashboard_url.into();
         }
         Some(Request::json(below(url, &["1", "messages.json"]), &body))
     }

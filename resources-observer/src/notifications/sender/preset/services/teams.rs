@@ -21,9 +21,12 @@ struct Teams {}
 
 impl Service for Teams {
     fn request(&self, message: Message<'_>) -> Option<Request> {
-        let Message { url, text, page, notification, .. } = message;
+        let Message { url, text, dashboard_url, notification, .. } = message;
         let outcome = notification.outcome();
-        Some(Request::json(url.clone(), &card(&notification.title(), &text, outcome, page)))
+        Some(Request::json(
+            url.clone(),
+            &card(&notification.title(), &text, outcome, dashboard_url),
+        ))
     }
 
     /// The connectors of Teams answer 200, and name a failure only in their text.
@@ -41,7 +44,7 @@ impl Service for Teams {
 }
 
 /// An Adaptive Card. Unlike a `TextBlock`, a `TextRun` is not read as Markdown.
-fn card(title: &str, text: &str, outcome: Outcome, page: Option<&str>) -> Value {
+fn card(title: &str, text: &str, outcome: Outcome, dashboard_url: Option<&str>) -> Value {
     let block = |run: Value| json!({"type": "RichTextBlock", "inlines": [run]});
     let color = match outcome {
         Outcome::Raised => "Attention",
@@ -51,8 +54,8 @@ fn card(title: &str, text: &str, outcome: Outcome, page: Option<&str>) -> Value 
     let heading = json!({"type": "TextRun", "text": title, "weight": "Bolder", "color": color});
     let lines = text.lines().map(|line| json!({"type": "TextRun", "text": line}));
     let body: Vec<Value> = [heading].into_iter().chain(lines).map(block).collect();
-    let open = |page| json!({"type": "Action.OpenUrl", "title": "Open the dashboard", "url": page});
-    let actions: Vec<Value> = page.map(open).into_iter().collect();
+    let open = |dashboard_url| json!({"type": "Action.OpenUrl", "title": "Open the dashboard", "url": dashboard_url});
+    let actions: Vec<Value> = dashboard_url.map(open).into_iter().collect();
     json!({"type": "message", "attachments": [{
         "contentType": "application/vnd.microsoft.card.adaptive",
         "content": {"type": "AdaptiveCard", "version": "1.2", "body": body, "actions": actions},

@@ -10,15 +10,15 @@ use crate::notifications::ActiveConfig;
 
 const PHONE: &str = "reaction.phone = { type = 'ntfy', url = 'http://127.0.0.1:1/topic' }\n";
 
-fn try_join(own: &str, page: &str) -> Result<ActiveConfig, Refusal> {
-    let both = RulesFile.join(own.parse().unwrap(), page.parse().unwrap())?;
+fn try_join(own: &str, dashboard: &str) -> Result<ActiveConfig, Refusal> {
+    let both = RulesFile.join(own.parse().unwrap(), dashboard.parse().unwrap())?;
     let parsed = RulesFile.parse("r.toml", &toml::to_string(&both).unwrap());
     parsed.map_err(|failure| Refusal::at(&["parser"], failure))
 }
 
 /// The rules and notifications of the host `web` in words.
-fn words(own: &str, page: &str) -> String {
-    let ActiveConfig { rules, channels } = try_join(own, page).unwrap();
+fn words(own: &str, dashboard: &str) -> String {
+    let ActiveConfig { rules, channels } = try_join(own, dashboard).unwrap();
     let (host, labels) = ("web".parse().unwrap(), Labels::default());
     let of_rules = rules.explain_host(&host, &labels);
     let (_, of_rules) = of_rules.split_once('\n').unwrap();
@@ -26,8 +26,8 @@ fn words(own: &str, page: &str) -> String {
 }
 
 #[test]
-fn a_key_of_the_page_replaces_the_operators_under_any_of_its_names() {
-    for (own, page, expected) in [
+fn a_key_of_the_dashboard_replaces_the_operators_under_any_of_its_names() {
+    for (own, dashboard, expected) in [
         (
             "cpu = { raise = 95, clear = 90, hold = '9m' }",
             "cpu.raise = 70",
@@ -51,21 +51,22 @@ fn a_key_of_the_page_replaces_the_operators_under_any_of_its_names() {
         ("quiet = [{ from = '01:00', to = '02:00' }]", "quiet = []", "quiet = []"),
     ] {
         for table in ["[default]", "[host.web]"] {
-            let [own, page, expected] = [own, page, expected].map(|it| format!("{table}\n{it}"));
-            let joined = words(&own, &page);
+            let [own, dashboard, expected] =
+                [own, dashboard, expected].map(|it| format!("{table}\n{it}"));
+            let joined = words(&own, &dashboard);
             // A pattern under `metrics` that is left without keys still gets a line.
             let expected = words(&expected, "");
             assert!(
                 expected.lines().all(|line| joined.contains(line)),
-                "{page}:\n{joined}\n{expected}"
+                "{dashboard}:\n{joined}\n{expected}"
             );
-            assert_ne!(joined, words(&own, ""), "{page}");
+            assert_ne!(joined, words(&own, ""), "{dashboard}");
         }
     }
 }
 
 #[test]
-fn a_narrower_scope_of_the_operator_wins_and_the_groups_of_the_page_come_last() {
+fn a_narrower_scope_of_the_operator_wins_and_the_groups_of_the_dashboard_come_last() {
     let raise = |percent: u8| words(&format!("default.cpu.raise = {percent}"), "");
     let group = |percent: u8| format!("group = [{{ hosts = '*', rules.cpu.raise = {percent} }}]");
     assert_eq!(words(&group(60), "default.cpu.raise = 70"), raise(60));
@@ -83,10 +84,10 @@ fn the_routes_of_both_files_leave_each_other_alone() {
 }
 
 #[test]
-fn the_page_cannot_reach_into_the_hub_or_the_operators_notifications() {
+fn the_dashboard_cannot_reach_into_the_hub_or_the_operators_notifications() {
     let own = "reaction.ops.type = 'log'";
     let hook = "reaction.a = { type = 'webhook', url = 'http://127.0.0.1:1/', template";
-    for (page, field) in [
+    for (dashboard, field) in [
         ("heartbeat.url = 'http://127.0.0.1:1/'", "heartbeat"),
         ("pipeline.enabled = false", "pipeline"),
         ("default = []", "default"),
@@ -102,19 +103,23 @@ fn the_page_cannot_reach_into_the_hub_or_the_operators_notifications() {
         ("route = [['kind=silent', ['ops'], '0s', true]]", "route"),
         (format!("{PHONE}route = [{{ to = ['phone'], stop = true }}]").as_str(), "route.0.stop"),
     ] {
-        assert_eq!(try_join(own, page).expect_err(page).field.join("."), field, "{page}");
+        assert_eq!(
+            try_join(own, dashboard).expect_err(dashboard).field.join("."),
+            field,
+            "{dashboard}"
+        );
     }
 }
 
 #[test]
 fn a_name_that_the_operator_takes_costs_only_that_notification() {
-    let page = format!(
+    let dashboard = format!(
         "{PHONE}reaction.ops.type = 'log'\nroute = [{{ to = ['ops'] }}, {{ to = ['ops', 'phone'] }}]"
     );
-    let mut page = page.parse().unwrap();
-    RulesFile::give_way(&"reaction.ops.type = 'log'".parse().unwrap(), &mut page);
+    let mut dashboard = dashboard.parse().unwrap();
+    RulesFile::give_way(&"reaction.ops.type = 'log'".parse().unwrap(), &mut dashboard);
     assert_eq!(
-        page,
+        dashboard,
         format!("{PHONE}route = [{{ to = ['phone'] }}]").parse::<toml::Table>().unwrap()
     );
 }
@@ -152,7 +157,7 @@ fn known_keys(kind: &str) -> Vec<String> {
 
 /// The page makes its forms from `services.json`.
 #[test]
-fn the_forms_of_the_page_have_every_service_with_its_keys() {
+fn the_forms_of_the_dashboard_have_every_service_with_its_keys() {
     // Rare keys that only files and the API set.
     const NO_FIELD: &str = "log_lines summary summary_at \
     headers secrets oauth proxy timeout hello subject body rate retry_for \
