@@ -49,12 +49,12 @@ pub(crate) struct Broker {
     bus: watch::Receiver<Link>,
     /// RabbitMQ reports an alarm only to links that publish, and this one does so regularly.
     reports: Option<watch::Receiver<Link>>,
-    answers: Arc<Mutex<Answers>>,
+    history: Arc<Mutex<PublishHistory>>,
 }
 
 #[derive(Debug, Default)]
-struct Answers {
-    has_answered: bool,
+struct PublishHistory {
+    has_responded: bool,
     /// Whether the last answer was that it cannot store the message.
     is_full: bool,
     waiting_since: Option<Instant>,
@@ -62,7 +62,7 @@ struct Answers {
 
 impl Broker {
     pub(crate) fn new(bus: watch::Receiver<Link>, reports: Option<watch::Receiver<Link>>) -> Self {
-        Self { bus, reports, answers: Arc::default() }
+        Self { bus, reports, history: Arc::default() }
     }
 
     /// Like [`Publisher::publish_until_confirmed`].
@@ -73,17 +73,18 @@ impl Broker {
     ) -> Result<(), PublishError> {
         let mut backoff = Backoff::default();
         loop {
-            self.answers().waiting_since.get_or_insert_with(Instant::now);
+            self.history().waiting_since.get_or_insert_with(Instant::now);
             match publisher.publish(message).await {
                 // The next attempt waits for the link.
                 Err(PublishError::LinkDown) => {}
                 Err(PublishError::NotAccepted) => {
-                    self.answers().is_full = true;
+                    self.history().is_full = true;
                     sleep(backoff.next_wait()).await;
                 }
-                answer => {
-                    *self.answers() = Answers { has_answered: true, ..Answers::default() };
-                    return answer;
+                response => {
+                    *self.history() =
+                        PublishHistory { has_responded: true, ..PublishHistory::default() };
+                    return response;
                 }
             }
         }
@@ -92,7 +93,7 @@ impl Broker {
     pub(crate) fn state(&self) -> BrokerState {
         let bus = self.bus.borrow().state.clone();
         let reports = self.reports.as_ref().map(|link| link.borrow().state.clone());
-        let answers = self.answers();
+        let history = self.history();
         BrokerState::Problem(match (bus, reports) {
             (LinkState::Blocked { reason }, _) | (_, Some(LinkState::Blocked { reason })) => {
                 format!("the broker accepts no messages: {reason}")
@@ -103,20 +104,20 @@ impl Broker {
             (LinkState::Connecting, _) => {
                 "the broker is unreachable: it does not respond".to_owned()
             }
-            _ if answers.is_full => {
+            _ if history.is_full => {
                 "the broker accepts no messages: its store is full, or its stream has no leader"
                     .to_owned()
             }
-            _ if answers.waiting_since.is_some_and(|since| since.elapsed() >= CONFIRM_LIMIT) => {
+            _ if history.waiting_since.is_some_and(|since| since.elapsed() >= CONFIRM_LIMIT) => {
                 "the broker confirms no messages: it hangs, or its disk is full".to_owned()
             }
-            _ if answers.has_answered => return BrokerState::Works,
+            _ if history.has_responded => return BrokerState::Works,
             _ => return BrokerState::Unknown,
         })
     }
 
-    fn answers(&self) -> MutexGuard<'_, Answers> {
-        self.answers.lock().unwrap_or_else(PoisonError::into_inner)
+    fn history(&self) -> MutexGuard<'_, PublishHistory> {
+        self.history.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
@@ -134,10 +135,10 @@ mod tests {
             assert!(matches!(&state, BrokerState::Problem(it) if it.contains(words)), "{state:?}");
         };
         assert_eq!(broker.state(), BrokerState::Unknown, "a link that is up may yet be blocked");
-        broker.answers().waiting_since = Some(Instant::now());
+        broker.history().waiting_since = Some(Instant::now());
         sleep(crate::engine_event::ALERT_DELAY).await;
         says("confirms no messages");
-        broker.answers().is_full = true;
+        broker.history().is_full = true;
         says("its store is full");
         bus.send_replace(Link::since_now(LinkState::Down { reason: "refused".into() }));
         says("is unreachable: refused");

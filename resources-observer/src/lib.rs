@@ -50,7 +50,7 @@ pub use service::{run, run_reloading};
 /// For fuzzing only; may change at any time.
 #[doc(hidden)]
 pub mod fuzz {
-    pub use crate::notifications::secret::mask_answer;
+    pub use crate::notifications::secret::mask_response as mask_answer;
 }
 
 /// Compiles the examples of the documentation.

@@ -76,14 +76,14 @@ pub(super) struct Sent {
     /// Who accepted it, without any secret.
     pub(super) how: String,
     /// The beginning of the answer, if there is one; likewise.
-    pub(super) answer: String,
+    pub(super) response: String,
     /// The receiver asks not to be called again for this long.
     pub(super) pause: Option<Duration>,
 }
 
 impl From<String> for Sent {
     fn from(how: String) -> Self {
-        Self { how, answer: String::new(), pause: None }
+        Self { how, response: String::new(), pause: None }
     }
 }
 

@@ -31,9 +31,9 @@ impl Channels {
         for (shown, outcome) in self.send_example(index, publisher).await {
             let sent = format!("  sent: {}", shown.replace('\n', "\n        "));
             match outcome {
-                Ok(Sent { how, answer, .. }) => {
+                Ok(Sent { how, response, .. }) => {
                     lines.extend([how, sent]);
-                    lines.extend((!answer.is_empty()).then(|| format!("  response: {answer}")));
+                    lines.extend((!response.is_empty()).then(|| format!("  response: {response}")));
                 }
                 Err(error) => failures.extend([format!("{target} failed: {error}"), sent]),
             }

@@ -12,7 +12,7 @@ use tokio::task::{JoinHandle, spawn_blocking};
 
 /// Takes one call and has `answer` write until the other side has enough; gives what that gives.
 fn server<T: Send + 'static>(
-    answer: impl FnOnce(&mut TcpStream) -> T + Send + 'static,
+    response: impl FnOnce(&mut TcpStream) -> T + Send + 'static,
 ) -> (String, JoinHandle<T>) {
     let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
     let address = listener.local_addr().expect("bound");
@@ -26,7 +26,7 @@ fn server<T: Send + 'static>(
             socket.read_exact(&mut byte).expect("a request");
             request.extend(byte);
         }
-        answer(&mut socket)
+        response(&mut socket)
     });
     (format!("http://{address}/hook"), served)
 }
@@ -40,7 +40,7 @@ async fn notify(url: &str) -> Result<String, Failure> {
 }
 
 #[tokio::test]
-async fn two_gigabytes_of_an_answer_are_not_taken() {
+async fn two_gigabytes_of_a_response_are_not_taken() {
     const LENGTH_BYTES: u64 = 2 << 30;
     // Besides what is read, the system holds some megabytes on both sides.
     const MOST_BYTES: u64 = 32 << 20;
@@ -68,7 +68,7 @@ fn drip(socket: &mut TcpStream) {
 }
 
 #[tokio::test]
-async fn an_answer_that_drips_ends_with_the_timeout() {
+async fn a_response_that_drips_ends_with_the_timeout() {
     let (url, served) = server(|socket| {
         socket.write_all(b"HTTP/1.1 200 OK\r\nx-drip: ").expect("it is taken");
         drip(socket);

@@ -479,7 +479,7 @@ async fn a_refused_receiver_does_not_affect_the_others() {
 }
 
 #[tokio::test]
-async fn a_secret_in_an_answer_does_not_reach_the_rejected_queue() {
+async fn a_secret_in_a_response_does_not_reach_the_rejected_queue() {
     let web = Web::start().await;
     let url = tempfile::NamedTempFile::new().expect("a file");
     let token = "T0ken-in-the-path";

@@ -240,7 +240,7 @@ async fn every_service_is_notified_of_a_whole_outage_and_of_its_end_within_its_r
 }
 
 #[tokio::test]
-async fn a_test_says_what_was_sent_and_answered_and_leaves_no_incident_open() {
+async fn a_test_says_what_was_sent_and_received_and_leaves_no_incident_open() {
     let bus = Bus::open(BusConfig::in_memory("test"));
     for (name, path, keys, rules) in SERVICES {
         let mut web = Web::start().await;

@@ -59,7 +59,7 @@ impl Web {
         let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
         let address = listener.local_addr().expect("bound");
         let router =
-            Router::new().fallback(answer).with_state((received, Arc::new(refusal) as Refusal));
+            Router::new().fallback(response).with_state((received, Arc::new(refusal) as Refusal));
         tokio::spawn(async move { axum::serve(listener, router).await });
         Self { address, calls }
     }
@@ -77,7 +77,7 @@ impl Web {
 
 type Refusal = Arc<dyn Fn(&Call) -> Option<Response> + Send + Sync>;
 
-async fn answer(
+async fn response(
     State((received, refusal)): State<(mpsc::Sender<Call>, Refusal)>,
     method: Method,
     uri: Uri,
@@ -169,7 +169,7 @@ async fn take_mail(socket: TcpStream) -> Option<String> {
             continue;
         }
         mail.push_str(&line);
-        let answer: &[u8] = match line.get(..4) {
+        let response: &[u8] = match line.get(..4) {
             Some("EHLO") => b"250-sink\r\n250 8BITMIME\r\n",
             Some("DATA") => {
                 in_data = true;
@@ -181,6 +181,6 @@ async fn take_mail(socket: TcpStream) -> Option<String> {
             _ if line.starts_with("RCPT TO:<full") => b"452 the mailbox is full\r\n",
             _ => b"250 fine\r\n",
         };
-        stream.write_all(answer).await.ok()?;
+        stream.write_all(response).await.ok()?;
     }
 }

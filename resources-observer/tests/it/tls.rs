@@ -129,7 +129,7 @@ fn take_mail(mut stream: Secure) -> Option<String> {
     loop {
         let line = read_line(&mut stream)?;
         said.push_str(&line);
-        let answer: &[u8] = match line.get(..4) {
+        let response: &[u8] = match line.get(..4) {
             _ if in_data && line == ".\r\n" => {
                 stream.write_all(b"250 taken\r\n").ok()?;
                 return Some(said);
@@ -145,7 +145,7 @@ fn take_mail(mut stream: Secure) -> Option<String> {
             }
             _ => b"250 fine\r\n",
         };
-        stream.write_all(answer).ok()?;
+        stream.write_all(response).ok()?;
     }
 }
 

@@ -181,10 +181,10 @@ async fn an_alert_is_sent_once_although_the_store_of_nats_is_full() {
     let client = nats.client().await;
     let api = async |call: &str, body: &Value| -> Value {
         let subject = format!("$JS.API.STREAM.{call}");
-        let answer = client.request(subject, body.to_string().into()).await.expect("an answer");
-        let answer: Value = serde_json::from_slice(&answer.payload).expect("JSON");
-        assert!(answer["error"].is_null(), "{answer}");
-        answer
+        let response = client.request(subject, body.to_string().into()).await.expect("an answer");
+        let response: Value = serde_json::from_slice(&response.payload).expect("JSON");
+        assert!(response["error"].is_null(), "{response}");
+        response
     };
     let names = api("NAMES", &json!({})).await;
     let mut names = names["streams"].as_array().expect("a list").iter().filter_map(Value::as_str);

@@ -76,13 +76,13 @@ async fn a_message_that_grows_while_it_is_retried_loses_no_alert() {
     let address = listener.local_addr().unwrap();
     let bodies = Arc::new(Mutex::new(Vec::new()));
     let received = Arc::clone(&bodies);
-    let answer = async move |body: String| {
+    let response = async move |body: String| {
         let mut bodies = received.lock().unwrap();
         bodies.push(body);
         let status = if bodies.len() == 1 { StatusCode::TOO_MANY_REQUESTS } else { StatusCode::OK };
         (status, [("retry-after", "3")])
     };
-    tokio::spawn(async { axum::serve(listener, axum::Router::new().fallback(answer)).await });
+    tokio::spawn(async { axum::serve(listener, axum::Router::new().fallback(response)).await });
     // From two minutes on each line says that it is late.
     let almost_late_ms = now_ms() - 118_000;
     let alert =

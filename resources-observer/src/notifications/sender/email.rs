@@ -180,9 +180,10 @@ impl Email {
         let (server, address) = (&self.server.name, &self.to[receiver].email);
         let login = self.account.login().await?;
         match self.server.send(login, (&self.from.email, address), &message, self.timeout).await {
-            Ok(answer) => {
-                Ok(Sent { answer, ..format!("{server} accepted the e-mail for {address}").into() })
-            }
+            Ok(response) => Ok(Sent {
+                response,
+                ..format!("{server} accepted the e-mail for {address}").into()
+            }),
             Err(error) => {
                 // The token may be revoked, or lack a right that was granted since.
                 if let Account::OAuth { tokens, .. } = &self.account

@@ -26,7 +26,7 @@ const TIMEOUT: Duration = Duration::from_secs(10);
 const LONGEST_RETRY_AFTER: Duration = Duration::from_secs(60 * 60);
 
 /// Most that is read of an answer, in bytes, so that its connection can be used again.
-const MAX_ANSWER_BYTES: usize = 64 * 1024;
+const MAX_RESPONSE_BYTES: usize = 64 * 1024;
 
 /// How much of an answer is quoted, in characters.
 const QUOTED_CHARACTERS: usize = 300;
@@ -41,13 +41,13 @@ pub(in crate::notifications) struct Access {
 }
 
 /// What a web server answered. It may hold secrets.
-pub(super) struct HttpAnswer {
+pub(super) struct HttpResponse {
     pub(super) status: StatusCode,
     pub(super) headers: HeaderMap,
     pub(super) body: String,
 }
 
-impl HttpAnswer {
+impl HttpResponse {
     /// What the status and a wait in the answer mean for any web server.
     pub(super) fn retry(&self) -> Retry {
         match self.status.as_u16() {
@@ -123,41 +123,41 @@ impl Endpoint {
         &self,
         request: RequestBuilder,
     ) -> Result<Sent, SendError> {
-        let answer = self.fetch(request).await?;
-        if answer.status.is_success() {
-            Ok(self.sent(&answer))
+        let response = self.fetch(request).await?;
+        if response.status.is_success() {
+            Ok(self.sent(&response))
         } else {
-            Err(self.refusal(&answer, answer.retry()))
+            Err(self.refusal(&response, response.retry()))
         }
     }
 
     /// Fails only when there is no answer.
-    pub(super) async fn fetch(&self, request: RequestBuilder) -> Result<HttpAnswer, SendError> {
-        let mut response = request.send().await.map_err(|error| self.no_answer(error))?;
-        let body = read_some(&mut response).await;
-        let headers = std::mem::take(response.headers_mut());
-        Ok(HttpAnswer { status: response.status(), headers, body })
+    pub(super) async fn fetch(&self, request: RequestBuilder) -> Result<HttpResponse, SendError> {
+        let mut raw_response = request.send().await.map_err(|error| self.no_response(error))?;
+        let body = read_some(&mut raw_response).await;
+        let headers = std::mem::take(raw_response.headers_mut());
+        Ok(HttpResponse { status: raw_response.status(), headers, body })
     }
 
-    pub(super) fn sent(&self, HttpAnswer { status, body, .. }: &HttpAnswer) -> Sent {
+    pub(super) fn sent(&self, HttpResponse { status, body, .. }: &HttpResponse) -> Sent {
         let how = format!("{} answered {status}", self.server());
         let words = self.secrets.masked(body).split_whitespace().collect::<Vec<_>>().join(" ");
-        Sent { answer: one_line(&words, QUOTED_CHARACTERS), ..how.into() }
+        Sent { response: one_line(&words, QUOTED_CHARACTERS), ..how.into() }
     }
 
     /// The error for an answer that is no success, with the reason that the server gives.
-    pub(super) fn refusal(&self, answer: &HttpAnswer, retry: Retry) -> SendError {
-        let Sent { how, answer: quoted, .. } = self.sent(answer);
-        if answer.status.is_redirection() {
+    pub(super) fn refusal(&self, response: &HttpResponse, retry: Retry) -> SendError {
+        let Sent { how, response: quoted, .. } = self.sent(response);
+        if response.status.is_redirection() {
             let cause =
                 format!("{how}, a redirect, which is not followed; give the URL it leads to");
             return SendError { kind: FailureKind::Redirect, cause, retry };
         }
         let cause = if quoted.is_empty() { how } else { format!("{how}: {quoted}") };
-        SendError { kind: FailureKind::HttpStatus(answer.status.as_u16()), cause, retry }
+        SendError { kind: FailureKind::HttpStatus(response.status.as_u16()), cause, retry }
     }
 
-    fn no_answer(&self, error: reqwest::Error) -> SendError {
+    fn no_response(&self, error: reqwest::Error) -> SendError {
         let server = self.server();
         if error.is_timeout() {
             let limit = humantime::format_duration(self.timeout);
@@ -176,13 +176,13 @@ impl Endpoint {
 }
 
 /// The beginning of an answer. The connection is closed when there is more than
-/// [`MAX_ANSWER_BYTES`].
-async fn read_some(response: &mut Response) -> String {
+/// [`MAX_RESPONSE_BYTES`].
+async fn read_some(raw_response: &mut Response) -> String {
     let mut read = Vec::new();
-    while read.len() < MAX_ANSWER_BYTES
-        && let Ok(Some(chunk)) = response.chunk().await
+    while read.len() < MAX_RESPONSE_BYTES
+        && let Ok(Some(chunk)) = raw_response.chunk().await
     {
-        let room = MAX_ANSWER_BYTES - read.len();
+        let room = MAX_RESPONSE_BYTES - read.len();
         read.extend_from_slice(&chunk[..chunk.len().min(room)]);
     }
     String::from_utf8_lossy(&read).into_owned()

@@ -1,11 +1,11 @@
 //! Reactions for well-known services. `services` has one file for each, and `service` says what it holds.
 
-mod answer;
 mod copied;
 #[cfg(test)]
 mod form;
 mod priority;
 mod request;
+mod response;
 mod service;
 mod services;
 
@@ -21,7 +21,7 @@ use self::copied::{Token, base_url};
 use self::priority::{GivenPriority, Priority};
 use self::request::{Message, Request};
 use self::service::{Kind, Service};
-use super::endpoint::{Access, Endpoint, HttpAnswer, Timeout};
+use super::endpoint::{Access, Endpoint, HttpResponse, Timeout};
 use super::headers::Headers;
 use super::{SendError, Sent};
 use crate::notifications::notification::Notification;
@@ -167,22 +167,23 @@ impl Preset {
                 .to_owned()
                 .into());
         };
-        let mut answer = self.fetch(request).await?;
-        let corrected = self.service.by_its_clock(notification, &answer);
+        let mut response = self.fetch(request).await?;
+        let corrected = self.service.by_its_clock(notification, &response);
         if let Some(request) = corrected.and_then(|corrected| self.request(&corrected)) {
-            answer = self.fetch(request).await?;
+            response = self.fetch(request).await?;
         }
-        self.service.judge(&self.endpoint, answer)
+        self.service.judge(&self.endpoint, response)
     }
 
-    async fn fetch(&self, request: Request) -> Result<HttpAnswer, SendError> {
+    async fn fetch(&self, request: Request) -> Result<HttpResponse, SendError> {
         let Request { method, url, headers, body } = request;
         let request = self.endpoint.request(method, url).body(body);
         let login = self.service.authorization().map(|login| ("authorization", login));
         let own = headers.into_iter().chain(login);
         let request = own.fold(request, |it, (name, value)| it.header(name, value));
-        let answer = self.endpoint.fetch(request.headers(self.headers.clone())).await;
-        answer.map_err(|error| SendError { retry: self.service.paused(error.retry, None), ..error })
+        let response = self.endpoint.fetch(request.headers(self.headers.clone())).await;
+        response
+            .map_err(|error| SendError { retry: self.service.paused(error.retry, None), ..error })
     }
 }
 

@@ -27,14 +27,14 @@ fn a_secret_is_masked_however_it_is_escaped_and_the_rest_stays() {
 
 #[test]
 fn a_reason_that_shares_plain_words_with_the_url_is_shown() {
-    for (url, answer) in [
+    for (url, response) in [
         ("/api/webhooks/123456789/Zm9vYmFy", "Webhooks in a forum need a thread"),
         ("/api/webhooks/1/Zm9vYmFy?thread_id=7&wait=true", "thread_id is unknown, wait is true"),
         ("/services/T0AAAA/B0BBBB/Zm9vYmFy", "no_services"),
         ("/api/v2/alerts", "POST /api/v2/alerts: too many alerts"),
         ("/tickets/queue/Zm9vYmFy?format=json", "the queue takes no tickets in this JSON format"),
     ] {
-        assert_eq!(of_url(&format!("https://a.example{url}")).masked(answer), answer);
+        assert_eq!(of_url(&format!("https://a.example{url}")).masked(response), response);
     }
 }
 

@@ -14,7 +14,7 @@ use url::form_urlencoded::{Serializer, byte_serialize};
 use url::{Host, Url};
 
 use crate::notifications::secret::{Hidden, Secrets};
-use crate::notifications::sender::endpoint::{Access, Endpoint, HttpAnswer};
+use crate::notifications::sender::endpoint::{Access, Endpoint, HttpResponse};
 use crate::notifications::sender::{FailureKind, Retry, SendError};
 use crate::notifications::values::HttpUrl;
 
@@ -99,24 +99,24 @@ impl OAuth {
     }
 
     async fn request(&self, now_ms: u64) -> Result<AccessToken, SendError> {
-        let mut answer = self.post(false).await?;
+        let mut response = self.post(false).await?;
         // Providers take the secret either in the form or as a login, and do not say which.
-        if answer.status == StatusCode::UNAUTHORIZED || answer.body.contains("invalid_client") {
-            answer =
-                self.post(true).await.ok().filter(|it| it.status.is_success()).unwrap_or(answer);
+        if response.status == StatusCode::UNAUTHORIZED || response.body.contains("invalid_client") {
+            response =
+                self.post(true).await.ok().filter(|it| it.status.is_success()).unwrap_or(response);
         }
-        if !answer.status.is_success() {
-            return Err(self.endpoint.refusal(&answer, answer.retry()));
+        if !response.status.is_success() {
+            return Err(self.endpoint.refusal(&response, response.retry()));
         }
         // This answer is never quoted: it may hold a token under another name.
-        access_token(&answer.body, now_ms).ok_or_else(|| {
+        access_token(&response.body, now_ms).ok_or_else(|| {
             let server = self.endpoint.server();
             let cause = format!("the response of {server} has no access_token; check token_url");
             SendError::temporary(FailureKind::Credentials, cause)
         })
     }
 
-    async fn post(&self, as_login: bool) -> Result<HttpAnswer, SendError> {
+    async fn post(&self, as_login: bool) -> Result<HttpResponse, SendError> {
         let mut fields = vec![("grant_type", "client_credentials")];
         fields.extend(self.scope.as_deref().map(|scope| ("scope", scope)));
         let mut request = self.endpoint.request(Method::POST, self.endpoint.url.clone());

@@ -164,7 +164,7 @@ impl Server {
         let outcome = self.converse(login.as_ref(), envelope, message, limit).await;
         let secrets = login.map(|login| login.secrets).unwrap_or_default();
         let shown = |text: &str| one_line(&secrets.masked(text), QUOTED_CHARACTERS);
-        outcome.map(|answer| shown(&answer)).map_err(|error| {
+        outcome.map(|response| shown(&response)).map_err(|error| {
             let error = SendError { cause: shown(&error.cause), ..error };
             if self.tls_mode_hint().is_some() { blame_tls(error) } else { error }
         })
@@ -189,16 +189,16 @@ impl Server {
             connection.command(mail).await.map_err(about_server)?;
             connection.command(Rcpt::new(to.clone(), vec![])).await.map_err(about_recipient)?;
             connection.command(Data).await.map_err(about_server)?;
-            let answer = connection.message(message).await.map_err(about_content)?;
-            Ok::<_, SendError>((answer, connection))
+            let response = connection.message(message).await.map_err(about_content)?;
+            Ok::<_, SendError>((response, connection))
         };
-        let (answer, mut connection) = timeout(limit, sending).await.map_err(|_| {
+        let (response, mut connection) = timeout(limit, sending).await.map_err(|_| {
             let limit = humantime::format_duration(limit);
             SendError::temporary(FailureKind::Timeout, format_args!("no response within {limit}"))
         })??;
         // The server has the e-mail, whatever it answers to that.
         timeout(QUIT_LIMIT, connection.quit()).await.ok();
-        Ok(format!("{} {}", answer.code(), answer.first_line().unwrap_or_default()))
+        Ok(format!("{} {}", response.code(), response.first_line().unwrap_or_default()))
     }
 
     async fn connect(&self) -> Result<AsyncSmtpConnection, SendError> {

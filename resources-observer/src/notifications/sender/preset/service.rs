@@ -14,7 +14,7 @@ use super::priority::Scale;
 use super::request::{Longest, Message, Request};
 use crate::notifications::notification::Notification;
 use crate::notifications::sender::Retry;
-use crate::notifications::sender::endpoint::HttpAnswer;
+use crate::notifications::sender::endpoint::HttpResponse;
 use crate::notifications::values::read;
 
 type Read = fn(Spanned<DeValue<'_>>) -> Result<Box<dyn Service>, Mistake>;
@@ -103,12 +103,12 @@ pub(super) trait Service: Send + Sync {
     }
 
     /// The wait that it names in headers of its own.
-    fn announced_pause(&self, _answer: &HttpAnswer) -> Option<Duration> {
+    fn announced_pause(&self, _response: &HttpResponse) -> Option<Duration> {
         None
     }
 
     /// The notification to send once more, if the answer shows that its clock differs too much.
-    fn by_its_clock(&self, _sent: &Notification, _answer: &HttpAnswer) -> Option<Notification> {
+    fn by_its_clock(&self, _sent: &Notification, _response: &HttpResponse) -> Option<Notification> {
         None
     }
 }

@@ -41,11 +41,11 @@ fn fields(preset: &Preset, notification: &Notification) -> Value {
     fields
 }
 
-fn answer(status: u16, headers: &[(&'static str, &str)], body: &str) -> HttpAnswer {
+fn response(status: u16, headers: &[(&'static str, &str)], body: &str) -> HttpResponse {
     let headers =
         headers.iter().map(|(name, value)| (name.parse().unwrap(), value.parse().unwrap()));
     let status = StatusCode::from_u16(status).unwrap();
-    HttpAnswer { status, headers: headers.collect(), body: body.to_owned() }
+    HttpResponse { status, headers: headers.collect(), body: body.to_owned() }
 }
 
 #[test]
@@ -190,7 +190,7 @@ fn an_end_is_in_the_past_of_an_alertmanager_whose_clock_is_behind() {
     let sent = fields(&manager, &end);
     assert_eq!([&sent["startsAt"], &sent["endsAt"]], ["1970-01-01T11:55:00Z"; 2]);
     assert_eq!(sent["annotations"]["reason"], "recovered");
-    let at = |time| answer(200, &[("date", &format!("Thu, 01 Jan 1970 {time} GMT"))], "");
+    let at = |time| response(200, &[("date", &format!("Thu, 01 Jan 1970 {time} GMT"))], "");
     assert!(manager.service.by_its_clock(&end, &at("11:59:00")).is_none());
     let again = manager.service.by_its_clock(&end, &at("11:00:00")).unwrap();
     assert_eq!(fields(&manager, &again)["endsAt"], "1970-01-01T10:55:00Z");
@@ -200,30 +200,30 @@ fn an_end_is_in_the_past_of_an_alertmanager_whose_clock_is_behind() {
 fn each_service_gets_its_pause_or_no_retry() {
     let after = |seconds| Retry::After(Duration::from_secs(seconds));
     let teams = "Microsoft Teams endpoint returned HTTP error 429 with ContextId 1";
-    for (name, answer, expected) in [
-        ("pushover", answer(500, &[], ""), after(5)),
-        ("pushover", answer(400, &[], ""), Retry::Never),
-        ("pushover", answer(429, &[], ""), Retry::Never),
-        ("pagerduty", answer(503, &[], ""), after(30)),
-        ("pagerduty", answer(429, &[("retry-after", "90")], ""), after(90)),
-        ("discord", answer(404, &[], ""), Retry::Never),
-        ("slack", answer(403, &[], ""), Retry::Never),
-        ("slack", answer(500, &[], ""), Retry::Later),
-        ("ntfy", answer(429, &[], ""), after(10)),
-        ("ntfy", answer(404, &[], ""), Retry::Later),
-        ("opsgenie", answer(429, &[("x-ratelimit-period-in-sec", "60")], ""), after(60)),
-        ("teams", answer(200, &[], teams), after(10)),
-        ("teams", answer(200, &[], &teams.replace("429", "413")), Retry::WithFewerAlerts),
-        ("gotify", answer(200, &[], "\n<!DOCTYPE html><title>Sign in</title>"), Retry::Later),
+    for (name, response, expected) in [
+        ("pushover", response(500, &[], ""), after(5)),
+        ("pushover", response(400, &[], ""), Retry::Never),
+        ("pushover", response(429, &[], ""), Retry::Never),
+        ("pagerduty", response(503, &[], ""), after(30)),
+        ("pagerduty", response(429, &[("retry-after", "90")], ""), after(90)),
+        ("discord", response(404, &[], ""), Retry::Never),
+        ("slack", response(403, &[], ""), Retry::Never),
+        ("slack", response(500, &[], ""), Retry::Later),
+        ("ntfy", response(429, &[], ""), after(10)),
+        ("ntfy", response(404, &[], ""), Retry::Later),
+        ("opsgenie", response(429, &[("x-ratelimit-period-in-sec", "60")], ""), after(60)),
+        ("teams", response(200, &[], teams), after(10)),
+        ("teams", response(200, &[], &teams.replace("429", "413")), Retry::WithFewerAlerts),
+        ("gotify", response(200, &[], "\n<!DOCTYPE html><title>Sign in</title>"), Retry::Later),
     ] {
-        let (preset, status) = (preset(name, "/t", ""), answer.status);
-        let error = preset.service.judge(&preset.endpoint, answer).unwrap_err();
+        let (preset, status) = (preset(name, "/t", ""), response.status);
+        let error = preset.service.judge(&preset.endpoint, response).unwrap_err();
         assert_eq!(error.retry, expected, "{name} {status}");
     }
     assert_eq!(preset("pushover", "", "").service.paused(Retry::Later, None), after(5));
     let discord = preset("discord", "/t", "");
     let used_up =
-        answer(200, &[("x-ratelimit-remaining", "0"), ("x-ratelimit-reset-after", "1.5")], "");
+        response(200, &[("x-ratelimit-remaining", "0"), ("x-ratelimit-reset-after", "1.5")], "");
     let sent = discord.service.judge(&discord.endpoint, used_up).unwrap();
     assert_eq!(sent.pause, Some(Duration::from_millis(1_500)));
 }

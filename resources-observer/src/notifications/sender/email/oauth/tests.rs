@@ -8,13 +8,13 @@ use tokio::net::TcpListener;
 use super::*;
 
 /// A client of a provider that answers by `answer(number of the call, login, form)`.
-async fn client(answer: fn(usize, &str, &str) -> (u16, String)) -> OAuth {
+async fn client(response: fn(usize, &str, &str) -> (u16, String)) -> OAuth {
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let address = listener.local_addr().unwrap();
     let calls = Arc::new(AtomicUsize::new(0));
     let router = Router::new().fallback(move |headers: HeaderMap, form: String| {
         let login = headers.get("authorization").map_or("", |login| login.to_str().unwrap());
-        let (status, body) = answer(calls.fetch_add(1, Ordering::Relaxed), login, &form);
+        let (status, body) = response(calls.fetch_add(1, Ordering::Relaxed), login, &form);
         std::future::ready((StatusCode::from_u16(status).unwrap(), body))
     });
     tokio::spawn(async move { axum::serve(listener, router).await });

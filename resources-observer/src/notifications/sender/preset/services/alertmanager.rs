@@ -8,7 +8,7 @@ use serde_json::json;
 
 use super::{Kind, Message, Request, Scale, Service, below, is_critical};
 use crate::notifications::notification::{Listed, Notification};
-use crate::notifications::sender::endpoint::HttpAnswer;
+use crate::notifications::sender::endpoint::HttpResponse;
 
 pub(super) const KIND: Kind = Kind {
     shown_paths: &["api/v2/alerts", "api/v1/alerts"],
@@ -62,9 +62,9 @@ impl Service for Alertmanager {
     }
 
     /// An end for Alertmanager by its own clock, if its answer shows that the margin is too small.
-    fn by_its_clock(&self, sent: &Notification, answer: &HttpAnswer) -> Option<Notification> {
-        let its_ms = u64::try_from(answer.date()?.as_millisecond()).ok()?;
-        let is_end = sent.group.cleared > 0 && answer.status.is_success();
+    fn by_its_clock(&self, sent: &Notification, response: &HttpResponse) -> Option<Notification> {
+        let its_ms = u64::try_from(response.date()?.as_millisecond()).ok()?;
+        let is_end = sent.group.cleared > 0 && response.status.is_success();
         let is_behind = its_ms + CLOCK_MARGIN_MS / 2 < sent.clock.now_ms;
         (is_end && is_behind).then(|| {
             let mut corrected = sent.clone();

@@ -8,7 +8,7 @@ use url::Url;
 
 use super::{Kind, Longest, Message, Request, Scale, Service, with_link};
 use crate::notifications::notification::Notification;
-use crate::notifications::sender::endpoint::HttpAnswer;
+use crate::notifications::sender::endpoint::HttpResponse;
 
 pub(super) const KIND: Kind = Kind {
     shown_paths: &["slack", "github"],
@@ -48,9 +48,9 @@ impl Service for Discord {
         matches!(status, 401 | 403 | 404)
     }
 
-    fn announced_pause(&self, answer: &HttpAnswer) -> Option<Duration> {
-        let is_used_up = answer.header("x-ratelimit-remaining") == Some("0");
-        answer.wait_in("x-ratelimit-reset-after").filter(|_| is_used_up)
+    fn announced_pause(&self, response: &HttpResponse) -> Option<Duration> {
+        let is_used_up = response.header("x-ratelimit-remaining") == Some("0");
+        response.wait_in("x-ratelimit-reset-after").filter(|_| is_used_up)
     }
 }
 

@@ -8,7 +8,7 @@ use serde::Deserialize;
 use serde_json::json;
 
 use super::{Kind, Longest, Message, Request, Scale, Service, Token, below, is_critical};
-use crate::notifications::sender::endpoint::HttpAnswer;
+use crate::notifications::sender::endpoint::HttpResponse;
 
 pub(super) const KIND: Kind = Kind {
     default_url: Some("https://api.opsgenie.com"),
@@ -60,10 +60,10 @@ impl Service for Opsgenie {
         Some(format!("GenieKey {}", self.key.reveal()))
     }
 
-    fn announced_pause(&self, answer: &HttpAnswer) -> Option<Duration> {
-        answer
+    fn announced_pause(&self, response: &HttpResponse) -> Option<Duration> {
+        response
             .wait_in("x-ratelimit-period-in-sec")
-            .filter(|_| answer.status == StatusCode::TOO_MANY_REQUESTS)
+            .filter(|_| response.status == StatusCode::TOO_MANY_REQUESTS)
     }
 }
 

@@ -3,37 +3,37 @@
 use std::time::Duration;
 
 use super::service::Service;
-use crate::notifications::sender::endpoint::{Endpoint, HttpAnswer};
+use crate::notifications::sender::endpoint::{Endpoint, HttpResponse};
 use crate::notifications::sender::{FailureKind, Retry, SendError, Sent};
 
 impl dyn Service {
     pub(super) fn judge(
         &self,
         endpoint: &Endpoint,
-        mut answer: HttpAnswer,
+        mut response: HttpResponse,
     ) -> Result<Sent, SendError> {
-        if answer.status.is_success() {
-            answer.status = self.status_in_text(&answer.body).unwrap_or(answer.status);
+        if response.status.is_success() {
+            response.status = self.status_in_text(&response.body).unwrap_or(response.status);
         }
-        if !answer.status.is_success() {
-            return Err(endpoint.refusal(&answer, self.retry(&answer)));
+        if !response.status.is_success() {
+            return Err(endpoint.refusal(&response, self.retry(&response)));
         }
-        let sent = endpoint.sent(&answer);
-        if is_web_page(&answer.body) {
+        let sent = endpoint.sent(&response);
+        if is_web_page(&response.body) {
             let remedy = "check url, and whether a proxy asks for a login";
             let cause =
                 format!("{} with a web page, as the service never does; {remedy}", sent.how);
             return Err(SendError::temporary(FailureKind::WebPage, cause));
         }
-        Ok(Sent { pause: self.announced_pause(&answer), ..sent })
+        Ok(Sent { pause: self.announced_pause(&response), ..sent })
     }
 
-    fn retry(&self, answer: &HttpAnswer) -> Retry {
-        let status = answer.status.as_u16();
+    fn retry(&self, response: &HttpResponse) -> Retry {
+        let status = response.status.as_u16();
         if self.is_final(status) {
             return Retry::Never;
         }
-        at_least(self.paused(answer.retry(), Some(status)), self.announced_pause(answer))
+        at_least(self.paused(response.retry(), Some(status)), self.announced_pause(response))
     }
 
     /// `retry` with the pause that the service wants after this status, or after no answer.
