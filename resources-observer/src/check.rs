@@ -57,11 +57,11 @@ pub fn check_rules(named: Option<&Path>, default: Option<&Path>) -> Result<Check
 pub fn check_rules_with_dashboard(
     named: Option<&Path>,
     default: Option<&Path>,
-    folder: &SettingsDir,
+    settings_dir: &SettingsDir,
 ) -> Result<Checked, Failure> {
     let own = source(named.map(Path::to_owned), default.map(Path::to_owned));
     let unit = Unit::adopt(SERVICE, own.is_some())?;
-    check(own, unit.as_ref(), folder)
+    check(own, unit.as_ref(), settings_dir)
 }
 
 /// The former name of [`check_rules_with_dashboard`].
@@ -70,7 +70,7 @@ pub use check_rules_with_dashboard as check_rules_with_page;
 fn check(
     own: Option<Source>,
     unit: Option<&Unit>,
-    folder: &SettingsDir,
+    settings_dir: &SettingsDir,
 ) -> Result<Checked, Failure> {
     let of_service = unit.and_then(rules_of);
     let source = own.as_ref().or(of_service.as_ref());
@@ -79,10 +79,12 @@ fn check(
         Ok(_) => true,
         Err(error) => error.kind() != ErrorKind::NotFound && own.is_none(),
     };
-    let dashboard = folder.of(Part::Rules.name()).map(|part| part.join(Part::Rules.file_name()));
+    let dashboard =
+        settings_dir.of(Part::Rules.name()).map(|part| part.join(Part::Rules.file_name()));
     let dashboard = dashboard.filter(is_there);
-    let folder = if dashboard.is_some() { folder.clone() } else { SettingsDir::default() };
-    let ActiveConfig { rules, channels } = editing::read(&RulesFile, source, &folder)?;
+    let settings_dir =
+        if dashboard.is_some() { settings_dir.clone() } else { SettingsDir::default() };
+    let ActiveConfig { rules, channels } = editing::read(&RulesFile, source, &settings_dir)?;
     let mut heading = heading(source, of_service.as_ref(), unit)?;
     if let Some(dashboard) = dashboard {
         heading += &format!(" The dashboard adds {}.", dashboard.display());
@@ -129,8 +131,8 @@ mod tests {
 
     #[test]
     fn the_file_of_the_service_is_checked_unless_another_one_is_named() {
-        let folder = tempfile::tempdir().unwrap();
-        let [default, other] = ["default", "other"].map(|name| folder.path().join(name));
+        let dir = tempfile::tempdir().unwrap();
+        let [default, other] = ["default", "other"].map(|name| dir.path().join(name));
         let checked = |own: Option<&Path>, more: &str| {
             let shown = format!(
                 "LoadState=loaded\nEnvironment=RESOURCES_DEFAULT_RULES={} {more}",

@@ -104,7 +104,7 @@ impl ObserverArgs {
     pub fn editable(
         &self,
         default_rules: Option<&Path>,
-        folder: &SettingsDir,
+        settings_dir: &SettingsDir,
     ) -> Result<ReloadingSettings, Failure> {
         let mut source = source(self.rules.clone(), default_rules.map(Path::to_owned));
         let state = self.location()?;
@@ -112,10 +112,10 @@ impl ObserverArgs {
             source.copy = Some(path.with_added_extension("rules"));
         }
         // A dry run must not take the requests of the page from the observer beside it.
-        let active_config = if self.dry_run && folder.settings_dir.is_some() {
-            watch::channel(editing::read(&RulesFile, source.as_ref(), folder)?).1
+        let active_config = if self.dry_run && settings_dir.settings_dir.is_some() {
+            watch::channel(editing::read(&RulesFile, source.as_ref(), settings_dir)?).1
         } else {
-            editing::follow(RulesFile, source, folder)?
+            editing::follow(RulesFile, source, settings_dir)?
         };
         Ok(ReloadingSettings { active_config, state, dry_run: self.dry_run })
     }

@@ -60,8 +60,8 @@ mod tests {
             params.not_after = rcgen::date_time_ymd(year, 1, 1);
             params.self_signed(&rcgen::KeyPair::generate().unwrap()).unwrap().pem()
         };
-        let folder = tempfile::tempdir().unwrap();
-        let file = folder.path().join("issued.pem");
+        let dir = tempfile::tempdir().unwrap();
+        let file = dir.path().join("issued.pem");
         let mut certificates = HubCertificates::new(&file);
         assert_eq!(certificates.problem(START_OF_2030_MS), None, "this is no hub");
 

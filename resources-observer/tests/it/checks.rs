@@ -72,7 +72,7 @@ async fn next_notification(settings: Settings, bus: &Bus, state: &str, web: &mut
 #[tokio::test]
 async fn a_dead_target_is_notified_at_once_and_cleared_after_a_restart() {
     let (bus, mut web) = (Bus::open(BusConfig::in_memory("test")), Web::start().await);
-    let folder = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a folder");
     let text = format!(
         "page_url = 'https://monitor.example/'\ndefault.flapping.enabled = false\n\
          check.'sh*'.places = 2\nreaction.hook = {{ type = 'webhook', url = 'http://{}/' }}\n\
@@ -82,7 +82,7 @@ async fn a_dead_target_is_notified_at_once_and_cleared_after_a_restart() {
     let settings = Settings {
         rules: Rules::parse("r.toml", &text).expect("rules"),
         reactions: Channels::parse("r.toml", &text).expect("reactions"),
-        state: Location::File(folder.path().join("state")),
+        state: Location::File(dir.path().join("state")),
         dry_run: false,
     };
     let down = next_notification(settings.clone(), &bus, "failed", &mut web).await;

@@ -82,8 +82,8 @@ async fn a_missing_backup_is_raised_and_cleared_while_the_heartbeat_beats() {
 
 #[tokio::test]
 async fn a_default_file_that_appears_brings_its_events_and_its_heartbeat() {
-    let (mut web, folder) = (Web::start().await, tempfile::tempdir().expect("a folder"));
-    let file = folder.path().join("rules.toml");
+    let (mut web, dir) = (Web::start().await, tempfile::tempdir().expect("a folder"));
+    let file = dir.path().join("rules.toml");
     let bus = Bus::open(BusConfig::in_memory("test"));
     let mut stream = bus.subscribe(Source::Alerts(Start::First), NonZeroU16::MAX);
     let args = ObserverArgs { rules: None, state: "memory".into(), dry_run: false };

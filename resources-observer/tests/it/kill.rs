@@ -41,10 +41,10 @@ group = "0s"
 struct Program(Child);
 
 impl Program {
-    fn start(folder: &Path, url: &str, exchange: &str) -> Self {
-        let rules = RULES.replace("FOLDER", folder.to_str().expect("UTF-8"));
-        std::fs::write(folder.join("rules.toml"), rules).expect("a file");
-        let file = |name: &str| folder.join(name).display().to_string();
+    fn start(dir: &Path, url: &str, exchange: &str) -> Self {
+        let rules = RULES.replace("FOLDER", dir.to_str().expect("UTF-8"));
+        std::fs::write(dir.join("rules.toml"), rules).expect("a file");
+        let file = |name: &str| dir.join(name).display().to_string();
         let child = Command::new(env!("CARGO_BIN_EXE_resources-observer"))
             .args(["--broker-url", url, "--exchange", exchange])
             .args(["--rules", &file("rules.toml"), "--state", &file("state.sqlite")])
@@ -106,8 +106,8 @@ async fn an_observer_killed_at_any_time_raises_each_alert_once() {
     let (url, exchange) = (shared_broker(), unique_exchange());
     let bus = open_bus(url, &exchange);
     let publisher = bus.publisher();
-    let folder = tempfile::tempdir().expect("a folder");
-    let mut program = Program::start(folder.path(), url, &exchange);
+    let dir = tempfile::tempdir().expect("a folder");
+    let mut program = Program::start(dir.path(), url, &exchange);
     let mut sequence = 0;
     for episode in 0..EPISODES {
         for cpu in [99, 99, 1, 1] {
@@ -123,7 +123,7 @@ async fn an_observer_killed_at_any_time_raises_each_alert_once() {
         // At another moment each time: before it reads, while it stores, after it published.
         tokio::time::sleep(Duration::from_millis(17 * episode as u64 * 3)).await;
         program.kill();
-        program = Program::start(folder.path(), url, &exchange);
+        program = Program::start(dir.path(), url, &exchange);
     }
     for (host, alerts) in alerts(&bus, HOSTS, EPISODES).await {
         let states: Vec<_> = alerts.iter().map(|alert| alert.state).collect();
@@ -142,14 +142,14 @@ async fn a_broker_outage_is_one_alert_and_no_host_is_silent() {
     let (proxy, exchange) = (Proxy::of_shared_broker().await, unique_exchange());
     let bus = open_bus(shared_broker(), &exchange);
     let publisher = bus.publisher();
-    let folder = tempfile::tempdir().expect("a folder");
-    let program = Program::start(folder.path(), &proxy.url(""), &exchange);
+    let dir = tempfile::tempdir().expect("a folder");
+    let program = Program::start(dir.path(), &proxy.url(""), &exchange);
     for host in ["a", "b", "c"] {
         publish(&publisher, host, 0, 99).await;
     }
     assert_eq!(alerts_until(&bus, 3).await.len(), 3, "they are judged");
     proxy.set(Mode::Cut);
-    let notified = folder.path().join("notified");
+    let notified = dir.path().join("notified");
     eventually("people are notified without the broker", async || notified.exists()).await;
     proxy.set(Mode::Pass);
     for sequence in 1..=30 {
@@ -176,13 +176,13 @@ async fn the_only_host_is_not_called_silent_while_the_broker_blocks() {
     let broker = ExclusiveNode::acquire();
     let bus = open_bus(&broker.url(), "resources");
     let publisher = bus.publisher();
-    let folder = tempfile::tempdir().expect("a folder");
-    let program = Program::start(folder.path(), &broker.url(), "resources");
+    let dir = tempfile::tempdir().expect("a folder");
+    let program = Program::start(dir.path(), &broker.url(), "resources");
     publish(&publisher, "only", 0, 99).await;
     alerts_until(&bus, 1).await;
     publish(&publisher, "only", 1, 99).await;
     broker.set_memory_alarm(true);
-    let notified = folder.path().join("notified");
+    let notified = dir.path().join("notified");
     eventually("people are notified without the broker", async || notified.exists()).await;
     broker.set_memory_alarm(false);
     let kinds: Vec<_> = alerts_until(&bus, 2).await.iter().map(|alert| alert.kind).collect();

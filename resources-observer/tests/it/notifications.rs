@@ -30,7 +30,7 @@ pub(crate) struct Running {
     bus: Bus,
     stop: CancellationToken,
     work: JoinHandle<()>,
-    _folder: TempDir,
+    _dir: TempDir,
 }
 
 impl Running {
@@ -39,8 +39,8 @@ impl Running {
     }
 
     async fn start_in(rules: &str, mode: Mode) -> Self {
-        let folder = tempfile::tempdir().expect("a folder");
-        let state = Location::File(folder.path().join("state"));
+        let dir = tempfile::tempdir().expect("a folder");
+        let state = Location::File(dir.path().join("state"));
         let bus = Bus::open(BusConfig::in_memory("test"));
         let channels = Channels::parse("r.toml", rules).expect("rules");
         let (served, stop) = (bus.clone(), CancellationToken::new());
@@ -51,10 +51,10 @@ impl Running {
                 .expect("it runs to the end");
         });
         // There are no notifications of alerts from before the start.
-        let kept = folder.path().join("state.reactions");
+        let kept = dir.path().join("state.reactions");
         eventually("it has started", async || has_started(&kept)).await;
         silence_channel_alerts(&bus).await;
-        Self { bus, stop, work, _folder: folder }
+        Self { bus, stop, work, _dir: dir }
     }
 
     pub(crate) async fn publish(&self, alert: &Alert) -> TraceParent {
@@ -323,10 +323,10 @@ async fn silences_and_acknowledgements_prevent_notifications() {
 
 #[tokio::test]
 async fn a_program_gets_the_alert_and_is_bounded_in_time_output_and_number() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let file = |name: &str| folder.path().join(name).display().to_string();
+    let dir = tempfile::tempdir().expect("a folder");
+    let file = |name: &str| dir.path().join(name).display().to_string();
     let script = |name: &str, text: &str| {
-        std::fs::write(folder.path().join(name), text).expect("a file");
+        std::fs::write(dir.path().join(name), text).expect("a file");
         format!("[reaction.{name}]\ntype = \"exec\"\ncommand = [\"sh\", {:?}]\n", file(name))
     };
     let fine = script(
@@ -560,9 +560,9 @@ async fn a_channel_publishes_to_another_key_except_in_a_dry_run() {
 struct Program(Child);
 
 impl Program {
-    fn start(folder: &Path, url: &str, exchange: &str, rules: &str) -> Self {
-        std::fs::write(folder.join("rules.toml"), rules).expect("a file");
-        let file = |name: &str| folder.join(name).display().to_string();
+    fn start(dir: &Path, url: &str, exchange: &str, rules: &str) -> Self {
+        std::fs::write(dir.join("rules.toml"), rules).expect("a file");
+        let file = |name: &str| dir.join(name).display().to_string();
         let child = Command::new(env!("CARGO_BIN_EXE_resources-observer"))
             .args(["--broker-url", url, "--exchange", exchange])
             .args(["--rules", &file("rules.toml"), "--state", &file("state.sqlite")])
@@ -586,20 +586,20 @@ async fn a_killed_observer_loses_no_alert_and_repeats_only_with_the_same_id() {
     let (url, exchange) = (shared_broker(), unique_exchange());
     let bus = open_bus(url, &exchange);
     let mut web = Web::start().await;
-    let folder = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a folder");
     let rules = format!(
         "{}[[route]]\nto = [\"hook\"]\ngroup = \"0s\"\n",
         // Where the program starts slowly, all that came meanwhile is one message.
         hook(&web, "hook", "rate = \"off\"\nlist = 1000")
     );
-    let mut program = Program::start(folder.path(), url, &exchange, &rules);
+    let mut program = Program::start(dir.path(), url, &exchange, &rules);
     let mut stream = bus.subscribe(
         Source::Patterns(vec!["#.alert".parse().expect("a pattern")]),
         10.try_into().expect("not zero"),
     );
     assert!(in_time("the broker is there", stream.ready()).await);
     // There are no notifications of alerts from before the first start.
-    let state = folder.path().join("state.sqlite.reactions");
+    let state = dir.path().join("state.sqlite.reactions");
     eventually("it has started", async || has_started(&state)).await;
     let publisher = bus.publisher();
     for number in 0..ALERTS {
@@ -609,7 +609,7 @@ async fn a_killed_observer_loses_no_alert_and_repeats_only_with_the_same_id() {
             // At another moment each time: before it reads, while it stores, while it calls.
             tokio::time::sleep(Duration::from_millis(number as u64 % 37 * 10)).await;
             program.kill();
-            program = Program::start(folder.path(), url, &exchange, &rules);
+            program = Program::start(dir.path(), url, &exchange, &rules);
         }
     }
     let mut by_id: BTreeMap<String, String> = BTreeMap::new();
@@ -637,15 +637,15 @@ async fn each_host_over_its_threshold_is_one_call_of_the_webhook() {
     let (url, exchange) = (shared_broker(), unique_exchange());
     let bus = open_bus(url, &exchange);
     let mut web = Web::start().await;
-    let folder = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a folder");
     let more = "rate = \"off\"\nparallel = 8";
     let rules = format!(
         "[default]\ncpu = {{ raise = 90, hold = \"0s\" }}\n[pipeline]\nenabled = false\n{}[[route]]\n\
          where = \"kind=level\"\nto = [\"hook\"]\ngroup = \"0s\"\n",
         hook(&web, "hook", more)
     );
-    let program = Program::start(folder.path(), url, &exchange, &rules);
-    let state = folder.path().join("state.sqlite.reactions");
+    let program = Program::start(dir.path(), url, &exchange, &rules);
+    let state = dir.path().join("state.sqlite.reactions");
     eventually("it has started", async || has_started(&state)).await;
     let publisher = bus.publisher();
     for number in 0..HOSTS {

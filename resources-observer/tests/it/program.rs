@@ -24,8 +24,8 @@ fn refused(arguments: &[&str], words: &[&str]) {
 
 #[test]
 fn invalid_rules_and_states_are_an_error_in_one_line() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let path = |name: &str| folder.path().join(name).display().to_string();
+    let dir = tempfile::tempdir().expect("a folder");
+    let path = |name: &str| dir.path().join(name).display().to_string();
     let (rules, state) = (path("rules.toml"), path("state.sqlite"));
     let quiet = ["--broker-url", "memory:", "--log", "off"];
     let with = |arguments: &[&str], words: &[&str]| refused(&[&quiet, arguments].concat(), words);
@@ -40,8 +40,8 @@ fn invalid_rules_and_states_are_an_error_in_one_line() {
 
 #[test]
 fn it_checks_settings_rules_and_secrets_without_a_broker() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let path = |name: &str| folder.path().join(name).display().to_string();
+    let dir = tempfile::tempdir().expect("a folder");
+    let path = |name: &str| dir.path().join(name).display().to_string();
     let (rules, secret, state) = (path("rules.toml"), path("secret"), path("state.sqlite"));
     let channel = format!(
         "[reaction.chat]\ntype = \"webhook\"\nurl = {{ file = \"{secret}\" }}\n\
@@ -62,8 +62,8 @@ fn it_checks_settings_rules_and_secrets_without_a_broker() {
 
 #[tokio::test]
 async fn it_warns_at_the_start_of_rules_that_cannot_be_met() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let (rules, log) = (folder.path().join("rules.toml"), folder.path().join("log"));
+    let dir = tempfile::tempdir().expect("a folder");
+    let (rules, log) = (dir.path().join("rules.toml"), dir.path().join("log"));
     let text = "host.db.events.done.every = '1h'\ndefault.inodes.hold = '1m'";
     std::fs::write(&rules, text).expect("a file");
     let _running = tokio::process::Command::new(env!("CARGO_BIN_EXE_resources-observer"))
@@ -83,10 +83,10 @@ async fn it_warns_at_the_start_of_rules_that_cannot_be_met() {
 
 #[tokio::test]
 async fn it_reports_its_health_and_stops_when_asked() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let file = folder.path().join("health");
+    let dir = tempfile::tempdir().expect("a folder");
+    let file = dir.path().join("health");
     let path = file.to_str().expect("UTF-8");
-    let state = folder.path().join("state.sqlite");
+    let state = dir.path().join("state.sqlite");
     let check = || observer(&["--health-check", "--health-file", path]).status.code();
     let mut running = Command::new(env!("CARGO_BIN_EXE_resources-observer"))
         .args(["--broker-url", "memory:", "--health-file", path, "--log", "off", "--state"])
@@ -96,7 +96,7 @@ async fn it_reports_its_health_and_stops_when_asked() {
         .expect("the program starts");
     eventually("it is healthy", async || check() == Some(0)).await;
     // Until then the second observer could be the one that gets the state.
-    let channels = folder.path().join("state.sqlite.reactions");
+    let channels = dir.path().join("state.sqlite.reactions");
     eventually("it has its state", async || crate::notifications::has_started(&channels)).await;
     let state = state.to_str().expect("UTF-8");
     let second = observer(&["--broker-url", "memory:", "--log", "off", "--state", state]);
@@ -109,8 +109,8 @@ async fn it_reports_its_health_and_stops_when_asked() {
 
 #[tokio::test]
 async fn an_observer_that_cannot_write_its_state_is_unhealthy_and_stops_when_asked() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let (file, state) = (folder.path().join("health"), folder.path().join("state.sqlite"));
+    let dir = tempfile::tempdir().expect("a folder");
+    let (file, state) = (dir.path().join("health"), dir.path().join("state.sqlite"));
     let path = file.to_str().expect("UTF-8");
     let health = || {
         let output = observer(&["--health-check", "--health-file", path]);

@@ -20,8 +20,8 @@ async fn a_notification_that_cannot_be_rejected_delays_no_other_channel() {
     // As in docs/internals/brokers.md, but without the rejected queue; it may declare what is missing.
     let observer = broker.add_user([".*", r"^resources(\.(analyses|alerts))?$", ".*"]);
     let mut web = Web::start().await;
-    let folder = tempfile::tempdir().expect("a folder");
-    let file = |name: &str| folder.path().join(name);
+    let dir = tempfile::tempdir().expect("a folder");
+    let file = |name: &str| dir.path().join(name);
     let rules = format!(
         "[reaction.broken]\ntype = \"webhook\"\nurl = \"http://{0}/unwanted\"\n\
          [reaction.fine]\ntype = \"webhook\"\nurl = \"http://{0}/fine\"\nrate = \"off\"\n\

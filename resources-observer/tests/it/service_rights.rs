@@ -41,8 +41,8 @@ impl Drop for Program {
     }
 }
 
-fn start(folder: &Path, url: &str) -> Program {
-    let rules = folder.join("rules.toml");
+fn start(dir: &Path, url: &str) -> Program {
+    let rules = dir.join("rules.toml");
     std::fs::write(&rules, RULES).expect("a file");
     let child = Command::new(env!("CARGO_BIN_EXE_resources-observer"))
         .args(["--broker-url", url, "--state", "memory", "--log", "warn", "--rules"])
@@ -89,9 +89,9 @@ async fn an_observer_may_read_analyses_and_publish_alerts_and_nothing_else() {
     publish(&analyzer.publisher(), "web.analysis").await;
     let user = broker.add_user(RIGHTS);
     broker.ctl(&["set_topic_permissions", &user, "resources", r"\.alert$", "^$"]);
-    let folder = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a folder");
     let url = broker.url_of(&user, "secret");
-    let program = start(folder.path(), &url);
+    let program = start(dir.path(), &url);
     let mut alerts = analyzer.subscribe(Source::Alerts(Start::First), PREFETCH);
     let delivery = alert_of_host(&mut alerts).await;
     assert!(Alert::decode(&delivery.topic, &delivery.body).is_ok(), "{delivery:?}");

@@ -15,15 +15,15 @@ use crate::notifications::{has_started, publish, silence_channel_alerts};
 pub(crate) struct Started {
     pub(crate) bus: Bus,
     child: Child,
-    folder: TempDir,
+    dir: TempDir,
 }
 
 impl Started {
     pub(crate) async fn start(rules: &str, arguments: &[&str], variables: &[(&str, &str)]) -> Self {
         let (url, exchange) = (shared_broker(), unique_exchange());
         let bus = open_bus(url, &exchange);
-        let folder = tempfile::tempdir().expect("a folder");
-        let file = |name: &str| folder.path().join(name);
+        let dir = tempfile::tempdir().expect("a folder");
+        let file = |name: &str| dir.path().join(name);
         std::fs::write(file("rules.toml"), rules).expect("a file");
         let child = Command::new(env!("CARGO_BIN_EXE_resources-observer"))
             .args(["--broker-url", url, "--exchange", &exchange, "--log-format", "json"])
@@ -36,7 +36,7 @@ impl Started {
             .stderr(File::create(file("log")).expect("a file"))
             .spawn()
             .expect("the program starts");
-        let started = Self { bus, child, folder };
+        let started = Self { bus, child, dir };
         eventually("it has started", async || has_started(&started.state())).await;
         silence_channel_alerts(&started.bus).await;
         started
@@ -44,7 +44,7 @@ impl Started {
 
     /// The file that stores the notifications.
     pub(crate) fn state(&self) -> PathBuf {
-        self.folder.path().join("state.sqlite.reactions")
+        self.dir.path().join("state.sqlite.reactions")
     }
 
     pub(crate) async fn publish(&self, alert: &Alert, trace: TraceParent) {
@@ -57,7 +57,7 @@ impl Started {
 
     /// What it logged so far.
     pub(crate) fn log(&self) -> String {
-        std::fs::read_to_string(self.folder.path().join("log")).expect("a file")
+        std::fs::read_to_string(self.dir.path().join("log")).expect("a file")
     }
 }
 

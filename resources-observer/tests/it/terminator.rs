@@ -14,11 +14,11 @@ use tokio::io::{AsyncBufReadExt as _, BufReader};
 /// The example, where `cargo test` puts it; built here when only this test was.
 fn example() -> PathBuf {
     let this = std::env::current_exe().expect("a path");
-    let folder = this.ancestors().nth(2).expect("the folder of the profile");
-    let example = folder.join("examples/terminator");
+    let dir = this.ancestors().nth(2).expect("the folder of the profile");
+    let example = dir.join("examples/terminator");
     if !example.exists() {
         let build = ["build", "--locked", "-p", "resources-observer", "--example", "terminator"];
-        let target = folder.parent().expect("the folder of all profiles");
+        let target = dir.parent().expect("the folder of all profiles");
         let built =
             Command::new(env!("CARGO")).args(build).env("CARGO_TARGET_DIR", target).status();
         assert!(built.expect("cargo runs").success());

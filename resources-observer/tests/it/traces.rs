@@ -24,8 +24,8 @@ async fn span(sink: &Sink, what: &str, trace: TraceParent, is_it: impl Fn(&Span)
 #[tokio::test(flavor = "multi_thread")]
 async fn receivers_get_the_exported_step_and_failures_have_their_cause() {
     let (mut web, sink) = (Web::start().await, Sink::start().await);
-    let folder = tempfile::tempdir().expect("a folder");
-    let file = |name: &str| folder.path().join(name).display().to_string();
+    let dir = tempfile::tempdir().expect("a folder");
+    let file = |name: &str| dir.path().join(name).display().to_string();
     // Busy until it may go on, so that what comes meanwhile gathers.
     let script = format!(
         "cat > {0}.new; echo $TRACEPARENT > {0}.$RESOURCES_ALERT; while [ ! -e {1} ]; do sleep \

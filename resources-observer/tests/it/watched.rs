@@ -146,8 +146,8 @@ async fn a_dry_run_publishes_no_heartbeat() {
 #[tokio::test(flavor = "multi_thread")]
 async fn people_are_notified_once_of_rabbitmq_that_is_away_at_the_start() {
     let (proxy, exchange) = (Proxy::of_shared_broker().await, unique_exchange());
-    let (mut web, folder) = (Web::start().await, tempfile::tempdir().expect("a folder"));
-    let state = || Location::File(folder.path().join("state"));
+    let (mut web, dir) = (Web::start().await, tempfile::tempdir().expect("a folder"));
+    let state = || Location::File(dir.path().join("state"));
     let (direct, bus) = (open_bus(shared_broker(), &exchange), open_bus(&proxy.url(""), &exchange));
     let observer = Observer::start(&bus, &web, &["chat"], state(), false);
     next_heartbeat(&mut stream(&direct)).await;

@@ -66,8 +66,8 @@ async fn a_kill_at_any_moment_loses_no_alert_and_raises_none_twice() {
         Kill::BeforeDeleting,
         Kill::AfterDeleting,
     ] {
-        let folder = tempfile::tempdir().unwrap();
-        let path = folder.path().join("state.sqlite");
+        let dir = tempfile::tempdir().unwrap();
+        let path = dir.path().join("state.sqlite");
         let mut published: Vec<Vec<u8>> = Vec::new();
         let (mut judge, mut next, mut round) = (open(&path), 0, 0_usize);
         while next < deliveries.len() {
@@ -130,8 +130,8 @@ async fn a_kill_at_any_moment_loses_no_alert_and_raises_none_twice() {
 
 #[tokio::test]
 async fn a_removed_host_is_ignored_after_a_restart_too() {
-    let folder = tempfile::tempdir().unwrap();
-    let path = folder.path().join("state.sqlite");
+    let dir = tempfile::tempdir().unwrap();
+    let path = dir.path().join("state.sqlite");
     let deliveries = stream(2).await;
     let removal = Delivery {
         topic: "web.removal".into(),
@@ -157,8 +157,8 @@ async fn a_removed_host_is_ignored_after_a_restart_too() {
 
 #[test]
 fn a_database_belongs_to_one_observer() {
-    let folder = tempfile::tempdir().unwrap();
-    let path = folder.path().join("new/state.sqlite");
+    let dir = tempfile::tempdir().unwrap();
+    let path = dir.path().join("new/state.sqlite");
     let first = open(&path);
     assert!(refused(&path).contains("another observer"));
     drop(first);
@@ -167,15 +167,15 @@ fn a_database_belongs_to_one_observer() {
 
 #[test]
 fn a_foreign_or_newer_file_is_refused() {
-    let folder = tempfile::tempdir().unwrap();
-    let path = folder.path().join("state.sqlite");
+    let dir = tempfile::tempdir().unwrap();
+    let path = dir.path().join("state.sqlite");
     std::fs::write(&path, "some text, longer than any header would have to be").unwrap();
     assert!(refused(&path).contains("not a database"));
-    assert!(refused(folder.path()).contains("not a file"));
-    let other = folder.path().join("other.sqlite");
+    assert!(refused(dir.path()).contains("not a file"));
+    let other = dir.path().join("other.sqlite");
     Connection::open(&other).unwrap().execute_batch("CREATE TABLE a (b)").unwrap();
     assert!(refused(&other).contains("another program"));
-    let newer = folder.path().join("newer.sqlite");
+    let newer = dir.path().join("newer.sqlite");
     drop(open(&newer));
     Connection::open(&newer).unwrap().pragma_update(None, "user_version", 9).unwrap();
     assert!(refused(&newer).contains("newer version"));
@@ -236,8 +236,8 @@ fn of_unconfirmed_reminders_only_the_last_one_is_stored() {
 
 #[tokio::test]
 async fn a_database_of_version_1_is_emptied() {
-    let folder = tempfile::tempdir().unwrap();
-    let path = folder.path().join("state.sqlite");
+    let dir = tempfile::tempdir().unwrap();
+    let path = dir.path().join("state.sqlite");
     let mut judge = open(&path);
     assert!(judge.checkpoint.is_new);
     judge.judge(&stream(1).await[0], 2_000);
@@ -253,8 +253,8 @@ async fn a_database_of_version_1_is_emptied() {
 
 #[test]
 fn an_unreadable_state_is_reported_as_damaged() {
-    let folder = tempfile::tempdir().unwrap();
-    let path = folder.path().join("state.sqlite");
+    let dir = tempfile::tempdir().unwrap();
+    let path = dir.path().join("state.sqlite");
     drop(open(&path));
     Connection::open(&path)
         .unwrap()
@@ -270,8 +270,8 @@ fn an_unreadable_state_is_reported_as_damaged() {
 
 #[tokio::test]
 async fn alerts_are_raised_while_the_disk_is_full() {
-    let folder = tempfile::tempdir().unwrap();
-    let mut judge = open(&folder.path().join("state.sqlite"));
+    let dir = tempfile::tempdir().unwrap();
+    let mut judge = open(&dir.path().join("state.sqlite"));
     judge.checkpoint.state.connection().execute_batch("PRAGMA max_page_count = 1").unwrap();
     stream(300).await.iter().for_each(|delivery| judge.judge(delivery, 2_000));
     judge.store().unwrap();
@@ -282,8 +282,8 @@ async fn alerts_are_raised_while_the_disk_is_full() {
 #[tokio::test]
 async fn a_clock_years_ahead_forgets_no_host_also_after_a_restart() {
     const YEAR_MS: u64 = 365 * 24 * 3_600_000;
-    let folder = tempfile::tempdir().unwrap();
-    let location = Location::File(folder.path().join("state.sqlite"));
+    let dir = tempfile::tempdir().unwrap();
+    let location = Location::File(dir.path().join("state.sqlite"));
     let rules = || Rules::parse("r.toml", "default.expected_offline = true").unwrap();
     let mut judge = Judge::open(rules(), &location).unwrap();
     judge.judge(&stream(4).await[3], 5_000);
@@ -299,8 +299,8 @@ async fn a_clock_years_ahead_forgets_no_host_also_after_a_restart() {
 
 #[test]
 fn a_new_state_starts_after_the_newest_adopted_alert() {
-    let folder = tempfile::tempdir().unwrap();
-    let path = folder.path().join("state.sqlite");
+    let dir = tempfile::tempdir().unwrap();
+    let path = dir.path().join("state.sqlite");
     let (now_ms, looks_back) = (1_000_000_000, |start: Start| match start {
         Start::Next => 0,
         Start::Ago(look_back) => look_back.as_secs(),

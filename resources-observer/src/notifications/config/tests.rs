@@ -11,16 +11,16 @@ fn parse(text: &str) -> Channels {
 
 /// The example file with every part that `#:` comments out.
 fn uncommented() -> String {
-    let folder = std::env::temp_dir().join(format!("resources-example-{}", std::process::id()));
-    std::fs::create_dir_all(&folder).unwrap();
-    let file = folder.join("secret");
+    let dir = std::env::temp_dir().join(format!("resources-example-{}", std::process::id()));
+    std::fs::create_dir_all(&dir).unwrap();
+    let file = dir.join("secret");
     std::fs::write(&file, "s3cret").unwrap();
     let text: Vec<&str> =
         EXAMPLE.lines().map(|line| line.strip_prefix("#: ").unwrap_or(line)).collect();
     let text = text.join("\n").replace("#:\n", "\n");
     // The sources of secrets in the example do not exist here.
     let secret = format!("{{ file = {file:?} }}");
-    let url = folder.join("url");
+    let url = dir.join("url");
     std::fs::write(&url, "https://chat.example.com/hook").unwrap();
     text.replace("{ env = \"CHAT_URL\" }", &format!("{{ file = {url:?} }}"))
         .replace("/usr/local/bin/page", "/bin/true")

@@ -224,8 +224,8 @@ mod tests {
 
     #[test]
     fn each_write_survives_a_power_cut() {
-        let folder = tempfile::tempdir().unwrap();
-        let location = Location::File(folder.path().join("reactions.sqlite"));
+        let dir = tempfile::tempdir().unwrap();
+        let location = Location::File(dir.path().join("reactions.sqlite"));
         let (store, _) = Store::open(&location, 0).unwrap();
         let full: i64 = store
             .state

@@ -69,8 +69,8 @@ async fn a_kill_at_any_moment_loses_no_notification_and_repeats_keep_their_id() 
         Kill::BeforeStoringThat,
         Kill::Never,
     ] {
-        let folder = tempfile::tempdir().unwrap();
-        let path = folder.path().join("reactions.sqlite");
+        let dir = tempfile::tempdir().unwrap();
+        let path = dir.path().join("reactions.sqlite");
         let mut sent: Vec<(usize, Notification)> = Vec::new();
         let (mut notifier, mut next, mut round) = (open(&path, RULES), 0, 0_usize);
         for _ in 0..200 {
@@ -142,8 +142,8 @@ async fn a_kill_at_any_moment_loses_no_notification_and_repeats_keep_their_id() 
 
 #[tokio::test]
 async fn the_outbox_of_a_removed_channel_is_deleted() {
-    let folder = tempfile::tempdir().unwrap();
-    let path = folder.path().join("reactions.sqlite");
+    let dir = tempfile::tempdir().unwrap();
+    let path = dir.path().join("reactions.sqlite");
     let mut notifier = open(&path, RULES);
     for delivery in stream(3).await {
         notifier.receive(&delivery, 100);
@@ -229,8 +229,8 @@ async fn who_was_notified_of_an_alert_is_notified_of_its_end_after_a_restart() {
         [[route]]\nwhere = \"level=LOW\"\nto = [\"chat\"]\ngroup = \"0s\"\n\
         [[route]]\nwhere = \"repeat>=1 level=HIGH\"\nto = [\"boss\"]\ngroup = \"0s\"\n\
         [[route]]\nwhere = \"repeat>=1 state=raised\"\nto = [\"once\"]\ngroup = \"0s\"";
-    let folder = tempfile::tempdir().unwrap();
-    let path = folder.path().join("reactions.sqlite");
+    let dir = tempfile::tempdir().unwrap();
+    let path = dir.path().join("reactions.sqlite");
     let mut notifier = open(&path, rules);
     let delivery = stream(1).await.remove(0);
     let raised = Alert::decode(&delivery.topic, &delivery.body).unwrap();
@@ -257,8 +257,8 @@ async fn who_was_notified_of_an_alert_is_notified_of_its_end_after_a_restart() {
 
 #[tokio::test]
 async fn alerts_since_the_first_start_are_sent_although_it_was_killed_at_once() {
-    let folder = tempfile::tempdir().unwrap();
-    let location = Location::File(folder.path().join("reactions.sqlite"));
+    let dir = tempfile::tempdir().unwrap();
+    let location = Location::File(dir.path().join("reactions.sqlite"));
     drop(Notifier::open(config(RULES), &location, 100).unwrap());
     let mut notifier = Notifier::open(config(RULES), &location, 500).unwrap();
     let delivery = stream(1).await.remove(0);
@@ -269,8 +269,8 @@ async fn alerts_since_the_first_start_are_sent_although_it_was_killed_at_once() 
 
 #[tokio::test]
 async fn a_clock_that_was_set_back_is_remembered_after_a_restart() {
-    let folder = tempfile::tempdir().unwrap();
-    let location = Location::File(folder.path().join("reactions.sqlite"));
+    let dir = tempfile::tempdir().unwrap();
+    let location = Location::File(dir.path().join("reactions.sqlite"));
     let mut notifier = Notifier::open(config(RULES), &location, 900_000_000).unwrap();
     notifier.tick(500_000_000);
     notifier.store().unwrap();
@@ -285,8 +285,8 @@ async fn a_clock_that_was_set_back_is_remembered_after_a_restart() {
 #[test]
 fn people_are_notified_of_the_hubs_disk_before_the_broker_blocks_and_of_damage() {
     const MB: u64 = 1_000_000;
-    let folder = tempfile::tempdir().unwrap();
-    let mut notifier = open(&folder.path().join("reactions.sqlite"), RULES);
+    let dir = tempfile::tempdir().unwrap();
+    let mut notifier = open(&dir.path().join("reactions.sqlite"), RULES);
     let mut notified = |free_mb: u64, damage: Option<Displaced>| -> Vec<String> {
         let (total_bytes, broker_limit) = (40_000 * MB, 1_000 * MB);
         let disk = resources_store::Disk { total_bytes, free_bytes: free_mb * MB, broker_limit };
@@ -315,9 +315,9 @@ fn people_are_notified_of_the_hubs_disk_before_the_broker_blocks_and_of_damage()
 
 #[test]
 fn an_expiring_certificate_of_the_hub_notifies_once_also_over_a_restart() {
-    let folder = tempfile::tempdir().unwrap();
+    let dir = tempfile::tempdir().unwrap();
     let notified = |problem| -> String {
-        let mut notifier = open(&folder.path().join("reactions.sqlite"), RULES);
+        let mut notifier = open(&dir.path().join("reactions.sqlite"), RULES);
         notifier.evaluate_certificates(problem, 1_000);
         notifier.tick(1_000);
         let mut texts = String::new();

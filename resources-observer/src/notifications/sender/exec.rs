@@ -34,7 +34,8 @@ pub(super) struct ExecTable {
     command: Spanned<Vec<String>>,
     #[serde(default)]
     env: BTreeMap<VariableName, Hidden>,
-    folder: Option<PathBuf>,
+    #[serde(rename = "folder")]
+    dir: Option<PathBuf>,
     timeout: Option<DurationWithin<SHORTEST_TIMEOUT_MS, LONGEST_TIMEOUT_MS>>,
 }
 
@@ -65,7 +66,7 @@ pub(in crate::notifications) struct Exec {
 
 impl Exec {
     pub(super) fn new(table: ExecTable) -> Result<Self, Mistake> {
-        let ExecTable { command, env: environment, folder, timeout } = table;
+        let ExecTable { command, env: environment, dir, timeout } = table;
         let words = command.get_ref();
         let (Some((path, arguments)), false) =
             (words.split_first(), words.iter().any(|word| word.contains('\0')))
@@ -78,7 +79,7 @@ impl Exec {
         environment.values().for_each(|value| secrets.add(value.reveal()));
         let timeout = timeout.map_or(TIMEOUT, DurationWithin::duration);
         let arguments = arguments.iter().map(Into::into).collect();
-        let program = Program::new(Path::new(path), arguments, timeout, folder)
+        let program = Program::new(Path::new(path), arguments, timeout, dir)
             .map_err(|error| Mistake::of(&command, cannot_start(path, &error)))?
             .inheriting(&INHERITED);
         Ok(Self { program, environment, secrets, timeout })

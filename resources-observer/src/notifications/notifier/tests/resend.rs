@@ -30,7 +30,7 @@ pub(super) fn hook(name: &str) -> String {
 
 /// A notifier whose receivers answer at once.
 pub(super) struct Stage {
-    folder: tempfile::TempDir,
+    dir: tempfile::TempDir,
     pub(super) notifier: Notifier,
     pub(super) now_ms: u64,
     /// Reactions and ids of alerts that are refused.
@@ -40,16 +40,16 @@ pub(super) struct Stage {
 
 impl Stage {
     pub(super) fn new(rules: &str) -> Self {
-        let folder = tempfile::tempdir().unwrap();
-        let notifier = open(&folder.path().join("state"), rules);
-        Self { folder, notifier, now_ms: 1, refused: Vec::new(), again: Again::AfterPause }
+        let dir = tempfile::tempdir().unwrap();
+        let notifier = open(&dir.path().join("state"), rules);
+        Self { dir, notifier, now_ms: 1, refused: Vec::new(), again: Again::AfterPause }
     }
 
     /// Runs `sql` on the state while no notifier has it open.
     fn restart_after(&mut self, sql: &str, rules: &str) {
         self.notifier.store().unwrap();
         self.notifier = Notifier::open(config(""), &Location::Memory, 0).unwrap();
-        let path = self.folder.path().join("state");
+        let path = self.dir.path().join("state");
         rusqlite::Connection::open(&path).unwrap().execute_batch(sql).unwrap();
         self.notifier = Notifier::open(config(rules), &Location::File(path), self.now_ms).unwrap();
     }

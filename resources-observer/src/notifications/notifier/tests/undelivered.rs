@@ -9,7 +9,7 @@ const MINUTE_MS: u64 = 60_000;
 
 /// A notifier with one reaction, which is restarted before each notification is taken.
 struct Stage {
-    folder: tempfile::TempDir,
+    dir: tempfile::TempDir,
     rules: String,
     notifier: Notifier,
     delivery: Delivery,
@@ -19,9 +19,9 @@ struct Stage {
 impl Stage {
     async fn new(keys: &str) -> Self {
         let rules = format!("[reaction.one]\n{keys}\n[[route]]\nto = [\"one\"]\ngroup = \"0s\"");
-        let folder = tempfile::tempdir().unwrap();
-        let notifier = open(&folder.path().join("state"), &rules);
-        Self { folder, rules, notifier, delivery: stream(1).await.remove(0), now_ms: 1 }
+        let dir = tempfile::tempdir().unwrap();
+        let notifier = open(&dir.path().join("state"), &rules);
+        Self { dir, rules, notifier, delivery: stream(1).await.remove(0), now_ms: 1 }
     }
 
     fn publish(&mut self, topic: &str, body: &impl serde::Serialize) {
@@ -45,7 +45,7 @@ impl Stage {
         self.notifier.tick(self.now_ms);
         self.notifier.store().unwrap();
         self.notifier = Notifier::open(config(&self.rules), &Location::Memory, 0).unwrap();
-        self.notifier = open(&self.folder.path().join("state"), &self.rules);
+        self.notifier = open(&self.dir.path().join("state"), &self.rules);
         self.notifier.take_notifications().pop().map(|(_, formed)| formed.notification)
     }
 
@@ -180,8 +180,8 @@ async fn an_alert_that_the_observer_has_forgotten_is_ended() {
 
 #[test]
 fn each_address_gets_the_outbox_that_format_1_had_for_all() {
-    let folder = tempfile::tempdir().unwrap();
-    let path = folder.path().join("state");
+    let dir = tempfile::tempdir().unwrap();
+    let path = dir.path().join("state");
     drop(open(&path, ""));
     let notification = Notification::made_up("mail", 5, None, false);
     let outbox = serde_json::json!({
