@@ -27,7 +27,7 @@ pub(crate) struct HeartbeatPublisher {
     /// Isolated: a login may lack the right to publish reports, and must go on with alerts.
     pub(crate) publisher: Publisher,
     pub(crate) broker: Broker,
-    pub(crate) mistakes: watch::Receiver<Vec<FileMistake>>,
+    pub(crate) config_errors: watch::Receiver<Vec<FileMistake>>,
     /// The web server needs the rules of checks, to reach the same verdicts.
     pub(crate) active_config: watch::Receiver<ActiveConfig>,
 }
@@ -40,7 +40,7 @@ impl HeartbeatPublisher {
         let mut received_at = Instant::now();
         loop {
             heartbeat.check_rules = self.active_config.borrow().rules.quorums();
-            heartbeat.mistakes.clone_from(&self.mistakes.borrow_and_update());
+            heartbeat.mistakes.clone_from(&self.config_errors.borrow_and_update());
             let message = message(known_since_ms, heartbeat.clone(), now_ms())?;
             let mut pause = LEAST_PAUSE;
             match self.broker.publish(&self.publisher, &message).await {
@@ -68,7 +68,7 @@ impl HeartbeatPublisher {
                     received_at = Instant::now();
                 }
                 // An error in a settings file shows at once, unless the workers have stopped.
-                true = async { self.mistakes.changed().await.is_ok() && received_at.elapsed() < EVERY } => {
+                true = async { self.config_errors.changed().await.is_ok() && received_at.elapsed() < EVERY } => {
                     heartbeat.deliveries.clear();
                 }
             }
@@ -112,11 +112,12 @@ mod tests {
         let mut stream = bus.subscribe(Source::Alerts(Start::First), 10.try_into().unwrap());
         let (workers, heartbeats) = mpsc::channel(1);
         let (publisher, broker) = (bus.publisher(), Broker::new(bus.link(), None));
-        let (set_errors, mistakes) = watch::channel(Vec::new());
+        let (set_errors, config_errors) = watch::channel(Vec::new());
         let rules = Rules::parse("r", "check.shop.places = 2").unwrap();
         let (_, active_config) = watch::channel(ActiveConfig { rules, channels: None });
         tokio::spawn(
-            HeartbeatPublisher { heartbeats, publisher, broker, mistakes, active_config }.publish(),
+            HeartbeatPublisher { heartbeats, publisher, broker, config_errors, active_config }
+                .publish(),
         );
         let mut next = async || {
             let delivery = timeout(EVERY * 9, stream.next()).await.ok()??;

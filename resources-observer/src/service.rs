@@ -69,7 +69,7 @@ async fn observe(
         heartbeats,
         publisher,
         broker,
-        mistakes: mistakes(),
+        config_errors: mistakes(),
         active_config: active_config.clone(),
     };
     let _heartbeats = AbortOnDropHandle::new(tokio::spawn(heartbeats.publish()));

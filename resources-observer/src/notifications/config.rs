@@ -20,7 +20,7 @@ use super::outbox::{Limits, MAX_PARALLEL, Rate};
 use super::route::Route;
 use super::sender::{Sender, types};
 use super::summary::{Period, Schedule};
-use super::values::{HttpUrl, mistake, read};
+use super::values::{HttpUrl, config_error, read};
 use crate::defaults::{self, LISTED, LONGEST_GROUP_MS, LONGEST_RETRY_MS};
 use crate::filter::Filter;
 
@@ -233,7 +233,7 @@ fn is_name(name: &str) -> bool {
 
 /// Reads the text of a rules file.
 pub(super) fn parse(text: &str) -> Result<Config, Mistake> {
-    let file = DeTable::parse(text).map_err(mistake)?;
+    let file = DeTable::parse(text).map_err(config_error)?;
     let span = file.span();
     let mut file = file.into_inner();
     let mut channels = Vec::new();
@@ -244,9 +244,9 @@ pub(super) fn parse(text: &str) -> Result<Config, Mistake> {
                                '-' and '_'";
                 return Err(Mistake::of(&name, allowed));
             }
-            let channel = channel(&name, table).map_err(|mistake| Mistake {
-                reason: format!("notification channel {}: {}", name.get_ref(), mistake.reason),
-                ..mistake
+            let channel = channel(&name, table).map_err(|error| Mistake {
+                reason: format!("notification channel {}: {}", name.get_ref(), error.reason),
+                ..error
             });
             channels.push(channel?);
         }
@@ -293,12 +293,12 @@ fn channel(name: &Spanned<Cow<'_, str>>, table: Spanned<DeValue<'_>>) -> Result<
     let common = COMMON_KEYS.iter().filter_map(|key| table.remove_entry(*key)).collect();
     let common: CommonTable = read(Spanned::new(span.clone(), DeValue::Table(common)))?;
     let sender = Sender::read(&read(kind)?, Spanned::new(span, DeValue::Table(table)));
-    let sender = sender.map_err(|mut mistake| {
-        if mistake.reason.starts_with("unknown field") {
+    let sender = sender.map_err(|mut error| {
+        if error.reason.starts_with("unknown field") {
             let common = COMMON_KEYS.map(|key| format!("`{key}`")).join(", ");
-            mistake.reason.push_str(&format!("; every notification channel takes {common}"));
+            error.reason.push_str(&format!("; every notification channel takes {common}"));
         }
-        mistake
+        error
     })?;
     let per_minute = |count| Some(Rate { count, period_ms: 60_000 });
     let (rate, retry_ms) = match &sender {

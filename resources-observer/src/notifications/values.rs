@@ -11,7 +11,7 @@ use url::Url;
 use super::secret::Hidden;
 
 /// What the parser found wrong, without any text of the file: that may be a secret.
-pub(super) fn mistake(mut error: toml::de::Error) -> Mistake {
+pub(super) fn config_error(mut error: toml::de::Error) -> Mistake {
     let at = error.span().map(|span| span.start);
     // With its input the error would show the whole line.
     error.set_input(None);
@@ -31,7 +31,7 @@ fn without_value(reason: String) -> String {
 
 /// Reads a value of the file as a `T`.
 pub(super) fn read<T: DeserializeOwned>(value: Spanned<DeValue<'_>>) -> Result<T, Mistake> {
-    T::deserialize(ValueDeserializer::from(value)).map_err(mistake)
+    T::deserialize(ValueDeserializer::from(value)).map_err(config_error)
 }
 
 /// The address of a web server. It may hold a secret, so no error shows it.

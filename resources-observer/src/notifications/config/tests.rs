@@ -46,7 +46,7 @@ fn every_part_of_the_example_file_is_valid() {
 }
 
 #[test]
-fn a_mistake_is_reported_with_its_file_and_line_and_what_is_allowed() {
+fn an_error_is_reported_with_its_file_and_line_and_what_is_allowed() {
     let log = "[reaction.log]\ntype = \"log\"\n";
     let hook = "[reaction.hook]\ntype = \"webhook\"\nurl = \"https://a.example\"\n";
     let mail = "[reaction.mail]\ntype = \"email\"\nserver = \"smtp.example.com\"\nfrom = \"a@b.c\"\n\
@@ -186,7 +186,7 @@ fn a_mistake_is_reported_with_its_file_and_line_and_what_is_allowed() {
 }
 
 #[test]
-fn no_mistake_shows_a_secret() {
+fn no_error_shows_a_secret() {
     const SECRET: &str = "Geheim-s3cret";
     let hook = "[reaction.hook]\ntype = \"webhook\"\nurl = \"https://a.example\"\n";
     let url = "[reaction.hook]\ntype = \"webhook\"\nurl = ";

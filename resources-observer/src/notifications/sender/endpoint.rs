@@ -127,7 +127,7 @@ impl Endpoint {
         if response.status.is_success() {
             Ok(self.sent(&response))
         } else {
-            Err(self.refusal(&response, response.retry()))
+            Err(self.error_from(&response, response.retry()))
         }
     }
 
@@ -146,7 +146,7 @@ impl Endpoint {
     }
 
     /// The error for an answer that is no success, with the reason that the server gives.
-    pub(super) fn refusal(&self, response: &HttpResponse, retry: Retry) -> SendError {
+    pub(super) fn error_from(&self, response: &HttpResponse, retry: Retry) -> SendError {
         let Sent { how, response: quoted, .. } = self.sent(response);
         if response.status.is_redirection() {
             let cause =

@@ -52,13 +52,13 @@ struct CommonTable {
     proxy: Option<Spanned<HttpUrl>>,
 }
 
-fn with_common_keys(mut mistake: Mistake) -> Mistake {
-    if mistake.reason.starts_with("unknown field") {
-        mistake.reason = mistake.reason.replace(", there are no fields", "");
+fn with_common_keys(mut error: Mistake) -> Mistake {
+    if error.reason.starts_with("unknown field") {
+        error.reason = error.reason.replace(", there are no fields", "");
         let common = COMMON_KEYS.map(|key| format!("`{key}`")).join(", ");
-        mistake.reason.push_str(&format!("; every preset takes {common}"));
+        error.reason.push_str(&format!("; every preset takes {common}"));
     }
-    mistake
+    error
 }
 
 impl Preset {
@@ -81,7 +81,7 @@ impl Preset {
             read(Spanned::new(span.clone(), DeValue::Table(common)))?;
         let service = (kind.read)(table).map_err(with_common_keys)?;
         if let Some(url) = &url
-            && let Some(reason) = service.mistake_in(&url.get_ref().0)
+            && let Some(reason) = service.url_error(&url.get_ref().0)
         {
             return Err(Mistake::of(url, reason));
         }

@@ -106,7 +106,7 @@ impl OAuth {
                 self.post(true).await.ok().filter(|it| it.status.is_success()).unwrap_or(response);
         }
         if !response.status.is_success() {
-            return Err(self.endpoint.refusal(&response, response.retry()));
+            return Err(self.endpoint.error_from(&response, response.retry()));
         }
         // This answer is never quoted: it may hold a token under another name.
         access_token(&response.body, now_ms).ok_or_else(|| {

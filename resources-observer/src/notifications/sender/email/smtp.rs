@@ -286,8 +286,9 @@ fn about_recipient(error: Error) -> SendError {
     let is_about_address = error.status().is_some_and(|code| ABOUT_ADDRESS.contains(&code.into()));
     // Servers use the same codes for their policy and for a full mailbox, so their text decides.
     let text = causes(&error).to_lowercase();
-    let may_be_mended = ["5.7.", "5.2.2", "relay", "quota"].iter().any(|word| text.contains(word));
-    let is_permanent = is_about_address && (text.contains("5.1.1 ") || !may_be_mended);
+    let may_be_temporary =
+        ["5.7.", "5.2.2", "relay", "quota"].iter().any(|word| text.contains(word));
+    let is_permanent = is_about_address && (text.contains("5.1.1 ") || !may_be_temporary);
     let retry = if is_permanent { Retry::Never } else { Retry::Later };
     SendError { retry, ..about_server(error) }
 }

@@ -16,7 +16,7 @@ impl dyn Service {
             response.status = self.status_in_text(&response.body).unwrap_or(response.status);
         }
         if !response.status.is_success() {
-            return Err(endpoint.refusal(&response, self.retry(&response)));
+            return Err(endpoint.error_from(&response, self.retry(&response)));
         }
         let sent = endpoint.sent(&response);
         if is_web_page(&response.body) {

@@ -83,7 +83,7 @@ pub(super) trait Service: Send + Sync {
     }
 
     /// Why the URL cannot be right, and the remedy.
-    fn mistake_in(&self, _url: &Url) -> Option<&'static str> {
+    fn url_error(&self, _url: &Url) -> Option<&'static str> {
         None
     }
 

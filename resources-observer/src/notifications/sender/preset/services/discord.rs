@@ -37,7 +37,7 @@ impl Service for Discord {
         with_link(notification, |lines| lines.chars().flat_map(escaped).collect())
     }
 
-    fn mistake_in(&self, url: &Url) -> Option<&'static str> {
+    fn url_error(&self, url: &Url) -> Option<&'static str> {
         url.path().starts_with("/channels/").then_some(
             "url is the link of a channel; copy the URL of a webhook from its Integrations",
         )

@@ -56,7 +56,7 @@ impl Service for Ntfy {
         Some(format!("Bearer {}", self.token.as_ref()?.reveal()))
     }
 
-    fn mistake_in(&self, url: &Url) -> Option<&'static str> {
+    fn url_error(&self, url: &Url) -> Option<&'static str> {
         url.path()
             .trim_matches('/')
             .is_empty()
