@@ -117,13 +117,13 @@ pub(crate) async fn run_with(
         broker,
     };
     let analyses = StreamReader::new(&bus, Source::Analyses(start));
-    let judging = analyses.run_worker("alerts", |chunks| worker.run(chunks), stop.clone());
-    tokio::pin!(judging);
+    let evaluating = analyses.run_worker("alerts", |chunks| worker.run(chunks), stop.clone());
+    tokio::pin!(evaluating);
     let outcome = tokio::select! {
-        outcome = &mut judging => outcome,
+        outcome = &mut evaluating => outcome,
         failure = publishing_failed(&mut publishing) => {
             stop.cancel();
-            judging.await.and(Err(failure))
+            evaluating.await.and(Err(failure))
         }
     };
     publishing.abort();

@@ -188,11 +188,11 @@ impl<T: Transport> Dispatcher<T> {
         let rule = self.rules.pipeline();
         let is_watched = rule.enabled && engine.is_some_and(|engine| !engine.has_pipeline_alert);
         let limit_ms = is_watched.then(|| rule.after_ms.saturating_add(AFTER_ENGINE_MS));
-        self.notifier.judge_broker(health.broker, limit_ms, now.ms);
+        self.notifier.evaluate_broker(health.broker, limit_ms, now.ms);
         let of_engine = engine.and_then(|engine| engine.displaced.as_ref());
         let displaced: Vec<Displaced> =
             of_engine.into_iter().chain(self.notifier.displaced()).cloned().collect();
-        self.notifier.judge_storage(health.disk, &displaced, now.ms);
+        self.notifier.evaluate_storage(health.disk, &displaced, now.ms);
         self.notifier.evaluate_certificates(health.certificates, now.ms);
         // A backlog may hold a silence for an alert of the engine, which therefore waits.
         if self.backlog_until <= now.instant {

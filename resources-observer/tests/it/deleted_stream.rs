@@ -37,8 +37,8 @@ async fn alerts_wait_for_a_stream_that_was_deleted() {
     let stop = CancellationToken::new();
     let rules = Rules::parse("rules.toml", "default.cpu = { raise = 90, hold = \"0s\" }");
     let (rules, state) = (rules.expect("rules"), Location::Memory);
-    let judging = alerts::run(rules, state, bus.clone(), bus.clone(), stop.clone());
-    let judging = tokio::spawn(judging);
+    let evaluating = alerts::run(rules, state, bus.clone(), bus.clone(), stop.clone());
+    let evaluating = tokio::spawn(evaluating);
     let publisher = watching.publisher();
     let probe = message("probe.alert", "{}".to_owned());
     in_time("the stream is there", publisher.publish_until_confirmed(&probe)).await.expect("it is");
@@ -81,7 +81,7 @@ async fn alerts_wait_for_a_stream_that_was_deleted() {
     let alert = Alert::decode(&delivery.topic, &delivery.body).expect("an alert");
     assert_eq!((alert.host.as_str(), alert.kind), ("web", AlertKind::Level));
     stop.cancel();
-    in_time("its end", judging).await.expect("no panic").expect("it was asked to stop");
+    in_time("its end", evaluating).await.expect("no panic").expect("it was asked to stop");
     for bus in [bus, watching, reading] {
         bus.close().await;
     }

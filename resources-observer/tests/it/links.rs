@@ -63,8 +63,9 @@ async fn other_links_that_are_down_change_no_alert() {
     let publisher = trackers.publisher();
     let stop = CancellationToken::new();
     let rules = Rules::parse("rules.toml", RULES).expect("rules");
-    let judging = alerts::run(rules, Location::Memory, bus.clone(), trackers.clone(), stop.clone());
-    let judging = tokio::spawn(judging);
+    let evaluating =
+        alerts::run(rules, Location::Memory, bus.clone(), trackers.clone(), stop.clone());
+    let evaluating = tokio::spawn(evaluating);
     let mut alerts = trackers.subscribe(Source::Alerts(Start::First), PREFETCH);
     publish(&publisher, "db", 0, 1).await;
     publish(&publisher, "web", 0, 99).await;
@@ -83,7 +84,7 @@ async fn other_links_that_are_down_change_no_alert() {
     );
     db.abort();
     stop.cancel();
-    in_time("its end", judging).await.expect("no panic").expect("it was asked to stop");
+    in_time("its end", evaluating).await.expect("no panic").expect("it was asked to stop");
     trackers.close().await;
     bus.close().await;
 }

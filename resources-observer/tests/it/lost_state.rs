@@ -73,8 +73,8 @@ async fn it_ends_what_was_raised_before(bus: Bus) {
     }
     let stop = CancellationToken::new();
     let rules = Rules::parse("rules.toml", RULES).expect("rules");
-    let judging = alerts::run(rules, Location::Memory, bus.clone(), bus.clone(), stop.clone());
-    let judging = tokio::spawn(judging);
+    let evaluating = alerts::run(rules, Location::Memory, bus.clone(), bus.clone(), stop.clone());
+    let evaluating = tokio::spawn(evaluating);
     // The last alert is a new one: all before it are judged by then.
     for (host, cpu) in [("calm", 1), ("back", 1), ("busy", 99), ("new", 99)] {
         sample(&bus, host, 0, cpu).await;
@@ -102,12 +102,12 @@ async fn it_ends_what_was_raised_before(bus: Bus) {
     ];
     assert_eq!(alerts_seen, BTreeSet::from(expected));
     stop.cancel();
-    in_time("its end", judging).await.expect("no panic").expect("it was asked to stop");
+    in_time("its end", evaluating).await.expect("no panic").expect("it was asked to stop");
     bus.close().await;
 }
 
 /// What came before something was raised does not end it.
-async fn it_judges_by_what_came_since(bus: Bus) {
+async fn it_evaluates_only_newer_samples(bus: Bus) {
     for host in ["calm", "silent"] {
         sample(&bus, host, 0, 1).await;
     }
@@ -120,8 +120,8 @@ async fn it_judges_by_what_came_since(bus: Bus) {
     }
     let stop = CancellationToken::new();
     let rules = Rules::parse("rules.toml", RULES).expect("rules");
-    let judging = alerts::run(rules, Location::Memory, bus.clone(), bus.clone(), stop.clone());
-    let judging = tokio::spawn(judging);
+    let evaluating = alerts::run(rules, Location::Memory, bus.clone(), bus.clone(), stop.clone());
+    let evaluating = tokio::spawn(evaluating);
     let mut stream = bus.subscribe(Source::Alerts(Start::First), PREFETCH);
     let mut next = async || {
         let delivery = in_time("an alert", stream.next()).await.expect("the bus is open");
@@ -154,7 +154,7 @@ async fn it_judges_by_what_came_since(bus: Bus) {
         assert_eq!(next().await, (host.to_owned(), false));
     }
     stop.cancel();
-    in_time("its end", judging).await.expect("no panic").expect("it was asked to stop");
+    in_time("its end", evaluating).await.expect("no panic").expect("it was asked to stop");
     bus.close().await;
 }
 
@@ -177,11 +177,11 @@ async fn over_a_broker_it_ends_what_was_raised_before() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn within_one_process_it_judges_by_what_came_since() {
-    it_judges_by_what_came_since(within_one_process()).await;
+async fn within_one_process_it_evaluates_only_newer_samples() {
+    it_evaluates_only_newer_samples(within_one_process()).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn over_a_broker_it_judges_by_what_came_since() {
-    it_judges_by_what_came_since(over_a_broker()).await;
+async fn over_a_broker_it_evaluates_only_newer_samples() {
+    it_evaluates_only_newer_samples(over_a_broker()).await;
 }

@@ -107,7 +107,7 @@ impl Notifier {
 
     /// Notes the state of the broker. When it has had a problem for `limit_ms` and the engine has
     /// raised no `pipeline` alert, raises one.
-    pub(in crate::notifications) fn judge_broker(
+    pub(in crate::notifications) fn evaluate_broker(
         &mut self,
         state: BrokerState,
         limit_ms: Option<u64>,
@@ -138,7 +138,7 @@ impl Notifier {
     }
 
     /// Raises and clears the alerts about the observer's own `disk`, and about a state that is `displaced`.
-    pub(in crate::notifications) fn judge_storage(
+    pub(in crate::notifications) fn evaluate_storage(
         &mut self,
         disk: Option<Disk>,
         displaced: &[Displaced],
@@ -149,13 +149,13 @@ impl Notifier {
         let low = disk
             .filter(Disk::is_low)
             .map(|disk| format!("{disk}; make room on the observer's host"));
-        self.judge_own(AlertMessage::HUB_DISK, low.as_deref().map(Cause::of), lasts, now_ms);
+        self.evaluate_own(AlertMessage::HUB_DISK, low.as_deref().map(Cause::of), lasts, now_ms);
         let cause = displaced.iter().find_map(|displaced| match displaced {
             Displaced::Damaged(note) => Some(Cause::of(note)),
             Displaced::Unwritable(note) => Some(Cause { note, problem: Some("cannot be written") }),
             Displaced::DiskFull => None,
         });
-        self.judge_own(AlertMessage::HUB_DATABASE, cause, cause.is_some(), now_ms);
+        self.evaluate_own(AlertMessage::HUB_DATABASE, cause, cause.is_some(), now_ms);
     }
 
     /// Raises and clears the alert about the hub's certificates.
@@ -164,7 +164,7 @@ impl Notifier {
         problem: Option<&str>,
         now_ms: u64,
     ) {
-        self.judge_own(
+        self.evaluate_own(
             AlertMessage::HUB_CERTIFICATE,
             problem.map(Cause::of),
             problem.is_some(),
@@ -173,7 +173,7 @@ impl Notifier {
     }
 
     /// Raises the alert of `resource` when there is a `cause`, and clears it unless it `lasts`.
-    fn judge_own(&mut self, resource: &str, cause: Option<Cause<'_>>, lasts: bool, now_ms: u64) {
+    fn evaluate_own(&mut self, resource: &str, cause: Option<Cause<'_>>, lasts: bool, now_ms: u64) {
         let own = self.own.raised.iter().find(|alert| alert.resource.as_deref() == Some(resource));
         match (own, cause) {
             (None, Some(cause)) => {

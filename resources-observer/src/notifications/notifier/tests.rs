@@ -290,7 +290,7 @@ fn people_are_notified_of_the_hubs_disk_before_the_broker_blocks_and_of_damage()
     let mut notified = |free_mb: u64, damage: Option<Displaced>| -> Vec<String> {
         let (total_bytes, broker_limit) = (40_000 * MB, 1_000 * MB);
         let disk = resources_store::Disk { total_bytes, free_bytes: free_mb * MB, broker_limit };
-        notifier.judge_storage(Some(disk), damage.as_slice(), 1_000);
+        notifier.evaluate_storage(Some(disk), damage.as_slice(), 1_000);
         notifier.tick(1_000);
         let mut texts = Vec::new();
         for (receiver, formed) in notifier.take_notifications() {

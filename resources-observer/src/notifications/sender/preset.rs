@@ -172,7 +172,7 @@ impl Preset {
         if let Some(request) = corrected.and_then(|corrected| self.request(&corrected)) {
             response = self.fetch(request).await?;
         }
-        self.service.judge(&self.endpoint, response)
+        self.service.classify(&self.endpoint, response)
     }
 
     async fn fetch(&self, request: Request) -> Result<HttpResponse, SendError> {

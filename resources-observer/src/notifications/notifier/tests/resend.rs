@@ -288,7 +288,7 @@ fn an_alert_of_a_lost_state_about_a_channel_is_cleared() {
 fn a_broker_that_is_away_is_one_alert_with_its_cause() {
     let away = |stage: &mut Stage, wait_ms| {
         stage.now_ms += wait_ms;
-        stage.notifier.judge_broker(BrokerState::Problem("away".into()), Some(40), stage.now_ms);
+        stage.notifier.evaluate_broker(BrokerState::Problem("away".into()), Some(40), stage.now_ms);
     };
     let mut stage = Stage::new(&hook("one"));
     away(&mut stage, 0);
@@ -311,9 +311,9 @@ fn a_broker_that_is_away_is_one_alert_with_its_cause() {
     stage.restart(&hook("one"));
     away(&mut stage, 0);
     away(&mut stage, 100);
-    stage.notifier.judge_broker(BrokerState::Unknown, Some(40), stage.now_ms);
+    stage.notifier.evaluate_broker(BrokerState::Unknown, Some(40), stage.now_ms);
     assert_eq!(stage.calls(), NONE);
-    stage.notifier.judge_broker(BrokerState::Works, Some(40), stage.now_ms);
+    stage.notifier.evaluate_broker(BrokerState::Works, Some(40), stage.now_ms);
     assert_eq!(stage.calls(), ["one pipeline Recovered (the broker works again)"]);
 }
 

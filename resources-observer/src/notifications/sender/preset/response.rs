@@ -7,7 +7,7 @@ use crate::notifications::sender::endpoint::{Endpoint, HttpResponse};
 use crate::notifications::sender::{FailureKind, Retry, SendError, Sent};
 
 impl dyn Service {
-    pub(super) fn judge(
+    pub(super) fn classify(
         &self,
         endpoint: &Endpoint,
         mut response: HttpResponse,

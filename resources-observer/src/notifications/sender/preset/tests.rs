@@ -217,14 +217,14 @@ fn each_service_gets_its_pause_or_no_retry() {
         ("gotify", response(200, &[], "\n<!DOCTYPE html><title>Sign in</title>"), Retry::Later),
     ] {
         let (preset, status) = (preset(name, "/t", ""), response.status);
-        let error = preset.service.judge(&preset.endpoint, response).unwrap_err();
+        let error = preset.service.classify(&preset.endpoint, response).unwrap_err();
         assert_eq!(error.retry, expected, "{name} {status}");
     }
     assert_eq!(preset("pushover", "", "").service.paused(Retry::Later, None), after(5));
     let discord = preset("discord", "/t", "");
     let used_up =
         response(200, &[("x-ratelimit-remaining", "0"), ("x-ratelimit-reset-after", "1.5")], "");
-    let sent = discord.service.judge(&discord.endpoint, used_up).unwrap();
+    let sent = discord.service.classify(&discord.endpoint, used_up).unwrap();
     assert_eq!(sent.pause, Some(Duration::from_millis(1_500)));
 }
 
