@@ -214,7 +214,7 @@ impl<T: Transport> Dispatcher<T> {
         if self.startup.waits_until(self.last).is_none() {
             self.send_stored();
         }
-        self.is_heartbeat_due |= self.notifier.take_news();
+        self.is_heartbeat_due |= self.notifier.take_status_change();
         Ok(())
     }
 
@@ -248,7 +248,7 @@ impl<T: Transport> Dispatcher<T> {
     pub(super) fn take_heartbeat(&mut self) -> (u64, SignOfLife) {
         let known_since_ms = self.engine.as_ref().map_or(0, |(status, _)| status.known_since_ms);
         let heartbeat = self.notifier.take_heartbeat();
-        self.is_heartbeat_due = self.notifier.take_news();
+        self.is_heartbeat_due = self.notifier.take_status_change();
         (known_since_ms, heartbeat)
     }
 

@@ -63,7 +63,7 @@ pub(super) struct Notifier {
     /// When the next alert takes a waiting route.
     escalation_ms: Option<u64>,
     /// Whether a target began or stopped to fail or to work.
-    has_news: bool,
+    has_status_change: bool,
     /// One for each reaction.
     metrics: Vec<ChannelMetrics>,
     /// The last message that was received.
@@ -110,7 +110,7 @@ impl Notifier {
             broker_problem: None,
             deliveries: Vec::new(),
             escalation_ms: None,
-            has_news: false,
+            has_status_change: false,
             metrics: config.channels.iter().map(|one| ChannelMetrics::of(&one.name)).collect(),
             config,
             router,
@@ -159,7 +159,7 @@ impl Notifier {
             self.restore(&receiver.key, &stored, &mut Vec::new());
         }
         self.apply_config(&[], now_ms);
-        (self.has_changes, self.has_news) = (true, true);
+        (self.has_changes, self.has_status_change) = (true, true);
     }
 
     /// Brings the router up to date with the receivers and routes.

@@ -91,8 +91,8 @@ pub(super) struct Episode {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     worse_revision: Option<u64>,
     /// Whether it became worse during a silence.
-    #[serde(default, skip_serializing_if = "is_default")]
-    has_held_news: bool,
+    #[serde(rename = "has_held_news", default, skip_serializing_if = "is_default")]
+    worsened_in_silence: bool,
     /// Since when it waits for an acknowledgement, if not since it was raised.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     waiting_since_ms: Option<u64>,
@@ -275,7 +275,7 @@ impl Router {
             cleared: None,
             revised: None,
             worse_revision: alert.progress().worse_revision,
-            has_held_news: false,
+            worsened_in_silence: false,
             waiting_since_ms: Some(waiting_since_ms),
             escalated_ms: 0,
             announced: BTreeSet::new(),
@@ -375,9 +375,11 @@ impl Router {
             }
             if episode.current().progress().is_dormant() {
                 notified.extend(episode.end_outage(trace));
-            } else if episode.notified == Notified::HeldBack || episode.has_held_news {
+            } else if episode.notified == Notified::HeldBack || episode.worsened_in_silence {
                 let mut alert = episode.current().clone();
-                if std::mem::take(&mut episode.has_held_news) && episode.notified == Notified::Yes {
+                if std::mem::take(&mut episode.worsened_in_silence)
+                    && episode.notified == Notified::Yes
+                {
                     alert.repeat = Some(episode.repeat);
                 }
                 notified.push(NotifiedAlert::new(alert, trace));

@@ -18,25 +18,25 @@ struct World {
     url: String,
     handled: Handled,
     /// Rung with each event that was handled.
-    news: Arc<Notify>,
+    updates: Arc<Notify>,
 }
 
 impl World {
     /// An observer over a bus of its own, as in a process of its own, once it listens.
     async fn observe(&self) -> JoinHandle<()> {
-        let (handled, news) = (Arc::clone(&self.handled), Arc::clone(&self.news));
+        let (handled, updates) = (Arc::clone(&self.handled), Arc::clone(&self.updates));
         let (ready, is_ready) = oneshot::channel();
         let observer = Observer::over(open_bus(&self.url, "resources"))
             .named("counter")
             .when_ready(|| ready.send(()).expect("the test waits"))
             .on(Events::of("count.me").concurrency(8), move |event: Event| {
-                let (handled, news) = (Arc::clone(&handled), Arc::clone(&news));
+                let (handled, updates) = (Arc::clone(&handled), Arc::clone(&updates));
                 async move {
                     let number = event.body()["number"].as_u64().expect("a number");
                     // Long enough that there are always some at work.
                     tokio::time::sleep(Duration::from_millis(5)).await;
                     *handled.lock().expect("no panic").entry(number).or_default() += 1;
-                    news.notify_waiters();
+                    updates.notify_waiters();
                 }
             });
         let task = tokio::spawn(async move {
@@ -53,9 +53,9 @@ impl World {
     /// Waits until so many different events were handled.
     async fn wait_for(&self, count: usize) {
         eventually("events are handled", async || {
-            let news = self.news.notified();
+            let updates = self.updates.notified();
             if self.count() < count {
-                tokio::time::timeout(Duration::from_secs(1), news).await.ok();
+                tokio::time::timeout(Duration::from_secs(1), updates).await.ok();
             }
             self.count() >= count
         })
@@ -75,7 +75,7 @@ async fn send(sender: &Sender, numbers: std::ops::Range<u64>) {
 async fn every_event_is_handled_though_observers_and_the_broker_die() {
     let mut broker = RabbitMq::start();
     let world =
-        World { url: broker.url(), handled: Handled::default(), news: Arc::new(Notify::new()) };
+        World { url: broker.url(), handled: Handled::default(), updates: Arc::new(Notify::new()) };
     let sending = open_bus(&world.url, "resources");
     let sender = Observer::over(sending.clone()).sender();
 

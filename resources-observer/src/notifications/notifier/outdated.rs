@@ -7,7 +7,7 @@
 use resources_core::bus::Delivery;
 use resources_core::contract::{AlertDelivery, SignOfLife, TargetStatus};
 
-use super::routing::is_news_for;
+use super::routing::should_notify;
 use super::{Notifier, Status};
 use crate::notifications::notification::Listed;
 use crate::notifications::outbox::Entry;
@@ -125,7 +125,7 @@ impl Notifier {
         if delivery.unacknowledged_ms.is_some()
             && !is_waiting
             && let Some(end) = self.own.recent_end(&delivery.id)
-            && is_news_for(&self.config.channel_of(receiver).sender, end)
+            && should_notify(&self.config.channel_of(receiver).sender, end)
             && targets(routes, end, None).iter().any(|target| target.channel == channel_name)
         {
             let listed = self.listed(end.clone(), None);

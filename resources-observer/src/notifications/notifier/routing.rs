@@ -14,7 +14,7 @@ use crate::notifications::router::{Beginning, Listeners, NotifiedAlert, Occasion
 use crate::notifications::sender::Sender;
 
 /// People need not read that a host has stayed up after one restart.
-pub(super) fn is_news_for(sender: &Sender, alert: &AlertMessage) -> bool {
+pub(super) fn should_notify(sender: &Sender, alert: &AlertMessage) -> bool {
     let is_end_of_one_restart = (alert.kind, alert.state)
         == (AlertKind::Restarted, AlertState::Cleared)
         && alert.progress().recurrence.is_none();
@@ -68,7 +68,7 @@ impl Notifier {
             match one.occasion {
                 Occasion::EndOfIncident => sender.keeps_incidents_open(),
                 Occasion::EndOfOutage => !sender.tracks_alerts(),
-                _ => is_news_for(sender, alert),
+                _ => should_notify(sender, alert),
             }
         });
         found

@@ -34,8 +34,8 @@ impl Notifier {
     pub(super) fn succeeded(&mut self, receiver: usize, now_ms: u64) {
         let state = &mut self.receivers[receiver];
         let status = &mut state.status;
-        self.has_news |= status.first_failure_ms.take().is_some();
-        self.has_news |= status.last_success_ms.replace(now_ms).is_none();
+        self.has_status_change |= status.first_failure_ms.take().is_some();
+        self.has_status_change |= status.last_success_ms.replace(now_ms).is_none();
         status.keeps_failing = false;
         (state.has_changes, self.has_changes) = (true, true);
     }
@@ -49,7 +49,8 @@ impl Notifier {
         };
         let state = &mut self.receivers[*receiver];
         let status = &mut state.status;
-        self.has_news |= status.first_failure_ms.is_none() || *is_lasting && !status.keeps_failing;
+        self.has_status_change |=
+            status.first_failure_ms.is_none() || *is_lasting && !status.keeps_failing;
         status.first_failure_ms.get_or_insert(now_ms);
         status.last_failure = Some((now_ms, cause));
         status.keeps_failing |= is_lasting;
@@ -57,8 +58,8 @@ impl Notifier {
     }
 
     /// Whether a target began or stopped to fail or to work since the last call.
-    pub(in crate::notifications) fn take_news(&mut self) -> bool {
-        std::mem::take(&mut self.has_news)
+    pub(in crate::notifications) fn take_status_change(&mut self) -> bool {
+        std::mem::take(&mut self.has_status_change)
     }
 
     /// Notes for the dashboard that `listed` was delivered, or `has_failed`.
@@ -75,7 +76,7 @@ impl Notifier {
                 now_ms,
                 has_failed,
             ));
-            self.has_news = true;
+            self.has_status_change = true;
         }
     }
 
@@ -84,7 +85,7 @@ impl Notifier {
         let mut heartbeat = SignOfLife::new(SignOfLife::EVERY_MS, self.statuses());
         heartbeat.deliveries =
             self.deliveries.drain(..self.deliveries.len().min(MAX_REPORTED)).collect();
-        self.has_news |= !self.deliveries.is_empty();
+        self.has_status_change |= !self.deliveries.is_empty();
         heartbeat
     }
 

@@ -1,6 +1,6 @@
-mod news;
 mod resend;
 mod undelivered;
+mod updates;
 
 use std::path::Path;
 

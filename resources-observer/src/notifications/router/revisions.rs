@@ -74,7 +74,7 @@ impl Router {
         self.changes.episodes.insert(alert.id.clone());
         if alert.progress().worse_revision > episode.worse_revision {
             episode.worse_revision = alert.progress().worse_revision;
-            episode.has_held_news = is_silenced && !is_old;
+            episode.worsened_in_silence = is_silenced && !is_old;
             if std::mem::take(&mut episode.acknowledged) {
                 episode.waiting_since_ms = Some(context.now_ms);
             }

@@ -261,7 +261,7 @@ fn one_failing_address_makes_an_email_channel_fail() {
     notifier.failed(&FailedAttempt { receiver: 1, cause: "full".into(), is_lasting: true }, 5);
     notifier.failed(&FailedAttempt { receiver: 0, cause: "busy".into(), is_lasting: false }, 6);
     notifier.succeeded(0, 7);
-    assert!(notifier.take_news() && !notifier.take_news());
+    assert!(notifier.take_status_change() && !notifier.take_status_change());
     let [status] = &*notifier.statuses() else { panic!("one status for each reaction") };
     assert_eq!((status.last_success_ms, status.failing_since_ms), (Some(7), Some(5)));
     assert_eq!(status.last_failure.as_deref(), Some("c@b.c: full"));
