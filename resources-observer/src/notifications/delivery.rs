@@ -168,12 +168,12 @@ impl<T: Transport> DeliveryWorker<T> {
     pub(super) async fn run(self, mut notifications: mpsc::Receiver<Formed>) {
         let mut sending = FuturesUnordered::new();
         loop {
-            let has_room = sending.len() < self.assigned().channel().limits.parallel;
+            let has_capacity = sending.len() < self.assigned().channel().limits.parallel;
             tokio::select! {
                 biased;
                 () = self.stop.cancelled() => break,
                 Some(()) = sending.next() => {}
-                next = notifications.recv(), if has_room => match next {
+                next = notifications.recv(), if has_capacity => match next {
                     Some(formed) if !self.is_removed() => sending.push(self.deliver(formed.notification)),
                     _ => break,
                 },
@@ -244,7 +244,7 @@ impl<T: Transport> DeliveryWorker<T> {
             let part =
                 |listed| self.for_attempt(&whole.part(listed, config.dashboard_url.as_ref()));
             let mut count = most.min(total - from);
-            while count > 1 && !sender.has_room_for(&part(from..from + count)) {
+            while count > 1 && !sender.fits(&part(from..from + count)) {
                 count -= count.div_ceil(8);
             }
             let mut listed = from..from + count;
@@ -318,7 +318,7 @@ impl<T: Transport> DeliveryWorker<T> {
             }
             // Its text grows once it is late.
             let timed = self.for_attempt(notification);
-            if timed.alerts.len() > 1 && !sender.has_room_for(&timed) {
+            if timed.alerts.len() > 1 && !sender.fits(&timed) {
                 let error =
                     SendError::permanent(FailureKind::TooLong, "the notification is too long");
                 return Ok(Err((SendError { retry: Retry::WithFewerAlerts, ..error }, attempts)));

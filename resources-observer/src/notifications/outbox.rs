@@ -177,12 +177,12 @@ impl Outbox {
         if due_ms < group.due_ms {
             (group.due_ms, group.window_ms) = (due_ms, window_ms);
         }
-        let (number, has_room) = (group.number, group.alerts.len() < limits.listed);
+        let (number, has_capacity) = (group.number, group.alerts.len() < limits.listed);
         if let Some(began_in) = began_in.filter(|began_in| *began_in != number) {
-            group.note_end(began_in, has_room.then_some(&listed.alert.id));
+            group.note_end(began_in, has_capacity.then_some(&listed.alert.id));
         }
         group.counts.add(listed.alert.state);
-        if has_room {
+        if has_capacity {
             group.list(listed);
         } else if listed.is_worse_than_all(&group.alerts) && group.alerts.pop().is_some() {
             // The title must name it.
@@ -230,7 +230,7 @@ impl Outbox {
     }
 
     /// How many more raised alerts it takes.
-    pub(super) fn room(&self, limits: &Limits) -> usize {
+    pub(super) fn capacity(&self, limits: &Limits) -> usize {
         if limits.per_alert { MAX_QUEUED.saturating_sub(self.queue.len()) } else { usize::MAX }
     }
 

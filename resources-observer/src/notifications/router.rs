@@ -344,7 +344,7 @@ impl Router {
     pub(super) fn silence(&mut self, silence: impl Into<SilenceMessage>, now_ms: u64) {
         let silence = silence.into();
         let id = silence.id.clone();
-        self.changes.silences.extend(self.silences.make_room(&id));
+        self.changes.silences.extend(self.silences.evict_for(&id));
         if self.silences.receive(silence, now_ms) {
             self.changes.silences.insert(id);
         }

@@ -114,9 +114,9 @@ impl Sender {
     }
 
     /// Whether `notification` is within the limit on length, as far as that is known.
-    pub(super) fn has_room_for(&self, notification: &Notification) -> bool {
+    pub(super) fn fits(&self, notification: &Notification) -> bool {
         match self {
-            Self::Preset(preset) => preset.has_room_for(notification),
+            Self::Preset(preset) => preset.fits(notification),
             _ => true,
         }
     }

@@ -283,8 +283,8 @@ impl Notifier {
         self.to_republish = raised.map(|message| message.alert.id).collect();
         self.to_republish.sort_unstable();
         self.republished = self.to_republish.iter().cloned().collect();
-        let room = MAX_UNPUBLISHED.saturating_sub(self.own.unpublished.len());
-        for end in self.own.recent_ends.iter().take(room) {
+        let capacity = MAX_UNPUBLISHED.saturating_sub(self.own.unpublished.len());
+        for end in self.own.recent_ends.iter().take(capacity) {
             self.own.unpublished.push_front(end.clone());
         }
         (self.own.has_changes, self.has_changes) = (true, true);

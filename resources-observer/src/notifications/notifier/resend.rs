@@ -95,12 +95,12 @@ impl Notifier {
             self.router.retry_refused(key, |_| true);
             (resend.has_all_due, resend.rounds) = (false, resend.rounds + 1);
         }
-        let room = state.outbox.room(&self.config.channel_of(receiver).limits);
-        if resend.has_all_due || room == 0 {
+        let capacity = state.outbox.capacity(&self.config.channel_of(receiver).limits);
+        if resend.has_all_due || capacity == 0 {
             return;
         }
-        let mut due = self.router.due(key, room, now_ms);
-        resend.has_all_due = due.len() < room;
+        let mut due = self.router.due(key, capacity, now_ms);
+        resend.has_all_due = due.len() < capacity;
         // Two refusals in a row end a notification, so the same two alerts must not always be first.
         let first = (resend.rounds * 2).checked_rem(due.len()).unwrap_or(0);
         due.rotate_left(first);

@@ -129,7 +129,7 @@ impl Notifier {
         let state = &mut self.receivers[receiver];
         let Alert { id, state: alert_state, .. } = &*entry.listed.alert;
         let raised_id = (*alert_state == AlertState::Raised).then(|| id.clone());
-        let beginning = if raised_id.is_some() && state.outbox.room(limits) == 0 {
+        let beginning = if raised_id.is_some() && state.outbox.capacity(limits) == 0 {
             state.resend.has_all_due = false;
             Beginning::Due
         } else {

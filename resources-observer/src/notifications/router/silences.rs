@@ -75,7 +75,7 @@ impl KnownSilence {
 
 impl Silences {
     /// When there is no room, forgets a silence that is over, and returns its id.
-    pub(super) fn make_room(&mut self, id: &str) -> Option<Box<str>> {
+    pub(super) fn evict_for(&mut self, id: &str) -> Option<Box<str>> {
         if self.known.len() < MAX_SILENCES || self.known.contains_key(id) {
             return None;
         }

@@ -182,8 +182,8 @@ async fn read_some(raw_response: &mut Response) -> String {
     while read.len() < MAX_RESPONSE_BYTES
         && let Ok(Some(chunk)) = raw_response.chunk().await
     {
-        let room = MAX_RESPONSE_BYTES - read.len();
-        read.extend_from_slice(&chunk[..chunk.len().min(room)]);
+        let capacity = MAX_RESPONSE_BYTES - read.len();
+        read.extend_from_slice(&chunk[..chunk.len().min(capacity)]);
     }
     String::from_utf8_lossy(&read).into_owned()
 }

@@ -126,7 +126,7 @@ impl Preset {
         self.kind.per_minute
     }
 
-    pub(super) fn has_room_for(&self, notification: &Notification) -> bool {
+    pub(super) fn fits(&self, notification: &Notification) -> bool {
         (notification.alerts.len() == 1 || !self.opens_incidents())
             && self.kind.longest.allows(&self.service.text(notification))
     }
