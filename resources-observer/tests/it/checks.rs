@@ -19,18 +19,18 @@ async fn send_lists(bus: &Bus, state: &str) -> ! {
     let (mut ticks, since_ms) = (interval(Duration::from_millis(100)), now_ms());
     loop {
         ticks.tick().await;
-        for (place, state) in [("hub", state), ("paris", state), ("tokyo", "ok")] {
+        for (location, state) in [("hub", state), ("paris", state), ("tokyo", "ok")] {
             let now_ms = now_ms();
             let shop = json!({
                 "name": "shop", "state": state, "text": "status 503", "since_ms": since_ms,
                 "read_ms": now_ms,
             });
             let analysis = json!({
-                "cpu_result": "LOW", "level": "LOW", "cpu_percentage": 1, "host": place, "run": "r",
+                "cpu_result": "LOW", "level": "LOW", "cpu_percentage": 1, "host": location, "run": "r",
                 "sequence": now_ms, "timestamp_ms": now_ms, "interval_ms": 1000,
                 "lists": [{"kind": "check", "every_ms": 1000, "items": [shop]}],
             });
-            let host = place.parse().expect("a host name");
+            let host = location.parse().expect("a host name");
             publish(&bus.publisher(), &host, Kind::Analysis, &analysis, TraceParent::begin()).await;
         }
     }

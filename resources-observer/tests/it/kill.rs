@@ -138,7 +138,7 @@ async fn an_observer_killed_at_any_time_raises_each_alert_once() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_broker_outage_is_one_alert_and_no_host_is_silent() {
+async fn a_broker_outage_is_one_alert_and_no_host_is_offline() {
     let (proxy, exchange) = (Proxy::of_shared_broker().await, unique_exchange());
     let bus = open_bus(shared_broker(), &exchange);
     let publisher = bus.publisher();
@@ -172,7 +172,7 @@ async fn a_broker_outage_is_one_alert_and_no_host_is_silent() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn the_only_host_is_not_called_silent_while_the_broker_blocks() {
+async fn the_only_host_is_not_reported_offline_while_the_broker_blocks() {
     let broker = ExclusiveNode::acquire();
     let bus = open_bus(&broker.url(), "resources");
     let publisher = bus.publisher();

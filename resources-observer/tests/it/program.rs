@@ -145,8 +145,8 @@ async fn an_observer_that_cannot_write_its_state_is_unhealthy_and_stops_when_ask
 #[test]
 fn it_serves_metrics_at_the_given_address() {
     let program = env!("CARGO_BIN_EXE_resources-observer");
-    let figures = served_metrics(program, &["--broker-url", "memory:", "--state", "memory"]);
+    let metrics = served_metrics(program, &["--broker-url", "memory:", "--state", "memory"]);
     for name in ["resources_observer_unpublished_alerts", "process_threads"] {
-        assert!(figures.contains(&format!("\n{name} ")), "{name} in {figures}");
+        assert!(metrics.contains(&format!("\n{name} ")), "{name} in {metrics}");
     }
 }

@@ -28,7 +28,7 @@ const MAX_KEPT: usize = 100;
 type Issuer = CertifiedIssuer<'static, KeyPair>;
 
 /// An authority of the test's own.
-fn authority(name: &str) -> Issuer {
+fn certificate_authority(name: &str) -> Issuer {
     let mut params = CertificateParams::new(Vec::<String>::new()).expect("no names");
     params.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
     params.distinguished_name.push(DnType::CommonName, name);
@@ -36,11 +36,11 @@ fn authority(name: &str) -> Issuer {
 }
 
 /// A server whom `authority` vouches for as `name`.
-fn server(authority: &Issuer, name: &str) -> Arc<ServerConfig> {
+fn server(certificate_authority: &Issuer, name: &str) -> Arc<ServerConfig> {
     let key = KeyPair::generate().expect("a key");
     let mut params = CertificateParams::new(vec![name.to_owned()]).expect("a name");
     params.distinguished_name.push(DnType::CommonName, name);
-    let certificate = params.signed_by(&key, authority).expect("signed");
+    let certificate = params.signed_by(&key, certificate_authority).expect("signed");
     let provider = rustls::crypto::ring::default_provider();
     let config = ServerConfig::builder_with_provider(provider.into())
         .with_safe_default_protocol_versions()
@@ -165,8 +165,8 @@ fn mail(name: &str, port: u16, tls: &str) -> String {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_private_authority_is_trusted_for_the_names_it_certified() {
-    let (ours, other) = (authority("ours"), authority("another"));
+async fn a_private_ca_is_trusted_for_the_names_it_certified() {
+    let (ours, other) = (certificate_authority("ours"), certificate_authority("another"));
     let servers = [
         ("trusted", server(&ours, "localhost")),
         ("stranger", server(&other, "localhost")),
@@ -241,7 +241,7 @@ async fn an_email_signs_in_with_a_token_and_replaces_one_that_is_refused() {
         Some(format!(r#"{{"access_token": "{token}", "expires_in": 3600}}"#).into_response())
     })
     .await;
-    let ours = authority("ours");
+    let ours = certificate_authority("ours");
     let (config, (kept, mut served)) = (server(&ours, "localhost"), mpsc::channel(MAX_KEPT));
     let port = listen(&kept, move |mut socket| {
         begin_tls(&mut socket)?;

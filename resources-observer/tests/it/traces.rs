@@ -97,8 +97,8 @@ async fn receivers_get_the_exported_step_and_failures_have_their_cause() {
     eventually("the program ran for both", async || written().is_some()).await;
     let body: serde_json::Value =
         serde_json::from_str(&written().expect("it is there")).expect("JSON");
-    let own = |place: usize| -> TraceParent {
-        let text = body["alerts"][place]["traceparent"].as_str().expect("text");
+    let own = |index: usize| -> TraceParent {
+        let text = body["alerts"][index]["traceparent"].as_str().expect("text");
         text.parse().expect("a trace")
     };
     assert_eq!((own(0).trace_id(), own(1).trace_id()), (second.trace_id(), third.trace_id()));

@@ -144,7 +144,7 @@ async fn a_dry_run_publishes_no_heartbeat() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn people_are_notified_once_of_rabbitmq_that_is_away_at_the_start() {
+async fn people_are_notified_once_of_rabbitmq_that_is_down_at_the_start() {
     let (proxy, exchange) = (Proxy::of_shared_broker().await, unique_exchange());
     let (mut web, dir) = (Web::start().await, tempfile::tempdir().expect("a folder"));
     let state = || Location::File(dir.path().join("state"));

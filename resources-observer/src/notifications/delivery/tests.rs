@@ -113,7 +113,7 @@ fn a_refused_login_keeps_failing_at_once_and_a_busy_server_only_after_a_while() 
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_broker_that_is_away_does_not_hold_up_a_receiver() {
+async fn a_broker_that_is_down_does_not_hold_up_a_receiver() {
     let rules = "[reaction.hook]\ntype = 'exec'\ncommand = ['false']\nretry_for = '0s'";
     let url = format!("nats://127.0.0.1:{}", resources_core::test_support::free_port());
     let bus = resources_core::test_support::open_bus(&url, "test");

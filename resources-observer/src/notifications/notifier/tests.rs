@@ -157,7 +157,7 @@ async fn the_outbox_of_a_removed_channel_is_deleted() {
 }
 
 #[tokio::test]
-async fn forty_thousand_silent_hosts_that_return_make_a_few_small_notifications() {
+async fn forty_thousand_offline_hosts_that_return_make_a_few_small_notifications() {
     let rules = "[reaction.one]\ntype = \"log\"\n[[route]]\nto = [\"one\"]\ngroup = \"30s\"";
     let mut notifier = Notifier::open(config(rules), &Location::Memory, 0).unwrap();
     let mut deliveries = stream(1).await;

@@ -87,7 +87,7 @@ fn alerts_gather_while_a_notification_is_under_way() {
 }
 
 #[test]
-fn a_full_group_that_is_due_uses_a_free_place_in_flight() {
+fn a_full_group_that_is_due_uses_a_free_slot_in_flight() {
     let limits = Limits { parallel: 3, listed: 1, ..NONE };
     let mut outbox = Outbox::default();
     for number in 0..5 {

@@ -130,7 +130,7 @@ impl Secrets {
             for secret in &self.0 {
                 for (at, found) in letters.text.match_indices(&**secret) {
                     let (first, last) =
-                        (&letters.places[at], &letters.places[at + found.len() - 1]);
+                        (&letters.ranges[at], &letters.ranges[at + found.len() - 1]);
                     is_secret[first.start..last.end].fill(true);
                 }
             }
@@ -176,23 +176,23 @@ pub(in crate::notifications) fn unescaped(part: &str) -> String {
 struct Letters {
     text: String,
     /// For each byte of `text`, the bytes of the original that it stands for.
-    places: Vec<Range<usize>>,
+    ranges: Vec<Range<usize>>,
 }
 
 impl Letters {
     /// With `unescapes`, an escape counts as the character that it stands for.
     fn of(original: &str, unescapes: bool) -> Self {
-        let (mut text, mut places, mut at) = (String::new(), Vec::new(), 0);
+        let (mut text, mut ranges, mut at) = (String::new(), Vec::new(), 0);
         while let Some(next) = original[at..].chars().next() {
             let escape = if unescapes { leading_escape(&original[at..]) } else { None };
             let (character, length) = escape.unwrap_or((next, next.len_utf8()));
             if character.is_alphanumeric() {
                 text.extend(character.to_lowercase());
-                places.resize(text.len(), at..at + length);
+                ranges.resize(text.len(), at..at + length);
             }
             at += length;
         }
-        Self { text, places }
+        Self { text, ranges }
     }
 }
 

@@ -285,7 +285,7 @@ fn an_alert_of_a_lost_state_about_a_channel_is_cleared() {
 }
 
 #[test]
-fn a_broker_that_is_away_is_one_alert_with_its_cause() {
+fn a_broker_that_is_down_is_one_alert_with_its_cause() {
     let away = |stage: &mut Stage, wait_ms| {
         stage.now_ms += wait_ms;
         stage.notifier.evaluate_broker(BrokerState::Problem("away".into()), Some(40), stage.now_ms);
@@ -365,7 +365,7 @@ fn the_incident_of_a_replaced_alert_is_resolved_when_its_successor_recovers() {
 }
 
 #[test]
-fn the_incident_of_the_pipeline_is_resolved_with_the_silent_host_that_replaced_it() {
+fn the_incident_of_the_pipeline_is_resolved_with_the_offline_host_that_replaced_it() {
     let mut stage = Stage::new(&channel("duty", "pagerduty", ""));
     for (id, host, kind, reason) in
         [("all", Alert::PIPELINE, "pipeline", "replaced"), ("one", "db", "silent", "recovered")]
@@ -379,7 +379,7 @@ fn the_incident_of_the_pipeline_is_resolved_with_the_silent_host_that_replaced_i
 }
 
 #[test]
-fn the_incident_of_the_pipeline_is_resolved_when_its_silent_host_returns_by_a_reboot() {
+fn the_incident_of_the_pipeline_is_resolved_when_its_offline_host_returns_by_a_reboot() {
     let mut stage = Stage::new(&channel("duty", "pagerduty", ""));
     for (id, host, kind, reason) in [
         ("all", Alert::PIPELINE, "pipeline", None),

@@ -326,9 +326,9 @@ mod tests {
 
     #[test]
     fn the_greeting_has_a_full_name_or_an_address() {
-        let of_machine = |name: &str| strict_id(ClientId::Domain(name.into())).to_string();
-        assert_eq!(of_machine("3f2a9c01b7de"), "[127.0.0.1]");
-        assert_eq!(of_machine("hub.example.com"), "hub.example.com");
+        let greeting_of = |name: &str| strict_id(ClientId::Domain(name.into())).to_string();
+        assert_eq!(greeting_of("3f2a9c01b7de"), "[127.0.0.1]");
+        assert_eq!(greeting_of("hub.example.com"), "hub.example.com");
         assert_eq!(given_id("192.0.2.1".into()).to_string(), "[192.0.2.1]");
     }
 }

@@ -100,9 +100,9 @@ fn add_meters(program: &mut Instructions<'_>) {
         let Some(steps) = program.get(at).and_then(measured) else { continue };
         let line = program.get_line(at).and_then(|line| line.try_into().ok()).unwrap_or(1);
         let steps = steps.into_iter().chain([Instruction::Jump(at + 1)]);
-        let places: Vec<u32> = steps.map(|step| program.add_with_line(step, line)).collect();
+        let indexes: Vec<u32> = steps.map(|step| program.add_with_line(step, line)).collect();
         if let Some(original) = program.get_mut(at) {
-            *original = Instruction::Jump(places[0]);
+            *original = Instruction::Jump(indexes[0]);
         }
     }
 }

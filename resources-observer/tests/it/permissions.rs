@@ -28,7 +28,7 @@ async fn listen(broker: &VirtualHost, user: &str) -> (JoinHandle<()>, mpsc::Rece
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_listener_needs_rights_to_its_own_queue_only() {
+async fn a_listener_needs_permissions_to_its_own_queue_only() {
     let broker = VirtualHost::new();
     let guest = open_bus(&broker.url(), "resources");
     let sender = Observer::over(guest.clone()).sender();

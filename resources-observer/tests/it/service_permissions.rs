@@ -16,7 +16,8 @@ const PREFETCH: NonZeroU16 = NonZeroU16::new(100).unwrap();
 const HELD_UP: Duration = Duration::from_secs(20);
 
 /// Rights to configure, write and read, as in `docs/internals/brokers.md`.
-const RIGHTS: [&str; 3] = ["^$", r"^resources(\.rejected)?$", r"^resources\.(analyses|alerts)$"];
+const PERMISSIONS: [&str; 3] =
+    ["^$", r"^resources(\.rejected)?$", r"^resources\.(analyses|alerts)$"];
 
 /// The key of the reaction is not among the rights.
 const RULES: &str = r#"
@@ -87,7 +88,7 @@ async fn an_observer_may_read_analyses_and_publish_alerts_and_nothing_else() {
     // The analyzer has the right to declare the streams.
     let analyzer = open_bus(&broker.url(), "resources");
     publish(&analyzer.publisher(), "web.analysis").await;
-    let user = broker.add_user(RIGHTS);
+    let user = broker.add_user(PERMISSIONS);
     broker.ctl(&["set_topic_permissions", &user, "resources", r"\.alert$", "^$"]);
     let dir = tempfile::tempdir().expect("a folder");
     let url = broker.url_of(&user, "secret");
@@ -117,7 +118,7 @@ async fn an_observer_may_read_analyses_and_publish_alerts_and_nothing_else() {
     drop(rejected);
 
     // Neither does a notification that cannot even be rejected.
-    broker.ctl(&["set_permissions", &user, "^$", "^resources$", RIGHTS[2]]);
+    broker.ctl(&["set_permissions", &user, "^$", "^resources$", PERMISSIONS[2]]);
     for host in ["proxy", "store", "queue"] {
         let begun = Instant::now();
         publish(&analyzer.publisher(), &format!("{host}.analysis")).await;
