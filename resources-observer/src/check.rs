@@ -59,25 +59,25 @@ pub fn check_rules_with_dashboard(
     default: Option<&Path>,
     settings_dir: &SettingsDir,
 ) -> Result<Checked, Failure> {
-    let own = source(named.map(Path::to_owned), default.map(Path::to_owned));
-    let unit = Unit::adopt(SERVICE, own.is_some())?;
-    check(own, unit.as_ref(), settings_dir)
+    let given = source(named.map(Path::to_owned), default.map(Path::to_owned));
+    let unit = Unit::adopt(SERVICE, given.is_some())?;
+    check(given, unit.as_ref(), settings_dir)
 }
 
 /// The former name of [`check_rules_with_dashboard`].
 pub use check_rules_with_dashboard as check_rules_with_page;
 
 fn check(
-    own: Option<Source>,
+    given: Option<Source>,
     unit: Option<&Unit>,
     settings_dir: &SettingsDir,
 ) -> Result<Checked, Failure> {
-    let of_service = unit.and_then(rules_of);
-    let source = own.as_ref().or(of_service.as_ref());
+    let service_source = unit.and_then(rules_of);
+    let source = given.as_ref().or(service_source.as_ref());
     // Everybody may check a file of their own, also without the right to read the page's.
     let is_there = |file: &PathBuf| match std::fs::File::open(file) {
         Ok(_) => true,
-        Err(error) => error.kind() != ErrorKind::NotFound && own.is_none(),
+        Err(error) => error.kind() != ErrorKind::NotFound && given.is_none(),
     };
     let dashboard =
         settings_dir.of(Part::Rules.name()).map(|part| part.join(Part::Rules.file_name()));
@@ -85,7 +85,7 @@ fn check(
     let settings_dir =
         if dashboard.is_some() { settings_dir.clone() } else { SettingsDir::default() };
     let ActiveConfig { rules, channels } = editing::read(&RulesFile, source, &settings_dir)?;
-    let mut heading = heading(source, of_service.as_ref(), unit)?;
+    let mut heading = heading(source, service_source.as_ref(), unit)?;
     if let Some(dashboard) = dashboard {
         heading += &format!(" The dashboard adds {}.", dashboard.display());
     }
@@ -97,7 +97,7 @@ fn check(
 /// Says which file `source` is. That of the service must be readable by the service.
 fn heading(
     source: Option<&Source>,
-    of_service: Option<&Source>,
+    service_source: Option<&Source>,
     unit: Option<&Unit>,
 ) -> Result<String, Failure> {
     let Some(source) = source else {
@@ -110,7 +110,7 @@ fn heading(
             format!("{name} does not exist, so these are the default rules.")
         }
         None => format!("Checked {name}."),
-        Some(unit) if of_service.and_then(real) == real(source) => {
+        Some(unit) if service_source.and_then(real) == real(source) => {
             check_access(unit, &source.path)?;
             format!("Checked {name}, the rules of {}.", unit.name())
         }
@@ -133,13 +133,13 @@ mod tests {
     fn the_file_of_the_service_is_checked_unless_another_one_is_named() {
         let dir = tempfile::tempdir().unwrap();
         let [default, other] = ["default", "other"].map(|name| dir.path().join(name));
-        let checked = |own: Option<&Path>, more: &str| {
+        let checked = |given: Option<&Path>, more: &str| {
             let shown = format!(
                 "LoadState=loaded\nEnvironment=RESOURCES_DEFAULT_RULES={} {more}",
                 default.display()
             );
             let unit = Unit::from_properties("resources-observer.service", &shown).unwrap();
-            check(own.map(Source::new), unit.as_ref(), &SettingsDir::default())
+            check(given.map(Source::new), unit.as_ref(), &SettingsDir::default())
                 .map_or_else(|it| it.to_string(), |it| it.heading)
         };
         assert!(checked(None, "").contains("default does not exist"));

@@ -93,8 +93,8 @@ struct Problem {
 
 impl Problem {
     fn is_of(&self, alert: &AlertMessage) -> bool {
-        let own = &self.alert;
-        (&own.host, &own.resource, own.kind.slot())
+        let known = &self.alert;
+        (&known.host, &known.resource, known.kind.slot())
             == (&alert.host, &alert.resource, alert.kind.slot())
     }
 

@@ -9,7 +9,7 @@ const KEYS: [&str; 9] =
     ["default", "group", "host", "check", "job", "reaction", "route", "page_url", "time_zone"];
 
 /// Checks the table of the `page` beside the operator's `own`.
-pub(super) fn check(own: &Table, dashboard: &Table) -> Result<(), Refusal> {
+pub(super) fn check(operator: &Table, dashboard: &Table) -> Result<(), Refusal> {
     if let Some(key) = dashboard.keys().find(|key| !KEYS.contains(&key.as_str())) {
         let reason = format!("the dashboard sets only {}; use the rules file", KEYS.join(", "));
         return Err(Refusal::at(&[key], reason));
@@ -27,10 +27,10 @@ pub(super) fn check(own: &Table, dashboard: &Table) -> Result<(), Refusal> {
     }
     for (name, channel) in dashboard.get("reaction").and_then(Value::as_table).into_iter().flatten()
     {
-        check_channel(own, name, channel)?;
+        check_channel(operator, name, channel)?;
     }
     let mut jobs = dashboard.get("job").and_then(Value::as_table).into_iter().flatten();
-    if let Some((name, _)) = jobs.find(|(name, _)| has_job(own, name)) {
+    if let Some((name, _)) = jobs.find(|(name, _)| has_job(operator, name)) {
         let reason = "the rules file has a job of this name; choose another name";
         return Err(Refusal::at(&["job", name], reason));
     }
@@ -48,8 +48,8 @@ fn has_job(file: &Table, name: &str) -> bool {
     file.get("job").is_some_and(|jobs| jobs.get(name).is_some())
 }
 
-fn check_channel(own: &Table, name: &str, channel: &Value) -> Result<(), Refusal> {
-    if has_channel(own, name) {
+fn check_channel(operator: &Table, name: &str, channel: &Value) -> Result<(), Refusal> {
+    if has_channel(operator, name) {
         let reason = "the rules file has a notification channel of this name; choose another name";
         return Err(Refusal::at(&["reaction", name], reason));
     }
@@ -81,17 +81,17 @@ fn check_route(dashboard: &Table, index: &str, route: &Value) -> Result<(), Refu
 }
 
 /// Removes the jobs and reactions of `page` whose names the operator uses, and the routes to them.
-pub(super) fn remove_clashes(own: &Table, dashboard: &mut Table) {
+pub(super) fn remove_clashes(operator: &Table, dashboard: &mut Table) {
     if let Some(jobs) = dashboard.get_mut("job").and_then(Value::as_table_mut) {
-        jobs.retain(|name, _| !has_job(own, name));
+        jobs.retain(|name, _| !has_job(operator, name));
     }
     if let Some(channels) = dashboard.get_mut("reaction").and_then(Value::as_table_mut) {
-        channels.retain(|name, _| !has_channel(own, name));
+        channels.retain(|name, _| !has_channel(operator, name));
     }
     let Some(routes) = dashboard.get_mut("route").and_then(Value::as_array_mut) else { return };
     routes.retain_mut(|route| {
         let Some(names) = route.get_mut("to").and_then(Value::as_array_mut) else { return true };
-        names.retain(|name| !name.as_str().is_some_and(|name| has_channel(own, name)));
+        names.retain(|name| !name.as_str().is_some_and(|name| has_channel(operator, name)));
         !names.is_empty()
     });
 }

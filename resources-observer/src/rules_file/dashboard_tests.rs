@@ -10,15 +10,15 @@ use crate::notifications::ActiveConfig;
 
 const PHONE: &str = "reaction.phone = { type = 'ntfy', url = 'http://127.0.0.1:1/topic' }\n";
 
-fn try_join(own: &str, dashboard: &str) -> Result<ActiveConfig, Refusal> {
-    let both = RulesFile.join(own.parse().unwrap(), dashboard.parse().unwrap())?;
+fn try_join(operator: &str, dashboard: &str) -> Result<ActiveConfig, Refusal> {
+    let both = RulesFile.join(operator.parse().unwrap(), dashboard.parse().unwrap())?;
     let parsed = RulesFile.parse("r.toml", &toml::to_string(&both).unwrap());
     parsed.map_err(|failure| Refusal::at(&["parser"], failure))
 }
 
 /// The rules and notifications of the host `web` in words.
-fn words(own: &str, dashboard: &str) -> String {
-    let ActiveConfig { rules, channels } = try_join(own, dashboard).unwrap();
+fn words(operator: &str, dashboard: &str) -> String {
+    let ActiveConfig { rules, channels } = try_join(operator, dashboard).unwrap();
     let (host, labels) = ("web".parse().unwrap(), Labels::default());
     let of_rules = rules.explain_host(&host, &labels);
     let (_, of_rules) = of_rules.split_once('\n').unwrap();
@@ -27,7 +27,7 @@ fn words(own: &str, dashboard: &str) -> String {
 
 #[test]
 fn a_key_of_the_dashboard_replaces_the_operators_under_any_of_its_names() {
-    for (own, dashboard, expected) in [
+    for (operator, dashboard, expected) in [
         (
             "cpu = { raise = 95, clear = 90, hold = '9m' }",
             "cpu.raise = 70",
@@ -51,16 +51,16 @@ fn a_key_of_the_dashboard_replaces_the_operators_under_any_of_its_names() {
         ("quiet = [{ from = '01:00', to = '02:00' }]", "quiet = []", "quiet = []"),
     ] {
         for table in ["[default]", "[host.web]"] {
-            let [own, dashboard, expected] =
-                [own, dashboard, expected].map(|it| format!("{table}\n{it}"));
-            let joined = words(&own, &dashboard);
+            let [operator, dashboard, expected] =
+                [operator, dashboard, expected].map(|it| format!("{table}\n{it}"));
+            let joined = words(&operator, &dashboard);
             // A pattern under `metrics` that is left without keys still gets a line.
             let expected = words(&expected, "");
             assert!(
                 expected.lines().all(|line| joined.contains(line)),
                 "{dashboard}:\n{joined}\n{expected}"
             );
-            assert_ne!(joined, words(&own, ""), "{dashboard}");
+            assert_ne!(joined, words(&operator, ""), "{dashboard}");
         }
     }
 }
@@ -77,15 +77,15 @@ fn a_narrower_scope_of_the_operator_wins_and_the_groups_of_the_dashboard_come_la
 
 #[test]
 fn the_routes_of_both_files_leave_each_other_alone() {
-    let own = "reaction.ops.type = 'log'\nroute = [{ to = ['ops'], stop = true }]";
-    let both = words(own, &format!("{PHONE}route = [{{ to = ['phone'] }}]"));
+    let operator = "reaction.ops.type = 'log'\nroute = [{ to = ['ops'], stop = true }]";
+    let both = words(operator, &format!("{PHONE}route = [{{ to = ['phone'] }}]"));
     assert!(both.contains("phone, grouped for 30s; ops, grouped for 30s"), "{both}");
-    assert_eq!(words(own, "route = []"), words(own, ""));
+    assert_eq!(words(operator, "route = []"), words(operator, ""));
 }
 
 #[test]
 fn the_dashboard_cannot_reach_into_the_hub_or_the_operators_notifications() {
-    let own = "reaction.ops.type = 'log'";
+    let operator = "reaction.ops.type = 'log'";
     let hook = "reaction.a = { type = 'webhook', url = 'http://127.0.0.1:1/', template";
     for (dashboard, field) in [
         ("heartbeat.url = 'http://127.0.0.1:1/'", "heartbeat"),
@@ -104,7 +104,7 @@ fn the_dashboard_cannot_reach_into_the_hub_or_the_operators_notifications() {
         (format!("{PHONE}route = [{{ to = ['phone'], stop = true }}]").as_str(), "route.0.stop"),
     ] {
         assert_eq!(
-            try_join(own, dashboard).expect_err(dashboard).field.join("."),
+            try_join(operator, dashboard).expect_err(dashboard).field.join("."),
             field,
             "{dashboard}"
         );
@@ -141,8 +141,9 @@ fn secrets_of_all_kinds_are_hidden_and_a_hint_has_only_the_server() {
 
 #[tokio::test]
 async fn a_trial_runs_no_program_of_the_operator() {
-    let own = "reaction.run = { type = 'exec', command = ['/bin/sh'] }\nreaction.note.type = 'log'";
-    let trial = |name| RulesFile.trial(try_join(own, "").unwrap(), name);
+    let operator =
+        "reaction.run = { type = 'exec', command = ['/bin/sh'] }\nreaction.note.type = 'log'";
+    let trial = |name| RulesFile.trial(try_join(operator, "").unwrap(), name);
     assert!(trial("run").err().unwrap().reason.contains("cannot run a program"));
     assert!(trial("none").is_err());
     assert_eq!(trial("note").unwrap().await.unwrap(), "it is in the log");

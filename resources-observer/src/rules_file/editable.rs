@@ -44,18 +44,18 @@ const ADDRESSES: [&str; 8] =
 impl Editable for RulesFile {
     const PART: Part = Part::Rules;
 
-    fn join(&self, own: Table, mut dashboard: Table) -> Result<Table, Refusal> {
-        allowed::check(&own, &dashboard)?;
+    fn join(&self, operator: Table, mut dashboard: Table) -> Result<Table, Refusal> {
+        allowed::check(&operator, &dashboard)?;
         let channels =
             dashboard.get_mut("reaction").and_then(Value::as_table_mut).into_iter().flatten();
         for channel in channels.filter_map(|(_, channel)| channel.as_table_mut()) {
             channel.insert(FROM_DASHBOARD_KEY.to_owned(), Value::Boolean(true));
         }
-        Ok(join::rules(own, dashboard))
+        Ok(join::rules(operator, dashboard))
     }
 
-    fn give_way(own: &Table, dashboard: &mut Table) {
-        allowed::remove_clashes(own, dashboard);
+    fn give_way(operator: &Table, dashboard: &mut Table) {
+        allowed::remove_clashes(operator, dashboard);
     }
 
     fn is_secret(path: &[&str]) -> bool {

@@ -46,7 +46,7 @@ async fn a_missing_backup_is_raised_and_cleared_while_the_heartbeat_beats() {
         web.address
     );
     let (url, exchange) = (shared_broker(), unique_exchange());
-    let (bus, own) = (open_bus(url, &exchange), open_bus(url, &exchange));
+    let (bus, observer_bus) = (open_bus(url, &exchange), open_bus(url, &exchange));
     let mut stream = bus.subscribe(Source::Alerts(Start::First), NonZeroU16::MAX);
     let settings = Settings {
         rules: Rules::parse("r.toml", &file).expect("rules"),
@@ -55,7 +55,7 @@ async fn a_missing_backup_is_raised_and_cleared_while_the_heartbeat_beats() {
         dry_run: false,
     };
     let stop = CancellationToken::new();
-    let observer = tokio::spawn(resources_observer::run(settings, own, stop.clone()));
+    let observer = tokio::spawn(resources_observer::run(settings, observer_bus, stop.clone()));
 
     let mut reports = Vec::new();
     for (key, body) in [("db-1.backup.done", json!("ok")), ("backup.done", json!({"host": "db-1"}))]

@@ -97,11 +97,14 @@ async fn receivers_get_the_exported_step_and_failures_have_their_cause() {
     eventually("the program ran for both", async || written().is_some()).await;
     let body: serde_json::Value =
         serde_json::from_str(&written().expect("it is there")).expect("JSON");
-    let own = |index: usize| -> TraceParent {
+    let trace_of = |index: usize| -> TraceParent {
         let text = body["alerts"][index]["traceparent"].as_str().expect("text");
         text.parse().expect("a trace")
     };
-    assert_eq!((own(0).trace_id(), own(1).trace_id()), (second.trace_id(), third.trace_id()));
+    assert_eq!(
+        (trace_of(0).trace_id(), trace_of(1).trace_id()),
+        (second.trace_id(), third.trace_id())
+    );
     let exec = span(&sink, "the program is exported", second, is_of("gate")).await;
     let variable = std::fs::read_to_string(file("out.b")).expect("it ran");
     let variable: TraceParent = variable.trim().parse().expect("a trace");

@@ -91,9 +91,10 @@ impl Exec {
 
     pub(super) async fn send(&self, notification: &Notification) -> Result<String, SendError> {
         let body = as_json(notification).map_err(SendError::template)?;
-        let own = self.environment.iter();
-        let own = own.map(|(VariableName(name), value)| (&**name, value.reveal().to_owned()));
-        let variables = variables(notification).into_iter().chain(own);
+        let configured = self.environment.iter();
+        let configured =
+            configured.map(|(VariableName(name), value)| (&**name, value.reveal().to_owned()));
+        let variables = variables(notification).into_iter().chain(configured);
         let (printed, outcome) = self.program.run(body.as_bytes(), variables).await;
         let program = self.program();
         // The program may print the log lines that it was given.

@@ -17,7 +17,8 @@ pub(super) const SIGNATURE: &str = "x-resources-signature";
 pub(super) const TRACE: &str = "traceparent";
 
 /// Headers that the settings cannot change.
-const OWN: [&str; 6] = ["content-length", "content-type", "host", IDEMPOTENCY, SIGNATURE, TRACE];
+const RESERVED: [&str; 6] =
+    ["content-length", "content-type", "host", IDEMPOTENCY, SIGNATURE, TRACE];
 
 /// Headers that hold no secret, with or without `x-` before them.
 const PUBLIC: [&str; 7] =
@@ -51,7 +52,7 @@ impl TryFrom<String> for SettableHeader {
 
     fn try_from(name: String) -> Result<Self, String> {
         match HeaderName::try_from(&name) {
-            Ok(name) if OWN.contains(&name.as_str()) => {
+            Ok(name) if RESERVED.contains(&name.as_str()) => {
                 Err(format!("the header {name} is set by the notification channel itself"))
             }
             Ok(name) => Ok(Self(name)),

@@ -179,8 +179,8 @@ impl Preset {
         let Request { method, url, headers, body } = request;
         let request = self.endpoint.request(method, url).body(body);
         let login = self.service.authorization().map(|login| ("authorization", login));
-        let own = headers.into_iter().chain(login);
-        let request = own.fold(request, |it, (name, value)| it.header(name, value));
+        let service_headers = headers.into_iter().chain(login);
+        let request = service_headers.fold(request, |it, (name, value)| it.header(name, value));
         let response = self.endpoint.fetch(request.headers(self.headers.clone())).await;
         response
             .map_err(|error| SendError { retry: self.service.paused(error.retry, None), ..error })

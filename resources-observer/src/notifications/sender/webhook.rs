@@ -111,8 +111,8 @@ impl Webhook {
         let mut url = self.endpoint.url.clone();
         let is_query = self.method == Method::GET;
         if is_query {
-            let own = url.query().into_iter().chain([body.trim()]);
-            url.set_query(Some(&own.collect::<Vec<_>>().join("&")));
+            let parts = url.query().into_iter().chain([body.trim()]);
+            url.set_query(Some(&parts.collect::<Vec<_>>().join("&")));
         }
         let mut request = self.endpoint.request(self.method.clone(), url);
         request = request.headers(self.headers.clone()).header(IDEMPOTENCY, &*notification.id);
