@@ -130,9 +130,12 @@ mod tests {
         let link = || watch::channel(Link::since_now(LinkState::Up));
         let ((bus, of_bus), (reports, of_reports)) = (link(), link());
         let broker = Broker::new(of_bus, Some(of_reports));
-        let says = |words: &str| {
+        let says = |expected: &str| {
             let state = broker.state();
-            assert!(matches!(&state, BrokerState::Problem(it) if it.contains(words)), "{state:?}");
+            assert!(
+                matches!(&state, BrokerState::Problem(it) if it.contains(expected)),
+                "{state:?}"
+            );
         };
         assert_eq!(broker.state(), BrokerState::Unknown, "a link that is up may yet be blocked");
         broker.history().waiting_since = Some(Instant::now());

@@ -25,7 +25,7 @@ impl Channels {
         }
         for (index, channel) in channels.iter().enumerate() {
             // Writing to a string cannot fail.
-            writeln!(text, "  {:<10} {}", channel.name, words(channel)).ok();
+            writeln!(text, "  {:<10} {}", channel.name, describe(channel)).ok();
             if !self.0.is_used(index) {
                 writeln!(text, "  {:<10} never used: no [[route]] leads to it", "").ok();
             }
@@ -38,13 +38,13 @@ impl Channels {
             text.push_str("\nRoutes, in this order:\n");
         }
         for route in routes {
-            writeln!(text, "  {}", self.route_words(route)).ok();
+            writeln!(text, "  {}", self.describe_route(route)).ok();
         }
         text.extend(self.unreachable_routes().map(|warning| format!("\nWarning: {warning}\n")));
         text
     }
 
-    fn route_words(&self, route: &Route) -> String {
+    fn describe_route(&self, route: &Route) -> String {
         let filter = if route.filter.takes_everything() {
             "every alert goes".to_owned()
         } else {
@@ -55,7 +55,7 @@ impl Channels {
         format!(
             "{filter} to {}, {}{stop}",
             to.join(", "),
-            wait_words(route.after_ms, route.usual_group_ms())
+            describe_wait(route.after_ms, route.usual_group_ms())
         )
     }
 
@@ -121,29 +121,29 @@ impl Channels {
                 ends.push(target);
             }
         }
-        let mut text = self.target_words(&raised);
+        let mut text = self.describe_targets(&raised);
         for (when, targets) in [("reminders", reminders), ("when cleared", ends)] {
             if targets != raised {
-                text += &format!("\n{when}: {}", self.target_words(&targets));
+                text += &format!("\n{when}: {}", self.describe_targets(&targets));
             }
         }
         RuleText::new(name, text)
     }
 
-    fn target_words(&self, targets: &[Target]) -> String {
-        let words = |target: &Target| {
+    fn describe_targets(&self, targets: &[Target]) -> String {
+        let describe = |target: &Target| {
             let Channel { name, limits, .. } = &self.0.channels[target.channel];
             format!(
                 "{name}, {}",
-                wait_words(target.after_ms, if limits.per_alert { 0 } else { target.group_ms })
+                describe_wait(target.after_ms, if limits.per_alert { 0 } else { target.group_ms })
             )
         };
-        let targets: Vec<String> = targets.iter().map(words).collect();
+        let targets: Vec<String> = targets.iter().map(describe).collect();
         if targets.is_empty() { "nobody".to_owned() } else { targets.join("; ") }
     }
 }
 
-fn wait_words(after_ms: u64, group_ms: u64) -> String {
+fn describe_wait(after_ms: u64, group_ms: u64) -> String {
     match group_ms {
         _ if after_ms > 0 => format!(
             "if not acknowledged within {}",
@@ -154,12 +154,12 @@ fn wait_words(after_ms: u64, group_ms: u64) -> String {
     }
 }
 
-fn words(channel: &Channel) -> String {
+fn describe(channel: &Channel) -> String {
     let Channel { sender, limits: Limits { rate, parallel, listed, per_alert }, retry_for, .. } =
         channel;
     let rate = rate.map_or_else(String::new, |Rate { count, period_ms }| {
         let period = PERIODS.iter().find(|(_, ms, _)| *ms == period_ms);
-        format!(", at most {count} times {}", period.map_or("", |(_, _, words)| words))
+        format!(", at most {count} times {}", period.map_or("", |(_, _, name)| name))
     });
     let parallel =
         if *parallel > 1 { format!(", {parallel} notifications at a time") } else { String::new() };

@@ -17,12 +17,12 @@ fn try_join(operator: &str, dashboard: &str) -> Result<ActiveConfig, Refusal> {
 }
 
 /// The rules and notifications of the host `web` in words.
-fn words(operator: &str, dashboard: &str) -> String {
+fn explained(operator: &str, dashboard: &str) -> String {
     let ActiveConfig { rules, channels } = try_join(operator, dashboard).unwrap();
     let (host, labels) = ("web".parse().unwrap(), Labels::default());
-    let of_rules = rules.explain_host(&host, &labels);
-    let (_, of_rules) = of_rules.split_once('\n').unwrap();
-    of_rules.to_owned() + &channels.unwrap().explain_host_with(&host, &labels, &rules)
+    let about_rules = rules.explain_host(&host, &labels);
+    let (_, about_rules) = about_rules.split_once('\n').unwrap();
+    about_rules.to_owned() + &channels.unwrap().explain_host_with(&host, &labels, &rules)
 }
 
 #[test]
@@ -53,34 +53,34 @@ fn a_key_of_the_dashboard_replaces_the_operators_under_any_of_its_names() {
         for table in ["[default]", "[host.web]"] {
             let [operator, dashboard, expected] =
                 [operator, dashboard, expected].map(|it| format!("{table}\n{it}"));
-            let joined = words(&operator, &dashboard);
+            let joined = explained(&operator, &dashboard);
             // A pattern under `metrics` that is left without keys still gets a line.
-            let expected = words(&expected, "");
+            let expected = explained(&expected, "");
             assert!(
                 expected.lines().all(|line| joined.contains(line)),
                 "{dashboard}:\n{joined}\n{expected}"
             );
-            assert_ne!(joined, words(&operator, ""), "{dashboard}");
+            assert_ne!(joined, explained(&operator, ""), "{dashboard}");
         }
     }
 }
 
 #[test]
 fn a_narrower_scope_of_the_operator_wins_and_the_groups_of_the_dashboard_come_last() {
-    let raise = |percent: u8| words(&format!("default.cpu.raise = {percent}"), "");
+    let raise = |percent: u8| explained(&format!("default.cpu.raise = {percent}"), "");
     let group = |percent: u8| format!("group = [{{ hosts = '*', rules.cpu.raise = {percent} }}]");
-    assert_eq!(words(&group(60), "default.cpu.raise = 70"), raise(60));
-    assert_eq!(words(&group(60), &group(70)), raise(70));
-    assert_eq!(words(&group(60), "group = []"), raise(60));
-    assert_eq!(words("host.web.cpu.raise = 50", &group(70)), raise(50));
+    assert_eq!(explained(&group(60), "default.cpu.raise = 70"), raise(60));
+    assert_eq!(explained(&group(60), &group(70)), raise(70));
+    assert_eq!(explained(&group(60), "group = []"), raise(60));
+    assert_eq!(explained("host.web.cpu.raise = 50", &group(70)), raise(50));
 }
 
 #[test]
 fn the_routes_of_both_files_leave_each_other_alone() {
     let operator = "reaction.ops.type = 'log'\nroute = [{ to = ['ops'], stop = true }]";
-    let both = words(operator, &format!("{PHONE}route = [{{ to = ['phone'] }}]"));
+    let both = explained(operator, &format!("{PHONE}route = [{{ to = ['phone'] }}]"));
     assert!(both.contains("phone, grouped for 30s; ops, grouped for 30s"), "{both}");
-    assert_eq!(words(operator, "route = []"), words(operator, ""));
+    assert_eq!(explained(operator, "route = []"), explained(operator, ""));
 }
 
 #[test]

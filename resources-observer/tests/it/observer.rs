@@ -435,7 +435,7 @@ async fn every_call_of_a_handler_is_timed() {
 async fn invalid_settings_are_an_error_before_anything_runs() {
     let ignore = |_| std::future::ready(());
     let observer = || Observer::over(memory());
-    for (observer, words) in [
+    for (observer, expected) in [
         (observer(), "needs a handler"),
         (observer().on("web*.alert", ignore), "\"web*.alert\" is not a pattern"),
         (observer().on("a", ignore).named("a b"), "1–50 letters"),
@@ -458,7 +458,7 @@ async fn invalid_settings_are_an_error_before_anything_runs() {
     ] {
         let error = observer.run_until(std::future::pending()).await.expect_err("an error");
         assert!(matches!(error, ObserverError::Settings(_)));
-        assert!(error.to_string().contains(words), "{error}");
+        assert!(error.to_string().contains(expected), "{error}");
     }
     // What the environment says of the broker is enough.
     let from_environment = Observer::from_environment("test").unwrap();

@@ -12,12 +12,12 @@ fn observer(arguments: &[&str]) -> Output {
         .expect("the program starts")
 }
 
-fn refused(arguments: &[&str], words: &[&str]) {
+fn refused(arguments: &[&str], expected: &[&str]) {
     let output = observer(arguments);
     let error = String::from_utf8(output.stderr).expect("UTF-8");
     assert_eq!(output.status.code(), Some(2), "{error}");
     assert_eq!(error.lines().count(), 1, "{error}");
-    for word in words {
+    for word in expected {
         assert!(error.contains(word), "{error:?} does not hold {word:?}");
     }
 }
@@ -28,7 +28,8 @@ fn invalid_rules_and_states_are_an_error_in_one_line() {
     let path = |name: &str| dir.path().join(name).display().to_string();
     let (rules, state) = (path("rules.toml"), path("state.sqlite"));
     let quiet = ["--broker-url", "memory:", "--log", "off"];
-    let with = |arguments: &[&str], words: &[&str]| refused(&[&quiet, arguments].concat(), words);
+    let with =
+        |arguments: &[&str], expected: &[&str]| refused(&[&quiet, arguments].concat(), expected);
     std::fs::write(&rules, "[default.cpu]\nraise = 80\nclear = 90\n").expect("a file");
     with(&["--rules", &rules, "--state", "memory"], &[&rules, "line 3", "at most raise"]);
     std::fs::write(&rules, "[default]\n[colour]\n").expect("a file");

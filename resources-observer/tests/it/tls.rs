@@ -211,8 +211,9 @@ async fn a_private_ca_is_trusted_for_the_names_it_certified() {
         rejected.acknowledge_through(delivery.receipt).await;
     }
     for (topic, cause) in causes {
-        let words = if topic.contains("stranger") { "UnknownIssuer" } else { "not valid for name" };
-        assert!(!topic.contains("trusted") && cause.contains(words), "{topic}: {cause}");
+        let expected =
+            if topic.contains("stranger") { "UnknownIssuer" } else { "not valid for name" };
+        assert!(!topic.contains("trusted") && cause.contains(expected), "{topic}: {cause}");
         assert!(!cause.contains("s3cret") && !cause.contains("T0ken"), "{cause}");
     }
     let mut all = String::new();
@@ -220,13 +221,13 @@ async fn a_private_ca_is_trusted_for_the_names_it_certified() {
         let one = in_time("all trusted servers get a notification", served.recv()).await;
         all.push_str(&one.expect("the servers run"));
     }
-    for words in [
+    for expected in [
         "POST /hook-trusted HTTP/1.1\r\n",
         "authorization: Bearer T0ken-1\r\n",
         "MAIL FROM:<starttls-trusted@example.com>",
         "MAIL FROM:<implicit-trusted@example.com>",
     ] {
-        assert!(all.contains(words), "{words:?} is not in\n{all}");
+        assert!(all.contains(expected), "{expected:?} is not in\n{all}");
     }
     // The login as it is sent: both parts of it, a zero byte before each.
     assert_eq!(all.matches("AUTH PLAIN AG1vbml0b3IAczNjcmV0\r\n").count(), 2, "{all}");

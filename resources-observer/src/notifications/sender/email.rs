@@ -206,10 +206,11 @@ impl Email {
     }
 
     /// The subject and the body. When a template fails, people get the usual words and the cause.
-    fn words(&self, notification: &Notification) -> (String, String) {
+    fn subject_and_body(&self, notification: &Notification) -> (String, String) {
         let subject = self.subject.render(notification);
-        let words = subject.and_then(|subject| Ok((subject, self.body.render(notification)?)));
-        words.unwrap_or_else(|cause| {
+        let subject_and_body =
+            subject.and_then(|subject| Ok((subject, self.body.render(notification)?)));
+        subject_and_body.unwrap_or_else(|cause| {
             let channel = &*notification.channel;
             tracing::warn!(
                 reaction = channel,
@@ -222,7 +223,7 @@ impl Email {
     }
 
     fn message(&self, notification: &Notification) -> Result<Message, SendError> {
-        let (subject, body) = self.words(notification);
+        let (subject, body) = self.subject_and_body(notification);
         let domain = self.from.email.domain();
         let mut message = Message::builder()
             .from(self.from.clone())
@@ -304,7 +305,7 @@ mod tests {
             body = '{{ text * 9999999 if reaction == \"mail\" }}'";
         let email = Email::new(toml::from_str(table).unwrap()).unwrap();
         let notification = Notification::made_up("mail", 0, None, false);
-        let (subject, body) = email.words(&notification);
+        let (subject, body) = email.subject_and_body(&notification);
         assert!(subject.ends_with(&notification.subject()), "{subject}");
         assert!(body.starts_with(&notification.text()) && body.contains("1 MiB"), "{body}");
     }

@@ -59,9 +59,9 @@ async fn a_refusal_is_shown_without_secrets_and_is_retried() {
         _ => (200, r#"{"id_token": "s3cond"}"#.to_owned()),
     })
     .await;
-    for words in ["no token for the scope in grant_type", "has no access_token"] {
+    for expected in ["no token for the scope in grant_type", "has no access_token"] {
         let SendError { cause, retry, .. } = oauth.token().await.unwrap_err();
-        assert!(cause.contains(words) && !cause.contains("s3c"), "{cause}");
+        assert!(cause.contains(expected) && !cause.contains("s3c"), "{cause}");
         assert_eq!(retry, Retry::Later);
     }
 }
