@@ -9,7 +9,7 @@ use tokio::time::{Instant, sleep};
 
 /// A broker that has not confirmed a message for this long has a problem. Less than
 /// [`ALERT_DELAY`](crate::engine_event::ALERT_DELAY), so that an alert which it does not confirm has that as its cause.
-const CONFIRM_LIMIT: Duration = Duration::from_secs(2);
+const CONFIRM_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Wait after the broker did not take a message. Somebody has to change a permission or a binding.
 pub(crate) const AFTER_REJECTION: Duration = Duration::from_secs(60);
@@ -108,7 +108,7 @@ impl Broker {
                 "the broker accepts no messages: its store is full, or its stream has no leader"
                     .to_owned()
             }
-            _ if history.waiting_since.is_some_and(|since| since.elapsed() >= CONFIRM_LIMIT) => {
+            _ if history.waiting_since.is_some_and(|since| since.elapsed() >= CONFIRM_TIMEOUT) => {
                 "the broker confirms no messages: it hangs, or its disk is full".to_owned()
             }
             _ if history.has_responded => return BrokerState::Works,

@@ -40,20 +40,20 @@ pub(crate) const RELATED_CHECKS_MS: u64 = MINUTE_MS;
 /// After a restart of a host, the checks that failed with it have this long to pass again…
 pub(crate) const REBOOT_WAIT_MS: u64 = 3 * MINUTE_MS;
 /// … which are those that failed at most this long before its return, or this long after it.
-pub(crate) const LONGEST_REBOOT_MS: u64 = 10 * MINUTE_MS;
+pub(crate) const MAX_REBOOT_MS: u64 = 10 * MINUTE_MS;
 pub(crate) const AFTER_REBOOT_MS: u64 = 30 * SECOND_MS;
 /// After the observer's start, the engine has this long to end an alert before it is escalated.
 pub(crate) const ESCALATION_GRACE_MS: u64 = 30 * SECOND_MS;
-pub(crate) const LONGEST_GROUP_MS: u64 = DAY_MS;
+pub(crate) const MAX_GROUP_MS: u64 = DAY_MS;
 /// Alerts listed in one notification.
-pub(crate) const LISTED: usize = 100;
+pub(crate) const DEFAULT_LISTED: usize = 100;
 /// Notifications in a minute, of a web hook or a program, and of e-mail. Presets have their service's rate.
 pub(crate) const PER_MINUTE: usize = 60;
 pub(crate) const EMAILS_PER_MINUTE: usize = 10;
 /// How long a notification is retried.
 pub(crate) const RETRY_MS: u64 = HOUR_MS;
 pub(crate) const PROGRAM_RETRY_MS: u64 = MINUTE_MS;
-pub(crate) const LONGEST_RETRY_MS: u64 = 7 * DAY_MS;
+pub(crate) const MAX_RETRY_MS: u64 = 7 * DAY_MS;
 
 // Limits
 

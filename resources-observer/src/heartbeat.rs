@@ -17,7 +17,7 @@ use crate::notifications::ActiveConfig;
 const EVERY: Duration = Duration::from_millis(SignOfLife::EVERY_MS);
 
 /// Least time between two signs, however often the status of a target changes.
-const LEAST_PAUSE: Duration = Duration::from_secs(1);
+const MIN_PAUSE: Duration = Duration::from_secs(1);
 
 #[derive(Debug)]
 pub(crate) struct HeartbeatPublisher {
@@ -42,7 +42,7 @@ impl HeartbeatPublisher {
             heartbeat.check_rules = self.active_config.borrow().rules.quorums();
             heartbeat.mistakes.clone_from(&self.config_errors.borrow_and_update());
             let message = message(known_since_ms, heartbeat.clone(), now_ms())?;
-            let mut pause = LEAST_PAUSE;
+            let mut pause = MIN_PAUSE;
             match self.broker.publish(&self.publisher, &message).await {
                 Ok(()) => is_logged = false,
                 Err(PublishError::Closed) => return None,

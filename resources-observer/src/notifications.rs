@@ -101,9 +101,15 @@ impl Channels {
 
     /// How long the [`test`](Self::test) of a reaction takes at most; `None` when that depends on the broker.
     #[must_use]
-    pub fn longest_try(&self, name: &str) -> Option<Duration> {
+    pub fn max_test_time(&self, name: &str) -> Option<Duration> {
         let Channel { sender, limits, .. } = self.find(name)?;
-        Some(sender.longest_attempt()? * if limits.per_alert { 2 } else { 1 })
+        Some(sender.max_attempt_time()? * if limits.per_alert { 2 } else { 1 })
+    }
+
+    /// The former name of [`max_test_time`](Self::max_test_time).
+    #[must_use]
+    pub fn longest_try(&self, name: &str) -> Option<Duration> {
+        self.max_test_time(name)
     }
 
     /// Whether a reaction needs the broker to be tested.

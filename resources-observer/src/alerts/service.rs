@@ -27,7 +27,7 @@ use crate::state_writer::StateWriter;
 const SUMMARY_EVERY: Duration = Duration::from_secs(60);
 
 /// How long the last confirms may take when the service stops.
-const LAST_CONFIRMS_LIMIT: Duration = Duration::from_secs(3);
+const LAST_CONFIRMS_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// Judges the analyses of `bus` and publishes alerts over `alerts_bus`, until `stop` or until a bus
 /// is closed. The state is stored in `state`. An empty one first reads from the stream of alerts
@@ -216,7 +216,7 @@ impl Worker {
             }
         };
         // Alerts without a confirm are published again at the next start.
-        timeout(LAST_CONFIRMS_LIMIT, last_confirms).await.ok();
+        timeout(LAST_CONFIRMS_TIMEOUT, last_confirms).await.ok();
         self.store().await
     }
 

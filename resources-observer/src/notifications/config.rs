@@ -21,7 +21,7 @@ use super::route::Route;
 use super::sender::{Sender, types};
 use super::summary::{Period, Schedule};
 use super::values::{HttpUrl, config_error, read};
-use crate::defaults::{self, LISTED, LONGEST_GROUP_MS, LONGEST_RETRY_MS};
+use crate::defaults::{self, DEFAULT_LISTED, MAX_GROUP_MS, MAX_RETRY_MS};
 use crate::filter::Filter;
 
 /// Most alerts listed in all notifications of a reaction that are in flight: they are stored
@@ -127,8 +127,8 @@ struct RouteTable {
     #[serde(rename = "where")]
     filter: Option<Spanned<String>>,
     to: Vec<Spanned<String>>,
-    group: Option<DurationWithin<0, LONGEST_GROUP_MS>>,
-    after: Option<DurationWithin<0, LONGEST_RETRY_MS>>,
+    group: Option<DurationWithin<0, MAX_GROUP_MS>>,
+    after: Option<DurationWithin<0, MAX_RETRY_MS>>,
     #[serde(default)]
     stop: bool,
 }
@@ -140,7 +140,7 @@ const COMMON_KEYS: [&str; 8] =
 #[derive(Deserialize)]
 struct CommonTable {
     rate: Option<RateLimit>,
-    retry_for: Option<DurationWithin<0, LONGEST_RETRY_MS>>,
+    retry_for: Option<DurationWithin<0, MAX_RETRY_MS>>,
     parallel: Option<NumberWithin<1, MAX_PARALLEL>>,
     list: Option<Spanned<NumberWithin<1, 1_000>>>,
     per_alert: Option<Spanned<bool>>,
@@ -317,14 +317,14 @@ fn channel(name: &Spanned<Cow<'_, str>>, table: Spanned<DeValue<'_>>) -> Result<
         given => needs_each || given.as_ref().is_some_and(|given| *given.get_ref()),
     };
     let (has_log_lines, summary) = (common.has_log_lines(&sender)?, common.summary(needs_each)?);
-    let listed = common.list.as_ref().map_or(LISTED, |list| list.get_ref().0);
-    let most_parallel = match &sender {
-        Sender::Preset(preset) => preset.most_parallel(),
+    let listed = common.list.as_ref().map_or(DEFAULT_LISTED, |list| list.get_ref().0);
+    let max_parallel = match &sender {
+        Sender::Preset(preset) => preset.max_parallel(),
         _ => MAX_PARALLEL,
     };
     let limits = Limits {
         rate: common.rate.map_or(rate, |rate| rate.0),
-        parallel: common.parallel.map_or(1, |parallel| parallel.0.min(most_parallel)),
+        parallel: common.parallel.map_or(1, |parallel| parallel.0.min(max_parallel)),
         listed: if per_alert { 1 } else { listed },
         per_alert,
     };

@@ -22,10 +22,10 @@ use super::{Channel, Config, Mode};
 
 /// Waits between attempts double from the first to the longest.
 const FIRST_WAIT: Duration = Duration::from_secs(1);
-const LONGEST_WAIT: Duration = Duration::from_secs(60);
+const MAX_WAIT: Duration = Duration::from_secs(60);
 
 /// How long an attempt may go on when the service stops.
-const STOP_LIMIT: Duration = Duration::from_secs(3);
+const STOP_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// A receiver keeps failing when attempts have failed for this long.
 const LASTING: Duration = Duration::from_secs(20);
@@ -34,7 +34,7 @@ const LASTING: Duration = Duration::from_secs(20);
 const LASTING_PAUSE: Duration = Duration::from_secs(5 * 60);
 
 /// How long rejecting a notification may hold up the next one. The broker may be away.
-const REJECT_LIMIT: Duration = Duration::from_secs(10);
+const REJECT_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// How an attempt reaches its receiver, and the clock for its text. The simulation has its own.
 pub(super) trait Transport: Clone + Send + Sync + 'static {
@@ -206,7 +206,7 @@ impl<T: Transport> DeliveryWorker<T> {
         };
         let stopped = async {
             self.stop.cancelled().await;
-            sleep(STOP_LIMIT).await;
+            sleep(STOP_TIMEOUT).await;
         };
         let outcome = tokio::select! {
             outcome = settle => outcome,
@@ -236,14 +236,14 @@ impl<T: Transport> DeliveryWorker<T> {
     /// cannot be sent, and returns that.
     async fn send_or_reject(&self, whole: &Notification) -> Result<Option<Undelivered>, Stopped> {
         let total = whole.alerts.len();
-        let (mut from, mut most, mut undelivered) = (0, total, Undelivered::default());
+        let (mut from, mut max, mut undelivered) = (0, total, Undelivered::default());
         loop {
             let assigned = self.assigned();
             let (config, Channel { sender, retry_for, .. }) =
                 (&assigned.config, assigned.channel());
             let part =
                 |listed| self.for_attempt(&whole.part(listed, config.dashboard_url.as_ref()));
-            let mut count = most.min(total - from);
+            let mut count = max.min(total - from);
             while count > 1 && !sender.fits(&part(from..from + count)) {
                 count -= count.div_ceil(8);
             }
@@ -251,7 +251,7 @@ impl<T: Transport> DeliveryWorker<T> {
             match self.send(&part(listed.clone())).await? {
                 Ok(()) => {}
                 Err((error, _)) if error.retry == Retry::WithFewerAlerts && count > 1 => {
-                    most = count.div_ceil(2);
+                    max = count.div_ceil(2);
                     continue;
                 }
                 Err((error, attempts)) => {
@@ -296,7 +296,7 @@ impl<T: Transport> DeliveryWorker<T> {
         let mut assignment = self.assignment.clone();
         let not_before = || self.not_before.lock().unwrap_or_else(PoisonError::into_inner);
         let begun = Instant::now();
-        let mut backoff = Backoff::new(FIRST_WAIT, LONGEST_WAIT).unwrap_or_default();
+        let mut backoff = Backoff::new(FIRST_WAIT, MAX_WAIT).unwrap_or_default();
         let (mut attempts, mut next) = (0, None);
         loop {
             if self.is_removed() {
@@ -393,7 +393,8 @@ impl<T: Transport> DeliveryWorker<T> {
             .and_then(|topic| message(topic, &notification.clone().without_log_lines(), as_json));
         let rejected = match message {
             Ok(message) => {
-                match timeout(REJECT_LIMIT, self.publisher.reject_message(&message, &reason)).await
+                match timeout(REJECT_TIMEOUT, self.publisher.reject_message(&message, &reason))
+                    .await
                 {
                     Ok(Err(PublishError::Closed)) => {
                         tracing::warn!(

@@ -25,7 +25,7 @@ use crate::now::Now;
 
 /// Longest sleep: the clock of the machine may be set meanwhile, and the health check has to see
 /// that the worker runs.
-pub(super) const LONGEST_SLEEP: Duration = Duration::from_secs(5);
+pub(super) const MAX_SLEEP: Duration = Duration::from_secs(5);
 
 /// After an old message of the stream, more of a backlog is expected for this long.
 const BACKLOG_PAUSE: Duration = Duration::from_secs(1);
@@ -169,8 +169,7 @@ impl<T: Transport> Dispatcher<T> {
             return until;
         }
         let wait_ms = self.notifier.due_ms().map(|due_ms| due_ms.saturating_sub(now.ms));
-        let due =
-            now.instant + wait_ms.map_or(LONGEST_SLEEP, Duration::from_millis).min(LONGEST_SLEEP);
+        let due = now.instant + wait_ms.map_or(MAX_SLEEP, Duration::from_millis).min(MAX_SLEEP);
         match self.delayed.front() {
             _ if self.backlog_until > now.instant => due.min(self.backlog_until),
             Some((delayed_until, _)) => due.min(*delayed_until),

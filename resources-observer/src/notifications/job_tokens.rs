@@ -41,9 +41,9 @@ impl TryFrom<Hidden> for Token {
         let token = token.reveal().as_bytes();
         let is_allowed = |byte: &u8| byte.is_ascii_alphanumeric() || b"-_".contains(byte);
         if !TOKEN_LENGTH.contains(&token.len()) || !token.iter().all(is_allowed) {
-            let (least, most) = TOKEN_LENGTH.into_inner();
+            let (min, max) = TOKEN_LENGTH.into_inner();
             return Err(format!(
-                "a token is the last part of a ping URL, and has {least} to {most} letters, digits, \
+                "a token is the last part of a ping URL, and has {min} to {max} letters, digits, \
                  '-' and '_'; `uuidgen` makes one"
             ));
         }

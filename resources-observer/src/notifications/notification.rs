@@ -255,9 +255,9 @@ impl Notification {
     }
 
     /// The same notification with only the first `most` alerts listed; the others are counted.
-    pub(super) fn listing(&self, most: usize) -> Self {
+    pub(super) fn listing(&self, max: usize) -> Self {
         let mut shorter = self.clone();
-        shorter.alerts.truncate(most);
+        shorter.alerts.truncate(max);
         shorter.truncated = not_listed(shorter.group, &shorter.alerts);
         shorter
     }

@@ -46,7 +46,7 @@ pub(super) fn types() -> String {
 }
 
 /// Shortest timeout of an attempt, in milliseconds.
-const SHORTEST_TIMEOUT_MS: u64 = 100;
+const MIN_TIMEOUT_MS: u64 = 100;
 
 /// Sends notifications.
 pub(super) enum Sender {
@@ -170,12 +170,12 @@ impl Sender {
     }
 
     /// How long an attempt for each address takes at most; `None` when that depends on the broker.
-    pub(super) fn longest_attempt(&self) -> Option<Duration> {
+    pub(super) fn max_attempt_time(&self) -> Option<Duration> {
         match self {
             Self::Webhook(webhook) => Some(webhook.endpoint.timeout),
             Self::Preset(preset) => Some(preset.endpoint.timeout),
             Self::Exec(exec) => Some(exec.timeout),
-            Self::Email(email) => Some(email.longest_attempt()),
+            Self::Email(email) => Some(email.max_attempt_time()),
             Self::Publish(_) => None,
             Self::Log => Some(Duration::ZERO),
         }
@@ -236,8 +236,8 @@ impl Sender {
 }
 
 /// The beginning of `text` as one line.
-fn one_line(text: &str, most_characters: usize) -> String {
-    plain_line(text.trim()).chars().take(most_characters).collect()
+fn one_line(text: &str, max_characters: usize) -> String {
+    plain_line(text.trim()).chars().take(max_characters).collect()
 }
 
 fn log(notification: &Notification) -> String {

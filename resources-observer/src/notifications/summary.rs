@@ -20,7 +20,7 @@ use crate::engine_event::{DiskUsage, Outlook};
 /// Most problems and most disks in a ledger. Further problems make it incomplete; the fullest disks stay.
 const MAX_ENTRIES: usize = 500;
 /// Most entries under one heading; the others are counted.
-const LISTED: usize = 5;
+const MAX_LISTED: usize = 5;
 /// A disk is listed if its growth in the period would fill it within so many days.
 const FILLING_DAYS: f64 = 30.0;
 
@@ -219,10 +219,11 @@ impl Ledger {
         ] {
             lines.extend((!entries.is_empty()).then(|| format!("{heading}:")));
             lines.extend(
-                entries.iter().take(LISTED).map(|entry| format!("• {}", plain_line(entry))),
+                entries.iter().take(MAX_LISTED).map(|entry| format!("• {}", plain_line(entry))),
             );
             lines.extend(
-                (entries.len() > LISTED).then(|| format!("• and {} more", entries.len() - LISTED)),
+                (entries.len() > MAX_LISTED)
+                    .then(|| format!("• and {} more", entries.len() - MAX_LISTED)),
             );
         }
         Summary { title, lines, from_ms: self.since_ms, to_ms: now_ms }

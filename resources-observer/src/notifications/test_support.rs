@@ -15,7 +15,7 @@ use tokio_util::sync::CancellationToken;
 
 use super::deliveries::Deliveries;
 use super::delivery::{Outcome, Transport};
-use super::dispatcher::{Dispatcher, HubHealth, LONGEST_SLEEP};
+use super::dispatcher::{Dispatcher, HubHealth, MAX_SLEEP};
 use super::notification::Notification;
 use super::outbox::MAX_PARALLEL;
 use super::sender::{ConnectFailure, FailureKind, SendError, Sender, Sent};
@@ -116,7 +116,7 @@ impl SimulatedNotifier {
     pub(crate) fn is_idle(&self, now: Now) -> bool {
         self.publishing.is_none()
             && !self.dispatcher.has_in_flight()
-            && self.dispatcher.next_tick(now) >= now.instant + LONGEST_SLEEP
+            && self.dispatcher.next_tick(now) >= now.instant + MAX_SLEEP
     }
 
     pub(crate) const fn is_heartbeat_due(&self) -> bool {

@@ -13,7 +13,7 @@ use super::notification::Notification;
 use super::sender::{FailureKind, SendError, Sender, Sent};
 
 /// The web server waits a second longer for the result of a trial.
-const TRIAL_LIMIT: Duration = Duration::from_secs(11);
+const TEST_TIMEOUT: Duration = Duration::from_secs(11);
 
 /// What was sent, without secrets, and how that went.
 type Attempt = (String, Result<Sent, SendError>);
@@ -59,7 +59,7 @@ impl Channels {
             // Only `publish` would use it.
             let bus = Bus::open(BusConfig::in_memory("trial"));
             let publisher = bus.isolated_publisher();
-            let error = match timeout(TRIAL_LIMIT, self.send_example(index, &publisher)).await {
+            let error = match timeout(TEST_TIMEOUT, self.send_example(index, &publisher)).await {
                 Ok(attempts) => attempts.into_iter().find_map(|(_, outcome)| outcome.err()),
                 Err(elapsed) => Some(SendError::temporary(FailureKind::Timeout, elapsed)),
             };

@@ -43,7 +43,7 @@ async fn notify(url: &str) -> Result<String, Failure> {
 async fn two_gigabytes_of_a_response_are_not_taken() {
     const LENGTH_BYTES: u64 = 2 << 30;
     // Besides what is read, the system holds some megabytes on both sides.
-    const MOST_BYTES: u64 = 32 << 20;
+    const MAX_BYTES: u64 = 32 << 20;
     let (url, served) = server(|socket| {
         let head = format!("HTTP/1.1 200 OK\r\ncontent-length: {LENGTH_BYTES}\r\n\r\n");
         socket.write_all(head.as_bytes()).expect("the head is taken");
@@ -57,7 +57,7 @@ async fn two_gigabytes_of_a_response_are_not_taken() {
     let how = notify(&url).await.expect("200 is success");
     assert!(how.contains("answered 200"), "{how}");
     let written = in_time("the connection is closed", served).await.expect("no panic");
-    assert!(written < MOST_BYTES, "{written} bytes were taken");
+    assert!(written < MAX_BYTES, "{written} bytes were taken");
 }
 
 /// Writes a byte now and then until the connection is closed.

@@ -261,8 +261,8 @@ async fn an_event_that_a_retry_cannot_help_is_rejected_at_once(bus: Bus) {
 }
 
 async fn a_handler_works_on_as_many_events_as_its_concurrency(bus: Bus) {
-    let (together, most) = (Arc::new(Barrier::new(3)), Arc::new(AtomicUsize::new(0)));
-    let (now, at_most) = (Arc::new(AtomicUsize::new(0)), Arc::clone(&most));
+    let (together, max) = (Arc::new(Barrier::new(3)), Arc::new(AtomicUsize::new(0)));
+    let (now, at_most) = (Arc::new(AtomicUsize::new(0)), Arc::clone(&max));
     let (single, mut in_order) = collect();
     let observer = Observer::over(bus.clone())
         .on(Events::of("job").concurrency(3), move |_| {
@@ -284,7 +284,7 @@ async fn a_handler_works_on_as_many_events_as_its_concurrency(bus: Bus) {
         assert_eq!(next(&mut in_order).await.body(), number);
     }
     eventually("all are handled", async || counts.figures().handled == 60).await;
-    assert_eq!(most.load(Ordering::SeqCst), 3);
+    assert_eq!(max.load(Ordering::SeqCst), 3);
     running.stop().await;
     bus.close().await;
 }

@@ -43,9 +43,9 @@ fn json_at(call: &Call, method: &str, path: &str) -> Result<Value, &'static str>
     serde_json::from_str(&call.text).map_err(|_| "JSON")
 }
 
-fn text(value: &Value, most: usize) -> Result<Understood, &'static str> {
+fn text(value: &Value, max: usize) -> Result<Understood, &'static str> {
     let text = value.as_str().ok_or("a text")?.to_owned();
-    check((1..=most).contains(&text.encode_utf16().count()), "length")?;
+    check((1..=max).contains(&text.encode_utf16().count()), "length")?;
     Ok(Understood { text, incident: None })
 }
 

@@ -15,7 +15,7 @@ const CONNECTING: Duration = Duration::from_secs(5);
 const QUIET: Duration = Duration::from_secs(1);
 
 /// … or this long after the link came up.
-const LONGEST_READING: Duration = Duration::from_secs(30);
+const MAX_READING_TIME: Duration = Duration::from_secs(30);
 
 #[derive(Debug)]
 pub(super) struct Startup {
@@ -50,7 +50,7 @@ impl Startup {
     pub(super) fn waits_until(&self, now: Now) -> Option<Instant> {
         let until = match self.connected_at {
             None => self.started.instant + CONNECTING,
-            Some(connected_at) => (self.past.instant + QUIET).min(connected_at + LONGEST_READING),
+            Some(connected_at) => (self.past.instant + QUIET).min(connected_at + MAX_READING_TIME),
         };
         (now.instant < until).then_some(until)
     }

@@ -14,7 +14,7 @@ use crate::notifications::outbox::{Entry, Formed};
 use crate::notifications::router::Beginning;
 
 /// Longest pause after an outage before alerts are sent again, in milliseconds.
-const LONGEST_PAUSE_MS: u64 = 60_000;
+const MAX_PAUSE_MS: u64 = 60_000;
 
 /// The pause after a refusal, which doubles with each further one, in milliseconds.
 const REFUSED_PAUSE_MS: RangeInclusive<u64> = 30_000..=15 * 60_000;
@@ -23,7 +23,7 @@ const REFUSED_PAUSE_MS: RangeInclusive<u64> = 30_000..=15 * 60_000;
 const NO_RETRY_PAUSE_MS: u64 = 60 * 60_000;
 
 /// An end that cannot be delivered for this long is given up, in milliseconds.
-const OLDEST_END_MS: u64 = 7 * 24 * 60 * 60 * 1_000;
+const MAX_END_AGE_MS: u64 = 7 * 24 * 60 * 60 * 1_000;
 
 /// What one receiver is to be sent again. It is not stored, as a start sends all of it.
 #[derive(Debug, Default)]
@@ -104,7 +104,7 @@ impl Notifier {
         // Two refusals in a row end a notification, so the same two alerts must not always be first.
         let first = (resend.rounds * 2).checked_rem(due.len()).unwrap_or(0);
         due.rotate_left(first);
-        let window_ms = resend.paused_until_ms.saturating_sub(now_ms).min(LONGEST_PAUSE_MS);
+        let window_ms = resend.paused_until_ms.saturating_sub(now_ms).min(MAX_PAUSE_MS);
         for (alert, trace) in due {
             let listed = self.listed(alert, trace);
             self.add(receiver, Entry { listed, window_ms, began_in: None }, now_ms);
@@ -243,14 +243,14 @@ impl Notifier {
             return;
         }
         let retry_for_ms = self.config.channel_of(receiver).retry_for.as_millis();
-        let window_ms = u64::try_from(retry_for_ms).unwrap_or(u64::MAX).min(LONGEST_PAUSE_MS);
+        let window_ms = u64::try_from(retry_for_ms).unwrap_or(u64::MAX).min(MAX_PAUSE_MS);
         (resend.has_all_due, resend.paused_until_ms) = (false, now_ms + window_ms);
         for listed in undelivered.listed.iter().filter_map(|at| notification.alerts.get(*at)) {
             let Alert { id, state, timestamp_ms, .. } = &*listed.alert;
             let began_here = notification.alerts.iter().any(|Listed { alert, .. }| {
                 alert.id == *id && alert.state == AlertState::Raised && alert.repeat.is_none()
             });
-            let is_recent = now_ms.saturating_sub(*timestamp_ms) < OLDEST_END_MS;
+            let is_recent = now_ms.saturating_sub(*timestamp_ms) < MAX_END_AGE_MS;
             if *state == AlertState::Cleared && is_recent && !(began_here && is_lost(Some(id))) {
                 let entry = Entry { listed: listed.clone(), window_ms, began_in: None };
                 self.add(receiver, entry, now_ms);

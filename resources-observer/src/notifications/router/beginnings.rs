@@ -124,7 +124,7 @@ impl Router {
     pub(in crate::notifications) fn due(
         &self,
         receiver: &str,
-        most: usize,
+        max: usize,
         now_ms: u64,
     ) -> Vec<(AlertMessage, Option<TraceParent>)> {
         let is_due = |episode: &&Episode| {
@@ -134,7 +134,7 @@ impl Router {
         let mut due: Vec<&Episode> = self.active.values().filter(is_due).collect();
         due.sort_unstable_by_key(|episode| (episode.raised.timestamp_ms, &episode.raised.id));
         due.into_iter()
-            .take(most)
+            .take(max)
             .map(|episode| (episode.current().clone(), episode.trace()))
             .collect()
     }

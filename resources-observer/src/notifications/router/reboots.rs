@@ -5,7 +5,7 @@ use resources_model::alert_subject::{AlertSubject, checks_host};
 use resources_model::jobs::PREFIX;
 
 use super::{Episode, Router};
-use crate::defaults::{AFTER_REBOOT_MS, LONGEST_REBOOT_MS, REBOOT_WAIT_MS, RELATED_CHECKS_MS};
+use crate::defaults::{AFTER_REBOOT_MS, MAX_REBOOT_MS, REBOOT_WAIT_MS, RELATED_CHECKS_MS};
 
 /// Whether `alert` is about a check that runs by itself. A job passes again only with its next run.
 fn is_of_check(alert: &Alert) -> bool {
@@ -34,7 +34,7 @@ impl Router {
 
     /// Whether `alert` is about a check that failed around the last restart of a host.
     fn has_failed_with_reboot(&self, alert: &AlertMessage) -> bool {
-        let around = |ms: u64| ms.saturating_sub(LONGEST_REBOOT_MS)..ms + AFTER_REBOOT_MS;
+        let around = |ms: u64| ms.saturating_sub(MAX_REBOOT_MS)..ms + AFTER_REBOOT_MS;
         is_of_check(alert)
             && self.restarted_ms.is_some_and(|ms| around(ms).contains(&alert.episode_ms()))
     }

@@ -11,10 +11,10 @@ use url::form_urlencoded::{byte_serialize, parse};
 pub(in crate::notifications) const MASK: &str = "***";
 
 /// Shortest part of a secret that is looked for, in letters and digits.
-const SHORTEST_PART: usize = 4;
+const MIN_PART_LENGTH: usize = 4;
 
 /// Longest word of a path that counts as a plain word, in letters.
-const LONGEST_WORD: usize = 13;
+const MAX_WORD_LENGTH: usize = 13;
 
 /// Words of protocols and of the paths of services. Answers use them too, and they open nothing.
 const COMMON_WORDS: &str = "alert alertmanager alerts application basic bearer channel chat client \
@@ -39,7 +39,7 @@ impl Secrets {
     fn add_whole(&mut self, secret: &str) {
         for unescapes in [false, true] {
             let letters = Letters::of(secret, unescapes).text;
-            if letters.len() >= SHORTEST_PART && !self.0.iter().any(|known| **known == *letters) {
+            if letters.len() >= MIN_PART_LENGTH && !self.0.iter().any(|known| **known == *letters) {
                 self.0.push(letters.into());
             }
         }
@@ -163,7 +163,7 @@ fn is_common(text: &str) -> bool {
 }
 
 fn is_plain_word(word: &str) -> bool {
-    word.len() <= LONGEST_WORD && word.bytes().all(|byte| byte.is_ascii_lowercase())
+    word.len() <= MAX_WORD_LENGTH && word.bytes().all(|byte| byte.is_ascii_lowercase())
 }
 
 /// A part of a URL without its `%2F`.

@@ -17,14 +17,14 @@ use toml::Spanned;
 use self::oauth::{OAuth, OAuthTable};
 use self::smtp::{Login, Server, TlsMode};
 use super::template::{Form, Template};
-use super::{FailureKind, Retry, SHORTEST_TIMEOUT_MS, SendError, Sent, one_line};
+use super::{FailureKind, MIN_TIMEOUT_MS, Retry, SendError, Sent, one_line};
 use crate::notifications::notification::Notification;
 use crate::notifications::secret::Hidden;
 
 /// How long the server may take for one receiver by default.
 const TIMEOUT: Duration = Duration::from_secs(30);
 
-const LONGEST_TIMEOUT_MS: u64 = 10 * 60 * 1000;
+const MAX_TIMEOUT_MS: u64 = 10 * 60 * 1000;
 
 const SUBJECT: &str = "[resources] {{ subject }}";
 
@@ -49,7 +49,7 @@ pub(super) struct EmailTable {
     to: Spanned<Vec<Address>>,
     subject: Option<Spanned<String>>,
     body: Option<Spanned<String>>,
-    timeout: Option<DurationWithin<SHORTEST_TIMEOUT_MS, LONGEST_TIMEOUT_MS>>,
+    timeout: Option<DurationWithin<MIN_TIMEOUT_MS, MAX_TIMEOUT_MS>>,
 }
 
 /// An address of e-mail, with or without a name.
@@ -162,9 +162,9 @@ impl Email {
     }
 
     /// How long an attempt may take: the timeout is for each receiver.
-    pub(super) fn longest_attempt(&self) -> Duration {
+    pub(super) fn max_attempt_time(&self) -> Duration {
         let each = match &self.account {
-            Account::OAuth { tokens, .. } => self.timeout + tokens.longest_request(),
+            Account::OAuth { tokens, .. } => self.timeout + tokens.max_request_time(),
             _ => self.timeout,
         };
         each.saturating_mul(u32::try_from(self.to.len()).unwrap_or(u32::MAX))

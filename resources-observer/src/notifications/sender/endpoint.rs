@@ -14,7 +14,7 @@ use serde_json::Value;
 use toml::Spanned;
 use url::Url;
 
-use super::{ConnectFailure, FailureKind, Retry, SHORTEST_TIMEOUT_MS, SendError, Sent, one_line};
+use super::{ConnectFailure, FailureKind, MIN_TIMEOUT_MS, Retry, SendError, Sent, one_line};
 use crate::http;
 use crate::notifications::secret::Secrets;
 use crate::notifications::values::HttpUrl;
@@ -23,7 +23,7 @@ use crate::notifications::values::HttpUrl;
 const TIMEOUT: Duration = Duration::from_secs(10);
 
 /// Longest wait that a server can ask for.
-const LONGEST_RETRY_AFTER: Duration = Duration::from_secs(60 * 60);
+const MAX_RETRY_AFTER: Duration = Duration::from_secs(60 * 60);
 
 /// Most that is read of an answer, in bytes, so that its connection can be used again.
 const MAX_RESPONSE_BYTES: usize = 64 * 1024;
@@ -31,7 +31,7 @@ const MAX_RESPONSE_BYTES: usize = 64 * 1024;
 /// How much of an answer is quoted, in characters.
 const QUOTED_CHARACTERS: usize = 300;
 
-pub(super) type Timeout = DurationWithin<SHORTEST_TIMEOUT_MS, { 5 * 60 * 1000 }>;
+pub(super) type Timeout = DurationWithin<MIN_TIMEOUT_MS, { 5 * 60 * 1000 }>;
 
 /// How a server is reached, as it is written in a rules file.
 #[derive(Deserialize)]
@@ -160,8 +160,8 @@ impl Endpoint {
     fn no_response(&self, error: reqwest::Error) -> SendError {
         let server = self.server();
         if error.is_timeout() {
-            let limit = humantime::format_duration(self.timeout);
-            let cause = format!("{server} did not respond within {limit}");
+            let time_limit = humantime::format_duration(self.timeout);
+            let cause = format!("{server} did not respond within {time_limit}");
             return SendError::temporary(FailureKind::Timeout, cause);
         }
         let kind = if error.is_dns() {
@@ -205,7 +205,7 @@ fn retry_after(headers: &HeaderMap, body: &str, now: Timestamp) -> Option<Durati
 }
 
 fn bounded_wait(seconds: f64) -> Option<Duration> {
-    (seconds > 0.0).then(|| Duration::from_secs_f64(seconds.min(LONGEST_RETRY_AFTER.as_secs_f64())))
+    (seconds > 0.0).then(|| Duration::from_secs_f64(seconds.min(MAX_RETRY_AFTER.as_secs_f64())))
 }
 
 #[cfg(test)]

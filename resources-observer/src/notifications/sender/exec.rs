@@ -10,7 +10,7 @@ use resources_rules::bounded::DurationWithin;
 use serde::{Deserialize, Serialize};
 use toml::Spanned;
 
-use super::{FailureKind, SHORTEST_TIMEOUT_MS, SendError, one_line};
+use super::{FailureKind, MIN_TIMEOUT_MS, SendError, one_line};
 use crate::notifications::message::as_json;
 use crate::notifications::notification::{Listed, Notification};
 use crate::notifications::secret::{Hidden, Secrets};
@@ -19,7 +19,7 @@ use crate::program::{MAX_OUTPUT_BYTES, Program, ProgramError};
 /// How long a program may run by default.
 const TIMEOUT: Duration = Duration::from_secs(30);
 
-const LONGEST_TIMEOUT_MS: u64 = 60 * 60 * 1000;
+const MAX_TIMEOUT_MS: u64 = 60 * 60 * 1000;
 
 /// How much of what a program prints is logged, in bytes of each output.
 const LOGGED_BYTES: usize = 4 * 1024;
@@ -36,7 +36,7 @@ pub(super) struct ExecTable {
     env: BTreeMap<VariableName, Hidden>,
     #[serde(rename = "folder")]
     dir: Option<PathBuf>,
-    timeout: Option<DurationWithin<SHORTEST_TIMEOUT_MS, LONGEST_TIMEOUT_MS>>,
+    timeout: Option<DurationWithin<MIN_TIMEOUT_MS, MAX_TIMEOUT_MS>>,
 }
 
 #[derive(PartialEq, Eq, PartialOrd, Ord, Deserialize)]

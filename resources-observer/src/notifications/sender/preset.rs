@@ -104,8 +104,8 @@ impl Preset {
     }
 
     /// Most requests at a time that the service allows.
-    pub(in crate::notifications) const fn most_parallel(&self) -> usize {
-        self.kind.most_parallel
+    pub(in crate::notifications) const fn max_parallel(&self) -> usize {
+        self.kind.max_parallel
     }
 
     /// Whether the service has an incident for each alert, so that it needs a request for each.
@@ -128,7 +128,7 @@ impl Preset {
 
     pub(super) fn fits(&self, notification: &Notification) -> bool {
         (notification.alerts.len() == 1 || !self.opens_incidents())
-            && self.kind.longest.allows(&self.service.text(notification))
+            && self.kind.max_length.allows(&self.service.text(notification))
     }
 
     /// The body, without the keys in it.
@@ -142,7 +142,7 @@ impl Preset {
     fn request(&self, notification: &Notification) -> Option<Request> {
         self.service.request(Message {
             url: &self.endpoint.url,
-            text: self.kind.longest.cut(self.service.text(notification)),
+            text: self.kind.max_length.cut(self.service.text(notification)),
             dashboard_url: notification.dashboard_url.as_deref(),
             priority: self.priority,
             notification,

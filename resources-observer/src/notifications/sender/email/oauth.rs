@@ -70,7 +70,7 @@ impl OAuth {
     }
 
     /// How long [`token`](Self::token) takes at most.
-    pub(super) fn longest_request(&self) -> Duration {
+    pub(super) fn max_request_time(&self) -> Duration {
         2 * self.endpoint.timeout
     }
 

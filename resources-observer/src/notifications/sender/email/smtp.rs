@@ -28,7 +28,7 @@ const ABOUT_ADDRESS: [u16; 4] = [501, 550, 551, 553];
 const QUOTED_CHARACTERS: usize = 400;
 
 /// How long the answer to `QUIT` is waited for.
-const QUIT_LIMIT: Duration = Duration::from_secs(1);
+const QUIT_TIMEOUT: Duration = Duration::from_secs(1);
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "lowercase")]
@@ -159,9 +159,9 @@ impl Server {
         login: Option<Login>,
         envelope: (&Address, &Address),
         message: &[u8],
-        limit: Duration,
+        time_limit: Duration,
     ) -> Result<String, SendError> {
-        let outcome = self.converse(login.as_ref(), envelope, message, limit).await;
+        let outcome = self.converse(login.as_ref(), envelope, message, time_limit).await;
         let secrets = login.map(|login| login.secrets).unwrap_or_default();
         let shown = |text: &str| one_line(&secrets.masked(text), QUOTED_CHARACTERS);
         outcome.map(|response| shown(&response)).map_err(|error| {
@@ -175,7 +175,7 @@ impl Server {
         login: Option<&Login>,
         (from, to): (&Address, &Address),
         message: &[u8],
-        limit: Duration,
+        time_limit: Duration,
     ) -> Result<String, SendError> {
         let sending = async {
             let mut connection = self.connect().await?;
@@ -192,12 +192,15 @@ impl Server {
             let response = connection.message(message).await.map_err(about_content)?;
             Ok::<_, SendError>((response, connection))
         };
-        let (response, mut connection) = timeout(limit, sending).await.map_err(|_| {
-            let limit = humantime::format_duration(limit);
-            SendError::temporary(FailureKind::Timeout, format_args!("no response within {limit}"))
+        let (response, mut connection) = timeout(time_limit, sending).await.map_err(|_| {
+            let time_limit = humantime::format_duration(time_limit);
+            SendError::temporary(
+                FailureKind::Timeout,
+                format_args!("no response within {time_limit}"),
+            )
         })??;
         // The server has the e-mail, whatever it answers to that.
-        timeout(QUIT_LIMIT, connection.quit()).await.ok();
+        timeout(QUIT_TIMEOUT, connection.quit()).await.ok();
         Ok(format!("{} {}", response.code(), response.first_line().unwrap_or_default()))
     }
 

@@ -29,17 +29,17 @@ impl Request {
 
 /// The longest text that a service takes.
 #[derive(Clone, Copy)]
-pub(super) enum Longest {
+pub(super) enum MaxLength {
     /// In UTF-16, as these services count an emoji twice.
     Characters(usize),
     Bytes(usize),
 }
 
-impl Longest {
+impl MaxLength {
     pub(super) fn allows(self, text: &str) -> bool {
         match self {
-            Self::Characters(most) => text.encode_utf16().count() <= most,
-            Self::Bytes(most) => text.len() <= most,
+            Self::Characters(max) => text.encode_utf16().count() <= max,
+            Self::Bytes(max) => text.len() <= max,
         }
     }
 

@@ -11,7 +11,7 @@ use url::Url;
 
 use super::copied::Token;
 use super::priority::Scale;
-use super::request::{Longest, Message, Request};
+use super::request::{MaxLength, Message, Request};
 use crate::notifications::notification::Notification;
 use crate::notifications::sender::Retry;
 use crate::notifications::sender::endpoint::HttpResponse;
@@ -29,10 +29,10 @@ pub(super) struct Kind {
     pub(super) shown_paths: &'static [&'static str],
     /// So many segments are never cut off.
     pub(super) kept_segments: usize,
-    pub(super) longest: Longest,
+    pub(super) max_length: MaxLength,
     /// The default rate: no more than the service takes for long.
     pub(super) per_minute: usize,
-    pub(super) most_parallel: usize,
+    pub(super) max_parallel: usize,
     /// Whether it has an incident for each alert, so that it needs a request for each.
     pub(super) opens_incidents: bool,
     /// Whether an incident stays open when its alert ends for a reason that does not resolve it.
@@ -50,9 +50,9 @@ impl Kind {
             default_url: None,
             shown_paths: &[],
             kept_segments: 0,
-            longest: Longest::Bytes(16_000),
+            max_length: MaxLength::Bytes(16_000),
             per_minute: 60,
-            most_parallel: usize::MAX,
+            max_parallel: usize::MAX,
             opens_incidents: false,
             keeps_incidents_open: false,
             resend_every: None,

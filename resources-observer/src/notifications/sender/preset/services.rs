@@ -18,7 +18,7 @@ use super::copied::Token;
 #[cfg(test)]
 use super::form::{Field, Form};
 use super::priority::Scale;
-use super::request::{Longest, Message, Request, below, is_critical, with_link};
+use super::request::{MaxLength, Message, Request, below, is_critical, with_link};
 use super::service::{Kind, Service};
 
 macro_rules! register {

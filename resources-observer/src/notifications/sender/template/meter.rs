@@ -18,7 +18,7 @@ const MAX_VALUE_BYTES: usize = 4 << 20;
 const MAX_WRITTEN_BYTES: usize = 8 << 20;
 
 /// Most that all texts in use and all lists ever made may take together.
-const MAX_HELD_BYTES: usize = 64 << 20;
+const MAX_RETAINED_BYTES: usize = 64 << 20;
 
 /// What an item of a list or map counts for, beside its text.
 const ITEM_BYTES: usize = 16;
@@ -33,7 +33,7 @@ const LONG_TEXT_BYTES: usize = 256;
 const MAX_DEPTH: usize = 64;
 
 /// One step may read megabytes, so the number of steps does not limit the time.
-const TIME_LIMIT: Duration = Duration::from_secs(5);
+const RENDER_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The filters that check the operands of an instruction, and return them for `UnpackList`.
 pub(super) const OPERANDS: &str = "__operands";
@@ -101,7 +101,7 @@ impl Meter {
             list_bytes: 0,
         });
         // A machine that stalls must not cost a notification.
-        let is_over = meter.begun.elapsed() > TIME_LIMIT && thread_cpu_time() > TIME_LIMIT;
+        let is_over = meter.begun.elapsed() > RENDER_TIMEOUT && thread_cpu_time() > RENDER_TIMEOUT;
         if is_over { Err(too_long()) } else { Ok(meter) }
     }
 
@@ -149,11 +149,11 @@ impl Meter {
             }
             Ok(())
         })?;
-        if self.text_bytes + self.list_bytes > MAX_HELD_BYTES {
+        if self.text_bytes + self.list_bytes > MAX_RETAINED_BYTES {
             self.texts.retain(|_, text| Arc::strong_count(text) > 1);
             self.text_bytes = self.texts.values().map(|text| text.len()).sum();
         }
-        within(self.text_bytes + self.list_bytes, MAX_HELD_BYTES).map(drop)
+        within(self.text_bytes + self.list_bytes, MAX_RETAINED_BYTES).map(drop)
     }
 
     fn written(&mut self, value: &Value) -> Result<(), Error> {
@@ -187,14 +187,14 @@ fn walk(
 
 /// Beyond every limit when `value` is too large to measure.
 fn size(value: &Value) -> usize {
-    walk(value, 0, 0, &mut |_| Ok(())).unwrap_or(MAX_HELD_BYTES)
+    walk(value, 0, 0, &mut |_| Ok(())).unwrap_or(MAX_RETAINED_BYTES)
 }
 
 /// The size of a text, or of a list without what is in its items.
 fn length_bytes(value: &Value) -> usize {
     match (value.as_str(), value.len()) {
         (Some(text), _) => text.len(),
-        (None, Some(items)) => items.saturating_mul(ITEM_BYTES).min(MAX_HELD_BYTES),
+        (None, Some(items)) => items.saturating_mul(ITEM_BYTES).min(MAX_RETAINED_BYTES),
         (None, None) => size(value),
     }
 }

@@ -6,13 +6,13 @@ use serde::Deserialize;
 use serde_json::json;
 use url::Url;
 
-use super::{Kind, Longest, Message, Request, Scale, Service, with_link};
+use super::{Kind, MaxLength, Message, Request, Scale, Service, with_link};
 use crate::notifications::notification::Notification;
 use crate::notifications::sender::endpoint::HttpResponse;
 
 pub(super) const KIND: Kind = Kind {
     shown_paths: &["slack", "github"],
-    longest: Longest::Characters(2_000),
+    max_length: MaxLength::Characters(2_000),
     per_minute: 30,
     priorities: Some(Scale::CHAT),
     ..Kind::of::<Discord>()

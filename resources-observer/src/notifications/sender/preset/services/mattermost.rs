@@ -3,11 +3,12 @@
 use serde::Deserialize;
 use serde_json::json;
 
-use super::{Kind, Longest, Message, Request, Service, with_link};
+use super::{Kind, MaxLength, Message, Request, Service, with_link};
 use crate::notifications::notification::Notification;
 
 /// Servers with an old database schema split posts at 4,000 characters, even within a code block.
-pub(super) const KIND: Kind = Kind { longest: Longest::Bytes(3_900), ..Kind::of::<Mattermost>() };
+pub(super) const KIND: Kind =
+    Kind { max_length: MaxLength::Bytes(3_900), ..Kind::of::<Mattermost>() };
 
 const CLOSING_FENCE: &str = "\n```";
 
@@ -64,7 +65,7 @@ mod tests {
 
     #[test]
     fn a_truncated_code_block_is_closed() {
-        let text = with_closing_fence(KIND.longest.cut(code_block(&"@all ".repeat(1_000))));
+        let text = with_closing_fence(KIND.max_length.cut(code_block(&"@all ".repeat(1_000))));
         assert!(text.ends_with("…\n```") && text.len() <= 4_000);
     }
 }

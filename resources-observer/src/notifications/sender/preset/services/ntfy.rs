@@ -5,7 +5,7 @@ use reqwest::Method;
 use serde::Deserialize;
 use url::Url;
 
-use super::{Kind, Longest, Message, Request, Scale, Service, Token};
+use super::{Kind, MaxLength, Message, Request, Scale, Service, Token};
 use crate::notifications::notification::Outcome;
 use crate::notifications::sender::Retry;
 
@@ -13,7 +13,7 @@ pub(super) const KIND: Kind = Kind {
     shown_paths: &["json", "sse", "ws", "raw", "publish", "send", "trigger"],
     // A topic may have any name.
     kept_segments: 1,
-    longest: Longest::Bytes(4_095),
+    max_length: MaxLength::Bytes(4_095),
     per_minute: 12,
     priorities: Some(Scale {
         numbers: Some(1..=5),

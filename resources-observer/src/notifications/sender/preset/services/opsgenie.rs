@@ -7,13 +7,13 @@ use resources_core::contract::EndReason;
 use serde::Deserialize;
 use serde_json::json;
 
-use super::{Kind, Longest, Message, Request, Scale, Service, Token, below, is_critical};
+use super::{Kind, MaxLength, Message, Request, Scale, Service, Token, below, is_critical};
 use crate::notifications::sender::endpoint::HttpResponse;
 
 pub(super) const KIND: Kind = Kind {
     default_url: Some("https://api.opsgenie.com"),
     shown_paths: &["v2/alerts", "v1/json/*"],
-    longest: Longest::Characters(15_000),
+    max_length: MaxLength::Characters(15_000),
     opens_incidents: true,
     keeps_incidents_open: true,
     priorities: Some(Scale {
@@ -45,7 +45,7 @@ impl Service for Opsgenie {
             "alias": alert.id, "description": text, "entity": alert.host, "source": "Resources",
             "priority": format!("P{priority}"),
         });
-        body["message"] = Longest::Characters(130).cut(text).into();
+        body["message"] = MaxLength::Characters(130).cut(text).into();
         if let Some(dashboard_url) = dashboard_url {
             body["details"] = json!({"page": dashboard_url});
         }

@@ -4,13 +4,13 @@ use resources_model::zone::timestamp;
 use serde::Deserialize;
 use serde_json::json;
 
-use super::{Kind, Longest, Message, Request, Scale, Service, Token, below, is_critical};
+use super::{Kind, MaxLength, Message, Request, Scale, Service, Token, below, is_critical};
 use crate::notifications::sender::Retry;
 
 pub(super) const KIND: Kind = Kind {
     default_url: Some("https://events.pagerduty.com"),
     shown_paths: &["v2/enqueue", "integration/*/enqueue", "generic/*/create_event.json"],
-    longest: Longest::Characters(1_024),
+    max_length: MaxLength::Characters(1_024),
     per_minute: 120,
     opens_incidents: true,
     keeps_incidents_open: true,

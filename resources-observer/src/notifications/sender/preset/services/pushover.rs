@@ -3,15 +3,15 @@
 use serde::Deserialize;
 use serde_json::json;
 
-use super::{Kind, Longest, Message, Request, Scale, Service, Token, below};
+use super::{Kind, MaxLength, Message, Request, Scale, Service, Token, below};
 use crate::notifications::sender::Retry;
 
 pub(super) const KIND: Kind = Kind {
     default_url: Some("https://api.pushover.net"),
     shown_paths: &["1/messages.json"],
-    longest: Longest::Characters(1_024),
+    max_length: MaxLength::Characters(1_024),
     per_minute: 12,
-    most_parallel: 2,
+    max_parallel: 2,
     priorities: Some(Scale {
         numbers: Some(-2..=2),
         words: &["lowest", "low", "normal", "high", "emergency"],

@@ -3,10 +3,11 @@
 use serde::Deserialize;
 use serde_json::json;
 
-use super::{Kind, Longest, Message, Request, Service};
+use super::{Kind, MaxLength, Message, Request, Service};
 use crate::notifications::notification::Notification;
 
-pub(super) const KIND: Kind = Kind { longest: Longest::Characters(4_000), ..Kind::of::<Slack>() };
+pub(super) const KIND: Kind =
+    Kind { max_length: MaxLength::Characters(4_000), ..Kind::of::<Slack>() };
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]

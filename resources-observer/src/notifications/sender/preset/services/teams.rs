@@ -4,13 +4,13 @@ use reqwest::StatusCode;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
-use super::{Kind, Longest, Message, Request, Service};
+use super::{Kind, MaxLength, Message, Request, Service};
 use crate::notifications::notification::Outcome;
 use crate::notifications::sender::Retry;
 
 pub(super) const KIND: Kind = Kind {
     // Of 28 KB for the whole card, in which each line has about 80 bytes more.
-    longest: Longest::Bytes(6_000),
+    max_length: MaxLength::Bytes(6_000),
     per_minute: 30,
     ..Kind::of::<Teams>()
 };

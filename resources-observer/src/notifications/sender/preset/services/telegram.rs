@@ -3,14 +3,14 @@
 use serde::Deserialize;
 use serde_json::{Value, json};
 
-use super::{Kind, Longest, Message, Request, Scale, Service, Token, below};
+use super::{Kind, MaxLength, Message, Request, Scale, Service, Token, below};
 use crate::notifications::notification::Notification;
 use crate::notifications::secret::Hidden;
 
 pub(super) const KIND: Kind = Kind {
     default_url: Some("https://api.telegram.org"),
     shown_paths: &["bot*/*", "bot"],
-    longest: Longest::Characters(4_096),
+    max_length: MaxLength::Characters(4_096),
     per_minute: 20,
     priorities: Some(Scale::CHAT),
     ..Kind::of::<Telegram>()
