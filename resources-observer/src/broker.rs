@@ -128,8 +128,8 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn the_cause_distinguishes_an_absent_broker_from_one_that_blocks() {
         let link = || watch::channel(Link::since_now(LinkState::Up));
-        let ((bus, of_bus), (reports, of_reports)) = (link(), link());
-        let broker = Broker::new(of_bus, Some(of_reports));
+        let ((bus, bus_link), (reports, reports_link)) = (link(), link());
+        let broker = Broker::new(bus_link, Some(reports_link));
         let says = |expected: &str| {
             let state = broker.state();
             assert!(

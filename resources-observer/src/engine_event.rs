@@ -27,7 +27,7 @@ pub(crate) enum EngineEvent {
         /// How long the observer was down since the last of these events.
         absence_ms: u64,
         /// Present if any channel gets a summary.
-        outlook: Option<Box<Outlook>>,
+        summary_input: Option<Box<Outlook>>,
     },
 }
 

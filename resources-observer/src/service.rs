@@ -53,7 +53,7 @@ async fn observe(
     let broker = Broker::new(alerts_bus.link(), Some(publisher.link()));
     let (to_notifier, from_engine) = mpsc::channel(engine_event::MAX_WAITING);
     let (to_publish, heartbeats) = mpsc::channel(1);
-    let of_alerts = alerts::Wiring {
+    let engine_wiring = alerts::Wiring {
         is_dry_run: dry_run,
         reports: publisher.clone(),
         broker: broker.clone(),
@@ -73,13 +73,13 @@ async fn observe(
         active_config: active_config.clone(),
     };
     let _heartbeats = AbortOnDropHandle::new(tokio::spawn(heartbeats.publish()));
-    let following = tokio::spawn(follow(active_config.clone(), bus.clone(), dry_run));
-    let _following = AbortOnDropHandle::new(following);
+    let per_config = tokio::spawn(on_each_config(active_config.clone(), bus.clone(), dry_run));
+    let _per_config = AbortOnDropHandle::new(per_config);
     let alerts = async {
         let _stop_when_it_ends = stop.clone().drop_guard();
         alerts::run_with(
             active_config.clone(),
-            Some(of_alerts),
+            Some(engine_wiring),
             state.clone(),
             bus,
             alerts_bus.clone(),
@@ -109,13 +109,17 @@ async fn observe(
 }
 
 /// Logs the warnings about each version of the rules, and sends its heartbeat.
-async fn follow(mut active_config: watch::Receiver<ActiveConfig>, bus: Bus, is_dry_run: bool) {
+async fn on_each_config(
+    mut active_config: watch::Receiver<ActiveConfig>,
+    bus: Bus,
+    is_dry_run: bool,
+) {
     loop {
         let ActiveConfig { rules, channels } = active_config.borrow_and_update().clone();
         let channels = channels.unwrap_or_default();
-        let of_bus =
+        let bus_warnings =
             bus.inspectable().map_or_else(|| rules.warnings_without_broker(), |_| Vec::new());
-        for warning in [rules.warnings(), of_bus, channels.warnings()].concat() {
+        for warning in [rules.warnings(), bus_warnings, channels.warnings()].concat() {
             tracing::warn!("rules: {warning}");
         }
         tokio::select! {

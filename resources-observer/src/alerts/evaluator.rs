@@ -228,7 +228,7 @@ impl Evaluator {
     }
 
     /// A slow disk gets longer batches.
-    pub(super) fn note_write_time(&mut self, took: Duration) {
+    pub(super) fn adapt_batch_time(&mut self, took: Duration) {
         self.batch_time = batch_time(took, &BATCH_TIME);
     }
 
@@ -288,9 +288,9 @@ impl Evaluator {
             |(sent, at): &(_, Instant)| *sent == status && now.instant - *at < STATUS_EVERY;
         if !notifier.status.as_ref().is_some_and(is_known) {
             notifier.status = Some((status.clone(), now.instant));
-            let outlook = notifier.has_summaries.then(|| engine.outlook().into());
+            let summary_input = notifier.has_summaries.then(|| engine.outlook().into());
             let absence_ms = std::mem::take(&mut notifier.absence_ms);
-            events.push(EngineEvent::Status { status, absence_ms, outlook });
+            events.push(EngineEvent::Status { status, absence_ms, summary_input });
         }
         Ok(events)
     }

@@ -39,7 +39,7 @@ fn patterns_of(rules: &Rules) -> Vec<Pattern> {
 }
 
 /// Subscribes now, and returns the work that gives the events of the rules in force to the worker.
-pub(super) fn follow(
+pub(super) fn subscribe_and_forward(
     bus: Bus,
     mut active_config: watch::Receiver<ActiveConfig>,
     is_dry_run: bool,

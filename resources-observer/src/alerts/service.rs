@@ -77,7 +77,8 @@ pub(crate) async fn run_with(
     });
     // Before any link is up, so that a login without the rights for events is refused at each start.
     let (to_worker, events) = mpsc::channel(1);
-    let receiving = events::follow(bus.clone(), active_config.clone(), is_dry_run, to_worker);
+    let receiving =
+        events::subscribe_and_forward(bus.clone(), active_config.clone(), is_dry_run, to_worker);
     // These end when the set is dropped.
     let mut helpers = JoinSet::new();
     let reading = raised::read(alerts_bus.clone(), evaluator.empty_past(), stop.clone());
@@ -202,7 +203,7 @@ impl Worker {
             if self.evaluator.is_store_due(Now::read()) {
                 let begun = Instant::now();
                 self.store().await?;
-                self.evaluator.note_write_time(begun.elapsed());
+                self.evaluator.adapt_batch_time(begun.elapsed());
             }
             self.send_stored().await?;
         }

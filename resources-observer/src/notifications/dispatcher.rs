@@ -110,8 +110,8 @@ impl<T: Transport> Dispatcher<T> {
 
     /// Receives messages of the stream of alerts.
     pub(super) fn receive(&mut self, chunk: &Chunk, now: Now) {
-        self.follow_clock(now);
-        self.startup.note_link(chunk.link_is_up, now);
+        self.detect_clock_step(now);
+        self.startup.set_link(chunk.link_is_up, now);
         // The times of messages are in whole seconds.
         let sent_ms = chunk.deliveries.last().and_then(|last| last.timestamp_ms);
         let age = Duration::from_millis(sent_ms.map_or(0, |ms| now.ms.saturating_sub(ms)));
@@ -126,12 +126,11 @@ impl<T: Transport> Dispatcher<T> {
         }
     }
 
-    fn follow_clock(&mut self, now: Now) {
+    fn detect_clock_step(&mut self, now: Now) {
         let last = std::mem::replace(&mut self.last, now);
         let expected_ms = last.ms.saturating_add((now.instant - last.instant).as_millis() as u64);
         if now.ms.abs_diff(expected_ms) > CLOCK_STEP_MS {
-            self.notifier
-                .follow_clock_step(now.ms.cast_signed() - expected_ms.cast_signed(), now.ms);
+            self.notifier.shift_clock(now.ms.cast_signed() - expected_ms.cast_signed(), now.ms);
         }
     }
 
@@ -143,9 +142,9 @@ impl<T: Transport> Dispatcher<T> {
     pub(super) fn receive_event(&mut self, event: EngineEvent, now: Now) {
         match event {
             EngineEvent::Alert(alert) => self.delayed.push_back((now.instant + ALERT_DELAY, alert)),
-            EngineEvent::Status { status, absence_ms, outlook } => {
+            EngineEvent::Status { status, absence_ms, summary_input } => {
                 (self.engine, self.is_heartbeat_due) = (Some((status, now.instant)), true);
-                self.notifier.summarize(outlook.as_deref(), absence_ms, now.ms);
+                self.notifier.summarize(summary_input.as_deref(), absence_ms, now.ms);
             }
         }
     }
@@ -179,7 +178,7 @@ impl<T: Transport> Dispatcher<T> {
 
     /// Raises and clears the alerts about the hub, and forms the notifications that are due.
     pub(super) fn tick(&mut self, health: HubHealth<'_>, now: Now) {
-        self.follow_clock(now);
+        self.detect_clock_step(now);
         if self.startup.waits_until(now).is_some() {
             return;
         }
@@ -188,9 +187,9 @@ impl<T: Transport> Dispatcher<T> {
         let is_watched = rule.enabled && engine.is_some_and(|engine| !engine.has_pipeline_alert);
         let limit_ms = is_watched.then(|| rule.after_ms.saturating_add(AFTER_ENGINE_MS));
         self.notifier.evaluate_broker(health.broker, limit_ms, now.ms);
-        let of_engine = engine.and_then(|engine| engine.displaced.as_ref());
+        let engine_displaced = engine.and_then(|engine| engine.displaced.as_ref());
         let displaced: Vec<Displaced> =
-            of_engine.into_iter().chain(self.notifier.displaced()).cloned().collect();
+            engine_displaced.into_iter().chain(self.notifier.displaced()).cloned().collect();
         self.notifier.evaluate_storage(health.disk, &displaced, now.ms);
         self.notifier.evaluate_certificates(health.certificates, now.ms);
         // A backlog may hold a silence for an alert of the engine, which therefore waits.

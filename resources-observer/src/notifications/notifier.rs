@@ -278,7 +278,7 @@ impl Notifier {
             Ok(ReportMessage { alert_update: Some(update), .. }) => {
                 self.router.alert(*update, None, now_ms, routed);
             }
-            Ok(ReportMessage { removal: Some(removal), .. }) => self.follow_removal(&removal),
+            Ok(ReportMessage { removal: Some(removal), .. }) => self.apply_removal(&removal),
             Ok(ReportMessage { report, sign_of_life, .. }) => {
                 sign_of_life.iter().for_each(|heartbeat| self.adopt_deliveries(heartbeat));
                 self.router.report(&report, now_ms, routed);
@@ -288,19 +288,19 @@ impl Notifier {
         Ok(())
     }
 
-    pub(super) fn follow_removal(&mut self, removal: &Removal) {
+    pub(super) fn apply_removal(&mut self, removal: &Removal) {
         if let Some(successor) = &removal.successor {
             if self.config.channels.iter().any(|it| it.sender.resend_every().is_some()) {
                 self.router.keep_first_host(&removal.host);
             }
             self.router.rename(&removal.host, successor);
         }
-        self.own.ledgers.values_mut().for_each(|ledger| ledger.follow(removal));
+        self.own.ledgers.values_mut().for_each(|ledger| ledger.apply_removal(removal));
         (self.own.has_changes, self.has_changes) = (true, true);
     }
 
     /// Our clock was moved by `by_ms` to `now_ms`.
-    pub(super) fn follow_clock_step(&mut self, by_ms: i64, now_ms: u64) {
+    pub(super) fn shift_clock(&mut self, by_ms: i64, now_ms: u64) {
         self.router.shift_waits(by_ms, now_ms);
         self.started_ms = self.started_ms.saturating_add_signed(by_ms);
     }
@@ -329,7 +329,7 @@ impl Notifier {
 
     /// Does what is due at `now_ms`: ends silences, makes notifications of groups.
     pub(super) fn tick(&mut self, now_ms: u64) {
-        self.has_changes |= self.router.follow_clock(now_ms);
+        self.has_changes |= self.router.rewind_to_clock(now_ms);
         self.end_silences(now_ms);
         let mut routed = Vec::new();
         let waits_ms =

@@ -131,7 +131,7 @@ impl Group {
         self.alerts.iter().any(|Listed { alert, .. }| (&alert.host, &alert.resource) == about)
     }
 
-    fn note_end(&mut self, began_in: u64, listed_id: Option<&str>) {
+    fn record_end(&mut self, began_in: u64, listed_id: Option<&str>) {
         let at = self.ends.iter().position(|ends| ends.began_in == began_in).unwrap_or_else(|| {
             self.ends.push(Ends { began_in, listed: Vec::new(), not_listed: 0 });
             self.ends.len() - 1
@@ -179,7 +179,7 @@ impl Outbox {
         }
         let (number, has_capacity) = (group.number, group.alerts.len() < limits.listed);
         if let Some(began_in) = began_in.filter(|began_in| *began_in != number) {
-            group.note_end(began_in, has_capacity.then_some(&listed.alert.id));
+            group.record_end(began_in, has_capacity.then_some(&listed.alert.id));
         }
         group.counts.add(listed.alert.state);
         if has_capacity {
@@ -282,7 +282,7 @@ impl Outbox {
         limits: &Limits,
         dashboard_url: Option<&Url>,
     ) -> Option<&Formed> {
-        self.follow_clock(now_ms);
+        self.limit_waits(now_ms);
         if self.due_ms(limits)? > now_ms {
             return None;
         }
@@ -313,7 +313,7 @@ impl Outbox {
     }
 
     /// Shortens waits that would last longer because the clock was set back.
-    fn follow_clock(&mut self, now_ms: u64) {
+    fn limit_waits(&mut self, now_ms: u64) {
         self.formed_ms.retain(|formed_ms| *formed_ms <= now_ms);
         for group in self.queue.iter_mut().chain(&mut self.group) {
             group.due_ms = group.due_ms.min(now_ms.saturating_add(group.window_ms));
@@ -329,7 +329,7 @@ impl Outbox {
     /// Drops the waiting ends and reminders of alerts that began in the group `began_in`, if their
     /// beginning `is_lost`. That gets the id of each end, or `None` for those that are only counted.
     /// `raised` are the ids of such alerts that have no end yet.
-    pub(super) fn drop_followers(
+    pub(super) fn drop_later_messages(
         &mut self,
         began_in: u64,
         raised: Vec<Box<str>>,

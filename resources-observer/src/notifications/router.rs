@@ -172,7 +172,7 @@ impl Router {
 
     /// Moves the first start to before `now_ms`, so that no alert looks older after our clock was
     /// set back. Says whether it was.
-    pub(super) fn follow_clock(&mut self, now_ms: u64) -> bool {
+    pub(super) fn rewind_to_clock(&mut self, now_ms: u64) -> bool {
         let was_set_back = now_ms < self.since_ms;
         if was_set_back {
             self.since_ms = now_ms.saturating_sub(CLOCK_SLACK_MS);
@@ -188,7 +188,7 @@ impl Router {
         now_ms: u64,
         notified: &mut Vec<NotifiedAlert>,
     ) {
-        self.follow_clock(now_ms);
+        self.rewind_to_clock(now_ms);
         let context = &mut Context { trace, now_ms, notified };
         if alert.is_update {
             return self.update(&alert, context);
@@ -249,7 +249,7 @@ impl Router {
     fn begin(&mut self, alert: AlertMessage, context: &mut Context<'_>) {
         let trace = context.trace;
         if alert.kind == AlertKind::Restarted {
-            self.note_restart(alert.timestamp_ms.min(context.now_ms));
+            self.record_restart(alert.timestamp_ms.min(context.now_ms));
         }
         let notified = if alert.timestamp_ms < self.since_ms {
             Notified::Never
@@ -294,7 +294,7 @@ impl Router {
         {
             self.finished.push(alert.clone());
         }
-        self.follow_incidents(episode.as_ref(), &alert, context);
+        self.update_incidents(episode.as_ref(), &alert, context);
         self.replaced = episode.clone().filter(|_| alert.reason == Some(EndReason::Replaced));
         let is_silenced = self.silences.cover(&alert, context.now_ms);
         let Some(mut episode) = episode else {
@@ -352,7 +352,7 @@ impl Router {
 
     /// Notifies of what silences held back that are over by now.
     pub(super) fn tick(&mut self, now_ms: u64, notified: &mut Vec<NotifiedAlert>) {
-        self.follow_clock(now_ms);
+        self.rewind_to_clock(now_ms);
         let ended = self.silences.end_due(now_ms, &mut self.changes.silences);
         if ended.is_empty() {
             return;

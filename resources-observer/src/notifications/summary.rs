@@ -110,8 +110,8 @@ impl Problem {
 }
 
 impl Ledger {
-    pub(super) fn new(outlook: &Outlook, since_ms: u64) -> Self {
-        let mut disks = outlook.disks.clone();
+    pub(super) fn new(summary_input: &Outlook, since_ms: u64) -> Self {
+        let mut disks = summary_input.disks.clone();
         disks.sort_by(|one, other| other.2.total_cmp(&one.2));
         disks.truncate(MAX_ENTRIES);
         Self { since_ms, disks, ..Self::default() }
@@ -151,7 +151,7 @@ impl Ledger {
     }
 
     /// Moves the entries of a renamed host to its new name, and drops those of a removed one.
-    pub(super) fn follow(&mut self, Removal { host, successor, .. }: &Removal) {
+    pub(super) fn apply_removal(&mut self, Removal { host, successor, .. }: &Removal) {
         let problems: Vec<_> = self.problems.extract_if(.., |it| it.alert.host == *host).collect();
         let disks: Vec<_> = self.disks.extract_if(.., |(of, ..)| of == host).collect();
         let Some(successor) = successor else { return };
@@ -167,7 +167,7 @@ impl Ledger {
         schedule: Schedule,
         mut open: Vec<AlertMessage>,
         silences: &Silences,
-        outlook: &Outlook,
+        summary_input: &Outlook,
         now_ms: u64,
     ) -> Summary {
         let period_ms = now_ms.saturating_sub(self.since_ms).max(1);
@@ -180,7 +180,7 @@ impl Ledger {
         // A host may have been given its display name after its alert was raised.
         let past = self.problems.iter_mut().map(|problem| &mut problem.alert);
         for alert in past.chain(&mut open).filter(|it| AlertSubject::of(it).is_of_host()) {
-            alert.display_name = outlook.rules.display_name(&alert.host).cloned();
+            alert.display_name = summary_input.rules.display_name(&alert.host).cloned();
         }
         let open: Vec<String> = open
             .into_iter()
@@ -208,14 +208,15 @@ impl Ledger {
             recurring.len()
         );
 
-        let (hosts, checks) = (counted(outlook.hosts, "host"), counted(outlook.checks, "check"));
+        let (hosts, checks) =
+            (counted(summary_input.hosts, "host"), counted(summary_input.checks, "check"));
         let mut lines = vec![format!("The last {} of {hosts} and {checks}.", duration(period_ms))];
         for (heading, entries) in [
             ("Open", open),
             ("Recurring", recurring),
             ("Uptime", self.uptime(period_ms)),
-            ("Disks that are filling", self.filling(outlook, period_ms)),
-            ("Certificates", certificates(outlook)),
+            ("Disks that are filling", self.filling(summary_input, period_ms)),
+            ("Certificates", certificates(summary_input)),
         ] {
             lines.extend((!entries.is_empty()).then(|| format!("{heading}:")));
             lines.extend(
@@ -256,14 +257,14 @@ impl Ledger {
         if lines.is_empty() { vec!["no outages".to_owned()] } else { lines }
     }
 
-    fn filling(&self, outlook: &Outlook, period_ms: u64) -> Vec<String> {
+    fn filling(&self, summary_input: &Outlook, period_ms: u64) -> Vec<String> {
         let period_days =
             Duration::from_millis(period_ms).div_duration_f64(Duration::from_millis(DAY_MS));
-        let filling = outlook.disks.iter().filter_map(|(host, disk, used)| {
+        let filling = summary_input.disks.iter().filter_map(|(host, disk, used)| {
             let (.., before) = self.disks.iter().find(|it| (&it.0, &it.1) == (host, disk))?;
             let days = ((100.0 - used) / (used - before) * period_days).ceil().max(1.0);
             let unit = if days > 1.0 { "days" } else { "day" };
-            let host = outlook.rules.title(host);
+            let host = summary_input.rules.title(host);
             (used - before >= 0.1 && days <= FILLING_DAYS)
                 .then(|| (days, format!("{disk} on {host}: {used:.0}%, full within {days} {unit}")))
         });
@@ -271,13 +272,13 @@ impl Ledger {
     }
 }
 
-fn certificates(outlook: &Outlook) -> Vec<String> {
+fn certificates(summary_input: &Outlook) -> Vec<String> {
     let line = |(check, days): &(Box<str>, f64)| match days {
         2.0.. => (*days, format!("{check}: expires in {} days", days.floor())),
         0.0.. => (*days, format!("{check}: expires in {} h", (days * 24.0).floor())),
         _ => (*days, format!("{check}: has expired")),
     };
-    soonest_first(outlook.certificates.iter().map(line).collect())
+    soonest_first(summary_input.certificates.iter().map(line).collect())
 }
 
 fn soonest_first(mut lines: Vec<(f64, String)>) -> Vec<String> {

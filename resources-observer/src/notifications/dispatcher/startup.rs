@@ -31,7 +31,7 @@ impl Startup {
         Self { started: now, connected_at: None, past: Now { ms: 0, ..now } }
     }
 
-    pub(super) fn note_link(&mut self, is_up: bool, now: Now) {
+    pub(super) fn set_link(&mut self, is_up: bool, now: Now) {
         if is_up && self.connected_at.is_none() {
             (self.connected_at, self.past.instant) = (Some(now.instant), now.instant);
         }

@@ -110,9 +110,9 @@ impl Notifier {
                 listeners.insert(channel.name.clone(), target.group_ms);
             }
             self.router.add_listeners(id, listeners);
-            self.router.note_beginning(id, &receiver.key, Beginning::In(0));
-            self.router.note_announcement(id, &receiver.key);
-            self.router.note_escalation(id, delivery.unacknowledged_ms.unwrap_or(0));
+            self.router.record_beginning(id, &receiver.key, Beginning::In(0));
+            self.router.record_announcement(id, &receiver.key);
+            self.router.record_escalation(id, delivery.unacknowledged_ms.unwrap_or(0));
         }
     }
 

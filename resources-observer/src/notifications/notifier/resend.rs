@@ -79,7 +79,7 @@ impl Notifier {
                     || episode.beginnings.is_empty() && !listeners.contains_key(name);
                 let has_it = upgraded.contains(&index) && was_noted;
                 let beginning = if has_it { Beginning::In(0) } else { Beginning::Due };
-                self.router.note_beginning(&alert.id, &receiver.key, beginning);
+                self.router.record_beginning(&alert.id, &receiver.key, beginning);
                 self.receivers[index].resend.has_all_due = false;
             }
             self.router.add_listeners(&alert.id, listeners);
@@ -148,7 +148,7 @@ impl Notifier {
         let Some(formed) = self.receivers[receiver].outbox.settle(id) else { return };
         let alerts = &formed.notification.alerts;
         for (at, listed) in alerts.iter().enumerate().filter(|(_, listed)| !listed.is_refresh) {
-            self.note_delivery(
+            self.record_delivery(
                 receiver,
                 listed,
                 undelivered.is_some_and(|it| it.listed.contains(&at)),
@@ -238,7 +238,7 @@ impl Notifier {
             };
             resend.refused = Some(Pause { from_ms: now_ms, length_ms });
         }
-        state.outbox.drop_followers(*number, raised, is_lost);
+        state.outbox.drop_later_messages(*number, raised, is_lost);
         if !was_away {
             return;
         }

@@ -137,8 +137,8 @@ impl Notifier {
         };
         if let Some(id) = raised_id {
             let key = &self.config.receivers[receiver].key;
-            self.router.note_beginning(&id, key, beginning);
-            self.router.note_announcement(&id, key);
+            self.router.record_beginning(&id, key, beginning);
+            self.router.record_announcement(&id, key);
         }
         (state.has_changes, self.has_changes) = (true, true);
     }

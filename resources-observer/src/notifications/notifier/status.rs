@@ -63,7 +63,7 @@ impl Notifier {
     }
 
     /// Notes for the dashboard that `listed` was delivered, or `has_failed`.
-    pub(super) fn note_delivery(
+    pub(super) fn record_delivery(
         &mut self,
         receiver: usize,
         listed: &Listed,

@@ -32,7 +32,7 @@ impl Notifier {
     /// Sends the summaries that are due. The observer was down for `absence_ms` since the last call.
     pub(in crate::notifications) fn summarize(
         &mut self,
-        outlook: Option<&Outlook>,
+        summary_input: Option<&Outlook>,
         absence_ms: u64,
         now_ms: u64,
     ) {
@@ -45,18 +45,20 @@ impl Notifier {
             is_wanted && !ledger.is_from_the_future(now_ms)
         });
         for (index, channel) in config.channels.iter().enumerate() {
-            let Some((outlook, schedule)) = outlook.zip(channel.summary) else { continue };
+            let Some((summary_input, schedule)) = summary_input.zip(channel.summary) else {
+                continue;
+            };
             if !self.needs_new_ledger(channel, now_ms) {
                 continue;
             }
             self.own.has_changes = true;
             let Some(ledger) =
-                self.own.ledgers.insert(channel.name.clone(), Ledger::new(outlook, now_ms))
+                self.own.ledgers.insert(channel.name.clone(), Ledger::new(summary_input, now_ms))
             else {
                 continue;
             };
             let (open, silences) = (self.router.all_raised(), &self.router.silences);
-            let summary = ledger.close(schedule, open, silences, outlook, now_ms);
+            let summary = ledger.close(schedule, open, silences, summary_input, now_ms);
             let notification =
                 Notification::of_summary(&channel.name, summary, config.dashboard_url.as_ref());
             for (at, _) in config.receivers.iter().enumerate().filter(|(_, it)| it.channel == index)

@@ -48,7 +48,7 @@ impl Beginnings {
 impl Router {
     /// Notes where a message of the raised alert `id` is, unless an earlier one is on its way or was
     /// delivered.
-    pub(in crate::notifications) fn note_beginning(
+    pub(in crate::notifications) fn record_beginning(
         &mut self,
         id: &str,
         receiver: &str,
@@ -63,7 +63,7 @@ impl Router {
     }
 
     /// Notes that a receiver is sent the active alert `id` while its problem is present.
-    pub(in crate::notifications) fn note_announcement(&mut self, id: &str, receiver: &str) {
+    pub(in crate::notifications) fn record_announcement(&mut self, id: &str, receiver: &str) {
         let is_present_outage = |it: &&mut Episode| {
             let progress = it.current().progress();
             is_outage(it.raised.kind) && !progress.is_dormant()
@@ -110,7 +110,7 @@ impl Router {
                 && is_retried(&episode.raised.id)
         });
         let ids: Vec<_> = refused.map(|episode| episode.raised.id.clone()).collect();
-        ids.iter().for_each(|id| self.note_beginning(id, receiver, Beginning::Due));
+        ids.iter().for_each(|id| self.record_beginning(id, receiver, Beginning::Due));
     }
 
     /// The ids of the raised alerts that a receiver has or is being sent.

@@ -33,7 +33,7 @@ impl Router {
     }
 
     /// An earlier process has escalated the active alert `id` after `waited_ms`.
-    pub(in crate::notifications) fn note_escalation(&mut self, id: &str, waited_ms: u64) {
+    pub(in crate::notifications) fn record_escalation(&mut self, id: &str, waited_ms: u64) {
         if let Some(episode) = self.active.get_mut(id) {
             episode.escalated_ms = episode.escalated_ms.max(waited_ms);
             self.changes.episodes.insert(id.into());

@@ -24,7 +24,7 @@ pub(in crate::notifications) struct Incidents {
 
 impl Router {
     /// Resolves the open incidents that `end` shows to be over, or notes that it leaves one open.
-    pub(super) fn follow_incidents(
+    pub(super) fn update_incidents(
         &mut self,
         episode: Option<&Episode>,
         end: &AlertMessage,

@@ -14,7 +14,7 @@ fn is_of_check(alert: &Alert) -> bool {
 
 impl Router {
     /// Begins the wait after a reboot. Further restarts do not extend it.
-    pub(super) fn note_restart(&mut self, at_ms: u64) {
+    pub(super) fn record_restart(&mut self, at_ms: u64) {
         self.restarted_ms =
             self.restarted_ms.filter(|ms| at_ms.abs_diff(*ms) < REBOOT_WAIT_MS).or(Some(at_ms));
     }

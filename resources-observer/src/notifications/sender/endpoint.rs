@@ -190,18 +190,18 @@ async fn read_some(raw_response: &mut Response) -> String {
 
 /// How long a server asks to wait: by the header, or in the body as Discord, Telegram and Matrix do.
 fn retry_after(headers: &HeaderMap, body: &str, now: Timestamp) -> Option<Duration> {
-    let of_header = || {
+    let from_header = || {
         let text = headers.get(RETRY_AFTER)?.to_str().ok()?.trim();
         let date = || DateTimeParser::new().parse_timestamp(text).ok();
         text.parse().ok().or_else(|| Some(date()?.duration_since(now).as_secs_f64()))
     };
-    let of_body = || {
+    let from_body = || {
         let body: Value = serde_json::from_str(body).ok()?;
         let fields =
             [("/retry_after", 1.0), ("/parameters/retry_after", 1.0), ("/retry_after_ms", 1e-3)];
         fields.into_iter().find_map(|(path, unit)| Some(body.pointer(path)?.as_f64()? * unit))
     };
-    bounded_wait(of_header().or_else(of_body)?)
+    bounded_wait(from_header().or_else(from_body)?)
 }
 
 fn bounded_wait(seconds: f64) -> Option<Duration> {

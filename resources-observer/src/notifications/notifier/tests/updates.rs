@@ -84,7 +84,7 @@ fn only_a_channel_that_asks_gets_log_lines() {
 #[test]
 fn a_summary_reports_its_period_once_also_after_a_restart() {
     let rules = "reaction.mail = { type = 'log', summary = 'daily', summary_at = '00:00' }";
-    let outlook = |used| Outlook {
+    let summary_input = |used| Outlook {
         hosts: 2,
         checks: 1,
         disks: [("/", 95.0), ("/var", used)]
@@ -94,7 +94,7 @@ fn a_summary_reports_its_period_once_also_after_a_restart() {
         certificates: vec![("shop".into(), 12.5)],
     };
     let mut stage = Stage::new(rules);
-    stage.notifier.summarize(Some(&outlook(70.0)), 0, 0);
+    stage.notifier.summarize(Some(&summary_input(70.0)), 0, 0);
     for (id, since_ms) in [("a", 0), ("b", 60 * MINUTE_MS)] {
         stage.now_ms = since_ms + 6 * MINUTE_MS;
         for state in ["raised", "cleared"] {
@@ -107,7 +107,7 @@ fn a_summary_reports_its_period_once_also_after_a_restart() {
     stage.receive("memory", json!({"percentage": 93}));
     stage.restart(rules);
     for (absence_ms, now_ms) in [(MINUTE_MS, DAY_MS - 1), (0, DAY_MS), (0, DAY_MS + 1)] {
-        stage.notifier.summarize(Some(&outlook(75.0)), absence_ms, now_ms);
+        stage.notifier.summarize(Some(&summary_input(75.0)), absence_ms, now_ms);
     }
     let [(_, Formed { notification, .. })] = &*stage.notifier.take_notifications() else {
         panic!("not one summary")
@@ -168,7 +168,7 @@ fn a_summary_follows_the_rename_and_the_removal_of_a_host() {
     let uptime = |successor: Option<&str>| {
         let removal = json!({"host": "db", "successor": successor, "timestamp_ms": 0});
         uptime_after_an_outage(&[], |stage| {
-            stage.notifier.follow_removal(&from_value(removal).unwrap());
+            stage.notifier.apply_removal(&from_value(removal).unwrap());
         })
     };
     assert_eq!(uptime(Some("db-2")), "• db-2: 97.91%, down for 30 min");
@@ -180,7 +180,7 @@ fn alertmanager_keeps_the_labels_of_an_alert_whose_host_is_renamed() {
     let mut stage = Stage::new(&channel("am", "alertmanager", ""));
     stage.raise("a");
     stage.calls();
-    stage.notifier.follow_removal(
+    stage.notifier.apply_removal(
         &from_value(json!({"host": "db", "successor": "sql", "timestamp_ms": 1})).unwrap(),
     );
     stage.receive("a", json!({"host": "sql", "state": "cleared"}));

@@ -301,7 +301,7 @@ fn largest_number(arguments: &[Value]) -> Option<usize> {
 
 /// The widths and precisions in `format`, and the values of `%(name)s`, which may be repeated.
 fn format_growth(format: &str, arguments: &[Value]) -> usize {
-    let of_field = |field: &str| {
+    let field_bytes = |field: &str| {
         let (value_bytes, rest) = match field.strip_prefix('(').and_then(|it| it.split_once(')')) {
             Some((name, rest)) => {
                 let value = arguments.first().and_then(|values| values.get_attr(name).ok());
@@ -315,7 +315,7 @@ fn format_growth(format: &str, arguments: &[Value]) -> usize {
     };
     let mut bytes = 0_usize;
     for field in format.replace("%%", "").split('%').skip(1) {
-        bytes = bytes.saturating_add(of_field(field));
+        bytes = bytes.saturating_add(field_bytes(field));
         if bytes > MAX_VALUE_BYTES {
             break;
         }

@@ -19,7 +19,7 @@ pub(super) const KIND: Kind = Kind {
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct Telegram {
-    #[serde(deserialize_with = "of_bot")]
+    #[serde(deserialize_with = "deserialize_bot_token")]
     token: Token,
     chat: Chat,
     topic: Option<Topic>,
@@ -53,7 +53,7 @@ impl Service for Telegram {
 }
 
 /// Without the `bot` that stands before it in Telegram's URLs. The token begins with a digit.
-fn of_bot<'de, D: serde::Deserializer<'de>>(written: D) -> Result<Token, D::Error> {
+fn deserialize_bot_token<'de, D: serde::Deserializer<'de>>(written: D) -> Result<Token, D::Error> {
     let Token(token) = Token::deserialize(written)?;
     let bare = token.strip_prefix("bot").filter(|bare| bare.starts_with(char::is_numeric));
     Ok(Token(bare.unwrap_or(&token).into()))
