@@ -36,9 +36,9 @@ pub(crate) mod secret;
 mod sender;
 mod service;
 mod summary;
+mod test_notification;
 #[cfg(feature = "test-support")]
 pub(crate) mod test_support;
-mod trial;
 mod values;
 mod warnings;
 

@@ -26,7 +26,7 @@ use crate::filter::Filter;
 
 /// Most alerts listed in all notifications of a reaction that are in flight: they are stored
 /// together whenever one of them changes.
-const MAX_LISTED_UNDER_WAY: usize = 2_000;
+const MAX_LISTED_IN_FLIGHT: usize = 2_000;
 
 /// Reactions and the routes that lead to them.
 #[derive(Debug, Default)]
@@ -329,11 +329,11 @@ fn channel(name: &Spanned<Cow<'_, str>>, table: Spanned<DeValue<'_>>) -> Result<
         per_alert,
     };
     let Limits { parallel, listed, .. } = limits;
-    if parallel * listed > MAX_LISTED_UNDER_WAY {
+    if parallel * listed > MAX_LISTED_IN_FLIGHT {
         let reason = format!(
-            "parallel times list is at most {MAX_LISTED_UNDER_WAY}, not {parallel} times {listed}; \
+            "parallel times list is at most {MAX_LISTED_IN_FLIGHT}, not {parallel} times {listed}; \
              with parallel = {parallel}, list is at most {}",
-            MAX_LISTED_UNDER_WAY / parallel
+            MAX_LISTED_IN_FLIGHT / parallel
         );
         let at = common.list.map_or(name.span(), |list| list.span()).start;
         return Err(Mistake::at(at, reason));

@@ -11,9 +11,9 @@ use tokio::runtime::Handle;
 use tokio::sync::{mpsc, watch};
 use tokio_util::sync::CancellationToken;
 
-use super::delivery::{Assignment, DeliveryWorker, Outcome, Transport};
+use super::delivery::{Assignment, DeliveryEvent, DeliveryWorker, Transport};
 use super::metrics::ChannelMetrics;
-use super::outbox::{Formed, MAX_PARALLEL};
+use super::outbox::{InFlight, MAX_PARALLEL};
 use super::{Config, Mode};
 
 /// The delivery workers, as the notifier's thread sees them.
@@ -26,7 +26,7 @@ pub(super) struct Deliveries<T> {
     bus: Bus,
     /// That of the service: the notifier's thread has no network, and may block.
     runtime: Handle,
-    outcomes: mpsc::Sender<(u64, Outcome)>,
+    delivery_events: mpsc::Sender<(u64, DeliveryEvent)>,
     failures: mpsc::Sender<Failure>,
     stop: CancellationToken,
 }
@@ -35,7 +35,7 @@ struct Started {
     key: Box<str>,
     number: u64,
     assignment: watch::Sender<Assignment>,
-    queue: mpsc::Sender<Formed>,
+    queue: mpsc::Sender<InFlight>,
 }
 
 impl<T: Transport> Deliveries<T> {
@@ -45,7 +45,7 @@ impl<T: Transport> Deliveries<T> {
         transport: T,
         mode: Mode,
         bus: Bus,
-        outcomes: mpsc::Sender<(u64, Outcome)>,
+        delivery_events: mpsc::Sender<(u64, DeliveryEvent)>,
         failures: mpsc::Sender<Failure>,
         stop: CancellationToken,
     ) -> Self {
@@ -57,7 +57,7 @@ impl<T: Transport> Deliveries<T> {
             mode,
             bus,
             runtime,
-            outcomes,
+            delivery_events,
             failures,
             stop,
         }
@@ -91,7 +91,7 @@ impl<T: Transport> Deliveries<T> {
             assignment: assignment.subscribe(),
             mode: self.mode,
             publisher: self.bus.isolated_publisher(),
-            outcomes: self.outcomes.clone(),
+            delivery_events: self.delivery_events.clone(),
             metrics,
             not_before: Mutex::default(),
             stop: self.stop.clone(),
@@ -107,7 +107,7 @@ impl<T: Transport> Deliveries<T> {
         self.workers.iter().position(|worker| worker.number == number)
     }
 
-    pub(super) fn send(&self, receiver: usize, notification: Formed) {
+    pub(super) fn send(&self, receiver: usize, notification: InFlight) {
         // There is room. It fails only when the worker ended, which stops the service; the next start
         // sends the notification.
         self.workers[receiver].queue.try_send(notification).ok();
@@ -115,7 +115,7 @@ impl<T: Transport> Deliveries<T> {
 
     /// Lets the channel of outcomes end with the last worker.
     pub(super) fn close(&mut self) {
-        self.outcomes = mpsc::channel(1).0;
+        self.delivery_events = mpsc::channel(1).0;
     }
 }
 

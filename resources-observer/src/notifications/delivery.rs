@@ -16,7 +16,7 @@ use tokio_util::sync::CancellationToken;
 use super::message::{as_json, message};
 use super::metrics::ChannelMetrics;
 use super::notification::Notification;
-use super::outbox::Formed;
+use super::outbox::InFlight;
 use super::sender::{FailureKind, Retry, SendError, Sender, Sent};
 use super::{Channel, Config, Mode};
 
@@ -71,7 +71,7 @@ impl Transport for Network {
 }
 
 /// The report of a worker to the notifier.
-pub(super) enum Outcome {
+pub(super) enum DeliveryEvent {
     /// The notification is retried.
     Failed {
         cause: String,
@@ -103,14 +103,14 @@ pub(super) struct Undelivered {
     pub(super) listed: BTreeSet<usize>,
     /// Whether those that it only counts are among them.
     pub(super) not_listed: bool,
-    pub(super) again: Again,
+    pub(super) resend_policy: ResendPolicy,
     /// Why the last of them was rejected.
     pub(super) cause: String,
 }
 
 /// When rejected alerts are sent again, if they are still raised.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub(super) enum Again {
+pub(super) enum ResendPolicy {
     /// The receiver was away.
     Soon,
     /// It refused them.
@@ -156,7 +156,7 @@ pub(super) struct DeliveryWorker<T> {
     /// For reactions that publish, and for rejecting. Isolated from the publisher of alerts, which
     /// must not wait when the broker refuses either.
     pub(super) publisher: Publisher,
-    pub(super) outcomes: mpsc::Sender<(u64, Outcome)>,
+    pub(super) delivery_events: mpsc::Sender<(u64, DeliveryEvent)>,
     pub(super) metrics: ChannelMetrics,
     /// The receiver asked not to be called before this.
     pub(super) not_before: Mutex<Option<Instant>>,
@@ -165,7 +165,7 @@ pub(super) struct DeliveryWorker<T> {
 
 impl<T: Transport> DeliveryWorker<T> {
     /// Sends notifications until `stop`, as many at a time as the reaction allows.
-    pub(super) async fn run(self, mut notifications: mpsc::Receiver<Formed>) {
+    pub(super) async fn run(self, mut notifications: mpsc::Receiver<InFlight>) {
         let mut sending = FuturesUnordered::new();
         loop {
             let has_capacity = sending.len() < self.assigned().channel().limits.parallel;
@@ -174,7 +174,7 @@ impl<T: Transport> DeliveryWorker<T> {
                 () = self.stop.cancelled() => break,
                 Some(()) = sending.next() => {}
                 next = notifications.recv(), if has_capacity => match next {
-                    Some(formed) if !self.is_removed() => sending.push(self.deliver(formed.notification)),
+                    Some(outgoing) if !self.is_removed() => sending.push(self.deliver(outgoing.notification)),
                     _ => break,
                 },
             }
@@ -215,7 +215,7 @@ impl<T: Transport> DeliveryWorker<T> {
         if let Ok(undelivered) = outcome {
             let settled = Settled { id: notification.id, undelivered };
             // The receiver outlives all workers.
-            self.outcomes.send((self.number, Outcome::Settled(settled))).await.ok();
+            self.delivery_events.send((self.number, DeliveryEvent::Settled(settled))).await.ok();
         }
     }
 
@@ -264,16 +264,16 @@ impl<T: Transport> DeliveryWorker<T> {
                     self.reject(&part(listed.clone()), &error.cause, attempts).await?;
                     undelivered.listed.extend(listed.clone());
                     undelivered.not_listed = listed.end == total;
-                    undelivered.again = match error.retry {
+                    undelivered.resend_policy = match error.retry {
                         _ if matches!(sender, Sender::Exec(_))
                             && error.kind != FailureKind::ProgramStart =>
                         {
-                            Again::Never
+                            ResendPolicy::Never
                         }
-                        _ if retry_for.is_zero() => Again::Seldom,
-                        Retry::Later | Retry::After(_) => Again::Soon,
-                        Retry::WithFewerAlerts => Again::AfterPause,
-                        Retry::Never => Again::Seldom,
+                        _ if retry_for.is_zero() => ResendPolicy::Seldom,
+                        Retry::Later | Retry::After(_) => ResendPolicy::Soon,
+                        Retry::WithFewerAlerts => ResendPolicy::AfterPause,
+                        Retry::Never => ResendPolicy::Seldom,
                     };
                     undelivered.cause = error.cause;
                 }
@@ -363,7 +363,10 @@ impl<T: Transport> DeliveryWorker<T> {
                 return Ok(Err((error, attempts)));
             }
             let (cause, is_lasting) = (error.cause.clone(), is_lasting(&error, elapsed));
-            self.outcomes.send((self.number, Outcome::Failed { cause, is_lasting })).await.ok();
+            self.delivery_events
+                .send((self.number, DeliveryEvent::Failed { cause, is_lasting }))
+                .await
+                .ok();
             if attempts == 1 {
                 tracing::warn!(
                     reaction = &**name,

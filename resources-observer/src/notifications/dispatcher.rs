@@ -16,7 +16,7 @@ use tokio::time::Instant;
 
 use self::startup::Startup;
 use super::deliveries::Deliveries;
-use super::delivery::{FailedAttempt, Outcome, Settled, Transport};
+use super::delivery::{DeliveryEvent, FailedAttempt, Settled, Transport};
 use super::notifier::Notifier;
 use super::{ActiveConfig, Channels, Config};
 use crate::broker::BrokerState;
@@ -150,13 +150,17 @@ impl<T: Transport> Dispatcher<T> {
     }
 
     /// Receives the outcome of the delivery worker with the number `worker`.
-    pub(super) fn receive_outcome(&mut self, (worker, outcome): (u64, Outcome), now: Now) {
+    pub(super) fn receive_delivery_event(
+        &mut self,
+        (worker, outcome): (u64, DeliveryEvent),
+        now: Now,
+    ) {
         let Some(receiver) = self.deliveries.receiver_of(worker) else { return };
         match outcome {
-            Outcome::Failed { cause, is_lasting } => {
+            DeliveryEvent::Failed { cause, is_lasting } => {
                 self.notifier.failed(&FailedAttempt { receiver, cause, is_lasting }, now.ms);
             }
-            Outcome::Settled(Settled { id, undelivered }) => {
+            DeliveryEvent::Settled(Settled { id, undelivered }) => {
                 self.notifier.settle(receiver, &id, undelivered.as_ref(), now.ms);
             }
         }

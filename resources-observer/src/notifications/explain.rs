@@ -10,9 +10,9 @@ use resources_rules::{HostRules, Rules};
 
 use super::Channels;
 use super::config::{Channel, Config, PERIODS};
-use super::notification::example;
+use super::notification::example_alert;
 use super::outbox::{Limits, Rate};
-use super::route::{Route, Target, as_cleared, listeners, targets};
+use super::route::{Route, Target, as_cleared, end_targets, targets};
 
 impl Channels {
     /// Each reaction and each route in words; nothing when there is none.
@@ -78,10 +78,11 @@ impl Channels {
         let mut text = format!("\nNotifications about {host}:\n");
         text.extend(lines.iter().map(shown));
         text += "\nNotifications when no samples arrive from any host:\n";
-        text +=
-            &shown(&self.line("pipeline", &example(&hub_host(), AlertKind::Pipeline, None).into()));
+        text += &shown(
+            &self.line("pipeline", &example_alert(&hub_host(), AlertKind::Pipeline, None).into()),
+        );
         text += "\nNotifications about checks:\n";
-        let down = example(&checks_host(), AlertKind::Failed, Some("check:example"));
+        let down = example_alert(&checks_host(), AlertKind::Failed, Some("check:example"));
         let resource = Some("certificate:example".into());
         let certificate = Alert { resource, level: Some(Level::Medium), ..down.clone() };
         text += &shown(&self.line("check", &down.into()));
@@ -100,7 +101,7 @@ impl Channels {
             return Vec::new();
         }
         let line = |(name, kind, resource): (String, _, Option<String>)| {
-            let mut alert = AlertMessage::from(example(host, kind, resource.as_deref()));
+            let mut alert = AlertMessage::from(example_alert(host, kind, resource.as_deref()));
             alert.labels = Some(labels.clone().into());
             self.line(&name, &alert)
         };
@@ -116,7 +117,7 @@ impl Channels {
         reminder.repeat = Some(1);
         let reminders = targets(routes, &reminder, None);
         let mut ends = targets(routes, &as_cleared(alert), Some(alert));
-        for target in listeners(routes, &reminder, &reminders) {
+        for target in end_targets(routes, &reminder, &reminders) {
             if !ends.iter().any(|known| known.channel == target.channel) {
                 ends.push(target);
             }

@@ -57,7 +57,7 @@ mod tests {
 
     #[test]
     fn a_body_that_is_too_large_lists_fewer_alerts() {
-        let mut notification = Notification::made_up("x", 0, None, false);
+        let mut notification = Notification::example("x", 0, None, false);
         let mut one = notification.alerts.remove(0);
         one.alert.resource = Some(format!("disk:/srv/{}", "x".repeat(100)).into());
         notification.alerts = vec![one; 1_000];

@@ -34,7 +34,7 @@ pub(super) struct Notification {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) truncated: Option<u64>,
     /// In the order in which they came.
-    pub(super) alerts: Vec<Listed>,
+    pub(super) alerts: Vec<ListedAlert>,
     /// The trace that the first alert belongs to.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) traceparent: Option<Box<str>>,
@@ -54,7 +54,7 @@ pub(super) struct Notification {
 
 /// An alert of the list.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
-pub(super) struct Listed {
+pub(super) struct ListedAlert {
     #[serde(flatten)]
     pub(super) alert: AlertMessage,
     /// The step of its own trace that it follows from.
@@ -80,7 +80,7 @@ pub(super) struct Listed {
     pub(super) is_refresh: bool,
 }
 
-impl Listed {
+impl ListedAlert {
     pub(super) fn new(alert: impl Into<AlertMessage>, trace: Option<TraceParent>) -> Self {
         Self {
             alert: alert.into(),
@@ -148,7 +148,7 @@ impl Notification {
     pub(super) fn new(
         channel: &str,
         group: Counts,
-        alerts: Vec<Listed>,
+        alerts: Vec<ListedAlert>,
         dashboard_url: Option<&Url>,
     ) -> Self {
         Self {
@@ -220,7 +220,7 @@ impl Notification {
     /// change the direction of the text around it.
     pub(super) fn for_attempt(&self, clock: Clock) -> Self {
         let mut sent = Self { clock, ..self.clone() };
-        for Listed { alert: message, .. } in &mut sent.alerts {
+        for ListedAlert { alert: message, .. } in &mut sent.alerts {
             message.reason = message.end_reason();
             let Alert { resource, details, .. } = &mut message.alert;
             let mut texts: Vec<&mut Box<str>> =
@@ -289,16 +289,17 @@ impl Notification {
     /// An example with the ends of as many alerts as there are reasons.
     #[cfg(test)]
     pub(super) fn of_ends(reasons: &[EndReason]) -> Self {
-        let alert = Self::made_up("test", 0, None, false).alerts.remove(0).alert.alert;
-        let end =
-            |reason: &EndReason| Listed::new(AlertMessage::cleared(alert.clone(), *reason), None);
+        let alert = Self::example("test", 0, None, false).alerts.remove(0).alert.alert;
+        let end = |reason: &EndReason| {
+            ListedAlert::new(AlertMessage::cleared(alert.clone(), *reason), None)
+        };
         let count = reasons.len() as u64;
         let group = Counts { count, raised: 0, cleared: count };
         Self::new("test", group, reasons.iter().map(end).collect(), None)
     }
 
     /// An example to test a reaction with: one alert, or several of which some are not listed.
-    pub(super) fn made_up(
+    pub(super) fn example(
         channel: &str,
         now_ms: u64,
         dashboard_url: Option<&Url>,
@@ -311,9 +312,9 @@ impl Notification {
             percentage: Some(97.0),
             since_ms: now_ms,
             timestamp_ms: now_ms,
-            ..example(&host("example-host"), AlertKind::Level, Some("cpu"))
+            ..example_alert(&host("example-host"), AlertKind::Level, Some("cpu"))
         };
-        let traced = |alert: Alert| Listed::new(alert, Some(TraceParent::begin()));
+        let traced = |alert: Alert| ListedAlert::new(alert, Some(TraceParent::begin()));
         let (mut group, mut alerts) = (Counts::default(), vec![traced(level.clone())]);
         group.add(AlertState::Raised);
         if several {
@@ -334,7 +335,7 @@ impl Notification {
 }
 
 /// An example of a raised alert, of the highest level.
-pub(super) fn example(host: &HostName, kind: AlertKind, resource: Option<&str>) -> Alert {
+pub(super) fn example_alert(host: &HostName, kind: AlertKind, resource: Option<&str>) -> Alert {
     let has_level = matches!(kind, AlertKind::Level | AlertKind::Flapping)
         && resource.is_some_and(|name| {
             matches!(name, "cpu" | "memory" | "swap") || name.starts_with("disk:")
@@ -354,20 +355,20 @@ pub(super) fn example(host: &HostName, kind: AlertKind, resource: Option<&str>) 
     }
 }
 
-fn not_listed(group: Counts, listed: &[Listed]) -> Option<u64> {
+fn not_listed(group: Counts, listed: &[ListedAlert]) -> Option<u64> {
     let count = group.count.saturating_sub(listed.len() as u64);
     (count > 0).then_some(count)
 }
 
 /// The same for the same alerts of the same reaction. After a power cut the alerts may be grouped
 /// in another way; then the id differs, so that no receiver drops alerts that it does not have.
-fn id_of(channel: &str, group: Counts, alerts: &[Listed]) -> Box<str> {
+fn id_of(channel: &str, group: Counts, alerts: &[ListedAlert]) -> Box<str> {
     let mut digest = ring::digest::Context::new(&ring::digest::SHA256);
     digest.update(channel.as_bytes());
     for count in [group.raised, group.cleared] {
         digest.update(&count.to_be_bytes());
     }
-    for Listed { alert, unacknowledged_ms, stays_open, .. } in alerts {
+    for ListedAlert { alert, unacknowledged_ms, stays_open, .. } in alerts {
         if *stays_open {
             digest.update(&alert.episode_ms().to_be_bytes());
         }
@@ -396,7 +397,7 @@ pub(super) fn hex(bytes: &[u8]) -> String {
 }
 
 /// The view of the leading alert, which also lists the alerts that began with it.
-fn link_to(dashboard_url: &Url, alerts: &[Listed]) -> Box<str> {
+fn link_to(dashboard_url: &Url, alerts: &[ListedAlert]) -> Box<str> {
     let mut dashboard_url = dashboard_url.clone();
     // A removed host's alerts are deleted, and other publishers may use ids that would need escaping.
     let has_view =
@@ -420,7 +421,7 @@ mod tests {
             "timestamp_ms": 0, "resource": odd, "note": odd,
             "details": {"unit": odd, "sensor": odd, "processes": [process]},
         });
-        let mut notification = Notification::made_up("chat", 5, None, false);
+        let mut notification = Notification::example("chat", 5, None, false);
         notification.alerts[0].alert = serde_json::from_value(alert).unwrap();
         let sent = serde_json::to_string(&notification.for_attempt(Clock::default())).unwrap();
         assert!(sent.is_ascii() && sent.matches("\"ab\"").count() == 5, "{sent}");
@@ -432,8 +433,8 @@ mod tests {
         let (dashboard_url, host) = ("https://m.example/".parse().unwrap(), "web".parse().unwrap());
         let link = |messages: &[(&str, AlertState)]| {
             let listed = |&(id, state): &(&str, _)| {
-                Listed::new(
-                    Alert { id: id.into(), state, ..example(&host, AlertKind::Silent, None) },
+                ListedAlert::new(
+                    Alert { id: id.into(), state, ..example_alert(&host, AlertKind::Silent, None) },
                     None,
                 )
             };
@@ -451,13 +452,13 @@ mod tests {
 
     #[test]
     fn the_id_covers_all_alerts_and_the_channel() {
-        let one = Notification::made_up("chat", 5, None, false);
+        let one = Notification::example("chat", 5, None, false);
         assert_eq!(one.id.len(), 32);
-        assert_eq!(one.id, Notification::made_up("chat", 5, None, false).id);
-        let more = Notification::made_up("chat", 5, None, true);
+        assert_eq!(one.id, Notification::example("chat", 5, None, false).id);
+        let more = Notification::example("chat", 5, None, true);
         assert_ne!(one.id, more.id);
-        assert_ne!(one.id, Notification::made_up("mail", 5, None, false).id);
-        assert_ne!(one.id, Notification::made_up("chat", 6, None, false).id);
+        assert_ne!(one.id, Notification::example("mail", 5, None, false).id);
+        assert_ne!(one.id, Notification::example("chat", 6, None, false).id);
         let cut = |count| {
             let group = Counts { count, raised: count, cleared: 0 };
             Notification::new("chat", group, one.alerts.clone(), None).id

@@ -30,7 +30,7 @@ use resources_model::zone::Zone;
 use self::store::{Restored, Store, StoredReceiver};
 use super::Config;
 use super::metrics::{ChannelMetrics, SKIPPED_SILENCES};
-use super::outbox::{Formed, Outbox};
+use super::outbox::{InFlight, Outbox};
 use super::router::{Beginning, MAX_SILENCES, NotifiedAlert, Router};
 use crate::engine_event::Traced;
 
@@ -70,7 +70,7 @@ pub(super) struct Notifier {
     position: Option<Position>,
     unstored_reports: u32,
     /// Notifications that are not given to their receiver yet, with its index.
-    notifications: Vec<(usize, Formed)>,
+    notifications: Vec<(usize, InFlight)>,
     /// Messages since the last summary that are not alerts.
     invalid: u64,
     /// Whether it was logged that there is no room for silences.
@@ -134,7 +134,7 @@ impl Notifier {
         notifier.apply_config(&upgraded, now_ms);
         // These are sent again: whether they were delivered is not known.
         for (index, state) in notifier.receivers.iter().enumerate() {
-            let unsettled = state.outbox.under_way().iter().cloned();
+            let unsettled = state.outbox.in_flight().iter().cloned();
             notifier.notifications.extend(unsettled.map(|notification| (index, notification)));
         }
         // Stores since when alerts are sent, whatever ends the process from now on.
@@ -341,27 +341,27 @@ impl Notifier {
         for index in 0..self.receivers.len() {
             self.add_due(index, now_ms);
             self.add_regular(index, now_ms);
-            self.form(index, now_ms);
+            self.flush(index, now_ms);
         }
     }
 
     /// Forms the notifications that are due for the receiver with this index.
-    fn form(&mut self, index: usize, now_ms: u64) {
+    fn flush(&mut self, index: usize, now_ms: u64) {
         let Self { config, router, .. } = self;
         let (receiver, channel) = (&config.receivers[index], config.channel_of(index));
         let ReceiverState { outbox, has_changes, .. } = &mut self.receivers[index];
         outbox.hold(router.reboot_wait_ms(&receiver.key, now_ms), |it| {
             router.may_wait_for_reboot(it)
         });
-        while let Some(formed) =
-            outbox.form(&channel.name, now_ms, &channel.limits, config.dashboard_url.as_ref())
+        while let Some(outgoing) =
+            outbox.flush(&channel.name, now_ms, &channel.limits, config.dashboard_url.as_ref())
         {
-            let truncated = formed.notification.truncated.unwrap_or_default();
+            let truncated = outgoing.notification.truncated.unwrap_or_default();
             self.metrics[receiver.channel].truncated.inc_by(truncated);
-            self.notifications.push((index, formed.clone()));
+            self.notifications.push((index, outgoing.clone()));
             (*has_changes, self.has_changes) = (true, true);
         }
-        for listed in outbox.under_way().iter().flat_map(|formed| &formed.notification.alerts) {
+        for listed in outbox.in_flight().iter().flat_map(|outgoing| &outgoing.notification.alerts) {
             listed.is_over.set(router.is_over(&listed.alert.id));
         }
     }
@@ -397,11 +397,11 @@ impl Notifier {
 
     #[cfg(feature = "test-support")]
     pub(super) fn has_in_flight(&self) -> bool {
-        self.receivers.iter().any(|state| !state.outbox.under_way().is_empty())
+        self.receivers.iter().any(|state| !state.outbox.in_flight().is_empty())
     }
 
     /// Takes the notifications that are stored and not given to their receiver yet.
-    pub(super) fn take_notifications(&mut self) -> Vec<(usize, Formed)> {
+    pub(super) fn take_notifications(&mut self) -> Vec<(usize, InFlight)> {
         std::mem::take(&mut self.notifications)
     }
 

@@ -15,7 +15,7 @@ use resources_core::contract::{AlertMessage, AlertState};
 use serde::{Deserialize, Serialize};
 use url::Url;
 
-use super::notification::{Counts, Listed, Notification};
+use super::notification::{Counts, ListedAlert, Notification};
 
 /// Most notifications of a reaction in flight at a time.
 pub(super) const MAX_PARALLEL: usize = 64;
@@ -55,9 +55,11 @@ pub(super) struct Outbox {
     /// The number of the newest group.
     #[serde(default)]
     groups: u64,
-    under_way: Vec<Formed>,
+    #[serde(rename = "under_way")]
+    in_flight: Vec<InFlight>,
     /// When the last notifications were formed, as many as the rate needs.
-    formed_ms: VecDeque<u64>,
+    #[serde(rename = "formed_ms")]
+    flushed_ms: VecDeque<u64>,
     /// Until then the group waits beyond its window.
     #[serde(skip)]
     held_until_ms: Option<u64>,
@@ -65,7 +67,7 @@ pub(super) struct Outbox {
 
 /// A notification in flight, as it is stored.
 #[derive(Debug, Clone, Serialize, Deserialize)]
-pub(super) struct Formed {
+pub(super) struct InFlight {
     pub(super) notification: Notification,
     /// That of its group.
     #[serde(default)]
@@ -82,7 +84,7 @@ struct Group {
     window_ms: u64,
     counts: Counts,
     /// The first alerts; the others are only counted.
-    alerts: Vec<Listed>,
+    alerts: Vec<ListedAlert>,
     /// Ends whose beginning is in a group that is not settled, by the number of that group.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     ends: Vec<Ends>,
@@ -100,7 +102,7 @@ struct Ends {
 /// An alert for an outbox.
 #[derive(Debug)]
 pub(super) struct Entry {
-    pub(super) listed: Listed,
+    pub(super) listed: ListedAlert,
     /// How long it waits for others.
     pub(super) window_ms: u64,
     /// For an end, the number of the group with its beginning.
@@ -110,9 +112,9 @@ pub(super) struct Entry {
 impl Group {
     /// An end that is sent again stands before later alerts about the same thing, or the last line
     /// would say that all is well.
-    fn list(&mut self, listed: Listed) {
+    fn list(&mut self, listed: ListedAlert) {
         let new = &listed.alert;
-        let is_later = |Listed { alert, .. }: &Listed| {
+        let is_later = |ListedAlert { alert, .. }: &ListedAlert| {
             (&alert.host, &alert.resource) == (&new.host, &new.resource)
                 && alert.timestamp_ms > new.timestamp_ms
         };
@@ -126,9 +128,9 @@ impl Group {
     }
 
     /// Whether it lists an alert about the host and resource of `other`, which must not overtake it.
-    fn is_about_same(&self, other: &Listed) -> bool {
+    fn is_about_same(&self, other: &ListedAlert) -> bool {
         let about = (&other.alert.host, &other.alert.resource);
-        self.alerts.iter().any(|Listed { alert, .. }| (&alert.host, &alert.resource) == about)
+        self.alerts.iter().any(|ListedAlert { alert, .. }| (&alert.host, &alert.resource) == about)
     }
 
     fn record_end(&mut self, began_in: u64, listed_id: Option<&str>) {
@@ -144,7 +146,9 @@ impl Group {
 
     /// Drops the listed messages of the alerts `ids`. Returns whether anything is left.
     fn drop_alerts(&mut self, ids: &HashSet<Box<str>>) -> bool {
-        for Listed { alert, .. } in self.alerts.extract_if(.., |one| ids.contains(&one.alert.id)) {
+        for ListedAlert { alert, .. } in
+            self.alerts.extract_if(.., |one| ids.contains(&one.alert.id))
+        {
             self.counts.remove(alert.state, 1);
         }
         self.counts.count > 0
@@ -157,7 +161,7 @@ impl Outbox {
         let Entry { listed, window_ms, began_in } = entry;
         let began_in = began_in.filter(|number| self.is_unsettled(*number));
         // A full group that can be sent now has no reason to count further alerts.
-        if self.under_way.len() + self.queue.len() + 1 < limits.parallel {
+        if self.in_flight.len() + self.queue.len() + 1 < limits.parallel {
             let is_ready =
                 |group: &mut Group| group.alerts.len() >= limits.listed && group.due_ms <= now_ms;
             self.queue.extend(self.group.take_if(is_ready));
@@ -204,26 +208,26 @@ impl Outbox {
     }
 
     /// The messages that are not settled, oldest first.
-    pub(super) fn listed(&self) -> impl Iterator<Item = &Listed> {
-        let formed = self.under_way.iter().map(|formed| &formed.notification.alerts);
-        formed.chain(self.queue.iter().chain(&self.group).map(|group| &group.alerts)).flatten()
+    pub(super) fn listed(&self) -> impl Iterator<Item = &ListedAlert> {
+        let outgoing = self.in_flight.iter().map(|outgoing| &outgoing.notification.alerts);
+        outgoing.chain(self.queue.iter().chain(&self.group).map(|group| &group.alerts)).flatten()
     }
 
     /// Drops the oldest message of the alert `id`.
     pub(super) fn drop_oldest(&mut self, id: &str) {
-        let formed = self
-            .under_way
+        let outgoing = self
+            .in_flight
             .iter_mut()
             .map(|it| (&mut it.notification.alerts, &mut it.notification.group));
         let waiting =
             self.queue.iter_mut().chain(&mut self.group).map(|it| (&mut it.alerts, &mut it.counts));
-        for (alerts, counts) in formed.chain(waiting) {
+        for (alerts, counts) in outgoing.chain(waiting) {
             if let Some(at) = alerts.iter().position(|listed| *listed.alert.id == *id) {
                 counts.remove(alerts.remove(at).alert.state, 1);
                 break;
             }
         }
-        self.under_way
+        self.in_flight
             .retain(|it| it.notification.group.count > 0 || it.notification.summary.is_some());
         self.queue.retain(|group| group.counts.count > 0);
         self.group.take_if(|group| group.counts.count == 0);
@@ -236,7 +240,7 @@ impl Outbox {
 
     fn is_unsettled(&self, number: u64) -> bool {
         self.group.as_ref().is_some_and(|group| group.number == number)
-            || self.under_way.iter().any(|formed| formed.number == number)
+            || self.in_flight.iter().any(|outgoing| outgoing.number == number)
             || self.queue.binary_search_by_key(&number, |group| group.number).is_ok()
     }
 
@@ -244,8 +248,8 @@ impl Outbox {
     /// beginning is settled, and any message until no other of its alert is in flight, so that it
     /// overtakes none.
     fn next_group(&self) -> Option<(Option<usize>, &Group)> {
-        let is_in_flight = |listed: &Listed| {
-            let mut firsts = self.under_way.iter().filter_map(|it| it.notification.alerts.first());
+        let is_in_flight = |listed: &ListedAlert| {
+            let mut firsts = self.in_flight.iter().filter_map(|it| it.notification.alerts.first());
             firsts.any(|first| first.alert.id == listed.alert.id)
         };
         let is_free = |group: &Group| {
@@ -262,12 +266,12 @@ impl Outbox {
     /// When the next notification can be formed; `None` while there is no alert for one, or while
     /// another has to be settled first.
     pub(super) fn due_ms(&self, limits: &Limits) -> Option<u64> {
-        if self.under_way.len() >= limits.parallel {
+        if self.in_flight.len() >= limits.parallel {
             return None;
         }
         let allowed_ms = limits.rate.and_then(|rate| {
-            let nth_last = self.formed_ms.len().checked_sub(rate.count)?;
-            Some(self.formed_ms.get(nth_last)?.saturating_add(rate.period_ms))
+            let nth_last = self.flushed_ms.len().checked_sub(rate.count)?;
+            Some(self.flushed_ms.get(nth_last)?.saturating_add(rate.period_ms))
         });
         let (queued_at, group) = self.next_group()?;
         let held_ms = self.held_until_ms.filter(|_| queued_at.is_none());
@@ -275,13 +279,13 @@ impl Outbox {
     }
 
     /// Forms a notification if one is due at `now_ms`.
-    pub(super) fn form(
+    pub(super) fn flush(
         &mut self,
         channel: &str,
         now_ms: u64,
         limits: &Limits,
         dashboard_url: Option<&Url>,
-    ) -> Option<&Formed> {
+    ) -> Option<&InFlight> {
         self.limit_waits(now_ms);
         if self.due_ms(limits)? > now_ms {
             return None;
@@ -292,38 +296,38 @@ impl Outbox {
         };
         let notification = Notification::new(channel, counts, alerts, dashboard_url);
         if let Some(rate) = limits.rate {
-            self.formed_ms.push_back(now_ms);
-            while self.formed_ms.len() > rate.count {
-                self.formed_ms.pop_front();
+            self.flushed_ms.push_back(now_ms);
+            while self.flushed_ms.len() > rate.count {
+                self.flushed_ms.pop_front();
             }
         }
-        self.under_way.push(Formed { notification, number });
-        self.under_way.last()
+        self.in_flight.push(InFlight { notification, number });
+        self.in_flight.last()
     }
 
     /// Puts a summary in flight, unless the receiver still has its last one to send, or no room.
-    pub(super) fn add_summary(&mut self, notification: Notification) -> Option<&Formed> {
-        if self.under_way.len() >= MAX_PARALLEL
-            || self.under_way.iter().any(|it| it.notification.summary.is_some())
+    pub(super) fn add_summary(&mut self, notification: Notification) -> Option<&InFlight> {
+        if self.in_flight.len() >= MAX_PARALLEL
+            || self.in_flight.iter().any(|it| it.notification.summary.is_some())
         {
             return None;
         }
         self.groups += 1;
-        Some(self.under_way.push_mut(Formed { notification, number: self.groups }))
+        Some(self.in_flight.push_mut(InFlight { notification, number: self.groups }))
     }
 
     /// Shortens waits that would last longer because the clock was set back.
     fn limit_waits(&mut self, now_ms: u64) {
-        self.formed_ms.retain(|formed_ms| *formed_ms <= now_ms);
+        self.flushed_ms.retain(|flushed_ms| *flushed_ms <= now_ms);
         for group in self.queue.iter_mut().chain(&mut self.group) {
             group.due_ms = group.due_ms.min(now_ms.saturating_add(group.window_ms));
         }
     }
 
     /// Takes out a notification that was sent or rejected.
-    pub(super) fn settle(&mut self, id: &str) -> Option<Formed> {
-        let at = self.under_way.iter().position(|formed| &*formed.notification.id == id)?;
-        Some(self.under_way.remove(at))
+    pub(super) fn settle(&mut self, id: &str) -> Option<InFlight> {
+        let at = self.in_flight.iter().position(|outgoing| &*outgoing.notification.id == id)?;
+        Some(self.in_flight.remove(at))
     }
 
     /// Drops the waiting ends and reminders of alerts that began in the group `began_in`, if their
@@ -345,8 +349,8 @@ impl Outbox {
             }
         }
         // A reminder in flight may arrive, and needs its end.
-        for formed in &self.under_way {
-            for Listed { alert, .. } in &formed.notification.alerts {
+        for outgoing in &self.in_flight {
+            for ListedAlert { alert, .. } in &outgoing.notification.alerts {
                 ids.remove(&alert.id);
             }
         }
@@ -357,19 +361,19 @@ impl Outbox {
     /// The numbers of the groups that are not settled.
     pub(super) fn unsettled(&self) -> impl Iterator<Item = u64> {
         let waiting = self.queue.iter().chain(&self.group).map(|group| group.number);
-        self.under_way.iter().map(|formed| formed.number).chain(waiting)
+        self.in_flight.iter().map(|outgoing| outgoing.number).chain(waiting)
     }
 
     /// Notifications that were formed and are not settled.
-    pub(super) fn under_way(&self) -> &[Formed] {
-        &self.under_way
+    pub(super) fn in_flight(&self) -> &[InFlight] {
+        &self.in_flight
     }
 
     /// How many alerts are in notifications that are not settled.
     pub(super) fn alert_count(&self) -> u64 {
-        let under_way = self.under_way.iter().map(|formed| formed.notification.group.count);
+        let in_flight = self.in_flight.iter().map(|outgoing| outgoing.notification.group.count);
         let groups = self.queue.iter().chain(&self.group);
-        under_way.chain(groups.map(|group| group.counts.count)).sum()
+        in_flight.chain(groups.map(|group| group.counts.count)).sum()
     }
 }
 

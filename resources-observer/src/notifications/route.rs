@@ -127,7 +127,7 @@ pub(super) fn targets_after(
 
 /// Of the reactions that `notified` of a raised alert, those that notify of its end: where routes
 /// lead the same alert once it is cleared, so that `state=raised` leaves out ends.
-pub(super) fn listeners(
+pub(super) fn end_targets(
     routes: &[Route],
     alert: &AlertMessage,
     notified: &[Target],
@@ -179,7 +179,7 @@ mod tests {
 
     #[test]
     fn a_ups_on_battery_or_a_check_waits_for_other_alerts_only_if_its_route_says_so() {
-        let any = Notification::made_up("x", 0, None, false).alerts.remove(0).alert.alert;
+        let any = Notification::example("x", 0, None, false).alerts.remove(0).alert.alert;
         let failed = |resource: &str| Alert {
             resource: Some(resource.into()),
             kind: AlertKind::Failed,
@@ -205,7 +205,7 @@ mod tests {
 
     #[test]
     fn an_alert_takes_every_route_up_to_one_that_stops() {
-        let high = Notification::made_up("x", 0, None, false).alerts.remove(0).alert.alert;
+        let high = Notification::example("x", 0, None, false).alerts.remove(0).alert.alert;
         let low = Alert { level: None, percentage: Some(3.0), ..high.clone() };
         let cleared = Alert { state: AlertState::Cleared, ..low.clone() };
         let routes = [
@@ -225,7 +225,7 @@ mod tests {
 
     #[test]
     fn a_route_chooses_by_the_labels_that_a_host_had_when_its_alert_was_raised() {
-        let plain = Notification::made_up("x", 0, None, false).alerts.remove(0).alert;
+        let plain = Notification::example("x", 0, None, false).alerts.remove(0).alert;
         let mut raised = plain.clone();
         raised.labels = Some(Labels::parse(["role=db", "k8s.io/zone=a"]).unwrap().into());
         let routes = ["labels.role=db", "labels.role=web", "labels.k8s.io/zone=a"];

@@ -30,7 +30,7 @@ const CLOCK_SLACK_MS: u64 = 60_000;
 
 /// Reactions that were notified of a raised alert and are notified of its end, with how long that
 /// may wait for other alerts, in milliseconds.
-pub(super) type Listeners = BTreeMap<Box<str>, u64>;
+pub(super) type EndChannels = BTreeMap<Box<str>, u64>;
 
 /// An alert of which people are notified.
 #[derive(Debug, Clone, PartialEq)]
@@ -39,7 +39,7 @@ pub(super) struct NotifiedAlert {
     /// The message that raised it, when it is known and another one.
     pub(super) raised: Option<AlertMessage>,
     /// When it is cleared: who was notified that it was raised.
-    pub(super) listeners: Listeners,
+    pub(super) end_channels: EndChannels,
     /// When it is cleared: who received that.
     pub(super) beginnings: Beginnings,
     pub(super) trace: Option<TraceParent>,
@@ -69,8 +69,8 @@ pub(super) struct Episode {
     trace: Option<Box<str>>,
     #[serde(rename = "told")]
     notified: Notified,
-    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    pub(super) listeners: Listeners,
+    #[serde(rename = "listeners", default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub(super) end_channels: EndChannels,
     #[serde(default, skip_serializing_if = "Beginnings::is_empty")]
     pub(super) beginnings: Beginnings,
     #[serde(default)]
@@ -267,7 +267,7 @@ impl Router {
         self.active.insert(Episode {
             trace: trace.map(|trace| trace.to_string().into()),
             notified,
-            listeners: Listeners::new(),
+            end_channels: EndChannels::new(),
             beginnings: Beginnings::default(),
             acknowledged: false,
             acknowledged_ms: None,
@@ -317,11 +317,11 @@ impl Router {
     }
 
     /// These reactions were notified of a raised alert, and are notified of its end.
-    pub(super) fn add_listeners(&mut self, id: &str, listeners: Listeners) {
+    pub(super) fn add_end_channels(&mut self, id: &str, end_channels: EndChannels) {
         if let Some(episode) = self.episode_mut(id) {
-            let before = episode.listeners.len();
-            episode.listeners.extend(listeners);
-            if episode.listeners.len() > before {
+            let before = episode.end_channels.len();
+            episode.end_channels.extend(end_channels);
+            if episode.end_channels.len() > before {
                 self.changes.episodes.insert(id.into());
             }
         }
@@ -440,11 +440,11 @@ impl Router {
 
 impl NotifiedAlert {
     fn new(alert: AlertMessage, trace: Option<TraceParent>) -> Self {
-        let (listeners, beginnings) = Default::default();
+        let (end_channels, beginnings) = Default::default();
         Self {
             alert,
             raised: None,
-            listeners,
+            end_channels,
             beginnings,
             trace,
             occasion: Occasion::Usual,
@@ -455,11 +455,11 @@ impl NotifiedAlert {
 
 impl Episode {
     fn ended(self, cleared: AlertMessage, trace: Option<TraceParent>) -> NotifiedAlert {
-        let Self { raised, listeners, beginnings, first_host, .. } = self;
+        let Self { raised, end_channels, beginnings, first_host, .. } = self;
         NotifiedAlert {
             raised: Some(raised),
             first_host,
-            listeners,
+            end_channels,
             beginnings,
             ..NotifiedAlert::new(cleared, trace)
         }

@@ -31,7 +31,7 @@ use self::preset::Preset;
 use self::publish::PublishTo;
 pub(crate) use self::template::reads_environment;
 use self::webhook::Webhook;
-use super::notification::{Listed, Notification};
+use super::notification::{ListedAlert, Notification};
 use super::values::read;
 
 /// Attempts that failed, of all reactions.
@@ -164,7 +164,7 @@ impl Sender {
         let failure = outcome.as_ref().err().map(|error| (error.kind.label(), &error.cause));
         let failure = failure.as_ref().map(|(class, cause)| StepError { class, cause });
         let channel = [("resources.reaction", notification.channel.to_string())];
-        let other_traces = notification.alerts.iter().skip(1).filter_map(Listed::trace);
+        let other_traces = notification.alerts.iter().skip(1).filter_map(ListedAlert::trace);
         span.end_call(&format!("notify {kind}"), channel, other_traces, failure);
         outcome
     }

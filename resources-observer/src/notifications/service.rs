@@ -16,7 +16,7 @@ use tokio_util::sync::CancellationToken;
 use tokio_util::task::AbortOnDropHandle;
 
 use super::deliveries::Deliveries;
-use super::delivery::{Network, Outcome};
+use super::delivery::{DeliveryEvent, Network};
 use super::dispatcher::{Dispatcher, HubHealth};
 use super::outbox::MAX_PARALLEL;
 use super::sender::FAILED;
@@ -74,7 +74,7 @@ pub(crate) async fn run_with(
     });
     let first = first_config(&mut active_config, &mut wiring);
     let Some((rules, config)) = stop.run_until_cancelled(first).await else { return Ok(()) };
-    let (report, outcomes) = mpsc::channel(MAX_PARALLEL);
+    let (report, delivery_events) = mpsc::channel(MAX_PARALLEL);
     let (failures, mut failed) = mpsc::channel(1);
     let deliveries = Deliveries::new(Network, mode, bus.clone(), report, failures, stop.clone());
     let location = beside(state);
@@ -103,7 +103,7 @@ pub(crate) async fn run_with(
     let worker = Worker {
         dispatcher,
         active_config,
-        outcomes,
+        delivery_events,
         wiring,
         to_publish,
         confirms,
@@ -194,7 +194,7 @@ pub(super) fn beside(state: &Location) -> Location {
 struct Worker {
     dispatcher: Dispatcher<Network>,
     active_config: watch::Receiver<ActiveConfig>,
-    outcomes: mpsc::Receiver<(u64, Outcome)>,
+    delivery_events: mpsc::Receiver<(u64, DeliveryEvent)>,
     wiring: Wiring,
     to_publish: mpsc::Sender<AlertMessage>,
     confirms: mpsc::Receiver<AlertMessage>,
@@ -212,7 +212,7 @@ impl Worker {
     }
 
     async fn notify(&mut self, mut chunks: mpsc::Receiver<Chunk>) -> Result<(), Stopped> {
-        let (mut outcomes, mut events) = (Vec::new(), Vec::new());
+        let (mut delivery_events, mut events) = (Vec::new(), Vec::new());
         loop {
             let Self { dispatcher, wiring, .. } = self;
             let (now, capacity) = (Now::read(), dispatcher.capacity());
@@ -221,8 +221,8 @@ impl Worker {
                     Some(chunk) => dispatcher.receive(&chunk, Now::read()),
                     None => break,
                 },
-                1.. = self.outcomes.recv_many(&mut outcomes, MAX_PARALLEL) => {
-                    outcomes.drain(..).for_each(|it| dispatcher.receive_outcome(it, Now::read()));
+                1.. = self.delivery_events.recv_many(&mut delivery_events, MAX_PARALLEL) => {
+                    delivery_events.drain(..).for_each(|it| dispatcher.receive_delivery_event(it, Now::read()));
                 }
                 1.. = wiring.from_engine.recv_many(&mut events, capacity) => {
                     events.drain(..).for_each(|it| dispatcher.receive_event(it, Now::read()));
@@ -251,8 +251,8 @@ impl Worker {
         }
         // The delivery workers end their attempts, within a few seconds.
         self.dispatcher.close();
-        while let Some(outcome) = self.outcomes.recv().await {
-            self.dispatcher.receive_outcome(outcome, Now::read());
+        while let Some(outcome) = self.delivery_events.recv().await {
+            self.dispatcher.receive_delivery_event(outcome, Now::read());
         }
         self.store().await
     }

@@ -14,7 +14,7 @@ use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
 
 use super::deliveries::Deliveries;
-use super::delivery::{Outcome, Transport};
+use super::delivery::{DeliveryEvent, Transport};
 use super::dispatcher::{Dispatcher, HubHealth, MAX_SLEEP};
 use super::notification::Notification;
 use super::outbox::MAX_PARALLEL;
@@ -72,7 +72,7 @@ impl Transport for Arc<Mutex<Servers>> {
 pub(crate) struct SimulatedNotifier {
     dispatcher: Dispatcher<Arc<Mutex<Servers>>>,
     servers: Arc<Mutex<Servers>>,
-    outcomes: mpsc::Receiver<(u64, Outcome)>,
+    delivery_events: mpsc::Receiver<(u64, DeliveryEvent)>,
     /// Its own alert that the broker has not confirmed.
     publishing: Option<AlertMessage>,
     /// Runs the delivery workers. Its clock is paused, and follows that of the simulation.
@@ -88,13 +88,13 @@ impl SimulatedNotifier {
         let runtime = Builder::new_current_thread().enable_time().start_paused(true).build();
         let runtime = runtime.expect("a runtime");
         let _entered = runtime.enter();
-        let (servers, (report, outcomes)) = (Arc::default(), mpsc::channel(MAX_PARALLEL));
+        let (servers, (report, delivery_events)) = (Arc::default(), mpsc::channel(MAX_PARALLEL));
         let (bus, stop) = (Bus::open(BusConfig::in_memory("rejected")), CancellationToken::new());
         let deliveries =
             Deliveries::new(Arc::clone(&servers), Mode::Act, bus, report, mpsc::channel(1).0, stop);
         let config = (config.rules.clone(), config.channels.clone().unwrap_or_default().0);
         let dispatcher = Dispatcher::open(config, &beside(state), deliveries, true, now)?;
-        Ok(Self { dispatcher, servers, outcomes, publishing: None, runtime })
+        Ok(Self { dispatcher, servers, delivery_events, publishing: None, runtime })
     }
 
     pub(crate) fn start(&self) -> Start {
@@ -131,8 +131,8 @@ impl SimulatedNotifier {
         disk: Disk,
         now: Now,
     ) {
-        while let Ok(outcome) = self.outcomes.try_recv() {
-            self.dispatcher.receive_outcome(outcome, now);
+        while let Ok(outcome) = self.delivery_events.try_recv() {
+            self.dispatcher.receive_delivery_event(outcome, now);
         }
         events.into_iter().for_each(|event| self.dispatcher.receive_event(event, now));
         self.dispatcher.tick(HubHealth { broker, disk: Some(disk), certificates: None }, now);

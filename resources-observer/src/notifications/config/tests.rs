@@ -258,8 +258,8 @@ fn settings_in_use_show_no_secret() {
 fn filters_know_the_fields_of_an_alert_and_their_words() {
     use resources_core::contract::{Alert, AlertKind};
 
-    let made_up = Notification::made_up("x", 0, None, false).alerts.remove(0).alert.alert;
-    let alert = serde_json::to_value(Alert { repeat: Some(1), ..made_up }).unwrap();
+    let example = Notification::example("x", 0, None, false).alerts.remove(0).alert.alert;
+    let alert = serde_json::to_value(Alert { repeat: Some(1), ..example }).unwrap();
     let mut known: Vec<&str> = ALERT.iter().map(|(name, _)| *name).collect();
     known.retain(|name| !matches!(*name, "key" | "details.value"));
     known.sort_unstable();

@@ -7,12 +7,12 @@ use tokio::net::TcpListener;
 
 use super::*;
 use crate::notifications::Channels;
-use crate::notifications::notification::{Counts, Listed};
+use crate::notifications::notification::{Counts, ListedAlert};
 
 /// Whether the reaction of `rules` settles `formed`.
-async fn is_settled(rules: &str, bus: &Bus, formed: Formed) -> bool {
+async fn is_settled(rules: &str, bus: &Bus, outgoing: InFlight) -> bool {
     let config = Channels::parse("r.toml", rules).unwrap().0;
-    let (outcomes, mut events) = mpsc::channel(16);
+    let (delivery_events, mut events) = mpsc::channel(16);
     let (sender, notifications) = mpsc::channel(1);
     let (_assigned, assignment) = watch::channel(Assignment { config, receiver: 0 });
     let worker = DeliveryWorker {
@@ -22,14 +22,15 @@ async fn is_settled(rules: &str, bus: &Bus, formed: Formed) -> bool {
         not_before: Mutex::default(),
         mode: Mode::Act,
         publisher: bus.publisher(),
-        outcomes,
+        delivery_events,
         metrics: ChannelMetrics::of("hook"),
         stop: CancellationToken::new(),
     };
-    sender.send(formed).await.unwrap();
+    sender.send(outgoing).await.unwrap();
     drop(sender);
     in_time("the worker ends", worker.run(notifications)).await;
-    std::iter::from_fn(|| events.try_recv().ok()).any(|it| matches!(it.1, Outcome::Settled(_)))
+    std::iter::from_fn(|| events.try_recv().ok())
+        .any(|it| matches!(it.1, DeliveryEvent::Settled(_)))
 }
 
 #[tokio::test]
@@ -41,8 +42,8 @@ async fn a_notification_that_cannot_be_rejected_is_not_settled() {
         if closed {
             bus.close().await;
         }
-        let notification = Notification::made_up("hook", 0, None, false);
-        assert_eq!(is_settled(rules, &bus, Formed { notification, number: 1 }).await, !closed);
+        let notification = Notification::example("hook", 0, None, false);
+        assert_eq!(is_settled(rules, &bus, InFlight { notification, number: 1 }).await, !closed);
     }
 }
 
@@ -54,9 +55,9 @@ async fn the_time_before_the_start_does_not_count_as_retrying() {
         listener.local_addr().unwrap()
     );
     // Formed long before the network is up again.
-    let notification = Notification::made_up("hook", 0, None, false);
+    let notification = Notification::example("hook", 0, None, false);
     let stored = serde_json::json!({ "at_ms": 0, "notification": notification });
-    let formed = serde_json::from_value(stored).unwrap();
+    let outgoing = serde_json::from_value(stored).unwrap();
     let bus = Bus::open(BusConfig::in_memory("test"));
     let serve = async {
         drop(listener.accept().await.unwrap());
@@ -66,7 +67,7 @@ async fn the_time_before_the_start_does_not_count_as_retrying() {
         // Open until the answer was read.
         second.read_to_end(&mut Vec::new()).await.ok();
     };
-    let (is_settled, ()) = tokio::join!(is_settled(&rules, &bus, formed), serve);
+    let (is_settled, ()) = tokio::join!(is_settled(&rules, &bus, outgoing), serve);
     assert!(is_settled);
 }
 
@@ -86,15 +87,16 @@ async fn a_message_that_grows_while_it_is_retried_loses_no_alert() {
     // From two minutes on each line says that it is late.
     let almost_late_ms = now_ms() - 118_000;
     let alert =
-        Notification::made_up("hook", almost_late_ms, None, false).alerts.remove(0).alert.alert;
+        Notification::example("hook", almost_late_ms, None, false).alerts.remove(0).alert.alert;
     let hosts: Vec<String> = (0..80).map(|number| format!("host-{number:02}")).collect();
-    let of =
-        |host: &String| Listed::new(Alert { host: host.parse().unwrap(), ..alert.clone() }, None);
+    let of = |host: &String| {
+        ListedAlert::new(Alert { host: host.parse().unwrap(), ..alert.clone() }, None)
+    };
     let counts = Counts { count: 80, raised: 80, cleared: 0 };
     let notification = Notification::new("hook", counts, hosts.iter().map(of).collect(), None);
     let rules = format!("[reaction.hook]\ntype = 'discord'\nurl = 'http://{address}/'");
     let bus = Bus::open(BusConfig::in_memory("test"));
-    assert!(is_settled(&rules, &bus, Formed { notification, number: 1 }).await);
+    assert!(is_settled(&rules, &bus, InFlight { notification, number: 1 }).await);
     let accepted = bodies.lock().unwrap()[1..].concat();
     assert!(accepted.contains("late"), "{accepted}");
     assert!(hosts.iter().all(|host| accepted.matches(host).count() == 1), "{accepted}");
@@ -117,6 +119,6 @@ async fn a_broker_that_is_down_does_not_hold_up_a_receiver() {
     let rules = "[reaction.hook]\ntype = 'exec'\ncommand = ['false']\nretry_for = '0s'";
     let url = format!("nats://127.0.0.1:{}", resources_core::test_support::free_port());
     let bus = resources_core::test_support::open_bus(&url, "test");
-    let notification = Notification::made_up("hook", 0, None, false);
-    assert!(is_settled(rules, &bus, Formed { notification, number: 1 }).await);
+    let notification = Notification::example("hook", 0, None, false);
+    assert!(is_settled(rules, &bus, InFlight { notification, number: 1 }).await);
 }

@@ -6,7 +6,7 @@ use resources_core::contract::AlertMessage;
 use resources_model::alert_text::{duration, sentence, title};
 use resources_model::zone::Zone;
 
-use super::{Listed, Notification, leading};
+use super::{ListedAlert, Notification, leading};
 
 const MINUTE_MS: u64 = 60_000;
 
@@ -68,7 +68,7 @@ impl Notification {
     pub(in crate::notifications) fn lines(&self, shows_delay: bool) -> Vec<String> {
         let line = if shows_delay { line_of } else { line_without_delay };
         let mut lines = self.summary.as_ref().map(|it| it.lines.clone()).unwrap_or_default();
-        for Listed { alert, unacknowledged_ms, .. } in &self.alerts {
+        for ListedAlert { alert, unacknowledged_ms, .. } in &self.alerts {
             let test = if self.test { "This is a test, not a real alert: " } else { "" };
             lines.push(test.to_owned() + &line(alert, &self.clock));
             lines.extend(

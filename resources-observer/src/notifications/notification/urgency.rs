@@ -7,7 +7,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use resources_core::contract::{AlertKind, AlertMessage, AlertState};
 use resources_model::alert_subject::{AlertSubject, is_outage};
 
-use super::{Listed, Notification};
+use super::{ListedAlert, Notification};
 
 /// A flag that all its clones share. The notifier sets it, and a delivery worker reads it at each attempt.
 #[derive(Debug, Clone, Default)]
@@ -55,7 +55,7 @@ impl Severity {
     }
 }
 
-impl Listed {
+impl ListedAlert {
     /// Whether it says that something is wrong now. A host that has restarted is back.
     fn is_trouble(&self) -> bool {
         let alert = &self.alert;
@@ -75,8 +75,8 @@ impl Listed {
 }
 
 /// The last message of each alert, in the order of the first ones.
-fn last_messages(alerts: &[Listed]) -> Vec<&Listed> {
-    let mut last: Vec<&Listed> = Vec::new();
+fn last_messages(alerts: &[ListedAlert]) -> Vec<&ListedAlert> {
+    let mut last: Vec<&ListedAlert> = Vec::new();
     for listed in alerts {
         match last.iter_mut().find(|known| known.alert.id == listed.alert.id) {
             Some(known) => *known = listed,
@@ -87,7 +87,7 @@ fn last_messages(alerts: &[Listed]) -> Vec<&Listed> {
 }
 
 /// The alert that a title names: the worst that is wrong now, or else the worst of all.
-pub(super) fn leading(alerts: &[Listed]) -> Option<&AlertMessage> {
+pub(super) fn leading(alerts: &[ListedAlert]) -> Option<&AlertMessage> {
     last_messages(alerts)
         .into_iter()
         .min_by_key(|listed| Reverse(listed.rank()))
@@ -99,6 +99,6 @@ impl Notification {
     pub(in crate::notifications) fn is_alarm(&self) -> bool {
         let raised = self.alerts.iter().filter(|listed| listed.alert.state == AlertState::Raised);
         self.group.raised > raised.count() as u64
-            || last_messages(&self.alerts).into_iter().any(Listed::is_trouble)
+            || last_messages(&self.alerts).into_iter().any(ListedAlert::is_trouble)
     }
 }

@@ -9,7 +9,7 @@ use resources_core::contract::{AlertDelivery, SignOfLife, TargetStatus};
 
 use super::routing::should_notify;
 use super::{Notifier, Status};
-use crate::notifications::notification::Listed;
+use crate::notifications::notification::ListedAlert;
 use crate::notifications::outbox::Entry;
 use crate::notifications::route::{Target, targets};
 use crate::notifications::router::{Beginning, Episode};
@@ -82,13 +82,13 @@ impl Notifier {
             let (receiver, state) = (&self.config.receivers[index], &mut self.receivers[index]);
             // Its earlier messages went before it, also if their record is lost.
             let is_delivered =
-                |listed: &Listed| listed.delivery(channel, *at_ms, false) == *delivery;
+                |listed: &ListedAlert| listed.delivery(channel, *at_ms, false) == *delivery;
             let position =
                 state.outbox.listed().filter(|it| it.alert.id == *id).position(is_delivered);
             (0..position.map_or(0, |at| at + 1)).for_each(|_| state.outbox.drop_oldest(id));
-            self.notifications.retain_mut(|(of, formed)| {
-                let left = state.outbox.under_way().iter().find(|it| it.number == formed.number);
-                *of != index || left.map(|left| formed.clone_from(left)).is_some()
+            self.notifications.retain_mut(|(of, outgoing)| {
+                let left = state.outbox.in_flight().iter().find(|it| it.number == outgoing.number);
+                *of != index || left.map(|left| outgoing.clone_from(left)).is_some()
             });
             (state.has_changes, self.has_changes) = (true, true);
             if delivery.cleared {
@@ -101,15 +101,15 @@ impl Notifier {
             };
             let (target, channel) =
                 (Target::new(receiver.channel, 0), self.config.channel_of(index));
-            let mut listeners = self.listeners_of(alert, &[target]);
+            let mut end_channels = self.end_channels_of(alert, &[target]);
             // Its route may have been removed since.
             if targets(&self.config.routes, alert, None)
                 .iter()
                 .all(|it| it.channel != target.channel)
             {
-                listeners.insert(channel.name.clone(), target.group_ms);
+                end_channels.insert(channel.name.clone(), target.group_ms);
             }
-            self.router.add_listeners(id, listeners);
+            self.router.add_end_channels(id, end_channels);
             self.router.record_beginning(id, &receiver.key, Beginning::In(0));
             self.router.record_announcement(id, &receiver.key);
             self.router.record_escalation(id, delivery.unacknowledged_ms.unwrap_or(0));

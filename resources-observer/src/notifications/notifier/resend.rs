@@ -8,9 +8,9 @@ use std::sync::Arc;
 use resources_core::contract::{Alert, AlertMessage, AlertState};
 
 use super::Notifier;
-use crate::notifications::delivery::{Again, FailedAttempt, Undelivered};
-use crate::notifications::notification::Listed;
-use crate::notifications::outbox::{Entry, Formed};
+use crate::notifications::delivery::{FailedAttempt, ResendPolicy, Undelivered};
+use crate::notifications::notification::ListedAlert;
+use crate::notifications::outbox::{Entry, InFlight};
 use crate::notifications::router::Beginning;
 
 /// Longest pause after an outage before alerts are sent again, in milliseconds.
@@ -65,7 +65,7 @@ impl Notifier {
         let config = Arc::clone(&self.config);
         for alert in alerts {
             let found = self.targets_of(&alert, None);
-            let listeners = self.listeners_of(&alert, &found);
+            let end_channels = self.end_channels_of(&alert, &found);
             let Some(episode) = self.router.notified(&alert.id).cloned() else { continue };
             for (index, receiver) in config.receivers.iter().enumerate() {
                 if episode.beginnings.of(&receiver.key).is_some()
@@ -75,14 +75,14 @@ impl Notifier {
                 }
                 let name = &config.channels[receiver.channel].name;
                 // Format 1 noted only the reactions that are sent the end.
-                let was_noted = episode.listeners.contains_key(name)
-                    || episode.beginnings.is_empty() && !listeners.contains_key(name);
+                let was_noted = episode.end_channels.contains_key(name)
+                    || episode.beginnings.is_empty() && !end_channels.contains_key(name);
                 let has_it = upgraded.contains(&index) && was_noted;
                 let beginning = if has_it { Beginning::In(0) } else { Beginning::Due };
                 self.router.record_beginning(&alert.id, &receiver.key, beginning);
                 self.receivers[index].resend.has_all_due = false;
             }
-            self.router.add_listeners(&alert.id, listeners);
+            self.router.add_end_channels(&alert.id, end_channels);
         }
     }
 
@@ -127,7 +127,7 @@ impl Notifier {
             && let Some(id) = resend.left.pop()
         {
             if let Some(alert) = self.router.raised(&id) {
-                let mut listed = Listed::new(alert.clone(), None);
+                let mut listed = ListedAlert::new(alert.clone(), None);
                 listed.first_host = self.router.episode(&id).and_then(|it| it.first_host.clone());
                 listed.is_refresh = true;
                 let entry = Entry { listed, window_ms: 0, began_in: None };
@@ -145,8 +145,8 @@ impl Notifier {
         undelivered: Option<&Undelivered>,
         now_ms: u64,
     ) {
-        let Some(formed) = self.receivers[receiver].outbox.settle(id) else { return };
-        let alerts = &formed.notification.alerts;
+        let Some(outgoing) = self.receivers[receiver].outbox.settle(id) else { return };
+        let alerts = &outgoing.notification.alerts;
         for (at, listed) in alerts.iter().enumerate().filter(|(_, listed)| !listed.is_refresh) {
             self.record_delivery(
                 receiver,
@@ -159,7 +159,7 @@ impl Notifier {
             let suspects = &mut self.receivers[receiver].resend.suspects;
             alerts.iter().for_each(|listed| _ = suspects.remove(&listed.alert.id));
             // Such an end counts as sent without a call, and proves nothing.
-            let is_skipped = |listed: &Listed| {
+            let is_skipped = |listed: &ListedAlert| {
                 self.config.channel_of(receiver).sender.keeps_incidents_open()
                     && listed.alert.end_reason().is_some_and(|reason| !reason.resolves_incident())
             };
@@ -169,9 +169,10 @@ impl Notifier {
             (self.receivers[receiver].has_changes, self.has_changes) = (true, true);
             return;
         };
-        let is_refusal = matches!(undelivered.again, Again::AfterPause | Again::Seldom);
-        let took_others =
-            undelivered.again == Again::AfterPause && undelivered.listed.len() < alerts.len();
+        let is_refusal =
+            matches!(undelivered.resend_policy, ResendPolicy::AfterPause | ResendPolicy::Seldom);
+        let took_others = undelivered.resend_policy == ResendPolicy::AfterPause
+            && undelivered.listed.len() < alerts.len();
         let suspects = &mut self.receivers[receiver].resend.suspects;
         let mut ids = undelivered.listed.iter().filter_map(|at| Some(&alerts.get(*at)?.alert.id));
         if took_others {
@@ -182,8 +183,8 @@ impl Notifier {
             &FailedAttempt { receiver, cause: undelivered.cause.clone(), is_lasting },
             now_ms,
         );
-        if undelivered.again != Again::Never {
-            self.not_delivered(receiver, &formed, undelivered, now_ms);
+        if undelivered.resend_policy != ResendPolicy::Never {
+            self.not_delivered(receiver, &outgoing, undelivered, now_ms);
         }
         if took_others {
             self.works(receiver, now_ms);
@@ -210,13 +211,13 @@ impl Notifier {
     fn not_delivered(
         &mut self,
         receiver: usize,
-        Formed { notification, number }: &Formed,
+        InFlight { notification, number }: &InFlight,
         undelivered: &Undelivered,
         now_ms: u64,
     ) {
         // Whether a beginning is lost, by the id of its alert. One of its messages suffices.
         let mut lost: HashMap<&str, bool> = HashMap::new();
-        for (index, Listed { alert, .. }) in notification.alerts.iter().enumerate() {
+        for (index, ListedAlert { alert, .. }) in notification.alerts.iter().enumerate() {
             if alert.state == AlertState::Raised {
                 *lost.entry(&alert.id).or_insert(true) &= undelivered.listed.contains(&index);
             }
@@ -224,7 +225,7 @@ impl Notifier {
         let is_lost = |id: Option<&str>| {
             id.and_then(|id| lost.get(id)).copied().unwrap_or(undelivered.not_listed)
         };
-        let was_away = undelivered.again == Again::Soon;
+        let was_away = undelivered.resend_policy == ResendPolicy::Soon;
         let instead = if was_away { Beginning::Due } else { Beginning::Refused };
         let key = &self.config.receivers[receiver].key;
         let raised = self.router.not_delivered(key, *number, |id| is_lost(Some(id)), instead);
@@ -232,8 +233,8 @@ impl Notifier {
         let resend = &mut state.resend;
         if !was_away && !raised.is_empty() {
             let doubled_ms = REFUSED_PAUSE_MS.start() << resend.rounds.min(16);
-            let length_ms = match undelivered.again {
-                Again::AfterPause => doubled_ms.min(*REFUSED_PAUSE_MS.end()),
+            let length_ms = match undelivered.resend_policy {
+                ResendPolicy::AfterPause => doubled_ms.min(*REFUSED_PAUSE_MS.end()),
                 _ => NO_RETRY_PAUSE_MS,
             };
             resend.refused = Some(Pause { from_ms: now_ms, length_ms });
@@ -247,7 +248,7 @@ impl Notifier {
         (resend.has_all_due, resend.paused_until_ms) = (false, now_ms + window_ms);
         for listed in undelivered.listed.iter().filter_map(|at| notification.alerts.get(*at)) {
             let Alert { id, state, timestamp_ms, .. } = &*listed.alert;
-            let began_here = notification.alerts.iter().any(|Listed { alert, .. }| {
+            let began_here = notification.alerts.iter().any(|ListedAlert { alert, .. }| {
                 alert.id == *id && alert.state == AlertState::Raised && alert.repeat.is_none()
             });
             let is_recent = now_ms.saturating_sub(*timestamp_ms) < MAX_END_AGE_MS;

@@ -7,10 +7,10 @@ use resources_core::contract::{Alert, AlertKind, AlertMessage, AlertState, Trace
 use super::Notifier;
 use super::own_alerts::failing_channel;
 use crate::notifications::Config;
-use crate::notifications::notification::Listed;
+use crate::notifications::notification::ListedAlert;
 use crate::notifications::outbox::Entry;
-use crate::notifications::route::{Target, listeners, targets, targets_after};
-use crate::notifications::router::{Beginning, Listeners, NotifiedAlert, Occasion};
+use crate::notifications::route::{Target, end_targets, targets, targets_after};
+use crate::notifications::router::{Beginning, EndChannels, NotifiedAlert, Occasion};
 use crate::notifications::sender::Sender;
 
 /// People need not read that a host has stayed up after one restart.
@@ -31,7 +31,8 @@ impl Notifier {
         for one in routed {
             let targets = self.targets_for(&one);
             if one.alert.state == AlertState::Raised {
-                self.router.add_listeners(&one.alert.id, self.listeners_of(&one.alert, &targets));
+                self.router
+                    .add_end_channels(&one.alert.id, self.end_channels_of(&one.alert, &targets));
             }
             for (index, receiver) in config.receivers.iter().enumerate() {
                 let target = targets.iter().find(|target| target.channel == receiver.channel);
@@ -55,7 +56,7 @@ impl Notifier {
             _ => self.targets_of(alert, one.raised.as_ref()),
         };
         found.retain(|target| failing_channel(alert) != Some(&channels[target.channel].name));
-        for (name, &group_ms) in &one.listeners {
+        for (name, &group_ms) in &one.end_channels {
             let index = channels.iter().position(|channel| channel.name == *name);
             if let Some(channel) = index
                 && !found.iter().any(|target| target.channel == channel)
@@ -105,17 +106,17 @@ impl Notifier {
         Some(Entry { listed, window_ms, began_in })
     }
 
-    pub(super) fn listed(&self, alert: AlertMessage, trace: Option<TraceParent>) -> Listed {
+    pub(super) fn listed(&self, alert: AlertMessage, trace: Option<TraceParent>) -> ListedAlert {
         let first_host = self.router.episode(&alert.id).and_then(|it| it.first_host.clone());
-        let mut listed = Listed::new(alert, trace);
+        let mut listed = ListedAlert::new(alert, trace);
         listed.first_host = first_host;
         listed
     }
 
     /// Of the reactions that were `notified` of a raised alert, those that notify of its end.
-    pub(super) fn listeners_of(&self, alert: &AlertMessage, notified: &[Target]) -> Listeners {
+    pub(super) fn end_channels_of(&self, alert: &AlertMessage, notified: &[Target]) -> EndChannels {
         let Config { channels, routes, .. } = &*self.config;
-        let mut found = listeners(routes, alert, notified);
+        let mut found = end_targets(routes, alert, notified);
         if failing_channel(alert).is_some() {
             let routed = targets(routes, alert, None);
             found.extend(notified.iter().filter(|target| !routed.contains(target)));

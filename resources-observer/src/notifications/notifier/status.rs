@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use super::Notifier;
 use crate::notifications::delivery::FailedAttempt;
-use crate::notifications::notification::Listed;
+use crate::notifications::notification::ListedAlert;
 
 /// Most deliveries that wait for a heartbeat; further ones are not shown in the dashboard.
 const MAX_UNREPORTED: usize = 10_000;
@@ -66,7 +66,7 @@ impl Notifier {
     pub(super) fn record_delivery(
         &mut self,
         receiver: usize,
-        listed: &Listed,
+        listed: &ListedAlert,
         has_failed: bool,
         now_ms: u64,
     ) {

@@ -68,7 +68,7 @@ impl Notifier {
                     state
                         .outbox
                         .add_summary(notification.clone())
-                        .map(|formed| (at, formed.clone())),
+                        .map(|outgoing| (at, outgoing.clone())),
                 );
                 state.has_changes = true;
             }

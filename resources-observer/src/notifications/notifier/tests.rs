@@ -27,7 +27,7 @@ async fn stream(episodes: u64) -> Vec<Delivery> {
     let bus = Bus::open(BusConfig::in_memory("test"));
     let prefetch = 10_000.try_into().unwrap();
     let mut alerts = bus.subscribe(Source::Alerts(Start::First), prefetch);
-    let made_up = Notification::made_up("x", 0, None, false).alerts.remove(0).alert.alert;
+    let example = Notification::example("x", 0, None, false).alerts.remove(0).alert.alert;
     let count = usize::try_from(episodes * 2).unwrap();
     for number in 0..episodes * 2 {
         let state = if number.is_multiple_of(2) { AlertState::Raised } else { AlertState::Cleared };
@@ -36,7 +36,7 @@ async fn stream(episodes: u64) -> Vec<Delivery> {
             host: HostName::new("web").unwrap(),
             state,
             timestamp_ms: number,
-            ..made_up.clone()
+            ..example.clone()
         };
         let topic = Topic::new("web.alert").unwrap();
         let message = Message::json(topic, &alert, number, TraceParent::begin()).unwrap();
@@ -89,14 +89,14 @@ async fn a_kill_at_any_moment_loses_no_notification_and_repeats_keep_their_id() 
                 if dies(Kill::BeforeSending) {
                     break 'round false;
                 }
-                let formed = notifier.take_notifications();
+                let outgoing = notifier.take_notifications();
                 sent.extend(
-                    formed.iter().map(|(channel, one)| (*channel, one.notification.clone())),
+                    outgoing.iter().map(|(channel, one)| (*channel, one.notification.clone())),
                 );
                 if dies(Kill::BeforeSettling) {
                     break 'round false;
                 }
-                for (channel, one) in formed {
+                for (channel, one) in outgoing {
                     notifier.settle(channel, &one.notification.id, None, 0);
                 }
                 if dies(Kill::BeforeStoringThat) {
@@ -178,15 +178,15 @@ async fn forty_thousand_offline_hosts_that_return_make_a_few_small_notifications
                 notifier.tick(at_ms);
                 notifier.store().unwrap();
             }
-            for (channel, formed) in notifier.take_notifications() {
-                notifier.settle(channel, &formed.notification.id, None, 0);
-                messages.push(formed.notification);
+            for (channel, outgoing) in notifier.take_notifications() {
+                notifier.settle(channel, &outgoing.notification.id, None, 0);
+                messages.push(outgoing.notification);
             }
         }
         notifier.tick(1_000_000);
-        for (channel, formed) in notifier.take_notifications() {
-            notifier.settle(channel, &formed.notification.id, None, 0);
-            messages.push(formed.notification);
+        for (channel, outgoing) in notifier.take_notifications() {
+            notifier.settle(channel, &outgoing.notification.id, None, 0);
+            messages.push(outgoing.notification);
         }
     }
     assert!(messages.len() <= 4, "{} messages", messages.len());
@@ -212,8 +212,8 @@ fn notified(
     notifier.tick(alert.timestamp_ms);
     notifier.store().unwrap();
     let mut sent = Vec::new();
-    for (channel, formed) in notifier.take_notifications() {
-        let notification = formed.notification;
+    for (channel, outgoing) in notifier.take_notifications() {
+        let notification = outgoing.notification;
         notifier.settle(channel, &notification.id, None, 0);
         let name = notification.channel.to_string();
         sent.extend(notification.alerts.iter().map(|one| (name.clone(), one.alert.state)));
@@ -293,9 +293,9 @@ fn people_are_notified_of_the_hubs_disk_before_the_broker_blocks_and_of_damage()
         notifier.evaluate_storage(Some(disk), damage.as_slice(), 1_000);
         notifier.tick(1_000);
         let mut texts = Vec::new();
-        for (receiver, formed) in notifier.take_notifications() {
-            notifier.settle(receiver, &formed.notification.id, None, 1_000);
-            texts.extend((receiver == 0).then(|| formed.notification.text()));
+        for (receiver, outgoing) in notifier.take_notifications() {
+            notifier.settle(receiver, &outgoing.notification.id, None, 1_000);
+            texts.extend((receiver == 0).then(|| outgoing.notification.text()));
         }
         texts
     };
@@ -321,9 +321,9 @@ fn an_expiring_certificate_of_the_hub_notifies_once_also_over_a_restart() {
         notifier.evaluate_certificates(problem, 1_000);
         notifier.tick(1_000);
         let mut texts = String::new();
-        for (receiver, formed) in notifier.take_notifications() {
-            notifier.settle(receiver, &formed.notification.id, None, 1_000);
-            texts.extend((receiver == 0).then(|| formed.notification.text()));
+        for (receiver, outgoing) in notifier.take_notifications() {
+            notifier.settle(receiver, &outgoing.notification.id, None, 1_000);
+            texts.extend((receiver == 0).then(|| outgoing.notification.text()));
         }
         notifier.store().unwrap();
         texts

@@ -6,7 +6,7 @@ use super::*;
 use crate::notifications::notification::Notification;
 
 fn alert(id: &str, host: &str, state: AlertState, at_ms: u64) -> Alert {
-    let alert = Notification::made_up("x", 0, None, false).alerts.remove(0).alert.alert;
+    let alert = Notification::example("x", 0, None, false).alerts.remove(0).alert.alert;
     let host = HostName::new(host).unwrap();
     // Alerts of the same resource would supersede each other.
     let resource = Some(id.into());

@@ -16,7 +16,7 @@ use toml::Spanned;
 
 use self::oauth::{OAuth, OAuthTable};
 use self::smtp::{Login, Server, TlsMode};
-use super::template::{Form, Template};
+use super::template::{Escaping, Template};
 use super::{FailureKind, MIN_TIMEOUT_MS, Retry, SendError, Sent, one_line};
 use crate::notifications::notification::Notification;
 use crate::notifications::secret::Hidden;
@@ -140,7 +140,7 @@ impl Email {
         }
         let template = |given: Option<Spanned<String>>, default: &str| {
             let source = given.unwrap_or_else(|| Spanned::new(0..0, default.to_owned()));
-            Template::read(&source, Form::Plain)
+            Template::read(&source, Escaping::Plain)
         };
         Ok(Self {
             server,
@@ -304,7 +304,7 @@ mod tests {
         let table = "server = 'a.example'\nfrom = 'a@b.c'\nto = ['b@b.c']\n\
             body = '{{ text * 9999999 if reaction == \"mail\" }}'";
         let email = Email::new(toml::from_str(table).unwrap()).unwrap();
-        let notification = Notification::made_up("mail", 0, None, false);
+        let notification = Notification::example("mail", 0, None, false);
         let (subject, body) = email.subject_and_body(&notification);
         assert!(subject.ends_with(&notification.subject()), "{subject}");
         assert!(body.starts_with(&notification.text()) && body.contains("1 MiB"), "{body}");

@@ -12,7 +12,7 @@ use toml::Spanned;
 
 use super::{FailureKind, MIN_TIMEOUT_MS, SendError, one_line};
 use crate::notifications::message::as_json;
-use crate::notifications::notification::{Listed, Notification};
+use crate::notifications::notification::{ListedAlert, Notification};
 use crate::notifications::secret::{Hidden, Secrets};
 use crate::program::{MAX_OUTPUT_BYTES, Program, ProgramError};
 
@@ -158,7 +158,7 @@ fn variables(notification: &Notification) -> Vec<(&'static str, String)> {
         ("RESOURCES_PAGE_URL", text(&notification.dashboard_url)),
         ("TRACEPARENT", text(&notification.traceparent)),
     ];
-    if let Some(Listed { alert: first, .. }) = notification.alerts.first() {
+    if let Some(ListedAlert { alert: first, .. }) = notification.alerts.first() {
         variables.extend([
             ("RESOURCES_ALERT", Some(first.id.to_string())),
             ("RESOURCES_HOST", Some(first.host.to_string())),
@@ -223,7 +223,7 @@ mod tests {
         let text = "env.TOKEN = 'T0ken-1'\ncommand = ['sh', '-c', '''\
                     echo no: $TOKEN >&2; [ $RESOURCES_KIND = silent ] && exit 3''']";
         let exec = Exec::new(toml::from_str(text).unwrap()).unwrap();
-        let mut notification = Notification::made_up("page", 0, None, true);
+        let mut notification = Notification::example("page", 0, None, true);
         notification.alerts.remove(0);
         let SendError { kind, cause, .. } = exec.send(&notification).await.unwrap_err();
         assert!(cause.ends_with("exit status: 3: no: ***"), "{cause}");

@@ -19,8 +19,8 @@ use toml::de::DeValue;
 
 use self::copied::{Token, base_url};
 use self::priority::{GivenPriority, Priority};
-use self::request::{Message, Request};
-use self::service::{Kind, Service};
+use self::request::{Request, RequestInput};
+use self::service::{Service, ServiceSpec};
 use super::endpoint::{Access, Endpoint, HttpResponse, Timeout};
 use super::headers::Headers;
 use super::{SendError, Sent};
@@ -32,7 +32,7 @@ use crate::notifications::values::{HttpUrl, read};
 pub(in crate::notifications) struct Preset {
     /// Its `type`.
     pub(super) name: Box<str>,
-    kind: &'static Kind,
+    spec: &'static ServiceSpec,
     service: Box<dyn Service>,
     priority: Priority,
     headers: HeaderMap,
@@ -71,7 +71,7 @@ impl Preset {
         name: &str,
         mut table: Spanned<DeValue<'_>>,
     ) -> Result<Option<Self>, Mistake> {
-        let Some((_, kind)) = services::ALL.iter().find(|(known, _)| *known == name) else {
+        let Some((_, spec)) = services::ALL.iter().find(|(known, _)| *known == name) else {
             return Ok(None);
         };
         let span = table.span();
@@ -79,13 +79,13 @@ impl Preset {
         let common = COMMON_KEYS.iter().filter_map(|key| keys.remove_entry(*key)).collect();
         let CommonTable { url, priority, headers, timeout, proxy } =
             read(Spanned::new(span.clone(), DeValue::Table(common)))?;
-        let service = (kind.read)(table).map_err(with_common_keys)?;
+        let service = (spec.read)(table).map_err(with_common_keys)?;
         if let Some(url) = &url
             && let Some(reason) = service.url_error(&url.get_ref().0)
         {
             return Err(Mistake::of(url, reason));
         }
-        let url = url.map(|url| url.into_inner().0).or_else(|| kind.default_url?.parse().ok());
+        let url = url.map(|url| url.into_inner().0).or_else(|| spec.default_url?.parse().ok());
         let url = url.ok_or_else(|| Mistake::at(span.start, "missing field `url`"))?;
         let mut secrets = Secrets::default();
         service.tokens().into_iter().for_each(|token| secrets.add(token.reveal()));
@@ -95,40 +95,40 @@ impl Preset {
                 "the token or key is sent in the header Authorization; remove it from headers";
             return Err(Mistake::at(span.start, reason));
         }
-        let priority = Priority::new(priority, kind.priorities.as_ref())?;
+        let priority = Priority::new(priority, spec.priorities.as_ref())?;
         // What is cut off may be a token, too.
         secrets.add_url(&url);
-        let url = base_url(url, kind.shown_paths, kind.kept_segments);
+        let url = base_url(url, spec.stripped_paths, spec.kept_segments);
         let endpoint = Endpoint::new(url, Access { timeout, proxy }, secrets)?;
-        Ok(Some(Self { name: name.into(), kind, service, priority, headers, endpoint }))
+        Ok(Some(Self { name: name.into(), spec, service, priority, headers, endpoint }))
     }
 
     /// Most requests at a time that the service allows.
     pub(in crate::notifications) const fn max_parallel(&self) -> usize {
-        self.kind.max_parallel
+        self.spec.max_parallel
     }
 
     /// Whether the service has an incident for each alert, so that it needs a request for each.
     pub(in crate::notifications) const fn opens_incidents(&self) -> bool {
-        self.kind.opens_incidents
+        self.spec.opens_incidents
     }
 
     pub(super) const fn keeps_incidents_open(&self) -> bool {
-        self.kind.keeps_incidents_open
+        self.spec.keeps_incidents_open
     }
 
     pub(super) const fn resend_every(&self) -> Option<Duration> {
-        self.kind.resend_every
+        self.spec.resend_every
     }
 
     /// Most notifications per minute by default: no more than the service takes for long.
     pub(in crate::notifications) const fn per_minute(&self) -> usize {
-        self.kind.per_minute
+        self.spec.per_minute
     }
 
     pub(super) fn fits(&self, notification: &Notification) -> bool {
         (notification.alerts.len() == 1 || !self.opens_incidents())
-            && self.kind.max_length.allows(&self.service.text(notification))
+            && self.spec.max_length.allows(&self.service.text(notification))
     }
 
     /// The body, without the keys in it.
@@ -140,9 +140,9 @@ impl Preset {
 
     /// `None` when the service is sent nothing.
     fn request(&self, notification: &Notification) -> Option<Request> {
-        self.service.request(Message {
+        self.service.request(RequestInput {
             url: &self.endpoint.url,
-            text: self.kind.max_length.cut(self.service.text(notification)),
+            text: self.spec.max_length.cut(self.service.text(notification)),
             dashboard_url: notification.dashboard_url.as_deref(),
             priority: self.priority,
             notification,
@@ -168,7 +168,7 @@ impl Preset {
                 .into());
         };
         let mut response = self.fetch(request).await?;
-        let corrected = self.service.by_its_clock(notification, &response);
+        let corrected = self.service.correct_clock_skew(notification, &response);
         if let Some(request) = corrected.and_then(|corrected| self.request(&corrected)) {
             response = self.fetch(request).await?;
         }

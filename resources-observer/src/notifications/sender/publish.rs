@@ -6,7 +6,7 @@ use resources_core::service::settings_file::Mistake;
 use serde::Deserialize;
 use toml::Spanned;
 
-use super::template::{Form, Template};
+use super::template::{Escaping, Template};
 use super::{FailureKind, SendError};
 use crate::notifications::message::{as_json, message};
 use crate::notifications::notification::Notification;
@@ -30,11 +30,12 @@ pub(in crate::notifications) struct PublishTo {
 impl PublishTo {
     pub(super) fn new(table: PublishTable) -> Result<Self, Mistake> {
         let PublishTable { key: source, template } = table;
-        let key = Template::read(&source, Form::Plain)?;
-        let example = key.render(&Notification::made_up("test", 0, None, false));
+        let key = Template::read(&source, Escaping::Plain)?;
+        let example = key.render(&Notification::example("test", 0, None, false));
         let example = example.map_err(|error| Mistake::of(&source, error))?;
         topic(&example).map_err(|reason| Mistake::of(&source, reason))?;
-        let template = template.map(|source| Template::read(&source, Form::Json)).transpose()?;
+        let template =
+            template.map(|source| Template::read(&source, Escaping::Json)).transpose()?;
         Ok(Self { source: source.into_inner(), key, template })
     }
 

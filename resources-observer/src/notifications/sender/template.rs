@@ -53,7 +53,7 @@ impl Object for TemplateZone {}
 
 /// How values are escaped.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Form {
+pub(super) enum Escaping {
     /// `{{ text }}` writes a JSON string with its quotes.
     Json,
     Html,
@@ -62,7 +62,7 @@ pub(super) enum Form {
     Plain,
 }
 
-impl Form {
+impl Escaping {
     const fn escape(self) -> AutoEscape {
         match self {
             Self::Json => AutoEscape::Json,
@@ -98,15 +98,15 @@ impl From<TemplateError> for SendError {
 pub(super) struct Template {
     environment: Environment<'static>,
     source: String,
-    form: Form,
+    escaping: Escaping,
     /// Those that it writes, to keep them out of its errors.
     secrets: Secrets,
 }
 
 impl Template {
     /// Reads a template of a rules file and tries it.
-    pub(super) fn read(source: &Spanned<String>, form: Form) -> Result<Self, Mistake> {
-        Self::new(source.get_ref().clone(), form, None)
+    pub(super) fn read(source: &Spanned<String>, escaping: Escaping) -> Result<Self, Mistake> {
+        Self::new(source.get_ref().clone(), escaping, None)
             .map_err(|reason| Mistake::of(source, reason))
     }
 
@@ -114,11 +114,11 @@ impl Template {
     /// variable of the environment. Adds all that it may hold of secrets to `secrets`.
     pub(super) fn read_with_secrets(
         source: &Spanned<String>,
-        form: Form,
+        escaping: Escaping,
         named: BTreeMap<String, Hidden>,
         secrets: &mut Secrets,
     ) -> Result<Self, Mistake> {
-        let template = Self::new(source.get_ref().clone(), form, Some(named));
+        let template = Self::new(source.get_ref().clone(), escaping, Some(named));
         let template = template.map_err(|reason| Mistake::of(source, reason))?;
         secrets.extend(&template.secrets);
         secrets.add_written(source.get_ref());
@@ -127,20 +127,20 @@ impl Template {
 
     fn new(
         source: String,
-        form: Form,
+        escaping: Escaping,
         named: Option<BTreeMap<String, Hidden>>,
     ) -> Result<Self, TemplateError> {
         let mut environment = limits::environment();
         // Some alerts have no resource or no level: nothing is written for it.
         environment.set_undefined_behavior(UndefinedBehavior::Chainable);
         environment.set_formatter(move |output, state, value| {
-            if form == Form::UrlEncoded && !value.is_safe() {
+            if escaping == Escaping::UrlEncoded && !value.is_safe() {
                 let text: String = byte_serialize(value.to_string().as_bytes()).collect();
                 return Ok(output.write_str(&text)?);
             }
             escape_formatter(output, state, value)
         });
-        if form == Form::UrlEncoded {
+        if escaping == Escaping::UrlEncoded {
             // The built-in one marks its result as escaped.
             environment.add_filter("tojson", |value: Value| {
                 serde_json::to_string(&value)
@@ -148,14 +148,14 @@ impl Template {
             });
         }
         let source = limits::without_constant_products(&source);
-        let mut template = Self { environment, source, form, secrets: Secrets::default() };
+        let mut template = Self { environment, source, escaping, secrets: Secrets::default() };
         if let Some(named) = named {
             template.add_secrets(&named)?;
         }
         template.check_variables()?;
         for several in [false, true] {
-            let text = template.render(&Notification::made_up("test", 0, None, several))?;
-            if form == Form::Json
+            let text = template.render(&Notification::example("test", 0, None, several))?;
+            if escaping == Escaping::Json
                 && let Err(error) = serde_json::from_str::<serde::de::IgnoredAny>(&text)
             {
                 return Err(format!(
@@ -243,14 +243,14 @@ impl Template {
         let texts =
             context! { title => notification.title(), subject, text, outcome, __zone => zone };
         let context = context! { ..texts, ..fields };
-        limits::render(environment, &self.source, self.form.escape(), context).map_err(|error| {
-            TemplateError {
+        limits::render(environment, &self.source, self.escaping.escape(), context).map_err(
+            |error| TemplateError {
                 message: self.secrets.masked(&one_line(&error)),
                 is_over_budget: error
                     .source()
                     .is_some_and(|source| source.is::<meter::OverBudget>()),
-            }
-        })
+            },
+        )
     }
 }
 
@@ -290,9 +290,9 @@ fn one_line(error: &Error) -> String {
 mod tests {
     use super::*;
 
-    fn render(source: &str, form: Form) -> Result<String, TemplateError> {
-        let notification = Notification::made_up("chat", 0, None, true);
-        Template::new(source.to_owned(), form, None)?.render(&notification)
+    fn render(source: &str, escaping: Escaping) -> Result<String, TemplateError> {
+        let notification = Notification::example("chat", 0, None, true);
+        Template::new(source.to_owned(), escaping, None)?.render(&notification)
     }
 
     #[test]
@@ -300,28 +300,29 @@ mod tests {
         use crate::notifications::notification::Clock;
 
         let source = "{{ outcome }} {{ alerts[0].reason }}";
-        let template = Template::new(source.to_owned(), Form::Plain, None).unwrap();
+        let template = Template::new(source.to_owned(), Escaping::Plain, None).unwrap();
         let gone = Notification::of_ends(&[resources_core::contract::EndReason::Gone]);
         assert_eq!(template.render(&gone).unwrap(), "ended gone");
-        let without_reason = Notification::made_up("chat", 0, None, false).cleared(None);
+        let without_reason = Notification::example("chat", 0, None, false).cleared(None);
         let sent = without_reason.for_attempt(Clock::default());
         assert_eq!(template.render(&sent).unwrap(), "recovered recovered");
     }
 
     #[test]
     fn json_in_a_form_is_encoded() {
-        let encoded = render("payload={{ '9 % +'|tojson }}", Form::UrlEncoded);
+        let encoded = render("payload={{ '9 % +'|tojson }}", Escaping::UrlEncoded);
         assert_eq!(encoded.unwrap(), "payload=%229+%25+%2B%22");
     }
 
     #[test]
     fn a_secret_is_masked_and_found_however_it_is_escaped() {
-        let notification = Notification::made_up("chat", 0, None, false);
+        let notification = Notification::example("chat", 0, None, false);
         for secret in ["hunter!2024", "Zm9vYmFy+cXV4MTIz==", "a1:b2:c3:d4:e5", "ab<cd/ef"] {
-            for form in [Form::Json, Form::Html, Form::UrlEncoded, Form::Plain] {
+            for escaping in [Escaping::Json, Escaping::Html, Escaping::UrlEncoded, Escaping::Plain]
+            {
                 let named = toml::from_str(&format!("key = {secret:?}")).unwrap();
                 let template =
-                    Template::new("{{ secrets.key }}".into(), form, Some(named)).unwrap();
+                    Template::new("{{ secrets.key }}".into(), escaping, Some(named)).unwrap();
                 let masked = template.render_masked(&notification).unwrap();
                 assert_eq!(masked.trim_matches('"'), MASK);
                 let sent = template.render(&notification).unwrap();
@@ -335,25 +336,28 @@ mod tests {
         let json = r#"{"text": {{ "a \"quoted\" " ~ subject }}, "n": {{ group.count }}}"#;
         let expected =
             r#"{"text": "a \"quoted\" CPU on example-host is at 97% (+2 more)", "n": 3}"#;
-        assert_eq!(render(json, Form::Json).unwrap(), expected);
+        assert_eq!(render(json, Escaping::Json).unwrap(), expected);
         let html = "<b>{{ '<' ~ alerts[0].host }}</b>";
-        assert_eq!(render(html, Form::Html).unwrap(), "<b>&lt;example-host</b>");
+        assert_eq!(render(html, Escaping::Html).unwrap(), "<b>&lt;example-host</b>");
         let plain = "{% for alert in alerts %}{{ alert.host }} {{ alert.resource }},{% endfor %}";
-        assert_eq!(render(plain, Form::Plain).unwrap(), "example-host cpu,other-host ,");
+        assert_eq!(render(plain, Escaping::Plain).unwrap(), "example-host cpu,other-host ,");
     }
 
     #[test]
     fn a_form_escapes_each_value_and_nothing_else() {
-        let form = "to=1&text={{ 'a&b=c +ü' }}&n={{ group.count }}{{ alerts[1].resource }}";
-        assert_eq!(render(form, Form::UrlEncoded).unwrap(), "to=1&text=a%26b%3Dc+%2B%C3%BC&n=3");
+        let escaping = "to=1&text={{ 'a&b=c +ü' }}&n={{ group.count }}{{ alerts[1].resource }}";
+        assert_eq!(
+            render(escaping, Escaping::UrlEncoded).unwrap(),
+            "to=1&text=a%26b%3Dc+%2B%C3%BC&n=3"
+        );
     }
 
     #[test]
     fn times_are_written_in_the_zone_of_the_file() {
         let source =
             "{{ alerts[0].since_ms | datetimeformat }}, {{ 60000 | datetimeformat('%H:%M') }}";
-        let template = Template::new(source.to_owned(), Form::Plain, None).unwrap();
-        let mut notification = Notification::made_up("chat", 0, None, false);
+        let template = Template::new(source.to_owned(), Escaping::Plain, None).unwrap();
+        let mut notification = Notification::example("chat", 0, None, false);
         assert_eq!(template.render(&notification).unwrap(), "1970-01-01 00:00 UTC, 00:01");
         notification.clock.zone = Some("Asia/Tokyo".to_owned().try_into().unwrap());
         assert_eq!(template.render(&notification).unwrap(), "1970-01-01 09:00 JST, 09:01");
@@ -364,8 +368,9 @@ mod tests {
         let read = |source: &str| {
             let named = toml::from_str("key = \"s3cret\\n\"").unwrap();
             let (source, mut secrets) = (Spanned::new(0..0, source.into()), Secrets::default());
-            let template = Template::read_with_secrets(&source, Form::Plain, named, &mut secrets);
-            let notification = Notification::made_up("chat", 0, None, false);
+            let template =
+                Template::read_with_secrets(&source, Escaping::Plain, named, &mut secrets);
+            let notification = Notification::example("chat", 0, None, false);
             template.map(|it| (it.render(&notification).unwrap(), secrets)).map_err(|it| it.reason)
         };
         let (text, secrets) =
@@ -380,7 +385,7 @@ mod tests {
         ] {
             assert!(read(source).is_err_and(|error| error.contains(words)), "{source}");
         }
-        assert!(render("{{ env.PATH }}", Form::Plain).is_err(), "an e-mail would show it");
+        assert!(render("{{ env.PATH }}", Escaping::Plain).is_err(), "an e-mail would show it");
     }
 
     #[test]
@@ -397,13 +402,13 @@ mod tests {
             "{{ (text * 1000) | replace('e', text * 1000) | length }}",
             "{{ text | indent(width=9999999999) | length }}",
         ] {
-            for form in [Form::Plain, Form::Json, Form::UrlEncoded] {
-                let error = render(source, form).unwrap_err().to_string();
+            for escaping in [Escaping::Plain, Escaping::Json, Escaping::UrlEncoded] {
+                let error = render(source, escaping).unwrap_err().to_string();
                 assert!(error.contains("more than 1 MiB"), "{error}");
             }
         }
         let usual = "{{ alerts | map(attribute='host') | join('\n') | replace('-', ' ') | indent(width=2) }}";
-        assert_eq!(render(usual, Form::Plain).unwrap(), "example host\n  other host");
+        assert_eq!(render(usual, Escaping::Plain).unwrap(), "example host\n  other host");
     }
 
     #[test]
@@ -449,7 +454,7 @@ mod tests {
             format!("{{% macro m(a) %}}{{{{ m(a ~ 1) }}}}{{% endmacro %}}{{{{ m({big} * 3) }}}}"),
             format!("{{% block b %}}{}{{% endblock %}}", grown("text", "a ~ a")),
         ] {
-            let error = render(&source, Form::Plain).unwrap_err();
+            let error = render(&source, Escaping::Plain).unwrap_err();
             let error = SendError::from(error);
             assert_eq!(error.retry, Retry::WithFewerAlerts, "{source:.200}: {error}");
         }
@@ -460,9 +465,9 @@ mod tests {
         let source = "{% set n = namespace(all='') %}{% for alert in alerts %}\
             {% set n.all = n.all ~ alert.host ~ ' ' * 200 ~ loop.index ~ '/' ~ alerts | length %}\
             {% endfor %}{{ n.all }}";
-        let mut notification = Notification::made_up("chat", 0, None, false);
+        let mut notification = Notification::example("chat", 0, None, false);
         notification.alerts = vec![notification.alerts[0].clone(); 1_000];
-        let template = Template::new(source.to_owned(), Form::Plain, None).unwrap();
+        let template = Template::new(source.to_owned(), Escaping::Plain, None).unwrap();
         let text = template.render(&notification).unwrap();
         assert!(text.len() > 200_000 && text.ends_with(" 1000/1000"));
     }
@@ -482,11 +487,11 @@ mod tests {
             "{% block b %}{{ '%5.1f %% %s' | format(1, '<') }}{% endblock %}{{ self.b() }}\n",
             "{{ 'a,b' | split(',') | reverse | map('upper') | batch(3, 0) | list | tojson(2) }}",
         ] {
-            for form in [Form::Plain, Form::Html] {
+            for escaping in [Escaping::Plain, Escaping::Html] {
                 let mut unlimited = Environment::new();
-                unlimited.set_auto_escape_callback(move |_| form.escape());
+                unlimited.set_auto_escape_callback(move |_| escaping.escape());
                 let expected = unlimited.render_str(source, context! {}).unwrap();
-                let (environment, escape) = (limits::environment(), form.escape());
+                let (environment, escape) = (limits::environment(), escaping.escape());
                 let prepared = limits::without_constant_products(source);
                 let text = limits::render(&environment, &prepared, escape, context! {});
                 assert_eq!(text.unwrap(), expected, "{source}");
@@ -496,24 +501,24 @@ mod tests {
 
     #[test]
     fn a_template_that_cannot_work_is_refused() {
-        for (source, form, words) in [
-            ("a\n{% if %}", Form::Plain, "in its line 2"),
-            ("{{ txet }}", Form::Plain, "names txet, but there is only alerts, group"),
-            ("{\"text\": \"{{ text }}\"}", Form::Json, "no JSON"),
-            ("\n{{ text | no_such }}\n{{ 1 }}", Form::Plain, "line 2: filter no_such"),
-            ("{% set n = namespace() %}{% set n.a = [n] %}{{ n }}", Form::Plain, "in itself"),
+        for (source, escaping, words) in [
+            ("a\n{% if %}", Escaping::Plain, "in its line 2"),
+            ("{{ txet }}", Escaping::Plain, "names txet, but there is only alerts, group"),
+            ("{\"text\": \"{{ text }}\"}", Escaping::Json, "no JSON"),
+            ("\n{{ text | no_such }}\n{{ 1 }}", Escaping::Plain, "line 2: filter no_such"),
+            ("{% set n = namespace() %}{% set n.a = [n] %}{{ n }}", Escaping::Plain, "in itself"),
             (
                 "{% set n = namespace() %}{% for _ in range(99999) %}{% set n.a = [n.a] %}{% endfor %}",
-                Form::Plain,
+                Escaping::Plain,
                 "nested too deeply",
             ),
             (
                 "{% for a in range(9999) %}{% for b in range(9999) %}{% endfor %}{% endfor %}",
-                Form::Plain,
+                Escaping::Plain,
                 "runs for too long",
             ),
         ] {
-            let error = render(source, form).unwrap_err().to_string();
+            let error = render(source, escaping).unwrap_err().to_string();
             assert!(error.contains(words), "{source}: {error}");
         }
     }

@@ -12,7 +12,7 @@ use toml::Spanned;
 
 use super::endpoint::{Access, Endpoint, Timeout};
 use super::headers::{Headers, IDEMPOTENCY, SIGNATURE, TRACE};
-use super::template::{Form, Template};
+use super::template::{Escaping, Template};
 use super::{SendError, Sent};
 use crate::notifications::message::as_json;
 use crate::notifications::notification::{Notification, hex};
@@ -75,14 +75,15 @@ impl Webhook {
                 return Err(Mistake::of(given, allowed));
             }
         };
-        let form = if method == Method::GET {
-            Form::UrlEncoded
+        let escaping = if method == Method::GET {
+            Escaping::UrlEncoded
         } else {
-            let (content_type, form) = content_type_of(table.content_type, has_template)?;
+            let (content_type, escaping) = content_type_of(table.content_type, has_template)?;
             headers.insert(CONTENT_TYPE, content_type);
-            form
+            escaping
         };
-        let read = |source| Template::read_with_secrets(&source, form, table.secrets, &mut secrets);
+        let read =
+            |source| Template::read_with_secrets(&source, escaping, table.secrets, &mut secrets);
         let template = table.template.map(read).transpose()?;
         let key = table.secret.map(|secret| {
             secrets.add(secret.reveal());
@@ -135,28 +136,28 @@ fn sign(key: &hmac::Key, seconds: u64, body: &str) -> String {
 fn content_type_of(
     given: Option<Spanned<String>>,
     has_template: bool,
-) -> Result<(HeaderValue, Form), Mistake> {
+) -> Result<(HeaderValue, Escaping), Mistake> {
     let Some(given) = given else {
-        return Ok((HeaderValue::from_static("application/json"), Form::Json));
+        return Ok((HeaderValue::from_static("application/json"), Escaping::Json));
     };
     if !has_template {
         return Err(Mistake::of(&given, "content_type goes with a template; without it is JSON"));
     }
     let text = given.get_ref().to_ascii_lowercase();
     let essence = text.split(';').next().unwrap_or_default().trim();
-    let form = if essence.ends_with("/json") || essence.ends_with("+json") {
-        Form::Json
+    let escaping = if essence.ends_with("/json") || essence.ends_with("+json") {
+        Escaping::Json
     } else if essence == "text/html" || essence.ends_with("xml") {
-        Form::Html
+        Escaping::Html
     } else if essence == "application/x-www-form-urlencoded" {
-        Form::UrlEncoded
+        Escaping::UrlEncoded
     } else {
-        Form::Plain
+        Escaping::Plain
     };
     let is_type =
         essence.split_once('/').is_some_and(|(kind, of)| !(kind.is_empty() || of.is_empty()));
     match HeaderValue::try_from(given.get_ref()) {
-        Ok(value) if is_type => Ok((value, form)),
+        Ok(value) if is_type => Ok((value, escaping)),
         _ => Err(Mistake::of(&given, "write a type such as \"text/plain; charset=utf-8\"")),
     }
 }

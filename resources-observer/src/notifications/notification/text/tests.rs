@@ -16,7 +16,7 @@ fn notification(fields: &Value, late_ms: u64) -> Notification {
         "timestamp_ms": timestamp_ms,
     });
     alert.as_object_mut().unwrap().extend(fields.as_object().unwrap().clone());
-    let mut notification = Notification::made_up("chat", 0, None, false);
+    let mut notification = Notification::example("chat", 0, None, false);
     notification.alerts[0].alert = serde_json::from_value(alert).unwrap();
     let zone = Some("Europe/Berlin".to_owned().try_into().unwrap());
     notification.for_attempt(Clock { zone, now_ms: timestamp_ms + late_ms })
@@ -60,11 +60,11 @@ fn a_late_line_says_so_and_has_the_date_on_another_day() {
 #[test]
 fn one_alert_is_a_line_and_several_are_counted() {
     let dashboard_url: Url = "https://monitor.example.com/page/".parse().unwrap();
-    let one = Notification::made_up("chat", 5, Some(&dashboard_url), false);
+    let one = Notification::example("chat", 5, Some(&dashboard_url), false);
     assert_eq!(one.subject(), "example-host: CPU at 97% since 00:00 UTC");
     let url = "https://monitor.example.com/page/#/alerts/test-5";
     assert_eq!(one.dashboard_url.as_deref(), Some(url));
-    let three = Notification::made_up("chat", 5, Some(&dashboard_url), true);
+    let three = Notification::example("chat", 5, Some(&dashboard_url), true);
     assert_eq!(three.subject(), "CPU on example-host is at 97% (+2 more)");
     assert_eq!(
         three.text(),

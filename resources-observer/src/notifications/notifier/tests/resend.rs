@@ -5,8 +5,8 @@ use serde_json::json;
 
 use super::*;
 use crate::broker::BrokerState;
-use crate::notifications::delivery::{Again, FailedAttempt, Undelivered};
-use crate::notifications::notification::Listed;
+use crate::notifications::delivery::{FailedAttempt, ResendPolicy, Undelivered};
+use crate::notifications::notification::ListedAlert;
 
 pub(super) const MINUTE_MS: u64 = 60_000;
 
@@ -35,14 +35,20 @@ pub(super) struct Stage {
     pub(super) now_ms: u64,
     /// Reactions and ids of alerts that are refused.
     refused: Vec<&'static str>,
-    again: Again,
+    resend_policy: ResendPolicy,
 }
 
 impl Stage {
     pub(super) fn new(rules: &str) -> Self {
         let dir = tempfile::tempdir().unwrap();
         let notifier = open(&dir.path().join("state"), rules);
-        Self { dir, notifier, now_ms: 1, refused: Vec::new(), again: Again::AfterPause }
+        Self {
+            dir,
+            notifier,
+            now_ms: 1,
+            refused: Vec::new(),
+            resend_policy: ResendPolicy::AfterPause,
+        }
     }
 
     /// Runs `sql` on the state while no notifier has it open.
@@ -78,14 +84,17 @@ impl Stage {
         let mut calls = Vec::new();
         loop {
             self.notifier.tick(self.now_ms);
-            let formed = self.notifier.take_notifications();
-            if formed.is_empty() {
+            let outgoing = self.notifier.take_notifications();
+            if outgoing.is_empty() {
                 return calls;
             }
-            for (receiver, Formed { notification, .. }) in formed {
-                let mut undelivered =
-                    Undelivered { again: self.again, cause: "400".into(), ..Default::default() };
-                for (at, Listed { alert, .. }) in notification.alerts.iter().enumerate() {
+            for (receiver, InFlight { notification, .. }) in outgoing {
+                let mut undelivered = Undelivered {
+                    resend_policy: self.resend_policy,
+                    cause: "400".into(),
+                    ..Default::default()
+                };
+                for (at, ListedAlert { alert, .. }) in notification.alerts.iter().enumerate() {
                     let is_own = alert.id.starts_with("reactions-");
                     let own = alert.resource.as_deref().unwrap_or("pipeline");
                     let name = if is_own { own } else { &alert.id };
@@ -130,7 +139,7 @@ fn a_refused_alert_is_sent_again_after_growing_pauses_until_it_is_taken() {
 fn a_service_that_wants_no_retry_gets_the_alert_after_a_start_a_success_or_an_hour() {
     for way in ["start", "success", "hour"] {
         let mut stage = Stage::new(&hook("one"));
-        (stage.refused, stage.again) = (vec!["one"], Again::Seldom);
+        (stage.refused, stage.resend_policy) = (vec!["one"], ResendPolicy::Seldom);
         stage.raise("a");
         stage.calls();
         stage.refused.clear();

@@ -3,7 +3,7 @@
 use AlertState::{Cleared, Raised};
 
 use super::*;
-use crate::notifications::delivery::{Again, Undelivered};
+use crate::notifications::delivery::{ResendPolicy, Undelivered};
 
 const MINUTE_MS: u64 = 60_000;
 
@@ -33,7 +33,7 @@ impl Stage {
     /// An alert of the host `id`.
     fn receive(&mut self, id: &str, state: AlertState) {
         let alert =
-            Notification::made_up("x", self.now_ms, None, false).alerts.remove(0).alert.alert;
+            Notification::example("x", self.now_ms, None, false).alerts.remove(0).alert.alert;
         let alert = Alert { id: id.into(), host: id.parse().unwrap(), state, ..alert };
         self.publish(&format!("{id}.alert"), &alert);
     }
@@ -46,12 +46,13 @@ impl Stage {
         self.notifier.store().unwrap();
         self.notifier = Notifier::open(config(&self.rules), &Location::Memory, 0).unwrap();
         self.notifier = open(&self.dir.path().join("state"), &self.rules);
-        self.notifier.take_notifications().pop().map(|(_, formed)| formed.notification)
+        self.notifier.take_notifications().pop().map(|(_, outgoing)| outgoing.notification)
     }
 
-    fn fail(&mut self, notification: &Notification, again: Again) {
+    fn fail(&mut self, notification: &Notification, resend_policy: ResendPolicy) {
         let listed = (0..notification.alerts.len()).collect();
-        let undelivered = Undelivered { listed, not_listed: true, again, cause: "no".into() };
+        let undelivered =
+            Undelivered { listed, not_listed: true, resend_policy, cause: "no".into() };
         self.notifier.settle(0, &notification.id, Some(&undelivered), self.now_ms);
     }
 
@@ -88,9 +89,9 @@ async fn after_an_outage_what_is_raised_is_sent_and_ends_without_a_beginning_are
     }
     let first = stage.next().unwrap();
     stage.receive("over", Cleared);
-    stage.fail(&first, Again::Soon);
+    stage.fail(&first, ResendPolicy::Soon);
     let second = stage.next().unwrap();
-    stage.fail(&second, Again::Soon);
+    stage.fail(&second, ResendPolicy::Soon);
     assert_eq!(stage.deliver(), (vec![of("known", Cleared), of("stays", Raised)], 0));
     stage.receive("stays", Cleared);
     assert_eq!(stage.deliver().0, [of("stays", Cleared)]);
@@ -105,7 +106,7 @@ async fn a_reminder_is_left_out_with_the_end_of_its_alert() {
     stage.publish("a.alert", &Alert { repeat: Some(1), timestamp_ms: stage.now_ms, ..alert });
     stage.receive("a", Cleared);
     assert_eq!(stage.notifier.receivers[0].outbox.alert_count(), 3);
-    stage.fail(&first, Again::Soon);
+    stage.fail(&first, ResendPolicy::Soon);
     assert_eq!(stage.deliver(), (vec![], 0));
 }
 
@@ -118,7 +119,7 @@ async fn an_end_that_is_sent_again_stands_before_a_new_alert_about_the_same() {
     let end = stage.next().unwrap();
     let (alert, timestamp_ms) = (end.alerts[0].alert.alert.clone(), stage.now_ms);
     stage.publish("a.alert", &Alert { id: "new".into(), state: Raised, timestamp_ms, ..alert });
-    stage.fail(&end, Again::Soon);
+    stage.fail(&end, ResendPolicy::Soon);
     assert_eq!(stage.deliver().0, [of("a", Cleared), of("new", Raised)]);
 }
 
@@ -132,7 +133,7 @@ async fn alerts_that_were_only_counted_are_sent_after_an_outage_too() {
     for id in ["a", "b"] {
         stage.receive(id, Cleared);
     }
-    stage.fail(&first, Again::Soon);
+    stage.fail(&first, ResendPolicy::Soon);
     assert_eq!(stage.deliver(), (vec![of("c", Raised)], 2));
 }
 
@@ -141,7 +142,7 @@ async fn a_refused_alert_that_ends_is_not_sent_again_and_has_no_end() {
     let mut stage = Stage::new("type = 'log'").await;
     stage.receive("a", Raised);
     let first = stage.next().unwrap();
-    stage.fail(&first, Again::AfterPause);
+    stage.fail(&first, ResendPolicy::AfterPause);
     stage.receive("a", Cleared);
     assert_eq!(stage.deliver(), (vec![], 0));
 }
@@ -154,10 +155,10 @@ async fn each_alert_of_a_large_outage_has_a_notification_of_its_own() {
     let mut ids = Vec::new();
     loop {
         stage.notifier.tick(stage.now_ms);
-        let Some((_, formed)) = stage.notifier.take_notifications().pop() else { break };
-        assert_eq!(formed.notification.group.count, 1);
-        ids.push(formed.notification.alerts[0].alert.id.to_string());
-        stage.notifier.settle(0, &formed.notification.id, None, stage.now_ms);
+        let Some((_, outgoing)) = stage.notifier.take_notifications().pop() else { break };
+        assert_eq!(outgoing.notification.group.count, 1);
+        ids.push(outgoing.notification.alerts[0].alert.id.to_string());
+        stage.notifier.settle(0, &outgoing.notification.id, None, stage.now_ms);
     }
     assert!(ids.into_iter().eq((0..300).map(|host| format!("host-{host:03}"))));
 }
@@ -183,7 +184,7 @@ fn each_address_gets_the_outbox_that_format_1_had_for_all() {
     let dir = tempfile::tempdir().unwrap();
     let path = dir.path().join("state");
     drop(open(&path, ""));
-    let notification = Notification::made_up("mail", 5, None, false);
+    let notification = Notification::example("mail", 5, None, false);
     let outbox = serde_json::json!({
         "group": null, "under_way": [{"notification": notification}], "formed_ms": [],
     });

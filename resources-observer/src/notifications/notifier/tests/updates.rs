@@ -71,9 +71,9 @@ fn only_a_channel_that_asks_gets_log_lines() {
     let mut stage = Stage::new(&(hook("a").replace("type", "log_lines = true\ntype") + &hook("b")));
     stage.receive("service:db", json!({"kind": "failed", "log_lines": ["hunter2"]}));
     stage.notifier.tick(1);
-    let formed = stage.notifier.take_notifications();
+    let outgoing = stage.notifier.take_notifications();
     let sent =
-        formed.iter().map(|(_, formed)| stage.notifier.config.timed(&formed.notification, 0));
+        outgoing.iter().map(|(_, outgoing)| stage.notifier.config.timed(&outgoing.notification, 0));
     let found: Vec<_> = sent
         .map(|it| [it.text(), json!(it).to_string()].map(|it| it.contains("hunter2")))
         .collect();
@@ -109,7 +109,7 @@ fn a_summary_reports_its_period_once_also_after_a_restart() {
     for (absence_ms, now_ms) in [(MINUTE_MS, DAY_MS - 1), (0, DAY_MS), (0, DAY_MS + 1)] {
         stage.notifier.summarize(Some(&summary_input(75.0)), absence_ms, now_ms);
     }
-    let [(_, Formed { notification, .. })] = &*stage.notifier.take_notifications() else {
+    let [(_, InFlight { notification, .. })] = &*stage.notifier.take_notifications() else {
         panic!("not one summary")
     };
     assert_eq!(notification.title(), "Daily summary: 1 open problem, 1 recurring");

@@ -6,13 +6,13 @@ use url::Url;
 use crate::notifications::secret::{Hidden, unescaped};
 
 /// `url` without one of the `shown_paths`, or its beginning, at its end.
-pub(super) fn base_url(mut url: Url, shown_paths: &[&str], kept_segments: usize) -> Url {
+pub(super) fn base_url(mut url: Url, stripped_paths: &[&str], kept_segments: usize) -> Url {
     let path = url.path().trim_end_matches('/').to_owned();
-    if shown_paths.is_empty() {
+    if stripped_paths.is_empty() {
         return url;
     }
     let segments: Vec<&str> = path.split('/').skip(1).collect();
-    let is_shown = |from: &usize| shown_paths.iter().any(|it| begins(it, &segments[*from..]));
+    let is_shown = |from: &usize| stripped_paths.iter().any(|it| begins(it, &segments[*from..]));
     let end = (kept_segments..segments.len()).find(is_shown).unwrap_or(segments.len());
     url.set_path(&segments[..end].join("/"));
     url

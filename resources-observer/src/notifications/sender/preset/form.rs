@@ -3,7 +3,7 @@
 use serde::Serialize;
 use serde_json::{Value, json};
 
-use super::service::Kind;
+use super::service::ServiceSpec;
 
 pub(super) struct Form {
     name: &'static str,
@@ -48,8 +48,8 @@ impl Form {
     }
 
     /// Adds the fields for the priority and for a URL that has a default.
-    pub(super) fn with_common_fields(mut self, kind: &Kind) -> Self {
-        self.fields.extend(kind.priorities.as_ref().map(|scale| match scale.words {
+    pub(super) fn with_common_fields(mut self, spec: &ServiceSpec) -> Self {
+        self.fields.extend(spec.priorities.as_ref().map(|scale| match scale.words {
             [first, ..] => Field::new("priority", "Priority", first).choices(scale.words).rare(),
             [] => {
                 let highest = scale.numbers.as_ref().map(|numbers| *numbers.end());
@@ -58,7 +58,7 @@ impl Form {
                     .rare()
             }
         }));
-        if let Some(url) = kind.default_url
+        if let Some(url) = spec.default_url
             && self.fields.iter().all(|field| field.0["key"] != "url")
         {
             let hint = "Only for a self-hosted server or a proxy.";

@@ -56,7 +56,7 @@ impl MaxLength {
 }
 
 /// What a request is made of.
-pub(super) struct Message<'a> {
+pub(super) struct RequestInput<'a> {
     pub(super) url: &'a Url,
     /// The service's own text, cut to its longest.
     pub(super) text: String,
@@ -74,7 +74,7 @@ pub(super) fn with_link(notification: &Notification, escape: impl Fn(&str) -> St
 }
 
 /// `url` with these segments added to its path.
-pub(super) fn below(url: &Url, segments: &[&str]) -> Url {
+pub(super) fn join_path(url: &Url, segments: &[&str]) -> Url {
     let mut url = url.clone();
     if let Ok(mut path) = url.path_segments_mut() {
         path.pop_if_empty().extend(segments);

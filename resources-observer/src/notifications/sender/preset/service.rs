@@ -11,7 +11,7 @@ use url::Url;
 
 use super::copied::Token;
 use super::priority::Scale;
-use super::request::{MaxLength, Message, Request};
+use super::request::{MaxLength, Request, RequestInput};
 use crate::notifications::notification::Notification;
 use crate::notifications::sender::Retry;
 use crate::notifications::sender::endpoint::HttpResponse;
@@ -20,13 +20,13 @@ use crate::notifications::values::read;
 type Read = fn(Spanned<DeValue<'_>>) -> Result<Box<dyn Service>, Mistake>;
 
 /// The constants of a service.
-pub(super) struct Kind {
+pub(super) struct ServiceSpec {
     pub(super) read: Read,
     /// Without one, the key `url` is required.
     pub(super) default_url: Option<&'static str>,
     /// Paths that people copy along with the base URL, and that are cut off. `*` is any segment, and
     /// `bot*` a token of Telegram.
-    pub(super) shown_paths: &'static [&'static str],
+    pub(super) stripped_paths: &'static [&'static str],
     /// So many segments are never cut off.
     pub(super) kept_segments: usize,
     pub(super) max_length: MaxLength,
@@ -42,13 +42,13 @@ pub(super) struct Kind {
     pub(super) priorities: Option<Scale>,
 }
 
-impl Kind {
+impl ServiceSpec {
     /// The defaults. The fields of `S` are the keys that the preset takes beside the common ones.
     pub(super) const fn of<S: Service + DeserializeOwned + 'static>() -> Self {
         Self {
             read: |table| Ok(Box::new(read::<S>(table)?)),
             default_url: None,
-            shown_paths: &[],
+            stripped_paths: &[],
             kept_segments: 0,
             max_length: MaxLength::Bytes(16_000),
             per_minute: 60,
@@ -64,7 +64,7 @@ impl Kind {
 /// A service with the values of its keys. No I/O.
 pub(super) trait Service: Send + Sync {
     /// `None` when it is sent nothing.
-    fn request(&self, message: Message<'_>) -> Option<Request>;
+    fn request(&self, input: RequestInput<'_>) -> Option<Request>;
 
     /// The text, by default unescaped and without the link. A service with markup or mentions must escape
     /// it. A single alert that is still too long is cut afterwards.
@@ -108,7 +108,11 @@ pub(super) trait Service: Send + Sync {
     }
 
     /// The notification to send once more, if the answer shows that its clock differs too much.
-    fn by_its_clock(&self, _sent: &Notification, _response: &HttpResponse) -> Option<Notification> {
+    fn correct_clock_skew(
+        &self,
+        _sent: &Notification,
+        _response: &HttpResponse,
+    ) -> Option<Notification> {
         None
     }
 }

@@ -18,12 +18,12 @@ use super::copied::Token;
 #[cfg(test)]
 use super::form::{Field, Form};
 use super::priority::Scale;
-use super::request::{MaxLength, Message, Request, below, is_critical, with_link};
-use super::service::{Kind, Service};
+use super::request::{MaxLength, Request, RequestInput, is_critical, join_path, with_link};
+use super::service::{Service, ServiceSpec};
 
 macro_rules! register {
     ($($name:ident)*) => {
-        pub(super) static ALL: &[(&str, Kind)] = &[$((stringify!($name), $name::KIND)),*];
+        pub(super) static ALL: &[(&str, ServiceSpec)] = &[$((stringify!($name), $name::SPEC)),*];
         #[cfg(test)]
         pub(super) static FORMS: &[fn() -> Form] = &[$($name::form),*];
     };

@@ -25,7 +25,7 @@ fn preset(name: &str, path: &str, keys: &str) -> Preset {
 }
 
 fn raised() -> Notification {
-    Notification::made_up("test", 0, None, false)
+    Notification::example("test", 0, None, false)
 }
 
 /// The JSON of a request, with its headers as further fields.
@@ -185,14 +185,14 @@ fn only_a_recovery_or_an_act_of_a_person_resolves_an_incident() {
 fn an_end_is_in_the_past_of_an_alertmanager_whose_clock_is_behind() {
     let manager = preset("alertmanager", "", "");
     let noon_ms = 12 * 3_600_000;
-    let mut end = Notification::made_up("test", noon_ms, None, false).cleared(None);
+    let mut end = Notification::example("test", noon_ms, None, false).cleared(None);
     end.clock.now_ms = noon_ms;
     let sent = fields(&manager, &end);
     assert_eq!([&sent["startsAt"], &sent["endsAt"]], ["1970-01-01T11:55:00Z"; 2]);
     assert_eq!(sent["annotations"]["reason"], "recovered");
     let at = |time| response(200, &[("date", &format!("Thu, 01 Jan 1970 {time} GMT"))], "");
-    assert!(manager.service.by_its_clock(&end, &at("11:59:00")).is_none());
-    let again = manager.service.by_its_clock(&end, &at("11:00:00")).unwrap();
+    assert!(manager.service.correct_clock_skew(&end, &at("11:59:00")).is_none());
+    let again = manager.service.correct_clock_skew(&end, &at("11:00:00")).unwrap();
     assert_eq!(fields(&manager, &again)["endsAt"], "1970-01-01T10:55:00Z");
 }
 

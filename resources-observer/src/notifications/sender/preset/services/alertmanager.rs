@@ -6,17 +6,17 @@ use resources_model::zone::timestamp;
 use serde::Deserialize;
 use serde_json::json;
 
-use super::{Kind, Message, Request, Scale, Service, below, is_critical};
-use crate::notifications::notification::{Listed, Notification};
+use super::{Request, RequestInput, Scale, Service, ServiceSpec, is_critical, join_path};
+use crate::notifications::notification::{ListedAlert, Notification};
 use crate::notifications::sender::endpoint::HttpResponse;
 
-pub(super) const KIND: Kind = Kind {
-    shown_paths: &["api/v2/alerts", "api/v1/alerts"],
+pub(super) const SPEC: ServiceSpec = ServiceSpec {
+    stripped_paths: &["api/v2/alerts", "api/v1/alerts"],
     per_minute: 1_000,
     opens_incidents: true,
     resend_every: Some(Duration::from_secs(60)),
     priorities: Some(Scale::SEVERITY),
-    ..Kind::of::<Alertmanager>()
+    ..ServiceSpec::of::<Alertmanager>()
 };
 
 #[derive(Deserialize)]
@@ -24,10 +24,10 @@ pub(super) const KIND: Kind = Kind {
 struct Alertmanager {}
 
 impl Service for Alertmanager {
-    fn request(&self, message: Message<'_>) -> Option<Request> {
-        let Message { url, text, dashboard_url, priority, notification } = message;
+    fn request(&self, input: RequestInput<'_>) -> Option<Request> {
+        let RequestInput { url, text, dashboard_url, priority, notification } = input;
         let now_ms = notification.clock.now_ms;
-        let Listed { alert, first_host, .. } = notification.alerts.first()?;
+        let ListedAlert { alert, first_host, .. } = notification.alerts.first()?;
         let mut annotations = json!({"summary": text});
         let ends_ms = match alert.end_reason() {
             None => now_ms + FAR_END_MS,
@@ -53,7 +53,7 @@ impl Service for Alertmanager {
         if let Some(dashboard_url) = dashboard_url {
             body["generatorURL"] = dashboard_url.into();
         }
-        Some(Request::json(below(url, &["api", "v2", "alerts"]), &json!([body])))
+        Some(Request::json(join_path(url, &["api", "v2", "alerts"]), &json!([body])))
     }
 
     /// It gets a raised alert again and again, which is no delay.
@@ -62,13 +62,17 @@ impl Service for Alertmanager {
     }
 
     /// An end for Alertmanager by its own clock, if its answer shows that the margin is too small.
-    fn by_its_clock(&self, sent: &Notification, response: &HttpResponse) -> Option<Notification> {
-        let its_ms = u64::try_from(response.date()?.as_millisecond()).ok()?;
+    fn correct_clock_skew(
+        &self,
+        sent: &Notification,
+        response: &HttpResponse,
+    ) -> Option<Notification> {
+        let server_ms = u64::try_from(response.date()?.as_millisecond()).ok()?;
         let is_end = sent.group.cleared > 0 && response.status.is_success();
-        let is_behind = its_ms + CLOCK_MARGIN_MS / 2 < sent.clock.now_ms;
+        let is_behind = server_ms + CLOCK_MARGIN_MS / 2 < sent.clock.now_ms;
         (is_end && is_behind).then(|| {
             let mut corrected = sent.clone();
-            corrected.clock.now_ms = its_ms;
+            corrected.clock.now_ms = server_ms;
             corrected
         })
     }

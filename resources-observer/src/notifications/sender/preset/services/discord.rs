@@ -6,16 +6,16 @@ use serde::Deserialize;
 use serde_json::json;
 use url::Url;
 
-use super::{Kind, MaxLength, Message, Request, Scale, Service, with_link};
+use super::{MaxLength, Request, RequestInput, Scale, Service, ServiceSpec, with_link};
 use crate::notifications::notification::Notification;
 use crate::notifications::sender::endpoint::HttpResponse;
 
-pub(super) const KIND: Kind = Kind {
-    shown_paths: &["slack", "github"],
+pub(super) const SPEC: ServiceSpec = ServiceSpec {
+    stripped_paths: &["slack", "github"],
     max_length: MaxLength::Characters(2_000),
     per_minute: 30,
     priorities: Some(Scale::CHAT),
-    ..Kind::of::<Discord>()
+    ..ServiceSpec::of::<Discord>()
 };
 
 #[derive(Deserialize)]
@@ -23,8 +23,8 @@ pub(super) const KIND: Kind = Kind {
 struct Discord {}
 
 impl Service for Discord {
-    fn request(&self, message: Message<'_>) -> Option<Request> {
-        let Message { url, text, priority, .. } = message;
+    fn request(&self, input: RequestInput<'_>) -> Option<Request> {
+        let RequestInput { url, text, priority, .. } = input;
         let mut body = json!({"content": text, "allowed_mentions": {"parse": []}});
         if priority.is_quiet() {
             body["flags"] = SUPPRESS_NOTIFICATIONS.into();

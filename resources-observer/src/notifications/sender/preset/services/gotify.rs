@@ -3,12 +3,12 @@
 use serde::Deserialize;
 use serde_json::json;
 
-use super::{Kind, Message, Request, Scale, Service, Token, below};
+use super::{Request, RequestInput, Scale, Service, ServiceSpec, Token, join_path};
 
-pub(super) const KIND: Kind = Kind {
-    shown_paths: &["message"],
+pub(super) const SPEC: ServiceSpec = ServiceSpec {
+    stripped_paths: &["message"],
     priorities: Some(Scale { numbers: Some(0..=10), words: &[], allowed: "0 to 10" }),
-    ..Kind::of::<Gotify>()
+    ..ServiceSpec::of::<Gotify>()
 };
 
 #[derive(Deserialize)]
@@ -18,8 +18,8 @@ struct Gotify {
 }
 
 impl Service for Gotify {
-    fn request(&self, message: Message<'_>) -> Option<Request> {
-        let Message { url, text, dashboard_url, priority, notification } = message;
+    fn request(&self, input: RequestInput<'_>) -> Option<Request> {
+        let RequestInput { url, text, dashboard_url, priority, notification } = input;
         let priority = priority.number(notification, 8, 4);
         let mut body =
             json!({"title": notification.title(), "message": text, "priority": priority});
@@ -27,7 +27,7 @@ impl Service for Gotify {
             body["extras"] = json!({"client::notification": {"click": {"url": dashboard_url}}});
         }
         Some(
-            Request::json(below(url, &["message"]), &body)
+            Request::json(join_path(url, &["message"]), &body)
                 .with("x-gotify-key", self.token.reveal().to_owned()),
         )
     }

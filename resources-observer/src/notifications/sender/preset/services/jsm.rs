@@ -1,10 +1,10 @@
 //! Jira Service Management, which has the API of Opsgenie.
 
-use super::Kind;
+use super::ServiceSpec;
 
-pub(super) const KIND: Kind = Kind {
+pub(super) const SPEC: ServiceSpec = ServiceSpec {
     default_url: Some("https://api.atlassian.com/jsm/ops/integration"),
-    ..super::opsgenie::KIND
+    ..super::opsgenie::SPEC
 };
 
 #[cfg(test)]

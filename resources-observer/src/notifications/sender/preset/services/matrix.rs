@@ -4,15 +4,15 @@ use reqwest::Method;
 use serde::Deserialize;
 use serde_json::json;
 
-use super::{Kind, Message, Request, Scale, Service, Token, below};
+use super::{Request, RequestInput, Scale, Service, ServiceSpec, Token, join_path};
 use crate::notifications::notification::Notification;
 use crate::notifications::secret::unescaped;
 
-pub(super) const KIND: Kind = Kind {
-    shown_paths: &["_matrix/*/*/*/*/*/*/*"],
+pub(super) const SPEC: ServiceSpec = ServiceSpec {
+    stripped_paths: &["_matrix/*/*/*/*/*/*/*"],
     per_minute: 12,
     priorities: Some(Scale::CHAT),
-    ..Kind::of::<Matrix>()
+    ..ServiceSpec::of::<Matrix>()
 };
 
 #[derive(Deserialize)]
@@ -23,14 +23,14 @@ struct Matrix {
 }
 
 impl Service for Matrix {
-    fn request(&self, message: Message<'_>) -> Option<Request> {
-        let Message { url, text, priority, notification, .. } = message;
+    fn request(&self, input: RequestInput<'_>) -> Option<Request> {
+        let RequestInput { url, text, priority, notification, .. } = input;
         // The server drops a second message with the same id.
         let (room, id) = (&*self.room.0, &*notification.id);
         let path = ["_matrix", "client", "v3", "rooms", room, "send", "m.room.message", id];
         let kind = if priority.is_quiet() { "m.notice" } else { "m.text" };
         let body = json!({"msgtype": kind, "body": text, "m.mentions": {}});
-        Some(Request { method: Method::PUT, ..Request::json(below(url, &path), &body) })
+        Some(Request { method: Method::PUT, ..Request::json(join_path(url, &path), &body) })
     }
 
     fn tokens(&self) -> Vec<&Token> {

@@ -3,12 +3,12 @@
 use serde::Deserialize;
 use serde_json::json;
 
-use super::{Kind, MaxLength, Message, Request, Service, with_link};
+use super::{MaxLength, Request, RequestInput, Service, ServiceSpec, with_link};
 use crate::notifications::notification::Notification;
 
 /// Servers with an old database schema split posts at 4,000 characters, even within a code block.
-pub(super) const KIND: Kind =
-    Kind { max_length: MaxLength::Bytes(3_900), ..Kind::of::<Mattermost>() };
+pub(super) const SPEC: ServiceSpec =
+    ServiceSpec { max_length: MaxLength::Bytes(3_900), ..ServiceSpec::of::<Mattermost>() };
 
 const CLOSING_FENCE: &str = "\n```";
 
@@ -17,8 +17,8 @@ const CLOSING_FENCE: &str = "\n```";
 struct Mattermost {}
 
 impl Service for Mattermost {
-    fn request(&self, message: Message<'_>) -> Option<Request> {
-        let Message { url, text, .. } = message;
+    fn request(&self, input: RequestInput<'_>) -> Option<Request> {
+        let RequestInput { url, text, .. } = input;
         Some(Request::json(url.clone(), &json!({"text": with_closing_fence(text)})))
     }
 
@@ -65,7 +65,7 @@ mod tests {
 
     #[test]
     fn a_truncated_code_block_is_closed() {
-        let text = with_closing_fence(KIND.max_length.cut(code_block(&"@all ".repeat(1_000))));
+        let text = with_closing_fence(SPEC.max_length.cut(code_block(&"@all ".repeat(1_000))));
         assert!(text.ends_with("…\n```") && text.len() <= 4_000);
     }
 }

@@ -5,12 +5,12 @@ use reqwest::Method;
 use serde::Deserialize;
 use url::Url;
 
-use super::{Kind, MaxLength, Message, Request, Scale, Service, Token};
+use super::{MaxLength, Request, RequestInput, Scale, Service, ServiceSpec, Token};
 use crate::notifications::notification::Outcome;
 use crate::notifications::sender::Retry;
 
-pub(super) const KIND: Kind = Kind {
-    shown_paths: &["json", "sse", "ws", "raw", "publish", "send", "trigger"],
+pub(super) const SPEC: ServiceSpec = ServiceSpec {
+    stripped_paths: &["json", "sse", "ws", "raw", "publish", "send", "trigger"],
     // A topic may have any name.
     kept_segments: 1,
     max_length: MaxLength::Bytes(4_095),
@@ -20,7 +20,7 @@ pub(super) const KIND: Kind = Kind {
         words: &["min", "low", "default", "high", "max"],
         allowed: "1 to 5, or \"min\", \"low\", \"default\", \"high\" or \"max\"",
     }),
-    ..Kind::of::<Ntfy>()
+    ..ServiceSpec::of::<Ntfy>()
 };
 
 #[derive(Deserialize)]
@@ -30,8 +30,8 @@ struct Ntfy {
 }
 
 impl Service for Ntfy {
-    fn request(&self, message: Message<'_>) -> Option<Request> {
-        let Message { url, text, dashboard_url, priority, notification } = message;
+    fn request(&self, input: RequestInput<'_>) -> Option<Request> {
+        let RequestInput { url, text, dashboard_url, priority, notification } = input;
         let tag = match notification.outcome() {
             _ if notification.summary.is_some() => "clipboard",
             Outcome::Raised => "warning",

@@ -7,12 +7,14 @@ use resources_core::contract::EndReason;
 use serde::Deserialize;
 use serde_json::json;
 
-use super::{Kind, MaxLength, Message, Request, Scale, Service, Token, below, is_critical};
+use super::{
+    MaxLength, Request, RequestInput, Scale, Service, ServiceSpec, Token, is_critical, join_path,
+};
 use crate::notifications::sender::endpoint::HttpResponse;
 
-pub(super) const KIND: Kind = Kind {
+pub(super) const SPEC: ServiceSpec = ServiceSpec {
     default_url: Some("https://api.opsgenie.com"),
-    shown_paths: &["v2/alerts", "v1/json/*"],
+    stripped_paths: &["v2/alerts", "v1/json/*"],
     max_length: MaxLength::Characters(15_000),
     opens_incidents: true,
     keeps_incidents_open: true,
@@ -21,7 +23,7 @@ pub(super) const KIND: Kind = Kind {
         words: &["P1", "P2", "P3", "P4", "P5"],
         allowed: "\"P1\" to \"P5\"",
     }),
-    ..Kind::of::<Opsgenie>()
+    ..ServiceSpec::of::<Opsgenie>()
 };
 
 #[derive(Deserialize)]
@@ -31,12 +33,13 @@ struct Opsgenie {
 }
 
 impl Service for Opsgenie {
-    fn request(&self, message: Message<'_>) -> Option<Request> {
-        let Message { url, text, dashboard_url, priority, notification } = message;
+    fn request(&self, input: RequestInput<'_>) -> Option<Request> {
+        let RequestInput { url, text, dashboard_url, priority, notification } = input;
         let alert = &notification.alerts.first()?.alert;
-        let alerts = below(url, &["v2", "alerts"]);
+        let alerts = join_path(url, &["v2", "alerts"]);
         if let Some(resolves) = alert.end_reason().map(EndReason::resolves_incident) {
-            let mut url = below(&alerts, &[&alert.id, if resolves { "close" } else { "notes" }]);
+            let mut url =
+                join_path(&alerts, &[&alert.id, if resolves { "close" } else { "notes" }]);
             url.set_query(Some("identifierType=alias"));
             return Some(Request::json(url, &json!({"source": "Resources", "note": text})));
         }

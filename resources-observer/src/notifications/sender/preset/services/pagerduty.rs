@@ -4,18 +4,20 @@ use resources_model::zone::timestamp;
 use serde::Deserialize;
 use serde_json::json;
 
-use super::{Kind, MaxLength, Message, Request, Scale, Service, Token, below, is_critical};
+use super::{
+    MaxLength, Request, RequestInput, Scale, Service, ServiceSpec, Token, is_critical, join_path,
+};
 use crate::notifications::sender::Retry;
 
-pub(super) const KIND: Kind = Kind {
+pub(super) const SPEC: ServiceSpec = ServiceSpec {
     default_url: Some("https://events.pagerduty.com"),
-    shown_paths: &["v2/enqueue", "integration/*/enqueue", "generic/*/create_event.json"],
+    stripped_paths: &["v2/enqueue", "integration/*/enqueue", "generic/*/create_event.json"],
     max_length: MaxLength::Characters(1_024),
     per_minute: 120,
     opens_incidents: true,
     keeps_incidents_open: true,
     priorities: Some(Scale::SEVERITY),
-    ..Kind::of::<PagerDuty>()
+    ..ServiceSpec::of::<PagerDuty>()
 };
 
 #[derive(Deserialize)]
@@ -25,8 +27,8 @@ struct PagerDuty {
 }
 
 impl Service for PagerDuty {
-    fn request(&self, message: Message<'_>) -> Option<Request> {
-        let Message { url, text, dashboard_url, priority, notification } = message;
+    fn request(&self, input: RequestInput<'_>) -> Option<Request> {
+        let RequestInput { url, text, dashboard_url, priority, notification } = input;
         let alert = &notification.alerts.first()?.alert;
         let mut body = json!({"routing_key": self.key.reveal(), "dedup_key": alert.id});
         match alert.end_reason() {
@@ -47,7 +49,7 @@ impl Service for PagerDuty {
                     .collect();
             }
         }
-        Some(Request::json(below(url, &["v2", "enqueue"]), &body))
+        Some(Request::json(join_path(url, &["v2", "enqueue"]), &body))
     }
 
     fn tokens(&self) -> Vec<&Token> {

@@ -3,12 +3,12 @@
 use serde::Deserialize;
 use serde_json::json;
 
-use super::{Kind, MaxLength, Message, Request, Scale, Service, Token, below};
+use super::{MaxLength, Request, RequestInput, Scale, Service, ServiceSpec, Token, join_path};
 use crate::notifications::sender::Retry;
 
-pub(super) const KIND: Kind = Kind {
+pub(super) const SPEC: ServiceSpec = ServiceSpec {
     default_url: Some("https://api.pushover.net"),
-    shown_paths: &["1/messages.json"],
+    stripped_paths: &["1/messages.json"],
     max_length: MaxLength::Characters(1_024),
     per_minute: 12,
     max_parallel: 2,
@@ -17,7 +17,7 @@ pub(super) const KIND: Kind = Kind {
         words: &["lowest", "low", "normal", "high", "emergency"],
         allowed: "-2 to 2, or \"lowest\", \"low\", \"normal\", \"high\" or \"emergency\"",
     }),
-    ..Kind::of::<Pushover>()
+    ..ServiceSpec::of::<Pushover>()
 };
 
 #[derive(Deserialize)]
@@ -28,8 +28,8 @@ struct Pushover {
 }
 
 impl Service for Pushover {
-    fn request(&self, message: Message<'_>) -> Option<Request> {
-        let Message { url, text, dashboard_url, priority, notification } = message;
+    fn request(&self, input: RequestInput<'_>) -> Option<Request> {
+        let RequestInput { url, text, dashboard_url, priority, notification } = input;
         let priority = priority.number(notification, 1, 0);
         let mut body = json!({
             "token": self.token.reveal(), "user": self.user.reveal(), "title": notification.title(), "message": text,
@@ -44,7 +44,7 @@ impl Service for Pushover {
         {
             body["url"] = dashboard_url.into();
         }
-        Some(Request::json(below(url, &["1", "messages.json"]), &body))
+        Some(Request::json(join_path(url, &["1", "messages.json"]), &body))
     }
 
     fn tokens(&self) -> Vec<&Token> {

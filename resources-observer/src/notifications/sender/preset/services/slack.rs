@@ -3,19 +3,19 @@
 use serde::Deserialize;
 use serde_json::json;
 
-use super::{Kind, MaxLength, Message, Request, Service};
+use super::{MaxLength, Request, RequestInput, Service, ServiceSpec};
 use crate::notifications::notification::Notification;
 
-pub(super) const KIND: Kind =
-    Kind { max_length: MaxLength::Characters(4_000), ..Kind::of::<Slack>() };
+pub(super) const SPEC: ServiceSpec =
+    ServiceSpec { max_length: MaxLength::Characters(4_000), ..ServiceSpec::of::<Slack>() };
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct Slack {}
 
 impl Service for Slack {
-    fn request(&self, message: Message<'_>) -> Option<Request> {
-        let Message { url, text, .. } = message;
+    fn request(&self, input: RequestInput<'_>) -> Option<Request> {
+        let RequestInput { url, text, .. } = input;
         Some(Request::json(url.clone(), &json!({"text": text, "mrkdwn": false})))
     }
 

@@ -4,15 +4,15 @@ use reqwest::StatusCode;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
-use super::{Kind, MaxLength, Message, Request, Service};
+use super::{MaxLength, Request, RequestInput, Service, ServiceSpec};
 use crate::notifications::notification::Outcome;
 use crate::notifications::sender::Retry;
 
-pub(super) const KIND: Kind = Kind {
+pub(super) const SPEC: ServiceSpec = ServiceSpec {
     // Of 28 KB for the whole card, in which each line has about 80 bytes more.
     max_length: MaxLength::Bytes(6_000),
     per_minute: 30,
-    ..Kind::of::<Teams>()
+    ..ServiceSpec::of::<Teams>()
 };
 
 #[derive(Deserialize)]
@@ -20,8 +20,8 @@ pub(super) const KIND: Kind = Kind {
 struct Teams {}
 
 impl Service for Teams {
-    fn request(&self, message: Message<'_>) -> Option<Request> {
-        let Message { url, text, dashboard_url, notification, .. } = message;
+    fn request(&self, input: RequestInput<'_>) -> Option<Request> {
+        let RequestInput { url, text, dashboard_url, notification, .. } = input;
         let outcome = notification.outcome();
         Some(Request::json(
             url.clone(),

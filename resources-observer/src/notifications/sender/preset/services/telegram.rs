@@ -3,17 +3,17 @@
 use serde::Deserialize;
 use serde_json::{Value, json};
 
-use super::{Kind, MaxLength, Message, Request, Scale, Service, Token, below};
+use super::{MaxLength, Request, RequestInput, Scale, Service, ServiceSpec, Token, join_path};
 use crate::notifications::notification::Notification;
 use crate::notifications::secret::Hidden;
 
-pub(super) const KIND: Kind = Kind {
+pub(super) const SPEC: ServiceSpec = ServiceSpec {
     default_url: Some("https://api.telegram.org"),
-    shown_paths: &["bot*/*", "bot"],
+    stripped_paths: &["bot*/*", "bot"],
     max_length: MaxLength::Characters(4_096),
     per_minute: 20,
     priorities: Some(Scale::CHAT),
-    ..Kind::of::<Telegram>()
+    ..ServiceSpec::of::<Telegram>()
 };
 
 #[derive(Deserialize)]
@@ -26,8 +26,8 @@ struct Telegram {
 }
 
 impl Service for Telegram {
-    fn request(&self, message: Message<'_>) -> Option<Request> {
-        let Message { url, text, priority, .. } = message;
+    fn request(&self, input: RequestInput<'_>) -> Option<Request> {
+        let RequestInput { url, text, priority, .. } = input;
         let preview = json!({"is_disabled": true});
         let mut body =
             json!({"chat_id": self.chat.id(), "text": text, "link_preview_options": preview});
@@ -38,7 +38,7 @@ impl Service for Telegram {
             body["disable_notification"] = true.into();
         }
         Some(Request::json(
-            below(url, &[&format!("bot{}", self.token.reveal()), "sendMessage"]),
+            join_path(url, &[&format!("bot{}", self.token.reveal()), "sendMessage"]),
             &body,
         ))
     }

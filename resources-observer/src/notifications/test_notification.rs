@@ -70,7 +70,7 @@ impl Channels {
     async fn send_example(&self, index: usize, publisher: &Publisher) -> Vec<Attempt> {
         let Channel { name, sender, limits, .. } = &self.0.channels[index];
         let dashboard_url = self.0.dashboard_url.as_ref();
-        let mut notifications = vec![Notification::made_up(name, now_ms(), dashboard_url, false)];
+        let mut notifications = vec![Notification::example(name, now_ms(), dashboard_url, false)];
         if limits.per_alert {
             notifications.push(notifications[0].cleared(dashboard_url));
         }
