@@ -31,7 +31,6 @@ mod notification;
 mod notifier;
 mod outbox;
 mod route;
-mod router;
 pub(crate) mod secret;
 mod sender;
 mod service;
@@ -39,6 +38,7 @@ mod summary;
 mod test_notification;
 #[cfg(feature = "test-support")]
 pub(crate) mod test_support;
+mod triage;
 mod values;
 mod warnings;
 

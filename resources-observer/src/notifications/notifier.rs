@@ -31,7 +31,7 @@ use self::store::{Restored, Store, StoredReceiver};
 use super::Config;
 use super::metrics::{ChannelMetrics, SKIPPED_SILENCES};
 use super::outbox::{InFlight, Outbox};
-use super::router::{Beginning, MAX_SILENCES, NotifiedAlert, Router};
+use super::triage::{Beginning, MAX_SILENCES, NotifiedAlert, Triage};
 use crate::engine_event::Traced;
 
 /// Most reports that are read again after a restart: ten minutes of heartbeats. A report that changes
@@ -42,7 +42,7 @@ const MAX_UNSTORED_REPORTS: u32 = 40;
 #[derive(Debug)]
 pub(super) struct Notifier {
     config: Arc<Config>,
-    router: Router,
+    triage: Triage,
     store: Store,
     /// One for each receiver, in the order of the configuration.
     receivers: Vec<ReceiverState>,
@@ -98,7 +98,7 @@ impl Notifier {
     ) -> Result<Self, OpenError> {
         // Registered before there is anything to count.
         LazyLock::force(&SKIPPED_SILENCES);
-        let (store, Restored { router, receivers, own, position }) = Store::open(location, now_ms)?;
+        let (store, Restored { triage, receivers, own, position }) = Store::open(location, now_ms)?;
         let mut notifier = Self {
             receivers: config.receivers.iter().map(|_| ReceiverState::default()).collect(),
             own,
@@ -113,7 +113,7 @@ impl Notifier {
             has_status_change: false,
             metrics: config.channels.iter().map(|one| ChannelMetrics::of(&one.name)).collect(),
             config,
-            router,
+            triage,
             store,
             position,
             unstored_reports: 0,
@@ -129,8 +129,8 @@ impl Notifier {
             notifier.restore(&key, &stored, &mut upgraded);
         }
         let attempts = notifier.receivers.iter().filter_map(|state| state.status.last_attempt_ms());
-        notifier.last_attempt_ms = attempts.fold(notifier.router.since_ms, u64::max);
-        notifier.router.shift_waits(0, now_ms);
+        notifier.last_attempt_ms = attempts.fold(notifier.triage.since_ms, u64::max);
+        notifier.triage.shift_waits(0, now_ms);
         notifier.apply_config(&upgraded, now_ms);
         // These are sent again: whether they were delivered is not known.
         for (index, state) in notifier.receivers.iter().enumerate() {
@@ -164,17 +164,17 @@ impl Notifier {
 
     /// Brings the router up to date with the receivers and routes.
     fn apply_config(&mut self, upgraded: &[usize], now_ms: u64) {
-        self.router.incidents.receivers.clear();
+        self.triage.incidents.receivers.clear();
         for (index, receiver) in self.config.receivers.iter().enumerate() {
             // Its settings may have been mended.
-            self.router.retry_refused(&receiver.key, |_| true);
+            self.triage.retry_refused(&receiver.key, |_| true);
             if self.config.channel_of(index).sender.keeps_incidents_open() {
-                self.router.incidents.receivers.push(receiver.key.clone());
+                self.triage.incidents.receivers.push(receiver.key.clone());
             }
         }
         // New receivers are not notified of the failure of a reaction that is gone or has no route.
         self.clear_channel_alerts(now_ms);
-        self.offer(self.router.all_raised(), upgraded);
+        self.offer(self.triage.all_raised(), upgraded);
     }
 
     /// Takes what is stored under `key`, and notes the receivers that are `upgraded` from an older
@@ -207,7 +207,7 @@ impl Notifier {
         if !is_kept {
             // A later receiver with this key lacks these alerts.
             for number in outbox.unsettled() {
-                self.router.not_delivered(key, number, |_| true, Beginning::Due);
+                self.triage.not_delivered(key, number, |_| true, Beginning::Due);
             }
             self.store.delete_outbox(key);
         }
@@ -247,13 +247,13 @@ impl Notifier {
                 }
                 self.adopt_own(&alert);
                 self.check_republished(&alert);
-                self.router.alert(alert, Some(span.trace()), now_ms, &mut routed);
+                self.triage.alert(alert, Some(span.trace()), now_ms, &mut routed);
             }),
             Ok(Kind::Acknowledgement) => {
-                Acknowledgement::decode(topic, body).map(|known| self.router.acknowledge(&known))
+                Acknowledgement::decode(topic, body).map(|known| self.triage.acknowledge(&known))
             }
             Ok(Kind::Silence) => SilenceMessage::decode::<Zone>(topic, body)
-                .map(|silence| self.router.silence(silence, now_ms)),
+                .map(|silence| self.triage.silence(silence, now_ms)),
             _ if topic == Report::KEY => self.receive_report(body, now_ms, &mut routed),
             _ => {
                 self.invalid += 1;
@@ -276,14 +276,14 @@ impl Notifier {
     ) -> Result<(), Rejection> {
         match ReportMessage::decode(body) {
             Ok(ReportMessage { alert_update: Some(update), .. }) => {
-                self.router.alert(*update, None, now_ms, routed);
+                self.triage.alert(*update, None, now_ms, routed);
             }
             Ok(ReportMessage { removal: Some(removal), .. }) => self.apply_removal(&removal),
             Ok(ReportMessage { report, sign_of_life, .. }) => {
                 sign_of_life.iter().for_each(|heartbeat| self.adopt_deliveries(heartbeat));
-                self.router.report(&report, now_ms, routed);
+                self.triage.report(&report, now_ms, routed);
             }
-            Err(_) => self.router.report(&Report::decode(body)?, now_ms, routed),
+            Err(_) => self.triage.report(&Report::decode(body)?, now_ms, routed),
         }
         Ok(())
     }
@@ -291,9 +291,9 @@ impl Notifier {
     pub(super) fn apply_removal(&mut self, removal: &Removal) {
         if let Some(successor) = &removal.successor {
             if self.config.channels.iter().any(|it| it.sender.resend_every().is_some()) {
-                self.router.keep_first_host(&removal.host);
+                self.triage.keep_first_host(&removal.host);
             }
-            self.router.rename(&removal.host, successor);
+            self.triage.rename(&removal.host, successor);
         }
         self.own.ledgers.values_mut().for_each(|ledger| ledger.apply_removal(removal));
         (self.own.has_changes, self.has_changes) = (true, true);
@@ -301,7 +301,7 @@ impl Notifier {
 
     /// Our clock was moved by `by_ms` to `now_ms`.
     pub(super) fn shift_clock(&mut self, by_ms: i64, now_ms: u64) {
-        self.router.shift_waits(by_ms, now_ms);
+        self.triage.shift_waits(by_ms, now_ms);
         self.started_ms = self.started_ms.saturating_add_signed(by_ms);
     }
 
@@ -313,28 +313,28 @@ impl Notifier {
 
     fn receive_alert(&mut self, alert: AlertMessage, trace: Option<TraceParent>, now_ms: u64) {
         let mut routed = Vec::new();
-        self.router.alert(alert, trace, now_ms, &mut routed);
+        self.triage.alert(alert, trace, now_ms, &mut routed);
         self.add_routed(routed, now_ms);
     }
 
     /// Releases what the silences held back that have ended by `now_ms`.
     fn end_silences(&mut self, now_ms: u64) {
-        if self.router.silences.due_ms().is_some_and(|due_ms| due_ms <= now_ms) {
+        if self.triage.silences.due_ms().is_some_and(|due_ms| due_ms <= now_ms) {
             self.receivers.iter_mut().for_each(|state| state.resend.has_all_due = false);
         }
         let mut routed = Vec::new();
-        self.router.tick(now_ms, &mut routed);
+        self.triage.tick(now_ms, &mut routed);
         self.add_routed(routed, now_ms);
     }
 
     /// Does what is due at `now_ms`: ends silences, makes notifications of groups.
     pub(super) fn tick(&mut self, now_ms: u64) {
-        self.has_changes |= self.router.rewind_to_clock(now_ms);
+        self.has_changes |= self.triage.rewind_to_clock(now_ms);
         self.end_silences(now_ms);
         let mut routed = Vec::new();
         let waits_ms =
             self.config.routes.iter().map(|route| route.after_ms).filter(|ms| *ms > 0).collect();
-        self.escalation_ms = self.router.escalate(&waits_ms, self.started_ms, now_ms, &mut routed);
+        self.escalation_ms = self.triage.escalate(&waits_ms, self.started_ms, now_ms, &mut routed);
         self.add_routed(routed, now_ms);
         self.clear_channel_alerts(now_ms);
         self.raise_channel_alerts(now_ms);
@@ -347,11 +347,11 @@ impl Notifier {
 
     /// Forms the notifications that are due for the receiver with this index.
     fn flush(&mut self, index: usize, now_ms: u64) {
-        let Self { config, router, .. } = self;
+        let Self { config, triage, .. } = self;
         let (receiver, channel) = (&config.receivers[index], config.channel_of(index));
         let ReceiverState { outbox, has_changes, .. } = &mut self.receivers[index];
-        outbox.hold(router.reboot_wait_ms(&receiver.key, now_ms), |it| {
-            router.may_wait_for_reboot(it)
+        outbox.hold(triage.reboot_wait_ms(&receiver.key, now_ms), |it| {
+            triage.may_wait_for_reboot(it)
         });
         while let Some(outgoing) =
             outbox.flush(&channel.name, now_ms, &channel.limits, config.dashboard_url.as_ref())
@@ -362,7 +362,7 @@ impl Notifier {
             (*has_changes, self.has_changes) = (true, true);
         }
         for listed in outbox.in_flight().iter().flat_map(|outgoing| &outgoing.notification.alerts) {
-            listed.is_over.set(router.is_over(&listed.alert.id));
+            listed.is_over.set(triage.is_over(&listed.alert.id));
         }
     }
 
@@ -372,7 +372,7 @@ impl Notifier {
         let due = outboxes.filter_map(|(index, state)| {
             state.outbox.due_ms(&self.config.channel_of(index).limits)
         });
-        due.chain(self.router.silences.due_ms()).chain(self.escalation_ms).min()
+        due.chain(self.triage.silences.due_ms()).chain(self.escalation_ms).min()
     }
 
     /// Stores all changes; to be called again when it fails.
@@ -384,7 +384,7 @@ impl Notifier {
         let changed = outboxes()
             .filter(|(_, state)| state.has_changes)
             .map(|(receiver, state)| (&*receiver.key, &state.outbox, &state.status));
-        self.store.write(&mut self.router, changed, &mut self.own, self.position)?;
+        self.store.write(&mut self.triage, changed, &mut self.own, self.position)?;
         for (channel, metrics) in self.metrics.iter().enumerate() {
             let own = outboxes().filter(|(receiver, _)| receiver.channel == channel);
             let waiting = own.map(|(_, state)| state.outbox.alert_count()).max().unwrap_or(0);
@@ -411,7 +411,7 @@ impl Notifier {
         if invalid > 0 {
             tracing::warn!(invalid, "skipped {invalid} messages that are not alerts");
         }
-        let skipped = self.router.silences.take_dropped();
+        let skipped = self.triage.silences.take_dropped();
         SKIPPED_SILENCES.inc_by(skipped);
         if skipped > 0 && !std::mem::replace(&mut self.has_logged_full, true) {
             tracing::warn!(

@@ -14,7 +14,7 @@ use resources_model::zone::Zone;
 use resources_rules::TimeOfDay;
 use serde::{Deserialize, Serialize};
 
-use super::router::Silences;
+use super::triage::Silences;
 use crate::engine_event::{DiskUsage, Outlook};
 
 /// Most problems and most disks in a ledger. Further problems make it incomplete; the fullest disks stay.

@@ -12,7 +12,7 @@ use super::{Notifier, Status};
 use crate::notifications::notification::ListedAlert;
 use crate::notifications::outbox::Entry;
 use crate::notifications::route::{Target, targets};
-use crate::notifications::router::{Beginning, Episode};
+use crate::notifications::triage::{Beginning, Episode};
 
 /// Most records of deliveries that wait for their alerts. Further alerts are sent again.
 const MAX_EARLY_DELIVERIES: usize = 256;
@@ -21,12 +21,12 @@ impl Notifier {
     /// Receives a message from before the start as at its own time, with the silences of that time.
     pub(in crate::notifications) fn replay(&mut self, delivery: &Delivery, then_ms: u64) {
         // A message that is published again has its first time, but the state must not go back.
-        let known_ms = self.last_attempt_ms.max(self.router.silences.last_change_ms());
+        let known_ms = self.last_attempt_ms.max(self.triage.silences.last_change_ms());
         let then_ms = then_ms.max(known_ms).min(self.started_ms);
         self.end_silences(then_ms);
         self.receive(delivery, then_ms);
         for early in std::mem::take(&mut self.early_deliveries) {
-            if self.router.is_over(&early.id) || (!early.cleared && self.knows(&early.id)) {
+            if self.triage.is_over(&early.id) || (!early.cleared && self.knows(&early.id)) {
                 self.adopt_delivery(&early);
             } else {
                 self.early_deliveries.push(early);
@@ -35,7 +35,7 @@ impl Notifier {
     }
 
     fn knows(&self, id: &str) -> bool {
-        self.router.episode(id).is_some() || self.router.is_over(id)
+        self.triage.episode(id).is_some() || self.triage.is_over(id)
     }
 
     /// Whether an attempt at that time was made by an earlier process, and is missing from the state.
@@ -95,7 +95,7 @@ impl Notifier {
                 continue;
             }
             // An escalation follows from no message, so reading the stream has not repeated it.
-            let Some(alert) = self.router.episode(id).map(Episode::current) else {
+            let Some(alert) = self.triage.episode(id).map(Episode::current) else {
                 self.add_end_of_escalation(index, delivery);
                 continue;
             };
@@ -109,10 +109,10 @@ impl Notifier {
             {
                 end_channels.insert(channel.name.clone(), target.group_ms);
             }
-            self.router.add_end_channels(id, end_channels);
-            self.router.record_beginning(id, &receiver.key, Beginning::In(0));
-            self.router.record_announcement(id, &receiver.key);
-            self.router.record_escalation(id, delivery.unacknowledged_ms.unwrap_or(0));
+            self.triage.add_end_channels(id, end_channels);
+            self.triage.record_beginning(id, &receiver.key, Beginning::In(0));
+            self.triage.record_announcement(id, &receiver.key);
+            self.triage.record_escalation(id, delivery.unacknowledged_ms.unwrap_or(0));
         }
     }
 

@@ -118,7 +118,7 @@ impl Notifier {
             (BrokerState::Problem(cause), own) => {
                 // The wait begins after an alert of the engine, which may end before all links are up.
                 let is_raised =
-                    self.router.raised_of(&hub_host()).any(|it| it.kind == AlertKind::Pipeline);
+                    self.triage.raised_of(&hub_host()).any(|it| it.kind == AlertKind::Pipeline);
                 let before = self.broker_problem.as_ref().filter(|_| !is_raised);
                 let since_ms = before.map_or(now_ms, |(ms, _)| now_ms.min(*ms));
                 let cause = note_of(&cause);
@@ -128,7 +128,7 @@ impl Notifier {
                 }
             }
             (BrokerState::Works, Some(own)) => {
-                let is_active = self.router.raised(&own.id).is_some();
+                let is_active = self.triage.raised(&own.id).is_some();
                 let reason = if is_active { EndReason::Recovered } else { EndReason::Replaced };
                 self.broker_problem = None;
                 self.clear_own(own.alert.clone(), reason, now_ms);
@@ -199,13 +199,13 @@ impl Notifier {
 
     /// Continues an alert that an earlier process has raised or cleared after this state was stored.
     pub(super) fn adopt_own(&mut self, alert: &AlertMessage) {
-        let earlier = self.router.since_ms..self.started_ms;
+        let earlier = self.triage.since_ms..self.started_ms;
         if !alert.id.starts_with(ID_PREFIX) || !earlier.contains(&alert.timestamp_ms) {
             return;
         }
         if alert.state == AlertState::Cleared {
             self.own.raised.retain(|own| own.id != alert.id);
-        } else if self.router.raised(&alert.id).is_none() && !self.router.is_over(&alert.id) {
+        } else if self.triage.raised(&alert.id).is_none() && !self.triage.is_over(&alert.id) {
             self.own.raised.push(alert.clone());
         }
         self.own.has_changes = true;
@@ -215,11 +215,11 @@ impl Notifier {
     pub(in crate::notifications) fn clear_orphans(&mut self, now_ms: u64) {
         let is_orphan = |alert: &&AlertMessage| {
             alert.id.starts_with(ID_PREFIX)
-                && alert.timestamp_ms < self.router.since_ms
+                && alert.timestamp_ms < self.triage.since_ms
                 && !self.own.raised.iter().any(|own| own.id == alert.id)
         };
         let host = hub_host();
-        let orphans: Vec<_> = self.router.raised_of(&host).filter(is_orphan).cloned().collect();
+        let orphans: Vec<_> = self.triage.raised_of(&host).filter(is_orphan).cloned().collect();
         orphans.into_iter().for_each(|it| self.clear_own(it.alert, EndReason::Forgotten, now_ms));
     }
 
@@ -232,7 +232,7 @@ impl Notifier {
     ) -> Vec<Target> {
         let (channels, routes) = (&self.config.channels, &self.config.routes);
         let mut found =
-            targets_after(routes, &(0..=self.router.escalated_ms(&alert.id)), alert, raised);
+            targets_after(routes, &(0..=self.triage.escalated_ms(&alert.id)), alert, raised);
         let Some(failing) = failing_channel(alert) else { return found };
         found.retain(|target| *channels[target.channel].name != *failing);
         let mut hearing = found.iter().map(|target| target.channel).filter(|&channel| {
@@ -263,7 +263,7 @@ impl Notifier {
 
     /// The next of these alerts for the stream.
     pub(in crate::notifications) fn unpublished(&self) -> Option<&AlertMessage> {
-        let again = || self.to_republish.iter().find_map(|id| self.router.raised(id));
+        let again = || self.to_republish.iter().find_map(|id| self.triage.raised(id));
         self.own.unpublished.front().or_else(again)
     }
 
@@ -279,7 +279,7 @@ impl Notifier {
     /// Has the active alerts and the last ends published again: the dashboard may not have read them
     /// before the broker lost its stream.
     pub(super) fn republish(&mut self) {
-        let raised = self.router.all_raised().into_iter();
+        let raised = self.triage.all_raised().into_iter();
         self.to_republish = raised.map(|message| message.alert.id).collect();
         self.to_republish.sort_unstable();
         self.republished = self.to_republish.iter().cloned().collect();
@@ -296,7 +296,7 @@ impl Notifier {
         let is_outdated =
             |current: &AlertMessage| current.progress().revision > copy.progress().revision;
         if self.republished.contains(&copy.id)
-            && self.router.raised(&copy.id).is_some_and(is_outdated)
+            && self.triage.raised(&copy.id).is_some_and(is_outdated)
         {
             self.to_republish.push(copy.id.clone());
         } else {

@@ -11,7 +11,7 @@ use super::Notifier;
 use crate::notifications::delivery::{FailedAttempt, ResendPolicy, Undelivered};
 use crate::notifications::notification::ListedAlert;
 use crate::notifications::outbox::{Entry, InFlight};
-use crate::notifications::router::Beginning;
+use crate::notifications::triage::Beginning;
 
 /// Longest pause after an outage before alerts are sent again, in milliseconds.
 const MAX_PAUSE_MS: u64 = 60_000;
@@ -66,7 +66,7 @@ impl Notifier {
         for alert in alerts {
             let found = self.targets_of(&alert, None);
             let end_channels = self.end_channels_of(&alert, &found);
-            let Some(episode) = self.router.notified(&alert.id).cloned() else { continue };
+            let Some(episode) = self.triage.notified(&alert.id).cloned() else { continue };
             for (index, receiver) in config.receivers.iter().enumerate() {
                 if episode.beginnings.of(&receiver.key).is_some()
                     || !found.iter().any(|target| target.channel == receiver.channel)
@@ -79,10 +79,10 @@ impl Notifier {
                     || episode.beginnings.is_empty() && !end_channels.contains_key(name);
                 let has_it = upgraded.contains(&index) && was_noted;
                 let beginning = if has_it { Beginning::In(0) } else { Beginning::Due };
-                self.router.record_beginning(&alert.id, &receiver.key, beginning);
+                self.triage.record_beginning(&alert.id, &receiver.key, beginning);
                 self.receivers[index].resend.has_all_due = false;
             }
-            self.router.add_end_channels(&alert.id, end_channels);
+            self.triage.add_end_channels(&alert.id, end_channels);
         }
     }
 
@@ -92,14 +92,14 @@ impl Notifier {
         let state = &mut self.receivers[receiver];
         let resend = &mut state.resend;
         if resend.refused.take_if(|pause| pause.is_over(now_ms)).is_some() {
-            self.router.retry_refused(key, |_| true);
+            self.triage.retry_refused(key, |_| true);
             (resend.has_all_due, resend.rounds) = (false, resend.rounds + 1);
         }
         let capacity = state.outbox.capacity(&self.config.channel_of(receiver).limits);
         if resend.has_all_due || capacity == 0 {
             return;
         }
-        let mut due = self.router.due(key, capacity, now_ms);
+        let mut due = self.triage.due(key, capacity, now_ms);
         resend.has_all_due = due.len() < capacity;
         // Two refusals in a row end a notification, so the same two alerts must not always be first.
         let first = (resend.rounds * 2).checked_rem(due.len()).unwrap_or(0);
@@ -121,14 +121,14 @@ impl Notifier {
         if resend.left.is_empty() && resend.regular.is_over(now_ms) {
             let length_ms = u64::try_from(every.as_millis()).unwrap_or(u64::MAX);
             resend.regular = Pause { from_ms: now_ms, length_ms };
-            resend.left = self.router.begun_at(key);
+            resend.left = self.triage.begun_at(key);
         }
         while state.outbox.alert_count() < channel.limits.parallel as u64
             && let Some(id) = resend.left.pop()
         {
-            if let Some(alert) = self.router.raised(&id) {
+            if let Some(alert) = self.triage.raised(&id) {
                 let mut listed = ListedAlert::new(alert.clone(), None);
-                listed.first_host = self.router.episode(&id).and_then(|it| it.first_host.clone());
+                listed.first_host = self.triage.episode(&id).and_then(|it| it.first_host.clone());
                 listed.is_refresh = true;
                 let entry = Entry { listed, window_ms: 0, began_in: None };
                 state.outbox.add(entry, now_ms, &channel.limits);
@@ -195,10 +195,10 @@ impl Notifier {
     fn works(&mut self, receiver: usize, now_ms: u64) {
         self.succeeded(receiver, now_ms);
         let resend = &mut self.receivers[receiver].resend;
-        resend.suspects.retain(|id| self.router.raised(id).is_some());
+        resend.suspects.retain(|id| self.triage.raised(id).is_some());
         if resend.refused.is_some() {
             let key = &self.config.receivers[receiver].key;
-            self.router.retry_refused(key, |id| resend.suspects.insert(id.into()));
+            self.triage.retry_refused(key, |id| resend.suspects.insert(id.into()));
             resend.has_all_due = false;
         }
         if resend.suspects.is_empty() {
@@ -228,7 +228,7 @@ impl Notifier {
         let was_away = undelivered.resend_policy == ResendPolicy::Soon;
         let instead = if was_away { Beginning::Due } else { Beginning::Refused };
         let key = &self.config.receivers[receiver].key;
-        let raised = self.router.not_delivered(key, *number, |id| is_lost(Some(id)), instead);
+        let raised = self.triage.not_delivered(key, *number, |id| is_lost(Some(id)), instead);
         let state = &mut self.receivers[receiver];
         let resend = &mut state.resend;
         if !was_away && !raised.is_empty() {

@@ -10,8 +10,8 @@ use crate::notifications::Config;
 use crate::notifications::notification::ListedAlert;
 use crate::notifications::outbox::Entry;
 use crate::notifications::route::{Target, end_targets, targets, targets_after};
-use crate::notifications::router::{Beginning, EndChannels, NotifiedAlert, Occasion};
 use crate::notifications::sender::Sender;
+use crate::notifications::triage::{Beginning, EndChannels, NotifiedAlert, Occasion};
 
 /// People need not read that a host has stayed up after one restart.
 pub(super) fn should_notify(sender: &Sender, alert: &AlertMessage) -> bool {
@@ -25,13 +25,13 @@ impl Notifier {
     /// Adds what the router decided to the outboxes of the reactions it is for.
     pub(super) fn add_routed(&mut self, routed: Vec<NotifiedAlert>, now_ms: u64) {
         self.count_finished();
-        let changes = &self.router.changes;
+        let changes = &self.triage.changes;
         self.has_changes |= !changes.episodes.is_empty() || !changes.cleared.is_empty();
         let config = Arc::clone(&self.config);
         for one in routed {
             let targets = self.targets_for(&one);
             if one.alert.state == AlertState::Raised {
-                self.router
+                self.triage
                     .add_end_channels(&one.alert.id, self.end_channels_of(&one.alert, &targets));
             }
             for (index, receiver) in config.receivers.iter().enumerate() {
@@ -92,7 +92,7 @@ impl Notifier {
         // A failed check does not wait, but many that fail in a row must not be a notification each.
         let window_ms = match target.busy_group_ms {
             _ if self.config.channels[target.channel].limits.per_alert => 0,
-            busy_ms if busy_ms > target.group_ms && self.router.has_recent_failure(key, now_ms) => {
+            busy_ms if busy_ms > target.group_ms && self.triage.has_recent_failure(key, now_ms) => {
                 busy_ms
             }
             _ => target.group_ms,
@@ -107,7 +107,7 @@ impl Notifier {
     }
 
     pub(super) fn listed(&self, alert: AlertMessage, trace: Option<TraceParent>) -> ListedAlert {
-        let first_host = self.router.episode(&alert.id).and_then(|it| it.first_host.clone());
+        let first_host = self.triage.episode(&alert.id).and_then(|it| it.first_host.clone());
         let mut listed = ListedAlert::new(alert, trace);
         listed.first_host = first_host;
         listed
@@ -138,8 +138,8 @@ impl Notifier {
         };
         if let Some(id) = raised_id {
             let key = &self.config.receivers[receiver].key;
-            self.router.record_beginning(&id, key, beginning);
-            self.router.record_announcement(&id, key);
+            self.triage.record_beginning(&id, key, beginning);
+            self.triage.record_announcement(&id, key);
         }
         (state.has_changes, self.has_changes) = (true, true);
     }

@@ -15,7 +15,7 @@ use serde::{Deserialize, Serialize};
 use super::own_alerts::OwnAlerts;
 use super::status::Status;
 use crate::notifications::outbox::Outbox;
-use crate::notifications::router::{Changes, Router};
+use crate::notifications::triage::{Changes, Triage};
 
 const FORMAT: &Format = &Format {
     program: "observer",
@@ -63,7 +63,7 @@ pub(super) struct StoredReceiver<O = Outbox, S = Status> {
 /// What was stored before the start.
 #[derive(Debug)]
 pub(super) struct Restored {
-    pub(super) router: Router,
+    pub(super) triage: Triage,
     /// Each receiver, by its key.
     pub(super) receivers: Vec<(Box<str>, StoredReceiver)>,
     pub(super) own: OwnAlerts,
@@ -91,22 +91,22 @@ impl Store {
     /// Stores what changed, and the position that it is of.
     pub(super) fn write<'a>(
         &mut self,
-        router: &mut Router,
+        triage: &mut Triage,
         receivers: impl Iterator<Item = (&'a str, &'a Outbox, &'a Status)> + Clone,
         own: &mut OwnAlerts,
         position: Option<Position>,
     ) -> rusqlite::Result<()> {
         self.state.write(|connection| {
             let transaction = begin_write(connection)?;
-            let changes = &router.changes;
+            let changes = &triage.changes;
             for id in &changes.episodes {
-                write_row(&transaction, "episodes", "id", id, router.episode(id))?;
+                write_row(&transaction, "episodes", "id", id, triage.episode(id))?;
             }
             for id in &changes.silences {
-                write_row(&transaction, "silences", "id", id, router.silences.get(id))?;
+                write_row(&transaction, "silences", "id", id, triage.silences.get(id))?;
             }
             for host in &changes.incidents {
-                let open = router.incidents.open.get(host);
+                let open = triage.incidents.open.get(host);
                 write_row(&transaction, "incidents", "host", host.as_str(), open)?;
             }
             if own.has_changes {
@@ -138,10 +138,10 @@ impl Store {
                 .prepare_cached(
                     "REPLACE INTO place (id, offset, fingerprint, since_ms) VALUES (1, ?1, ?2, ?3)",
                 )?
-                .execute(params![offset, fingerprint, router.since_ms])?;
+                .execute(params![offset, fingerprint, triage.since_ms])?;
             transaction.commit()
         })?;
-        router.changes = Changes::default();
+        triage.changes = Changes::default();
         own.has_changes = false;
         self.unused.clear();
         Ok(())
@@ -160,20 +160,20 @@ fn restore(connection: &Connection, now_ms: u64) -> rusqlite::Result<Restored> {
         })
         .optional()?;
     let (position, since_ms) = stored.unwrap_or((None, now_ms));
-    let mut router = Router::new(since_ms);
+    let mut triage = Triage::new(since_ms);
     read_each(connection, "SELECT id, state FROM episodes", |_, episode| {
-        router.restore_episode(episode);
+        triage.restore_episode(episode);
     })?;
     read_each(connection, "SELECT id, state FROM silences", |_, silence| {
-        router.silences.restore(silence);
+        triage.silences.restore(silence);
     })?;
     let mut cleared = connection.prepare("SELECT id FROM cleared ORDER BY number")?;
     let mut rows = cleared.query([])?;
     while let Some(row) = rows.next()? {
-        router.restore_cleared(&row.get::<_, String>(0)?);
+        triage.restore_cleared(&row.get::<_, String>(0)?);
     }
     read_each(connection, "SELECT host, state FROM incidents", |host, open| {
-        router.incidents.open.extend(host.parse().ok().map(|host| (host, open)));
+        triage.incidents.open.extend(host.parse().ok().map(|host| (host, open)));
     })?;
     let mut receivers = Vec::new();
     read_each(connection, "SELECT reaction, state FROM outboxes", |key, receiver| {
@@ -181,7 +181,7 @@ fn restore(connection: &Connection, now_ms: u64) -> rusqlite::Result<Restored> {
     })?;
     let own = connection.query_row("SELECT state FROM own_alerts", [], |row| row.get(0));
     let own = own.optional()?.map(|Json(own)| own).unwrap_or_default();
-    Ok(Restored { router, receivers, own, position })
+    Ok(Restored { triage, receivers, own, position })
 }
 
 /// Reads rows of a key and a value in JSON.

@@ -12,9 +12,9 @@ const SETTLE_MS: u64 = 30_000;
 impl Notifier {
     /// Enters the episodes that have ended into all ledgers.
     pub(super) fn count_finished(&mut self) {
-        for end in self.router.finished.drain(..) {
+        for end in self.triage.finished.drain(..) {
             for ledger in self.own.ledgers.values_mut() {
-                ledger.count(&end, &self.router.silences);
+                ledger.count(&end, &self.triage.silences);
                 (self.own.has_changes, self.has_changes) = (true, true);
             }
         }
@@ -57,7 +57,7 @@ impl Notifier {
             else {
                 continue;
             };
-            let (open, silences) = (self.router.all_raised(), &self.router.silences);
+            let (open, silences) = (self.triage.all_raised(), &self.triage.silences);
             let summary = ledger.close(schedule, open, silences, summary_input, now_ms);
             let notification =
                 Notification::of_summary(&channel.name, summary, config.dashboard_url.as_ref());

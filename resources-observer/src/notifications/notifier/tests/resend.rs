@@ -333,7 +333,7 @@ fn alertmanager_gets_raised_alerts_every_minute_also_acknowledged_ones() {
     stage.raise("a");
     assert_eq!(stage.calls(), ["chat a", "manager a"]);
     let known = json!({"id": "a", "host": "db", "by": "ada", "timestamp_ms": 1});
-    stage.notifier.router.acknowledge(&serde_json::from_value(known).unwrap());
+    stage.notifier.triage.acknowledge(&serde_json::from_value(known).unwrap());
     assert_eq!(stage.calls_after(MINUTE_MS - 1), NONE);
     assert_eq!(stage.calls_after(1), ["manager a"]);
     stage.refused = vec!["a"];
@@ -368,7 +368,7 @@ fn the_incident_of_a_replaced_alert_is_resolved_when_its_successor_recovers() {
             let ends = ["chat second Recovered", "duty first Recovered", "duty second Recovered"];
             assert_eq!(calls, ends);
             stage.restart(&rules);
-            assert!(stage.notifier.router.incidents.open.is_empty());
+            assert!(stage.notifier.triage.incidents.open.is_empty());
         }
     }
 }

@@ -14,7 +14,7 @@ fn worse() -> Value {
 impl Stage {
     fn acknowledge(&mut self, id: &str) {
         let known = json!({"id": id, "host": "db", "by": "operator", "timestamp_ms": self.now_ms});
-        self.notifier.router.acknowledge(&from_value(known).unwrap());
+        self.notifier.triage.acknowledge(&from_value(known).unwrap());
     }
 }
 
@@ -49,7 +49,7 @@ fn what_got_worse_during_a_silence_is_sent_after_it() {
     stage.raise("a");
     stage.calls();
     let silence = json!({"id": "s", "host": "db", "by": "operator", "from_ms": 0, "until_ms": MINUTE_MS, "timestamp_ms": 0});
-    stage.notifier.router.silence(from_value::<SilenceMessage>(silence).unwrap(), 1);
+    stage.notifier.triage.silence(from_value::<SilenceMessage>(silence).unwrap(), 1);
     stage.receive("a", worse());
     assert_eq!(stage.calls(), NONE);
     assert_eq!(stage.calls_after(MINUTE_MS), ["chat a"]);
@@ -141,7 +141,7 @@ fn uptime_after_an_outage(maintenance: &[[u64; 2]], then: impl FnOnce(&mut Stage
             "id": id.to_string(), "host": "db", "by": "operator", "timestamp_ms": 0,
             "from_ms": from_ms, "until_ms": until_ms, "maintenance": true,
         });
-        stage.notifier.router.silence(from_value::<SilenceMessage>(silence).unwrap(), 0);
+        stage.notifier.triage.silence(from_value::<SilenceMessage>(silence).unwrap(), 0);
     }
     stage.calls_after(90 * MINUTE_MS);
     for state in ["raised", "cleared"] {

@@ -2,7 +2,7 @@
 
 use resources_core::contract::HostName;
 
-use super::{Episode, Router};
+use super::{Episode, Triage};
 
 impl Episode {
     fn rename(&mut self, successor: &HostName) {
@@ -11,7 +11,7 @@ impl Episode {
     }
 }
 
-impl Router {
+impl Triage {
     /// Has the open alerts of `host` remember that name, for a service that knows them by it.
     pub(in crate::notifications) fn keep_first_host(&mut self, host: &HostName) {
         let all = self.active.of_host(host).chain(self.held_back.values());

@@ -135,7 +135,7 @@ impl ActiveAlert for Episode {
 
 /// Decides of which alerts people are notified.
 #[derive(Debug, Default)]
-pub(super) struct Router {
+pub(super) struct Triage {
     /// Alerts made before are never notified of.
     pub(super) since_ms: u64,
     /// That of the last report.
@@ -164,7 +164,7 @@ pub(super) struct Changes {
     pub(super) cleared: Vec<Box<str>>,
 }
 
-impl Router {
+impl Triage {
     /// People are notified of alerts made from `since_ms` on.
     pub(super) fn new(since_ms: u64) -> Self {
         Self { since_ms, ..Self::default() }

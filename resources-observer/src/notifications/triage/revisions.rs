@@ -3,7 +3,7 @@
 use resources_core::contract::{AlertMessage, AlertState, TraceParent};
 use resources_model::alert_subject::is_outage;
 
-use super::{Context, Episode, Notified, NotifiedAlert, Occasion, Router};
+use super::{Context, Episode, Notified, NotifiedAlert, Occasion, Triage};
 
 impl Episode {
     /// The alert as it is now, for a receiver that has not heard of it.
@@ -27,7 +27,7 @@ impl Episode {
     }
 }
 
-impl Router {
+impl Triage {
     /// An alert that was dormant when its silence ended notifies when its problem returns.
     pub(super) fn update(&mut self, alert: &AlertMessage, context: &mut Context<'_>) {
         self.revise(alert, context.now_ms);

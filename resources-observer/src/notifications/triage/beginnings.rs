@@ -5,7 +5,7 @@ use resources_core::contract::{AlertMessage, TraceParent};
 use resources_model::alert_subject::is_outage;
 use serde::{Deserialize, Serialize};
 
-use super::{Episode, Router};
+use super::{Episode, Triage};
 
 /// Where the message is by which one receiver learns of an alert.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -45,7 +45,7 @@ impl Beginnings {
     }
 }
 
-impl Router {
+impl Triage {
     /// Notes where a message of the raised alert `id` is, unless an earlier one is on its way or was
     /// delivered.
     pub(in crate::notifications) fn record_beginning(

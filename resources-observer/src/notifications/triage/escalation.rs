@@ -4,10 +4,10 @@ use std::collections::BTreeSet;
 
 use resources_core::contract::Alert;
 
-use super::{Episode, Notified, NotifiedAlert, Occasion, Router};
+use super::{Episode, Notified, NotifiedAlert, Occasion, Triage};
 use crate::defaults::ESCALATION_GRACE_MS;
 
-impl Router {
+impl Triage {
     /// The longest `after` that the active alert `id` has passed.
     pub(in crate::notifications) fn escalated_ms(&self, id: &str) -> u64 {
         self.active.get(id).map_or(0, |episode| episode.escalated_ms)
@@ -65,12 +65,12 @@ impl Router {
         if waits_ms.is_empty() {
             return None;
         }
-        let next_step = |router: &Self, episode: &Episode| {
+        let next_step = |triage: &Self, episode: &Episode| {
             let wait_ms = *waits_ms.range(episode.escalated_ms + 1..).next()?;
             let since_ms = episode.waiting_since_ms.unwrap_or(episode.raised.timestamp_ms);
             let earliest_ms =
                 if since_ms < started_ms { started_ms + ESCALATION_GRACE_MS } else { 0 };
-            router
+            triage
                 .is_waiting(episode, now_ms)
                 .then(|| (earliest_ms.max(since_ms + wait_ms), wait_ms))
         };

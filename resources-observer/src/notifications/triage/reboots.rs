@@ -4,7 +4,7 @@ use resources_core::contract::{Alert, AlertKind, AlertMessage, AlertState};
 use resources_model::alert_subject::{AlertSubject, checks_host};
 use resources_model::jobs::PREFIX;
 
-use super::{Episode, Router};
+use super::{Episode, Triage};
 use crate::defaults::{AFTER_REBOOT_MS, MAX_REBOOT_MS, REBOOT_WAIT_MS, RELATED_CHECKS_MS};
 
 /// Whether `alert` is about a check that runs by itself. A job passes again only with its next run.
@@ -12,7 +12,7 @@ fn is_of_check(alert: &Alert) -> bool {
     matches!(AlertSubject::of(alert), AlertSubject::Check(name) if !name.starts_with(PREFIX))
 }
 
-impl Router {
+impl Triage {
     /// Begins the wait after a reboot. Further restarts do not extend it.
     pub(super) fn record_restart(&mut self, at_ms: u64) {
         self.restarted_ms =

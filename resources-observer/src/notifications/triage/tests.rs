@@ -50,24 +50,24 @@ fn acknowledge(id: &str) -> Acknowledgement {
 }
 
 /// The notifications that follow from one alert: id, state and repeat.
-fn notified(router: &mut Router, alert: Alert) -> Vec<(String, AlertState, Option<u64>)> {
+fn notified(triage: &mut Triage, alert: Alert) -> Vec<(String, AlertState, Option<u64>)> {
     let now_ms = alert.timestamp_ms;
-    notified_at(router, alert, now_ms)
+    notified_at(triage, alert, now_ms)
 }
 
 fn notified_at(
-    router: &mut Router,
+    triage: &mut Triage,
     alert: Alert,
     now_ms: u64,
 ) -> Vec<(String, AlertState, Option<u64>)> {
     let mut notified = Vec::new();
-    router.alert(alert.into(), None, now_ms, &mut notified);
+    triage.alert(alert.into(), None, now_ms, &mut notified);
     shown(notified)
 }
 
-fn ticked(router: &mut Router, now_ms: u64) -> Vec<(String, AlertState, Option<u64>)> {
+fn ticked(triage: &mut Triage, now_ms: u64) -> Vec<(String, AlertState, Option<u64>)> {
     let mut notified = Vec::new();
-    router.tick(now_ms, &mut notified);
+    triage.tick(now_ms, &mut notified);
     shown(notified)
 }
 
@@ -80,75 +80,75 @@ fn shown(notified: Vec<NotifiedAlert>) -> Vec<(String, AlertState, Option<u64>)>
 
 #[test]
 fn a_message_that_comes_twice_notifies_once() {
-    let mut router = Router::new(0);
-    assert_eq!(notified(&mut router, raised("a", 1)), [("a".to_owned(), Raised, None)]);
-    assert_eq!(notified(&mut router, raised("a", 1)), []);
-    assert_eq!(notified(&mut router, reminder("a", 1, 2)), [("a".to_owned(), Raised, Some(1))]);
-    assert_eq!(notified(&mut router, reminder("a", 1, 2)), []);
-    assert_eq!(notified(&mut router, cleared("a", 3)), [("a".to_owned(), Cleared, None)]);
+    let mut triage = Triage::new(0);
+    assert_eq!(notified(&mut triage, raised("a", 1)), [("a".to_owned(), Raised, None)]);
+    assert_eq!(notified(&mut triage, raised("a", 1)), []);
+    assert_eq!(notified(&mut triage, reminder("a", 1, 2)), [("a".to_owned(), Raised, Some(1))]);
+    assert_eq!(notified(&mut triage, reminder("a", 1, 2)), []);
+    assert_eq!(notified(&mut triage, cleared("a", 3)), [("a".to_owned(), Cleared, None)]);
     for again in [raised("a", 1), reminder("a", 1, 2), cleared("a", 3)] {
-        assert_eq!(notified(&mut router, again), []);
+        assert_eq!(notified(&mut triage, again), []);
     }
 }
 
 #[test]
 fn alerts_raised_before_the_first_start_do_not_notify() {
-    let mut router = Router::new(100);
-    assert_eq!(notified_at(&mut router, raised("a", 50), 100), []);
-    assert_eq!(notified(&mut router, cleared("a", 150)), []);
-    assert_eq!(notified_at(&mut router, raised("b", 50), 150), []);
-    assert_eq!(notified(&mut router, reminder("b", 1, 150)).len(), 1, "a repeat notifies");
-    assert_eq!(notified(&mut router, cleared("b", 160)).len(), 1);
+    let mut triage = Triage::new(100);
+    assert_eq!(notified_at(&mut triage, raised("a", 50), 100), []);
+    assert_eq!(notified(&mut triage, cleared("a", 150)), []);
+    assert_eq!(notified_at(&mut triage, raised("b", 50), 150), []);
+    assert_eq!(notified(&mut triage, reminder("b", 1, 150)).len(), 1, "a repeat notifies");
+    assert_eq!(notified(&mut triage, cleared("b", 160)).len(), 1);
     let unknown = Alert { since_ms: 50, ..cleared("c", 150) };
-    assert_eq!(notified(&mut router, unknown), []);
+    assert_eq!(notified(&mut triage, unknown), []);
 }
 
 #[test]
 fn an_acknowledged_alert_notifies_of_its_end_and_of_no_repeat() {
-    let mut router = Router::new(0);
-    notified(&mut router, raised("a", 1));
-    router.acknowledge(&acknowledge("a"));
-    router.acknowledge(&acknowledge("none"));
-    assert_eq!(notified(&mut router, reminder("a", 1, 2)), []);
-    assert_eq!(notified(&mut router, cleared("a", 3)).len(), 1);
+    let mut triage = Triage::new(0);
+    notified(&mut triage, raised("a", 1));
+    triage.acknowledge(&acknowledge("a"));
+    triage.acknowledge(&acknowledge("none"));
+    assert_eq!(notified(&mut triage, reminder("a", 1, 2)), []);
+    assert_eq!(notified(&mut triage, cleared("a", 3)).len(), 1);
 }
 
 #[test]
 fn a_silence_holds_notifications_back_until_it_ends() {
-    let mut router = Router::new(0);
-    notified(&mut router, raised("before", 1));
-    notified(&mut router, raised("stays", 1));
-    router.silence(silence("s", 10, 1_000), 10);
-    assert_eq!(notified(&mut router, raised("within", 20)), []);
-    assert_eq!(notified(&mut router, raised("short", 20)), []);
-    assert_eq!(notified(&mut router, cleared("short", 30)), []);
-    assert_eq!(notified(&mut router, cleared("before", 30)), []);
-    assert_eq!(notified(&mut router, reminder("stays", 1, 30)), []);
+    let mut triage = Triage::new(0);
+    notified(&mut triage, raised("before", 1));
+    notified(&mut triage, raised("stays", 1));
+    triage.silence(silence("s", 10, 1_000), 10);
+    assert_eq!(notified(&mut triage, raised("within", 20)), []);
+    assert_eq!(notified(&mut triage, raised("short", 20)), []);
+    assert_eq!(notified(&mut triage, cleared("short", 30)), []);
+    assert_eq!(notified(&mut triage, cleared("before", 30)), []);
+    assert_eq!(notified(&mut triage, reminder("stays", 1, 30)), []);
     let other = alert("other", "db", Raised, 20);
-    assert_eq!(notified(&mut router, other).len(), 1, "another host");
-    assert_eq!(router.silences.due_ms(), Some(1_000));
-    assert_eq!(ticked(&mut router, 999), []);
+    assert_eq!(notified(&mut triage, other).len(), 1, "another host");
+    assert_eq!(triage.silences.due_ms(), Some(1_000));
+    assert_eq!(ticked(&mut triage, 999), []);
     assert_eq!(
-        ticked(&mut router, 1_000),
+        ticked(&mut triage, 1_000),
         [("before".to_owned(), Cleared, None), ("within".to_owned(), Raised, None)]
     );
-    assert_eq!(ticked(&mut router, 1_001), []);
-    assert_eq!(notified(&mut router, cleared("within", 1_100)).len(), 1);
+    assert_eq!(ticked(&mut triage, 1_001), []);
+    assert_eq!(notified(&mut triage, cleared("within", 1_100)).len(), 1);
 }
 
 #[test]
 fn a_silence_ended_early_does_not_begin_again() {
-    let mut router = Router::new(0);
+    let mut triage = Triage::new(0);
     let whole = silence("s", 10, 1_000);
-    router.silence(whole.clone(), 10);
-    assert_eq!(notified(&mut router, raised("a", 20)), []);
-    router.silence(Silence { until_ms: 30, ..whole.clone() }, 30);
-    assert_eq!(ticked(&mut router, 30).len(), 1);
-    router.silence(whole, 40);
-    assert_eq!(notified(&mut router, raised("b", 50)).len(), 1);
-    assert_eq!(router.silences.due_ms(), Some(1_000));
-    ticked(&mut router, 1_000);
-    assert_eq!(router.silences.due_ms(), None, "it is forgotten");
+    triage.silence(whole.clone(), 10);
+    assert_eq!(notified(&mut triage, raised("a", 20)), []);
+    triage.silence(Silence { until_ms: 30, ..whole.clone() }, 30);
+    assert_eq!(ticked(&mut triage, 30).len(), 1);
+    triage.silence(whole, 40);
+    assert_eq!(notified(&mut triage, raised("b", 50)).len(), 1);
+    assert_eq!(triage.silences.due_ms(), Some(1_000));
+    ticked(&mut triage, 1_000);
+    assert_eq!(triage.silences.due_ms(), None, "it is forgotten");
 }
 
 const DAY_MS: u64 = 86_400_000;
@@ -163,18 +163,18 @@ fn daily() -> SilenceMessage {
 
 #[test]
 fn a_series_holds_back_and_releases_at_each_occurrence_also_after_a_restart() {
-    let mut router = Router::new(0);
-    router.silence(daily(), 0);
+    let mut triage = Triage::new(0);
+    triage.silence(daily(), 0);
     for day_ms in [0, DAY_MS, 100 * DAY_MS, 2 * DAY_MS] {
-        let stored = serde_json::to_string(router.silences.get("s").unwrap()).unwrap();
-        router = Router::new(0);
-        router.silences.restore(serde_json::from_str(&stored).unwrap());
-        ticked(&mut router, day_ms);
-        assert_eq!(notified(&mut router, raised("before", day_ms + 999)).len(), 1);
-        assert_eq!(notified(&mut router, raised("within", day_ms + 1_000)), []);
-        assert_eq!(router.silences.due_ms(), Some(day_ms + 2_000));
-        assert_eq!(ticked(&mut router, day_ms + 1_999), []);
-        assert_eq!(ticked(&mut router, day_ms + 2_000), [("within".to_owned(), Raised, None)]);
+        let stored = serde_json::to_string(triage.silences.get("s").unwrap()).unwrap();
+        triage = Triage::new(0);
+        triage.silences.restore(serde_json::from_str(&stored).unwrap());
+        ticked(&mut triage, day_ms);
+        assert_eq!(notified(&mut triage, raised("before", day_ms + 999)).len(), 1);
+        assert_eq!(notified(&mut triage, raised("within", day_ms + 1_000)), []);
+        assert_eq!(triage.silences.due_ms(), Some(day_ms + 2_000));
+        assert_eq!(ticked(&mut triage, day_ms + 1_999), []);
+        assert_eq!(ticked(&mut triage, day_ms + 2_000), [("within".to_owned(), Raised, None)]);
     }
 }
 
@@ -182,19 +182,19 @@ fn a_series_holds_back_and_releases_at_each_occurrence_also_after_a_restart() {
 fn an_ended_series_does_not_begin_again_in_any_order() {
     let mut ended = daily();
     ended.end_at(DAY_MS + 1_500);
-    let mut router = Router::new(0);
-    router.silence(daily(), DAY_MS);
-    assert_eq!(notified(&mut router, raised("held", DAY_MS + 1_200)), []);
-    router.silence(ended.clone(), DAY_MS + 1_500);
-    assert_eq!(ticked(&mut router, DAY_MS + 1_500).len(), 1);
-    let mut end_first = Router::new(0);
+    let mut triage = Triage::new(0);
+    triage.silence(daily(), DAY_MS);
+    assert_eq!(notified(&mut triage, raised("held", DAY_MS + 1_200)), []);
+    triage.silence(ended.clone(), DAY_MS + 1_500);
+    assert_eq!(ticked(&mut triage, DAY_MS + 1_500).len(), 1);
+    let mut end_first = Triage::new(0);
     end_first.silence(ended, DAY_MS + 1_600);
-    for mut router in [router, end_first] {
-        ticked(&mut router, 2 * DAY_MS);
-        router.silence(daily(), 2 * DAY_MS);
-        assert_eq!(notified(&mut router, raised("later", 2 * DAY_MS + 1_200)).len(), 1);
-        ticked(&mut router, 32 * DAY_MS);
-        assert_eq!(router.silences.due_ms(), None, "it is forgotten");
+    for mut triage in [triage, end_first] {
+        ticked(&mut triage, 2 * DAY_MS);
+        triage.silence(daily(), 2 * DAY_MS);
+        assert_eq!(notified(&mut triage, raised("later", 2 * DAY_MS + 1_200)).len(), 1);
+        ticked(&mut triage, 32 * DAY_MS);
+        assert_eq!(triage.silences.due_ms(), None, "it is forgotten");
     }
 }
 
@@ -202,57 +202,57 @@ fn an_ended_series_does_not_begin_again_in_any_order() {
 fn a_stored_silence_of_a_released_observer_still_holds() {
     let stored = r#"{"silence":{"id":"s","host":"web","from_ms":10,"until_ms":1000,"by":"ada",
         "timestamp_ms":10},"forget_ms":1000,"over":false}"#;
-    let mut router = Router::new(0);
-    router.silences.restore(serde_json::from_str(stored).unwrap());
-    assert_eq!(notified(&mut router, raised("a", 20)), []);
-    assert_eq!((ticked(&mut router, 999).len(), ticked(&mut router, 1_000).len()), (0, 1));
+    let mut triage = Triage::new(0);
+    triage.silences.restore(serde_json::from_str(stored).unwrap());
+    assert_eq!(notified(&mut triage, raised("a", 20)), []);
+    assert_eq!((ticked(&mut triage, 999).len(), ticked(&mut triage, 1_000).len()), (0, 1));
 }
 
 #[test]
 fn a_message_about_another_host_changes_no_silence() {
     let db = || HostName::new("db").unwrap();
-    let mut router = Router::new(0);
-    notified(&mut router, raised("a", 1));
-    router.acknowledge(&Acknowledgement { host: db(), ..acknowledge("a") });
-    assert_eq!(notified(&mut router, reminder("a", 1, 2)).len(), 1);
-    router.silence(silence("s", 10, 1_000), 10);
+    let mut triage = Triage::new(0);
+    notified(&mut triage, raised("a", 1));
+    triage.acknowledge(&Acknowledgement { host: db(), ..acknowledge("a") });
+    assert_eq!(notified(&mut triage, reminder("a", 1, 2)).len(), 1);
+    triage.silence(silence("s", 10, 1_000), 10);
     // Neither ended, nor moved.
-    router.silence(Silence { host: db(), until_ms: 20, ..silence("s", 10, 1_000) }, 10);
-    assert_eq!(notified(&mut router, raised("b", 30)), []);
-    assert_eq!(notified(&mut router, alert("c", "db", Raised, 30)).len(), 1);
+    triage.silence(Silence { host: db(), until_ms: 20, ..silence("s", 10, 1_000) }, 10);
+    assert_eq!(notified(&mut triage, raised("b", 30)), []);
+    assert_eq!(notified(&mut triage, alert("c", "db", Raised, 30)).len(), 1);
     // A message that ends it does not widen it.
     let narrow = Silence { resource: Some("memory".into()), ..silence("t", 0, 1_000) };
-    let mut router = Router::new(0);
-    router.silence(narrow, 0);
-    router.silence(silence("t", 0, 900), 10);
-    assert_eq!(notified(&mut router, raised("cpu", 20)).len(), 1);
-    assert_eq!(router.silences.due_ms(), Some(900));
+    let mut triage = Triage::new(0);
+    triage.silence(narrow, 0);
+    triage.silence(silence("t", 0, 900), 10);
+    assert_eq!(notified(&mut triage, raised("cpu", 20)).len(), 1);
+    assert_eq!(triage.silences.due_ms(), Some(900));
 }
 
 #[test]
 fn silences_beyond_the_bound_are_counted() {
-    let mut router = Router::new(0);
+    let mut triage = Triage::new(0);
     for number in 0..MAX_SILENCES + 3 {
-        router.silence(silence(&format!("s{number}"), 0, 1_000), 0);
+        triage.silence(silence(&format!("s{number}"), 0, 1_000), 0);
     }
-    assert_eq!(router.silences.take_dropped(), 3);
-    assert_eq!(router.silences.take_dropped(), 0);
+    assert_eq!(triage.silences.take_dropped(), 3);
+    assert_eq!(triage.silences.take_dropped(), 0);
 
-    router.silence(silence("s0", 0, 10), 10);
-    router.tick(10, &mut Vec::new());
-    router.silence(silence("new", 10, 1_000), 10);
-    assert!(router.silences.get("new").is_some(), "one that was ended makes room");
+    triage.silence(silence("s0", 0, 10), 10);
+    triage.tick(10, &mut Vec::new());
+    triage.silence(silence("new", 10, 1_000), 10);
+    assert!(triage.silences.get("new").is_some(), "one that was ended makes room");
 }
 
 #[test]
 fn the_ends_of_a_whole_fleet_notify_once_when_they_come_twice() {
-    let mut router = Router::new(0);
+    let mut triage = Triage::new(0);
     let mut count = 0;
     for at_ms in [1, 2] {
         for number in 0..40_000 {
             let mut notified = Vec::new();
             let end = Alert { since_ms: 1, ..cleared(&format!("{number:016x}"), at_ms) };
-            router.alert(end.into(), None, at_ms, &mut notified);
+            triage.alert(end.into(), None, at_ms, &mut notified);
             count += notified.len();
         }
     }
@@ -261,37 +261,37 @@ fn the_ends_of_a_whole_fleet_notify_once_when_they_come_twice() {
 
 #[test]
 fn a_silence_may_be_of_one_resource_or_one_kind() {
-    let mut router = Router::new(0);
-    router.silence(Silence { resource: Some("memory".into()), ..silence("s", 0, 1_000) }, 0);
-    router.silence(Silence { kind: Some(AlertKind::Silent), ..silence("t", 0, 1_000) }, 0);
-    assert_eq!(notified(&mut router, raised("cpu", 1)).len(), 1);
+    let mut triage = Triage::new(0);
+    triage.silence(Silence { resource: Some("memory".into()), ..silence("s", 0, 1_000) }, 0);
+    triage.silence(Silence { kind: Some(AlertKind::Silent), ..silence("t", 0, 1_000) }, 0);
+    assert_eq!(notified(&mut triage, raised("cpu", 1)).len(), 1);
     let memory = Alert { resource: Some("memory".into()), ..raised("memory", 1) };
-    assert_eq!(notified(&mut router, memory), []);
+    assert_eq!(notified(&mut triage, memory), []);
     let silent = Alert { resource: None, kind: AlertKind::Silent, ..raised("silent", 1) };
-    assert_eq!(notified(&mut router, silent), []);
+    assert_eq!(notified(&mut triage, silent), []);
 }
 
 #[test]
 fn notifications_wait_until_all_their_silences_end() {
-    let mut router = Router::new(0);
-    router.silence(silence("s", 0, 100), 0);
-    router.silence(silence("t", 0, 200), 0);
-    assert_eq!(notified(&mut router, raised("a", 1)), []);
-    assert_eq!(ticked(&mut router, 100), []);
-    assert_eq!(ticked(&mut router, 200).len(), 1);
+    let mut triage = Triage::new(0);
+    triage.silence(silence("s", 0, 100), 0);
+    triage.silence(silence("t", 0, 200), 0);
+    assert_eq!(notified(&mut triage, raised("a", 1)), []);
+    assert_eq!(ticked(&mut triage, 100), []);
+    assert_eq!(ticked(&mut triage, 200).len(), 1);
 }
 
 #[test]
 fn setting_the_clock_back_holds_no_notification_back() {
-    let mut router = Router::new(1_000_000_000);
+    let mut triage = Triage::new(1_000_000_000);
     // Noticed with an alert that was already in flight.
-    assert_eq!(notified_at(&mut router, raised("a", 500_000_000), 500_000_100).len(), 1);
-    assert_eq!(notified(&mut router, raised("b", 500_000_200)).len(), 1);
-    let mut router = Router::new(1_000_000_000);
-    ticked(&mut router, 500_000_000);
-    assert_eq!(notified(&mut router, raised("a", 500_000_100)).len(), 1);
+    assert_eq!(notified_at(&mut triage, raised("a", 500_000_000), 500_000_100).len(), 1);
+    assert_eq!(notified(&mut triage, raised("b", 500_000_200)).len(), 1);
+    let mut triage = Triage::new(1_000_000_000);
+    ticked(&mut triage, 500_000_000);
+    assert_eq!(notified(&mut triage, raised("a", 500_000_100)).len(), 1);
     assert_eq!(
-        notified_at(&mut router, raised("old", 400_000_000), 500_000_200),
+        notified_at(&mut triage, raised("old", 400_000_000), 500_000_200),
         [],
         "that is from before"
     );
@@ -299,12 +299,12 @@ fn setting_the_clock_back_holds_no_notification_back() {
 
 #[test]
 fn an_ended_silence_stays_ended_when_the_clock_is_set_back() {
-    let mut router = Router::new(0);
-    router.silence(silence("s", 10, 1_000), 10);
+    let mut triage = Triage::new(0);
+    triage.silence(silence("s", 10, 1_000), 10);
     // Its first end is yet to come late, so it is remembered.
-    router.silence(Silence { until_ms: 500, ..silence("s", 10, 1_000) }, 20);
-    ticked(&mut router, 600);
-    assert_eq!(notified(&mut router, raised("a", 400)).len(), 1);
+    triage.silence(Silence { until_ms: 500, ..silence("s", 10, 1_000) }, 20);
+    ticked(&mut triage, 600);
+    assert_eq!(notified(&mut triage, raised("a", 400)).len(), 1);
 }
 
 #[test]
@@ -314,24 +314,24 @@ fn a_newer_alert_supersedes_one_that_is_never_cleared() {
         kind,
         ..raised(id, at_ms)
     };
-    let mut router = Router::new(0);
-    notified(&mut router, at("x", "cpu", AlertKind::Level, 1));
-    notified(&mut router, at("other", "memory", AlertKind::Level, 2));
+    let mut triage = Triage::new(0);
+    notified(&mut triage, at("x", "cpu", AlertKind::Level, 1));
+    notified(&mut triage, at("other", "memory", AlertKind::Level, 2));
     // The state of the engine was lost.
     assert_eq!(
-        notified(&mut router, at("y", "cpu", AlertKind::Flapping, 5)),
+        notified(&mut triage, at("y", "cpu", AlertKind::Flapping, 5)),
         [("x".to_owned(), Cleared, None), ("y".to_owned(), Raised, None)]
     );
-    assert!(router.episode("x").is_none() && router.episode("other").is_some());
-    assert_eq!(notified(&mut router, at("x", "cpu", AlertKind::Level, 1)), [], "it comes late");
-    assert_eq!(notified(&mut router, cleared("y", 9)), [("y".to_owned(), Cleared, None)]);
+    assert!(triage.episode("x").is_none() && triage.episode("other").is_some());
+    assert_eq!(notified(&mut triage, at("x", "cpu", AlertKind::Level, 1)), [], "it comes late");
+    assert_eq!(notified(&mut triage, cleared("y", 9)), [("y".to_owned(), Cleared, None)]);
     let away = |id: &str, kind, at_ms| Alert { resource: None, kind, ..raised(id, at_ms) };
-    notified(&mut router, away("silent", AlertKind::Silent, 10));
-    assert_eq!(notified(&mut router, away("restarted", AlertKind::Restarted, 11)).len(), 1);
-    assert_eq!(notified(&mut router, away("stopped", AlertKind::Stopped, 12)).len(), 2);
+    notified(&mut triage, away("silent", AlertKind::Silent, 10));
+    assert_eq!(notified(&mut triage, away("restarted", AlertKind::Restarted, 11)).len(), 1);
+    assert_eq!(notified(&mut triage, away("stopped", AlertKind::Stopped, 12)).len(), 2);
     // Restored alerts are superseded, too.
-    let mut next = Router::new(0);
-    next.restore_episode(router.episode("stopped").unwrap().clone());
+    let mut next = Triage::new(0);
+    next.restore_episode(triage.episode("stopped").unwrap().clone());
     assert_eq!(notified(&mut next, away("again", AlertKind::Stopped, 13)).len(), 2);
     assert_eq!(notified(&mut next, away("later", AlertKind::Silent, 14)).len(), 2);
 }
@@ -339,12 +339,12 @@ fn a_newer_alert_supersedes_one_that_is_never_cleared() {
 #[test]
 fn an_end_that_the_router_makes_is_no_recovery() {
     let of_cpu = |id, at_ms| Alert { resource: Some("cpu".into()), ..raised(id, at_ms) };
-    let (mut router, mut all) = (Router::new(0), Vec::new());
-    router.alert(of_cpu("older", 1).into(), None, 1, &mut all);
-    router.alert(of_cpu("00000000000000aa", 2).into(), None, 2, &mut all);
+    let (mut triage, mut all) = (Triage::new(0), Vec::new());
+    triage.alert(of_cpu("older", 1).into(), None, 1, &mut all);
+    triage.alert(of_cpu("00000000000000aa", 2).into(), None, 2, &mut all);
     let (hosts, rules, notifications) = Default::default();
     let report = Report { hosts, rules, notifications, known_since_ms: 3, timestamp_ms: 3 };
-    router.report(&report, 3, &mut all);
+    triage.report(&report, 3, &mut all);
     let reasons: Vec<_> = all.iter().map(|one| one.alert.end_reason()).collect();
     assert_eq!(reasons, [None, Some(EndReason::Replaced), None, Some(EndReason::Forgotten)]);
 }
@@ -352,12 +352,12 @@ fn an_end_that_the_router_makes_is_no_recovery() {
 #[test]
 fn an_alert_from_before_the_first_start_supersedes_no_later_one() {
     let of_cpu = |alert| Alert { resource: Some("cpu".into()), ..alert };
-    let mut router = Router::new(100);
-    assert_eq!(notified(&mut router, of_cpu(raised("new", 150))).len(), 1);
+    let mut triage = Triage::new(100);
+    assert_eq!(notified(&mut triage, of_cpu(raised("new", 150))).len(), 1);
     for old in [raised("old", 50), cleared("old", 60)] {
-        assert_eq!(notified_at(&mut router, of_cpu(old), 200), []);
+        assert_eq!(notified_at(&mut triage, of_cpu(old), 200), []);
     }
-    assert_eq!(notified(&mut router, of_cpu(cleared("new", 210))).len(), 1);
+    assert_eq!(notified(&mut triage, of_cpu(cleared("new", 210))).len(), 1);
 }
 
 #[test]
@@ -376,15 +376,15 @@ fn episodes_stored_by_version_0_1_are_read() {
     ended["listeners"] = serde_json::json!({"page": 0});
     ended["cleared"] = cleared;
     ended["cleared"]["id"] = "ended".into();
-    let mut router = Router::new(0);
+    let mut triage = Triage::new(0);
     for episode in [stored("before", "before"), stored("held", "held"), ended] {
         let read: Episode = serde_json::from_value(episode.clone()).unwrap();
         assert_eq!(serde_json::to_value(&read).unwrap(), episode);
-        router.restore_episode(read);
+        triage.restore_episode(read);
     }
-    router.silence(silence("s", 0, 10), 5);
+    triage.silence(silence("s", 0, 10), 5);
     assert_eq!(
-        ticked(&mut router, 10),
+        ticked(&mut triage, 10),
         [("ended".to_owned(), Cleared, None), ("held".to_owned(), Raised, None)]
     );
 }
@@ -396,7 +396,7 @@ proptest! {
     fn notifications_alternate_and_end_with_the_state_of_the_alert(
         steps in prop::collection::vec((0usize..4, 0usize..6, 1u64..50), 1..120),
     ) {
-        let mut router = Router::new(0);
+        let mut triage = Triage::new(0);
         let (mut now_ms, mut silences) = (0, 0);
         let mut all: HashMap<String, Vec<AlertState>> = HashMap::new();
         let mut states: HashMap<String, (AlertState, u64)> = HashMap::new();
@@ -414,25 +414,25 @@ proptest! {
             match what {
                 0 if !states.contains_key(&id) => {
                     states.insert(id.clone(), (Raised, now_ms));
-                    note(notified(&mut router, raised(&id, now_ms)));
+                    note(notified(&mut triage, raised(&id, now_ms)));
                 }
                 1 | 2 => if let Some((state, since_ms)) = states.get_mut(&id) {
                     *state = Cleared;
                     let alert = Alert { since_ms: *since_ms, ..cleared(&id, now_ms) };
-                    note(notified(&mut router, alert));
+                    note(notified(&mut triage, alert));
                 },
                 3 => {
                     silences += 1;
-                    router.silence(silence(&format!("s{silences}"), now_ms, now_ms + 100), now_ms);
+                    triage.silence(silence(&format!("s{silences}"), now_ms, now_ms + 100), now_ms);
                 }
                 4 => if let Some((_, since_ms)) = states.get(&id) {
                     // The broker gives it a second time.
                     let alert = Alert { timestamp_ms: now_ms, ..raised(&id, *since_ms) };
-                    note(notified(&mut router, alert));
+                    note(notified(&mut triage, alert));
                 },
                 _ => {}
             }
-            note(ticked(&mut router, now_ms));
+            note(ticked(&mut triage, now_ms));
         }
         for (id, (state, _)) in states {
             let notified = all.remove(&id).unwrap_or_default();

@@ -6,7 +6,7 @@ use std::collections::HashMap;
 use resources_core::contract::{AlertKind, AlertMessage, EndReason, HostName};
 use resources_model::alert_subject::hub_host;
 
-use super::{Beginning, Context, Episode, NotifiedAlert, Occasion, Router};
+use super::{Beginning, Context, Episode, NotifiedAlert, Occasion, Triage};
 
 /// Most hosts with such incidents; those of further hosts are left to people.
 const MAX_HOSTS: usize = 10_000;
@@ -22,7 +22,7 @@ pub(in crate::notifications) struct Incidents {
     pub(in crate::notifications) open: HashMap<HostName, Vec<Episode>>,
 }
 
-impl Router {
+impl Triage {
     /// Resolves the open incidents that `end` shows to be over, or notes that it leaves one open.
     pub(super) fn update_incidents(
         &mut self,
