@@ -22,6 +22,7 @@ mod heartbeat;
 #[doc(hidden)]
 pub mod http;
 mod hub_certificates;
+mod json_table;
 pub mod notifications;
 mod now;
 pub mod observer;

@@ -19,7 +19,6 @@
 
 mod active_config;
 mod config;
-mod deliveries;
 mod delivery;
 mod dispatcher;
 mod explain;

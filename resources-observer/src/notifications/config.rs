@@ -1,6 +1,7 @@
 //! Reads the reactions and routes of a rules file, and checks all of them before anything starts.
 
 use std::borrow::Cow;
+use std::sync::Arc;
 use std::time::Duration;
 
 use resources_core::service::settings_file::Mistake;
@@ -43,13 +44,8 @@ pub(super) struct Config {
 }
 
 impl Config {
-    /// The reaction of the receiver with this index.
-    pub(super) fn channel_of(&self, receiver: usize) -> &Channel {
-        &self.channels[self.receivers[receiver].channel]
-    }
-
     /// `notification` for an attempt at `now_ms`.
-    pub(super) fn timed(&self, notification: &Notification, now_ms: u64) -> Notification {
+    pub(super) fn for_attempt(&self, notification: &Notification, now_ms: u64) -> Notification {
         let timed = notification
             .for_attempt(Clock { zone: self.zone.clone(), now_ms })
             .linked(self.dashboard_url.as_ref());
@@ -74,6 +70,43 @@ pub(super) struct Receiver {
     pub(super) address: usize,
     /// Names it in the stored state.
     pub(super) key: Box<str>,
+}
+
+/// The configuration as one receiver sees it.
+#[derive(Debug, Clone)]
+pub(super) struct ReceiverConfig {
+    pub(super) whole: Arc<Config>,
+    /// The receiver's index in [`Config::receivers`].
+    pub(super) index: usize,
+}
+
+impl ReceiverConfig {
+    /// One for each receiver of `config`, in order.
+    pub(super) fn all(config: &Arc<Config>) -> impl Iterator<Item = Self> {
+        (0..config.receivers.len()).map(|index| Self { whole: Arc::clone(config), index })
+    }
+
+    fn receiver(&self) -> &Receiver {
+        &self.whole.receivers[self.index]
+    }
+
+    /// See [`Receiver::key`].
+    pub(super) fn key(&self) -> &str {
+        &self.receiver().key
+    }
+
+    /// See [`Receiver::address`].
+    pub(super) fn address(&self) -> usize {
+        self.receiver().address
+    }
+
+    pub(super) fn channel_index(&self) -> usize {
+        self.receiver().channel
+    }
+
+    pub(super) fn channel(&self) -> &Channel {
+        &self.whole.channels[self.channel_index()]
+    }
 }
 
 fn receivers(channels: &[Channel]) -> Vec<Receiver> {

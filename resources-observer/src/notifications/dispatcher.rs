@@ -15,8 +15,7 @@ use resources_store::{Chunk, Disk, Displaced, Location, OpenError};
 use tokio::time::Instant;
 
 use self::startup::Startup;
-use super::deliveries::Deliveries;
-use super::delivery::{DeliveryEvent, FailedAttempt, Settled, Transport};
+use super::delivery::{DeliveryEvent, DeliveryPool, Transport};
 use super::notifier::Notifier;
 use super::{ActiveConfig, Channels, Config};
 use crate::broker::BrokerState;
@@ -53,7 +52,7 @@ pub(super) struct HubHealth<'a> {
 /// Decides who is notified, stores that, and then has the notifications delivered.
 pub(super) struct Dispatcher<T> {
     notifier: Notifier,
-    deliveries: Deliveries<T>,
+    pool: DeliveryPool<T>,
     rules: Rules,
     startup: Startup,
     /// When it last received anything or ticked.
@@ -74,15 +73,15 @@ impl<T: Transport> Dispatcher<T> {
     pub(super) fn open(
         (rules, config): (Rules, Arc<Config>),
         state: &Location,
-        mut deliveries: Deliveries<T>,
+        mut pool: DeliveryPool<T>,
         has_engine: bool,
         now: Now,
     ) -> Result<Self, OpenError> {
         let notifier = Notifier::open(Arc::clone(&config), state, now.ms)?;
-        deliveries.configure(&config);
+        pool.configure(&config);
         Ok(Self {
             notifier,
-            deliveries,
+            pool,
             rules,
             startup: Startup::new(now),
             last: now,
@@ -103,7 +102,7 @@ impl<T: Transport> Dispatcher<T> {
         self.rules = rules;
         if let Some(Channels(config)) = channels {
             self.send_stored();
-            self.deliveries.configure(&config);
+            self.pool.configure(&config);
             self.notifier.reconfigure(config, now.ms);
         }
     }
@@ -149,19 +148,19 @@ impl<T: Transport> Dispatcher<T> {
         }
     }
 
-    /// Receives the outcome of the delivery worker with the number `worker`.
+    /// Receives an event from the delivery worker with the number `worker`.
     pub(super) fn receive_delivery_event(
         &mut self,
-        (worker, outcome): (u64, DeliveryEvent),
+        (worker, event): (u64, DeliveryEvent),
         now: Now,
     ) {
-        let Some(receiver) = self.deliveries.receiver_of(worker) else { return };
-        match outcome {
-            DeliveryEvent::Failed { cause, is_lasting } => {
-                self.notifier.failed(&FailedAttempt { receiver, cause, is_lasting }, now.ms);
+        let Some(receiver) = self.pool.receiver_of(worker) else { return };
+        match event {
+            DeliveryEvent::Failed(attempt) => {
+                self.notifier.record_failure(receiver, &attempt, now.ms)
             }
-            DeliveryEvent::Settled(Settled { id, undelivered }) => {
-                self.notifier.settle(receiver, &id, undelivered.as_ref(), now.ms);
+            DeliveryEvent::Settled { id, undelivered } => {
+                self.notifier.record_settled(receiver, &id, undelivered.as_ref(), now.ms);
             }
         }
     }
@@ -222,7 +221,7 @@ impl<T: Transport> Dispatcher<T> {
 
     fn send_stored(&mut self) {
         for (receiver, notification) in self.notifier.take_notifications() {
-            self.deliveries.send(receiver, notification);
+            self.pool.send(receiver, notification);
         }
     }
 
@@ -234,7 +233,7 @@ impl<T: Transport> Dispatcher<T> {
     }
 
     pub(super) fn confirm(&mut self, alert: &AlertMessage) {
-        self.notifier.published(alert);
+        self.notifier.confirm(alert);
         self.is_publishing = false;
     }
 
@@ -270,7 +269,7 @@ impl<T: Transport> Dispatcher<T> {
 
     /// Lets the channel of outcomes end with the last delivery worker.
     pub(super) fn close(&mut self) {
-        self.deliveries.close();
+        self.pool.close();
     }
 
     pub(super) fn log_summary(&mut self) {

@@ -1,216 +1,444 @@
-//! Router, outboxes and store together: decides which notifications follow from alerts, and stores
-//! them, one step at a time.
+//! Turns alerts into stored notifications. This file shows the whole pipeline.
+//!
+//! | Stage          | What happens                                           | Where            |
+//! |----------------|--------------------------------------------------------|------------------|
+//! | 1. deduplicate | A message that arrives twice is dropped                | [`Triage`]       |
+//! | 2. silence     | Silenced and acknowledged alerts are held back         | [`Triage`]       |
+//! | 3. route       | The routes choose the channels, and so the receivers   | [`Router`]       |
+//! | 4. group       | Alerts that arrive together become one notification    | `outbox`         |
+//! | 5. store       | Notifications are stored with the stream position      | [`Store`]        |
+//! | 6. deliver     | The receiver's worker sends the notification           | `delivery`       |
+//! | 7. retry       | The worker tries again, and in the end rejects it      | `delivery`       |
+//! | 8. record      | The result is kept, and undelivered alerts return to 4 | [`receiver`]     |
+//!
+//! The [`Notifier`] takes the time as an argument, and does no I/O except through its [`Store`].
+//! Stages 6 and 7 run elsewhere, between [`Notifier::take_notifications`] and
+//! [`Notifier::record_settled`].
 
-mod outdated;
-mod own_alerts;
-mod resend;
+mod catch_up;
+mod hub_alerts;
+mod publish_queue;
+mod receiver;
+mod receivers;
 mod routing;
 mod status;
 mod store;
 mod summaries;
 
-use std::collections::HashSet;
 use std::sync::{Arc, LazyLock};
 use std::time::Instant;
 
 use resources_core::bus::{Delivery, Position, Start};
 use resources_core::contract::{
-    Acknowledgement, AlertDelivery, AlertMessage, AlertState, Kind, Rejection, Removal, Report,
-    ReportMessage, RoutingKey, SilenceMessage, TraceParent,
+    Acknowledgement, AlertMessage, Kind, Rejection, Removal, Report, ReportMessage, RoutingKey,
+    SignOfLife, SilenceMessage, TraceParent,
 };
 use resources_core::telemetry::{Span, metrics};
-use resources_store::{Displaced, Location, OpenError, is_new_stream};
-
-use self::own_alerts::OwnAlerts;
-use self::resend::Resend;
-pub(super) use self::status::Status;
-pub(crate) use self::store::REPAIR;
 use resources_model::zone::Zone;
+use resources_store::{Disk, Displaced, Location, OpenError, is_new_stream};
 
-use self::store::{Restored, Store, StoredReceiver};
-use super::Config;
-use super::metrics::{ChannelMetrics, SKIPPED_SILENCES};
-use super::outbox::{InFlight, Outbox};
-use super::triage::{Beginning, MAX_SILENCES, NotifiedAlert, Triage};
-use crate::engine_event::Traced;
+use self::catch_up::CatchUp;
+use self::receivers::Receivers;
+use self::routing::Router;
+pub(crate) use self::store::REPAIR;
+use self::store::{HubState, Restored, Store};
+use super::config::Config;
+use super::delivery::{FailedAttempt, Undelivered};
+use super::metrics::SKIPPED_SILENCES;
+use super::outbox::InFlight;
+use super::triage::{MAX_SILENCES, NotifiedAlert, Triage};
+use crate::broker::BrokerState;
+use crate::engine_event::{Outlook, Traced};
 
-/// Most reports that are read again after a restart: ten minutes of heartbeats. A report that changes
-/// nothing is not worth a synchronous write.
+/// The most reports that are read again after a restart: ten minutes of heartbeats. A report that
+/// changes nothing is not worth a synchronous write.
 const MAX_UNSTORED_REPORTS: u32 = 40;
 
-/// Decides which reactions are notified of an alert, and stores that before anything is sent.
+/// Decides which receivers are notified of an alert, and stores that before anything is sent.
 #[derive(Debug)]
 pub(super) struct Notifier {
     config: Arc<Config>,
     triage: Triage,
+    receivers: Receivers,
+    hub: HubState,
+    catch_up: CatchUp,
     store: Store,
-    /// One for each receiver, in the order of the configuration.
-    receivers: Vec<ReceiverState>,
-    own: OwnAlerts,
     started_ms: u64,
-    /// The state knows of no attempt after this time.
-    last_attempt_ms: u64,
-    /// The ids of active alerts to publish again.
-    to_republish: Vec<Box<str>>,
-    /// Those of which the stream has no current copy yet.
-    republished: HashSet<Box<str>>,
-    /// Deliveries of an earlier process that the stream has recorded before their alerts.
-    early_deliveries: Vec<AlertDelivery>,
-    /// Since when the broker has a problem, and which.
-    broker_problem: Option<(u64, Box<str>)>,
-    /// Deliveries that no heartbeat has reported yet.
-    deliveries: Vec<AlertDelivery>,
-    /// When the next alert takes a waiting route.
-    escalation_ms: Option<u64>,
-    /// Whether a target began or stopped to fail or to work.
-    has_status_change: bool,
-    /// One for each reaction.
-    metrics: Vec<ChannelMetrics>,
-    /// The last message that was received.
+    /// The position of the last message that was received from the stream of alerts.
     position: Option<Position>,
     unstored_reports: u32,
-    /// Notifications that are not given to their receiver yet, with its index.
-    notifications: Vec<(usize, InFlight)>,
-    /// Messages since the last summary that are not alerts.
-    invalid: u64,
-    /// Whether it was logged that there is no room for silences.
-    has_logged_full: bool,
-    /// How long routing a message takes, and how late it is.
-    route: metrics::Histogram,
-    lag: metrics::Histogram,
+    /// Whether the position or the triage must be stored. The other parts have their own flags.
     has_changes: bool,
+    /// The number of invalid messages since the last [`log_summary`](Self::log_summary).
+    invalid_messages: u64,
+    has_logged_silence_limit: bool,
+    routing_time: metrics::Histogram,
+    alert_lag: metrics::Histogram,
 }
 
-#[derive(Debug, Default)]
-struct ReceiverState {
-    outbox: Outbox,
-    status: Status,
-    /// Whether one of these two is to be stored.
-    has_changes: bool,
-    resend: Resend,
+/// The pipeline.
+impl Notifier {
+    /// Takes an alert through stages 1 to 4.
+    fn process_alert(&mut self, alert: AlertMessage, trace: Option<TraceParent>, now_ms: u64) {
+        let notified = self.triage.receive_alert(alert, trace, now_ms);
+        self.route_and_group(notified, now_ms);
+    }
+
+    /// Stages 3 and 4: adds each alert to the outboxes of the receivers that its routes lead to.
+    fn route_and_group(&mut self, notified: Vec<NotifiedAlert>, now_ms: u64) {
+        self.hub.summaries.count_finished(&mut self.triage);
+        self.has_changes |= self.triage.episodes.has_changes() || !notified.is_empty();
+        for alert in notified {
+            for (receiver, entry) in self.router().route(&alert, now_ms) {
+                self.receivers[receiver].add(entry, &mut self.triage.episodes, now_ms);
+            }
+        }
+    }
+
+    /// Does the work that is due at `now_ms`. It ends with stage 4: groups become notifications.
+    pub(super) fn tick(&mut self, now_ms: u64) {
+        self.has_changes |= self.triage.rewind_to_clock(now_ms);
+        self.end_silences(now_ms);
+        self.escalate(now_ms);
+        self.clear_channel_alerts(now_ms);
+        self.raise_channel_alerts(now_ms);
+        self.receivers.flush(&mut self.triage, now_ms);
+    }
+
+    /// Stage 5: stores all changes in one transaction. Call it again if it fails.
+    pub(super) fn store(&mut self) -> rusqlite::Result<()> {
+        if self.has_changes || self.receivers.has_changes() || self.hub.has_changes() {
+            self.store.write(&self.triage, &self.receivers, &self.hub, self.position)?;
+            self.triage.mark_stored();
+            self.receivers.mark_stored();
+            self.hub.mark_stored();
+            (self.has_changes, self.unstored_reports) = (false, 0);
+        }
+        Ok(())
+    }
+
+    /// Hands the new notifications over to stage 6, each with the index of its receiver. They must
+    /// have been stored.
+    pub(super) fn take_notifications(&mut self) -> Vec<(usize, InFlight)> {
+        self.receivers.take_unsent()
+    }
+
+    /// Stage 8: records that an attempt failed, and that the notification is being retried.
+    pub(super) fn record_failure(&mut self, receiver: usize, attempt: &FailedAttempt, now_ms: u64) {
+        self.receivers[receiver].record_failure(attempt, now_ms);
+    }
+
+    /// Stage 8: records that the notification `id` was delivered, apart from `undelivered`.
+    pub(super) fn record_settled(
+        &mut self,
+        receiver: usize,
+        id: &str,
+        undelivered: Option<&Undelivered>,
+        now_ms: u64,
+    ) {
+        self.receivers.record_settled(receiver, id, undelivered, &mut self.triage.episodes, now_ms);
+    }
+
+    fn end_silences(&mut self, now_ms: u64) {
+        if self.triage.silences.due_ms().is_some_and(|due_ms| due_ms <= now_ms) {
+            self.receivers.expect_due_alerts();
+        }
+        let released = self.triage.end_silences(now_ms);
+        self.route_and_group(released, now_ms);
+    }
+
+    fn escalate(&mut self, now_ms: u64) {
+        let waits_ms = self.config.routes.iter().map(|route| route.after_ms);
+        let waits_ms = waits_ms.filter(|after_ms| *after_ms > 0).collect();
+        let escalated = self.triage.escalate(&waits_ms, self.started_ms, now_ms);
+        self.route_and_group(escalated, now_ms);
+    }
+
+    fn router(&mut self) -> Router<'_> {
+        Router::new(&self.config, &mut self.triage, &mut self.receivers)
+    }
+
+    /// When [`tick`](Self::tick) will have work to do, even if no message arrives.
+    pub(super) fn due_ms(&self) -> Option<u64> {
+        self.receivers.due_ms().into_iter().chain(self.triage.due_ms()).min()
+    }
 }
 
+/// The inputs: the stream of alerts, and the engine.
+impl Notifier {
+    /// From where to read the stream of alerts.
+    pub(super) fn start(&self) -> Start {
+        self.position.map_or(Start::First, Start::After)
+    }
+
+    /// Receives one message from the stream of alerts.
+    pub(super) fn receive(&mut self, delivery: &Delivery, now_ms: u64) {
+        self.advance_position(delivery);
+        let (topic, body) = (&*delivery.topic, &*delivery.body);
+        let (begun, span) = (Instant::now(), Span::after(delivery.trace));
+        let notified = match topic.parse::<RoutingKey>().map(|key| key.kind) {
+            Ok(Kind::Alert) => AlertMessage::decode(topic, body)
+                .map(|alert| self.receive_published(alert, span.trace(), now_ms)),
+            Ok(Kind::Acknowledgement) => Acknowledgement::decode(topic, body).map(|decoded| {
+                self.triage.acknowledge(&decoded);
+                Vec::new()
+            }),
+            Ok(Kind::Silence) => SilenceMessage::decode::<Zone>(topic, body).map(|silence| {
+                self.triage.silences.receive(silence, now_ms);
+                Vec::new()
+            }),
+            _ if topic == Report::KEY => self.receive_report(body, now_ms),
+            _ => {
+                self.invalid_messages += 1;
+                return;
+            }
+        };
+        span.end_process(delivery, notified.as_ref().err().map(|error| error.kind().into()));
+        // An invalid message is only counted here. The web server moves it to the rejected queue.
+        self.invalid_messages += u64::from(notified.is_err());
+        self.route_and_group(notified.unwrap_or_default(), now_ms);
+        self.routing_time.observe(begun.elapsed().as_secs_f64());
+    }
+
+    /// Receives a message from before the start. It is handled as if it were `then_ms`, so that the
+    /// silences of that time apply.
+    pub(super) fn replay(&mut self, delivery: &Delivery, then_ms: u64) {
+        // A republished message keeps its original time, but the state must not go back in time.
+        let known_ms = self.catch_up.last_attempt_ms().max(self.triage.silences.last_change_ms());
+        let then_ms = then_ms.max(known_ms).min(self.started_ms);
+        self.end_silences(then_ms);
+        self.receive(delivery, then_ms);
+        let mut router = Router::new(&self.config, &mut self.triage, &mut self.receivers);
+        self.catch_up.adopt_early_deliveries(&mut router, &self.hub.publish_queue);
+    }
+
+    /// Receives an alert straight from the engine. Its copy in the stream may never arrive.
+    pub(super) fn receive_direct(&mut self, (mut alert, trace): Traced, now_ms: u64) {
+        self.hub.alerts.add_broker_problem(&mut alert);
+        self.process_alert(alert, trace, now_ms);
+    }
+
+    fn advance_position(&mut self, delivery: &Delivery) {
+        if is_new_stream(self.position, delivery.offset) {
+            self.hub.publish_queue.republish(&self.triage.episodes);
+        }
+        self.position = delivery.position().or(self.position);
+        let is_report = &*delivery.topic == Report::KEY;
+        self.unstored_reports += u32::from(is_report);
+        self.has_changes |= !is_report || self.unstored_reports >= MAX_UNSTORED_REPORTS;
+    }
+
+    fn receive_published(
+        &mut self,
+        alert: AlertMessage,
+        trace: TraceParent,
+        now_ms: u64,
+    ) -> Vec<NotifiedAlert> {
+        self.alert_lag.observe(metrics::seconds_between(alert.timestamp_ms, now_ms));
+        self.hub.alerts.adopt(&alert, &self.triage, self.started_ms);
+        self.hub.publish_queue.observe(&alert, &self.triage.episodes);
+        self.triage.receive_alert(alert, Some(trace), now_ms)
+    }
+
+    fn receive_report(
+        &mut self,
+        body: &[u8],
+        now_ms: u64,
+    ) -> Result<Vec<NotifiedAlert>, Rejection> {
+        Ok(match ReportMessage::decode(body) {
+            Ok(ReportMessage { alert_update: Some(update), .. }) => {
+                self.triage.receive_alert(*update, None, now_ms)
+            }
+            Ok(ReportMessage { removal: Some(removal), .. }) => {
+                self.apply_removal(&removal);
+                Vec::new()
+            }
+            Ok(ReportMessage { report, sign_of_life, .. }) => {
+                sign_of_life.iter().for_each(|heartbeat| self.adopt_heartbeat(heartbeat));
+                self.triage.receive_report(&report, now_ms)
+            }
+            Err(_) => self.triage.receive_report(&Report::decode(body)?, now_ms),
+        })
+    }
+
+    fn adopt_heartbeat(&mut self, heartbeat: &SignOfLife) {
+        let mut router = Router::new(&self.config, &mut self.triage, &mut self.receivers);
+        let queue = &self.hub.publish_queue;
+        self.catch_up.adopt_heartbeat(heartbeat, self.started_ms, &mut router, queue);
+    }
+
+    /// Applies the removal or the rename of a host.
+    fn apply_removal(&mut self, removal: &Removal) {
+        if let Some(successor) = &removal.successor {
+            if self.config.channels.iter().any(|channel| channel.sender.resend_every().is_some()) {
+                self.triage.episodes.keep_first_host(&removal.host);
+            }
+            self.triage.rename_host(&removal.host, successor);
+        }
+        self.hub.summaries.apply_removal(removal);
+    }
+
+    /// Sends the summaries that are due. The observer was down for `absence_ms` since the last call.
+    pub(super) fn summarize(&mut self, input: Option<&Outlook>, absence_ms: u64, now_ms: u64) {
+        let summaries = &mut self.hub.summaries;
+        summaries.update_ledgers(&self.config, absence_ms, now_ms);
+        let Some(input) = input else { return };
+        let due = summaries.take_due(&self.config, input, &self.triage, self.started_ms, now_ms);
+        for (channel, notification) in due {
+            self.receivers.add_summary(channel, &notification);
+        }
+    }
+
+    /// Adjusts running waits after our clock was moved by `by_ms` to `now_ms`.
+    pub(super) fn shift_clock(&mut self, by_ms: i64, now_ms: u64) {
+        self.triage.episodes.shift_waits(by_ms, now_ms);
+        self.started_ms = self.started_ms.saturating_add_signed(by_ms);
+    }
+}
+
+/// The alerts about the hub, which the notifier raises itself. See [`hub_alerts`].
+impl Notifier {
+    pub(super) fn evaluate_broker(
+        &mut self,
+        state: BrokerState,
+        hold_ms: Option<u64>,
+        now_ms: u64,
+    ) {
+        let alert = self.hub.alerts.evaluate_broker(state, hold_ms, &self.triage.episodes, now_ms);
+        self.announce(alert, now_ms);
+    }
+
+    pub(super) fn evaluate_storage(
+        &mut self,
+        disk: Option<Disk>,
+        displaced: &[Displaced],
+        now_ms: u64,
+    ) {
+        let alert = self.hub.alerts.evaluate_disk(disk, now_ms);
+        self.announce(alert, now_ms);
+        let alert = self.hub.alerts.evaluate_databases(displaced, now_ms);
+        self.announce(alert, now_ms);
+    }
+
+    pub(super) fn evaluate_certificates(&mut self, problem: Option<&str>, now_ms: u64) {
+        let alert = self.hub.alerts.evaluate_certificates(problem, now_ms);
+        self.announce(alert, now_ms);
+    }
+
+    pub(super) fn clear_orphans(&mut self, now_ms: u64) {
+        let ends = self.hub.alerts.clear_orphans(&self.triage, now_ms);
+        self.announce(ends, now_ms);
+    }
+
+    fn clear_channel_alerts(&mut self, now_ms: u64) {
+        let ends = self.hub.alerts.clear_channel_alerts(&self.config, &self.receivers, now_ms);
+        self.announce(ends, now_ms);
+    }
+
+    /// The state must be up to date for this, as the stream may already have such an alert.
+    fn raise_channel_alerts(&mut self, now_ms: u64) {
+        for channel in 0..self.config.channels.len() {
+            let alert = self.hub.alerts.raise_channel_alert(channel, &self.receivers, now_ms);
+            if alert.is_some() {
+                self.announce(alert, now_ms);
+                // An earlier alert may have gone only to the channel that has now failed.
+                let raised = self.hub.alerts.raised().to_vec();
+                self.router().route_to_missing_receivers(raised, &[]);
+            }
+        }
+    }
+
+    /// Notifies of `alerts` at once, and queues them for the stream.
+    fn announce(&mut self, alerts: impl IntoIterator<Item = AlertMessage>, now_ms: u64) {
+        for alert in alerts {
+            self.hub.publish_queue.push(alert.clone());
+            self.process_alert(alert, None, now_ms);
+        }
+    }
+
+    /// The next alert that the notifier must publish.
+    pub(super) fn unpublished(&self) -> Option<&AlertMessage> {
+        self.hub.publish_queue.next(&self.triage.episodes)
+    }
+
+    /// Records that the broker has confirmed `alert`.
+    pub(super) fn confirm(&mut self, alert: &AlertMessage) {
+        self.hub.publish_queue.confirm(alert);
+    }
+}
+
+/// Start, reload and status.
 impl Notifier {
     pub(super) fn open(
         config: Arc<Config>,
         location: &Location,
         now_ms: u64,
     ) -> Result<Self, OpenError> {
-        // Registered before there is anything to count.
+        // The metric must be exported before there is anything to count.
         LazyLock::force(&SKIPPED_SILENCES);
-        let (store, Restored { triage, receivers, own, position }) = Store::open(location, now_ms)?;
+        let (store, Restored { mut triage, receivers: stored, hub, position }) =
+            Store::open(location, now_ms)?;
+        let mut receivers = Receivers::new(&config);
+        let upgraded = receivers.restore(stored, &mut triage.episodes);
+        triage.episodes.shift_waits(0, now_ms);
         let mut notifier = Self {
-            receivers: config.receivers.iter().map(|_| ReceiverState::default()).collect(),
-            own,
-            started_ms: now_ms,
-            last_attempt_ms: 0,
-            to_republish: Vec::new(),
-            republished: HashSet::new(),
-            early_deliveries: Vec::new(),
-            broker_problem: None,
-            deliveries: Vec::new(),
-            escalation_ms: None,
-            has_status_change: false,
-            metrics: config.channels.iter().map(|one| ChannelMetrics::of(&one.name)).collect(),
+            catch_up: CatchUp::new(receivers.last_attempt_ms().max(triage.since_ms)),
             config,
             triage,
+            receivers,
+            hub,
             store,
+            started_ms: now_ms,
             position,
             unstored_reports: 0,
-            notifications: Vec::new(),
-            invalid: 0,
-            has_logged_full: false,
-            route: metrics::handler("route"),
-            lag: metrics::alert_lag(),
             has_changes: true,
+            invalid_messages: 0,
+            has_logged_silence_limit: false,
+            routing_time: metrics::handler("route"),
+            alert_lag: metrics::alert_lag(),
         };
-        let mut upgraded = Vec::new();
-        for (key, stored) in receivers {
-            notifier.restore(&key, &stored, &mut upgraded);
-        }
-        let attempts = notifier.receivers.iter().filter_map(|state| state.status.last_attempt_ms());
-        notifier.last_attempt_ms = attempts.fold(notifier.triage.since_ms, u64::max);
-        notifier.triage.shift_waits(0, now_ms);
         notifier.apply_config(&upgraded, now_ms);
-        // These are sent again: whether they were delivered is not known.
-        for (index, state) in notifier.receivers.iter().enumerate() {
-            let unsettled = state.outbox.in_flight().iter().cloned();
-            notifier.notifications.extend(unsettled.map(|notification| (index, notification)));
-        }
-        // Stores since when alerts are sent, whatever ends the process from now on.
+        notifier.receivers.resend_in_flight();
+        // The time of the first start must be stored, even if the process is killed right away.
         notifier
             .store()
             .map_err(|source| OpenError::Sqlite { location: location.clone(), source })?;
         Ok(notifier)
     }
 
-    /// Notifies by `config` from now on. A receiver that stays keeps its outbox and its status.
-    /// The notifications of [`take_notifications`](Self::take_notifications) must have been taken.
+    /// Switches to `config`. A receiver that stays keeps its outbox and its status. Call
+    /// [`take_notifications`](Self::take_notifications) first, as the indexes of receivers change.
     pub(super) fn reconfigure(&mut self, config: Arc<Config>, now_ms: u64) {
-        let former = std::mem::replace(&mut self.config, config);
-        let states = self.config.receivers.iter().map(|_| ReceiverState::default()).collect();
-        let states = std::mem::replace(&mut self.receivers, states);
-        self.metrics.iter().for_each(|metrics| metrics.waiting.set(0));
-        self.metrics =
-            self.config.channels.iter().map(|one| ChannelMetrics::of(&one.name)).collect();
-        for (receiver, ReceiverState { outbox, status, .. }) in former.receivers.iter().zip(states)
-        {
-            let stored = StoredReceiver { outbox, status: Some(status) };
-            self.restore(&receiver.key, &stored, &mut Vec::new());
-        }
+        self.receivers.reconfigure(&config, &mut self.triage.episodes);
+        self.config = config;
         self.apply_config(&[], now_ms);
-        (self.has_changes, self.has_status_change) = (true, true);
+        self.has_changes = true;
     }
 
-    /// Brings the router up to date with the receivers and routes.
+    /// Brings the active alerts in line with the current receivers and routes.
     fn apply_config(&mut self, upgraded: &[usize], now_ms: u64) {
         self.triage.incidents.receivers.clear();
-        for (index, receiver) in self.config.receivers.iter().enumerate() {
-            // Its settings may have been mended.
-            self.triage.retry_refused(&receiver.key, |_| true);
-            if self.config.channel_of(index).sender.keeps_incidents_open() {
+        for receiver in &self.config.receivers {
+            // The receiver's settings may have been corrected.
+            self.triage.episodes.retry_refused(&receiver.key, |_| true);
+            if self.config.channels[receiver.channel].sender.keeps_incidents_open() {
                 self.triage.incidents.receivers.push(receiver.key.clone());
             }
         }
-        // New receivers are not notified of the failure of a reaction that is gone or has no route.
+        // New receivers must not be told about the failure of a channel that is gone or unused.
         self.clear_channel_alerts(now_ms);
-        self.offer(self.triage.all_raised(), upgraded);
+        let active = self.triage.episodes.all_current();
+        self.router().route_to_missing_receivers(active, upgraded);
     }
 
-    /// Takes what is stored under `key`, and notes the receivers that are `upgraded` from an older
-    /// format. Format 1 had one outbox for all receivers of a reaction.
-    fn restore(&mut self, key: &str, stored: &StoredReceiver, upgraded: &mut Vec<usize>) {
-        let StoredReceiver { outbox, status } = stored;
-        let (mut is_used, mut is_kept) = (false, false);
-        for (index, receiver) in self.config.receivers.iter().enumerate() {
-            let state = &mut self.receivers[index];
-            let is_own = *receiver.key == *key;
-            let is_former =
-                status.is_none() && *self.config.channels[receiver.channel].name == *key;
-            if is_own || is_former {
-                (state.outbox, state.has_changes) = (outbox.clone(), true);
-                state.status = status.clone().unwrap_or_default();
-                upgraded.extend(status.is_none().then_some(index));
-                is_used = true;
-                is_kept |= is_own;
-            }
-        }
-        let count = outbox.alert_count();
-        if !is_used && count > 0 {
-            tracing::warn!(
-                reaction = key,
-                count,
-                "notification channel {key} is no longer in the rules file: its {count} unsent \
-                 alerts are dropped"
-            );
-        }
-        if !is_kept {
-            // A later receiver with this key lacks these alerts.
-            for number in outbox.unsettled() {
-                self.triage.not_delivered(key, number, |_| true, Beginning::Due);
-            }
-            self.store.delete_outbox(key);
-        }
+    /// See [`Receivers::take_status_change`].
+    pub(super) fn take_status_change(&mut self) -> bool {
+        self.receivers.take_status_change()
+    }
+
+    /// See [`Receivers::take_heartbeat`].
+    pub(super) fn take_heartbeat(&mut self) -> SignOfLife {
+        self.receivers.take_heartbeat()
     }
 
     pub(super) const fn displaced(&self) -> Option<&Displaced> {
@@ -222,198 +450,20 @@ impl Notifier {
         self.store.state.return_to_file(now);
     }
 
-    /// From where to read the stream.
-    pub(super) fn start(&self) -> Start {
-        self.position.map_or(Start::First, Start::After)
-    }
-
-    /// Receives one message of the stream of alerts.
-    pub(super) fn receive(&mut self, delivery: &Delivery, now_ms: u64) {
-        if is_new_stream(self.position, delivery.offset) {
-            self.republish();
-        }
-        self.position = delivery.position().or(self.position);
-        let (topic, body) = (&*delivery.topic, &*delivery.body);
-        self.unstored_reports += u32::from(topic == Report::KEY);
-        self.has_changes |= topic != Report::KEY || self.unstored_reports >= MAX_UNSTORED_REPORTS;
-        let kind = topic.parse::<RoutingKey>().map(|key| key.kind);
-        let (begun, span) = (Instant::now(), Span::after(delivery.trace));
-        let mut routed = Vec::new();
-        let received = match kind {
-            Ok(Kind::Alert) => AlertMessage::decode(topic, body).map(|alert| {
-                self.lag.observe(metrics::seconds_between(alert.timestamp_ms, now_ms));
-                if alert.state == AlertState::Cleared {
-                    self.remember_end(&alert);
-                }
-                self.adopt_own(&alert);
-                self.check_republished(&alert);
-                self.triage.alert(alert, Some(span.trace()), now_ms, &mut routed);
-            }),
-            Ok(Kind::Acknowledgement) => {
-                Acknowledgement::decode(topic, body).map(|known| self.triage.acknowledge(&known))
-            }
-            Ok(Kind::Silence) => SilenceMessage::decode::<Zone>(topic, body)
-                .map(|silence| self.triage.silence(silence, now_ms)),
-            _ if topic == Report::KEY => self.receive_report(body, now_ms, &mut routed),
-            _ => {
-                self.invalid += 1;
-                return;
-            }
-        };
-        let error = received.as_ref().err().map(|rejection| rejection.kind().into());
-        span.end_process(delivery, error);
-        // `resources-web` rejects it.
-        self.invalid += u64::from(received.is_err());
-        self.add_routed(routed, now_ms);
-        self.route.observe(begun.elapsed().as_secs_f64());
-    }
-
-    fn receive_report(
-        &mut self,
-        body: &[u8],
-        now_ms: u64,
-        routed: &mut Vec<NotifiedAlert>,
-    ) -> Result<(), Rejection> {
-        match ReportMessage::decode(body) {
-            Ok(ReportMessage { alert_update: Some(update), .. }) => {
-                self.triage.alert(*update, None, now_ms, routed);
-            }
-            Ok(ReportMessage { removal: Some(removal), .. }) => self.apply_removal(&removal),
-            Ok(ReportMessage { report, sign_of_life, .. }) => {
-                sign_of_life.iter().for_each(|heartbeat| self.adopt_deliveries(heartbeat));
-                self.triage.report(&report, now_ms, routed);
-            }
-            Err(_) => self.triage.report(&Report::decode(body)?, now_ms, routed),
-        }
-        Ok(())
-    }
-
-    pub(super) fn apply_removal(&mut self, removal: &Removal) {
-        if let Some(successor) = &removal.successor {
-            if self.config.channels.iter().any(|it| it.sender.resend_every().is_some()) {
-                self.triage.keep_first_host(&removal.host);
-            }
-            self.triage.rename(&removal.host, successor);
-        }
-        self.own.ledgers.values_mut().for_each(|ledger| ledger.apply_removal(removal));
-        (self.own.has_changes, self.has_changes) = (true, true);
-    }
-
-    /// Our clock was moved by `by_ms` to `now_ms`.
-    pub(super) fn shift_clock(&mut self, by_ms: i64, now_ms: u64) {
-        self.triage.shift_waits(by_ms, now_ms);
-        self.started_ms = self.started_ms.saturating_add_signed(by_ms);
-    }
-
-    /// Receives an alert from the judge, which may not have come through the stream.
-    pub(super) fn receive_direct(&mut self, (mut alert, trace): Traced, now_ms: u64) {
-        self.add_broker_problem(&mut alert);
-        self.receive_alert(alert, trace, now_ms);
-    }
-
-    fn receive_alert(&mut self, alert: AlertMessage, trace: Option<TraceParent>, now_ms: u64) {
-        let mut routed = Vec::new();
-        self.triage.alert(alert, trace, now_ms, &mut routed);
-        self.add_routed(routed, now_ms);
-    }
-
-    /// Releases what the silences held back that have ended by `now_ms`.
-    fn end_silences(&mut self, now_ms: u64) {
-        if self.triage.silences.due_ms().is_some_and(|due_ms| due_ms <= now_ms) {
-            self.receivers.iter_mut().for_each(|state| state.resend.has_all_due = false);
-        }
-        let mut routed = Vec::new();
-        self.triage.tick(now_ms, &mut routed);
-        self.add_routed(routed, now_ms);
-    }
-
-    /// Does what is due at `now_ms`: ends silences, makes notifications of groups.
-    pub(super) fn tick(&mut self, now_ms: u64) {
-        self.has_changes |= self.triage.rewind_to_clock(now_ms);
-        self.end_silences(now_ms);
-        let mut routed = Vec::new();
-        let waits_ms =
-            self.config.routes.iter().map(|route| route.after_ms).filter(|ms| *ms > 0).collect();
-        self.escalation_ms = self.triage.escalate(&waits_ms, self.started_ms, now_ms, &mut routed);
-        self.add_routed(routed, now_ms);
-        self.clear_channel_alerts(now_ms);
-        self.raise_channel_alerts(now_ms);
-        for index in 0..self.receivers.len() {
-            self.add_due(index, now_ms);
-            self.add_regular(index, now_ms);
-            self.flush(index, now_ms);
-        }
-    }
-
-    /// Forms the notifications that are due for the receiver with this index.
-    fn flush(&mut self, index: usize, now_ms: u64) {
-        let Self { config, triage, .. } = self;
-        let (receiver, channel) = (&config.receivers[index], config.channel_of(index));
-        let ReceiverState { outbox, has_changes, .. } = &mut self.receivers[index];
-        outbox.hold(triage.reboot_wait_ms(&receiver.key, now_ms), |it| {
-            triage.may_wait_for_reboot(it)
-        });
-        while let Some(outgoing) =
-            outbox.flush(&channel.name, now_ms, &channel.limits, config.dashboard_url.as_ref())
-        {
-            let truncated = outgoing.notification.truncated.unwrap_or_default();
-            self.metrics[receiver.channel].truncated.inc_by(truncated);
-            self.notifications.push((index, outgoing.clone()));
-            (*has_changes, self.has_changes) = (true, true);
-        }
-        for listed in outbox.in_flight().iter().flat_map(|outgoing| &outgoing.notification.alerts) {
-            listed.is_over.set(triage.is_over(&listed.alert.id));
-        }
-    }
-
-    /// When [`tick`](Self::tick) will have something to do, without another message.
-    pub(super) fn due_ms(&self) -> Option<u64> {
-        let outboxes = self.receivers.iter().enumerate();
-        let due = outboxes.filter_map(|(index, state)| {
-            state.outbox.due_ms(&self.config.channel_of(index).limits)
-        });
-        due.chain(self.triage.silences.due_ms()).chain(self.escalation_ms).min()
-    }
-
-    /// Stores all changes; to be called again when it fails.
-    pub(super) fn store(&mut self) -> rusqlite::Result<()> {
-        if !self.has_changes {
-            return Ok(());
-        }
-        let outboxes = || self.config.receivers.iter().zip(&self.receivers);
-        let changed = outboxes()
-            .filter(|(_, state)| state.has_changes)
-            .map(|(receiver, state)| (&*receiver.key, &state.outbox, &state.status));
-        self.store.write(&mut self.triage, changed, &mut self.own, self.position)?;
-        for (channel, metrics) in self.metrics.iter().enumerate() {
-            let own = outboxes().filter(|(receiver, _)| receiver.channel == channel);
-            let waiting = own.map(|(_, state)| state.outbox.alert_count()).max().unwrap_or(0);
-            metrics.waiting.set(i64::try_from(waiting).unwrap_or(i64::MAX));
-        }
-        self.receivers.iter_mut().for_each(|state| state.has_changes = false);
-        (self.has_changes, self.unstored_reports) = (false, 0);
-        Ok(())
-    }
-
     #[cfg(feature = "test-support")]
     pub(super) fn has_in_flight(&self) -> bool {
-        self.receivers.iter().any(|state| !state.outbox.in_flight().is_empty())
+        self.receivers.iter().any(|receiver| !receiver.outbox.in_flight().is_empty())
     }
 
-    /// Takes the notifications that are stored and not given to their receiver yet.
-    pub(super) fn take_notifications(&mut self) -> Vec<(usize, InFlight)> {
-        std::mem::take(&mut self.notifications)
-    }
-
-    /// Logs how many messages were skipped since the last call.
+    /// Logs how many messages and silences were skipped since the last call.
     pub(super) fn log_summary(&mut self) {
-        let invalid = std::mem::take(&mut self.invalid);
+        let invalid = std::mem::take(&mut self.invalid_messages);
         if invalid > 0 {
             tracing::warn!(invalid, "skipped {invalid} messages that are not alerts");
         }
         let skipped = self.triage.silences.take_dropped();
         SKIPPED_SILENCES.inc_by(skipped);
-        if skipped > 0 && !std::mem::replace(&mut self.has_logged_full, true) {
+        if skipped > 0 && !std::mem::replace(&mut self.has_logged_silence_limit, true) {
             tracing::warn!(
                 "the limit of {MAX_SILENCES} silences is reached, so a new one has no effect and \
                  its alerts are sent; end some of the others"

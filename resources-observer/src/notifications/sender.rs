@@ -221,7 +221,7 @@ impl Sender {
     }
 
     /// Whether only people read its notifications. A program may rely on an end for each alert.
-    pub(super) fn is_only_read(&self) -> bool {
+    pub(super) fn is_only_for_people(&self) -> bool {
         matches!(self, Self::Preset(_) | Self::Email(_)) && !self.tracks_alerts()
     }
 

@@ -15,8 +15,7 @@ use tokio::time::sleep_until;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::AbortOnDropHandle;
 
-use super::deliveries::Deliveries;
-use super::delivery::{DeliveryEvent, Network};
+use super::delivery::{DeliveryEvent, DeliveryPool, Network};
 use super::dispatcher::{Dispatcher, HubHealth};
 use super::outbox::MAX_PARALLEL;
 use super::sender::FAILED;
@@ -76,16 +75,11 @@ pub(crate) async fn run_with(
     let Some((rules, config)) = stop.run_until_cancelled(first).await else { return Ok(()) };
     let (report, delivery_events) = mpsc::channel(MAX_PARALLEL);
     let (failures, mut failed) = mpsc::channel(1);
-    let deliveries = Deliveries::new(Network, mode, bus.clone(), report, failures, stop.clone());
+    let pool = DeliveryPool::new(Network, mode, bus.clone(), report, failures, stop.clone());
     let location = beside(state);
-    let dispatcher = Dispatcher::open(
-        (rules, Arc::clone(&config)),
-        &location,
-        deliveries,
-        has_engine,
-        Now::read(),
-    )
-    .map_err(|error| error.failure(&error))?;
+    let dispatcher =
+        Dispatcher::open((rules, Arc::clone(&config)), &location, pool, has_engine, Now::read())
+            .map_err(|error| error.failure(&error))?;
     let start = dispatcher.start();
     let names: Vec<&str> = config.channels.iter().map(|channel| &*channel.name).collect();
     tracing::info!(

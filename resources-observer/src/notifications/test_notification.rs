@@ -79,7 +79,8 @@ impl Channels {
         let mut attempts = Vec::new();
         for address in addresses {
             for notification in &notifications {
-                let notification = self.0.timed(notification, now_ms()).into_test(dashboard_url);
+                let notification =
+                    self.0.for_attempt(notification, now_ms()).into_test(dashboard_url);
                 let outcome = sender.send(&notification, address, publisher).await;
                 let has_failed = outcome.is_err();
                 attempts.push((sender.shown(&notification), outcome));

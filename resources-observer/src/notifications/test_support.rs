@@ -13,8 +13,7 @@ use tokio::sync::mpsc;
 use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
 
-use super::deliveries::Deliveries;
-use super::delivery::{DeliveryEvent, Transport};
+use super::delivery::{DeliveryEvent, DeliveryPool, Transport};
 use super::dispatcher::{Dispatcher, HubHealth, MAX_SLEEP};
 use super::notification::Notification;
 use super::outbox::MAX_PARALLEL;
@@ -90,10 +89,16 @@ impl SimulatedNotifier {
         let _entered = runtime.enter();
         let (servers, (report, delivery_events)) = (Arc::default(), mpsc::channel(MAX_PARALLEL));
         let (bus, stop) = (Bus::open(BusConfig::in_memory("rejected")), CancellationToken::new());
-        let deliveries =
-            Deliveries::new(Arc::clone(&servers), Mode::Act, bus, report, mpsc::channel(1).0, stop);
+        let pool = DeliveryPool::new(
+            Arc::clone(&servers),
+            Mode::Act,
+            bus,
+            report,
+            mpsc::channel(1).0,
+            stop,
+        );
         let config = (config.rules.clone(), config.channels.clone().unwrap_or_default().0);
-        let dispatcher = Dispatcher::open(config, &beside(state), deliveries, true, now)?;
+        let dispatcher = Dispatcher::open(config, &beside(state), pool, true, now)?;
         Ok(Self { dispatcher, servers, delivery_events, publishing: None, runtime })
     }
 

@@ -1,6 +1,9 @@
+use std::sync::Arc;
+
 use axum::http::StatusCode;
 use resources_core::bus::{Bus, BusConfig};
 use resources_core::contract::Alert;
+use resources_core::service::now_ms;
 use resources_core::test_support::in_time;
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::TcpListener;
@@ -14,15 +17,15 @@ async fn is_settled(rules: &str, bus: &Bus, outgoing: InFlight) -> bool {
     let config = Channels::parse("r.toml", rules).unwrap().0;
     let (delivery_events, mut events) = mpsc::channel(16);
     let (sender, notifications) = mpsc::channel(1);
-    let (_assigned, assignment) = watch::channel(Assignment { config, receiver: 0 });
+    let (_updates, config) = watch::channel(ReceiverConfig { whole: config, index: 0 });
     let worker = DeliveryWorker {
         transport: Network,
         number: 0,
-        assignment,
+        config,
         not_before: Mutex::default(),
         mode: Mode::Act,
         publisher: bus.publisher(),
-        delivery_events,
+        events: delivery_events,
         metrics: ChannelMetrics::of("hook"),
         stop: CancellationToken::new(),
     };
@@ -30,7 +33,7 @@ async fn is_settled(rules: &str, bus: &Bus, outgoing: InFlight) -> bool {
     drop(sender);
     in_time("the worker ends", worker.run(notifications)).await;
     std::iter::from_fn(|| events.try_recv().ok())
-        .any(|it| matches!(it.1, DeliveryEvent::Settled(_)))
+        .any(|it| matches!(it.1, DeliveryEvent::Settled { .. }))
 }
 
 #[tokio::test]

@@ -1,146 +1,221 @@
-//! Takes each alert that the router has released along its routes, into the outboxes of the receivers.
+//! Chooses the receivers of each alert that has passed the triage: the stage "route".
+//!
+//! The module `route` matches an alert against the routes of the rules file. The [`Router`] adds
+//! the rules that depend on state: an end goes to the receivers that got the beginning, and the
+//! alert about a failing channel goes to channels that work.
 
-use std::sync::Arc;
+use resources_core::contract::{AlertKind, AlertMessage, AlertState};
 
-use resources_core::contract::{Alert, AlertKind, AlertMessage, AlertState, TraceParent};
-
-use super::Notifier;
-use super::own_alerts::failing_channel;
-use crate::notifications::Config;
+use super::hub_alerts::failing_channel;
+use super::receivers::Receivers;
+use crate::notifications::config::Config;
 use crate::notifications::notification::ListedAlert;
 use crate::notifications::outbox::Entry;
-use crate::notifications::route::{Target, end_targets, targets, targets_after};
+use crate::notifications::route::{Route, Target, end_targets, targets, targets_after};
 use crate::notifications::sender::Sender;
-use crate::notifications::triage::{Beginning, EndChannels, NotifiedAlert, Occasion};
+use crate::notifications::triage::{
+    Beginning, EndChannels, NotifiedAlert, Occasion, Triage, has_recently_failed_check,
+};
 
-/// People need not read that a host has stayed up after one restart.
+/// Whether a channel with `sender` is notified of `alert`. People need not read that a host has
+/// stayed up after a single restart.
 pub(super) fn should_notify(sender: &Sender, alert: &AlertMessage) -> bool {
     let is_end_of_one_restart = (alert.kind, alert.state)
         == (AlertKind::Restarted, AlertState::Cleared)
         && alert.progress().recurrence.is_none();
-    !(is_end_of_one_restart && sender.is_only_read())
+    !(is_end_of_one_restart && sender.is_only_for_people())
 }
 
-impl Notifier {
-    /// Adds what the router decided to the outboxes of the reactions it is for.
-    pub(super) fn add_routed(&mut self, routed: Vec<NotifiedAlert>, now_ms: u64) {
-        self.count_finished();
-        let changes = &self.triage.changes;
-        self.has_changes |= !changes.episodes.is_empty() || !changes.cleared.is_empty();
-        let config = Arc::clone(&self.config);
-        for one in routed {
-            let targets = self.targets_for(&one);
-            if one.alert.state == AlertState::Raised {
-                self.triage
-                    .add_end_channels(&one.alert.id, self.end_channels_of(&one.alert, &targets));
-            }
-            for (index, receiver) in config.receivers.iter().enumerate() {
-                let target = targets.iter().find(|target| target.channel == receiver.channel);
-                if let Some(entry) =
-                    target.and_then(|it| self.entry_of(&one, it, &receiver.key, now_ms))
+/// The parts of the notifier that routing needs.
+pub(super) struct Router<'a> {
+    pub(super) config: &'a Config,
+    pub(super) triage: &'a mut Triage,
+    pub(super) receivers: &'a mut Receivers,
+}
+
+impl<'a> Router<'a> {
+    pub(super) const fn new(
+        config: &'a Config,
+        triage: &'a mut Triage,
+        receivers: &'a mut Receivers,
+    ) -> Self {
+        Self { config, triage, receivers }
+    }
+
+    /// Returns the index of each receiver of `notified`, with the entry for its outbox. Records
+    /// which channels must later be sent the end.
+    pub(super) fn route(&mut self, notified: &NotifiedAlert, now_ms: u64) -> Vec<(usize, Entry)> {
+        let (alert, targets) = (&notified.alert, self.all_targets(notified));
+        if alert.state == AlertState::Raised {
+            let end_channels = self.end_channels_of(alert, &targets);
+            self.triage.episodes.add_end_channels(&alert.id, end_channels);
+        }
+        let receivers = self.config.receivers.iter().enumerate();
+        let entries = receivers.filter_map(|(index, receiver)| {
+            let target = targets.iter().find(|target| target.channel == receiver.channel)?;
+            Some((index, self.entry(notified, target, &receiver.key, now_ms)?))
+        });
+        entries.collect()
+    }
+
+    /// Makes each of the active `alerts` due for the receivers that its routes lead to, and that
+    /// lack it.
+    ///
+    /// The `upgraded` receivers were stored in an older format, which did not record beginnings.
+    /// They may have an alert although nothing says so.
+    pub(super) fn route_to_missing_receivers(
+        &mut self,
+        alerts: Vec<AlertMessage>,
+        upgraded: &[usize],
+    ) {
+        for alert in alerts {
+            let targets = self.routed_targets(&alert, None);
+            let end_channels = self.end_channels_of(&alert, &targets);
+            let Some(episode) = self.triage.episodes.notified(&alert.id).cloned() else { continue };
+            for (index, receiver) in self.config.receivers.iter().enumerate() {
+                if episode.beginnings.of(&receiver.key).is_some()
+                    || !has_channel(&targets, receiver.channel)
                 {
-                    self.add(index, entry, now_ms);
+                    continue;
                 }
+                let name = &self.config.channels[receiver.channel].name;
+                // Format 1 recorded only the channels that are sent the end.
+                let was_notified = episode.end_channels.contains_key(name)
+                    || episode.beginnings.is_empty() && !end_channels.contains_key(name);
+                let has_alert = upgraded.contains(&index) && was_notified;
+                let beginning = if has_alert { Beginning::InGroup(0) } else { Beginning::Due };
+                self.triage.episodes.record_beginning(&alert.id, &receiver.key, beginning);
+                self.receivers[index].expect_due_alerts();
             }
-            self.has_changes = true;
+            self.triage.episodes.add_end_channels(&alert.id, end_channels);
         }
     }
 
-    /// The reactions that send `one`.
-    fn targets_for(&self, one: &NotifiedAlert) -> Vec<Target> {
-        let (Config { channels, routes, .. }, alert) = (&*self.config, &one.alert);
-        let mut found = match one.occasion {
+    /// The channels that send `notified`: those of its routes, and for an end also those that were
+    /// sent the beginning.
+    fn all_targets(&self, notified: &NotifiedAlert) -> Vec<Target> {
+        let (Config { channels, routes, .. }, alert) = (self.config, &notified.alert);
+        let mut targets = match notified.occasion {
             Occasion::Escalation(waited_ms) => {
                 targets_after(routes, &(waited_ms..=waited_ms), alert, None)
             }
-            _ => self.targets_of(alert, one.raised.as_ref()),
+            _ => self.routed_targets(alert, notified.raised.as_ref()),
         };
-        found.retain(|target| failing_channel(alert) != Some(&channels[target.channel].name));
-        for (name, &group_ms) in &one.end_channels {
-            let index = channels.iter().position(|channel| channel.name == *name);
-            if let Some(channel) = index
-                && !found.iter().any(|target| target.channel == channel)
+        targets.retain(|target| failing_channel(alert) != Some(&channels[target.channel].name));
+        for (name, &group_ms) in &notified.end_channels {
+            if let Some(channel) = channels.iter().position(|channel| channel.name == *name)
+                && !has_channel(&targets, channel)
             {
-                found.push(Target::new(channel, group_ms));
+                targets.push(Target::new(channel, group_ms));
             }
         }
-        found.retain(|target| {
+        targets.retain(|target| {
             let sender = &channels[target.channel].sender;
-            match one.occasion {
+            match notified.occasion {
                 Occasion::EndOfIncident => sender.keeps_incidents_open(),
                 Occasion::EndOfOutage => !sender.tracks_alerts(),
-                _ => should_notify(sender, alert),
+                Occasion::Usual | Occasion::Escalation(_) => should_notify(sender, alert),
             }
         });
-        found
+        targets
     }
 
-    /// `one` for the outbox of the receiver `key`; `None` for an end whose beginning that lacks.
-    fn entry_of(
-        &self,
-        one: &NotifiedAlert,
-        target: &Target,
-        key: &str,
-        now_ms: u64,
-    ) -> Option<Entry> {
-        let stays_open = one.occasion == Occasion::EndOfOutage;
-        let began_in = match one.beginnings.of(key) {
-            Some(Beginning::In(number)) => Some(number),
-            None if !stays_open => None,
-            _ => return None,
-        };
-        // A failed check does not wait, but many that fail in a row must not be a notification each.
-        let window_ms = match target.busy_group_ms {
-            _ if self.config.channels[target.channel].limits.per_alert => 0,
-            busy_ms if busy_ms > target.group_ms && self.triage.has_recent_failure(key, now_ms) => {
-                busy_ms
+    /// The channels of the routes that `alert` matches and has waited long enough for. The alert
+    /// about a failing channel is never sent through that channel, and may get fallbacks instead.
+    fn routed_targets(&self, alert: &AlertMessage, raised: Option<&AlertMessage>) -> Vec<Target> {
+        let waited_ms = 0..=self.triage.episodes.escalated_ms(&alert.id);
+        let mut targets = targets_after(&self.config.routes, &waited_ms, alert, raised);
+        if let Some(failing) = failing_channel(alert) {
+            targets.retain(|target| *self.config.channels[target.channel].name != *failing);
+            if alert.state == AlertState::Raised {
+                self.add_fallbacks(&mut targets, failing);
             }
-            _ => target.group_ms,
-        };
-        let mut listed = self.listed(one.alert.clone(), one.trace);
-        listed.first_host = listed.first_host.or_else(|| one.first_host.clone());
-        (listed.stays_open, listed.is_flexible) = (stays_open, target.is_flexible);
-        if let Occasion::Escalation(waited_ms) = one.occasion {
-            listed.unacknowledged_ms = Some(waited_ms);
         }
-        Some(Entry { listed, window_ms, began_in })
+        targets
     }
 
-    pub(super) fn listed(&self, alert: AlertMessage, trace: Option<TraceParent>) -> ListedAlert {
-        let first_host = self.triage.episode(&alert.id).and_then(|it| it.first_host.clone());
-        let mut listed = ListedAlert::new(alert, trace);
-        listed.first_host = first_host;
-        listed
+    /// Makes sure that somebody learns that the channel `failing` fails. Unless `targets` has a
+    /// working channel of the operator, this adds every channel that people read.
+    fn add_fallbacks(&self, targets: &mut Vec<Target>, failing: &str) {
+        let Config { channels, routes, .. } = self.config;
+        let mut working = targets.iter().map(|target| target.channel).filter(|&channel| {
+            !matches!(channels[channel].sender, Sender::Log)
+                && self.receivers.failing_since_ms(channel).is_none()
+        });
+        let reaches_anybody = working.clone().next().is_some();
+        // A route from the dashboard must not keep this alert from the operator's channels.
+        if working.any(|channel| !channels[channel].is_from_dashboard) {
+            return;
+        }
+        for (index, channel) in channels.iter().enumerate() {
+            // A program or a subscriber may act on any alert, for example by restarting a service.
+            let is_for_people = !matches!(channel.sender, Sender::Exec(_) | Sender::Publish(_));
+            let its_routes = routes.iter().filter(|route| route.to.contains(&index));
+            if let Some(group_ms) = its_routes.map(Route::usual_group_ms).min()
+                && is_for_people
+                && !(reaches_anybody && channel.is_from_dashboard)
+                && *channel.name != *failing
+                && !has_channel(targets, index)
+            {
+                targets.push(Target::new(index, group_ms));
+            }
+        }
     }
 
-    /// Of the reactions that were `notified` of a raised alert, those that notify of its end.
+    /// Those of the channels in `notified` that must also be sent the end of the raised `alert`.
     pub(super) fn end_channels_of(&self, alert: &AlertMessage, notified: &[Target]) -> EndChannels {
-        let Config { channels, routes, .. } = &*self.config;
+        let Config { channels, routes, .. } = self.config;
         let mut found = end_targets(routes, alert, notified);
         if failing_channel(alert).is_some() {
+            // No route leads to the fallbacks, but they need the end too.
             let routed = targets(routes, alert, None);
             found.extend(notified.iter().filter(|target| !routed.contains(target)));
         }
-        found.iter().map(|one| (channels[one.channel].name.clone(), one.group_ms)).collect()
+        found
+            .iter()
+            .map(|target| (channels[target.channel].name.clone(), target.group_ms))
+            .collect()
     }
 
-    /// Adds an alert to the outbox of a receiver. A raised one that finds no room is added later.
-    pub(super) fn add(&mut self, receiver: usize, entry: Entry, now_ms: u64) {
-        let limits = &self.config.channel_of(receiver).limits;
-        let state = &mut self.receivers[receiver];
-        let Alert { id, state: alert_state, .. } = &*entry.listed.alert;
-        let raised_id = (*alert_state == AlertState::Raised).then(|| id.clone());
-        let beginning = if raised_id.is_some() && state.outbox.capacity(limits) == 0 {
-            state.resend.has_all_due = false;
-            Beginning::Due
-        } else {
-            Beginning::In(state.outbox.add(entry, now_ms, limits))
+    /// The entry for the outbox of `receiver`; `None` for an end whose beginning did not reach it.
+    fn entry(
+        &self,
+        notified: &NotifiedAlert,
+        target: &Target,
+        receiver: &str,
+        now_ms: u64,
+    ) -> Option<Entry> {
+        let stays_open = notified.occasion == Occasion::EndOfOutage;
+        let began_in = match notified.beginnings.of(receiver) {
+            Some(Beginning::InGroup(number)) => Some(number),
+            None if !stays_open => None,
+            _ => return None,
         };
-        if let Some(id) = raised_id {
-            let key = &self.config.receivers[receiver].key;
-            self.triage.record_beginning(&id, key, beginning);
-            self.triage.record_announcement(&id, key);
+        let first_host = self.triage.episodes.first_host(&notified.alert.id);
+        let mut listed = ListedAlert::new(notified.alert.clone(), notified.trace);
+        listed.first_host = first_host.or_else(|| notified.first_host.clone());
+        (listed.stays_open, listed.is_flexible) = (stays_open, target.is_flexible);
+        if let Occasion::Escalation(waited_ms) = notified.occasion {
+            listed.unacknowledged_ms = Some(waited_ms);
         }
-        (state.has_changes, self.has_changes) = (true, true);
+        Some(Entry { listed, window_ms: self.window_ms(target, receiver, now_ms), began_in })
     }
+
+    /// How long an alert waits for others. A failed check does not wait, but many checks that fail
+    /// in a row must not become one notification each.
+    fn window_ms(&self, target: &Target, receiver: &str, now_ms: u64) -> u64 {
+        if self.config.channels[target.channel].limits.per_alert {
+            0
+        } else if target.busy_group_ms > target.group_ms
+            && has_recently_failed_check(&self.triage.episodes, receiver, now_ms)
+        {
+            target.busy_group_ms
+        } else {
+            target.group_ms
+        }
+    }
+}
+
+pub(super) fn has_channel(targets: &[Target], channel: usize) -> bool {
+    targets.iter().any(|target| target.channel == channel)
 }

@@ -1,5 +1,8 @@
-//! The database of the reactions: the position in the stream of alerts, what is known of them, and
-//! the notifications that are not sent, each batch in one transaction.
+//! Stores the notifier's state in SQLite: the stage "store".
+//!
+//! Each write is one transaction with the position in the stream of alerts, the known alerts and
+//! silences, and the notifications that are not yet delivered. So a restart neither repeats nor
+//! loses a notification.
 
 use resources_core::alerts::MAX_ENDED;
 use resources_core::bus::Position;
@@ -9,13 +12,19 @@ use resources_store::{
     position_to_columns,
 };
 use rusqlite::{Connection, OptionalExtension as _, params};
-use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
-use super::own_alerts::OwnAlerts;
-use super::status::Status;
-use crate::notifications::outbox::Outbox;
-use crate::notifications::triage::{Changes, Triage};
+use super::hub_alerts::HubAlerts;
+use super::publish_queue::PublishQueue;
+use super::receivers::{Receivers, StoredReceiver};
+use super::summaries::Summaries;
+use crate::json_table::JsonTable;
+use crate::notifications::triage::Triage;
+
+const EPISODES: JsonTable = JsonTable { name: "episodes", key_column: "id" };
+const SILENCES: JsonTable = JsonTable { name: "silences", key_column: "id" };
+const INCIDENTS: JsonTable = JsonTable { name: "incidents", key_column: "host" };
+const RECEIVERS: JsonTable = JsonTable { name: "outboxes", key_column: "reaction" };
 
 const FORMAT: &Format = &Format {
     program: "observer",
@@ -51,88 +60,74 @@ pub(crate) const REPAIR: Kind = Kind {
     },
 };
 
-/// The row of a receiver.
-#[derive(Debug, Serialize, Deserialize)]
-pub(super) struct StoredReceiver<O = Outbox, S = Status> {
+/// The parts of the state that concern the hub as a whole. They share the one row of the table
+/// `own_alerts`.
+#[derive(Debug, Default, Serialize, Deserialize)]
+pub(super) struct HubState {
     #[serde(flatten)]
-    pub(super) outbox: O,
-    /// Absent before format 3.
-    pub(super) status: Option<S>,
+    pub(super) alerts: HubAlerts,
+    #[serde(flatten)]
+    pub(super) publish_queue: PublishQueue,
+    #[serde(flatten)]
+    pub(super) summaries: Summaries,
 }
 
-/// What was stored before the start.
+impl HubState {
+    pub(super) const fn has_changes(&self) -> bool {
+        self.alerts.has_changes || self.publish_queue.has_changes || self.summaries.has_changes
+    }
+
+    pub(super) const fn mark_stored(&mut self) {
+        self.alerts.has_changes = false;
+        self.publish_queue.has_changes = false;
+        self.summaries.has_changes = false;
+    }
+}
+
+/// The state as it was stored before the start.
 #[derive(Debug)]
 pub(super) struct Restored {
     pub(super) triage: Triage,
-    /// Each receiver, by its key.
+    /// The row of each receiver, with its key.
     pub(super) receivers: Vec<(Box<str>, StoredReceiver)>,
-    pub(super) own: OwnAlerts,
+    pub(super) hub: HubState,
     pub(super) position: Option<Position>,
 }
 
 #[derive(Debug)]
 pub(super) struct Store {
     pub(super) state: State,
-    /// The keys of outboxes to delete.
-    unused: Vec<Box<str>>,
 }
 
 impl Store {
-    /// Opens the database and reads it. Without content, alerts from `now_ms` on are sent.
+    /// Opens and reads the database. If it is empty, `now_ms` becomes the time of the first start.
     pub(super) fn open(location: &Location, now_ms: u64) -> Result<(Self, Restored), OpenError> {
         let (state, restored) = State::open(location, FORMAT, &[], |connection| {
-            // After a power cut, too, no notification may be sent again with other content.
+            // Even after a power cut, no notification may be sent again with different content.
             connection.pragma_update(None, "synchronous", "FULL")?;
             restore(connection, now_ms)
         })?;
-        Ok((Self { state, unused: Vec::new() }, restored))
+        Ok((Self { state }, restored))
     }
 
-    /// Stores what changed, and the position that it is of.
-    pub(super) fn write<'a>(
+    /// Writes all changes, and the stream position that they go up to, in one transaction.
+    pub(super) fn write(
         &mut self,
-        triage: &mut Triage,
-        receivers: impl Iterator<Item = (&'a str, &'a Outbox, &'a Status)> + Clone,
-        own: &mut OwnAlerts,
+        triage: &Triage,
+        receivers: &Receivers,
+        hub: &HubState,
         position: Option<Position>,
     ) -> rusqlite::Result<()> {
         self.state.write(|connection| {
             let transaction = begin_write(connection)?;
-            let changes = &triage.changes;
-            for id in &changes.episodes {
-                write_row(&transaction, "episodes", "id", id, triage.episode(id))?;
-            }
-            for id in &changes.silences {
-                write_row(&transaction, "silences", "id", id, triage.silences.get(id))?;
-            }
-            for host in &changes.incidents {
-                let open = triage.incidents.open.get(host);
-                write_row(&transaction, "incidents", "host", host.as_str(), open)?;
-            }
-            if own.has_changes {
+            write_triage(&transaction, triage)?;
+            if hub.has_changes() {
                 transaction
                     .prepare_cached("REPLACE INTO own_alerts VALUES (1, ?1)")?
-                    .execute([Json(&*own)])?;
+                    .execute([Json(hub)])?;
             }
-            for id in &changes.cleared {
-                transaction
-                    .prepare_cached("INSERT INTO cleared (id) VALUES (?1)")?
-                    .execute([id])?;
-            }
-            if !changes.cleared.is_empty() {
-                transaction
-                .prepare_cached(
-                    "DELETE FROM cleared WHERE number <= (SELECT max(number) FROM cleared) - ?1",
-                )?
-                .execute([i64::try_from(MAX_ENDED).unwrap_or(i64::MAX)])?;
-            }
-            for (key, outbox, status) in receivers.clone() {
-                let row = StoredReceiver { outbox, status: Some(status) };
-                write_row(&transaction, "outboxes", "reaction", key, Some(&row))?;
-            }
-            for key in &self.unused {
-                write_row::<Outbox>(&transaction, "outboxes", "reaction", key, None)?;
-            }
+            write_cleared(&transaction, &triage.episodes.newly_cleared)?;
+            write_receivers(&transaction, receivers)?;
             let (offset, fingerprint) = position_to_columns(position);
             transaction
                 .prepare_cached(
@@ -140,17 +135,44 @@ impl Store {
                 )?
                 .execute(params![offset, fingerprint, triage.since_ms])?;
             transaction.commit()
-        })?;
-        triage.changes = Changes::default();
-        own.has_changes = false;
-        self.unused.clear();
-        Ok(())
+        })
     }
+}
 
-    /// Has an outbox that is no longer used deleted with the next write.
-    pub(super) fn delete_outbox(&mut self, key: &str) {
-        self.unused.push(key.into());
+fn write_triage(connection: &Connection, triage: &Triage) -> rusqlite::Result<()> {
+    let Triage { episodes, silences, incidents, .. } = triage;
+    for id in &episodes.changed {
+        EPISODES.write(connection, id, episodes.get(id))?;
     }
+    for id in &silences.changed {
+        SILENCES.write(connection, id, silences.get(id))?;
+    }
+    for host in &incidents.changed {
+        INCIDENTS.write(connection, host.as_str(), incidents.open.get(host))?;
+    }
+    Ok(())
+}
+
+/// Appends the ids of cleared alerts, and deletes all but the last [`MAX_ENDED`].
+fn write_cleared(connection: &Connection, ids: &[Box<str>]) -> rusqlite::Result<()> {
+    if ids.is_empty() {
+        return Ok(());
+    }
+    for id in ids {
+        connection.prepare_cached("INSERT INTO cleared (id) VALUES (?1)")?.execute([id])?;
+    }
+    let mut delete_old = connection.prepare_cached(
+        "DELETE FROM cleared WHERE number <= (SELECT max(number) FROM cleared) - ?1",
+    )?;
+    delete_old.execute([i64::try_from(MAX_ENDED).unwrap_or(i64::MAX)]).map(drop)
+}
+
+fn write_receivers(connection: &Connection, receivers: &Receivers) -> rusqlite::Result<()> {
+    for receiver in receivers.iter().filter(|receiver| receiver.has_changes) {
+        let row = StoredReceiver { outbox: &receiver.outbox, status: Some(&receiver.status) };
+        RECEIVERS.write(connection, receiver.config.key(), Some(row))?;
+    }
+    receivers.removed_keys.iter().try_for_each(|key| RECEIVERS.delete(connection, key))
 }
 
 fn restore(connection: &Connection, now_ms: u64) -> rusqlite::Result<Restored> {
@@ -160,67 +182,52 @@ fn restore(connection: &Connection, now_ms: u64) -> rusqlite::Result<Restored> {
         })
         .optional()?;
     let (position, since_ms) = stored.unwrap_or((None, now_ms));
+    let triage = restore_triage(connection, since_ms)?;
+    let mut receivers = Vec::new();
+    RECEIVERS.read_each(connection, |key, receiver| receivers.push((key, receiver)))?;
+    let hub = connection.query_row("SELECT state FROM own_alerts", [], |row| row.get(0));
+    let hub = hub.optional()?.map(|Json(hub)| hub).unwrap_or_default();
+    Ok(Restored { triage, receivers, hub, position })
+}
+
+fn restore_triage(connection: &Connection, since_ms: u64) -> rusqlite::Result<Triage> {
     let mut triage = Triage::new(since_ms);
-    read_each(connection, "SELECT id, state FROM episodes", |_, episode| {
-        triage.restore_episode(episode);
-    })?;
-    read_each(connection, "SELECT id, state FROM silences", |_, silence| {
-        triage.silences.restore(silence);
-    })?;
+    EPISODES.read_each(connection, |_, episode| triage.episodes.restore(episode))?;
+    SILENCES.read_each(connection, |_, silence| triage.silences.restore(silence))?;
     let mut cleared = connection.prepare("SELECT id FROM cleared ORDER BY number")?;
     let mut rows = cleared.query([])?;
     while let Some(row) = rows.next()? {
-        triage.restore_cleared(&row.get::<_, String>(0)?);
+        triage.episodes.restore_cleared(&row.get::<_, String>(0)?);
     }
-    read_each(connection, "SELECT host, state FROM incidents", |host, open| {
+    INCIDENTS.read_each(connection, |host, open| {
         triage.incidents.open.extend(host.parse().ok().map(|host| (host, open)));
     })?;
-    let mut receivers = Vec::new();
-    read_each(connection, "SELECT reaction, state FROM outboxes", |key, receiver| {
-        receivers.push((key, receiver));
-    })?;
-    let own = connection.query_row("SELECT state FROM own_alerts", [], |row| row.get(0));
-    let own = own.optional()?.map(|Json(own)| own).unwrap_or_default();
-    Ok(Restored { triage, receivers, own, position })
-}
-
-/// Reads rows of a key and a value in JSON.
-fn read_each<T: DeserializeOwned>(
-    connection: &Connection,
-    query: &str,
-    mut receive: impl FnMut(Box<str>, T),
-) -> rusqlite::Result<()> {
-    let mut statement = connection.prepare(query)?;
-    let mut rows = statement.query([])?;
-    while let Some(row) = rows.next()? {
-        let Json(value) = row.get(1)?;
-        receive(row.get(0)?, value);
-    }
-    Ok(())
-}
-
-/// Writes a row of a key and a value in JSON, or deletes it when there is no value.
-fn write_row<T: Serialize>(
-    connection: &Connection,
-    table: &str,
-    key_column: &str,
-    key: &str,
-    value: Option<&T>,
-) -> rusqlite::Result<()> {
-    match value {
-        Some(value) => connection
-            .prepare_cached(&format!("REPLACE INTO {table} VALUES (?1, ?2)"))?
-            .execute(params![key, Json(value)])?,
-        None => connection
-            .prepare_cached(&format!("DELETE FROM {table} WHERE {key_column} = ?1"))?
-            .execute([key])?,
-    };
-    Ok(())
+    Ok(triage)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_row_of_the_hub_keeps_its_released_format() {
+        let alert = serde_json::json!({
+            "id": "reactions-1", "host": "resources.pipeline", "state": "raised", "kind": "failed",
+            "since_ms": 1, "timestamp_ms": 2,
+        });
+        let ledger = serde_json::json!({
+            "since_ms": 1, "unmonitored_ms": 2, "is_incomplete": false, "disks": [["db", "/", 9.5]],
+            "tallies": [{"alert": alert, "episodes": 3, "lasted_ms": 4}],
+        });
+        let full = serde_json::json!({
+            "raised": [alert], "unpublished": [alert], "recent_ends": [alert],
+            "ledgers": {"mail": ledger},
+        });
+        for row in [full, serde_json::json!({"raised": [], "unpublished": []})] {
+            let hub: HubState = serde_json::from_str(&row.to_string()).unwrap();
+            assert_eq!(serde_json::to_value(hub).unwrap(), row);
+        }
+    }
 
     #[test]
     fn each_write_survives_a_power_cut() {

@@ -1,78 +1,86 @@
-//! Keeps the ledger of each channel that gets a summary, and sends the summary when it is due.
+//! Keeps a [`Ledger`] for each channel that gets a summary, and closes it when the summary is due.
 
-use super::Notifier;
+use std::collections::BTreeMap;
+
+use resources_core::contract::Removal;
+use serde::{Deserialize, Serialize};
+
 use crate::engine_event::Outlook;
-use crate::notifications::config::Channel;
+use crate::notifications::config::Config;
 use crate::notifications::notification::Notification;
 use crate::notifications::summary::Ledger;
+use crate::notifications::triage::Triage;
 
-/// After a start, checks need this long to report their certificates.
-const SETTLE_MS: u64 = 30_000;
+/// No summary is sent for this long after a start, so that checks can report their certificates.
+const START_DELAY_MS: u64 = 30_000;
 
-impl Notifier {
-    /// Enters the episodes that have ended into all ledgers.
-    pub(super) fn count_finished(&mut self) {
-        for end in self.triage.finished.drain(..) {
-            for ledger in self.own.ledgers.values_mut() {
-                ledger.count(&end, &self.triage.silences);
-                (self.own.has_changes, self.has_changes) = (true, true);
+#[derive(Debug, Default, Serialize, Deserialize)]
+pub(super) struct Summaries {
+    /// By the name of the channel.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    ledgers: BTreeMap<Box<str>, Ledger>,
+    #[serde(skip)]
+    pub(super) has_changes: bool,
+}
+
+impl Summaries {
+    /// Takes the problems that have ended from `triage`, and enters them into all ledgers.
+    pub(super) fn count_finished(&mut self, triage: &mut Triage) {
+        for end in triage.finished.drain(..) {
+            for ledger in self.ledgers.values_mut() {
+                ledger.count(&end, &triage.silences);
+                self.has_changes = true;
             }
         }
     }
 
-    fn needs_new_ledger(&self, channel: &Channel, now_ms: u64) -> bool {
-        let Some(schedule) = channel.summary else { return false };
-        self.own.ledgers.get(&channel.name).is_none_or(|ledger| {
-            let due_ms =
-                schedule.next_ms(self.config.zone.clone().unwrap_or_default(), ledger.since_ms);
-            due_ms <= now_ms && now_ms.abs_diff(self.started_ms) >= SETTLE_MS
-        })
+    pub(super) fn apply_removal(&mut self, removal: &Removal) {
+        self.ledgers.values_mut().for_each(|ledger| ledger.apply_removal(removal));
+        self.has_changes = true;
     }
 
-    /// Sends the summaries that are due. The observer was down for `absence_ms` since the last call.
-    pub(in crate::notifications) fn summarize(
-        &mut self,
-        summary_input: Option<&Outlook>,
-        absence_ms: u64,
-        now_ms: u64,
-    ) {
-        let config = std::sync::Arc::clone(&self.config);
-        self.own.ledgers.retain(|name, ledger| {
+    /// Adds `absence_ms` of downtime of the observer to each ledger. Drops the ledgers that no
+    /// channel needs any more, and those that began in the future.
+    pub(super) fn update_ledgers(&mut self, config: &Config, absence_ms: u64, now_ms: u64) {
+        self.ledgers.retain(|name, ledger| {
             ledger.unmonitored_ms += absence_ms;
-            let is_wanted =
+            let is_needed =
                 config.channels.iter().any(|it| it.name == *name && it.summary.is_some());
-            self.own.has_changes |= absence_ms > 0 || !is_wanted;
-            is_wanted && !ledger.is_from_the_future(now_ms)
+            self.has_changes |= absence_ms > 0 || !is_needed;
+            is_needed && !ledger.is_from_the_future(now_ms)
         });
+    }
+
+    /// Returns the summaries that are due, each with the index of its channel. Starts a new ledger
+    /// for those channels, and for the channels that have none yet.
+    pub(super) fn take_due(
+        &mut self,
+        config: &Config,
+        input: &Outlook,
+        triage: &Triage,
+        started_ms: u64,
+        now_ms: u64,
+    ) -> Vec<(usize, Notification)> {
+        let mut due = Vec::new();
         for (index, channel) in config.channels.iter().enumerate() {
-            let Some((summary_input, schedule)) = summary_input.zip(channel.summary) else {
-                continue;
+            let Some(schedule) = channel.summary else { continue };
+            let is_due = |ledger: &Ledger| {
+                let zone = config.zone.clone().unwrap_or_default();
+                schedule.next_ms(zone, ledger.since_ms) <= now_ms
+                    && now_ms.abs_diff(started_ms) >= START_DELAY_MS
             };
-            if !self.needs_new_ledger(channel, now_ms) {
+            if !self.ledgers.get(&channel.name).is_none_or(is_due) {
                 continue;
             }
-            self.own.has_changes = true;
-            let Some(ledger) =
-                self.own.ledgers.insert(channel.name.clone(), Ledger::new(summary_input, now_ms))
-            else {
-                continue;
-            };
-            let (open, silences) = (self.triage.all_raised(), &self.triage.silences);
-            let summary = ledger.close(schedule, open, silences, summary_input, now_ms);
-            let notification =
-                Notification::of_summary(&channel.name, summary, config.dashboard_url.as_ref());
-            for (at, _) in config.receivers.iter().enumerate().filter(|(_, it)| it.channel == index)
-            {
-                let state = &mut self.receivers[at];
-                self.notifications.extend(
-                    state
-                        .outbox
-                        .add_summary(notification.clone())
-                        .map(|outgoing| (at, outgoing.clone())),
-                );
-                state.has_changes = true;
+            self.has_changes = true;
+            let ended = self.ledgers.insert(channel.name.clone(), Ledger::new(input, now_ms));
+            if let Some(ledger) = ended {
+                let open = triage.episodes.all_current();
+                let summary = ledger.close(schedule, open, &triage.silences, input, now_ms);
+                let dashboard_url = config.dashboard_url.as_ref();
+                due.push((index, Notification::of_summary(&channel.name, summary, dashboard_url)));
             }
         }
-        self.has_changes |= self.own.has_changes;
+        due
     }
 }

@@ -5,7 +5,7 @@ mod updates;
 use std::path::Path;
 
 use resources_core::bus::{Bus, BusConfig, Message, Source};
-use resources_core::contract::{Alert, AlertState, HostName, Topic, TraceParent};
+use resources_core::contract::{Alert, AlertState, HostName, Topic};
 
 use super::*;
 use crate::notifications::Channels;
@@ -97,7 +97,7 @@ async fn a_kill_at_any_moment_loses_no_notification_and_repeats_keep_their_id() 
                     break 'round false;
                 }
                 for (channel, one) in outgoing {
-                    notifier.settle(channel, &one.notification.id, None, 0);
+                    notifier.record_settled(channel, &one.notification.id, None, 0);
                 }
                 if dies(Kill::BeforeStoringThat) {
                     break 'round false;
@@ -179,13 +179,13 @@ async fn forty_thousand_offline_hosts_that_return_make_a_few_small_notifications
                 notifier.store().unwrap();
             }
             for (channel, outgoing) in notifier.take_notifications() {
-                notifier.settle(channel, &outgoing.notification.id, None, 0);
+                notifier.record_settled(channel, &outgoing.notification.id, None, 0);
                 messages.push(outgoing.notification);
             }
         }
         notifier.tick(1_000_000);
         for (channel, outgoing) in notifier.take_notifications() {
-            notifier.settle(channel, &outgoing.notification.id, None, 0);
+            notifier.record_settled(channel, &outgoing.notification.id, None, 0);
             messages.push(outgoing.notification);
         }
     }
@@ -214,7 +214,7 @@ fn notified(
     let mut sent = Vec::new();
     for (channel, outgoing) in notifier.take_notifications() {
         let notification = outgoing.notification;
-        notifier.settle(channel, &notification.id, None, 0);
+        notifier.record_settled(channel, &notification.id, None, 0);
         let name = notification.channel.to_string();
         sent.extend(notification.alerts.iter().map(|one| (name.clone(), one.alert.state)));
     }
@@ -289,12 +289,12 @@ fn people_are_notified_of_the_hubs_disk_before_the_broker_blocks_and_of_damage()
     let mut notifier = open(&dir.path().join("reactions.sqlite"), RULES);
     let mut notified = |free_mb: u64, damage: Option<Displaced>| -> Vec<String> {
         let (total_bytes, broker_limit) = (40_000 * MB, 1_000 * MB);
-        let disk = resources_store::Disk { total_bytes, free_bytes: free_mb * MB, broker_limit };
+        let disk = Disk { total_bytes, free_bytes: free_mb * MB, broker_limit };
         notifier.evaluate_storage(Some(disk), damage.as_slice(), 1_000);
         notifier.tick(1_000);
         let mut texts = Vec::new();
         for (receiver, outgoing) in notifier.take_notifications() {
-            notifier.settle(receiver, &outgoing.notification.id, None, 1_000);
+            notifier.record_settled(receiver, &outgoing.notification.id, None, 1_000);
             texts.extend((receiver == 0).then(|| outgoing.notification.text()));
         }
         texts
@@ -322,7 +322,7 @@ fn an_expiring_certificate_of_the_hub_notifies_once_also_over_a_restart() {
         notifier.tick(1_000);
         let mut texts = String::new();
         for (receiver, outgoing) in notifier.take_notifications() {
-            notifier.settle(receiver, &outgoing.notification.id, None, 1_000);
+            notifier.record_settled(receiver, &outgoing.notification.id, None, 1_000);
             texts.extend((receiver == 0).then(|| outgoing.notification.text()));
         }
         notifier.store().unwrap();
@@ -347,7 +347,7 @@ async fn alerts_are_published_again_when_the_broker_has_lost_their_stream() {
     for expected in [("episode-0", AlertState::Cleared), ("episode-1", AlertState::Raised)] {
         let again = notifier.unpublished().unwrap().clone();
         assert_eq!((&*again.id, again.state), expected);
-        notifier.published(&again);
+        notifier.confirm(&again);
     }
     assert_eq!(notifier.unpublished(), None);
 }

@@ -1,89 +1,78 @@
-//! Hands alerts that nobody acknowledges to the routes that wait.
+//! Escalates alerts that nobody acknowledges to the routes that have an `after`.
 
 use std::collections::BTreeSet;
 
-use resources_core::contract::Alert;
+use resources_core::contract::{Alert, AlertMessage, EndReason};
 
-use super::{Episode, Notified, NotifiedAlert, Occasion, Triage};
+use super::episode::{Episode, Notified, NotifiedAlert, Occasion};
+use super::episodes::Episodes;
+use super::silences::Silences;
 use crate::defaults::ESCALATION_GRACE_MS;
 
-impl Triage {
-    /// The longest `after` that the active alert `id` has passed.
-    pub(in crate::notifications) fn escalated_ms(&self, id: &str) -> u64 {
-        self.active.get(id).map_or(0, |episode| episode.escalated_ms)
+#[derive(Debug, Default)]
+pub(super) struct Escalation {
+    /// The alert that ended last, if it was replaced. Its successor continues its wait.
+    replaced: Option<Episode>,
+    due_ms: Option<u64>,
+}
+
+impl Escalation {
+    /// When the next alert is escalated, as of the last call of [`escalate`](Self::escalate).
+    pub(super) const fn due_ms(&self) -> Option<u64> {
+        self.due_ms
     }
 
-    /// Since when the new `alert` counts as waiting. It continues the wait of one that it replaces.
-    pub(super) fn inherit_wait(&mut self, alert: &Alert, now_ms: u64) -> u64 {
+    pub(super) fn record_end(&mut self, episode: Option<&Episode>, end: &AlertMessage) {
+        self.replaced = episode.filter(|_| end.reason == Some(EndReason::Replaced)).cloned();
+    }
+
+    /// Returns since when the new `alert` counts as waiting for an acknowledgement: since `now_ms`,
+    /// or since the alert that it replaces began to wait.
+    pub(super) fn start_waiting(&mut self, alert: &Alert, silences: &Silences, now_ms: u64) -> u64 {
         let is_same_problem = |Episode { raised, .. }: &Episode| {
             raised.kind != alert.kind
                 && (&raised.host, &raised.resource, raised.kind.slot())
                     == (&alert.host, &alert.resource, alert.kind.slot())
         };
-        let replaced =
-            self.replaced.take().filter(|it| is_same_problem(it) && self.is_waiting(it, now_ms));
-        replaced.and_then(|it| it.waiting_since_ms).unwrap_or(now_ms)
+        self.replaced
+            .take()
+            .filter(|replaced| is_same_problem(replaced) && is_waiting(replaced, silences, now_ms))
+            .and_then(|replaced| replaced.waiting_since_ms)
+            .unwrap_or(now_ms)
     }
 
-    fn is_waiting(&self, episode: &Episode, now_ms: u64) -> bool {
-        episode.notified == Notified::Yes
-            && !episode.acknowledged
-            && !episode.current().progress().is_dormant()
-            && !self.silences.cover(&episode.raised, now_ms)
-    }
-
-    /// An earlier process has escalated the active alert `id` after `waited_ms`.
-    pub(in crate::notifications) fn record_escalation(&mut self, id: &str, waited_ms: u64) {
-        if let Some(episode) = self.active.get_mut(id) {
-            episode.escalated_ms = episode.escalated_ms.max(waited_ms);
-            self.changes.episodes.insert(id.into());
-        }
-    }
-
-    /// Our clock was moved by `by_ms` to `now_ms`, which makes no wait longer or shorter.
-    pub(in crate::notifications) fn shift_waits(&mut self, by_ms: i64, now_ms: u64) {
-        let ids: Vec<Box<str>> = self.active.values().map(|it| it.raised.id.clone()).collect();
-        for id in ids {
-            let Some(episode) = self.active.get_mut(&id) else { continue };
-            let shifted =
-                episode.waiting_since_ms.map(|ms| ms.saturating_add_signed(by_ms).min(now_ms));
-            if std::mem::replace(&mut episode.waiting_since_ms, shifted) != shifted {
-                self.changes.episodes.insert(id);
-            }
-        }
-    }
-
-    /// Notifies of the alerts that have passed one of `waits_ms`. Returns when the next one will. A problem
-    /// from before `started_ms` may have ended while no observer ran.
-    pub(in crate::notifications) fn escalate(
+    /// Returns the alerts that have now waited for one of `waits_ms`, the `after` of the routes.
+    ///
+    /// A problem from before `started_ms` may have ended while no observer ran, so the engine gets
+    /// a grace period to clear it.
+    pub(super) fn escalate(
         &mut self,
+        episodes: &mut Episodes,
+        silences: &Silences,
         waits_ms: &BTreeSet<u64>,
         started_ms: u64,
         now_ms: u64,
-        notified: &mut Vec<NotifiedAlert>,
-    ) -> Option<u64> {
+    ) -> Vec<NotifiedAlert> {
+        let mut notified = Vec::new();
         if waits_ms.is_empty() {
-            return None;
+            self.due_ms = None;
+            return notified;
         }
-        let next_step = |triage: &Self, episode: &Episode| {
+        let next_level = |episode: &Episode| {
             let wait_ms = *waits_ms.range(episode.escalated_ms + 1..).next()?;
             let since_ms = episode.waiting_since_ms.unwrap_or(episode.raised.timestamp_ms);
             let earliest_ms =
                 if since_ms < started_ms { started_ms + ESCALATION_GRACE_MS } else { 0 };
-            triage
-                .is_waiting(episode, now_ms)
-                .then(|| (earliest_ms.max(since_ms + wait_ms), wait_ms))
+            is_waiting(episode, silences, now_ms)
+                .then(|| Level { due_ms: earliest_ms.max(since_ms + wait_ms), wait_ms })
         };
-        let steps = self
-            .active
-            .values()
-            .filter_map(|episode| Some((next_step(self, episode)?, &episode.raised.id)));
-        let due: BTreeSet<_> = steps
-            .filter(|((due_ms, _), _)| *due_ms <= now_ms)
-            .map(|(step, id)| (step, id.clone()))
-            .collect();
-        for ((_, wait_ms), id) in due {
-            let Some(episode) = self.active.get_mut(&id) else { continue };
+        let due_level = |episode: &Episode| {
+            let level = next_level(episode).filter(|level| level.due_ms <= now_ms)?;
+            Some((level, episode.raised.id.clone()))
+        };
+        let due: BTreeSet<_> = episodes.active.values().filter_map(due_level).collect();
+        for (Level { wait_ms, .. }, id) in due {
+            let Some(episode) = episodes.active.get_mut(&id) else { continue };
             episode.escalated_ms = wait_ms;
             let mut alert = episode.current().clone();
             alert.timestamp_ms = now_ms;
@@ -91,8 +80,25 @@ impl Triage {
                 occasion: Occasion::Escalation(wait_ms),
                 ..NotifiedAlert::new(alert, episode.trace())
             });
-            self.changes.episodes.insert(id);
+            episodes.changed.insert(id);
         }
-        self.active.values().filter_map(|it| next_step(self, it)).map(|(due_ms, _)| due_ms).min()
+        self.due_ms = episodes.active.values().filter_map(next_level).map(|it| it.due_ms).min();
+        notified
     }
+}
+
+/// The next level to which an alert is escalated. Levels sort by the time when they are due.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct Level {
+    due_ms: u64,
+    /// The `after` of the routes at this level.
+    wait_ms: u64,
+}
+
+/// Whether people know of the alert, and are expected to acknowledge it.
+fn is_waiting(episode: &Episode, silences: &Silences, now_ms: u64) -> bool {
+    episode.notified == Notified::Yes
+        && !episode.acknowledged
+        && !episode.is_dormant()
+        && !silences.cover(&episode.raised, now_ms)
 }

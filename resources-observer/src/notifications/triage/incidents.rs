@@ -1,80 +1,97 @@
-//! Incidents that stay open at a service because their alert ended without a recovery. They are
-//! resolved when the problem is seen to be over under a later alert.
+//! Tracks the incidents that stay open at a service such as PagerDuty after their alert has ended.
+//!
+//! An alert can end without a recovery, for example because another alert replaces it. Its incident
+//! is resolved later, when the end of a later alert shows that the problem is over.
 
-use std::collections::HashMap;
+use std::collections::{BTreeSet, HashMap};
 
-use resources_core::contract::{AlertKind, AlertMessage, EndReason, HostName};
+use resources_core::contract::{AlertKind, AlertMessage, EndReason, HostName, TraceParent};
 use resources_model::alert_subject::hub_host;
 
-use super::{Beginning, Context, Episode, NotifiedAlert, Occasion, Triage};
+use super::episode::{Episode, NotifiedAlert, Occasion};
+use super::episodes::Episodes;
 
-/// Most hosts with such incidents; those of further hosts are left to people.
+/// The most hosts with open incidents. People must resolve the incidents of further hosts.
 const MAX_HOSTS: usize = 10_000;
 
-/// Most such incidents of one host; the oldest is left to people.
+/// The most open incidents of one host. Beyond that the oldest is left for people to resolve.
 const MAX_PER_HOST: usize = 64;
 
 #[derive(Debug, Default)]
-pub(in crate::notifications) struct Incidents {
-    /// The keys of the receivers that keep incidents open.
-    pub(in crate::notifications) receivers: Vec<Box<str>>,
-    /// Each episode has the message that ended it.
-    pub(in crate::notifications) open: HashMap<HostName, Vec<Episode>>,
+pub(crate) struct Incidents {
+    /// The keys of the receivers whose service keeps incidents open.
+    pub(crate) receivers: Vec<Box<str>>,
+    /// The episodes with an open incident. Each has the message that ended it in `cleared`.
+    pub(crate) open: HashMap<HostName, Vec<Episode>>,
+    /// The hosts whose incidents changed since the state was stored.
+    pub(crate) changed: BTreeSet<HostName>,
 }
 
-impl Triage {
-    /// Resolves the open incidents that `end` shows to be over, or notes that it leaves one open.
-    pub(super) fn update_incidents(
+impl Incidents {
+    /// Handles the `end` of `episode`. It either leaves an incident open, or may resolve earlier
+    /// ones. Returns the notifications that resolve them.
+    pub(super) fn update(
         &mut self,
         episode: Option<&Episode>,
         end: &AlertMessage,
-        context: &mut Context<'_>,
-    ) {
-        let Some(reason) = end.end_reason() else { return };
-        if reason.resolves_incident() {
-            self.resolve_incidents(&end.host, end, reason, context);
-            // When only one host is left, its silence replaces the alert of the pipeline.
-            if end.kind.slot() == AlertKind::Silent {
-                self.resolve_incidents(&hub_host(), end, reason, context);
-            }
-            return;
+        episodes: &Episodes,
+        trace: Option<TraceParent>,
+    ) -> Vec<NotifiedAlert> {
+        let Some(reason) = end.end_reason() else { return Vec::new() };
+        if !reason.resolves_incident() {
+            self.pass_reason_on(end, reason);
+            episode.into_iter().for_each(|episode| self.leave_open(episode, end));
+            return Vec::new();
         }
-        let Incidents { receivers, open } = &mut self.incidents;
-        // A problem that went on under this alert has now ended in the same way.
-        for earlier in open.get_mut(&end.host).into_iter().flatten() {
+        let mut resolved = self.take_resolved(&end.host, end, reason, episodes);
+        // When only one host is left, its offline alert replaces the alert about the pipeline.
+        if end.kind.slot() == AlertKind::Silent {
+            resolved.extend(self.take_resolved(&hub_host(), end, reason, episodes));
+        }
+        let notification = |episode: Episode| {
+            let second_end = episode.end_at(end.timestamp_ms, reason);
+            NotifiedAlert { occasion: Occasion::EndOfIncident, ..episode.ended(second_end, trace) }
+        };
+        resolved.into_iter().map(notification).collect()
+    }
+
+    /// Gives `reason` to the replaced alerts whose problem went on under the alert that has ended.
+    fn pass_reason_on(&mut self, end: &AlertMessage, reason: EndReason) {
+        for earlier in self.open.get_mut(&end.host).into_iter().flatten() {
             if let Some(cleared) = &mut earlier.cleared
                 && cleared.reason == Some(EndReason::Replaced)
                 && cleared.resource == end.resource
             {
                 cleared.reason = Some(reason);
-                self.changes.incidents.insert(end.host.clone());
+                self.changed.insert(end.host.clone());
             }
-        }
-        let has_incident = |episode: &&Episode| {
-            receivers.iter().any(|key| matches!(episode.beginnings.of(key), Some(Beginning::In(_))))
-        };
-        if let Some(episode) = episode.filter(has_incident)
-            && (open.len() < MAX_HOSTS || open.contains_key(&end.host))
-        {
-            let of_host = open.entry(end.host.clone()).or_default();
-            if of_host.len() >= MAX_PER_HOST {
-                of_host.remove(0);
-            }
-            of_host.push(Episode { cleared: Some(end.clone()), ..episode.clone() });
-            self.changes.incidents.insert(end.host.clone());
         }
     }
 
-    /// Resolves the incidents of `host` whose problem went on under the alert that `end` ends.
-    fn resolve_incidents(
+    /// Remembers `episode`, if any receiver has opened an incident for it.
+    fn leave_open(&mut self, episode: &Episode, end: &AlertMessage) {
+        let has_incident = self.receivers.iter().any(|key| episode.beginnings.has_begun(key));
+        let has_capacity = self.open.len() < MAX_HOSTS || self.open.contains_key(&end.host);
+        if has_incident && has_capacity {
+            let open = self.open.entry(end.host.clone()).or_default();
+            if open.len() >= MAX_PER_HOST {
+                open.remove(0);
+            }
+            open.push_mut(episode.clone()).cleared = Some(end.clone());
+            self.changed.insert(end.host.clone());
+        }
+    }
+
+    /// Removes the incidents of `host` whose problem went on under the alert that has now ended.
+    fn take_resolved(
         &mut self,
         host: &HostName,
         end: &AlertMessage,
         reason: EndReason,
-        context: &mut Context<'_>,
-    ) {
-        let Some(open) = self.incidents.open.get_mut(host) else { return };
-        let goes_on = self.active.of_host(host).any(|it| it.raised.resource == end.resource);
+        episodes: &Episodes,
+    ) -> Vec<Episode> {
+        let Some(open) = self.open.get_mut(host) else { return Vec::new() };
+        let goes_on = episodes.raised_of(host).any(|alert| alert.resource == end.resource);
         let is_over = |Episode { raised, cleared, .. }: &mut Episode| {
             let was_replaced =
                 cleared.as_ref().is_some_and(|it| it.reason == Some(EndReason::Replaced));
@@ -82,14 +99,21 @@ impl Triage {
             reason == EndReason::HostRemoved && raised.host == end.host
                 || raised.resource == end.resource && is_successor
         };
-        for episode in open.extract_if(.., is_over) {
-            let resolved = episode.end_at(end.timestamp_ms, reason);
-            let ended = episode.ended(resolved, context.trace);
-            context.notified.push(NotifiedAlert { occasion: Occasion::EndOfIncident, ..ended });
-            self.changes.incidents.insert(host.clone());
-        }
+        let resolved: Vec<Episode> = open.extract_if(.., is_over).collect();
         if open.is_empty() {
-            self.incidents.open.remove(host);
+            self.open.remove(host);
+        }
+        if !resolved.is_empty() {
+            self.changed.insert(host.clone());
+        }
+        resolved
+    }
+
+    pub(super) fn rename_host(&mut self, host: &HostName, successor: &HostName) {
+        if let Some(mut open) = self.open.remove(host) {
+            open.iter_mut().for_each(|episode| episode.rename_host(successor));
+            self.open.entry(successor.clone()).or_default().extend(open);
+            self.changed.extend([host.clone(), successor.clone()]);
         }
     }
 }

@@ -9,7 +9,7 @@ use resources_model::zone::Zone;
 use serde::{Deserialize, Serialize};
 
 /// Most silences that are known at a time; further ones are dropped.
-pub(in super::super) const MAX_SILENCES: usize = 10_000;
+pub(crate) const MAX_SILENCES: usize = 10_000;
 
 /// How long an ended series stays known, so that a late message does not begin it again.
 const SERIES_REMEMBERED_MS: u64 = Silence::MAX_LENGTH_MS;
@@ -19,14 +19,16 @@ const MAINTENANCE_REMEMBERED_MS: u64 = 8 * DAY_MS;
 
 /// Silences by id.
 #[derive(Debug, Default)]
-pub(in super::super) struct Silences {
+pub(crate) struct Silences {
     known: BTreeMap<Box<str>, KnownSilence>,
     dropped: u64,
+    /// The ids of the silences that changed since the state was stored.
+    pub(crate) changed: BTreeSet<Box<str>>,
 }
 
 /// A silence, held for as long as a message about it may come late.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub(in super::super) struct KnownSilence {
+pub(crate) struct KnownSilence {
     silence: SilenceMessage,
     /// The latest end that a message named.
     forget_ms: u64,
@@ -74,17 +76,27 @@ impl KnownSilence {
 }
 
 impl Silences {
-    /// When there is no room, forgets a silence that is over, and returns its id.
-    pub(super) fn evict_for(&mut self, id: &str) -> Option<Box<str>> {
-        if self.known.len() < MAX_SILENCES || self.known.contains_key(id) {
-            return None;
+    /// Receives a silence, or a message that ends one early.
+    pub(crate) fn receive(&mut self, silence: impl Into<SilenceMessage>, now_ms: u64) {
+        let silence = silence.into();
+        let id = silence.id.clone();
+        if self.known.len() >= MAX_SILENCES && !self.known.contains_key(&id) {
+            self.evict_ended();
         }
-        self.known.extract_if(.., |_, known| known.over).next().map(|(id, _)| id)
+        if self.merge(silence, now_ms) {
+            self.changed.insert(id);
+        }
     }
 
-    /// Receives a silence; whether that changes anything. Of one that is known only the end may
-    /// change, to an earlier one, and only for its own host.
-    pub(super) fn receive(&mut self, silence: SilenceMessage, now_ms: u64) -> bool {
+    /// Forgets one silence that is over, if there is any.
+    fn evict_ended(&mut self) {
+        let evicted = self.known.extract_if(.., |_, known| known.over).next();
+        self.changed.extend(evicted.map(|(id, _)| id));
+    }
+
+    /// Adds `silence`, and returns whether that may have changed anything. A known silence can only
+    /// be shortened, and only by a message about the same host.
+    fn merge(&mut self, silence: SilenceMessage, now_ms: u64) -> bool {
         let forget_ms = silence.until_ms;
         if let Some(known) = self.known.get_mut(&silence.id) {
             if known.silence.host != silence.host {
@@ -120,23 +132,18 @@ impl Silences {
         self.known.values().any(|known| !known.over && known.covers(alert) && known.runs_at(now_ms))
     }
 
-    /// Has the silences of `host` cover its `successor`, too. Their ids are added to `changed`.
-    pub(super) fn rename(
-        &mut self,
-        host: &HostName,
-        successor: &HostName,
-        changed: &mut BTreeSet<Box<str>>,
-    ) {
+    /// Extends the silences of `host` to its new name.
+    pub(super) fn rename_host(&mut self, host: &HostName, successor: &HostName) {
         for (id, known) in &mut self.known {
             if known.successor.as_ref().unwrap_or(&known.silence.host) == host {
                 known.successor = Some(successor.clone());
-                changed.insert(id.clone());
+                self.changed.insert(id.clone());
             }
         }
     }
 
     /// How much of `range` was maintenance of what `alert` is about.
-    pub(in super::super) fn maintenance_ms(&self, alert: &Alert, range: Range<u64>) -> u64 {
+    pub(crate) fn maintenance_ms(&self, alert: &Alert, range: Range<u64>) -> u64 {
         let covers = |known: &&KnownSilence| known.silence.maintenance && known.covers(alert);
         let mut occurrences: Vec<Range<u64>> = Vec::new();
         for KnownSilence { silence, .. } in self.known.values().filter(covers) {
@@ -153,13 +160,8 @@ impl Silences {
         total_ms
     }
 
-    /// Gives the silences with an occurrence that has ended by now. The ids of all that changed are
-    /// added to `changed`.
-    pub(super) fn end_due(
-        &mut self,
-        now_ms: u64,
-        changed: &mut BTreeSet<Box<str>>,
-    ) -> Vec<KnownSilence> {
+    /// Returns the silences with an occurrence that has ended by now, and forgets old silences.
+    pub(super) fn end_due(&mut self, now_ms: u64) -> Vec<KnownSilence> {
         let mut ended = Vec::new();
         self.known.retain(|id, known| {
             // After our clock was set back, an earlier occurrence comes next.
@@ -171,7 +173,7 @@ impl Silences {
             }
             let is_forgotten = known.over && known.forget_ms <= now_ms;
             if ends || is_forgotten {
-                changed.insert(id.clone());
+                self.changed.insert(id.clone());
             }
             !is_forgotten
         });
@@ -180,28 +182,28 @@ impl Silences {
 
     /// When the next occurrence ends or a silence is forgotten: then [`end_due`](Self::end_due) has
     /// to be called.
-    pub(in super::super) fn due_ms(&self) -> Option<u64> {
+    pub(crate) fn due_ms(&self) -> Option<u64> {
         let due_ms = |known: &KnownSilence| if known.over { known.forget_ms } else { known.due_ms };
         self.known.values().map(due_ms).min()
     }
 
     /// When a silence was last received, or an occurrence ended.
-    pub(in super::super) fn last_change_ms(&self) -> u64 {
+    pub(crate) fn last_change_ms(&self) -> u64 {
         self.known.values().map(|known| known.released_ms).max().unwrap_or(0)
     }
 
-    pub(in super::super) fn get(&self, id: &str) -> Option<&KnownSilence> {
+    pub(crate) fn get(&self, id: &str) -> Option<&KnownSilence> {
         self.known.get(id)
     }
 
     /// Takes a silence from the store.
-    pub(in super::super) fn restore(&mut self, mut known: KnownSilence) {
+    pub(crate) fn restore(&mut self, mut known: KnownSilence) {
         known.plan();
         self.known.insert(known.silence.id.clone(), known);
     }
 
     /// How many silences were dropped since the last call, as there was no room.
-    pub(in super::super) fn take_dropped(&mut self) -> u64 {
+    pub(crate) fn take_dropped(&mut self) -> u64 {
         std::mem::take(&mut self.dropped)
     }
 }

@@ -1,5 +1,7 @@
+use std::collections::HashMap;
+
 use proptest::prelude::*;
-use resources_core::contract::{AlertKind, HostName, Silence};
+use resources_core::contract::{Alert, Silence, SilenceMessage};
 
 use super::AlertState::{Cleared, Raised};
 use super::*;
@@ -60,15 +62,11 @@ fn notified_at(
     alert: Alert,
     now_ms: u64,
 ) -> Vec<(String, AlertState, Option<u64>)> {
-    let mut notified = Vec::new();
-    triage.alert(alert.into(), None, now_ms, &mut notified);
-    shown(notified)
+    shown(triage.receive_alert(alert.into(), None, now_ms))
 }
 
 fn ticked(triage: &mut Triage, now_ms: u64) -> Vec<(String, AlertState, Option<u64>)> {
-    let mut notified = Vec::new();
-    triage.tick(now_ms, &mut notified);
-    shown(notified)
+    shown(triage.end_silences(now_ms))
 }
 
 fn shown(notified: Vec<NotifiedAlert>) -> Vec<(String, AlertState, Option<u64>)> {
@@ -118,7 +116,7 @@ fn a_silence_holds_notifications_back_until_it_ends() {
     let mut triage = Triage::new(0);
     notified(&mut triage, raised("before", 1));
     notified(&mut triage, raised("stays", 1));
-    triage.silence(silence("s", 10, 1_000), 10);
+    triage.silences.receive(silence("s", 10, 1_000), 10);
     assert_eq!(notified(&mut triage, raised("within", 20)), []);
     assert_eq!(notified(&mut triage, raised("short", 20)), []);
     assert_eq!(notified(&mut triage, cleared("short", 30)), []);
@@ -140,11 +138,11 @@ fn a_silence_holds_notifications_back_until_it_ends() {
 fn a_silence_ended_early_does_not_begin_again() {
     let mut triage = Triage::new(0);
     let whole = silence("s", 10, 1_000);
-    triage.silence(whole.clone(), 10);
+    triage.silences.receive(whole.clone(), 10);
     assert_eq!(notified(&mut triage, raised("a", 20)), []);
-    triage.silence(Silence { until_ms: 30, ..whole.clone() }, 30);
+    triage.silences.receive(Silence { until_ms: 30, ..whole.clone() }, 30);
     assert_eq!(ticked(&mut triage, 30).len(), 1);
-    triage.silence(whole, 40);
+    triage.silences.receive(whole, 40);
     assert_eq!(notified(&mut triage, raised("b", 50)).len(), 1);
     assert_eq!(triage.silences.due_ms(), Some(1_000));
     ticked(&mut triage, 1_000);
@@ -164,7 +162,7 @@ fn daily() -> SilenceMessage {
 #[test]
 fn a_series_holds_back_and_releases_at_each_occurrence_also_after_a_restart() {
     let mut triage = Triage::new(0);
-    triage.silence(daily(), 0);
+    triage.silences.receive(daily(), 0);
     for day_ms in [0, DAY_MS, 100 * DAY_MS, 2 * DAY_MS] {
         let stored = serde_json::to_string(triage.silences.get("s").unwrap()).unwrap();
         triage = Triage::new(0);
@@ -183,15 +181,15 @@ fn an_ended_series_does_not_begin_again_in_any_order() {
     let mut ended = daily();
     ended.end_at(DAY_MS + 1_500);
     let mut triage = Triage::new(0);
-    triage.silence(daily(), DAY_MS);
+    triage.silences.receive(daily(), DAY_MS);
     assert_eq!(notified(&mut triage, raised("held", DAY_MS + 1_200)), []);
-    triage.silence(ended.clone(), DAY_MS + 1_500);
+    triage.silences.receive(ended.clone(), DAY_MS + 1_500);
     assert_eq!(ticked(&mut triage, DAY_MS + 1_500).len(), 1);
     let mut end_first = Triage::new(0);
-    end_first.silence(ended, DAY_MS + 1_600);
+    end_first.silences.receive(ended, DAY_MS + 1_600);
     for mut triage in [triage, end_first] {
         ticked(&mut triage, 2 * DAY_MS);
-        triage.silence(daily(), 2 * DAY_MS);
+        triage.silences.receive(daily(), 2 * DAY_MS);
         assert_eq!(notified(&mut triage, raised("later", 2 * DAY_MS + 1_200)).len(), 1);
         ticked(&mut triage, 32 * DAY_MS);
         assert_eq!(triage.silences.due_ms(), None, "it is forgotten");
@@ -215,16 +213,16 @@ fn a_message_about_another_host_changes_no_silence() {
     notified(&mut triage, raised("a", 1));
     triage.acknowledge(&Acknowledgement { host: db(), ..acknowledge("a") });
     assert_eq!(notified(&mut triage, reminder("a", 1, 2)).len(), 1);
-    triage.silence(silence("s", 10, 1_000), 10);
+    triage.silences.receive(silence("s", 10, 1_000), 10);
     // Neither ended, nor moved.
-    triage.silence(Silence { host: db(), until_ms: 20, ..silence("s", 10, 1_000) }, 10);
+    triage.silences.receive(Silence { host: db(), until_ms: 20, ..silence("s", 10, 1_000) }, 10);
     assert_eq!(notified(&mut triage, raised("b", 30)), []);
     assert_eq!(notified(&mut triage, alert("c", "db", Raised, 30)).len(), 1);
     // A message that ends it does not widen it.
     let narrow = Silence { resource: Some("memory".into()), ..silence("t", 0, 1_000) };
     let mut triage = Triage::new(0);
-    triage.silence(narrow, 0);
-    triage.silence(silence("t", 0, 900), 10);
+    triage.silences.receive(narrow, 0);
+    triage.silences.receive(silence("t", 0, 900), 10);
     assert_eq!(notified(&mut triage, raised("cpu", 20)).len(), 1);
     assert_eq!(triage.silences.due_ms(), Some(900));
 }
@@ -233,14 +231,14 @@ fn a_message_about_another_host_changes_no_silence() {
 fn silences_beyond_the_bound_are_counted() {
     let mut triage = Triage::new(0);
     for number in 0..MAX_SILENCES + 3 {
-        triage.silence(silence(&format!("s{number}"), 0, 1_000), 0);
+        triage.silences.receive(silence(&format!("s{number}"), 0, 1_000), 0);
     }
     assert_eq!(triage.silences.take_dropped(), 3);
     assert_eq!(triage.silences.take_dropped(), 0);
 
-    triage.silence(silence("s0", 0, 10), 10);
-    triage.tick(10, &mut Vec::new());
-    triage.silence(silence("new", 10, 1_000), 10);
+    triage.silences.receive(silence("s0", 0, 10), 10);
+    triage.end_silences(10);
+    triage.silences.receive(silence("new", 10, 1_000), 10);
     assert!(triage.silences.get("new").is_some(), "one that was ended makes room");
 }
 
@@ -250,10 +248,8 @@ fn the_ends_of_a_whole_fleet_notify_once_when_they_come_twice() {
     let mut count = 0;
     for at_ms in [1, 2] {
         for number in 0..40_000 {
-            let mut notified = Vec::new();
             let end = Alert { since_ms: 1, ..cleared(&format!("{number:016x}"), at_ms) };
-            triage.alert(end.into(), None, at_ms, &mut notified);
-            count += notified.len();
+            count += triage.receive_alert(end.into(), None, at_ms).len();
         }
     }
     assert_eq!(count, 40_000);
@@ -262,8 +258,10 @@ fn the_ends_of_a_whole_fleet_notify_once_when_they_come_twice() {
 #[test]
 fn a_silence_may_be_of_one_resource_or_one_kind() {
     let mut triage = Triage::new(0);
-    triage.silence(Silence { resource: Some("memory".into()), ..silence("s", 0, 1_000) }, 0);
-    triage.silence(Silence { kind: Some(AlertKind::Silent), ..silence("t", 0, 1_000) }, 0);
+    triage
+        .silences
+        .receive(Silence { resource: Some("memory".into()), ..silence("s", 0, 1_000) }, 0);
+    triage.silences.receive(Silence { kind: Some(AlertKind::Silent), ..silence("t", 0, 1_000) }, 0);
     assert_eq!(notified(&mut triage, raised("cpu", 1)).len(), 1);
     let memory = Alert { resource: Some("memory".into()), ..raised("memory", 1) };
     assert_eq!(notified(&mut triage, memory), []);
@@ -274,8 +272,8 @@ fn a_silence_may_be_of_one_resource_or_one_kind() {
 #[test]
 fn notifications_wait_until_all_their_silences_end() {
     let mut triage = Triage::new(0);
-    triage.silence(silence("s", 0, 100), 0);
-    triage.silence(silence("t", 0, 200), 0);
+    triage.silences.receive(silence("s", 0, 100), 0);
+    triage.silences.receive(silence("t", 0, 200), 0);
     assert_eq!(notified(&mut triage, raised("a", 1)), []);
     assert_eq!(ticked(&mut triage, 100), []);
     assert_eq!(ticked(&mut triage, 200).len(), 1);
@@ -300,9 +298,9 @@ fn setting_the_clock_back_holds_no_notification_back() {
 #[test]
 fn an_ended_silence_stays_ended_when_the_clock_is_set_back() {
     let mut triage = Triage::new(0);
-    triage.silence(silence("s", 10, 1_000), 10);
+    triage.silences.receive(silence("s", 10, 1_000), 10);
     // Its first end is yet to come late, so it is remembered.
-    triage.silence(Silence { until_ms: 500, ..silence("s", 10, 1_000) }, 20);
+    triage.silences.receive(Silence { until_ms: 500, ..silence("s", 10, 1_000) }, 20);
     ticked(&mut triage, 600);
     assert_eq!(notified(&mut triage, raised("a", 400)).len(), 1);
 }
@@ -322,7 +320,7 @@ fn a_newer_alert_supersedes_one_that_is_never_cleared() {
         notified(&mut triage, at("y", "cpu", AlertKind::Flapping, 5)),
         [("x".to_owned(), Cleared, None), ("y".to_owned(), Raised, None)]
     );
-    assert!(triage.episode("x").is_none() && triage.episode("other").is_some());
+    assert!(triage.episodes.get("x").is_none() && triage.episodes.get("other").is_some());
     assert_eq!(notified(&mut triage, at("x", "cpu", AlertKind::Level, 1)), [], "it comes late");
     assert_eq!(notified(&mut triage, cleared("y", 9)), [("y".to_owned(), Cleared, None)]);
     let away = |id: &str, kind, at_ms| Alert { resource: None, kind, ..raised(id, at_ms) };
@@ -331,7 +329,7 @@ fn a_newer_alert_supersedes_one_that_is_never_cleared() {
     assert_eq!(notified(&mut triage, away("stopped", AlertKind::Stopped, 12)).len(), 2);
     // Restored alerts are superseded, too.
     let mut next = Triage::new(0);
-    next.restore_episode(triage.episode("stopped").unwrap().clone());
+    next.episodes.restore(triage.episodes.get("stopped").unwrap().clone());
     assert_eq!(notified(&mut next, away("again", AlertKind::Stopped, 13)).len(), 2);
     assert_eq!(notified(&mut next, away("later", AlertKind::Silent, 14)).len(), 2);
 }
@@ -340,11 +338,11 @@ fn a_newer_alert_supersedes_one_that_is_never_cleared() {
 fn an_end_that_the_router_makes_is_no_recovery() {
     let of_cpu = |id, at_ms| Alert { resource: Some("cpu".into()), ..raised(id, at_ms) };
     let (mut triage, mut all) = (Triage::new(0), Vec::new());
-    triage.alert(of_cpu("older", 1).into(), None, 1, &mut all);
-    triage.alert(of_cpu("00000000000000aa", 2).into(), None, 2, &mut all);
+    all.extend(triage.receive_alert(of_cpu("older", 1).into(), None, 1));
+    all.extend(triage.receive_alert(of_cpu("00000000000000aa", 2).into(), None, 2));
     let (hosts, rules, notifications) = Default::default();
     let report = Report { hosts, rules, notifications, known_since_ms: 3, timestamp_ms: 3 };
-    triage.report(&report, 3, &mut all);
+    all.extend(triage.receive_report(&report, 3));
     let reasons: Vec<_> = all.iter().map(|one| one.alert.end_reason()).collect();
     assert_eq!(reasons, [None, Some(EndReason::Replaced), None, Some(EndReason::Forgotten)]);
 }
@@ -380,9 +378,9 @@ fn episodes_stored_by_version_0_1_are_read() {
     for episode in [stored("before", "before"), stored("held", "held"), ended] {
         let read: Episode = serde_json::from_value(episode.clone()).unwrap();
         assert_eq!(serde_json::to_value(&read).unwrap(), episode);
-        triage.restore_episode(read);
+        triage.episodes.restore(read);
     }
-    triage.silence(silence("s", 0, 10), 5);
+    triage.silences.receive(silence("s", 0, 10), 5);
     assert_eq!(
         ticked(&mut triage, 10),
         [("ended".to_owned(), Cleared, None), ("held".to_owned(), Raised, None)]
@@ -423,7 +421,7 @@ proptest! {
                 },
                 3 => {
                     silences += 1;
-                    triage.silence(silence(&format!("s{silences}"), now_ms, now_ms + 100), now_ms);
+                    triage.silences.receive(silence(&format!("s{silences}"), now_ms, now_ms + 100), now_ms);
                 }
                 4 => if let Some((_, since_ms)) = states.get(&id) {
                     // The broker gives it a second time.

@@ -4,8 +4,7 @@ use resources_core::contract::{AlertKind, EndReason};
 use serde_json::json;
 
 use super::*;
-use crate::broker::BrokerState;
-use crate::notifications::delivery::{FailedAttempt, ResendPolicy, Undelivered};
+use crate::notifications::delivery::ResendPolicy;
 use crate::notifications::notification::ListedAlert;
 
 pub(super) const MINUTE_MS: u64 = 60_000;
@@ -108,7 +107,7 @@ impl Stage {
                     calls.push(call);
                 }
                 let undelivered = (!undelivered.listed.is_empty()).then_some(&undelivered);
-                self.notifier.settle(receiver, &notification.id, undelivered, self.now_ms);
+                self.notifier.record_settled(receiver, &notification.id, undelivered, self.now_ms);
             }
             assert!(calls.len() < 100, "a loop: {calls:?}");
         }
@@ -194,8 +193,8 @@ fn a_channel_that_keeps_failing_is_an_alert_through_the_others_until_it_works() 
     let others = channel("chat", "webhook", "host=web") + &channel("fix", "exec", "host=web");
     let rules = hook("phone") + &others;
     let mut stage = Stage::new(&rules);
-    let passing = FailedAttempt { receiver: 2, cause: "503".into(), is_lasting: false };
-    stage.notifier.failed(&passing, 1);
+    let passing = FailedAttempt { cause: "503".into(), is_lasting: false };
+    stage.notifier.record_failure(2, &passing, 1);
     assert_eq!(stage.calls_after(5), NONE, "a passing failure is no alert");
     stage.refused = vec!["phone"];
     stage.raise("a");
@@ -203,16 +202,16 @@ fn a_channel_that_keeps_failing_is_an_alert_through_the_others_until_it_works() 
     let published = stage.notifier.unpublished().unwrap().clone();
     AlertMessage::decode("resources.pipeline.alert", &serde_json::to_vec(&published).unwrap())
         .unwrap();
-    stage.notifier.published(&published);
+    stage.notifier.confirm(&published);
     stage.notifier.receive_direct((published, None), stage.now_ms);
     stage.restart(&rules);
     assert_eq!(stage.calls(), ["phone a refused"], "neither its copy nor a start repeats it");
-    let status = stage.notifier.statuses().pop().unwrap();
+    let status = stage.notifier.receivers.statuses().pop().unwrap();
     assert_eq!((&*status.name, &*status.kind), ("phone", "webhook"));
     assert_eq!((status.failing_since_ms, status.last_failure.as_deref()), (Some(1), Some("400")));
     stage.refused.clear();
     assert_eq!(stage.calls_after(MINUTE_MS), ["phone a", "chat notification:phone Recovered"]);
-    let status = stage.notifier.statuses().pop().unwrap();
+    let status = stage.notifier.receivers.statuses().pop().unwrap();
     assert_eq!((status.failing_since_ms, status.last_success_ms), (None, Some(stage.now_ms)));
     assert_eq!(stage.notifier.unpublished().unwrap().reason, Some(EndReason::Recovered));
 }
@@ -258,7 +257,7 @@ fn an_alert_that_is_refused_for_its_content_causes_no_loop() {
     stage.refused = vec!["poison"];
     stage.raise("poison");
     stage.calls();
-    assert!(stage.notifier.statuses().iter().all(|it| it.failing_since_ms.is_none()));
+    assert!(stage.notifier.receivers.statuses().iter().all(|it| it.failing_since_ms.is_none()));
     assert_eq!(stage.calls_after(MINUTE_MS), ["a poison refused", "b poison refused"]);
 }
 
@@ -267,11 +266,11 @@ fn one_failing_address_makes_an_email_channel_fail() {
     let rules = "[reaction.mail]\ntype = 'email'\nserver = 'a.example'\nfrom = 'a@b.c'\n\
                  to = ['b@b.c', 'c@b.c']\n[[route]]\nto = ['mail']";
     let mut notifier = Stage::new(rules).notifier;
-    notifier.failed(&FailedAttempt { receiver: 1, cause: "full".into(), is_lasting: true }, 5);
-    notifier.failed(&FailedAttempt { receiver: 0, cause: "busy".into(), is_lasting: false }, 6);
-    notifier.succeeded(0, 7);
+    notifier.record_failure(1, &FailedAttempt { cause: "full".into(), is_lasting: true }, 5);
+    notifier.record_failure(0, &FailedAttempt { cause: "busy".into(), is_lasting: false }, 6);
+    notifier.receivers[0].status.record_success(7);
     assert!(notifier.take_status_change() && !notifier.take_status_change());
-    let [status] = &*notifier.statuses() else { panic!("one status for each reaction") };
+    let [status] = &*notifier.receivers.statuses() else { panic!("one status for each reaction") };
     assert_eq!((status.last_success_ms, status.failing_since_ms), (Some(7), Some(5)));
     assert_eq!(status.last_failure.as_deref(), Some("c@b.c: full"));
 }
@@ -289,7 +288,7 @@ fn an_alert_of_a_lost_state_about_a_channel_is_cleared() {
     notifier.clear_orphans(200);
     let end = notifier.unpublished().unwrap().clone();
     assert_eq!((&*end.id, end.reason), ("reactions-lost", Some(EndReason::Forgotten)));
-    notifier.published(&end);
+    notifier.confirm(&end);
     assert_eq!(notifier.unpublished(), None);
 }
 
@@ -415,5 +414,5 @@ fn an_end_for_which_pagerduty_is_not_called_does_not_show_that_it_works() {
     stage.raise("b");
     stage.receive("a", json!({"state": "cleared", "reason": "gone"}));
     assert_eq!(stage.calls(), ["duty b refused", "duty a Gone"]);
-    assert!(stage.notifier.statuses()[0].failing_since_ms.is_some());
+    assert!(stage.notifier.receivers.statuses()[0].failing_since_ms.is_some());
 }

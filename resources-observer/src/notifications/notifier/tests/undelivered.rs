@@ -3,7 +3,7 @@
 use AlertState::{Cleared, Raised};
 
 use super::*;
-use crate::notifications::delivery::{ResendPolicy, Undelivered};
+use crate::notifications::delivery::ResendPolicy;
 
 const MINUTE_MS: u64 = 60_000;
 
@@ -53,7 +53,7 @@ impl Stage {
         let listed = (0..notification.alerts.len()).collect();
         let undelivered =
             Undelivered { listed, not_listed: true, resend_policy, cause: "no".into() };
-        self.notifier.settle(0, &notification.id, Some(&undelivered), self.now_ms);
+        self.notifier.record_settled(0, &notification.id, Some(&undelivered), self.now_ms);
     }
 
     /// Delivers everything, and returns the alerts that were listed and how many were not.
@@ -63,7 +63,7 @@ impl Stage {
             let alerts = notification.alerts.iter().map(|one| &one.alert);
             listed.extend(alerts.map(|alert| (alert.id.to_string(), alert.state)));
             counted += notification.truncated.unwrap_or(0);
-            self.notifier.settle(0, &notification.id, None, self.now_ms);
+            self.notifier.record_settled(0, &notification.id, None, self.now_ms);
         }
         (listed, counted)
     }
@@ -158,7 +158,7 @@ async fn each_alert_of_a_large_outage_has_a_notification_of_its_own() {
         let Some((_, outgoing)) = stage.notifier.take_notifications().pop() else { break };
         assert_eq!(outgoing.notification.group.count, 1);
         ids.push(outgoing.notification.alerts[0].alert.id.to_string());
-        stage.notifier.settle(0, &outgoing.notification.id, None, stage.now_ms);
+        stage.notifier.record_settled(0, &outgoing.notification.id, None, stage.now_ms);
     }
     assert!(ids.into_iter().eq((0..300).map(|host| format!("host-{host:03}"))));
 }
@@ -202,7 +202,7 @@ fn each_address_gets_the_outbox_that_format_1_had_for_all() {
         notifier.take_notifications().into_iter().map(|(receiver, _)| receiver).collect()
     };
     assert_eq!(receivers(&mut notifier), [0, 1]);
-    notifier.settle(0, &notification.id, None, 5);
+    notifier.record_settled(0, &notification.id, None, 5);
     notifier.store().unwrap();
     drop(notifier);
     assert_eq!(receivers(&mut open(&path, rules)), [1]);

@@ -5,7 +5,6 @@ use serde_json::{Value, from_value, json};
 
 use super::resend::{MINUTE_MS, NONE, Stage, channel, hook};
 use super::*;
-use crate::engine_event::Outlook;
 
 fn worse() -> Value {
     json!({"repeat": 1, "progress": {"revision": 5, "worse_revision": 5}})
@@ -49,7 +48,7 @@ fn what_got_worse_during_a_silence_is_sent_after_it() {
     stage.raise("a");
     stage.calls();
     let silence = json!({"id": "s", "host": "db", "by": "operator", "from_ms": 0, "until_ms": MINUTE_MS, "timestamp_ms": 0});
-    stage.notifier.triage.silence(from_value::<SilenceMessage>(silence).unwrap(), 1);
+    stage.notifier.triage.silences.receive(from_value::<SilenceMessage>(silence).unwrap(), 1);
     stage.receive("a", worse());
     assert_eq!(stage.calls(), NONE);
     assert_eq!(stage.calls_after(MINUTE_MS), ["chat a"]);
@@ -72,8 +71,9 @@ fn only_a_channel_that_asks_gets_log_lines() {
     stage.receive("service:db", json!({"kind": "failed", "log_lines": ["hunter2"]}));
     stage.notifier.tick(1);
     let outgoing = stage.notifier.take_notifications();
-    let sent =
-        outgoing.iter().map(|(_, outgoing)| stage.notifier.config.timed(&outgoing.notification, 0));
+    let sent = outgoing
+        .iter()
+        .map(|(_, outgoing)| stage.notifier.config.for_attempt(&outgoing.notification, 0));
     let found: Vec<_> = sent
         .map(|it| [it.text(), json!(it).to_string()].map(|it| it.contains("hunter2")))
         .collect();
@@ -141,7 +141,7 @@ fn uptime_after_an_outage(maintenance: &[[u64; 2]], then: impl FnOnce(&mut Stage
             "id": id.to_string(), "host": "db", "by": "operator", "timestamp_ms": 0,
             "from_ms": from_ms, "until_ms": until_ms, "maintenance": true,
         });
-        stage.notifier.triage.silence(from_value::<SilenceMessage>(silence).unwrap(), 0);
+        stage.notifier.triage.silences.receive(from_value::<SilenceMessage>(silence).unwrap(), 0);
     }
     stage.calls_after(90 * MINUTE_MS);
     for state in ["raised", "cleared"] {

@@ -1,0 +1,157 @@
+//! Brings a stored state up to date that is older than the stream of alerts. Such a state comes from
+//! a backup, or was left behind on a full or failing disk.
+//!
+//! Reading the stream again fills the outboxes, as it did for the process whose later state is
+//! lost. The heartbeats of that process are in the same stream, and list what it has delivered.
+//! This module takes those messages out of the outboxes again, so that nobody gets them twice.
+
+use resources_core::contract::{AlertDelivery, AlertMessage, SignOfLife, TargetStatus};
+
+use super::publish_queue::PublishQueue;
+use super::receiver::listed_alert;
+use super::routing::{Router, has_channel, should_notify};
+use super::status::Status;
+use crate::notifications::notification::ListedAlert;
+use crate::notifications::outbox::Entry;
+use crate::notifications::route::{Target, targets};
+use crate::notifications::triage::{Beginning, Episodes};
+
+/// The most deliveries that wait for their alerts. The alerts of further ones are sent again.
+const MAX_EARLY_DELIVERIES: usize = 256;
+
+#[derive(Debug)]
+pub(super) struct CatchUp {
+    last_attempt_ms: u64,
+    /// Deliveries that the stream has before their alerts. The notifier gets an alert straight from
+    /// the engine when publishing it takes long, and may report its delivery first.
+    early_deliveries: Vec<AlertDelivery>,
+}
+
+impl CatchUp {
+    pub(super) const fn new(last_attempt_ms: u64) -> Self {
+        Self { last_attempt_ms, early_deliveries: Vec::new() }
+    }
+
+    /// The stored state knows of no attempt to deliver after this time.
+    pub(super) const fn last_attempt_ms(&self) -> u64 {
+        self.last_attempt_ms
+    }
+
+    /// Adopts the deliveries and statuses in `heartbeat` that an earlier process has made, and that
+    /// the stored state lacks.
+    pub(super) fn adopt_heartbeat(
+        &mut self,
+        heartbeat: &SignOfLife,
+        started_ms: u64,
+        router: &mut Router<'_>,
+        queue: &PublishQueue,
+    ) {
+        let last_attempt_ms = self.last_attempt_ms;
+        let is_missing = |at_ms: u64| last_attempt_ms < at_ms && at_ms < started_ms;
+        for delivery in &heartbeat.deliveries {
+            // A delivery does not name its email address, and another address may still be waiting.
+            let is_failing = |reported: &TargetStatus| {
+                reported.name == delivery.channel && !Status::from_heartbeat(reported).works()
+            };
+            let is_ambiguous = router.receivers.indexes_of(&delivery.channel).len() > 1
+                && heartbeat.targets.iter().any(is_failing);
+            if !delivery.failed && !is_ambiguous && is_missing(delivery.at_ms) {
+                adopt_delivery(delivery, router, queue);
+                if !is_known(&delivery.id, &router.triage.episodes)
+                    && self.early_deliveries.len() < MAX_EARLY_DELIVERIES
+                {
+                    self.early_deliveries.push(delivery.clone());
+                }
+            }
+        }
+        for reported in &heartbeat.targets {
+            let status = Status::from_heartbeat(reported);
+            if status.last_attempt_ms().is_some_and(is_missing) {
+                for index in router.receivers.indexes_of(&reported.name) {
+                    router.receivers[index].status.adopt(status.clone());
+                    router.receivers[index].has_changes = true;
+                }
+            }
+        }
+    }
+
+    /// Adopts the early deliveries whose alert messages have arrived by now.
+    pub(super) fn adopt_early_deliveries(&mut self, router: &mut Router<'_>, queue: &PublishQueue) {
+        for early in std::mem::take(&mut self.early_deliveries) {
+            let episodes = &router.triage.episodes;
+            if episodes.is_over(&early.id) || (!early.cleared && is_known(&early.id, episodes)) {
+                adopt_delivery(&early, router, queue);
+            } else {
+                self.early_deliveries.push(early);
+            }
+        }
+    }
+}
+
+fn is_known(id: &str, episodes: &Episodes) -> bool {
+    episodes.get(id).is_some() || episodes.is_over(id)
+}
+
+/// Takes the delivered message out of its channel's outboxes, and records that it was sent.
+fn adopt_delivery(delivery: &AlertDelivery, router: &mut Router<'_>, queue: &PublishQueue) {
+    let AlertDelivery { id, channel, at_ms, .. } = delivery;
+    let is_delivered = |listed: &ListedAlert| listed.delivery(channel, *at_ms, false) == *delivery;
+    for receiver in router.receivers.indexes_of(channel) {
+        let outbox = &router.receivers[receiver].outbox;
+        let position = outbox.listed().filter(|it| it.alert.id == *id).position(is_delivered);
+        // The alert's earlier messages were sent before this one, even if their record is lost.
+        router.receivers.drop_messages(receiver, id, position.map_or(0, |at| at + 1));
+        if delivery.cleared {
+            continue;
+        }
+        match router.triage.episodes.get(id).map(|episode| episode.current().clone()) {
+            Some(alert) => record_as_sent(&alert, delivery, receiver, router),
+            None => add_end_of_escalation(delivery, receiver, router, queue),
+        }
+    }
+}
+
+/// Records that `receiver` has the raised `alert`. Reading the stream has not done that for an
+/// escalation, which follows from no message.
+fn record_as_sent(
+    alert: &AlertMessage,
+    delivery: &AlertDelivery,
+    receiver: usize,
+    router: &mut Router<'_>,
+) {
+    let config = &router.receivers[receiver].config;
+    let target = Target::new(config.channel_index(), 0);
+    let mut end_channels = router.end_channels_of(alert, &[target]);
+    // The channel needs the end even if its route has been removed since.
+    if !has_channel(&targets(&router.config.routes, alert, None), target.channel) {
+        end_channels.insert(config.channel().name.clone(), target.group_ms);
+    }
+    let (episodes, id) = (&mut router.triage.episodes, &delivery.id);
+    episodes.add_end_channels(id, end_channels);
+    episodes.record_beginning(id, config.key(), Beginning::InGroup(0));
+    episodes.record_announcement(id, config.key());
+    episodes.record_escalation(id, delivery.unacknowledged_ms.unwrap_or(0));
+}
+
+/// Queues the end of an alert that was escalated to `receiver`, and is already over.
+///
+/// If the broker was down, the record of an escalation comes after the end of its alert in the
+/// stream. The receiver is then owed that end, unless a later record shows that it was delivered.
+fn add_end_of_escalation(
+    delivery: &AlertDelivery,
+    receiver: usize,
+    router: &mut Router<'_>,
+    queue: &PublishQueue,
+) {
+    let (state, episodes) = (&mut router.receivers[receiver], &mut router.triage.episodes);
+    let is_waiting = state.outbox.listed().any(|listed| listed.alert.id == delivery.id);
+    if delivery.unacknowledged_ms.is_some()
+        && !is_waiting
+        && let Some(end) = queue.recent_end(&delivery.id)
+        && should_notify(&state.config.channel().sender, end)
+        && has_channel(&targets(&router.config.routes, end, None), state.config.channel_index())
+    {
+        let listed = listed_alert(end.clone(), None, episodes);
+        state.add(Entry { listed, window_ms: 0, began_in: None }, episodes, delivery.at_ms);
+    }
+}

@@ -1,0 +1,266 @@
+//! Raises and clears the alerts about the hub itself, which the engine cannot raise.
+//!
+//! They cover a channel that keeps failing, a broker that is down while the engine has no host to
+//! miss, a full disk, a damaged database and an expiring certificate. The methods here return the
+//! messages. The notifier notifies of them at once, and publishes them when it can.
+
+use resources_core::contract::{
+    Alert, AlertItem, AlertKind, AlertMessage, AlertState, EndReason, TraceParent,
+};
+use resources_model::alert_subject::{AlertSubject, hub_host};
+use resources_store::{Disk, Displaced};
+use serde::{Deserialize, Serialize};
+
+use super::receivers::Receivers;
+use super::status::as_note;
+use crate::broker::BrokerState;
+use crate::notifications::config::Config;
+use crate::notifications::triage::{Episodes, Triage};
+
+/// The prefix of the ids of these alerts. The engine adopts no alert with such an id.
+const ID_PREFIX: &str = "reactions-";
+
+#[derive(Debug, Default, Serialize, Deserialize)]
+pub(super) struct HubAlerts {
+    raised: Vec<AlertMessage>,
+    /// Since when the broker has a problem, and its description.
+    #[serde(skip)]
+    broker_problem: Option<(u64, Box<str>)>,
+    #[serde(skip)]
+    pub(super) has_changes: bool,
+}
+
+/// Why an alert about the hub is raised.
+#[derive(Debug, Clone, Copy)]
+struct Cause<'a> {
+    note: &'a str,
+    /// The text that follows the subject's name in the title, if it is not the default.
+    problem: Option<&'a str>,
+}
+
+impl<'a> Cause<'a> {
+    const fn of(note: &'a str) -> Self {
+        Self { note, problem: None }
+    }
+}
+
+/// The name of the channel whose failure `alert` is about, if it is such an alert.
+pub(super) fn failing_channel(alert: &Alert) -> Option<&str> {
+    if let AlertSubject::Channel(name) = AlertSubject::of(alert) { Some(name) } else { None }
+}
+
+impl HubAlerts {
+    pub(super) fn raised(&self) -> &[AlertMessage] {
+        &self.raised
+    }
+
+    /// Raises an alert if the channel with this index keeps failing and has none yet.
+    pub(super) fn raise_channel_alert(
+        &mut self,
+        channel: usize,
+        receivers: &Receivers,
+        now_ms: u64,
+    ) -> Option<AlertMessage> {
+        let since_ms = receivers.failing_since_ms(channel)?;
+        let status = receivers.status_of(channel);
+        if self.raised.iter().any(|alert| failing_channel(alert) == Some(&*status.name)) {
+            return None;
+        }
+        let resource = format!("{}{}", AlertMessage::FAILING_REACTION, status.name).into();
+        let cause = status.last_failure.unwrap_or_default();
+        Some(self.raise(AlertKind::Failed, Some(resource), Cause::of(&cause), since_ms, now_ms))
+    }
+
+    /// Clears the alert of each channel that works again or is no longer used.
+    pub(super) fn clear_channel_alerts(
+        &mut self,
+        config: &Config,
+        receivers: &Receivers,
+        now_ms: u64,
+    ) -> Vec<AlertMessage> {
+        let end_of = |alert: &AlertMessage| {
+            let name = failing_channel(alert)?;
+            let reason = match config.channels.iter().position(|channel| *channel.name == *name) {
+                Some(channel) if receivers.failing_since_ms(channel).is_some() => return None,
+                Some(channel) if receivers.any_works(channel) => EndReason::Recovered,
+                _ => EndReason::RuleRemoved,
+            };
+            Some((alert.alert.clone(), reason))
+        };
+        let ends: Vec<_> = self.raised.iter().filter_map(end_of).collect();
+        ends.into_iter().map(|(alert, reason)| self.clear(alert, reason, now_ms)).collect()
+    }
+
+    /// Raises a `pipeline` alert when the broker has had a problem for `hold_ms` and the engine has
+    /// raised none. Clears it when the broker works again.
+    pub(super) fn evaluate_broker(
+        &mut self,
+        state: BrokerState,
+        hold_ms: Option<u64>,
+        episodes: &Episodes,
+        now_ms: u64,
+    ) -> Option<AlertMessage> {
+        let is_pipeline = |alert: &&AlertMessage| alert.kind == AlertKind::Pipeline;
+        let raised = self.raised.iter().find(is_pipeline);
+        let before = self.broker_problem.take();
+        match state {
+            BrokerState::Problem(cause) => {
+                // The hold time starts anew while the engine has its own alert, which may end
+                // before all links are up again.
+                let is_reported = episodes.raised_of(&hub_host()).any(|alert| is_pipeline(&alert));
+                let before = before.filter(|_| !is_reported);
+                let since_ms = before.map_or(now_ms, |(since_ms, _)| now_ms.min(since_ms));
+                let note = as_note(&cause);
+                self.broker_problem = Some((since_ms, note.clone()));
+                let is_due = raised.is_none() && now_ms - since_ms >= hold_ms?;
+                let cause = Cause::of(&note);
+                is_due.then(|| self.raise(AlertKind::Pipeline, None, cause, since_ms, now_ms))
+            }
+            BrokerState::Works => {
+                let raised = raised?.alert.clone();
+                let is_active = episodes.current(&raised.id).is_some();
+                let reason = if is_active { EndReason::Recovered } else { EndReason::Replaced };
+                Some(self.clear(raised, reason, now_ms))
+            }
+            BrokerState::Unknown => None,
+        }
+    }
+
+    /// Gives an alert about missing samples the broker's current problem as its cause.
+    pub(super) fn add_broker_problem(&self, alert: &mut AlertMessage) {
+        if let Some((_, cause)) = &self.broker_problem
+            && alert.state == AlertState::Raised
+            && matches!(alert.kind, AlertKind::Pipeline | AlertKind::Silent)
+        {
+            alert.note = Some(cause.clone());
+        }
+    }
+
+    /// Raises or clears the alert about the disk that holds the observer's state.
+    pub(super) fn evaluate_disk(
+        &mut self,
+        disk: Option<Disk>,
+        now_ms: u64,
+    ) -> Option<AlertMessage> {
+        // It clears 10 % above its threshold, or it would come and go with every temporary file.
+        let lasts = disk.is_some_and(|disk| disk.free_bytes < disk.low_bytes() / 10 * 11);
+        let low = disk
+            .filter(Disk::is_low)
+            .map(|disk| format!("{disk}; make room on the observer's host"));
+        self.evaluate(AlertMessage::HUB_DISK, low.as_deref().map(Cause::of), lasts, now_ms)
+    }
+
+    /// Raises or clears the alert about databases that are damaged or cannot be written.
+    pub(super) fn evaluate_databases(
+        &mut self,
+        displaced: &[Displaced],
+        now_ms: u64,
+    ) -> Option<AlertMessage> {
+        let cause = displaced.iter().find_map(|displaced| match displaced {
+            Displaced::Damaged(note) => Some(Cause::of(note)),
+            Displaced::Unwritable(note) => Some(Cause { note, problem: Some("cannot be written") }),
+            Displaced::DiskFull => None,
+        });
+        self.evaluate(AlertMessage::HUB_DATABASE, cause, cause.is_some(), now_ms)
+    }
+
+    /// Raises or clears the alert about the hub's certificates.
+    pub(super) fn evaluate_certificates(
+        &mut self,
+        problem: Option<&str>,
+        now_ms: u64,
+    ) -> Option<AlertMessage> {
+        let cause = problem.map(Cause::of);
+        self.evaluate(AlertMessage::HUB_CERTIFICATE, cause, cause.is_some(), now_ms)
+    }
+
+    /// Raises the alert about `resource` if there is a `cause`, or clears it unless it `lasts`.
+    fn evaluate(
+        &mut self,
+        resource: &str,
+        cause: Option<Cause<'_>>,
+        lasts: bool,
+        now_ms: u64,
+    ) -> Option<AlertMessage> {
+        let raised = self.raised.iter().find(|alert| alert.resource.as_deref() == Some(resource));
+        match (raised, cause) {
+            (None, Some(cause)) => {
+                tracing::warn!("raising the alert {resource}: {}", cause.note);
+                Some(self.raise(AlertKind::Failed, Some(resource.into()), cause, now_ms, now_ms))
+            }
+            (Some(raised), _) if !lasts => {
+                Some(self.clear(raised.alert.clone(), EndReason::Recovered, now_ms))
+            }
+            _ => None,
+        }
+    }
+
+    /// Takes over an `alert` from the stream, if an earlier process raised or cleared it and our
+    /// stored state may be too old to know.
+    pub(super) fn adopt(&mut self, alert: &AlertMessage, triage: &Triage, started_ms: u64) {
+        let earlier_runs = triage.since_ms..started_ms;
+        if !alert.id.starts_with(ID_PREFIX) || !earlier_runs.contains(&alert.timestamp_ms) {
+            return;
+        }
+        let episodes = &triage.episodes;
+        if alert.state == AlertState::Cleared {
+            self.raised.retain(|raised| raised.id != alert.id);
+        } else if episodes.current(&alert.id).is_none() && !episodes.is_over(&alert.id) {
+            self.raised.push(alert.clone());
+        }
+        self.has_changes = true;
+    }
+
+    /// Clears the alerts that were raised with a state that has been lost, as nobody else will.
+    pub(super) fn clear_orphans(&mut self, triage: &Triage, now_ms: u64) -> Vec<AlertMessage> {
+        let is_orphan = |alert: &&AlertMessage| {
+            alert.id.starts_with(ID_PREFIX)
+                && alert.timestamp_ms < triage.since_ms
+                && !self.raised.iter().any(|raised| raised.id == alert.id)
+        };
+        let host = hub_host();
+        let orphans: Vec<_> = triage.episodes.raised_of(&host).filter(is_orphan).cloned().collect();
+        orphans.into_iter().map(|it| self.clear(it.alert, EndReason::Forgotten, now_ms)).collect()
+    }
+
+    fn raise(
+        &mut self,
+        kind: AlertKind,
+        resource: Option<Box<str>>,
+        cause: Cause<'_>,
+        since_ms: u64,
+        now_ms: u64,
+    ) -> AlertMessage {
+        let mut alert = AlertMessage::from(Alert {
+            id: format!("{ID_PREFIX}{}", TraceParent::begin().trace_id_text()).into(),
+            host: hub_host(),
+            resource,
+            state: AlertState::Raised,
+            kind,
+            level: None,
+            percentage: None,
+            details: None,
+            repeat: None,
+            since_ms: since_ms.min(now_ms),
+            timestamp_ms: now_ms,
+        });
+        alert.note = Some(as_note(cause.note)).filter(|note| !note.is_empty());
+        if let Some(problem) = cause.problem {
+            alert.item.insert(Box::<AlertItem>::default()).problem = Some(problem.into());
+        }
+        self.raised.push(alert.clone());
+        self.has_changes = true;
+        alert
+    }
+
+    fn clear(&mut self, raised: Alert, reason: EndReason, now_ms: u64) -> AlertMessage {
+        self.raised.retain(|alert| alert.id != raised.id);
+        self.has_changes = true;
+        let mut end = AlertMessage::cleared(Alert { timestamp_ms: now_ms, ..raised }, reason);
+        // The default text says that samples arrive again, which the notifier cannot know.
+        if end.kind == AlertKind::Pipeline && reason.is_recovery() {
+            end.note = Some("the broker works again".into());
+        }
+        end
+    }
+}

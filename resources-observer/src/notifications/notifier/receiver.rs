@@ -1,0 +1,342 @@
+//! Keeps the state of one receiver, and decides which alerts it must be sent again.
+//!
+//! This is the stage "record". A receiver is sent the active alerts that it lacks: after an outage,
+//! after it refused them, and when it is new. Alertmanager is also sent all its alerts regularly.
+
+use std::collections::{HashMap, HashSet};
+use std::ops::RangeInclusive;
+
+use resources_core::contract::{Alert, AlertMessage, AlertState, TraceParent};
+
+use super::status::Status;
+use crate::notifications::config::ReceiverConfig;
+use crate::notifications::delivery::{FailedAttempt, ResendPolicy, Undelivered};
+use crate::notifications::notification::{ListedAlert, Notification};
+use crate::notifications::outbox::{Entry, InFlight, Outbox};
+use crate::notifications::triage::{Beginning, Episodes, Triage};
+
+/// The longest pause after an outage before alerts are sent again.
+const MAX_PAUSE_MS: u64 = 60_000;
+
+/// The first and the longest pause after a refusal. It doubles with each further refusal.
+const REFUSED_PAUSE_MS: RangeInclusive<u64> = 30_000..=15 * 60_000;
+
+/// The pause after a failure that the service or the rules file does not want retried.
+const NO_RETRY_PAUSE_MS: u64 = 60 * 60_000;
+
+/// An end that could not be delivered for this long is given up.
+const MAX_END_AGE_MS: u64 = 7 * 24 * 60 * 60 * 1_000;
+
+#[derive(Debug)]
+pub(super) struct ReceiverState {
+    pub(super) config: ReceiverConfig,
+    pub(super) outbox: Outbox,
+    pub(super) status: Status,
+    /// Whether the outbox or the status must be stored.
+    pub(super) has_changes: bool,
+    resend: Resend,
+    refresh: Refresh,
+}
+
+/// When a receiver is sent the alerts that it lacks. This is not stored, as a start sends them all.
+#[derive(Debug, Default)]
+struct Resend {
+    /// Whether no alert is known to be due for the receiver, which saves a search of all episodes.
+    is_up_to_date: bool,
+    /// After an outage, due alerts wait until this time.
+    paused_until_ms: u64,
+    /// The pause that runs while the receiver lacks alerts that it has refused.
+    refused: Option<Pause>,
+    /// How often that pause has elapsed since the receiver last had no refused alerts.
+    rounds: usize,
+    /// The ids of refused alerts whose content is the likely cause, as the receiver has accepted
+    /// other alerts. A further success does not send them again, and a further refusal does not
+    /// mark the receiver as failing.
+    suspects: HashSet<Box<str>>,
+}
+
+/// The rounds in which a service that forgets alerts is sent all of them again.
+#[derive(Debug, Default)]
+struct Refresh {
+    until_next_round: Pause,
+    /// The ids of the alerts that the current round has yet to send.
+    remaining: Vec<Box<str>>,
+}
+
+#[derive(Debug, Clone, Copy, Default)]
+struct Pause {
+    from_ms: u64,
+    length_ms: u64,
+}
+
+impl Pause {
+    /// A pause also ends when the clock is set back to before its start.
+    fn is_over(self, now_ms: u64) -> bool {
+        now_ms.checked_sub(self.from_ms).is_none_or(|passed_ms| passed_ms >= self.length_ms)
+    }
+}
+
+impl ReceiverState {
+    pub(super) fn new(config: ReceiverConfig) -> Self {
+        let (outbox, status, resend, refresh) = Default::default();
+        Self { config, outbox, status, has_changes: false, resend, refresh }
+    }
+
+    /// Adds an alert to the outbox. If that is full, a raised alert stays due and is added later.
+    pub(super) fn add(&mut self, entry: Entry, episodes: &mut Episodes, now_ms: u64) {
+        let limits = &self.config.channel().limits;
+        let Alert { id, state, .. } = &*entry.listed.alert;
+        let raised_id = (*state == AlertState::Raised).then(|| id.clone());
+        let beginning = if raised_id.is_some() && self.outbox.capacity(limits) == 0 {
+            self.resend.is_up_to_date = false;
+            Beginning::Due
+        } else {
+            Beginning::InGroup(self.outbox.add(entry, now_ms, limits))
+        };
+        if let Some(id) = raised_id {
+            episodes.record_beginning(&id, self.config.key(), beginning);
+            episodes.record_announcement(&id, self.config.key());
+        }
+        self.has_changes = true;
+    }
+
+    /// Makes the next [`add_due`](Self::add_due) search for alerts that this receiver lacks.
+    pub(super) const fn expect_due_alerts(&mut self) {
+        self.resend.is_up_to_date = false;
+    }
+
+    /// Adds the active alerts that this receiver still lacks to its outbox.
+    pub(super) fn add_due(&mut self, triage: &mut Triage, now_ms: u64) {
+        let Triage { episodes, silences, .. } = triage;
+        let (key, resend) = (self.config.key(), &mut self.resend);
+        if resend.refused.take_if(|pause| pause.is_over(now_ms)).is_some() {
+            episodes.retry_refused(key, |_| true);
+            (resend.is_up_to_date, resend.rounds) = (false, resend.rounds + 1);
+        }
+        let capacity = self.outbox.capacity(&self.config.channel().limits);
+        if resend.is_up_to_date || capacity == 0 {
+            return;
+        }
+        let mut due = episodes.due(key, capacity, silences, now_ms);
+        resend.is_up_to_date = due.len() < capacity;
+        // Two refusals in a row end a notification, so the same two alerts must not always lead.
+        let first = (resend.rounds * 2).checked_rem(due.len()).unwrap_or(0);
+        due.rotate_left(first);
+        let window_ms = resend.paused_until_ms.saturating_sub(now_ms).min(MAX_PAUSE_MS);
+        for (alert, trace) in due {
+            let listed = listed_alert(alert, trace, episodes);
+            self.add(Entry { listed, window_ms, began_in: None }, episodes, now_ms);
+        }
+    }
+
+    /// Adds the alerts that this receiver already has, if its service needs them regularly. They are
+    /// added only while nothing else waits, so that new alerts do not queue behind them.
+    pub(super) fn add_refreshes(&mut self, episodes: &Episodes, now_ms: u64) {
+        let (channel, refresh) = (self.config.channel(), &mut self.refresh);
+        let Some(every) = channel.sender.resend_every() else { return };
+        if refresh.remaining.is_empty() && refresh.until_next_round.is_over(now_ms) {
+            let length_ms = u64::try_from(every.as_millis()).unwrap_or(u64::MAX);
+            refresh.until_next_round = Pause { from_ms: now_ms, length_ms };
+            refresh.remaining = episodes.begun_at(self.config.key());
+        }
+        while self.outbox.alert_count() < channel.limits.parallel as u64
+            && let Some(id) = refresh.remaining.pop()
+        {
+            if let Some(alert) = episodes.current(&id) {
+                let mut listed = listed_alert(alert.clone(), None, episodes);
+                listed.is_refresh = true;
+                let entry = Entry { listed, window_ms: 0, began_in: None };
+                self.outbox.add(entry, now_ms, &channel.limits);
+                self.has_changes = true;
+            }
+        }
+    }
+
+    /// Turns the groups that are due into notifications, and returns those.
+    pub(super) fn flush(&mut self, triage: &Triage, now_ms: u64) -> Vec<InFlight> {
+        let Triage { episodes, reboots, .. } = triage;
+        let (channel, dashboard_url) = (self.config.channel(), &self.config.whole.dashboard_url);
+        let until_ms = reboots.wait_until_ms(episodes, self.config.key(), now_ms);
+        self.outbox.hold(until_ms, |alert| reboots.may_wait(episodes, alert));
+        let mut flushed = Vec::new();
+        while let Some(new) =
+            self.outbox.flush(&channel.name, now_ms, &channel.limits, dashboard_url.as_ref())
+        {
+            flushed.push(new.clone());
+            self.has_changes = true;
+        }
+        for listed in self.outbox.in_flight().iter().flat_map(|it| &it.notification.alerts) {
+            listed.is_over.set(episodes.is_over(&listed.alert.id));
+        }
+        flushed
+    }
+
+    /// Records a failed attempt. For an email, the status also names the address that failed.
+    pub(super) fn record_failure(&mut self, attempt: &FailedAttempt, now_ms: u64) {
+        let FailedAttempt { cause, is_lasting } = attempt;
+        let cause = match self.config.channel().sender.email_address(self.config.address()) {
+            Some(address) if !cause.contains(address) => &format!("{address}: {cause}"),
+            _ => cause,
+        };
+        self.status.record_failure(cause, *is_lasting, now_ms);
+        self.has_changes = true;
+    }
+
+    /// Records that all of `notification` was delivered.
+    pub(super) fn record_delivered(
+        &mut self,
+        notification: &Notification,
+        episodes: &mut Episodes,
+        now_ms: u64,
+    ) {
+        for listed in &notification.alerts {
+            self.resend.suspects.remove(&listed.alert.id);
+        }
+        // An end that leaves its incident open may be "delivered" without a request, so it does not
+        // prove that the receiver works.
+        let leaves_incident_open = |listed: &ListedAlert| {
+            self.config.channel().sender.keeps_incidents_open()
+                && listed.alert.end_reason().is_some_and(|reason| !reason.resolves_incident())
+        };
+        if !notification.alerts.first().is_some_and(leaves_incident_open) {
+            self.record_success(episodes, now_ms);
+        }
+        self.has_changes = true;
+    }
+
+    /// Records that the `undelivered` part of a notification was rejected.
+    pub(super) fn record_undelivered(
+        &mut self,
+        settled: &InFlight,
+        undelivered: &Undelivered,
+        episodes: &mut Episodes,
+        now_ms: u64,
+    ) {
+        let (alerts, policy) = (&settled.notification.alerts, undelivered.resend_policy);
+        let was_refused = matches!(policy, ResendPolicy::AfterPause | ResendPolicy::Seldom);
+        let accepted_others =
+            policy == ResendPolicy::AfterPause && undelivered.listed.len() < alerts.len();
+        let mut ids = undelivered.listed.iter().filter_map(|at| Some(&alerts.get(*at)?.alert.id));
+        if accepted_others {
+            self.resend.suspects.extend(ids.clone().cloned());
+        }
+        let is_lasting = !(was_refused && ids.all(|id| self.resend.suspects.contains(id)));
+        let attempt = FailedAttempt { cause: undelivered.cause.clone(), is_lasting };
+        self.record_failure(&attempt, now_ms);
+        if policy != ResendPolicy::Never {
+            self.schedule_resend(settled, undelivered, episodes, now_ms);
+        }
+        if accepted_others {
+            self.record_success(episodes, now_ms);
+        }
+    }
+
+    /// Records that the receiver has accepted something. It may now accept the alerts that it has
+    /// refused, so each of them gets one more attempt.
+    fn record_success(&mut self, episodes: &mut Episodes, now_ms: u64) {
+        self.status.record_success(now_ms);
+        self.has_changes = true;
+        let resend = &mut self.resend;
+        resend.suspects.retain(|id| episodes.current(id).is_some());
+        if resend.refused.is_some() {
+            episodes.retry_refused(self.config.key(), |id| resend.suspects.insert(id.into()));
+            resend.is_up_to_date = false;
+        }
+        if resend.suspects.is_empty() {
+            (resend.refused, resend.rounds) = (None, 0);
+        }
+    }
+
+    /// Arranges to send again what still matters of a rejected notification: alerts that are still
+    /// active and, after an outage, the ends of alerts that the receiver knows. Other ends are
+    /// dropped.
+    fn schedule_resend(
+        &mut self,
+        InFlight { notification, number }: &InFlight,
+        undelivered: &Undelivered,
+        episodes: &mut Episodes,
+        now_ms: u64,
+    ) {
+        let lost = lost_beginnings(notification, undelivered);
+        // An id of `None` stands for the alerts that the notification only counted.
+        let is_lost = |id: Option<&str>| {
+            id.and_then(|id| lost.get(id)).copied().unwrap_or(undelivered.not_listed)
+        };
+        let was_down = undelivered.resend_policy == ResendPolicy::Soon;
+        let instead = if was_down { Beginning::Due } else { Beginning::Refused };
+        let still_open = episodes.record_undelivered(
+            self.config.key(),
+            *number,
+            |id| is_lost(Some(id)),
+            instead,
+        );
+        if !was_down && !still_open.is_empty() {
+            self.pause_after_refusal(undelivered.resend_policy, now_ms);
+        }
+        self.outbox.drop_later_messages(*number, still_open, is_lost);
+        if !was_down {
+            return;
+        }
+
+        let window_ms = self.pause_after_outage(now_ms);
+        for listed in undelivered.listed.iter().filter_map(|at| notification.alerts.get(*at)) {
+            let Alert { id, state, timestamp_ms, .. } = &*listed.alert;
+            let is_recent = now_ms.saturating_sub(*timestamp_ms) < MAX_END_AGE_MS;
+            let is_unknown = has_first_message(notification, id) && is_lost(Some(id));
+            if *state == AlertState::Cleared && is_recent && !is_unknown {
+                let entry = Entry { listed: listed.clone(), window_ms, began_in: None };
+                self.add(entry, episodes, now_ms);
+            }
+        }
+    }
+
+    fn pause_after_refusal(&mut self, policy: ResendPolicy, now_ms: u64) {
+        let doubled_ms = REFUSED_PAUSE_MS.start() << self.resend.rounds.min(16);
+        let length_ms = match policy {
+            ResendPolicy::AfterPause => doubled_ms.min(*REFUSED_PAUSE_MS.end()),
+            _ => NO_RETRY_PAUSE_MS,
+        };
+        self.resend.refused = Some(Pause { from_ms: now_ms, length_ms });
+    }
+
+    /// Begins the pause after an outage, and returns its length.
+    fn pause_after_outage(&mut self, now_ms: u64) -> u64 {
+        let retry_for_ms = self.config.channel().retry_for.as_millis();
+        let length_ms = u64::try_from(retry_for_ms).unwrap_or(u64::MAX).min(MAX_PAUSE_MS);
+        (self.resend.is_up_to_date, self.resend.paused_until_ms) = (false, now_ms + length_ms);
+        length_ms
+    }
+}
+
+/// `alert` for the list of a notification, with the name that its host had when it was raised.
+pub(super) fn listed_alert(
+    alert: AlertMessage,
+    trace: Option<TraceParent>,
+    episodes: &Episodes,
+) -> ListedAlert {
+    let mut listed = ListedAlert::new(alert, trace);
+    listed.first_host = episodes.first_host(&listed.alert.id);
+    listed
+}
+
+/// Maps the id of each raised alert in `notification` to whether its beginning is lost. It is not
+/// lost if any of its raised messages was delivered.
+fn lost_beginnings<'a>(
+    notification: &'a Notification,
+    undelivered: &Undelivered,
+) -> HashMap<&'a str, bool> {
+    let mut lost: HashMap<&str, bool> = HashMap::new();
+    for (index, ListedAlert { alert, .. }) in notification.alerts.iter().enumerate() {
+        if alert.state == AlertState::Raised {
+            *lost.entry(&alert.id).or_insert(true) &= undelivered.listed.contains(&index);
+        }
+    }
+    lost
+}
+
+/// Whether `notification` lists the message that raised the alert `id`, as opposed to a reminder.
+fn has_first_message(notification: &Notification, id: &str) -> bool {
+    notification.alerts.iter().any(|ListedAlert { alert, .. }| {
+        *alert.id == *id && alert.state == AlertState::Raised && alert.repeat.is_none()
+    })
+}

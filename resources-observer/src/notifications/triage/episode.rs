@@ -1,0 +1,258 @@
+//! Defines what the triage stores about one alert, and the form in which it passes an alert on.
+//!
+//! Throughout, the *beginning* of an alert is the first message by which a receiver learns of it,
+//! and its *end* is the message that clears it.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use resources_core::alerts::{ActiveAlert, AlertKey};
+use resources_core::contract::{Alert, AlertMessage, AlertState, EndReason, HostName, TraceParent};
+use resources_model::alert_subject::is_outage;
+use resources_rules::condition::is_default;
+use serde::{Deserialize, Serialize};
+
+/// The channels that were notified of an alert and will be sent its end. Each name maps to the
+/// grouping delay of that end, in milliseconds.
+pub(crate) type EndChannels = BTreeMap<Box<str>, u64>;
+
+/// The stored state of an alert that is active, or whose end a silence holds back.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+pub(crate) struct Episode {
+    /// The message that raised the alert.
+    pub(super) raised: AlertMessage,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    trace: Option<Box<str>>,
+    #[serde(rename = "told")]
+    pub(super) notified: Notified,
+    #[serde(rename = "listeners", default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub(crate) end_channels: EndChannels,
+    #[serde(default, skip_serializing_if = "Beginnings::is_empty")]
+    pub(crate) beginnings: Beginnings,
+    #[serde(default)]
+    pub(super) acknowledged: bool,
+    /// The time of the last acknowledgement. It identifies a copy that arrives after the
+    /// acknowledgement has lapsed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) acknowledged_ms: Option<u64>,
+    /// The highest `repeat` among the alert's messages.
+    #[serde(default)]
+    pub(super) repeat: u64,
+    /// The message that cleared the alert, while a silence holds it back or an incident stays open.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) cleared: Option<AlertMessage>,
+    /// The alert's current text and values, if they have changed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) revised: Option<Box<AlertMessage>>,
+    /// The last `worse_revision` that was notified or held back.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) worse_revision: Option<u64>,
+    #[serde(rename = "has_held_news", default, skip_serializing_if = "is_default")]
+    pub(super) worsened_in_silence: bool,
+    /// Since when the alert waits for an acknowledgement; `None` means since it was raised.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) waiting_since_ms: Option<u64>,
+    /// The longest `after` of a route that has elapsed for this alert.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(super) escalated_ms: u64,
+    /// The keys of the receivers that were sent the current outage, and not yet its end.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub(super) announced: BTreeSet<Box<str>>,
+    /// The host's name when the alert was raised, if it was renamed since. Alertmanager identifies
+    /// the alert by that name.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) first_host: Option<HostName>,
+}
+
+impl Episode {
+    pub(super) fn new(
+        raised: AlertMessage,
+        trace: Option<TraceParent>,
+        notified: Notified,
+        waiting_since_ms: u64,
+    ) -> Self {
+        Self {
+            trace: trace.map(|trace| trace.to_string().into()),
+            notified,
+            end_channels: EndChannels::new(),
+            beginnings: Beginnings::default(),
+            acknowledged: false,
+            acknowledged_ms: None,
+            repeat: raised.repeat.unwrap_or(0),
+            cleared: None,
+            revised: None,
+            worse_revision: raised.progress().worse_revision,
+            worsened_in_silence: false,
+            waiting_since_ms: Some(waiting_since_ms),
+            escalated_ms: 0,
+            announced: BTreeSet::new(),
+            first_host: None,
+            raised,
+        }
+    }
+
+    /// The alert with its latest text and values.
+    pub(crate) fn current(&self) -> &AlertMessage {
+        self.revised.as_deref().unwrap_or(&self.raised)
+    }
+
+    /// Whether the alert is open between two outages of a recurring problem.
+    pub(super) fn is_dormant(&self) -> bool {
+        self.current().progress().is_dormant()
+    }
+
+    pub(super) fn trace(&self) -> Option<TraceParent> {
+        self.trace.as_deref().and_then(|trace| trace.parse().ok())
+    }
+
+    /// Makes up the message that clears the alert, for cases in which the engine sends none. It has
+    /// no values, as they are not known.
+    pub(super) fn end_at(&self, timestamp_ms: u64, reason: EndReason) -> AlertMessage {
+        let alert = Alert {
+            percentage: None,
+            details: None,
+            repeat: None,
+            timestamp_ms,
+            ..self.raised.alert.clone()
+        };
+        let mut end = AlertMessage::cleared(alert, reason);
+        (end.item, end.progress) = (self.current().item.clone(), self.current().progress.clone());
+        end
+    }
+
+    /// The notification of `end`, for the receivers that know of the alert.
+    pub(super) fn ended(self, end: AlertMessage, trace: Option<TraceParent>) -> NotifiedAlert {
+        let Self { raised, end_channels, beginnings, first_host, .. } = self;
+        NotifiedAlert {
+            raised: Some(raised),
+            first_host,
+            end_channels,
+            beginnings,
+            ..NotifiedAlert::new(end, trace)
+        }
+    }
+
+    /// The "up again" notification of a dormant alert, for the receivers that were sent its last
+    /// outage.
+    pub(super) fn end_outage(&mut self, trace: Option<TraceParent>) -> Option<NotifiedAlert> {
+        let announced = std::mem::take(&mut self.announced);
+        if announced.is_empty() || !is_outage(self.raised.kind) {
+            return None;
+        }
+        let mut end = self.current().clone();
+        (end.state, end.repeat) = (AlertState::Cleared, None);
+        // If the time stayed in `recurrence`, the text would say that all outages are over.
+        end.ended_ms = end.progress.as_mut()?.recurrence.as_mut()?.ended_ms.take();
+        let mut ended = self.clone().ended(end, trace);
+        ended.beginnings.0.retain(|(receiver, _)| announced.contains(receiver));
+        Some(NotifiedAlert { occasion: Occasion::EndOfOutage, ..ended })
+    }
+
+    pub(super) fn rename_host(&mut self, successor: &HostName) {
+        let messages = [Some(&mut self.raised), self.revised.as_deref_mut(), self.cleared.as_mut()];
+        messages.into_iter().flatten().for_each(|message| message.host = successor.clone());
+    }
+}
+
+impl ActiveAlert for Episode {
+    fn key(&self) -> AlertKey<'_> {
+        self.raised.key()
+    }
+}
+
+/// Whether people were notified of an alert.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) enum Notified {
+    /// No, because it was raised before the first start.
+    #[serde(rename = "before")]
+    Never,
+    /// Not yet, because a silence holds it back.
+    #[serde(rename = "held")]
+    HeldBack,
+    #[serde(rename = "told")]
+    Yes,
+}
+
+/// How far the beginning of an alert has come on its way to one receiver. A receiver that lacks the
+/// beginning is sent it again, and is not sent the end.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub(crate) enum Beginning {
+    /// It is in the outbox's group with this number, which is waiting, in flight or delivered.
+    #[serde(rename = "in")]
+    InGroup(u64),
+    /// It must still be added to the outbox, which was full or could not deliver it.
+    Due,
+    /// The receiver refused it. It becomes due when the receiver may work again.
+    #[serde(rename = "lost")]
+    Refused,
+}
+
+/// The [`Beginning`] of one alert for each receiver, by the receiver's key.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(transparent)]
+pub(crate) struct Beginnings(Vec<(Box<str>, Beginning)>);
+
+impl Beginnings {
+    pub(crate) const fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    pub(crate) fn of(&self, receiver: &str) -> Option<Beginning> {
+        self.0.iter().find(|(key, _)| **key == *receiver).map(|(_, beginning)| *beginning)
+    }
+
+    /// Whether `receiver` has the beginning, or is being sent it.
+    pub(super) fn has_begun(&self, receiver: &str) -> bool {
+        matches!(self.of(receiver), Some(Beginning::InGroup(_)))
+    }
+
+    pub(super) fn set(&mut self, receiver: &str, beginning: Beginning) {
+        self.0.retain(|(key, _)| **key != *receiver);
+        self.0.reserve_exact(1);
+        self.0.push((receiver.into(), beginning));
+    }
+}
+
+/// An alert message that has passed the triage, with the facts that its routing needs.
+#[derive(Debug, Clone, PartialEq)]
+pub(crate) struct NotifiedAlert {
+    pub(crate) alert: AlertMessage,
+    /// For a reminder or an end: the message that raised the alert, if it is known.
+    pub(crate) raised: Option<AlertMessage>,
+    /// For an end: the channels that were notified of the alert.
+    pub(crate) end_channels: EndChannels,
+    /// For an end: which receivers got the beginning.
+    pub(crate) beginnings: Beginnings,
+    pub(crate) trace: Option<TraceParent>,
+    pub(crate) occasion: Occasion,
+    /// See [`Episode::first_host`].
+    pub(crate) first_host: Option<HostName>,
+}
+
+impl NotifiedAlert {
+    pub(super) fn new(alert: AlertMessage, trace: Option<TraceParent>) -> Self {
+        Self {
+            alert,
+            raised: None,
+            end_channels: EndChannels::new(),
+            beginnings: Beginnings::default(),
+            trace,
+            occasion: Occasion::Usual,
+            first_host: None,
+        }
+    }
+}
+
+/// Why an alert is notified. Some occasions concern only some of the channels.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Occasion {
+    /// The alert began, changed or ended.
+    Usual,
+    /// The alert has been unacknowledged for so many milliseconds. It takes only the routes with
+    /// this `after`.
+    Escalation(u64),
+    /// A second end, which only resolves the incidents that the first end left open.
+    EndOfIncident,
+    /// One outage of a recurring alert is over. Only the receivers in `beginnings` know of it.
+    EndOfOutage,
+}

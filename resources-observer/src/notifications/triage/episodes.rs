@@ -1,0 +1,236 @@
+//! Holds the [`Episode`] of each alert, and records which receivers have been sent which alerts.
+
+use std::collections::{BTreeSet, HashMap};
+
+use resources_core::alerts::{ActiveAlerts, MAX_ACTIVE};
+use resources_core::contract::{AlertMessage, HostName, TraceParent};
+use resources_model::alert_subject::is_outage;
+
+use super::episode::{Beginning, EndChannels, Episode, Notified};
+use super::silences::Silences;
+
+/// All episodes, by the id of their alert. A `receiver` argument is the key of a receiver.
+#[derive(Debug, Default)]
+pub(crate) struct Episodes {
+    pub(super) active: ActiveAlerts<Episode>,
+    /// Cleared alerts whose end a silence holds back.
+    pub(super) held_back: HashMap<Box<str>, Episode>,
+    /// The ids of the episodes that changed since the state was stored.
+    pub(crate) changed: BTreeSet<Box<str>>,
+    /// The ids of the alerts that ended since the state was stored, in order.
+    pub(crate) newly_cleared: Vec<Box<str>>,
+}
+
+impl Episodes {
+    pub(crate) fn get(&self, id: &str) -> Option<&Episode> {
+        self.active.get(id).or_else(|| self.held_back.get(id))
+    }
+
+    fn get_mut(&mut self, id: &str) -> Option<&mut Episode> {
+        self.active.get_mut(id).or(self.held_back.get_mut(id))
+    }
+
+    pub(super) fn all(&self) -> impl Iterator<Item = &Episode> {
+        self.active.values().chain(self.held_back.values())
+    }
+
+    /// The active alert `id` with its latest text and values.
+    pub(crate) fn current(&self, id: &str) -> Option<&AlertMessage> {
+        self.active.get(id).map(Episode::current)
+    }
+
+    /// All active alerts with their latest text and values.
+    pub(crate) fn all_current(&self) -> Vec<AlertMessage> {
+        self.active.values().map(|episode| episode.current().clone()).collect()
+    }
+
+    /// The messages that raised the active alerts of `host`.
+    pub(crate) fn raised_of(&self, host: &HostName) -> impl Iterator<Item = &AlertMessage> {
+        self.active.of_host(host).map(|episode| &episode.raised)
+    }
+
+    /// The episode of the active alert `id`, unless it is held back or from before the first start.
+    pub(crate) fn notified(&self, id: &str) -> Option<&Episode> {
+        self.active.get(id).filter(|episode| episode.notified == Notified::Yes)
+    }
+
+    /// Whether the alert `id` is known to have ended or to be dormant.
+    pub(crate) fn is_over(&self, id: &str) -> bool {
+        self.active.get(id).map_or_else(|| self.active.has_ended(id), Episode::is_dormant)
+    }
+
+    /// The longest `after` of a route that has elapsed for the active alert `id`.
+    pub(crate) fn escalated_ms(&self, id: &str) -> u64 {
+        self.active.get(id).map_or(0, |episode| episode.escalated_ms)
+    }
+
+    /// See [`Episode::first_host`].
+    pub(crate) fn first_host(&self, id: &str) -> Option<HostName> {
+        self.get(id)?.first_host.clone()
+    }
+
+    pub(crate) fn has_changes(&self) -> bool {
+        !self.changed.is_empty() || !self.newly_cleared.is_empty()
+    }
+
+    pub(super) fn is_full(&self) -> bool {
+        self.active.len() + self.held_back.len() >= MAX_ACTIVE
+    }
+
+    /// Adds or replaces the episode of an active alert.
+    pub(super) fn insert(&mut self, episode: Episode) {
+        self.changed.insert(episode.raised.id.clone());
+        self.active.insert(episode);
+    }
+
+    /// Adds an episode that was read from the database.
+    pub(crate) fn restore(&mut self, episode: Episode) {
+        if episode.cleared.is_some() {
+            self.held_back.insert(episode.raised.id.clone(), episode);
+        } else {
+            self.active.insert(episode);
+        }
+    }
+
+    /// Adds the id of an ended alert that was read from the database. The oldest must come first.
+    pub(crate) fn restore_cleared(&mut self, id: &str) {
+        self.active.insert_ended(id);
+    }
+
+    /// Records that `channels` were notified of the alert `id`, and must be sent its end.
+    pub(crate) fn add_end_channels(&mut self, id: &str, channels: EndChannels) {
+        if let Some(episode) = self.get_mut(id) {
+            let before = episode.end_channels.len();
+            episode.end_channels.extend(channels);
+            if episode.end_channels.len() > before {
+                self.changed.insert(id.into());
+            }
+        }
+    }
+
+    /// Records the beginning of the alert `id` for `receiver`, unless an earlier message of that
+    /// alert is on its way there or was delivered.
+    pub(crate) fn record_beginning(&mut self, id: &str, receiver: &str, beginning: Beginning) {
+        if let Some(Episode { beginnings, .. }) = self.get_mut(id)
+            && !beginnings.has_begun(receiver)
+        {
+            beginnings.set(receiver, beginning);
+            self.changed.insert(id.into());
+        }
+    }
+
+    /// Records that `receiver` is sent the alert `id`, if that alert is about a current outage.
+    pub(crate) fn record_announcement(&mut self, id: &str, receiver: &str) {
+        if let Some(episode) = self.active.get_mut(id)
+            && is_outage(episode.raised.kind)
+            && !episode.is_dormant()
+            && episode.announced.insert(receiver.into())
+        {
+            self.changed.insert(id.into());
+        }
+    }
+
+    /// Records that an earlier process has escalated the active alert `id` after `waited_ms`.
+    pub(crate) fn record_escalation(&mut self, id: &str, waited_ms: u64) {
+        if let Some(episode) = self.active.get_mut(id) {
+            episode.escalated_ms = episode.escalated_ms.max(waited_ms);
+            self.changed.insert(id.into());
+        }
+    }
+
+    /// Records that `group` did not reach `receiver` in full. Each beginning in the group whose
+    /// alert id `is_lost` selects becomes `instead`. Returns the ids of those alerts.
+    pub(crate) fn record_undelivered(
+        &mut self,
+        receiver: &str,
+        group: u64,
+        is_lost: impl Fn(&str) -> bool,
+        instead: Beginning,
+    ) -> Vec<Box<str>> {
+        let ids = ids_of(self.all().filter(|episode| {
+            episode.beginnings.of(receiver) == Some(Beginning::InGroup(group))
+                && is_lost(&episode.raised.id)
+        }));
+        for id in &ids {
+            if let Some(episode) = self.get_mut(id) {
+                episode.beginnings.set(receiver, instead);
+            }
+            self.changed.insert(id.clone());
+        }
+        ids
+    }
+
+    /// Makes the alerts that `receiver` has refused due again, if `is_retried` selects their id.
+    pub(crate) fn retry_refused(
+        &mut self,
+        receiver: &str,
+        mut is_retried: impl FnMut(&str) -> bool,
+    ) {
+        let ids = ids_of(self.active.values().filter(|episode| {
+            episode.beginnings.of(receiver) == Some(Beginning::Refused)
+                && is_retried(&episode.raised.id)
+        }));
+        ids.iter().for_each(|id| self.record_beginning(id, receiver, Beginning::Due));
+    }
+
+    /// The ids of the active alerts that `receiver` has, or is being sent.
+    pub(crate) fn begun_at(&self, receiver: &str) -> Vec<Box<str>> {
+        ids_of(self.active.values().filter(|episode| episode.beginnings.has_begun(receiver)))
+    }
+
+    /// Up to `max` active alerts that are due for `receiver` and not silenced, oldest first.
+    pub(crate) fn due(
+        &self,
+        receiver: &str,
+        max: usize,
+        silences: &Silences,
+        now_ms: u64,
+    ) -> Vec<(AlertMessage, Option<TraceParent>)> {
+        let is_due = |episode: &&Episode| {
+            episode.beginnings.of(receiver) == Some(Beginning::Due)
+                && !silences.cover(&episode.raised, now_ms)
+        };
+        let mut due: Vec<&Episode> = self.active.values().filter(is_due).collect();
+        due.sort_unstable_by_key(|episode| (episode.raised.timestamp_ms, &episode.raised.id));
+        due.truncate(max);
+        due.into_iter().map(|episode| (episode.current().clone(), episode.trace())).collect()
+    }
+
+    /// Shifts the start of each wait for an acknowledgement after our clock was moved by `by_ms` to
+    /// `now_ms`, so that no wait gets longer or shorter.
+    pub(crate) fn shift_waits(&mut self, by_ms: i64, now_ms: u64) {
+        for id in ids_of(self.active.values()) {
+            let Some(episode) = self.active.get_mut(&id) else { continue };
+            let shifted =
+                episode.waiting_since_ms.map(|ms| ms.saturating_add_signed(by_ms).min(now_ms));
+            if std::mem::replace(&mut episode.waiting_since_ms, shifted) != shifted {
+                self.changed.insert(id);
+            }
+        }
+    }
+
+    /// Sets [`Episode::first_host`] for the alerts of `host`, which is about to be renamed.
+    pub(crate) fn keep_first_host(&mut self, host: &HostName) {
+        let candidates = self.active.of_host(host).chain(self.held_back.values());
+        for id in ids_of(candidates.filter(|episode| episode.raised.host == *host)) {
+            if let Some(episode) = self.get_mut(&id) {
+                episode.first_host.get_or_insert_with(|| host.clone());
+            }
+        }
+    }
+
+    pub(super) fn rename_host(&mut self, host: &HostName, successor: &HostName) {
+        for mut episode in self.active.take_of_host(host) {
+            episode.rename_host(successor);
+            self.insert(episode);
+        }
+        for episode in self.held_back.values_mut().filter(|episode| episode.raised.host == *host) {
+            episode.rename_host(successor);
+            self.changed.insert(episode.raised.id.clone());
+        }
+    }
+}
+
+fn ids_of<'a>(episodes: impl Iterator<Item = &'a Episode>) -> Vec<Box<str>> {
+    episodes.map(|episode| episode.raised.id.clone()).collect()
+}
