@@ -12,7 +12,7 @@ use tokio::sync::{mpsc, watch};
 use tokio::time::{Instant, sleep};
 
 use crate::broker::{AFTER_REJECTION, Broker};
-use crate::notifications::ActiveConfig;
+use crate::notifications::{ActiveConfig, WorkerStatus};
 
 const EVERY: Duration = Duration::from_millis(SignOfLife::EVERY_MS);
 
@@ -23,7 +23,7 @@ const MIN_PAUSE: Duration = Duration::from_secs(1);
 pub(crate) struct HeartbeatPublisher {
     /// From the notifier, while it and the engine work: since when the engine knows alerts, and the
     /// status of the channels.
-    pub(crate) heartbeats: mpsc::Receiver<(u64, SignOfLife)>,
+    pub(crate) heartbeats: mpsc::Receiver<WorkerStatus>,
     /// Isolated: a login may lack the right to publish reports, and must go on with alerts.
     pub(crate) publisher: Publisher,
     pub(crate) broker: Broker,
@@ -33,15 +33,15 @@ pub(crate) struct HeartbeatPublisher {
 }
 
 impl HeartbeatPublisher {
-    /// Publishes signs until the notifier has ended or the bus is closed.
-    pub(crate) async fn publish(mut self) -> Option<()> {
+    /// Publishes heartbeats until the notifier has ended or the bus is closed.
+    pub(crate) async fn run(mut self) -> Option<()> {
         let mut is_logged = false;
-        let (mut known_since_ms, mut heartbeat) = self.heartbeats.recv().await?;
+        let mut status = self.heartbeats.recv().await?;
         let mut received_at = Instant::now();
         loop {
-            heartbeat.check_rules = self.active_config.borrow().rules.quorums();
-            heartbeat.mistakes.clone_from(&self.config_errors.borrow_and_update());
-            let message = message(known_since_ms, heartbeat.clone(), now_ms())?;
+            status.heartbeat.check_rules = self.active_config.borrow().rules.quorums();
+            status.heartbeat.mistakes.clone_from(&self.config_errors.borrow_and_update());
+            let message = message(status.clone(), now_ms())?;
             let mut pause = MIN_PAUSE;
             match self.broker.publish(&self.publisher, &message).await {
                 Ok(()) => is_logged = false,
@@ -51,37 +51,36 @@ impl HeartbeatPublisher {
                         pause = AFTER_REJECTION;
                     }
                     if !std::mem::replace(&mut is_logged, true) {
-                        tracing::warn!(
-                            %error,
-                            "the heartbeat cannot be published, so the dashboard says that \
-                             alerting is off: {error}. Allow this broker user to publish {}, and \
-                             restart an analyzer, which binds that key",
-                            Report::KEY
-                        );
+                        log_failure(&error);
                     }
                 }
             }
             sleep(pause).await;
+            let has_new_error = async {
+                self.config_errors.changed().await.is_ok() && received_at.elapsed() < EVERY
+            };
             tokio::select! {
-                next = self.heartbeats.recv() => {
-                    (known_since_ms, heartbeat) = next?;
-                    received_at = Instant::now();
-                }
-                // An error in a settings file shows at once, unless the workers have stopped.
-                true = async { self.config_errors.changed().await.is_ok() && received_at.elapsed() < EVERY } => {
-                    heartbeat.deliveries.clear();
-                }
+                next = self.heartbeats.recv() => (status, received_at) = (next?, Instant::now()),
+                // An error in a settings file is shown at once, unless the workers have stopped.
+                true = has_new_error => status.heartbeat.deliveries.clear(),
             }
         }
     }
 }
 
-/// Lists fewer targets when the message would be too large, and then the failing ones first.
-pub(crate) fn message(
-    known_since_ms: u64,
-    mut heartbeat: SignOfLife,
-    timestamp_ms: u64,
-) -> Option<Message> {
+fn log_failure(error: &PublishError) {
+    tracing::warn!(
+        %error,
+        "the heartbeat cannot be published, so the dashboard says that alerting is off: {error}. \
+         Allow this broker user to publish {}, and restart an analyzer, which binds that key",
+        Report::KEY
+    );
+}
+
+/// The report that carries a heartbeat. If it would be too large, it lists fewer channels, and
+/// keeps the failing ones.
+pub(crate) fn message(status: WorkerStatus, timestamp_ms: u64) -> Option<Message> {
+    let WorkerStatus { known_since_ms, mut heartbeat } = status;
     let topic = Topic::new(Report::KEY).ok()?;
     loop {
         let (hosts, rules, notifications) = Default::default();
@@ -117,7 +116,7 @@ mod tests {
         let (_, active_config) = watch::channel(ActiveConfig { rules, channels: None });
         tokio::spawn(
             HeartbeatPublisher { heartbeats, publisher, broker, config_errors, active_config }
-                .publish(),
+                .run(),
         );
         let mut next = async || {
             let delivery = timeout(EVERY * 9, stream.next()).await.ok()??;
@@ -126,7 +125,8 @@ mod tests {
         assert_eq!(next().await, None);
 
         let targets = vec![TargetStatus::new("phone", "ntfy")];
-        workers.send((7, SignOfLife::new(1, targets.clone()))).await.unwrap();
+        let heartbeat = SignOfLife::new(1, targets.clone());
+        workers.send(WorkerStatus { known_since_ms: 7, heartbeat }).await.unwrap();
         let ReportMessage { report, sign_of_life, .. } = next().await.unwrap();
         let heartbeat = sign_of_life.unwrap();
         assert_eq!((report.known_since_ms, heartbeat.targets), (7, targets));
@@ -144,7 +144,8 @@ mod tests {
     fn a_heartbeat_with_too_many_channels_keeps_those_that_fail() {
         let mut targets = vec![TargetStatus::new("x".repeat(64), "log"); 5_000];
         targets[4_999].failing_since_ms = Some(1);
-        let body = message(0, SignOfLife::new(1, targets), 0).unwrap().body;
+        let status = WorkerStatus { known_since_ms: 0, heartbeat: SignOfLife::new(1, targets) };
+        let body = message(status, 0).unwrap().body;
         let heartbeat = ReportMessage::decode(&body).unwrap().sign_of_life.unwrap();
         assert_eq!(heartbeat.targets[0].failing_since_ms, Some(1));
     }

@@ -21,7 +21,6 @@ pub mod filter;
 mod heartbeat;
 #[doc(hidden)]
 pub mod http;
-mod hub_certificates;
 mod json_table;
 pub mod notifications;
 mod now;

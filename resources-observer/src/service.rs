@@ -35,80 +35,80 @@ pub fn run_reloading(
     Box::pin(observe(settings, bus, stop))
 }
 
+/// Connects the engine and the notifier, and runs both until one of them ends.
 async fn observe(
     settings: ReloadingSettings,
     bus: Bus,
     stop: CancellationToken,
 ) -> Result<(), Failure> {
     let ReloadingSettings { active_config, state, dry_run } = settings;
-    // Alerts and signs of life of a dry run stay in this process.
+    // In a dry run, alerts and heartbeats stay within this process.
     let (mode, alerts_bus) = if dry_run {
         (notifications::Mode::DryRun, Bus::open(BusConfig::in_memory("dry run")))
     } else {
         (notifications::Mode::Act, bus.clone())
     };
-    // When one of the two ends, the other stops.
+    let (engine_wiring, notifier_wiring, heartbeats) =
+        connect(&active_config, &bus, &alerts_bus, dry_run);
+    let _heartbeats = AbortOnDropHandle::new(tokio::spawn(heartbeats.run()));
+    let per_config = on_each_config(active_config.clone(), bus.clone(), dry_run);
+    let _per_config = AbortOnDropHandle::new(tokio::spawn(per_config));
+
     let stop = stop.child_token();
-    let publisher = alerts_bus.isolated_publisher();
-    let broker = Broker::new(alerts_bus.link(), Some(publisher.link()));
-    let (to_notifier, from_engine) = mpsc::channel(engine_event::MAX_WAITING);
-    let (to_publish, heartbeats) = mpsc::channel(1);
-    let engine_wiring = alerts::Wiring {
-        is_dry_run: dry_run,
-        reports: publisher.clone(),
-        broker: broker.clone(),
-        to_notifier,
-    };
-    let notifier_wiring = notifications::Wiring {
-        broker: broker.clone(),
-        broker_limit: broker_limit(&bus),
-        from_engine,
-        heartbeats: to_publish,
-    };
-    let heartbeats = HeartbeatPublisher {
-        heartbeats,
-        publisher,
-        broker,
-        config_errors: mistakes(),
-        active_config: active_config.clone(),
-    };
-    let _heartbeats = AbortOnDropHandle::new(tokio::spawn(heartbeats.publish()));
-    let per_config = tokio::spawn(on_each_config(active_config.clone(), bus.clone(), dry_run));
-    let _per_config = AbortOnDropHandle::new(per_config);
-    let alerts = async {
+    let engine = async {
         let _stop_when_it_ends = stop.clone().drop_guard();
-        alerts::run_with(
-            active_config.clone(),
-            Some(engine_wiring),
-            state.clone(),
-            bus,
-            alerts_bus.clone(),
-            stop.clone(),
-        )
-        .await
+        let (config, wiring) = (active_config.clone(), Some(engine_wiring));
+        alerts::run_with(config, wiring, state.clone(), bus, alerts_bus.clone(), stop.clone()).await
     };
-    let channels = async {
+    let notifier = async {
         if stop.is_cancelled() {
             return Ok(());
         }
         let _stop_when_it_ends = stop.clone().drop_guard();
-        notifications::run_with(
-            active_config.clone(),
-            mode,
-            Some(notifier_wiring),
-            &state,
-            alerts_bus.clone(),
-            stop.clone(),
-        )
-        .await
+        let (config, wiring) = (active_config.clone(), Some(notifier_wiring));
+        notifications::run_with(config, mode, wiring, &state, alerts_bus.clone(), stop.clone())
+            .await
     };
-    // Polled in this order, so that the state of the alerts is opened first: of two observers that
-    // start with the same files, one gets both.
-    let (alerts, channels) = tokio::join!(biased; alerts, channels);
-    alerts.and(channels)
+    // The engine is polled first, so its database is opened first. If two observers start with the
+    // same files, one of them then gets both.
+    let (engine, notifier) = tokio::join!(biased; engine, notifier);
+    engine.and(notifier)
 }
 
-/// Logs the warnings about each version of the rules, and sends its heartbeat.
+/// Creates the queues that lead from the engine to the notifier, and from there to the heartbeat.
+fn connect(
+    active_config: &watch::Receiver<ActiveConfig>,
+    bus: &Bus,
+    alerts_bus: &Bus,
+    is_dry_run: bool,
+) -> (alerts::Wiring, notifications::Wiring, HeartbeatPublisher) {
+    let reports = alerts_bus.isolated_publisher();
+    let broker = Broker::new(alerts_bus.link(), Some(reports.link()));
+    let (to_notifier, from_engine) = mpsc::channel(engine_event::MAX_WAITING);
+    let (to_heartbeat, from_notifier) = mpsc::channel(1);
+    let engine = alerts::Wiring {
+        is_dry_run,
+        reports: reports.clone(),
+        broker: broker.clone(),
+        to_notifier,
+    };
+    let notifier = notifications::Wiring {
+        broker: broker.clone(),
+        broker_limit: broker_limit(bus),
+        from_engine,
+        heartbeats: to_heartbeat,
+    };
+    let heartbeat = HeartbeatPublisher {
+        heartbeats: from_notifier,
+        publisher: reports,
+        broker,
+        config_errors: mistakes(),
+        active_config: active_config.clone(),
+    };
+    (engine, notifier, heartbeat)
+}
+
+/// For each version of the rules, logs its warnings and keeps calling its heartbeat URL.
 async fn on_each_config(
     mut active_config: watch::Receiver<ActiveConfig>,
     bus: Bus,
@@ -122,14 +122,15 @@ async fn on_each_config(
         for warning in [rules.warnings(), bus_warnings, channels.warnings()].concat() {
             tracing::warn!("rules: {warning}");
         }
+        let calling = async {
+            if !is_dry_run {
+                channels.call_heartbeat_url(bus.link()).await;
+            }
+            std::future::pending::<()>().await;
+        };
         tokio::select! {
             Ok(()) = active_config.changed() => {}
-            () = async {
-                if !is_dry_run {
-                    channels.send_heartbeats(bus.link()).await;
-                }
-                std::future::pending::<()>().await;
-            } => {}
+            () = calling => {}
         }
     }
 }

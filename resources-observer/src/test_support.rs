@@ -157,8 +157,8 @@ impl SimulatedObserver {
             self.evaluator.confirm(alert.number);
         }
         messages.extend(self.notifier.publish());
-        if let Some((known_since_ms, heartbeat)) = self.notifier.take_heartbeat(time.into()) {
-            messages.extend(heartbeat::message(known_since_ms, heartbeat, time.wall_ms));
+        if let Some(status) = self.notifier.take_heartbeat(time.into()) {
+            messages.extend(heartbeat::message(status, time.wall_ms));
         }
         messages
     }

@@ -15,9 +15,10 @@ use resources_store::{Chunk, Disk, Displaced, Location, OpenError};
 use tokio::time::Instant;
 
 use self::startup::Startup;
+use super::config::Config;
 use super::delivery::{DeliveryEvent, DeliveryPool, Transport};
 use super::notifier::Notifier;
-use super::{ActiveConfig, Channels, Config};
+use super::{ActiveConfig, Channels};
 use crate::broker::BrokerState;
 use crate::engine_event::{ALERT_DELAY, EngineEvent, EngineStatus, MAX_WAITING, Outlook, Traced};
 use crate::now::Now;
@@ -47,6 +48,15 @@ pub(super) struct HubHealth<'a> {
     pub(super) disk: Option<Disk>,
     /// What is wrong with the hub's certificates.
     pub(super) certificates: Option<&'a str>,
+}
+
+/// The part of a heartbeat that comes from the two workers.
+#[derive(Debug, Clone)]
+pub(crate) struct WorkerStatus {
+    /// See [`EngineStatus::known_since_ms`].
+    pub(crate) known_since_ms: u64,
+    /// The status of each channel, and the latest deliveries.
+    pub(crate) heartbeat: SignOfLife,
 }
 
 /// Decides who is notified, stores that, and then has the notifications delivered.
@@ -245,12 +255,11 @@ impl<T: Transport> Dispatcher<T> {
         self.is_heartbeat_due && self.engine.as_ref().is_some_and(works)
     }
 
-    /// Since when the engine knows alerts, and the notifier's part of the heartbeat.
-    pub(super) fn take_heartbeat(&mut self) -> (u64, SignOfLife) {
+    pub(super) fn take_heartbeat(&mut self) -> WorkerStatus {
         let known_since_ms = self.engine.as_ref().map_or(0, |(status, _)| status.known_since_ms);
         let heartbeat = self.notifier.take_heartbeat();
         self.is_heartbeat_due = self.notifier.take_status_change();
-        (known_since_ms, heartbeat)
+        WorkerStatus { known_since_ms, heartbeat }
     }
 
     pub(super) const fn displaced(&self) -> Option<&Displaced> {

@@ -8,140 +8,137 @@ use resources_core::contract::{Alert, AlertKind, AlertMessage, HostName, Labels,
 use resources_model::alert_subject::{checks_host, hub_host};
 use resources_rules::{HostRules, Rules};
 
-use super::Channels;
 use super::config::{Channel, Config, PERIODS};
 use super::notification::example_alert;
 use super::outbox::{Limits, Rate};
 use super::route::{Route, Target, as_cleared, end_targets, targets};
+use super::warnings::unreachable_routes;
 
-impl Channels {
-    /// Each reaction and each route in words; nothing when there is none.
-    #[must_use]
-    pub fn explain(&self) -> String {
-        let Config { channels, routes, .. } = &*self.0;
-        let mut text = String::new();
-        if !channels.is_empty() {
-            text.push_str("\nReactions:\n");
-        }
-        for (index, channel) in channels.iter().enumerate() {
-            // Writing to a string cannot fail.
-            writeln!(text, "  {:<10} {}", channel.name, describe(channel)).ok();
-            if !self.0.is_used(index) {
-                writeln!(text, "  {:<10} never used: no [[route]] leads to it", "").ok();
-            }
-        }
-        if let Some(heartbeat) = &self.0.heartbeat {
-            let (server, every) = (heartbeat.endpoint.server(), format_duration(heartbeat.every));
-            writeln!(text, "\nHeartbeat to {server} every {every}").ok();
-        }
-        if !routes.is_empty() {
-            text.push_str("\nRoutes, in this order:\n");
-        }
-        for route in routes {
-            writeln!(text, "  {}", self.describe_route(route)).ok();
-        }
-        text.extend(self.unreachable_routes().map(|warning| format!("\nWarning: {warning}\n")));
-        text
+/// Each reaction and each route in words; nothing when there is none.
+pub(super) fn describe_all(config: &Config) -> String {
+    let Config { channels, routes, .. } = config;
+    let mut text = String::new();
+    if !channels.is_empty() {
+        text.push_str("\nReactions:\n");
     }
+    for (index, channel) in channels.iter().enumerate() {
+        // Writing to a string cannot fail.
+        writeln!(text, "  {:<10} {}", channel.name, describe_channel(channel)).ok();
+        if !config.is_used(index) {
+            writeln!(text, "  {:<10} never used: no [[route]] leads to it", "").ok();
+        }
+    }
+    if let Some(heartbeat) = &config.heartbeat {
+        let (server, every) = (heartbeat.endpoint.server(), format_duration(heartbeat.every));
+        writeln!(text, "\nHeartbeat to {server} every {every}").ok();
+    }
+    if !routes.is_empty() {
+        text.push_str("\nRoutes, in this order:\n");
+    }
+    for route in routes {
+        writeln!(text, "  {}", describe_route(config, route)).ok();
+    }
+    text.extend(unreachable_routes(config).map(|warning| format!("\nWarning: {warning}\n")));
+    text
+}
 
-    fn describe_route(&self, route: &Route) -> String {
-        let filter = if route.filter.takes_everything() {
-            "every alert goes".to_owned()
-        } else {
-            format!("alerts with {} go", route.filter)
-        };
-        let to: Vec<&str> = route.to.iter().map(|index| &*self.0.channels[*index].name).collect();
-        let stop = if route.stop { "; later routes are skipped" } else { "" };
+fn describe_route(config: &Config, route: &Route) -> String {
+    let filter = if route.filter.takes_everything() {
+        "every alert goes".to_owned()
+    } else {
+        format!("alerts with {} go", route.filter)
+    };
+    let to: Vec<&str> = route.to.iter().map(|index| config.channels[*index].name).collect();
+    let stop = if route.stop { "; later routes are skipped" } else { "" };
+    format!(
+        "{filter} to {}, {}{stop}",
+        to.join(", "),
+        describe_wait(route.after_ms, route.usual_group_ms())
+    )
+}
+
+/// Which reactions notify of each kind of alert that `rules` can raise for `host`.
+pub(super) fn describe_host(
+    config: &Config,
+    host: &HostName,
+    labels: &Labels,
+    rules: &Rules,
+) -> String {
+    if config.channels.is_empty() {
+        return String::new();
+    }
+    let shown = |RuleText { name, text, .. }: &RuleText| {
+        format!("  {name:<10} {}\n", text.replace('\n', "\n               "))
+    };
+    let lines = lines_of_host(config, host, labels, &rules.for_host(host, labels));
+    let mut text = format!("\nNotifications about {host}:\n");
+    text.extend(lines.iter().map(shown));
+    text += "\nNotifications when no samples arrive from any host:\n";
+    text += &shown(&describe_alert(
+        config,
+        "pipeline",
+        &example_alert(&hub_host(), AlertKind::Pipeline, None).into(),
+    ));
+    text += "\nNotifications about checks:\n";
+    let down = example_alert(&checks_host(), AlertKind::Failed, Some("check:example"));
+    let resource = Some("certificate:example".into());
+    let certificate = Alert { resource, level: Some(Level::Medium), ..down.clone() };
+    text += &shown(&describe_alert(config, "check", &down.into()));
+    text += &shown(&describe_alert(config, "certificate", &certificate.into()));
+    text
+}
+
+/// A line for each kind of alert that `rules` can raise; none when there is no reaction.
+pub(super) fn lines_of_host(
+    config: &Config,
+    host: &HostName,
+    labels: &Labels,
+    rules: &HostRules,
+) -> Vec<RuleText> {
+    if config.channels.is_empty() {
+        return Vec::new();
+    }
+    let line = |(name, kind, resource): (String, _, Option<String>)| {
+        let mut alert = AlertMessage::from(example_alert(host, kind, resource.as_deref()));
+        alert.labels = Some(labels.clone().into());
+        describe_alert(config, &name, &alert)
+    };
+    rules.examples().into_iter().map(line).collect()
+}
+
+/// Which reactions notify when `alert` is raised, and where that differs, of reminders and when
+/// it is cleared.
+fn describe_alert(config: &Config, name: &str, alert: &AlertMessage) -> RuleText {
+    let routes = &config.routes;
+    let raised = targets(routes, alert, None);
+    let mut reminder = alert.clone();
+    reminder.repeat = Some(1);
+    let reminders = targets(routes, &reminder, None);
+    let mut ends = targets(routes, &as_cleared(alert), Some(alert));
+    for target in end_targets(routes, &reminder, &reminders) {
+        if !ends.iter().any(|known| known.channel == target.channel) {
+            ends.push(target);
+        }
+    }
+    let mut text = describe_targets(config, &raised);
+    for (when, targets) in [("reminders", reminders), ("when cleared", ends)] {
+        if targets != raised {
+            text += &format!("\n{when}: {}", describe_targets(config, &targets));
+        }
+    }
+    RuleText::new(name, text)
+}
+
+fn describe_targets(config: &Config, targets: &[Target]) -> String {
+    let describe_channel = |target: &Target| {
+        let Channel { name, limits, .. } = &config.channels[target.channel];
         format!(
-            "{filter} to {}, {}{stop}",
-            to.join(", "),
-            describe_wait(route.after_ms, route.usual_group_ms())
+            "{name}, {}",
+            describe_wait(target.after_ms, if limits.per_alert { 0 } else { target.group_ms })
         )
-    }
-
-    /// Which reactions notify of each kind of alert for `host`, by the default rules.
-    #[must_use]
-    pub fn explain_host(&self, host: &HostName) -> String {
-        self.explain_host_with(host, &Labels::default(), &Rules::default())
-    }
-
-    /// Which reactions notify of each kind of alert that `rules` can raise for `host`.
-    #[must_use]
-    pub fn explain_host_with(&self, host: &HostName, labels: &Labels, rules: &Rules) -> String {
-        if self.0.channels.is_empty() {
-            return String::new();
-        }
-        let shown = |RuleText { name, text, .. }: &RuleText| {
-            format!("  {name:<10} {}\n", text.replace('\n', "\n               "))
-        };
-        let lines = self.lines_of_host(host, labels, &rules.for_host(host, labels));
-        let mut text = format!("\nNotifications about {host}:\n");
-        text.extend(lines.iter().map(shown));
-        text += "\nNotifications when no samples arrive from any host:\n";
-        text += &shown(
-            &self.line("pipeline", &example_alert(&hub_host(), AlertKind::Pipeline, None).into()),
-        );
-        text += "\nNotifications about checks:\n";
-        let down = example_alert(&checks_host(), AlertKind::Failed, Some("check:example"));
-        let resource = Some("certificate:example".into());
-        let certificate = Alert { resource, level: Some(Level::Medium), ..down.clone() };
-        text += &shown(&self.line("check", &down.into()));
-        text += &shown(&self.line("certificate", &certificate.into()));
-        text
-    }
-
-    /// A line for each kind of alert that `rules` can raise; none when there is no reaction.
-    pub(crate) fn lines_of_host(
-        &self,
-        host: &HostName,
-        labels: &Labels,
-        rules: &HostRules,
-    ) -> Vec<RuleText> {
-        if self.0.channels.is_empty() {
-            return Vec::new();
-        }
-        let line = |(name, kind, resource): (String, _, Option<String>)| {
-            let mut alert = AlertMessage::from(example_alert(host, kind, resource.as_deref()));
-            alert.labels = Some(labels.clone().into());
-            self.line(&name, &alert)
-        };
-        rules.examples().into_iter().map(line).collect()
-    }
-
-    /// Which reactions notify when `alert` is raised, and where that differs, of reminders and when
-    /// it is cleared.
-    fn line(&self, name: &str, alert: &AlertMessage) -> RuleText {
-        let routes = &self.0.routes;
-        let raised = targets(routes, alert, None);
-        let mut reminder = alert.clone();
-        reminder.repeat = Some(1);
-        let reminders = targets(routes, &reminder, None);
-        let mut ends = targets(routes, &as_cleared(alert), Some(alert));
-        for target in end_targets(routes, &reminder, &reminders) {
-            if !ends.iter().any(|known| known.channel == target.channel) {
-                ends.push(target);
-            }
-        }
-        let mut text = self.describe_targets(&raised);
-        for (when, targets) in [("reminders", reminders), ("when cleared", ends)] {
-            if targets != raised {
-                text += &format!("\n{when}: {}", self.describe_targets(&targets));
-            }
-        }
-        RuleText::new(name, text)
-    }
-
-    fn describe_targets(&self, targets: &[Target]) -> String {
-        let describe = |target: &Target| {
-            let Channel { name, limits, .. } = &self.0.channels[target.channel];
-            format!(
-                "{name}, {}",
-                describe_wait(target.after_ms, if limits.per_alert { 0 } else { target.group_ms })
-            )
-        };
-        let targets: Vec<String> = targets.iter().map(describe).collect();
-        if targets.is_empty() { "nobody".to_owned() } else { targets.join("; ") }
-    }
+    };
+    let targets: Vec<String> = targets.iter().map(describe_channel).collect();
+    if targets.is_empty() { "nobody".to_owned() } else { targets.join("; ") }
 }
 
 fn describe_wait(after_ms: u64, group_ms: u64) -> String {
@@ -155,7 +152,7 @@ fn describe_wait(after_ms: u64, group_ms: u64) -> String {
     }
 }
 
-fn describe(channel: &Channel) -> String {
+fn describe_channel(channel: &Channel) -> String {
     let Channel { sender, limits: Limits { rate, parallel, listed, per_alert }, retry_for, .. } =
         channel;
     let rate = rate.map_or_else(String::new, |Rate { count, period_ms }| {

@@ -15,14 +15,15 @@ use tokio::time::sleep_until;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::AbortOnDropHandle;
 
+use super::config::Config;
 use super::delivery::{DeliveryEvent, DeliveryPool, Network};
-use super::dispatcher::{Dispatcher, HubHealth};
+use super::dispatcher::{Dispatcher, HubHealth, WorkerStatus};
+use super::hub_certificates::HubCertificates;
 use super::outbox::MAX_PARALLEL;
 use super::sender::FAILED;
-use super::{ActiveConfig, Channels, Config, Mode};
+use super::{ActiveConfig, Channels, Mode};
 use crate::broker::{Broker, publish_until_accepted};
 use crate::engine_event::EngineEvent;
-use crate::hub_certificates::HubCertificates;
 use crate::now::Now;
 use crate::state_writer::StateWriter;
 
@@ -34,7 +35,7 @@ pub(crate) struct Wiring {
     pub(crate) broker_limit: u64,
     pub(crate) from_engine: mpsc::Receiver<EngineEvent>,
     /// Takes since when the engine knows alerts, and the notifier's part of a heartbeat.
-    pub(crate) heartbeats: mpsc::Sender<(u64, SignOfLife)>,
+    pub(crate) heartbeats: mpsc::Sender<WorkerStatus>,
 }
 
 /// Reacts to the alerts of `bus` until `stop` or until the bus is closed. The state is stored
@@ -134,18 +135,19 @@ async fn first_config(
             return (rules, config);
         }
         tokio::select! {
-            Ok(()) = active_config.changed() => {}
-            // Alerts are read from the stream later.
-            Some(event) = wiring.from_engine.recv() => {
-                if let EngineEvent::Status { status, .. } = event
-                    && status.is_reading
-                {
-                    let heartbeat = SignOfLife::new(SignOfLife::EVERY_MS, Vec::new());
-                    wiring.heartbeats.try_send((status.known_since_ms, heartbeat)).ok();
+                    Ok(()) = active_config.changed() => {}
+                    // Alerts are read from the stream later.
+                    Some(event) = wiring.from_engine.recv() => {
+                        if let EngineEvent::Status { status, .. } = event
+                            && status.is_reading
+                        {
+                            let heartbeat = SignOfLife::new(SignOfLife::EVERY_MS, Vec::new());
+                            let known_since_ms = status.known_since_ms;
+        wiring.heartbeats.try_send(WorkerStatus { known_since_ms, heartbeat }).ok();
+                        }
+                    }
+                    else => std::future::pending().await,
                 }
-            }
-            else => std::future::pending().await,
-        }
     }
 }
 

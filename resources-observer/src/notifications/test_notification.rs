@@ -1,5 +1,6 @@
 //! Sends an example alert through one reaction, for `test-reaction` and for the page's Test.
 
+use std::sync::Arc;
 use std::time::Duration;
 
 use resources_core::bus::{Bus, BusConfig, Publisher};
@@ -7,8 +8,7 @@ use resources_core::editing::Trial;
 use resources_core::service::{Failure, now_ms};
 use tokio::time::timeout;
 
-use super::Channels;
-use super::config::{Channel, position};
+use super::config::{Channel, Config, position};
 use super::notification::Notification;
 use super::sender::{FailureKind, SendError, Sender, Sent};
 
@@ -18,77 +18,74 @@ const TEST_TIMEOUT: Duration = Duration::from_secs(11);
 /// What was sent, without secrets, and how that went.
 type Attempt = (String, Result<Sent, SendError>);
 
-impl Channels {
-    /// Sends an example alert through one reaction, once and now, and says what was sent and
-    /// answered. A service that opens an incident is sent its end, too.
-    ///
-    /// # Errors
-    /// When there is no such reaction, or the attempt failed for any of its receivers.
-    pub async fn test(&self, name: &str, publisher: &Publisher) -> Result<String, Failure> {
-        let index = position(&self.0.channels, name).map_err(Failure::settings)?;
-        let target = self.0.channels[index].sender.target();
-        let (mut lines, mut failures) = (Vec::new(), Vec::new());
-        for (shown, outcome) in self.send_example(index, publisher).await {
-            let sent = format!("  sent: {}", shown.replace('\n', "\n        "));
-            match outcome {
-                Ok(Sent { how, response, .. }) => {
-                    lines.extend([how, sent]);
-                    lines.extend((!response.is_empty()).then(|| format!("  response: {response}")));
-                }
-                Err(error) => failures.extend([format!("{target} failed: {error}"), sent]),
+/// Returns a text that shows what was sent, and the response or the error.
+pub(super) async fn for_operator(
+    config: &Config,
+    name: &str,
+    publisher: &Publisher,
+) -> Result<String, Failure> {
+    let index = position(&config.channels, name).map_err(Failure::settings)?;
+    let target = config.channels[index].sender.target();
+    let (mut lines, mut failures) = (Vec::new(), Vec::new());
+    for (shown, outcome) in send_example(config, index, publisher).await {
+        let sent = format!("  sent: {}", shown.replace('\n', "\n        "));
+        match outcome {
+            Ok(Sent { how, response, .. }) => {
+                lines.extend([how, sent]);
+                lines.extend((!response.is_empty()).then(|| format!("  response: {response}")));
             }
+            Err(error) => failures.extend([format!("{target} failed: {error}"), sent]),
         }
-        let has_failed = !failures.is_empty();
-        let text = [failures, lines].concat().join("\n");
-        if has_failed { Err(Failure::failed(text)) } else { Ok(text) }
     }
+    let has_failed = !failures.is_empty();
+    let text = [failures, lines].concat().join("\n");
+    if has_failed { Err(Failure::failed(text)) } else { Ok(text) }
+}
 
-    /// The same for the page, which gets no text of an answer, and starts no program.
-    pub(crate) fn trial(self, name: &str) -> Result<Trial, &'static str> {
-        let index = position(&self.0.channels, name);
-        let index = index.map_err(|_| "there is no notification of this name")?;
-        let success = match self.0.channels[index].sender {
-            Sender::Exec(_) | Sender::Publish(_) => {
-                return Err("the dashboard cannot run a program or publish a message; use \
-                            `resources observer test-reaction` on the hub");
-            }
-            Sender::Log => "it is in the log",
-            _ => "the server accepted it",
+/// The same for the page, which gets no text of an answer, and starts no program.
+pub(super) fn for_dashboard(config: Arc<Config>, name: &str) -> Result<Trial, &'static str> {
+    let index = position(&config.channels, name);
+    let index = index.map_err(|_| "there is no notification of this name")?;
+    let success = match config.channels[index].sender {
+        Sender::Exec(_) | Sender::Publish(_) => {
+            return Err("the dashboard cannot run a program or publish a message; use \
+                        `resources observer test-reaction` on the hub");
+        }
+        Sender::Log => "it is in the log",
+        _ => "the server accepted it",
+    };
+    Ok(Box::pin(async move {
+        // Only `publish` would use it.
+        let bus = Bus::open(BusConfig::in_memory("trial"));
+        let publisher = bus.isolated_publisher();
+        let error = match timeout(TEST_TIMEOUT, send_example(&config, index, &publisher)).await {
+            Ok(attempts) => attempts.into_iter().find_map(|(_, outcome)| outcome.err()),
+            Err(elapsed) => Some(SendError::temporary(FailureKind::Timeout, elapsed)),
         };
-        Ok(Box::pin(async move {
-            // Only `publish` would use it.
-            let bus = Bus::open(BusConfig::in_memory("trial"));
-            let publisher = bus.isolated_publisher();
-            let error = match timeout(TEST_TIMEOUT, self.send_example(index, &publisher)).await {
-                Ok(attempts) => attempts.into_iter().find_map(|(_, outcome)| outcome.err()),
-                Err(elapsed) => Some(SendError::temporary(FailureKind::Timeout, elapsed)),
-            };
-            error.map_or_else(|| Ok(success.to_owned()), |error| Err(error.kind.short_reason()))
-        }))
-    }
+        error.map_or_else(|| Ok(success.to_owned()), |error| Err(error.kind.short_reason()))
+    }))
+}
 
-    async fn send_example(&self, index: usize, publisher: &Publisher) -> Vec<Attempt> {
-        let Channel { name, sender, limits, .. } = &self.0.channels[index];
-        let dashboard_url = self.0.dashboard_url.as_ref();
-        let mut notifications = vec![Notification::example(name, now_ms(), dashboard_url, false)];
-        if limits.per_alert {
-            notifications.push(notifications[0].cleared(dashboard_url));
-        }
-        let receivers = self.0.receivers.iter().filter(|receiver| receiver.channel == index);
-        let addresses: Vec<usize> = receivers.map(|receiver| receiver.address).collect();
-        let mut attempts = Vec::new();
-        for address in addresses {
-            for notification in &notifications {
-                let notification =
-                    self.0.for_attempt(notification, now_ms()).into_test(dashboard_url);
-                let outcome = sender.send(&notification, address, publisher).await;
-                let has_failed = outcome.is_err();
-                attempts.push((sender.shown(&notification), outcome));
-                if has_failed {
-                    break;
-                }
+async fn send_example(config: &Config, index: usize, publisher: &Publisher) -> Vec<Attempt> {
+    let Channel { name, sender, limits, .. } = &config.channels[index];
+    let dashboard_url = config.dashboard_url.as_ref();
+    let mut notifications = vec![Notification::example(name, now_ms(), dashboard_url, false)];
+    if limits.per_alert {
+        notifications.push(notifications[0].cleared(dashboard_url));
+    }
+    let receivers = config.receivers.iter().filter(|receiver| receiver.channel == index);
+    let addresses: Vec<usize> = receivers.map(|receiver| receiver.address).collect();
+    let mut attempts = Vec::new();
+    for address in addresses {
+        for notification in &notifications {
+            let notification = config.for_attempt(notification, now_ms()).into_test(dashboard_url);
+            let outcome = sender.send(&notification, address, publisher).await;
+            let has_failed = outcome.is_err();
+            attempts.push((sender.shown(&notification), outcome));
+            if has_failed {
+                break;
             }
         }
-        attempts
     }
+    attempts
 }

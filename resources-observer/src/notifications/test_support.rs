@@ -5,7 +5,7 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use resources_core::bus::{Bus, BusConfig, Message, Publisher, Start};
-use resources_core::contract::{AlertMessage, SignOfLife};
+use resources_core::contract::AlertMessage;
 use resources_service::lock;
 use resources_store::{Chunk, Disk, Location, OpenError};
 use tokio::runtime::{Builder, Runtime};
@@ -14,7 +14,7 @@ use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
 
 use super::delivery::{DeliveryEvent, DeliveryPool, Transport};
-use super::dispatcher::{Dispatcher, HubHealth, MAX_SLEEP};
+use super::dispatcher::{Dispatcher, HubHealth, MAX_SLEEP, WorkerStatus};
 use super::notification::Notification;
 use super::outbox::MAX_PARALLEL;
 use super::sender::{ConnectFailure, FailureKind, SendError, Sender, Sent};
@@ -158,7 +158,7 @@ impl SimulatedNotifier {
         messages
     }
 
-    pub(crate) fn take_heartbeat(&mut self, now: Now) -> Option<(u64, SignOfLife)> {
+    pub(crate) fn take_heartbeat(&mut self, now: Now) -> Option<WorkerStatus> {
         self.dispatcher.has_heartbeat(now).then(|| self.dispatcher.take_heartbeat())
     }
 

@@ -1,44 +1,39 @@
 //! Reactions and routes that can never notify anybody.
 
 use super::config::Config;
+use super::job_tokens;
 use super::route::Route;
-use super::{Channels, job_tokens};
 
-impl Channels {
-    /// One line for each route that no alert reaches.
-    pub(super) fn unreachable_routes(&self) -> impl Iterator<Item = String> {
-        let Config { channels, routes, .. } = &*self.0;
-        // The routes of the page stand in front and never stop. The numbers are those of the file.
-        let is_from_dashboard =
-            |route: &&Route| route.to.iter().all(|to| channels[*to].is_from_dashboard);
-        let routes = &routes[routes.iter().take_while(is_from_dashboard).count()..];
-        let last = routes
-            .iter()
-            .position(|route| route.stop && route.after_ms == 0 && route.filter.takes_everything());
-        let reached = last.map_or(routes.len(), |at| at + 1);
-        (reached + 1..=routes.len()).map(move |number| {
-            format!("[[route]] {number} is never reached, as route {reached} takes every alert and stops; move it up")
-        })
-    }
+/// One line for each route that no alert reaches.
+pub(super) fn unreachable_routes(config: &Config) -> impl Iterator<Item = String> {
+    let Config { channels, routes, .. } = config;
+    // The routes of the page stand in front and never stop. The numbers are those of the file.
+    let is_from_dashboard =
+        |route: &&Route| route.to.iter().all(|to| channels[*to].is_from_dashboard);
+    let routes = &routes[routes.iter().take_while(is_from_dashboard).count()..];
+    let last = routes
+        .iter()
+        .position(|route| route.stop && route.after_ms == 0 && route.filter.takes_everything());
+    let reached = last.map_or(routes.len(), |at| at + 1);
+    (reached + 1..=routes.len()).map(move |number| {
+        format!("[[route]] {number} is never reached, as route {reached} takes every alert and stops; move it up")
+    })
+}
 
-    /// The same, and one line for each reaction without a route and for each token that jobs share.
-    pub(crate) fn warnings(&self) -> Vec<String> {
-        let channels = &self.0.channels;
-        let is_unused = |(index, _): &(usize, _)| !self.0.is_used(*index);
-        let unused = channels.iter().enumerate().filter(is_unused).map(|(_, channel)| {
-            let name = &channel.name;
-            format!("[reaction.{name}] is never used; add a [[route]] with to = [\"{name}\"]")
-        });
-        unused
-            .chain(self.unreachable_routes())
-            .chain(job_tokens::shared(&self.0.job_tokens))
-            .collect()
-    }
+/// The same, and one line for each reaction without a route and for each token that jobs share.
+pub(super) fn all(config: &Config) -> Vec<String> {
+    let channels = &config.channels;
+    let is_unused = |(index, _): &(usize, _)| !config.is_used(*index);
+    let unused = channels.iter().enumerate().filter(is_unused).map(|(_, channel)| {
+        let name = &channel.name;
+        format!("[reaction.{name}] is never used; add a [[route]] with to = [\"{name}\"]")
+    });
+    unused.chain(unreachable_routes(config)).chain(job_tokens::shared(&config.job_tokens)).collect()
 }
 
 #[cfg(test)]
 mod tests {
-    use super::*;
+    use crate::notifications::Channels;
 
     #[test]
     fn an_unused_channel_and_a_route_behind_a_stop_are_warnings() {

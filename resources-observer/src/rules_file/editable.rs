@@ -99,7 +99,7 @@ impl Editable for RulesFile {
     }
 
     fn trial(&self, settings: ActiveConfig, name: &str) -> Result<Trial, Refusal> {
-        let trial = settings.channels.unwrap_or_default().trial(name);
+        let trial = settings.channels.unwrap_or_default().test_for_dashboard(name);
         trial.map_err(|reason| Refusal::at(&["reaction", name], reason))
     }
 }

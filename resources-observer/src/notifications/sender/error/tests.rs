@@ -17,7 +17,7 @@ fn closed_port() -> (TcpSocket, SocketAddr) {
 /// The reason that the dashboard shows for a failed test of the channel with these `keys`.
 async fn reported_reason(keys: &str) -> String {
     let channels = Channels::parse("r.toml", &format!("[reaction.a]\n{keys}")).unwrap();
-    channels.trial("a").unwrap().await.unwrap_err()
+    channels.test_for_dashboard("a").unwrap().await.unwrap_err()
 }
 
 #[tokio::test]

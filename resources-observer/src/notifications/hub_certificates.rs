@@ -11,7 +11,7 @@ const READ_EVERY_MS: u64 = 60_000;
 
 /// Follows the list of the certificates that the hub has issued.
 #[derive(Debug)]
-pub(crate) struct HubCertificates {
+pub(super) struct HubCertificates {
     file: PathBuf,
     read_ms: Option<u64>,
     problem: Option<String>,
@@ -19,12 +19,12 @@ pub(crate) struct HubCertificates {
 
 impl HubCertificates {
     /// A host that is no hub lacks the `file`.
-    pub(crate) fn new(file: impl Into<PathBuf>) -> Self {
+    pub(super) fn new(file: impl Into<PathBuf>) -> Self {
         Self { file: file.into(), read_ms: None, problem: None }
     }
 
     /// When the first one expires and what to do, if its renewal is overdue.
-    pub(crate) fn problem(&mut self, now_ms: u64) -> Option<&str> {
+    pub(super) fn problem(&mut self, now_ms: u64) -> Option<&str> {
         if self.read_ms.is_none_or(|read_ms| read_ms.abs_diff(now_ms) >= READ_EVERY_MS) {
             self.read_ms = Some(now_ms);
             let pem = std::fs::read(&self.file).unwrap_or_default();
