@@ -48,7 +48,7 @@ impl Config {
     pub(super) fn for_attempt(&self, notification: &Notification, now_ms: u64) -> Notification {
         let timed = notification
             .for_attempt(Clock { zone: self.zone.clone(), now_ms })
-            .linked(self.dashboard_url.as_ref());
+            .with_link_updated(self.dashboard_url.as_ref());
         let asks = |channel: &Channel| channel.name == timed.channel && channel.has_log_lines;
         if self.channels.iter().any(asks) { timed } else { timed.without_log_lines() }
     }

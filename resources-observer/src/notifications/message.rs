@@ -46,7 +46,7 @@ fn fitting<E: From<String>>(
             format!("it has {bytes} bytes without any alert, more than {MAX_BODY_BYTES}")
         })?;
         listed = fewer.min(listed * MAX_BODY_BYTES / bytes);
-        body = write(&notification.listing(listed))?;
+        body = write(&notification.truncated_to(listed))?;
     }
     Ok(body)
 }
@@ -68,7 +68,7 @@ mod tests {
         let read: Notification = serde_json::from_str(&body).unwrap();
         assert_eq!(read.alerts.len() as u64 + read.truncated.unwrap(), 1_005);
         assert_eq!(read.id, notification.id);
-        let small = notification.listing(3);
+        let small = notification.truncated_to(3);
         assert_eq!(fitting(&small, as_json), as_json(&small));
         let error = fitting::<String>(&small, |_| Ok("x".repeat(MAX_BODY_BYTES + 1))).unwrap_err();
         assert!(error.contains("without any alert"), "{error}");

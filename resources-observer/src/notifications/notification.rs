@@ -1,24 +1,33 @@
 //! A notification: one or more alerts, as they are sent by a reaction.
 
+mod listed;
 mod text;
-mod urgency;
 
+use std::collections::BTreeSet;
 use std::ops::Range;
 
 use resources_core::contract::{
-    Alert, AlertDelivery, AlertKind, AlertMessage, AlertState, EndReason, Figure, HostName, Level,
-    LogLines, TraceParent,
+    Alert, AlertKind, AlertMessage, AlertState, EndReason, Figure, HostName, Level, LogLines,
+    TraceParent,
 };
 use resources_core::text::without_direction_marks;
+use resources_model::alert_text::{duration, title};
 use serde::{Deserialize, Serialize};
 use url::Url;
 
+pub(super) use self::listed::ListedAlert;
+use self::listed::{last_messages, leading};
 pub(super) use self::text::Clock;
-use self::urgency::{SharedFlag, leading};
+use self::text::{add_explanation, line_of, line_without_delay};
 use super::summary::Summary;
 
 /// Version of the fields of a [`Notification`].
 const VERSION: u32 = 1;
+
+const TEST_TITLE: &str = "Test notification from Resources";
+
+/// Most characters of a title. Pushover refuses over 250, and counts some twice.
+const MAX_TITLE_CHARACTERS: usize = 100;
 
 /// One or more alerts, as web hooks and programs get them.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
@@ -50,60 +59,6 @@ pub(super) struct Notification {
     /// For its texts; set for each attempt.
     #[serde(skip)]
     pub(super) clock: Clock,
-}
-
-/// An alert of the list.
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
-pub(super) struct ListedAlert {
-    #[serde(flatten)]
-    pub(super) alert: AlertMessage,
-    /// The step of its own trace that it follows from.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    traceparent: Option<Box<str>>,
-    /// The `after` of the route by which it is escalated.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub(super) unacknowledged_ms: Option<u64>,
-    /// In an end: whether only an outage of a recurring alert is over.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub(super) stays_open: bool,
-    /// The name under which the alert was raised, if its host was renamed since and Alertmanager needs that.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub(super) first_host: Option<HostName>,
-    /// Whether its problem has ended while the notification was being sent.
-    #[serde(skip)]
-    pub(super) is_over: SharedFlag,
-    /// See [`Target::is_flexible`](super::route::Target::is_flexible).
-    #[serde(skip)]
-    pub(super) is_flexible: bool,
-    /// Whether it is only sent because the service needs open alerts regularly.
-    #[serde(skip)]
-    pub(super) is_refresh: bool,
-}
-
-impl ListedAlert {
-    pub(super) fn new(alert: impl Into<AlertMessage>, trace: Option<TraceParent>) -> Self {
-        Self {
-            alert: alert.into(),
-            traceparent: trace.map(|trace| trace.to_string().into()),
-            unacknowledged_ms: None,
-            stays_open: false,
-            first_host: None,
-            is_over: SharedFlag::default(),
-            is_flexible: false,
-            is_refresh: false,
-        }
-    }
-
-    pub(super) fn trace(&self) -> Option<TraceParent> {
-        self.traceparent.as_deref().and_then(|trace| trace.parse().ok())
-    }
-
-    /// The record of its delivery through `channel`.
-    pub(super) fn delivery(&self, channel: &str, at_ms: u64, has_failed: bool) -> AlertDelivery {
-        let mut delivery = AlertDelivery::new(&self.alert, channel, at_ms, has_failed);
-        delivery.unacknowledged_ms = self.unacknowledged_ms;
-        delivery
-    }
 }
 
 /// What a notification means as a whole, which decides its colour.
@@ -210,10 +165,70 @@ impl Notification {
         }
     }
 
+    /// Whether anything in it is wrong now. An alert that is only counted may be.
+    pub(super) fn is_alarm(&self) -> bool {
+        let raised = self.alerts.iter().filter(|listed| listed.alert.state == AlertState::Raised);
+        self.group.raised > raised.count() as u64
+            || last_messages(&self.alerts).into_iter().any(ListedAlert::is_current_problem)
+    }
+
     /// How many listed alerts ended for such a reason.
     fn ends(&self, is_wanted: impl Fn(EndReason) -> bool) -> u64 {
         self.alerts.iter().filter(|one| one.alert.end_reason().is_some_and(&is_wanted)).count()
             as u64
+    }
+
+    /// Everything in one line: the alert, or the title if there are several.
+    pub(super) fn subject(&self) -> String {
+        match (&*self.alerts, self.group.count) {
+            ([only], 1) if !self.test => line_of(&only.alert, &self.clock),
+            _ => self.title(),
+        }
+    }
+
+    /// The leading alert's thing and trouble, and how many others there are.
+    pub(super) fn title(&self) -> String {
+        let first = match (&self.summary, leading(&self.alerts)) {
+            _ if self.test => return TEST_TITLE.to_owned(),
+            (Some(summary), _) => return summary.title.clone(),
+            (None, None) => return format!("{} alerts", self.group.count),
+            (None, Some(first)) => first,
+        };
+        let mut title = title(first);
+        if let Some((end, _)) = title.char_indices().nth(MAX_TITLE_CHARACTERS) {
+            title.replace_range(end.., "…");
+        }
+        let listed: BTreeSet<&str> = self.alerts.iter().map(|listed| &*listed.alert.id).collect();
+        match listed.len() as u64 - 1 + self.truncated.unwrap_or(0) {
+            0 => title,
+            others => format!("{title} (+{others} more)"),
+        }
+    }
+
+    /// The lines of each listed alert, and how many more there are.
+    pub(super) fn lines(&self, shows_delay: bool) -> Vec<String> {
+        let line = if shows_delay { line_of } else { line_without_delay };
+        let mut lines = self.summary.as_ref().map(|it| it.lines.clone()).unwrap_or_default();
+        for ListedAlert { alert, unacknowledged_ms, .. } in &self.alerts {
+            let test = if self.test { "This is a test, not a real alert: " } else { "" };
+            lines.push(test.to_owned() + &line(alert, &self.clock));
+            lines.extend(
+                unacknowledged_ms
+                    .map(|ms| format!("Nobody has acknowledged this for {}.", duration(ms))),
+            );
+            if alert.end_reason().is_none() {
+                add_explanation(&mut lines, alert);
+            }
+        }
+        lines.extend(self.truncated.map(|truncated| format!("… and {truncated} more")));
+        lines
+    }
+
+    /// The lines, and the address of the page.
+    pub(super) fn text(&self) -> String {
+        let mut lines = self.lines(true);
+        lines.extend(self.dashboard_url.as_deref().map(str::to_owned));
+        lines.join("\n")
     }
 
     /// The notification as receivers get it: each end names its reason, and no text of a host can
@@ -237,7 +252,7 @@ impl Notification {
     }
 
     /// The same with the link to the alert that leads now.
-    pub(super) fn linked(self, dashboard_url: Option<&Url>) -> Self {
+    pub(super) fn with_link_updated(self, dashboard_url: Option<&Url>) -> Self {
         let dashboard_url = dashboard_url
             .filter(|_| !self.test)
             .map(|dashboard_url| link_to(dashboard_url, &self.alerts));
@@ -250,12 +265,12 @@ impl Notification {
     }
 
     /// The same notification, sent by the step `trace`.
-    pub(super) fn in_step(&self, trace: TraceParent) -> Self {
+    pub(super) fn with_trace(&self, trace: TraceParent) -> Self {
         Self { traceparent: Some(trace.to_string().into()), ..self.clone() }
     }
 
     /// The same notification with only the first `most` alerts listed; the others are counted.
-    pub(super) fn listing(&self, max: usize) -> Self {
+    pub(super) fn truncated_to(&self, max: usize) -> Self {
         let mut shorter = self.clone();
         shorter.alerts.truncate(max);
         shorter.truncated = not_listed(shorter.group, &shorter.alerts);

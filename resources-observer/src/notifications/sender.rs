@@ -143,7 +143,7 @@ impl Sender {
         // The receiver's steps follow from this one when it is recorded.
         let sent = match parent {
             Some(parent) if parent != span.trace() => {
-                Cow::Owned(notification.in_step(span.trace()))
+                Cow::Owned(notification.with_trace(span.trace()))
             }
             _ => Cow::Borrowed(notification),
         };

@@ -3,6 +3,7 @@ use serde_json::{Value, json};
 use url::Url;
 
 use super::*;
+use crate::notifications::notification::Notification;
 
 /// 2026-01-01, 02:12 UTC.
 const SINCE_MS: u64 = 1_767_225_600_000 + 132 * MINUTE_MS;
@@ -113,7 +114,7 @@ fn only_recoveries_are_good_news() {
     use crate::notifications::notification::Outcome;
 
     let mixed = Notification::of_ends(&[Recovered, Gone, Forgotten, HostRemoved, Replaced]);
-    assert_eq!([mixed.outcome(), mixed.listing(1).outcome()], [Outcome::Ended; 2]);
+    assert_eq!([mixed.outcome(), mixed.truncated_to(1).outcome()], [Outcome::Ended; 2]);
     assert_eq!(Notification::of_ends(&[Recovered; 2]).outcome(), Outcome::Recovered);
     assert_eq!(
         Notification::of_ends(&[Forgotten]).title(),

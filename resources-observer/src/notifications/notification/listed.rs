@@ -1,0 +1,148 @@
+//! Decides whether a notification is an alarm, and which of its alerts the title names.
+
+use std::cmp::Reverse;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+
+use resources_core::contract::{
+    AlertDelivery, AlertKind, AlertMessage, AlertState, HostName, TraceParent,
+};
+use resources_model::alert_subject::{AlertSubject, is_outage};
+use serde::{Deserialize, Serialize};
+
+/// An alert of the list.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+pub(crate) struct ListedAlert {
+    #[serde(flatten)]
+    pub(crate) alert: AlertMessage,
+    /// The step of its own trace that it follows from.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) traceparent: Option<Box<str>>,
+    /// The `after` of the route by which it is escalated.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) unacknowledged_ms: Option<u64>,
+    /// In an end: whether only an outage of a recurring alert is over.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) stays_open: bool,
+    /// The name under which the alert was raised, if its host was renamed since and Alertmanager needs that.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) first_host: Option<HostName>,
+    /// Whether its problem has ended while the notification was being sent.
+    #[serde(skip)]
+    pub(crate) is_over: SharedFlag,
+    /// See [`Target::is_flexible`](crate::notifications::route::Target::is_flexible).
+    #[serde(skip)]
+    pub(crate) is_flexible: bool,
+    /// Whether it is only sent because the service needs open alerts regularly.
+    #[serde(skip)]
+    pub(crate) is_refresh: bool,
+}
+
+impl ListedAlert {
+    pub(crate) fn new(alert: impl Into<AlertMessage>, trace: Option<TraceParent>) -> Self {
+        Self {
+            alert: alert.into(),
+            traceparent: trace.map(|trace| trace.to_string().into()),
+            unacknowledged_ms: None,
+            stays_open: false,
+            first_host: None,
+            is_over: SharedFlag::default(),
+            is_flexible: false,
+            is_refresh: false,
+        }
+    }
+
+    pub(crate) fn trace(&self) -> Option<TraceParent> {
+        self.traceparent.as_deref().and_then(|trace| trace.parse().ok())
+    }
+
+    /// The record of its delivery through `channel`.
+    pub(crate) fn delivery(&self, channel: &str, at_ms: u64, has_failed: bool) -> AlertDelivery {
+        let mut delivery = AlertDelivery::new(&self.alert, channel, at_ms, has_failed);
+        delivery.unacknowledged_ms = self.unacknowledged_ms;
+        delivery
+    }
+
+    /// Whether it says that something is wrong now. A host that has restarted is back.
+    pub(super) fn is_current_problem(&self) -> bool {
+        let alert = &self.alert;
+        alert.state == AlertState::Raised
+            && alert.kind != AlertKind::Restarted
+            && !alert.progress().is_dormant()
+            && !self.is_over.get()
+    }
+
+    fn rank(&self) -> (bool, Severity) {
+        (self.is_current_problem(), Severity::of(&self.alert))
+    }
+
+    pub(in crate::notifications) fn is_worse_than_all(&self, others: &[Self]) -> bool {
+        self.is_current_problem() && others.iter().all(|other| other.rank() < self.rank())
+    }
+}
+
+/// A flag that all its clones share. The notifier sets it, and a delivery worker reads it at each attempt.
+#[derive(Debug, Clone, Default)]
+pub(in crate::notifications) struct SharedFlag(Arc<AtomicBool>);
+
+impl SharedFlag {
+    pub(in crate::notifications) fn set(&self, value: bool) {
+        self.0.store(value, Ordering::Relaxed);
+    }
+
+    fn get(&self) -> bool {
+        self.0.load(Ordering::Relaxed)
+    }
+}
+
+impl PartialEq for SharedFlag {
+    fn eq(&self, other: &Self) -> bool {
+        self.get() == other.get()
+    }
+}
+
+/// How bad a problem is, from least to worst.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Severity {
+    Notice,
+    Warning,
+    Threshold,
+    Failure,
+    /// A host or more cannot be seen at all.
+    Blackout,
+}
+
+impl Severity {
+    fn of(alert: &AlertMessage) -> Self {
+        match (AlertSubject::of(alert), alert.kind) {
+            (AlertSubject::Pipeline | AlertSubject::CutOff, _)
+            | (_, AlertKind::Silent | AlertKind::Stopped) => Self::Blackout,
+            (AlertSubject::Certificate(_) | AlertSubject::HubCertificate, _)
+            | (_, AlertKind::Filling) => Self::Warning,
+            // A failure with a level is a warning.
+            (_, kind) if is_outage(kind) => alert.level.map_or(Self::Failure, |_| Self::Warning),
+            (_, AlertKind::Level) => Self::Threshold,
+            _ => Self::Notice,
+        }
+    }
+}
+
+/// The last message of each alert, in the order of the first ones.
+pub(super) fn last_messages(alerts: &[ListedAlert]) -> Vec<&ListedAlert> {
+    let mut last: Vec<&ListedAlert> = Vec::new();
+    for listed in alerts {
+        match last.iter_mut().find(|known| known.alert.id == listed.alert.id) {
+            Some(known) => *known = listed,
+            None => last.push(listed),
+        }
+    }
+    last
+}
+
+/// The alert that a title names: the worst that is wrong now, or else the worst of all.
+pub(super) fn leading(alerts: &[ListedAlert]) -> Option<&AlertMessage> {
+    last_messages(alerts)
+        .into_iter()
+        .min_by_key(|listed| Reverse(listed.rank()))
+        .map(|listed| &listed.alert)
+}
