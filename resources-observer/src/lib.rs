@@ -12,9 +12,7 @@
 pub mod alerts;
 mod broker;
 mod check;
-mod command_line;
 mod config;
-mod databases;
 mod defaults;
 mod engine_event;
 pub mod filter;
@@ -36,16 +34,18 @@ pub mod test_support;
 pub use check::{
     Checked, check_rules, check_rules_with_dashboard, check_rules_with_page, rules_of,
 };
-pub use command_line::CommandLine;
-pub use config::{ObserverArgs, ReloadingSettings, Settings};
-#[doc(hidden)]
-pub use databases::DATABASES;
+pub use config::{CommandLine, ObserverArgs, ReloadingSettings, Settings};
 /// The former name of [`notifications`].
 pub use notifications as reactions;
 pub use observer::{Event, Events, Observer, ObserverError, Reject, SendError, Sender};
 pub use resources_store::{Location, OpenError};
 pub use rules_file::{named_files, read_rules};
 pub use service::{run, run_reloading};
+
+/// How `resources repair` repairs the engine's database and the notifier's.
+#[doc(hidden)]
+pub const DATABASES: [&resources_store::repair::Kind; 2] =
+    [&alerts::REPAIR, &notifications::REPAIR];
 
 /// For fuzzing only; may change at any time.
 #[doc(hidden)]

@@ -76,17 +76,17 @@ impl ListedAlert {
         (self.is_current_problem(), Severity::of(&self.alert))
     }
 
-    pub(in crate::notifications) fn is_worse_than_all(&self, others: &[Self]) -> bool {
+    pub(crate) fn is_worse_than_all(&self, others: &[Self]) -> bool {
         self.is_current_problem() && others.iter().all(|other| other.rank() < self.rank())
     }
 }
 
 /// A flag that all its clones share. The notifier sets it, and a delivery worker reads it at each attempt.
 #[derive(Debug, Clone, Default)]
-pub(in crate::notifications) struct SharedFlag(Arc<AtomicBool>);
+pub(crate) struct SharedFlag(Arc<AtomicBool>);
 
 impl SharedFlag {
-    pub(in crate::notifications) fn set(&self, value: bool) {
+    pub(crate) fn set(&self, value: bool) {
         self.0.store(value, Ordering::Relaxed);
     }
 

@@ -11,10 +11,10 @@ const LATE_MS: u64 = 2 * MINUTE_MS;
 
 /// When and where a text is written.
 #[derive(Debug, Clone, Default, PartialEq)]
-pub(in crate::notifications) struct Clock {
+pub(crate) struct Clock {
     /// That of the rules file. Without one, times are in UTC and say so.
-    pub(in crate::notifications) zone: Option<Zone>,
-    pub(in crate::notifications) now_ms: u64,
+    pub(crate) zone: Option<Zone>,
+    pub(crate) now_ms: u64,
 }
 
 impl Clock {

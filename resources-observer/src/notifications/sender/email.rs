@@ -86,7 +86,7 @@ impl Account {
 }
 
 /// An e-mail to people.
-pub(in crate::notifications) struct Email {
+pub(crate) struct Email {
     server: Server,
     account: Account,
     from: Mailbox,
@@ -153,7 +153,7 @@ impl Email {
         })
     }
 
-    pub(in crate::notifications) fn addresses(&self) -> impl Iterator<Item = &str> {
+    pub(crate) fn addresses(&self) -> impl Iterator<Item = &str> {
         self.to.iter().map(|one| one.email.as_ref())
     }
 

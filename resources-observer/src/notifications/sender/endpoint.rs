@@ -35,9 +35,9 @@ pub(super) type Timeout = DurationWithin<MIN_TIMEOUT_MS, { 5 * 60 * 1000 }>;
 
 /// How a server is reached, as it is written in a rules file.
 #[derive(Deserialize)]
-pub(in crate::notifications) struct Access {
-    pub(in crate::notifications) timeout: Option<Timeout>,
-    pub(in crate::notifications) proxy: Option<Spanned<HttpUrl>>,
+pub(crate) struct Access {
+    pub(crate) timeout: Option<Timeout>,
+    pub(crate) proxy: Option<Spanned<HttpUrl>>,
 }
 
 /// What a web server answered. It may hold secrets.
@@ -74,9 +74,9 @@ impl HttpResponse {
 }
 
 /// A web server.
-pub(in crate::notifications) struct Endpoint {
+pub(crate) struct Endpoint {
     client: Client,
-    pub(in crate::notifications) url: Url,
+    pub(crate) url: Url,
     /// Kept out of logs and errors, also when the server repeats them.
     pub(super) secrets: Secrets,
     pub(super) timeout: Duration,
@@ -90,11 +90,7 @@ impl fmt::Debug for Endpoint {
 
 impl Endpoint {
     /// `secrets` are those beside the URL.
-    pub(in crate::notifications) fn new(
-        url: Url,
-        access: Access,
-        mut secrets: Secrets,
-    ) -> Result<Self, Mistake> {
+    pub(crate) fn new(url: Url, access: Access, mut secrets: Secrets) -> Result<Self, Mistake> {
         secrets.add_url(&url);
         let timeout = access.timeout.map_or(TIMEOUT, DurationWithin::duration);
         let mut client = http::client(timeout)
@@ -110,19 +106,16 @@ impl Endpoint {
     }
 
     /// Scheme, host and port: the rest of the URL may be a secret.
-    pub(in crate::notifications) fn server(&self) -> String {
+    pub(crate) fn server(&self) -> String {
         self.url.origin().ascii_serialization()
     }
 
-    pub(in crate::notifications) fn request(&self, method: Method, url: Url) -> RequestBuilder {
+    pub(crate) fn request(&self, method: Method, url: Url) -> RequestBuilder {
         self.client.request(method, url)
     }
 
     /// Any 2xx answer is success.
-    pub(in crate::notifications) async fn call(
-        &self,
-        request: RequestBuilder,
-    ) -> Result<Sent, SendError> {
+    pub(crate) async fn call(&self, request: RequestBuilder) -> Result<Sent, SendError> {
         let response = self.fetch(request).await?;
         if response.status.is_success() {
             Ok(self.sent(&response))

@@ -12,19 +12,19 @@ use reqwest::StatusCode;
 /// A failed attempt to send a notification.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("{cause}")]
-pub(in crate::notifications) struct SendError {
-    pub(in crate::notifications) kind: FailureKind,
+pub(crate) struct SendError {
+    pub(crate) kind: FailureKind,
     /// The message for people. It has no secrets, but may quote the server's response.
-    pub(in crate::notifications) cause: String,
-    pub(in crate::notifications) retry: Retry,
+    pub(crate) cause: String,
+    pub(crate) retry: Retry,
 }
 
 impl SendError {
-    pub(in crate::notifications) fn temporary(kind: FailureKind, cause: impl ToString) -> Self {
+    pub(crate) fn temporary(kind: FailureKind, cause: impl ToString) -> Self {
         Self { kind, cause: cause.to_string(), retry: Retry::Later }
     }
 
-    pub(in crate::notifications) fn permanent(kind: FailureKind, cause: impl ToString) -> Self {
+    pub(crate) fn permanent(kind: FailureKind, cause: impl ToString) -> Self {
         Self { kind, cause: cause.to_string(), retry: Retry::Never }
     }
 
@@ -34,14 +34,14 @@ impl SendError {
     }
 
     /// Whether the same notification may be accepted later.
-    pub(in crate::notifications) const fn is_temporary(&self) -> bool {
+    pub(crate) const fn is_temporary(&self) -> bool {
         matches!(self.retry, Retry::Later | Retry::After(_))
     }
 }
 
 /// Whether another attempt may succeed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(in crate::notifications) enum Retry {
+pub(crate) enum Retry {
     Later,
     /// The receiver has asked for this pause.
     After(Duration),
@@ -52,7 +52,7 @@ pub(in crate::notifications) enum Retry {
 
 /// What went wrong in an attempt.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(in crate::notifications) enum FailureKind {
+pub(crate) enum FailureKind {
     /// No connection to the server could be established.
     Connect(ConnectFailure),
     /// TLS could not be set up for a mail server, or its certificate failed our verification.
@@ -108,7 +108,7 @@ impl FailureKind {
     }
 
     /// Whether the failure will last until somebody corrects a setting, such as a token or a URL.
-    pub(in crate::notifications) const fn is_misconfiguration(self) -> bool {
+    pub(crate) const fn is_misconfiguration(self) -> bool {
         match self {
             Self::HttpStatus(408 | 429) => false,
             Self::HttpStatus(400..=499)
@@ -123,7 +123,7 @@ impl FailureKind {
     ///
     /// An admin of the dashboard chooses which URL the hub calls. If errors quoted the response,
     /// the admin could read every server that the hub can reach.
-    pub(in crate::notifications) fn short_reason(self) -> String {
+    pub(crate) fn short_reason(self) -> String {
         let reason = match self {
             Self::HttpStatus(status) => return describe_http_status(status),
             Self::SmtpStatus(code) => {
@@ -166,7 +166,7 @@ fn describe_http_status(status: u16) -> String {
 
 /// Why no connection could be established.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(in crate::notifications) enum ConnectFailure {
+pub(crate) enum ConnectFailure {
     /// The server's name could not be resolved.
     Dns,
     Refused,

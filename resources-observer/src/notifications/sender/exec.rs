@@ -56,7 +56,7 @@ impl TryFrom<String> for VariableName {
 }
 
 /// A program with its arguments, started without a shell.
-pub(in crate::notifications) struct Exec {
+pub(crate) struct Exec {
     program: Program,
     environment: BTreeMap<VariableName, Hidden>,
     /// Kept out of logs and errors, also when the program prints them.

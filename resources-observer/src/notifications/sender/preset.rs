@@ -29,7 +29,7 @@ use crate::notifications::secret::{MASK, Secrets};
 use crate::notifications::values::{HttpUrl, read};
 
 /// A reaction that notifies one of these.
-pub(in crate::notifications) struct Preset {
+pub(crate) struct Preset {
     /// Its `type`.
     pub(super) name: Box<str>,
     spec: &'static ServiceSpec,
@@ -104,12 +104,12 @@ impl Preset {
     }
 
     /// Most requests at a time that the service allows.
-    pub(in crate::notifications) const fn max_parallel(&self) -> usize {
+    pub(crate) const fn max_parallel(&self) -> usize {
         self.spec.max_parallel
     }
 
     /// Whether the service has an incident for each alert, so that it needs a request for each.
-    pub(in crate::notifications) const fn opens_incidents(&self) -> bool {
+    pub(crate) const fn opens_incidents(&self) -> bool {
         self.spec.opens_incidents
     }
 
@@ -122,7 +122,7 @@ impl Preset {
     }
 
     /// Most notifications per minute by default: no more than the service takes for long.
-    pub(in crate::notifications) const fn per_minute(&self) -> usize {
+    pub(crate) const fn per_minute(&self) -> usize {
         self.spec.per_minute
     }
 
@@ -151,7 +151,7 @@ impl Preset {
 
     /// The headers and the body that the service is sent, if any.
     #[cfg(feature = "test-support")]
-    pub(in crate::notifications) fn headers_and_body(
+    pub(crate) fn headers_and_body(
         &self,
         notification: &Notification,
     ) -> Option<(Vec<(&'static str, String)>, String)> {

@@ -20,7 +20,7 @@ pub(super) struct PublishTable {
 }
 
 /// Another key.
-pub(in crate::notifications) struct PublishTo {
+pub(crate) struct PublishTo {
     /// The key as it is written in the rules file.
     pub(super) source: String,
     key: Template,

@@ -50,7 +50,7 @@ enum HttpMethod {
 }
 
 /// A web hook.
-pub(in crate::notifications) struct Webhook {
+pub(crate) struct Webhook {
     pub(super) endpoint: Endpoint,
     method: Method,
     headers: HeaderMap,
