@@ -1,9 +1,10 @@
 //! Whether the broker takes messages, and if not, why.
 
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
 use resources_core::bus::{Backoff, Link, LinkState, Message, PublishError, Publisher};
+use resources_service::lock;
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep};
 
@@ -81,10 +82,10 @@ impl Broker {
                     self.history().is_full = true;
                     sleep(backoff.next_wait()).await;
                 }
-                response => {
+                result => {
                     *self.history() =
                         PublishHistory { has_responded: true, ..PublishHistory::default() };
-                    return response;
+                    return result;
                 }
             }
         }
@@ -117,7 +118,7 @@ impl Broker {
     }
 
     fn history(&self) -> MutexGuard<'_, PublishHistory> {
-        self.history.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.history)
     }
 }
 

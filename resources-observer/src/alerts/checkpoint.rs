@@ -2,10 +2,14 @@
 //! not confirmed: each batch in one transaction.
 
 use std::cell::Cell;
+use std::collections::BTreeMap;
 use std::time::Instant;
 
-use resources_core::bus::Position;
-use resources_core::contract::{Alert, HostName, Report, ReportMessage, TraceParent};
+use resources_core::bus::{Message, Position};
+use resources_core::contract::{
+    self, Alert, AlertMessage, HostName, Report, ReportMessage, RoutingKey, Topic, TraceParent,
+};
+use resources_core::telemetry::{begin_trace, next_of};
 use resources_rules::Rules;
 use resources_store::repair::Kind;
 use resources_store::{
@@ -19,6 +23,10 @@ use serde::Serialize;
 use super::engine::Engine;
 use super::hours;
 use crate::engine_event::Traced;
+use crate::json_table::JsonTable;
+
+const HOSTS: JsonTable = JsonTable { name: "hosts", key_column: "name" };
+const JOBS: JsonTable = JsonTable { name: "jobs", key_column: "name" };
 
 const FORMAT: &Format = &Format {
     program: "observer",
@@ -69,6 +77,27 @@ pub(crate) struct StoredAlert {
 impl StoredAlert {
     /// No host has this name.
     pub(super) const REMOVAL: &str = "";
+
+    pub(super) fn is_report(&self) -> bool {
+        matches!(&*self.host, Report::KEY | Self::REMOVAL)
+    }
+
+    /// Its message. An update travels in a report. `None` when its host is damaged.
+    pub(crate) fn message(&self) -> Option<Message> {
+        let (topic, body, trace) = match serde_json::from_slice(&self.body) {
+            Ok(update @ AlertMessage { is_update: true, .. }) => {
+                let report = serde_json::to_vec(&ReportMessage::of_update(update)).ok()?;
+                (Topic::new(Report::KEY).ok()?, report, None)
+            }
+            _ if self.is_report() => (Topic::new(Report::KEY).ok()?, self.body.clone(), None),
+            _ => {
+                let key = RoutingKey::new(HostName::new(&self.host).ok()?, contract::Kind::Alert);
+                (key.into(), self.body.clone(), self.trace)
+            }
+        };
+        let trace = trace.map_or_else(begin_trace, next_of);
+        Some(Message { topic, body: body.into(), timestamp_ms: self.timestamp_ms, trace })
+    }
 }
 
 /// The database of the engine.
@@ -128,20 +157,8 @@ impl Checkpoint {
                 continue_numbers(&transaction, self.last_number.get())?;
             }
             write_jobs(&transaction, engine)?;
-            let (mut replaced, mut written) = (0, 0);
-            for (before, removal) in removals {
-                replaced += write_alerts(&transaction, &alerts[written..*before])?;
-                write_report(&transaction, StoredAlert::REMOVAL, removal, &removal.report)?;
-                written = *before;
-            }
-            replaced += write_alerts(&transaction, &alerts[written..])?;
-            let mut deleted = 0;
-            for number in confirmed {
-                // None, when a later reminder replaced it meanwhile.
-                deleted += transaction
-                    .prepare_cached("DELETE FROM alerts WHERE number = ?1")?
-                    .execute([number])?;
-            }
+            let replaced = write_in_order(&transaction, alerts, removals)?;
+            let deleted = delete_confirmed(&transaction, confirmed)?;
             transaction.commit()?;
             Ok(replaced + deleted)
         })?;
@@ -201,9 +218,9 @@ fn restore(
         })?;
         restored.push((name, host));
     }
-    let mut jobs = connection.prepare("SELECT name, state FROM jobs")?;
-    let jobs = jobs.query_map([], |row| row.try_into().map(|(name, Json(job))| (name, job)))?;
-    engine.jobs.restore(jobs.collect::<Result<_, _>>()?);
+    let mut jobs = BTreeMap::new();
+    JOBS.read_each(connection, |name, job| drop(jobs.insert(name, job)))?;
+    engine.jobs.restore(jobs);
     engine.restore_fleet(fleet);
     if let Some(Json(checks)) = checks {
         engine.restore_checks(checks);
@@ -217,21 +234,15 @@ fn write_engine(
     engine: &Engine,
     position: Option<Position>,
 ) -> rusqlite::Result<()> {
-    let mut replace =
-        connection.prepare_cached("REPLACE INTO hosts (name, state) VALUES (?1, ?2)")?;
-    let mut delete = connection.prepare_cached("DELETE FROM hosts WHERE name = ?1")?;
     for (name, host) in engine.stored_hosts() {
         if host.is_none_or(|host| host.is_removed()) {
             hours::delete(connection, name)?;
         }
-        match host {
-            Some(host) => replace.execute(params![name.as_str(), Json(host)])?,
-            None => delete.execute([name.as_str()])?,
-        };
+        HOSTS.write(connection, name.as_str(), host)?;
     }
     // An older observer reads this row as a host that it has long not heard of, and deletes it.
     if let Some(checks) = engine.stored_checks() {
-        replace.execute(params![Alert::CHECKS, Json(checks)])?;
+        HOSTS.write(connection, Alert::CHECKS, Some(checks))?;
     }
     let (offset, fingerprint) = position_to_columns(position);
     connection
@@ -245,12 +256,7 @@ fn write_engine(
 /// The reports of jobs wait for the broker among the alerts.
 fn write_jobs(connection: &Connection, engine: &Engine) -> rusqlite::Result<()> {
     for (name, job) in engine.jobs.to_store() {
-        match job {
-            Some(job) => {
-                connection.execute("REPLACE INTO jobs VALUES (?1, ?2)", (name, Json(job)))?
-            }
-            None => connection.execute("DELETE FROM jobs WHERE name = ?1", [name])?,
-        };
+        JOBS.write(connection, name, job)?;
     }
     let mut reports = engine.jobs.reports.iter();
     reports.try_for_each(|message| write_report(connection, Report::KEY, message, &message.report))
@@ -276,6 +282,29 @@ fn write_report(
         .prepare_cached("INSERT INTO alerts (host, body, timestamp_ms) VALUES (?1, ?2, ?3)")?
         .execute((host, Json(body), report.timestamp_ms))
         .map(drop)
+}
+
+/// Adds `alerts`, with each of the `removals` at its position among them. Returns how many older
+/// alerts they replaced.
+fn write_in_order(
+    connection: &Connection,
+    alerts: &[Traced],
+    removals: &[(usize, ReportMessage)],
+) -> rusqlite::Result<usize> {
+    let (mut replaced, mut written) = (0, 0);
+    for (position, removal) in removals {
+        replaced += write_alerts(connection, &alerts[written..*position])?;
+        write_report(connection, StoredAlert::REMOVAL, removal, &removal.report)?;
+        written = *position;
+    }
+    Ok(replaced + write_alerts(connection, &alerts[written..])?)
+}
+
+/// Deletes the alerts with these numbers, and returns how many there were. A reminder may already
+/// have been replaced by a later one.
+fn delete_confirmed(connection: &Connection, numbers: &[i64]) -> rusqlite::Result<usize> {
+    let mut delete = connection.prepare_cached("DELETE FROM alerts WHERE number = ?1")?;
+    numbers.iter().map(|number| delete.execute([number])).sum()
 }
 
 /// Adds alerts. Returns how many older ones they replaced: of the reminders or updates of an alert, only the

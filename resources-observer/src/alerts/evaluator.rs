@@ -38,7 +38,7 @@ const BATCH_TIME: RangeInclusive<Duration> = Duration::from_millis(100)..=Durati
 pub(crate) struct Evaluator {
     judge: Judge,
     /// Whether it knows what the stream of alerts says of the time before `started_ms`.
-    has_past: bool,
+    has_caught_up: bool,
     started_ms: u64,
     /// `None` without a notifier in this process.
     notifier: Option<ToNotifier>,
@@ -101,7 +101,7 @@ impl Evaluator {
         judge.set_link(judge.checkpoint.is_new, now.ms);
         Ok(Self {
             judge,
-            has_past: false,
+            has_caught_up: false,
             started_ms: now.ms,
             is_publishing_removal: false,
             notifier: has_notifier.then_some(notifier),
@@ -130,8 +130,8 @@ impl Evaluator {
     }
 
     /// Until then it takes only the time, and no analysis or event.
-    pub(super) const fn has_past(&self) -> bool {
-        self.has_past
+    pub(super) const fn has_caught_up(&self) -> bool {
+        self.has_caught_up
     }
 
     /// Takes over what earlier observers have published, and its state lacks.
@@ -140,7 +140,7 @@ impl Evaluator {
             self.judge.engine.set_known_since_ms(past.since_ms.unwrap_or(u64::MAX).min(now.ms));
         }
         self.judge.catch_up(past, now.ms);
-        self.has_past = true;
+        self.has_caught_up = true;
         self.reload(config, now);
     }
 
@@ -152,7 +152,7 @@ impl Evaluator {
     pub(crate) fn reload(&mut self, config: &ActiveConfig, now: Now) {
         self.judge.set_rules(config.rules.clone());
         // Only a whole observer publishes reports, and only those of a state that is up to date.
-        if let Some(notifier) = self.notifier.as_mut().filter(|_| self.has_past) {
+        if let Some(notifier) = self.notifier.as_mut().filter(|_| self.has_caught_up) {
             self.judge.follow_jobs(config.channels.as_ref(), now.ms);
             notifier.has_summaries = config.channels.as_ref().is_some_and(Channels::has_summaries);
             notifier.status = None;
@@ -216,7 +216,7 @@ impl Evaluator {
         for cursor in to_notifier.into_iter().chain([&mut self.published]) {
             cursor.may_have_more |= self.judge.has_alerts();
         }
-        if self.has_past {
+        if self.has_caught_up {
             self.judge.engine.set_stored_ms(now.ms);
         } else if self.judge.has_alerts() {
             self.judge.engine.add_unconnected(self.started_ms, now.ms);
@@ -296,9 +296,9 @@ impl Evaluator {
     }
 
     /// Hosts whose rules the dashboard does not know.
-    pub(super) fn take_unreported(&mut self) -> report::Hosts {
+    pub(super) fn take_unreported(&mut self) -> report::UnreportedHosts {
         let hosts = self.judge.engine.take_unreported(report::MAX_HOSTS);
-        report::Hosts { hosts, known_since_ms: self.judge.engine.known_since_ms() }
+        report::UnreportedHosts { hosts, known_since_ms: self.judge.engine.known_since_ms() }
     }
 
     pub(super) fn host_count(&self) -> usize {

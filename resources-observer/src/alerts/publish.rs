@@ -7,10 +7,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use futures_util::StreamExt as _;
 use futures_util::stream::FuturesUnordered;
 use resources_core::bus::{Backoff, Message, PublishError, Publisher};
-use resources_core::contract::{
-    AlertMessage, HostName, Kind, Report, ReportMessage, RoutingKey, Topic,
-};
-use resources_core::telemetry::{begin_trace, next_of};
+use resources_core::contract::Report;
 use tokio::sync::mpsc;
 use tokio::time::sleep;
 
@@ -68,58 +65,44 @@ struct AlertPublisher {
     is_unroutable: AtomicBool,
 }
 
-impl StoredAlert {
-    fn is_report(&self) -> bool {
-        matches!(&*self.host, Report::KEY | Self::REMOVAL)
-    }
-
-    /// Its message. An update travels in a report. `None` when its host is damaged.
-    pub(crate) fn message(&self) -> Option<Message> {
-        let (topic, body, trace) = match serde_json::from_slice(&self.body) {
-            Ok(update @ AlertMessage { is_update: true, .. }) => {
-                let report = serde_json::to_vec(&ReportMessage::of_update(update)).ok()?;
-                (Topic::new(Report::KEY).ok()?, report, None)
-            }
-            _ if self.is_report() => (Topic::new(Report::KEY).ok()?, self.body.clone(), None),
-            _ => {
-                let key = RoutingKey::new(HostName::new(&self.host).ok()?, Kind::Alert);
-                (key.into(), self.body.clone(), self.trace)
-            }
-        };
-        let trace = trace.map_or_else(begin_trace, next_of);
-        Some(Message { topic, body: body.into(), timestamp_ms: self.timestamp_ms, trace })
-    }
-}
-
 impl AlertPublisher {
     /// Publishes `alert` until the broker confirms it. Returns its host and number; `None` when the
     /// bus was closed, and the alert stays stored.
     async fn publish(&self, alert: StoredAlert) -> Option<(Box<str>, i64)> {
-        let (message, is_report) = (alert.message(), alert.is_report());
-        let StoredAlert { number, host, .. } = alert;
-        let Some(message) = message else { return Some((host, number)) };
-        if message.topic.as_str() == Report::KEY {
-            // A refusal must not hold up alerts. The heartbeat is refused too, and logs the remedy.
-            let mut backoff = Backoff::default();
-            loop {
-                match self.reports.publish_until_confirmed(&message).await {
-                    Err(PublishError::Closed) => return None,
-                    // Nothing repeats the runs of a job, or a rename.
-                    Err(PublishError::Unroutable(_)) if is_report => {
-                        sleep(backoff.next_wait()).await;
-                    }
-                    _ => return Some((host, number)),
-                }
+        match alert.message() {
+            Some(message) if message.topic.as_str() == Report::KEY => {
+                // No later message repeats the runs of a job or a rename, unlike an update.
+                self.publish_report(&message, alert.is_report()).await?;
             }
+            Some(message) => self.publish_alert(&message).await?,
+            None => {}
         }
+        Some((alert.host, alert.number))
+    }
+
+    /// Publishes a report. Only one that `must_arrive` waits until the broker has a stream for it.
+    async fn publish_report(&self, message: &Message, must_arrive: bool) -> Option<()> {
         let mut backoff = Backoff::default();
         loop {
-            match self.broker.publish(&self.publisher, &message).await {
+            match self.reports.publish_until_confirmed(message).await {
+                Err(PublishError::Closed) => return None,
+                Err(PublishError::Unroutable(_)) if must_arrive => sleep(backoff.next_wait()).await,
+                // A refused report must not hold up alerts. The broker then refuses the heartbeat
+                // too, which logs the remedy.
+                _ => return Some(()),
+            }
+        }
+    }
+
+    async fn publish_alert(&self, message: &Message) -> Option<()> {
+        let mut backoff = Backoff::default();
+        loop {
+            match self.broker.publish(&self.publisher, message).await {
                 Ok(()) => {
                     if self.is_unroutable.swap(false, Ordering::Relaxed) {
                         tracing::info!("alerts are published again");
                     }
-                    return Some((host, number));
+                    return Some(());
                 }
                 Err(PublishError::Unroutable(topic)) => {
                     if !self.is_unroutable.swap(true, Ordering::Relaxed) {

@@ -25,7 +25,7 @@ pub(super) const MAX_HOSTS: usize = 500;
 pub(super) const REPEAT_EVERY: Duration = Duration::from_secs(24 * 60 * 60);
 
 /// Hosts with their rules, and since when the engine knows alerts.
-pub(super) struct Hosts {
+pub(super) struct UnreportedHosts {
     pub(super) hosts: Vec<Reported>,
     pub(super) known_since_ms: u64,
 }
@@ -33,13 +33,13 @@ pub(super) struct Hosts {
 /// Publishes reports about `hosts` until they end. `publisher` is isolated: a login from before
 /// reports may not publish them, and must go on with alerts.
 pub(super) async fn publish(
-    mut hosts: mpsc::Receiver<Hosts>,
+    mut hosts: mpsc::Receiver<UnreportedHosts>,
     active_config: watch::Receiver<ActiveConfig>,
     publisher: Publisher,
 ) -> Option<()> {
     let topic = Topic::new(Report::KEY).ok()?;
     loop {
-        let Hosts { hosts, known_since_ms } = hosts.recv().await?;
+        let UnreportedHosts { hosts, known_since_ms } = hosts.recv().await?;
         let channels = active_config.borrow().channels.clone().unwrap_or_default();
         for report in reports(hosts, &channels, known_since_ms) {
             let message = Message::json(topic.clone(), &report, now_ms(), begin_trace()).ok()?;

@@ -56,6 +56,18 @@ pub(crate) struct Wiring {
     pub(crate) to_notifier: mpsc::Sender<EngineEvent>,
 }
 
+impl Wiring {
+    /// For an engine that runs without a notifier.
+    fn standalone(alerts_bus: &Bus) -> Self {
+        Self {
+            reports: alerts_bus.isolated_publisher(),
+            is_dry_run: false,
+            broker: Broker::new(alerts_bus.link(), None),
+            to_notifier: mpsc::channel(1).0,
+        }
+    }
+}
+
 /// Like [`run`].
 pub(crate) async fn run_with(
     mut active_config: watch::Receiver<ActiveConfig>,
@@ -68,13 +80,10 @@ pub(crate) async fn run_with(
     let config = active_config.borrow_and_update().clone();
     let mut evaluator = Evaluator::open(&config, &state, wiring.is_some(), Now::read())
         .map_err(|error| error.failure(&error))?;
-    let is_whole = wiring.is_some();
-    let Wiring { reports, is_dry_run, broker, to_notifier } = wiring.unwrap_or_else(|| Wiring {
-        reports: alerts_bus.isolated_publisher(),
-        is_dry_run: false,
-        broker: Broker::new(alerts_bus.link(), None),
-        to_notifier: mpsc::channel(1).0,
-    });
+    let has_notifier = wiring.is_some();
+    let Wiring { reports, is_dry_run, broker, to_notifier } =
+        wiring.unwrap_or_else(|| Wiring::standalone(&alerts_bus));
+
     // Before any link is up, so that a login without the rights for events is refused at each start.
     let (to_worker, events) = mpsc::channel(1);
     let receiving =
@@ -101,9 +110,10 @@ pub(crate) async fn run_with(
         tokio::spawn(publish(publisher, reports.clone(), broker.clone(), alerts, confirmed));
     helpers.spawn(receiving);
     let (to_report, hosts) = mpsc::channel(1);
-    if is_whole {
+    if has_notifier {
         helpers.spawn(report::publish(hosts, active_config.clone(), reports));
     }
+
     let worker = Worker {
         evaluator,
         commit_requests: CommitRequests::watch(state.file()),
@@ -147,7 +157,7 @@ struct Worker {
     active_config: watch::Receiver<ActiveConfig>,
     past: mpsc::Receiver<Past>,
     events: mpsc::Receiver<EventChunk>,
-    to_report: mpsc::Sender<report::Hosts>,
+    to_report: mpsc::Sender<report::UnreportedHosts>,
     writer: StateWriter,
     to_publish: mpsc::Sender<StoredAlert>,
     confirms: mpsc::Receiver<i64>,
@@ -169,9 +179,9 @@ impl Worker {
         let mut report_all =
             interval_at(Instant::now() + report::REPEAT_EVERY, report::REPEAT_EVERY);
         loop {
-            let has_past = self.evaluator.has_past();
+            let has_caught_up = self.evaluator.has_caught_up();
             tokio::select! {
-                past = self.past.recv(), if !has_past => match past {
+                past = self.past.recv(), if !has_caught_up => match past {
                     Some(past) => {
                         let config = self.active_config.borrow_and_update().clone();
                         self.evaluator.catch_up(&past, &config, Now::read());
@@ -179,13 +189,13 @@ impl Worker {
                     // The service stops.
                     None => break,
                 },
-                chunk = chunks.recv(), if has_past => match chunk {
+                chunk = chunks.recv(), if has_caught_up => match chunk {
                     Some(chunk) => self.evaluator.receive_analyses(&chunk, Now::read()),
                     None => break,
                 },
                 Ok(()) = self.active_config.changed() => self.reload(),
                 Some(number) = self.confirms.recv() => self.evaluator.confirm(number),
-                Some(events) = self.events.recv(), if has_past => self.receive_events(events).await?,
+                Some(events) = self.events.recv(), if has_caught_up => self.receive_events(events).await?,
                 () = self.commit_requests.next() => {
                     self.store().await?;
                     self.commit_requests.confirm();
@@ -207,6 +217,11 @@ impl Worker {
             }
             self.send_stored().await?;
         }
+        self.shut_down().await
+    }
+
+    /// Stores and publishes what is left, and waits briefly for the confirms.
+    async fn shut_down(&mut self) -> Result<(), Stopped> {
         self.store().await?;
         self.send_stored().await?;
         let last_confirms = async {

@@ -183,6 +183,45 @@ struct CommonTable {
 }
 
 impl CommonTable {
+    fn per_alert(&self, opens_incidents: bool) -> Result<bool, Mistake> {
+        match &self.per_alert {
+            Some(given) if opens_incidents && !given.get_ref() => {
+                let reason = "this service opens an incident for each alert; remove per_alert";
+                Err(Mistake::of(given, reason))
+            }
+            given => Ok(opens_incidents || given.as_ref().is_some_and(|given| *given.get_ref())),
+        }
+    }
+
+    /// `name_at` is the position of the channel's name in the file, for errors.
+    fn limits(&self, sender: &Sender, per_alert: bool, name_at: usize) -> Result<Limits, Mistake> {
+        let max_parallel = match sender {
+            Sender::Preset(preset) => preset.max_parallel(),
+            _ => MAX_PARALLEL,
+        };
+        let parallel = self.parallel.as_ref().map_or(1, |parallel| parallel.0.min(max_parallel));
+        let list = self.list.as_ref();
+        let listed = if per_alert { 1 } else { list.map_or(DEFAULT_LISTED, |it| it.get_ref().0) };
+        if parallel * listed > MAX_LISTED_IN_FLIGHT {
+            let reason = format!(
+                "parallel times list is at most {MAX_LISTED_IN_FLIGHT}, not {parallel} times \
+                 {listed}; with parallel = {parallel}, list is at most {}",
+                MAX_LISTED_IN_FLIGHT / parallel
+            );
+            return Err(Mistake::at(list.map_or(name_at, |list| list.span().start), reason));
+        }
+        let rate = self.rate.as_ref().map_or_else(|| default_rate(sender), |rate| rate.0);
+        Ok(Limits { rate, parallel, listed, per_alert })
+    }
+
+    fn retry_for(&self, sender: &Sender) -> Duration {
+        let default_ms = match sender {
+            Sender::Exec(_) => defaults::PROGRAM_RETRY_MS,
+            _ => defaults::RETRY_MS,
+        };
+        Duration::from_millis(self.retry_for.as_ref().map_or(default_ms, |time| time.0))
+    }
+
     fn has_log_lines(&self, sender: &Sender) -> Result<bool, Mistake> {
         match self.log_lines.as_ref().filter(|asks| *asks.get_ref()) {
             Some(asks) if matches!(sender, Sender::Log) => Err(Mistake::of(
@@ -208,6 +247,16 @@ impl CommonTable {
             (None, None) => Ok(None),
         }
     }
+}
+
+fn default_rate(sender: &Sender) -> Option<Rate> {
+    let count = match sender {
+        Sender::Preset(preset) => preset.per_minute(),
+        Sender::Webhook(_) | Sender::Exec(_) => defaults::PER_MINUTE,
+        Sender::Email(_) => defaults::EMAILS_PER_MINUTE,
+        Sender::Publish(_) | Sender::Log => return None,
+    };
+    Some(Rate { count, period_ms: 60_000 })
 }
 
 /// The periods of a rate: name, milliseconds, and words for people.
@@ -245,7 +294,7 @@ impl TryFrom<String> for RateLimit {
 }
 
 /// The index of a reaction.
-pub(super) fn position(channels: &[Channel], name: &str) -> Result<usize, String> {
+pub(super) fn channel_index(channels: &[Channel], name: &str) -> Result<usize, String> {
     channels.iter().position(|channel| *channel.name == *name).ok_or_else(|| {
         let known: Vec<&str> = channels.iter().map(|channel| &*channel.name).collect();
         let known = if known.is_empty() {
@@ -271,13 +320,13 @@ pub(super) fn parse(text: &str) -> Result<Config, Mistake> {
     let mut file = file.into_inner();
     let mut channels = Vec::new();
     if let Some(tables) = file.remove("reaction") {
-        for (name, table) in keys(tables)? {
+        for (name, table) in table_of(tables)? {
             if !is_name(name.get_ref()) {
                 let allowed = "the name of a notification channel has 1 to 64 letters, digits, \
                                '-' and '_'";
                 return Err(Mistake::of(&name, allowed));
             }
-            let channel = channel(&name, table).map_err(|error| Mistake {
+            let channel = parse_channel(&name, table).map_err(|error| Mistake {
                 reason: format!("notification channel {}: {}", name.get_ref(), error.reason),
                 ..error
             });
@@ -289,7 +338,7 @@ pub(super) fn parse(text: &str) -> Result<Config, Mistake> {
     }
     let FileTable { page_url, time_zone, heartbeat, job: job_tokens, route: routes } =
         read(Spanned::new(span, DeValue::Table(file)))?;
-    let routes = routes.into_iter().map(|table| route(table, &channels));
+    let routes = routes.into_iter().map(|table| parse_route(table, &channels));
     let routes = routes.collect::<Result<_, _>>()?;
     Ok(Config {
         receivers: receivers(&channels),
@@ -303,21 +352,23 @@ pub(super) fn parse(text: &str) -> Result<Config, Mistake> {
 }
 
 /// The keys of a table such as `[reaction.chat]`.
-fn keys(table: Spanned<DeValue<'_>>) -> Result<DeTable<'_>, Mistake> {
+fn table_of(table: Spanned<DeValue<'_>>) -> Result<DeTable<'_>, Mistake> {
     let at = table.span().start;
     match table.into_inner() {
         DeValue::Table(keys) => Ok(keys),
         _ => Err(Mistake::at(
             at,
-            "each notification channel has a name and a table: write \
-                                  [reaction.NAME]",
+            "each notification channel has a name and a table: write [reaction.NAME]",
         )),
     }
 }
 
-fn channel(name: &Spanned<Cow<'_, str>>, table: Spanned<DeValue<'_>>) -> Result<Channel, Mistake> {
+fn parse_channel(
+    name: &Spanned<Cow<'_, str>>,
+    table: Spanned<DeValue<'_>>,
+) -> Result<Channel, Mistake> {
     let span = table.span();
-    let mut table = keys(table)?;
+    let mut table = table_of(table)?;
     let Some(kind) = table.remove("type") else {
         return Err(Mistake::of(name, format!("it needs a type: {}", types())));
     };
@@ -333,64 +384,29 @@ fn channel(name: &Spanned<Cow<'_, str>>, table: Spanned<DeValue<'_>>) -> Result<
         }
         error
     })?;
-    let per_minute = |count| Some(Rate { count, period_ms: 60_000 });
-    let (rate, retry_ms) = match &sender {
-        Sender::Preset(preset) => (per_minute(preset.per_minute()), defaults::RETRY_MS),
-        Sender::Webhook(_) => (per_minute(defaults::PER_MINUTE), defaults::RETRY_MS),
-        Sender::Exec(_) => (per_minute(defaults::PER_MINUTE), defaults::PROGRAM_RETRY_MS),
-        Sender::Email(_) => (per_minute(defaults::EMAILS_PER_MINUTE), defaults::RETRY_MS),
-        Sender::Publish(_) | Sender::Log => (None, defaults::RETRY_MS),
-    };
-    let needs_each = matches!(&sender, Sender::Preset(preset) if preset.opens_incidents());
-    let per_alert = match &common.per_alert {
-        Some(given) if needs_each && !given.get_ref() => {
-            let reason = "this service opens an incident for each alert; remove per_alert";
-            return Err(Mistake::of(given, reason));
-        }
-        given => needs_each || given.as_ref().is_some_and(|given| *given.get_ref()),
-    };
-    let (has_log_lines, summary) = (common.has_log_lines(&sender)?, common.summary(needs_each)?);
-    let listed = common.list.as_ref().map_or(DEFAULT_LISTED, |list| list.get_ref().0);
-    let max_parallel = match &sender {
-        Sender::Preset(preset) => preset.max_parallel(),
-        _ => MAX_PARALLEL,
-    };
-    let limits = Limits {
-        rate: common.rate.map_or(rate, |rate| rate.0),
-        parallel: common.parallel.map_or(1, |parallel| parallel.0.min(max_parallel)),
-        listed: if per_alert { 1 } else { listed },
-        per_alert,
-    };
-    let Limits { parallel, listed, .. } = limits;
-    if parallel * listed > MAX_LISTED_IN_FLIGHT {
-        let reason = format!(
-            "parallel times list is at most {MAX_LISTED_IN_FLIGHT}, not {parallel} times {listed}; \
-             with parallel = {parallel}, list is at most {}",
-            MAX_LISTED_IN_FLIGHT / parallel
-        );
-        let at = common.list.map_or(name.span(), |list| list.span()).start;
-        return Err(Mistake::at(at, reason));
-    }
-    let retry_for = Duration::from_millis(common.retry_for.map_or(retry_ms, |time| time.0));
+    let opens_incidents = matches!(&sender, Sender::Preset(preset) if preset.opens_incidents());
+    let per_alert = common.per_alert(opens_incidents)?;
+    let (has_log_lines, summary) =
+        (common.has_log_lines(&sender)?, common.summary(opens_incidents)?);
     Ok(Channel {
         name: name.get_ref().as_ref().into(),
+        limits: common.limits(&sender, per_alert, name.span().start)?,
+        retry_for: common.retry_for(&sender),
         sender,
-        limits,
-        retry_for,
         is_from_dashboard,
         has_log_lines,
         summary,
     })
 }
 
-fn route(table: Spanned<RouteTable>, channels: &[Channel]) -> Result<Route, Mistake> {
+fn parse_route(table: Spanned<RouteTable>, channels: &[Channel]) -> Result<Route, Mistake> {
     let RouteTable { filter, to, group, after, stop } = table.get_ref();
     if to.is_empty() {
         return Err(Mistake::of(&table, "a route needs a notification channel: to = [\"NAME\"]"));
     }
-    let to = to
-        .iter()
-        .map(|name| position(channels, name.get_ref()).map_err(|reason| Mistake::of(name, reason)));
+    let to = to.iter().map(|name| {
+        channel_index(channels, name.get_ref()).map_err(|reason| Mistake::of(name, reason))
+    });
     let to = to.collect::<Result<_, _>>()?;
     let filter = filter
         .as_ref()

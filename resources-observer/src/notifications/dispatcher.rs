@@ -195,17 +195,8 @@ impl<T: Transport> Dispatcher<T> {
         if self.startup.waits_until(now).is_some() {
             return;
         }
-        let engine = self.engine.as_ref().map(|(status, _)| status);
-        let rule = self.rules.pipeline();
-        let is_watched = rule.enabled && engine.is_some_and(|engine| !engine.has_pipeline_alert);
-        let limit_ms = is_watched.then(|| rule.after_ms.saturating_add(AFTER_ENGINE_MS));
-        self.notifier.evaluate_broker(health.broker, limit_ms, now.ms);
-        let engine_displaced = engine.and_then(|engine| engine.displaced.as_ref());
-        let displaced: Vec<Displaced> =
-            engine_displaced.into_iter().chain(self.notifier.displaced()).cloned().collect();
-        self.notifier.evaluate_storage(health.disk, &displaced, now.ms);
-        self.notifier.evaluate_certificates(health.certificates, now.ms);
-        // A backlog may hold a silence for an alert of the engine, which therefore waits.
+        self.evaluate_hub(health, now);
+        // The stream's backlog may have a silence for one of the engine's alerts, so those wait.
         if self.backlog_until <= now.instant {
             while let Some((_, alert)) = self.delayed.pop_front_if(|(due, _)| *due <= now.instant) {
                 self.notifier.receive_direct(*alert, now.ms);
@@ -216,6 +207,20 @@ impl<T: Transport> Dispatcher<T> {
         if self.engine.is_none() {
             self.notifier.summarize(Some(&Outlook::default()), 0, now.ms);
         }
+    }
+
+    fn evaluate_hub(&mut self, health: HubHealth<'_>, now: Now) {
+        let engine = self.engine.as_ref().map(|(status, _)| status);
+        let rule = self.rules.pipeline();
+        let is_watched = rule.enabled && engine.is_some_and(|engine| !engine.has_pipeline_alert);
+        let hold_ms = is_watched.then(|| rule.after_ms.saturating_add(AFTER_ENGINE_MS));
+        self.notifier.evaluate_broker(health.broker, hold_ms, now.ms);
+
+        let engine_displaced = engine.and_then(|engine| engine.displaced.as_ref());
+        let displaced: Vec<Displaced> =
+            engine_displaced.into_iter().chain(self.notifier.displaced()).cloned().collect();
+        self.notifier.evaluate_storage(health.disk, &displaced, now.ms);
+        self.notifier.evaluate_certificates(health.certificates, now.ms);
     }
 
     /// Stores all changes, and then sends the new notifications; to be called again when it fails.

@@ -48,7 +48,7 @@ fn describe_route(config: &Config, route: &Route) -> String {
     } else {
         format!("alerts with {} go", route.filter)
     };
-    let to: Vec<&str> = route.to.iter().map(|index| config.channels[*index].name).collect();
+    let to: Vec<&str> = route.to.iter().map(|index| &*config.channels[*index].name).collect();
     let stop = if route.stop { "; later routes are skipped" } else { "" };
     format!(
         "{filter} to {}, {}{stop}",

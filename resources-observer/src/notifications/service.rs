@@ -38,6 +38,18 @@ pub(crate) struct Wiring {
     pub(crate) heartbeats: mpsc::Sender<WorkerStatus>,
 }
 
+impl Wiring {
+    /// For a notifier that runs without an engine in the same process.
+    fn standalone(bus: &Bus) -> Self {
+        Self {
+            broker: Broker::new(bus.link(), None),
+            broker_limit: 0,
+            from_engine: mpsc::channel(1).1,
+            heartbeats: mpsc::channel(1).0,
+        }
+    }
+}
+
 /// Reacts to the alerts of `bus` until `stop` or until the bus is closed. The state is stored
 /// beside the file `state`.
 ///
@@ -66,34 +78,24 @@ pub(crate) async fn run_with(
 ) -> Result<(), Failure> {
     LazyLock::force(&FAILED);
     let has_engine = wiring.is_some();
-    let mut wiring = wiring.unwrap_or_else(|| Wiring {
-        broker: Broker::new(bus.link(), None),
-        broker_limit: 0,
-        from_engine: mpsc::channel(1).1,
-        heartbeats: mpsc::channel(1).0,
-    });
+    let mut wiring = wiring.unwrap_or_else(|| Wiring::standalone(&bus));
     let first = first_config(&mut active_config, &mut wiring);
     let Some((rules, config)) = stop.run_until_cancelled(first).await else { return Ok(()) };
-    let (report, delivery_events) = mpsc::channel(MAX_PARALLEL);
+
+    let (to_notifier, delivery_events) = mpsc::channel(MAX_PARALLEL);
     let (failures, mut failed) = mpsc::channel(1);
-    let pool = DeliveryPool::new(Network, mode, bus.clone(), report, failures, stop.clone());
-    let location = beside(state);
+    let pool = DeliveryPool::new(Network, mode, bus.clone(), to_notifier, failures, stop.clone());
+    let location = state_location(state);
     let dispatcher =
         Dispatcher::open((rules, Arc::clone(&config)), &location, pool, has_engine, Now::read())
             .map_err(|error| error.failure(&error))?;
     let start = dispatcher.start();
-    let names: Vec<&str> = config.channels.iter().map(|channel| &*channel.name).collect();
-    tracing::info!(
-        reactions = names.join(", "),
-        routes = config.routes.len(),
-        state = %location,
-        "sending alerts to {} notification channels, state in {location}",
-        names.len(),
-    );
+    log_start(&config, &location);
 
     let writer = StateWriter::new("reactions", stop.clone());
-    let ((to_publish, own), (confirmed, confirms)) = (mpsc::channel(1), mpsc::channel(1));
-    let publishing = (mode == Mode::Act).then(|| publish_own(bus.clone(), own, confirmed));
+    let ((to_publish, unpublished), (confirmed, confirms)) = (mpsc::channel(1), mpsc::channel(1));
+    let publishing =
+        (mode == Mode::Act).then(|| publish_hub_alerts(bus.clone(), unpublished, confirmed));
     let _publishing = publishing.map(tokio::spawn).map(AbortOnDropHandle::new);
     let worker = Worker {
         dispatcher,
@@ -120,6 +122,17 @@ pub(crate) async fn run_with(
     // The worker waits for them, unless it failed.
     while failed.recv().await.is_some() {}
     outcome
+}
+
+fn log_start(config: &Config, location: &Location) {
+    let names: Vec<&str> = config.channels.iter().map(|channel| &*channel.name).collect();
+    tracing::info!(
+        reactions = names.join(", "),
+        routes = config.routes.len(),
+        state = %location,
+        "sending alerts to {} notification channels, state in {location}",
+        names.len(),
+    );
 }
 
 /// Waits until there are reactions. The state stays closed until then, as it would lose the outboxes
@@ -152,7 +165,7 @@ async fn first_config(
 }
 
 /// Publishes the notifier's own alerts, and returns each one when the broker has confirmed it.
-async fn publish_own(
+async fn publish_hub_alerts(
     bus: Bus,
     mut alerts: mpsc::Receiver<AlertMessage>,
     confirmed: mpsc::Sender<AlertMessage>,
@@ -175,7 +188,7 @@ pub(super) fn message_of(alert: &AlertMessage) -> Option<Message> {
 }
 
 /// The database of the reactions, beside that of the alerts.
-pub(super) fn beside(state: &Location) -> Location {
+pub(super) fn state_location(state: &Location) -> Location {
     match state {
         Location::Memory => Location::Memory,
         Location::File(path) => {
@@ -245,7 +258,12 @@ impl Worker {
             }
             self.dispatcher.log_summary();
         }
-        // The delivery workers end their attempts, within a few seconds.
+        self.shut_down().await
+    }
+
+    /// Waits until the delivery workers have ended their attempts, which takes a few seconds at
+    /// most, and stores the results.
+    async fn shut_down(&mut self) -> Result<(), Stopped> {
         self.dispatcher.close();
         while let Some(outcome) = self.delivery_events.recv().await {
             self.dispatcher.receive_delivery_event(outcome, Now::read());

@@ -99,7 +99,7 @@ impl Problem {
     }
 
     /// The host or check that it means to be down.
-    fn down(&self) -> Option<String> {
+    fn down_subject(&self) -> Option<String> {
         let name = owner_name(&self.alert);
         match AlertSubject::of(&self.alert) {
             AlertSubject::Check(_) => Some(name.to_owned()),
@@ -110,8 +110,8 @@ impl Problem {
 }
 
 impl Ledger {
-    pub(super) fn new(summary_input: &Outlook, since_ms: u64) -> Self {
-        let mut disks = summary_input.disks.clone();
+    pub(super) fn new(input: &Outlook, since_ms: u64) -> Self {
+        let mut disks = input.disks.clone();
         disks.sort_by(|one, other| other.2.total_cmp(&one.2));
         disks.truncate(MAX_ENTRIES);
         Self { since_ms, disks, ..Self::default() }
@@ -167,7 +167,7 @@ impl Ledger {
         schedule: Schedule,
         mut open: Vec<AlertMessage>,
         silences: &Silences,
-        summary_input: &Outlook,
+        input: &Outlook,
         now_ms: u64,
     ) -> Summary {
         let period_ms = now_ms.saturating_sub(self.since_ms).max(1);
@@ -180,27 +180,10 @@ impl Ledger {
         // A host may have been given its display name after its alert was raised.
         let past = self.problems.iter_mut().map(|problem| &mut problem.alert);
         for alert in past.chain(&mut open).filter(|it| AlertSubject::of(it).is_of_host()) {
-            alert.display_name = summary_input.rules.display_name(&alert.host).cloned();
+            alert.display_name = input.rules.display_name(&alert.host).cloned();
         }
-        let open: Vec<String> = open
-            .into_iter()
-            .map(|mut alert| {
-                let lasted = duration(now_ms.saturating_sub(alert.episode_ms()));
-                alert.progress = None;
-                format!("{} ({lasted})", title(&alert))
-            })
-            .collect();
-        self.problems.sort_by_key(|problem| Reverse(problem.episodes));
-        let recurring = self
-            .problems
-            .iter()
-            .filter(|it| it.episodes > 1 || dormant.iter().any(|alert| it.is_of(alert)));
-        let recurring: Vec<String> = recurring
-            .map(|it| {
-                let episodes = counted(it.episodes as usize, "episode");
-                format!("{} ({episodes})", recurring_title(&it.alert))
-            })
-            .collect();
+        let open: Vec<String> = open.into_iter().map(|alert| open_line(alert, now_ms)).collect();
+        let recurring = self.recurring(&dormant);
         let period = if schedule.period == Period::Daily { "Daily" } else { "Weekly" };
         let title = format!(
             "{period} summary: {}, {} recurring",
@@ -208,26 +191,31 @@ impl Ledger {
             recurring.len()
         );
 
-        let (hosts, checks) =
-            (counted(summary_input.hosts, "host"), counted(summary_input.checks, "check"));
+        let (hosts, checks) = (counted(input.hosts, "host"), counted(input.checks, "check"));
         let mut lines = vec![format!("The last {} of {hosts} and {checks}.", duration(period_ms))];
         for (heading, entries) in [
             ("Open", open),
             ("Recurring", recurring),
             ("Uptime", self.uptime(period_ms)),
-            ("Disks that are filling", self.filling(summary_input, period_ms)),
-            ("Certificates", certificates(summary_input)),
+            ("Disks that are filling", self.filling(input, period_ms)),
+            ("Certificates", certificates(input)),
         ] {
-            lines.extend((!entries.is_empty()).then(|| format!("{heading}:")));
-            lines.extend(
-                entries.iter().take(MAX_LISTED).map(|entry| format!("• {}", plain_line(entry))),
-            );
-            lines.extend(
-                (entries.len() > MAX_LISTED)
-                    .then(|| format!("• and {} more", entries.len() - MAX_LISTED)),
-            );
+            add_section(&mut lines, heading, &entries);
         }
         Summary { title, lines, from_ms: self.since_ms, to_ms: now_ms }
+    }
+
+    /// A line for each problem that had several episodes, or whose alert is `dormant`.
+    fn recurring(&mut self, dormant: &[AlertMessage]) -> Vec<String> {
+        self.problems.sort_by_key(|problem| Reverse(problem.episodes));
+        let is_recurring = |problem: &&Problem| {
+            problem.episodes > 1 || dormant.iter().any(|alert| problem.is_of(alert))
+        };
+        let line = |problem: &Problem| {
+            let episodes = counted(problem.episodes as usize, "episode");
+            format!("{} ({episodes})", recurring_title(&problem.alert))
+        };
+        self.problems.iter().filter(is_recurring).map(line).collect()
     }
 
     fn uptime(&mut self, period_ms: u64) -> Vec<String> {
@@ -248,7 +236,7 @@ impl Ledger {
             let share = period_ms.saturating_sub(problem.lasted_ms) * 10_000 / period_ms;
             Some(format!(
                 "{}: {}.{:02}%, down for {}",
-                problem.down()?,
+                problem.down_subject()?,
                 share / 100,
                 share % 100,
                 duration(problem.lasted_ms)
@@ -257,14 +245,14 @@ impl Ledger {
         if lines.is_empty() { vec!["no outages".to_owned()] } else { lines }
     }
 
-    fn filling(&self, summary_input: &Outlook, period_ms: u64) -> Vec<String> {
+    fn filling(&self, input: &Outlook, period_ms: u64) -> Vec<String> {
         let period_days =
             Duration::from_millis(period_ms).div_duration_f64(Duration::from_millis(DAY_MS));
-        let filling = summary_input.disks.iter().filter_map(|(host, disk, used)| {
+        let filling = input.disks.iter().filter_map(|(host, disk, used)| {
             let (.., before) = self.disks.iter().find(|it| (&it.0, &it.1) == (host, disk))?;
             let days = ((100.0 - used) / (used - before) * period_days).ceil().max(1.0);
             let unit = if days > 1.0 { "days" } else { "day" };
-            let host = summary_input.rules.title(host);
+            let host = input.rules.title(host);
             (used - before >= 0.1 && days <= FILLING_DAYS)
                 .then(|| (days, format!("{disk} on {host}: {used:.0}%, full within {days} {unit}")))
         });
@@ -272,13 +260,31 @@ impl Ledger {
     }
 }
 
-fn certificates(summary_input: &Outlook) -> Vec<String> {
+/// Adds `heading` and the first `entries` to `lines`, unless there are no entries.
+fn add_section(lines: &mut Vec<String>, heading: &str, entries: &[String]) {
+    if entries.is_empty() {
+        return;
+    }
+    lines.push(format!("{heading}:"));
+    lines.extend(entries.iter().take(MAX_LISTED).map(|entry| format!("• {}", plain_line(entry))));
+    if entries.len() > MAX_LISTED {
+        lines.push(format!("• and {} more", entries.len() - MAX_LISTED));
+    }
+}
+
+fn open_line(mut alert: AlertMessage, now_ms: u64) -> String {
+    let lasted = duration(now_ms.saturating_sub(alert.episode_ms()));
+    alert.progress = None;
+    format!("{} ({lasted})", title(&alert))
+}
+
+fn certificates(input: &Outlook) -> Vec<String> {
     let line = |(check, days): &(Box<str>, f64)| match days {
         2.0.. => (*days, format!("{check}: expires in {} days", days.floor())),
         0.0.. => (*days, format!("{check}: expires in {} h", (days * 24.0).floor())),
         _ => (*days, format!("{check}: has expired")),
     };
-    soonest_first(summary_input.certificates.iter().map(line).collect())
+    soonest_first(input.certificates.iter().map(line).collect())
 }
 
 fn soonest_first(mut lines: Vec<(f64, String)>) -> Vec<String> {

@@ -8,7 +8,7 @@ use resources_core::editing::Trial;
 use resources_core::service::{Failure, now_ms};
 use tokio::time::timeout;
 
-use super::config::{Channel, Config, position};
+use super::config::{Channel, Config, channel_index};
 use super::notification::Notification;
 use super::sender::{FailureKind, SendError, Sender, Sent};
 
@@ -24,7 +24,7 @@ pub(super) async fn for_operator(
     name: &str,
     publisher: &Publisher,
 ) -> Result<String, Failure> {
-    let index = position(&config.channels, name).map_err(Failure::settings)?;
+    let index = channel_index(&config.channels, name).map_err(Failure::settings)?;
     let target = config.channels[index].sender.target();
     let (mut lines, mut failures) = (Vec::new(), Vec::new());
     for (shown, outcome) in send_example(config, index, publisher).await {
@@ -44,7 +44,7 @@ pub(super) async fn for_operator(
 
 /// The same for the page, which gets no text of an answer, and starts no program.
 pub(super) fn for_dashboard(config: Arc<Config>, name: &str) -> Result<Trial, &'static str> {
-    let index = position(&config.channels, name);
+    let index = channel_index(&config.channels, name);
     let index = index.map_err(|_| "there is no notification of this name")?;
     let success = match config.channels[index].sender {
         Sender::Exec(_) | Sender::Publish(_) => {

@@ -18,7 +18,7 @@ use super::dispatcher::{Dispatcher, HubHealth, MAX_SLEEP, WorkerStatus};
 use super::notification::Notification;
 use super::outbox::MAX_PARALLEL;
 use super::sender::{ConnectFailure, FailureKind, SendError, Sender, Sent};
-use super::service::{beside, message_of};
+use super::service::{message_of, state_location};
 use super::{ActiveConfig, Mode};
 use crate::broker::BrokerState;
 use crate::engine_event::EngineEvent;
@@ -87,18 +87,19 @@ impl SimulatedNotifier {
         let runtime = Builder::new_current_thread().enable_time().start_paused(true).build();
         let runtime = runtime.expect("a runtime");
         let _entered = runtime.enter();
-        let (servers, (report, delivery_events)) = (Arc::default(), mpsc::channel(MAX_PARALLEL));
+        let (servers, (to_notifier, delivery_events)) =
+            (Arc::default(), mpsc::channel(MAX_PARALLEL));
         let (bus, stop) = (Bus::open(BusConfig::in_memory("rejected")), CancellationToken::new());
         let pool = DeliveryPool::new(
             Arc::clone(&servers),
             Mode::Act,
             bus,
-            report,
+            to_notifier,
             mpsc::channel(1).0,
             stop,
         );
         let config = (config.rules.clone(), config.channels.clone().unwrap_or_default().0);
-        let dispatcher = Dispatcher::open(config, &beside(state), pool, true, now)?;
+        let dispatcher = Dispatcher::open(config, &state_location(state), pool, true, now)?;
         Ok(Self { dispatcher, servers, delivery_events, publishing: None, runtime })
     }
 
