@@ -1,4 +1,5 @@
-//! Registers each `mod` line of the presets. rustfmt would not find modules that a macro declares.
+//! Generates the list of presets from the `mod` lines of `services.rs`. A macro could declare the
+//! modules instead, but rustfmt would then not find them.
 
 use std::error::Error;
 use std::path::Path;

@@ -1,6 +1,7 @@
-//! A reaction: in one terminal `cargo run -p resources-observer --example terminator`, in another
-//! `resources send terminator_detected 'Terminator just dropped in our space-time'`.
-#![expect(clippy::print_stdout, reason = "the notification channel prints")]
+//! The smallest observer. Run `cargo run -p resources-observer --example terminator` in one
+//! terminal, and in another `resources send terminator_detected 'Terminator just dropped in our
+//! space-time'`.
+#![expect(clippy::print_stdout, reason = "the handler prints")]
 
 use resources_observer::{Event, Observer, ObserverError};
 

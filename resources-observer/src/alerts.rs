@@ -1,10 +1,13 @@
-//! Judges analyses by rules, and publishes the alerts that follow.
+//! The alert engine: evaluates analyses against the rules, and publishes the alerts that follow.
 //!
-//! - [`Rules`] say what raises an alert, for which hosts.
-//! - [`Engine`] is pure: analyses and the time in, alerts out.
-//! - [`run`] is the service around both. `judge` stores the state of the engine, its position in
-//!   the stream and the unconfirmed alerts in one transaction (`checkpoint`), before `publish`
-//!   sends the alerts. So a process that is killed loses no alert and raises none twice.
+//! - [`Rules`] say what raises an alert, and for which hosts.
+//! - [`Engine`] takes analyses and the time, and returns alerts. It does no I/O.
+//! - [`run`] is the service around the engine.
+//!
+//! The service stores the engine's state, its position in the stream and the new alerts in one
+//! transaction (`checkpoint`), and only then publishes the alerts (`publish`). So a process that is
+//! killed loses no alert and raises none twice. `evaluator` decides when each of these steps
+//! happens.
 
 mod checkpoint;
 mod engine;

@@ -1,4 +1,5 @@
-//! Whether the broker takes messages, and if not, why.
+//! Tracks whether the broker accepts messages and, if it does not, why. Also publishes messages
+//! with retries.
 
 use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
@@ -8,15 +9,17 @@ use resources_service::lock;
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep};
 
-/// A broker that has not confirmed a message for this long has a problem. Less than
-/// [`ALERT_DELAY`](crate::engine_event::ALERT_DELAY), so that an alert which it does not confirm has that as its cause.
+/// A broker that has not confirmed a message for this long has a problem. This is less than
+/// [`ALERT_DELAY`](crate::engine_event::ALERT_DELAY), so that the notification of an unconfirmed
+/// alert can name the broker as the cause.
 const CONFIRM_TIMEOUT: Duration = Duration::from_secs(2);
 
-/// Wait after the broker did not take a message. Somebody has to change a permission or a binding.
+/// The wait after the broker has rejected a message. It is long, as somebody must first change a
+/// permission or a binding.
 pub(crate) const AFTER_REJECTION: Duration = Duration::from_secs(60);
 
-/// Publishes `message`, however long the broker rejects it, and calls `warn` at the first rejection.
-/// `None` when the bus is closed.
+/// Publishes `message`, and retries for as long as the broker rejects it. Calls `warn` at the first
+/// rejection. Returns `None` if the bus is closed.
 pub(crate) async fn publish_until_accepted(
     publisher: &Publisher,
     message: &Message,
@@ -33,30 +36,32 @@ pub(crate) async fn publish_until_accepted(
     }
 }
 
-/// What is known of the broker.
+/// Whether the broker accepts messages.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum BrokerState {
-    /// It has not answered any message yet.
+    /// The broker has not responded to any message yet.
     Unknown,
     Works,
-    /// The cause, in words for people.
+    /// The broker accepts no messages. The text describes the cause for people.
     Problem(String),
 }
 
-/// Learns the state of the broker from links, and from the messages that are published through it.
-/// All clones share what they learn.
+/// Learns the broker's state from the links, and from the messages that are published through
+/// [`publish`](Self::publish). All clones share what they learn.
 #[derive(Debug, Clone)]
 pub(crate) struct Broker {
     bus: watch::Receiver<Link>,
-    /// RabbitMQ reports an alarm only to links that publish, and this one does so regularly.
+    /// The link of the heartbeat. RabbitMQ reports an alarm only to links that publish, which this
+    /// one does regularly.
     reports: Option<watch::Receiver<Link>>,
     history: Arc<Mutex<PublishHistory>>,
 }
 
+/// How the broker has responded to the latest messages.
 #[derive(Debug, Default)]
 struct PublishHistory {
     has_responded: bool,
-    /// Whether the last answer was that it cannot store the message.
+    /// Whether the broker's last response was that it cannot store the message.
     is_full: bool,
     waiting_since: Option<Instant>,
 }
@@ -66,7 +71,7 @@ impl Broker {
         Self { bus, reports, history: Arc::default() }
     }
 
-    /// Like [`Publisher::publish_until_confirmed`].
+    /// Like [`Publisher::publish_until_confirmed`], but also records how the broker responds.
     pub(crate) async fn publish(
         &self,
         publisher: &Publisher,

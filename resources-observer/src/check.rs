@@ -1,4 +1,5 @@
-//! Which rules file a check examines: on a machine with the observer's unit, that of the service.
+//! Validates a rules file, for `--check` and `resources observer check`. On a host with the
+//! observer's systemd unit, the default is the file that the service uses.
 
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
@@ -13,15 +14,15 @@ use crate::rules_file::{RulesFile, named_files};
 
 const SERVICE: &str = "resources-observer";
 
-/// A rules file without a mistake.
+/// A rules file that is valid.
 #[derive(Debug, Default)]
 #[non_exhaustive]
 pub struct Checked {
-    /// Its rules for alerts.
+    /// The alert rules.
     pub rules: Rules,
-    /// Its reactions and routes.
+    /// The notification channels and routes.
     pub reactions: Channels,
-    /// A line that says which file it is, and whose settings were used.
+    /// A line that says which file was checked, and whose settings were used.
     pub heading: String,
     /// Whether the service's settings were used.
     pub is_of_service: bool,
@@ -33,7 +34,7 @@ pub fn rules_of(unit: &Unit) -> Option<Source> {
     source(unit.path("RESOURCES_RULES"), unit.path("RESOURCES_DEFAULT_RULES"))
 }
 
-/// The file that is `named`, or else the `default`, which may be missing.
+/// The file that is `named`, or else the `default`. Only the default may be missing.
 pub(crate) fn source(named: Option<PathBuf>, default: Option<PathBuf>) -> Option<Source> {
     let is_optional = named.is_none();
     let mut source = Source::new(named.or(default)?);
@@ -41,16 +42,17 @@ pub(crate) fn source(named: Option<PathBuf>, default: Option<PathBuf>) -> Option
     Some(source)
 }
 
-/// Checks the file that is `named`, or else the `default`, or else that of the service. On a machine
-/// with that service this starts the program again with its variables; see [`Unit::adopt`].
+/// Checks the file that is `named`, or else the `default`, or else the service's file. On a host
+/// with that service, this restarts the program with the service's environment variables; see
+/// [`Unit::adopt`].
 ///
 /// # Errors
-/// When the file has a mistake, or the service cannot read it.
+/// When the file has an error, or the service cannot read it.
 pub fn check_rules(named: Option<&Path>, default: Option<&Path>) -> Result<Checked, Failure> {
     check_rules_with_dashboard(named, default, &SettingsDir::default())
 }
 
-/// Like [`check_rules`], joined with the rules that were made on the page in `folder`.
+/// Like [`check_rules`], but adds the rules that the dashboard has stored in `settings_dir`.
 ///
 /// # Errors
 /// As [`check_rules`], for both files.
@@ -74,7 +76,7 @@ fn check(
 ) -> Result<Checked, Failure> {
     let service_source = unit.and_then(rules_of);
     let source = given.as_ref().or(service_source.as_ref());
-    // Everybody may check a file of their own, also without the right to read the page's.
+    // Anybody may check their own file, even without the permission to read the dashboard's.
     let is_there = |file: &PathBuf| match std::fs::File::open(file) {
         Ok(_) => true,
         Err(error) => error.kind() != ErrorKind::NotFound && given.is_none(),
@@ -94,7 +96,7 @@ fn check(
     Ok(Checked { rules, reactions: channels, heading, is_of_service: unit.is_some() })
 }
 
-/// Says which file `source` is. That of the service must be readable by the service.
+/// Says which file `source` is. Fails if it is the service's file and the service cannot read it.
 fn heading(
     source: Option<&Source>,
     service_source: Option<&Source>,
@@ -118,7 +120,8 @@ fn heading(
     })
 }
 
-/// Root reads every file, and the service does not.
+/// Checks that the service can read the rules and their secrets. The check itself may run as root,
+/// which reads every file.
 fn check_access(unit: &Unit, rules: &Path) -> Result<(), Failure> {
     unit.check_readable(rules)?;
     let named = named_files(&read_text(rules).unwrap_or_default());

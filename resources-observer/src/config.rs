@@ -1,4 +1,5 @@
-//! Settings of the observer, checked before anything starts.
+//! Defines the observer's command line, and turns it into validated settings. It is part of the
+//! library so that the reference can describe it.
 
 use std::path::{Path, PathBuf};
 
@@ -75,7 +76,7 @@ pub struct ObserverArgs {
     pub dry_run: bool,
 }
 
-/// Settings of the observer, checked.
+/// The observer's validated settings.
 #[derive(Debug, Clone)]
 pub struct Settings {
     /// When alerts are raised and cleared.
@@ -88,7 +89,7 @@ pub struct Settings {
     pub dry_run: bool,
 }
 
-/// Settings of the observer whose rules follow their file.
+/// The observer's settings, with rules that are reloaded when their file changes.
 #[derive(Debug, Clone)]
 pub struct ReloadingSettings {
     pub(crate) active_config: watch::Receiver<ActiveConfig>,
@@ -96,7 +97,7 @@ pub struct ReloadingSettings {
     pub(crate) dry_run: bool,
 }
 
-/// Rules that never change.
+/// The rules then never change.
 impl From<Settings> for ReloadingSettings {
     fn from(Settings { rules, reactions: channels, state, dry_run }: Settings) -> Self {
         let (_, active_config) = watch::channel(ActiveConfig { rules, channels: Some(channels) });
@@ -118,16 +119,17 @@ impl ObserverArgs {
         Ok(Settings { rules, reactions: channels, state: self.location()?, dry_run: self.dry_run })
     }
 
-    /// Like [`settings`](Self::settings), but the rules are reloaded. Without `--rules` they come from
-    /// `default_rules`, whenever that file exists. Needs a runtime.
+    /// Like [`settings`](Self::settings), but the rules are reloaded. Without `--rules` they come
+    /// from `default_rules`, whenever that file exists. Needs a Tokio runtime.
     ///
     /// # Errors
-    /// As [`settings`](Self::settings), unless the last good rules are stored beside the state.
+    /// As [`settings`](Self::settings), unless the last valid rules are stored beside the state.
     pub fn reloading(&self, default_rules: Option<&Path>) -> Result<ReloadingSettings, Failure> {
         self.editable(default_rules, &SettingsDir::default())
     }
 
-    /// Like [`reloading`](Self::reloading), joined with the rules that are made on the page in `folder`.
+    /// Like [`reloading`](Self::reloading), but adds the rules that the dashboard stores in
+    /// `settings_dir`.
     ///
     /// # Errors
     /// As [`reloading`](Self::reloading).
@@ -141,7 +143,7 @@ impl ObserverArgs {
         if let (Some(source), Location::File(path)) = (&mut source, &state) {
             source.copy = Some(path.with_added_extension("rules"));
         }
-        // A dry run must not take the requests of the page from the observer beside it.
+        // A dry run must not take the dashboard's requests away from the real observer.
         let active_config = if self.dry_run && settings_dir.settings_dir.is_some() {
             watch::channel(editing::read(&RulesFile, source.as_ref(), settings_dir)?).1
         } else {

@@ -1,4 +1,5 @@
-//! The one channel from the alert engine to the notifier. It works while the broker is down.
+//! Defines the events that the alert engine sends to the notifier. They travel through an
+//! in-process queue, so they arrive even while the broker is down.
 
 use std::time::Duration;
 
@@ -6,25 +7,26 @@ use resources_core::contract::{AlertMessage, HostName, TraceParent};
 use resources_rules::Rules;
 use resources_store::Displaced;
 
-/// Most events in the channel, and most alerts that wait in the notifier. Further alerts wait in the
-/// engine's database.
+/// The most events in the queue, and the most alerts that wait in the notifier. Further alerts wait
+/// in the engine's database.
 pub(crate) const MAX_WAITING: usize = 4_096;
 
-/// How long an alert from this channel waits for its copy in the stream. The stream also has the
-/// silences, so it sets the order while the broker works.
+/// How long an alert from this queue waits for its copy in the stream. The stream also has the
+/// silences, so its order counts while the broker works.
 pub(crate) const ALERT_DELAY: Duration = Duration::from_secs(3);
 
-/// An alert, with the step of a trace that it follows from.
+/// An alert, with the trace context of the message that caused it.
 pub(crate) type Traced = (AlertMessage, Option<TraceParent>);
 
 #[derive(Debug)]
 pub(crate) enum EngineEvent {
-    /// A stored alert. It is also published, and the router drops the copy that comes second.
+    /// A stored alert. It is also published, and the notifier drops whichever copy comes second.
     Alert(Box<Traced>),
-    /// Sent in each period of the heartbeat, and whenever it changes.
+    /// The engine's status. It is sent once in each period of the heartbeat, and whenever it
+    /// changes.
     Status {
         status: EngineStatus,
-        /// How long the observer was down since the last of these events.
+        /// How long the observer was down since the previous status.
         absence_ms: u64,
         /// Present if any channel gets a summary.
         summary_input: Option<Box<Outlook>>,
@@ -37,22 +39,23 @@ pub(crate) struct EngineStatus {
     pub(crate) known_since_ms: u64,
     /// Whether the link to the stream of analyses is up.
     pub(crate) is_reading: bool,
-    /// The notifier gets that alert seconds later, and must not raise a second one meanwhile.
+    /// Whether the engine has raised a `pipeline` alert. The notifier gets that alert seconds
+    /// later, and must not raise a second one meanwhile.
     pub(crate) has_pipeline_alert: bool,
     /// Why the engine's state is in memory instead of its file.
     pub(crate) displaced: Option<Displaced>,
 }
 
-/// What the engine knows for a summary.
+/// The engine's input to a daily or weekly summary.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Outlook {
-    /// How many hosts and checks would raise an alert when they are down.
+    /// How many hosts and checks are monitored, which means that they raise an alert when down.
     pub(crate) hosts: usize,
     pub(crate) checks: usize,
     pub(crate) disks: Vec<DiskUsage>,
-    /// They have the display names of hosts.
+    /// The rules, for the display names of hosts.
     pub(crate) rules: Rules,
-    /// The checks whose certificate expires soon, as people call them, with the days left.
+    /// The display names of the checks whose certificate expires soon, with the days left.
     pub(crate) certificates: Vec<(Box<str>, f64)>,
 }
 

@@ -1,4 +1,5 @@
-//! Publishes the observer's sign of life, for as long as it judges and notifies.
+//! Publishes the observer's heartbeat for as long as the engine and the notifier both work. Without
+//! it, the dashboard says that alerting is off.
 
 use std::time::Duration;
 
@@ -16,19 +17,20 @@ use crate::notifications::{ActiveConfig, WorkerStatus};
 
 const EVERY: Duration = Duration::from_millis(SignOfLife::EVERY_MS);
 
-/// Least time between two signs, however often the status of a target changes.
+/// The shortest time between two heartbeats, however often the status of a channel changes.
 const MIN_PAUSE: Duration = Duration::from_secs(1);
 
 #[derive(Debug)]
 pub(crate) struct HeartbeatPublisher {
-    /// From the notifier, while it and the engine work: since when the engine knows alerts, and the
-    /// status of the channels.
+    /// The notifier sends a status here regularly, while it and the engine work.
     pub(crate) heartbeats: mpsc::Receiver<WorkerStatus>,
-    /// Isolated: a login may lack the right to publish reports, and must go on with alerts.
+    /// It is isolated, as the credentials may lack the permission for reports, and alerts must
+    /// still be published.
     pub(crate) publisher: Publisher,
     pub(crate) broker: Broker,
     pub(crate) config_errors: watch::Receiver<Vec<FileMistake>>,
-    /// The web server needs the rules of checks, to reach the same verdicts.
+    /// The heartbeat carries the rules of checks, which the web server needs to reach the same
+    /// verdicts.
     pub(crate) active_config: watch::Receiver<ActiveConfig>,
 }
 

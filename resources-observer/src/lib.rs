@@ -1,13 +1,21 @@
-//! Reacts to events on the exchange, so that a reaction needs no code for queues, links and
-//! retries.
+//! Raises alerts, sends notifications, and lets your own program react to events.
 //!
-//! - [`alerts`] raises and clears alerts by rules, and publishes them as `<host>.alert`.
-//! - [`notifications`] notify people and programs of alerts: web hooks, e-mails, programs.
-//! - [`run`] is the service that does both; [`run_reloading`] also follows the rules file.
-//! - [`observer`] is the library: it calls functions with events; see [`Observer::on`].
-//! - [`filter`] selects events by their fields, [`program`] runs a program for an event.
+//! The crate has three parts:
 //!
-//! The crate `resources-rules` has the default of every rule, and `src/defaults.rs` the limits.
+//! - **The event library** calls your functions with the events on the exchange, and takes care of
+//!   queues, connections and retries. Begin at [`Observer::on`] in [`observer`]. [`filter`] selects
+//!   events by their fields, and [`program`] runs a program for an event.
+//! - **The alert engine**, [`alerts`], raises and clears alerts by rules, and publishes them as
+//!   `<host>.alert`.
+//! - **Notifications**, [`notifications`], sends alerts to webhooks, email, programs and other
+//!   channels.
+//!
+//! [`run`] is the service that runs the engine and the notifications together, and
+//! [`run_reloading`] also reloads the rules file. The notifier reads the engine's alerts from the
+//! broker's stream. It also gets them directly as `EngineEvent`s, in case the broker is down.
+//! Notifications use the library's filters for routes, and its programs for `exec` channels.
+//!
+//! The crate `resources-rules` has the default of every rule, and `src/defaults.rs` has the limits.
 
 pub mod alerts;
 mod broker;

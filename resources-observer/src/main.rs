@@ -1,5 +1,5 @@
-//! `resources-observer`: receives analyses, publishes alerts and reacts to them. The work is in the
-//! library beside it.
+//! Starts the program `resources-observer`, which raises alerts and sends notifications. All its
+//! logic is in the library.
 
 use std::io::Write as _;
 use std::process::ExitCode;
@@ -9,8 +9,8 @@ use resources_core::text::escape_direction_marks;
 use resources_observer::{CommandLine, check_rules_with_dashboard};
 use tokio_util::sync::CancellationToken;
 
-/// An analysis is some 40 allocations, made on one thread and freed on another, which the
-/// system's allocator is slow at.
+/// An analysis takes about 40 allocations, which are made on one thread and freed on another. The
+/// system's allocator is slow at that.
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
@@ -35,7 +35,7 @@ fn start(args: &CommandLine) -> Result<(), Failure> {
     })
 }
 
-/// Prints what the settings do, if they can be used.
+/// Validates the settings, and prints an explanation of the rules.
 fn check(args: &CommandLine) -> Result<(), Failure> {
     args.service.log.init()?;
     let (named, default) = (args.observer.rules.as_deref(), args.default_rules.as_deref());

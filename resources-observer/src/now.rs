@@ -1,9 +1,11 @@
-//! The current time, as an argument, so that a simulation can supply its own.
+//! Defines the current time as a value that is passed in, so that the simulation can supply its
+//! own.
 
 use resources_core::service::now_ms;
 use tokio::time::Instant;
 
-/// One moment by both clocks. Messages carry the wall clock, which may be set. Waits use the other one.
+/// One moment by both clocks. Messages carry the wall clock, which may jump. Waits use the
+/// monotonic clock.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Now {
     /// Milliseconds since the Unix epoch.

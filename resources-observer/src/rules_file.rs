@@ -1,4 +1,5 @@
-//! The rules file as a whole: rules, reactions, and the files of secrets that it names.
+//! Parses a whole rules file: the alert rules, the notification channels, and the files of secrets
+//! that it names. The child modules define what the dashboard may edit.
 
 mod allowed;
 #[cfg(test)]
@@ -14,6 +15,7 @@ use toml::de::{DeTable, DeValue};
 
 use crate::notifications::{ActiveConfig, Channels};
 
+/// The format of the rules file, for reloading and editing it.
 pub(crate) struct RulesFile;
 
 impl Format for RulesFile {
@@ -31,17 +33,18 @@ impl Format for RulesFile {
         named_files(text)
     }
 
-    /// Secrets are not copied, so a start without one of them has only the rules for alerts.
+    /// Parses only the alert rules. The saved copy of the last valid file has no secrets, so this
+    /// is all that works at a start while a secret is missing.
     fn parse_part(&self, path: &str, text: &str) -> Option<(ActiveConfig, &'static str)> {
         let part = ActiveConfig { rules: Rules::parse(path, text).ok()?, channels: None };
         Some((part, "Alerts are raised by the previous rules, but nobody is notified"))
     }
 }
 
-/// Reads a rules file: the rules for alerts, and the reactions with their routes.
+/// Reads a rules file: the alert rules, and the notification channels with their routes.
 ///
 /// # Errors
-/// Names the file, and the line and what is allowed there.
+/// Names the file, the line and what is allowed there.
 pub fn read_rules(path: &Path) -> Result<(Rules, Channels), Failure> {
     let ActiveConfig { rules, channels } = Source::new(path).read(&RulesFile)?;
     Ok((rules, channels.unwrap_or_default()))

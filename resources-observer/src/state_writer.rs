@@ -1,4 +1,5 @@
-//! Writes a state until the disk accepts it, and reports while it does not.
+//! Retries writes to a database until the disk accepts them. Meanwhile the log, the metrics and the
+//! health check show the failure.
 
 use std::sync::LazyLock;
 
@@ -25,10 +26,10 @@ static UNWRITABLE: LazyLock<Gauges> = LazyLock::new(|| {
     )
 });
 
-/// Writes one state. While that fails, the log, the metrics and the health check show it.
+/// Performs the writes to one of the observer's two databases.
 #[derive(Debug)]
 pub(crate) struct StateWriter {
-    /// `alerts` or `reactions`.
+    /// The database's name in logs and metrics: `alerts` or `reactions`.
     state: &'static str,
     stop: CancellationToken,
     health: PartHealth,
@@ -37,7 +38,7 @@ pub(crate) struct StateWriter {
 }
 
 impl StateWriter {
-    /// Writes `state`; gives up after `stop`.
+    /// Creates the writer for the database `state`. It gives up retrying after `stop`.
     pub(crate) fn new(state: &'static str, stop: CancellationToken) -> Self {
         let unwritable = UNWRITABLE.with_label_values(&[state]);
         unwritable.set(0);
@@ -45,8 +46,8 @@ impl StateWriter {
         Self { state, stop, health: PartHealth::new(state), failures, unwritable }
     }
 
-    /// Shows the health check that the worker runs, and why its state is in memory; to be called at
-    /// least every few seconds.
+    /// Tells the health check that the worker runs and, if its state is only in memory, why. Call
+    /// this at least every few seconds.
     pub(crate) fn alive(&self, displaced: Option<&Displaced>) {
         self.health.show(displaced.map(|cause| match cause {
             Displaced::DiskFull => "the disk is full, so the state is only in memory".to_owned(),

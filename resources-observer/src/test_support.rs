@@ -1,5 +1,5 @@
-//! An observer without threads, clock and network, for the simulation. This only passes messages between
-//! the evaluator and the dispatcher, as the channels of the service do.
+//! Provides an observer without threads, clock and network, for the simulation. It only passes
+//! messages between the real evaluator and the real dispatcher, as the service's queues do.
 
 use std::fmt;
 use std::path::Path;
@@ -22,7 +22,7 @@ use crate::now::Now;
 /// The two clocks of the simulated hub.
 #[derive(Debug, Clone, Copy)]
 pub struct Time {
-    /// Milliseconds since the Unix epoch. It may jump.
+    /// The wall clock, in milliseconds since the Unix epoch. It may jump.
     pub wall_ms: u64,
     /// The time since the simulation began.
     pub elapsed: Duration,
@@ -35,7 +35,7 @@ impl From<Time> for Now {
     }
 }
 
-/// Dropping it is a kill.
+/// An observer that the simulation steps through time. Dropping it simulates a kill.
 pub struct SimulatedObserver {
     config: ActiveConfig,
     evaluator: Evaluator,
@@ -59,7 +59,7 @@ fn broker_state(is_up: bool) -> BrokerState {
 }
 
 impl SimulatedObserver {
-    /// Starts with its state in `file`.
+    /// Starts an observer with its state in `file`.
     pub fn open(
         (rules, channels): (Rules, Channels),
         file: &Path,
@@ -79,8 +79,8 @@ impl SimulatedObserver {
         self.notifier.reload(self.config.clone(), time.into());
     }
 
-    /// Has the engine read the stream of alerts, as it does once the broker is up. Returns from where
-    /// it then reads the analyses.
+    /// Lets the engine catch up with the stream of alerts, as it does once the broker is up.
+    /// Returns from where it then reads the analyses.
     pub fn connect(
         &mut self,
         read_alerts: impl FnOnce(Start) -> Vec<Delivery>,
@@ -113,12 +113,12 @@ impl SimulatedObserver {
         self.notifier.receive(chunk, time.into());
     }
 
-    /// Gives the engine the time. After ten seconds without that, it considers itself to have been down.
+    /// Gives the engine the time. After ten seconds without a tick, it assumes that it was down.
     pub fn tick(&mut self, broker_is_up: bool, time: Time) {
         self.evaluator.tick(&broker_state(broker_is_up), time.into());
     }
 
-    /// Whether [`work`](Self::work) would do only what is routine: commit, and send a heartbeat.
+    /// Whether [`work`](Self::work) would do only routine work: commit, and send a heartbeat.
     #[must_use]
     pub fn is_idle(&self, time: Time) -> bool {
         !self.evaluator.has_output()
@@ -132,7 +132,7 @@ impl SimulatedObserver {
         self.notifier.is_heartbeat_due()
     }
 
-    /// One turn of the loops of both workers.
+    /// Runs one iteration of the loops of both workers.
     pub fn work(&mut self, broker_is_up: bool, disk: Disk, time: Time) {
         let now = time.into();
         // The service does nothing else until a write has succeeded.
@@ -149,7 +149,7 @@ impl SimulatedObserver {
         self.evaluator.store(time.into()).is_ok()
     }
 
-    /// The messages that wait for the broker, which confirms them.
+    /// Returns the messages that wait for the broker, and treats them as confirmed.
     pub fn publish(&mut self, time: Time) -> Vec<Message> {
         let mut messages = Vec::new();
         for alert in self.publishing.drain(..) {

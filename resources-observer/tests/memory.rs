@@ -1,5 +1,5 @@
-//! The memory that a very large fleet needs, as the system counts it. Alone in its process, so that
-//! no other test adds to it.
+//! Measures the resident memory that a very large fleet needs. This test has a process of its own,
+//! so that no other test adds to it.
 
 use resources_core::contract::{Alert, AlertKind, AlertState, Analysis};
 use resources_observer::alerts::{Engine, Rules};
@@ -8,8 +8,9 @@ const HOSTS: usize = 40_000;
 const SECOND_MS: u64 = 1_000;
 const START_MS: u64 = 1_800_000_000_000;
 
-/// Most bytes for a host, with its share of the tables and of what the allocator adds. The second part is for
-/// its awaited event, which has room for a schedule, and the third for the second timescale of `unusual`.
+/// The most bytes for one host, including its share of the tables and of the allocator's overhead.
+/// The second term is for its awaited event, which has space for a schedule, and the third for the
+/// second timescale of `unusual`.
 const HOST_BYTES: usize = 1_536 + 32 + 112;
 
 const FULL: &[u8] = include_bytes!("../../resources-core/tests/golden/analysis_full.json");
@@ -24,7 +25,7 @@ fn resident() -> usize {
         << 10
 }
 
-/// One sample of each of these hosts.
+/// Gives the engine one sample from each of these hosts.
 fn sample(engine: &mut Engine, sample: &mut Analysis, hosts: std::ops::Range<usize>, at_s: u64) {
     let mut alerts = Vec::new();
     for host in hosts {
@@ -37,7 +38,7 @@ fn sample(engine: &mut Engine, sample: &mut Analysis, hosts: std::ops::Range<usi
     }
 }
 
-/// All hosts but the last are silent for a minute. Returns how many silence alerts are raised.
+/// Lets all hosts but the last be offline for a minute. Returns how many alerts that raises.
 fn silence(engine: &mut Engine, analysis: &mut Analysis, from_s: u64) -> usize {
     let mut alerts: Vec<Alert> = Vec::new();
     for second in from_s + 1..from_s + 60 {
@@ -60,13 +61,14 @@ fn a_host_needs_about_one_and_a_half_kibibytes_also_after_many_silences() {
         let from_s = 1 + round * 100;
         sample(&mut engine, &mut analysis, 0..HOSTS + 1, from_s);
         taken.push(resident() - before);
-        // From the fourth round on the hosts are flapping, and raise no alerts for each silence.
+        // From the fourth round on the hosts are flapping, and raise no alert for each outage.
         let raised = if round < 3 { HOSTS } else { 0 };
         assert_eq!(silence(&mut engine, &mut analysis, from_s), raised);
     }
     println!("{taken:?} bytes for {HOSTS} hosts: {} a host", taken[0] / HOSTS);
     assert!(taken[0] <= HOSTS * HOST_BYTES, "{taken:?}");
-    // All alerts of a round are held at once here. Six changes are kept, those of three silences.
+    // All alerts of a round are in memory at once here. Each host keeps six changes, which are
+    // those of three outages.
     let (fourth, last) = (taken[3], taken[5]);
     assert!(last <= fourth + fourth / 20, "{taken:?}");
 }

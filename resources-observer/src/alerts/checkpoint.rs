@@ -1,5 +1,5 @@
-//! The stored state of the engine, its position in the stream, and the alerts that the broker has
-//! not confirmed: each batch in one transaction.
+//! Stores the engine's state in SQLite, with its position in the stream of analyses and the alerts
+//! that the broker has not confirmed yet. Each write is one transaction.
 
 use std::cell::Cell;
 use std::collections::BTreeMap;
@@ -30,9 +30,9 @@ const JOBS: JsonTable = JsonTable { name: "jobs", key_column: "name" };
 
 const FORMAT: &Format = &Format {
     program: "observer",
-    // "Robs"
+    // The ASCII codes of "Robs".
     application_id: 0x526f_6273,
-    // Instead of what version 1 stored the streams are read again.
+    // The data of version 1 is not migrated. The streams are read again instead.
     versions: &[
         "",
         include_str!("schema.sql"),
@@ -45,7 +45,9 @@ const FORMAT: &Format = &Format {
     log_bytes: 16 << 20,
 };
 
-/// A part of the hosts would leave the alerts of the others raised. An empty state adopts them all.
+/// How `resources repair` repairs this database. It saves only the hourly values. With only some of
+/// the hosts restored, the alerts of the others would stay raised, whereas an empty state adopts
+/// all alerts from the stream.
 pub(crate) const REPAIR: Kind = Kind {
     name: "the observer's state of alerts",
     format: FORMAT,
@@ -62,12 +64,13 @@ pub(crate) const REPAIR: Kind = Kind {
     },
 };
 
-/// An alert that is stored and not yet confirmed by the broker.
+/// An alert or a report that is stored, and that the broker has not confirmed yet.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct StoredAlert {
-    /// Counts the alerts in the order in which they were stored.
+    /// Numbers the rows in the order in which they were stored.
     pub(crate) number: i64,
-    /// [`Report::KEY`] for a report about jobs, and [`REMOVAL`](Self::REMOVAL) for one about a removal.
+    /// The alert's host. A report about jobs has [`Report::KEY`] here, and a report about a removal
+    /// has [`REMOVAL`](Self::REMOVAL).
     pub(super) host: Box<str>,
     pub(super) body: Vec<u8>,
     pub(super) timestamp_ms: u64,
@@ -75,14 +78,15 @@ pub(crate) struct StoredAlert {
 }
 
 impl StoredAlert {
-    /// No host has this name.
+    /// Marks a report about the removal or rename of a host. No host has this name.
     pub(super) const REMOVAL: &str = "";
 
     pub(super) fn is_report(&self) -> bool {
         matches!(&*self.host, Report::KEY | Self::REMOVAL)
     }
 
-    /// Its message. An update travels in a report. `None` when its host is damaged.
+    /// The message to publish; `None` if the stored host name is damaged. An update of an alert is
+    /// wrapped in a report.
     pub(crate) fn message(&self) -> Option<Message> {
         let (topic, body, trace) = match serde_json::from_slice(&self.body) {
             Ok(update @ AlertMessage { is_update: true, .. }) => {
@@ -100,17 +104,17 @@ impl StoredAlert {
     }
 }
 
-/// The database of the engine.
+/// The engine's database.
 #[derive(Debug)]
 pub(super) struct Checkpoint {
     state: State,
-    /// The last message of the stream that is judged and stored.
+    /// The position of the last analysis whose effects are stored.
     pub(super) position: Option<Position>,
-    /// Whether nothing was stored before.
+    /// Whether the database was empty when it was opened.
     pub(super) is_new: bool,
-    /// Stored alerts that are not confirmed.
+    /// How many stored alerts the broker has not confirmed.
     pub(super) unconfirmed: usize,
-    /// The highest number of an alert that was read.
+    /// The highest [`StoredAlert::number`] that has been read.
     last_number: Cell<i64>,
 }
 
@@ -135,8 +139,9 @@ impl Checkpoint {
         self.state.return_to_file(now);
     }
 
-    /// Stores what changed in `engine`, the position of the last message it judged and the alerts
-    /// that followed. Each removal has the number of alerts before it. Deletes what is confirmed.
+    /// Stores the changes in `engine`, the `position` of the last message that it evaluated, and
+    /// the new alerts. Each removal comes with the number of alerts that precede it. Deletes the
+    /// alerts with the `confirmed` numbers.
     pub(super) fn store(
         &mut self,
         engine: &mut Engine,
@@ -146,7 +151,8 @@ impl Checkpoint {
     ) -> rusqlite::Result<()> {
         let position = position.or(self.position);
         let added = alerts.len() + removals.len() + engine.jobs.reports.len();
-        // Alerts have to survive a power cut: judged a second time, they would get other ids. So do pings.
+        // Alerts must survive a power cut, as evaluating again would give them other ids. Pings
+        // must survive it too.
         let synchronous = if added == 0 { "NORMAL" } else { "FULL" };
         let removed = self.state.write(|connection| {
             connection.pragma_update(None, "synchronous", synchronous)?;
@@ -168,7 +174,7 @@ impl Checkpoint {
         Ok(())
     }
 
-    /// The first stored alerts after the one with the number `after`, at most `limit`.
+    /// Up to `limit` stored alerts whose number is above `after`, in order.
     pub(super) fn alerts(&self, after: i64, limit: usize) -> rusqlite::Result<Vec<StoredAlert>> {
         let mut first = self.state.connection().prepare_cached(
             "SELECT number, host, body, timestamp_ms, trace FROM alerts WHERE number > ?1
@@ -190,7 +196,8 @@ impl Checkpoint {
     }
 }
 
-/// Gives `engine` its stored state. Returns whether there was none, and the position it is of.
+/// Gives `engine` its stored state. Returns whether the database is empty, and the stream position
+/// of the state.
 fn restore(
     connection: &Connection,
     engine: &mut Engine,
@@ -202,7 +209,7 @@ fn restore(
         })
         .optional()?;
     let Some((position, Json(fleet))) = stored else { return Ok((true, None)) };
-    // All are read first: a damaged state must leave nothing in the engine.
+    // All rows are read first, so that a damaged state leaves nothing in the engine.
     let (mut restored, mut checks) = (Vec::new(), None);
     let mut hosts = connection.prepare("SELECT name, state FROM hosts")?;
     let mut rows = hosts.query([])?;
@@ -240,7 +247,8 @@ fn write_engine(
         }
         HOSTS.write(connection, name.as_str(), host)?;
     }
-    // An older observer reads this row as a host that it has long not heard of, and deletes it.
+    // The checks are stored as a pseudo-host. An older version of the observer takes this row for a
+    // host that has long been gone, and deletes it.
     if let Some(checks) = engine.stored_checks() {
         HOSTS.write(connection, Alert::CHECKS, Some(checks))?;
     }
@@ -253,7 +261,7 @@ fn write_engine(
     Ok(())
 }
 
-/// The reports of jobs wait for the broker among the alerts.
+/// Stores the jobs that have changed. Their reports wait for the broker in the table of alerts.
 fn write_jobs(connection: &Connection, engine: &Engine) -> rusqlite::Result<()> {
     for (name, job) in engine.jobs.to_store() {
         JOBS.write(connection, name, job)?;
@@ -262,8 +270,8 @@ fn write_jobs(connection: &Connection, engine: &Engine) -> rusqlite::Result<()> 
     reports.try_for_each(|message| write_report(connection, Report::KEY, message, &message.report))
 }
 
-/// Has new alerts numbered after `last`. A copy of a file that could not be read would begin at 1 again,
-/// and nobody would ask for those numbers.
+/// Makes sure that new alerts get numbers above `last`. A state that has moved into memory from an
+/// unreadable file would count from 1 again, and the readers are already past those numbers.
 fn continue_numbers(connection: &Connection, last: i64) -> rusqlite::Result<()> {
     let mut restore = connection.prepare_cached(
         "INSERT INTO sqlite_sequence (name, seq) SELECT 'alerts', ?1
@@ -307,8 +315,8 @@ fn delete_confirmed(connection: &Connection, numbers: &[i64]) -> rusqlite::Resul
     numbers.iter().map(|number| delete.execute([number])).sum()
 }
 
-/// Adds alerts. Returns how many older ones they replaced: of the reminders or updates of an alert, only the
-/// last one waits for the broker.
+/// Adds alerts, and returns how many older ones they replaced. Only an alert's last reminder and
+/// its last update wait for the broker.
 fn write_alerts(connection: &Connection, alerts: &[Traced]) -> rusqlite::Result<usize> {
     let mut add = connection.prepare_cached(
         "INSERT INTO alerts (host, body, timestamp_ms, trace, reminds_of)
@@ -317,7 +325,7 @@ fn write_alerts(connection: &Connection, alerts: &[Traced]) -> rusqlite::Result<
     let mut delete = connection.prepare_cached("DELETE FROM alerts WHERE reminds_of = ?1")?;
     let mut replaced = 0;
     for (alert, trace) in alerts {
-        // No update replaces a notification, or the end of an episode.
+        // An update replaces only other updates, and never one that ends an episode.
         let reminds_of = match alert.is_update {
             true => (!alert.progress().is_dormant()).then(|| format!("update of {}", alert.id)),
             false => alert.repeat.map(|_| alert.id.to_string()),

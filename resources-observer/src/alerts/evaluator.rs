@@ -1,6 +1,8 @@
-//! The decisions of the alerts' worker: when the state is stored, what is published, and what the
-//! notifier is sent. It reads no clock and waits for nothing, so the service and the simulation both
-//! drive it.
+//! Decides when the engine's state is stored, which alerts are published, and what the notifier is
+//! sent.
+//!
+//! The [`Evaluator`] reads no clock and waits for nothing, so the service and the simulation drive
+//! the same code.
 
 use std::ops::RangeInclusive;
 use std::time::Duration;
@@ -20,35 +22,37 @@ use crate::engine_event::{EngineEvent, EngineStatus};
 use crate::notifications::{ActiveConfig, Channels};
 use crate::now::Now;
 
-/// Alerts that are published at a time; further ones wait in the database.
+/// The most alerts that are being published at a time. Further alerts wait in the database.
 pub(super) const MAX_PUBLISHING: usize = 256;
 
-/// How often [`Evaluator::tick`] is to be called.
+/// How often [`Evaluator::tick`] must be called.
 pub(super) const TICK: Duration = Duration::from_secs(1);
 
-/// How often the notifier gets the status. The next tick is then still within the heartbeat's period.
+/// How often the notifier is sent the engine's status. It is one tick less than the heartbeat's
+/// period, so that the status is never late.
 const STATUS_EVERY: Duration = Duration::from_millis(SignOfLife::EVERY_MS).saturating_sub(TICK);
 
-/// How long changes other than alerts and routine samples wait to be stored. An alert waits for the
-/// write before it, so that should be short.
+/// How long a change waits to be stored if it is neither an alert nor a routine sample. An alert
+/// must wait for a write in progress, so batches should be small.
 const BATCH_TIME: RangeInclusive<Duration> = Duration::from_millis(100)..=Duration::from_secs(5);
 
 /// Evaluates messages, stores what follows, and then hands out the alerts.
 #[derive(Debug)]
 pub(crate) struct Evaluator {
     judge: Judge,
-    /// Whether it knows what the stream of alerts says of the time before `started_ms`.
+    /// Whether the engine has read what the stream of alerts says about the time before
+    /// `started_ms`.
     has_caught_up: bool,
     started_ms: u64,
-    /// `None` without a notifier in this process.
+    /// `None` if this process has no notifier.
     notifier: Option<ToNotifier>,
     published: Cursor,
-    /// Alerts that are being published.
+    /// How many alerts are being published.
     unconfirmed: usize,
     is_publishing_removal: bool,
     /// Whether the link to the stream of analyses is up.
     is_reading: bool,
-    /// Whether the broker was probed since hosts became late.
+    /// Whether a heartbeat has tested the broker since hosts became late.
     has_probed: bool,
     started_at: Instant,
     stored_at: Instant,
@@ -59,24 +63,24 @@ pub(crate) struct Evaluator {
 #[derive(Debug)]
 struct ToNotifier {
     alerts: Cursor,
-    /// The last status and its time; `None` when the next one is due at once.
+    /// The last status and when it was sent; `None` if the next one is due at once.
     status: Option<(EngineStatus, Instant)>,
     absence_ms: u64,
     has_summaries: bool,
 }
 
-/// How far the stored alerts were read for one purpose.
+/// How far one consumer, the publisher or the notifier, has read the stored alerts.
 #[derive(Debug)]
 struct Cursor {
     last_number: i64,
-    /// Whether the database may hold alerts after that one.
+    /// Whether the database may hold alerts after `last_number`.
     may_have_more: bool,
 }
 
 impl Cursor {
     const START: Self = Self { last_number: 0, may_have_more: true };
 
-    /// The next stored alerts, at most `limit`.
+    /// Reads up to `limit` further alerts.
     fn read(&mut self, judge: &Judge, limit: usize) -> rusqlite::Result<Vec<StoredAlert>> {
         if !self.may_have_more || limit == 0 {
             return Ok(Vec::new());
@@ -119,7 +123,8 @@ impl Evaluator {
         self.judge.checkpoint.is_new
     }
 
-    /// To be filled from the stream of alerts, and given to [`catch_up`](Self::catch_up).
+    /// Creates the [`Past`] that the caller fills from the stream of alerts, and then gives to
+    /// [`catch_up`](Self::catch_up).
     pub(crate) fn empty_past(&self) -> Past {
         if self.is_new() {
             Past::default()
@@ -129,12 +134,13 @@ impl Evaluator {
         }
     }
 
-    /// Until then it takes only the time, and no analysis or event.
+    /// Until it has caught up, the evaluator must get only ticks, and no analyses or events.
     pub(super) const fn has_caught_up(&self) -> bool {
         self.has_caught_up
     }
 
-    /// Takes over what earlier observers have published, and its state lacks.
+    /// Takes over the alerts that earlier observers have published, and that the stored state
+    /// lacks.
     pub(crate) fn catch_up(&mut self, past: &Past, config: &ActiveConfig, now: Now) {
         if self.is_new() {
             self.judge.engine.set_known_since_ms(past.since_ms.unwrap_or(u64::MAX).min(now.ms));
@@ -148,10 +154,10 @@ impl Evaluator {
         self.judge.start(now.ms)
     }
 
-    /// Applies `config`, and has all hosts and jobs reported again.
+    /// Applies `config`, and causes all hosts and jobs to be reported again.
     pub(crate) fn reload(&mut self, config: &ActiveConfig, now: Now) {
         self.judge.set_rules(config.rules.clone());
-        // Only a whole observer publishes reports, and only those of a state that is up to date.
+        // Reports are published only if there is a notifier, and once the state is up to date.
         if let Some(notifier) = self.notifier.as_mut().filter(|_| self.has_caught_up) {
             self.judge.follow_jobs(config.channels.as_ref(), now.ms);
             notifier.has_summaries = config.channels.as_ref().is_some_and(Channels::has_summaries);
@@ -165,7 +171,8 @@ impl Evaluator {
         self.judge.tick(now.ms);
         let Some(notifier) = &mut self.notifier else { return };
         notifier.absence_ms += absence_ms.unwrap_or(0);
-        // Only a publisher learns that the broker blocks, and the next regular heartbeat may come too late.
+        // Only publishing reveals that the broker blocks, and the next regular heartbeat may come
+        // too late. A new status makes the notifier send a heartbeat at once.
         let is_suspected = self.judge.engine.suspects_broker(now.ms);
         if !std::mem::replace(&mut self.has_probed, is_suspected) && is_suspected {
             notifier.status = None;
@@ -178,7 +185,8 @@ impl Evaluator {
         chunk.deliveries.iter().for_each(|delivery| self.judge.judge(delivery, now.ms));
     }
 
-    /// Receives awaited events and pings. Returns whether they must be stored before they are acknowledged.
+    /// Receives awaited events and pings. Returns whether they must be stored before they are
+    /// acknowledged.
     pub(crate) fn receive_events(
         &mut self,
         events: &[Delivery],
@@ -187,7 +195,7 @@ impl Evaluator {
     ) -> bool {
         self.judge.engine.events_link(link_is_up, now.ms);
         events.iter().for_each(|event| self.judge.judge_event(event, now.ms));
-        // The heartbeats of a web server must not wear the disk.
+        // The web server's heartbeats are not stored at once, as that would wear out the disk.
         self.has_alerts() || events.iter().any(|event| &*event.topic != PING_KEY)
     }
 
@@ -203,14 +211,15 @@ impl Evaluator {
     }
 
     pub(crate) fn is_store_due(&self, now: Now) -> bool {
-        // The interval doubles after a start, so an observer that keeps crashing still advances.
-        // It also holds without messages: the next start then knows how long no observer ran.
+        // After a start the interval begins small and doubles, so that an observer that keeps
+        // crashing still makes progress. The state is stored even without messages, so that the
+        // next start knows how long no observer ran.
         let routine = (self.stored_at - self.started_at).clamp(self.batch_time, COMMIT_INTERVAL);
         let due = if self.judge.has_pressing_changes() { self.batch_time } else { routine };
         self.has_alerts() || now.instant - self.stored_at >= due
     }
 
-    /// Stores all changes; to be called again when it fails.
+    /// Stores all changes. Call it again if it fails.
     pub(crate) fn store(&mut self, now: Now) -> rusqlite::Result<()> {
         let to_notifier = self.notifier.as_mut().map(|notifier| &mut notifier.alerts);
         for cursor in to_notifier.into_iter().chain([&mut self.published]) {
@@ -227,18 +236,19 @@ impl Evaluator {
         Ok(())
     }
 
-    /// A slow disk gets longer batches.
+    /// Makes batches longer on a slow disk, given that the last write `took` this long.
     pub(super) fn adapt_batch_time(&mut self, took: Duration) {
         self.batch_time = batch_time(took, &BATCH_TIME);
     }
 
-    /// The next stored alerts to publish. Each is to be [confirmed](Self::confirm).
+    /// Returns the next stored alerts to publish. Each must later be [confirmed](Self::confirm).
     pub(crate) fn take_unpublished(&mut self) -> rusqlite::Result<Vec<StoredAlert>> {
         if self.is_publishing_removal && self.unconfirmed > 0 {
             return Ok(Vec::new());
         }
         let mut alerts = self.published.read(&self.judge, MAX_PUBLISHING - self.unconfirmed)?;
-        // Hosts are published side by side. A rename concerns two of them, so it travels alone.
+        // The alerts of different hosts are published concurrently. A rename concerns two hosts, so
+        // a removal is published on its own.
         let removal = alerts.iter().position(|alert| &*alert.host == StoredAlert::REMOVAL);
         self.is_publishing_removal = removal == Some(0) && self.unconfirmed == 0;
         let count = removal.map_or(alerts.len(), |at| at + usize::from(self.is_publishing_removal));
@@ -250,8 +260,8 @@ impl Evaluator {
         Ok(alerts)
     }
 
-    /// The alert is deleted with the next write. A process that is killed before that publishes it
-    /// once more, and readers drop it by its id.
+    /// Records that the broker has confirmed an alert, which the next write then deletes. If the
+    /// process is killed before that, the alert is published again, and readers drop the duplicate.
     pub(crate) fn confirm(&mut self, number: i64) {
         self.judge.confirm(number);
         self.unconfirmed -= 1;
@@ -261,8 +271,8 @@ impl Evaluator {
         self.unconfirmed > 0
     }
 
-    /// The next events for the notifier, at most `limit`. An alert that is confirmed and deleted before
-    /// its turn is in the stream.
+    /// Returns up to `limit` events for the notifier. An alert may be confirmed and deleted before
+    /// it is read here. The notifier then gets it from the stream.
     pub(crate) fn take_events(
         &mut self,
         limit: usize,
@@ -273,7 +283,7 @@ impl Evaluator {
         };
         let engine = &self.judge.engine;
         let mut events = Vec::new();
-        // The status gets the rest.
+        // One slot is kept free for the status.
         for stored in notifier.alerts.read(&self.judge, limit - 1)? {
             let alert = serde_json::from_slice(&stored.body).ok();
             events.extend(alert.map(|alert| EngineEvent::Alert(Box::new((alert, stored.trace)))));
@@ -295,7 +305,7 @@ impl Evaluator {
         Ok(events)
     }
 
-    /// Hosts whose rules the dashboard does not know.
+    /// Returns hosts whose rules have not been reported to the dashboard yet.
     pub(super) fn take_unreported(&mut self) -> report::UnreportedHosts {
         let hosts = self.judge.engine.take_unreported(report::MAX_HOSTS);
         report::UnreportedHosts { hosts, known_since_ms: self.judge.engine.known_since_ms() }

@@ -11,18 +11,18 @@ use tokio::sync::{mpsc, oneshot, watch};
 
 use crate::notifications::ActiveConfig;
 
-/// The queue `<exchange>.on.observer-events` keeps them while no observer runs.
+/// Names the queue `<exchange>.on.observer-events`, which keeps events while no observer runs.
 const LISTENER: &str = "observer-events";
 
 const PREFETCH: NonZeroU16 = NonZeroU16::new(256).expect("not zero");
 
-/// Events for the worker.
+/// A batch of events for the worker.
 #[derive(Debug)]
 pub(super) struct EventChunk {
-    /// None when only the link changed.
+    /// Empty if only the state of the link has changed.
     pub(super) deliveries: Vec<Delivery>,
     pub(super) link_is_up: bool,
-    /// They are acknowledged when the worker has stored them.
+    /// The worker signals here that it has stored the events, which are then acknowledged.
     pub(super) stored: oneshot::Sender<()>,
 }
 
@@ -31,14 +31,15 @@ pub(super) fn names_of(rules: &Rules) -> Vec<Box<str>> {
     rules.event_names().into_iter().map(Into::into).collect()
 }
 
-/// The patterns of their keys.
+/// The routing key patterns of the events and pings that `rules` wait for.
 fn patterns_of(rules: &Rules) -> Vec<Pattern> {
     let events = rules.event_names().into_iter().map(|name| format!("#.{name}"));
     let pings = (!rules.jobs().is_empty()).then(|| PING_KEY.to_owned());
     events.chain(pings).filter_map(|pattern| Pattern::new(&pattern).ok()).collect()
 }
 
-/// Subscribes now, and returns the work that gives the events of the rules in force to the worker.
+/// Subscribes at once, and returns a future that forwards events to the worker. It subscribes anew
+/// whenever the active rules wait for other events.
 pub(super) fn subscribe_and_forward(
     bus: Bus,
     mut active_config: watch::Receiver<ActiveConfig>,
@@ -70,8 +71,8 @@ pub(super) fn subscribe_and_forward(
     }
 }
 
-/// Starts to receive the events with these patterns; `None` without any. A dry run must not take them
-/// from an observer that works.
+/// Subscribes to `patterns`; `None` if there are none. A dry run gets its own queue, so that it
+/// takes no events from the real observer.
 fn subscribe(bus: &Bus, patterns: &[Pattern], is_dry_run: bool) -> Option<Subscription> {
     let patterns = Some(patterns.to_vec()).filter(|patterns| !patterns.is_empty())?;
     let source = if is_dry_run {
@@ -82,7 +83,7 @@ fn subscribe(bus: &Bus, patterns: &[Pattern], is_dry_run: bool) -> Option<Subscr
     Some(bus.subscribe(source, PREFETCH))
 }
 
-/// Gives `events` to the worker until that or the bus ends.
+/// Forwards `events` to the worker, until the worker or the bus ends.
 async fn read(mut events: Subscription, worker: &mpsc::Sender<EventChunk>) -> Option<()> {
     let mut link = events.link();
     link.mark_changed();
@@ -102,8 +103,8 @@ async fn read(mut events: Subscription, worker: &mpsc::Sender<EventChunk>) -> Op
     }
 }
 
-/// The host of `delivery` if it is the event `name`: the words before that name in its key, or else the
-/// field `host` of its body.
+/// If `delivery` is the event `name`, returns its host. That is the part of the routing key before
+/// the name, or else the field `host` of the body.
 pub(super) fn host_of(delivery: &Delivery, name: &str) -> Option<HostName> {
     #[derive(Deserialize)]
     struct Body {

@@ -1,7 +1,7 @@
-//! The hourly values by which the engine knows what is usual.
+//! Stores the hourly values of metrics, from which the rule `unusual` learns their usual range.
 //!
-//! Four weeks of hours have no room in the state of a host. So the engine adds up only the present
-//! hour, and this module answers with the usual range of the next.
+//! Four weeks of hours would not fit into the state of a host. So the engine sums up only the
+//! current hour, and this module gives it the usual range for each new hour.
 
 use resources_core::contract::HostName;
 use resources_core::usual::{self, HOURS_BACK, Timescale};
@@ -9,8 +9,8 @@ use rusqlite::Connection;
 
 use super::engine::{Engine, NewHour};
 
-/// Stores the hours that ended, and gives `engine` the usual ranges for those that began. A renamed
-/// host keeps its hours.
+/// Stores the hours that have ended, and gives `engine` the usual ranges for the hours that have
+/// begun. A renamed host keeps its hours.
 pub(super) fn exchange(connection: &Connection, engine: &mut Engine) -> rusqlite::Result<()> {
     let mut put =
         connection.prepare_cached("REPLACE INTO hours VALUES (?1, ?2, ?3, ?4, ?5, ?6)")?;
@@ -26,7 +26,7 @@ pub(super) fn exchange(connection: &Connection, engine: &mut Engine) -> rusqlite
         let host = host.as_str();
         if let Some((ended, [mean, low, high])) = ended {
             put.execute((host, figure, ended, mean, low, high))?;
-            // By the earliest of them, so that no wrong clock deletes all weeks.
+            // Use the earliest clock, so that a wrong one cannot delete the whole baseline.
             let newest = steady_hour.min(*ended.min(hour));
             delete_old.execute((host, figure, newest.saturating_sub(HOURS_BACK)))?;
         }

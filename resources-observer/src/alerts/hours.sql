@@ -1,4 +1,4 @@
--- The mean of a figure of a host in each hour of the last weeks, for the rule `unusual`.
+-- The mean of a metric of a host in each hour of the last weeks, for the rule `unusual`.
 CREATE TABLE hours (
     host TEXT NOT NULL,
     figure TEXT NOT NULL,

@@ -1,4 +1,5 @@
-//! Publishes stored alerts: those of one host one after another, those of many hosts at a time.
+//! Publishes stored alerts. The alerts of one host go out in order, and those of different hosts
+//! concurrently.
 
 use std::collections::hash_map::Entry;
 use std::collections::{HashMap, VecDeque};
@@ -14,8 +15,9 @@ use tokio::time::sleep;
 use super::checkpoint::StoredAlert;
 use crate::broker::Broker;
 
-/// Publishes what comes, and sends the number of each alert that the broker confirmed. The sender
-/// bounds how many there are at a time. Ends when the other side is gone, or the bus is closed.
+/// Publishes `alerts`, and sends the number of each to `confirmed` once the broker has confirmed
+/// it. The caller limits how many are outstanding. Ends when the caller is gone or the bus is
+/// closed.
 pub(super) async fn publish(
     publisher: Publisher,
     reports: Publisher,
@@ -25,7 +27,7 @@ pub(super) async fn publish(
 ) {
     let publisher =
         AlertPublisher { publisher, reports, broker, is_unroutable: AtomicBool::new(false) };
-    // For each host with an alert that is being published: those that follow it.
+    // The alerts that wait behind the one that is being published, by host.
     let mut queues: HashMap<Box<str>, VecDeque<StoredAlert>> = HashMap::new();
     let mut publishing = FuturesUnordered::new();
     loop {
@@ -58,7 +60,7 @@ pub(super) async fn publish(
 
 struct AlertPublisher {
     publisher: Publisher,
-    /// For updates. It is isolated, as the credentials may lack the permission for reports.
+    /// Publishes reports. It is isolated, as the credentials may lack the permission for them.
     reports: Publisher,
     broker: Broker,
     /// Whether the broker has no stream of alerts at the moment.
@@ -66,12 +68,12 @@ struct AlertPublisher {
 }
 
 impl AlertPublisher {
-    /// Publishes `alert` until the broker confirms it. Returns its host and number; `None` when the
-    /// bus was closed, and the alert stays stored.
+    /// Publishes `alert` until the broker confirms it, and returns its host and number. Returns
+    /// `None` if the bus was closed; the alert then stays stored.
     async fn publish(&self, alert: StoredAlert) -> Option<(Box<str>, i64)> {
         match alert.message() {
             Some(message) if message.topic.as_str() == Report::KEY => {
-                // No later message repeats the runs of a job or a rename, unlike an update.
+                // An update may be lost, but no later message repeats a job's runs or a rename.
                 self.publish_report(&message, alert.is_report()).await?;
             }
             Some(message) => self.publish_alert(&message).await?,
@@ -80,7 +82,7 @@ impl AlertPublisher {
         Some((alert.host, alert.number))
     }
 
-    /// Publishes a report. Only one that `must_arrive` waits until the broker has a stream for it.
+    /// Publishes a report. If it `must_arrive`, this waits until the broker has a stream for it.
     async fn publish_report(&self, message: &Message, must_arrive: bool) -> Option<()> {
         let mut backoff = Backoff::default();
         loop {
@@ -115,7 +117,7 @@ impl AlertPublisher {
                     }
                     sleep(backoff.next_wait()).await;
                 }
-                // Everything else but a closed bus is retried.
+                // The bus was closed. `Broker::publish` retries the other errors itself.
                 Err(_) => return None,
             }
         }

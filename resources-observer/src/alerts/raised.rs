@@ -1,4 +1,5 @@
-//! What the stream of alerts says that the engine's state lacks. A new state lacks everything.
+//! Reads from the stream of alerts what earlier observers have published, and the engine's stored
+//! state lacks. A new state lacks everything.
 
 use std::num::NonZeroU16;
 use std::ops::Range;
@@ -15,33 +16,36 @@ use tokio_util::sync::CancellationToken;
 
 use super::engine::LaterMessages;
 
-/// Alerts on their way from the broker at a time.
+/// The most messages on their way from the broker at a time.
 const PREFETCH: NonZeroU16 = NonZeroU16::new(1_000).expect("not zero");
 
-/// After a pause this long the whole stream is read. An empty stream takes less.
+/// If no message arrives for this long, the whole stream has been read. An empty stream is
+/// recognized sooner.
 const PAUSE: Duration = Duration::from_secs(3);
 
-/// The broker selects messages by its own clock, and in whole seconds.
+/// Reading starts this much earlier than needed, as the broker selects messages by its own clock
+/// and in whole seconds.
 const LOOK_BACK_MARGIN: Duration = Duration::from_secs(30);
 
-/// A state of at most this age lacks only a few messages.
+/// A state of at most this age lacks only a few messages, so reading does not wait for [`PAUSE`].
 const RECENT: Duration = Duration::from_secs(60);
 
-/// What the stream says of the alerts of earlier observers.
+/// The alerts, removals and job reports of earlier observers that the stored state lacks.
 #[derive(Debug, Default)]
 pub(crate) struct Past {
     /// The time between the last commit and the start of this process; `None` for a new state.
     lacking: Option<Range<u64>>,
-    /// The parts of that time whose messages the state knows.
+    /// The periods within `lacking` whose messages the state does have.
     known: Vec<Range<u64>>,
     active: ActiveAlerts<AlertMessage>,
-    /// When the oldest alert in it was published.
+    /// When the oldest alert that was read had been published.
     pub(super) since_ms: Option<u64>,
     pub(super) later: LaterMessages,
 }
 
 impl Past {
-    /// For a state that was stored at `stored_ms`, and also knows the messages of the periods `known`.
+    /// For a state that was stored at `stored_ms`, and that also has the messages of the periods
+    /// `known`.
     pub(super) fn after(stored_ms: u64, known: &[Range<u64>], now_ms: u64) -> Self {
         Self { lacking: Some(stored_ms + 1..now_ms), known: known.to_vec(), ..Self::default() }
     }
@@ -72,7 +76,8 @@ impl Past {
             && !self.known.iter().any(|known| known.contains(&timestamp_ms))
     }
 
-    /// Receives the next message of the stream. The web server rejects invalid ones.
+    /// Receives the next message of the stream. Invalid ones are ignored; the web server rejects
+    /// them.
     pub(crate) fn receive(&mut self, Delivery { topic, body, .. }: &Delivery) {
         if let Ok(alert) = AlertMessage::decode(topic, body) {
             self.since_ms = Some(alert.timestamp_ms.min(self.since_ms.unwrap_or(u64::MAX)));
@@ -97,7 +102,8 @@ impl Past {
             self.active.clear(&alert.id);
         } else if let Some(known) = self.active.get_mut(&alert.id).filter(|_| alert.is_update) {
             (known.timestamp_ms, known.progress) = (alert.timestamp_ms, alert.progress);
-        // Without a state, readers end an alert whose first message the stream no longer has.
+        // A new state adopts no alert from an update alone. The stream no longer has its first
+        // message, so the stream's readers end it.
         } else if (self.lacking.is_some() || !alert.is_update)
             && self.active.raise(&alert) != Raised::Ended
         {
@@ -137,9 +143,10 @@ impl Past {
     }
 }
 
-/// Reads the stream of alerts up to now into `past`; `None` when `stop` came first.
+/// Reads the stream of alerts into `past` until it has caught up; `None` if `stop` came first.
 ///
-/// A message of now is not the end, as one from just before a restart may have others behind it.
+/// A recent message does not mean that the stream has been read: one from just before a restart may
+/// have others after it.
 pub(super) async fn read(
     bus: Bus,
     past: Past,
@@ -151,7 +158,8 @@ pub(super) async fn read(
         if stop.run_until_cancelled(alerts.ready()).await.is_none() {
             return Ok(None);
         }
-        // The broker counts back from the moment of the connection, so a late one begins too late.
+        // The broker counts back from the moment of the connection. If connecting took long,
+        // reading would begin too late, so subscribe again.
         if start == Start::First || begun.elapsed() < LOOK_BACK_MARGIN / 2 {
             let link = alerts.link();
             return read_past(&mut alerts, link, past, &stop).await;
@@ -159,7 +167,7 @@ pub(super) async fn read(
     }
 }
 
-/// Reads `alerts`, which arrive over `link`.
+/// Reads `alerts` into `past`. `link` is the state of their connection.
 async fn read_past(
     alerts: &mut Subscription,
     mut link: watch::Receiver<Link>,
@@ -170,7 +178,7 @@ async fn read_past(
     loop {
         let is_up = link.borrow_and_update().state.is_up();
         tokio::select! {
-            // Messages that are here already count before the time does.
+            // Messages that have already arrived take precedence over the timeout.
             biased;
             () = stop.cancelled() => return Ok(None),
             delivery = alerts.next() => {
@@ -182,7 +190,7 @@ async fn read_past(
                     break;
                 }
             }
-            // While the link is down a pause does not mean that this was all.
+            // While the link is down, a pause does not mean that the stream has ended.
             Ok(()) = link.changed() => {
                 catch_up = past.catch_up();
                 catch_up.received();

@@ -1,7 +1,7 @@
-//! Reports the rules of each host, so that the page can show them.
+//! Publishes the rules of each host, so that the dashboard can show them.
 //!
 //! Only the observer has the rules file, and services do not call each other. A report also says
-//! how far back it knows alerts, so that readers end older ones.
+//! how far back the engine knows alerts, so that readers can end older ones.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -18,20 +18,22 @@ use super::engine::Reported;
 use crate::broker::publish_until_accepted;
 use crate::notifications::{ActiveConfig, Channels};
 
-/// Most hosts in one report, and of one second. With the longest names it has room in a message.
+/// The most hosts in one report, and in one second. So many fit into a message even with the
+/// longest names.
 pub(super) const MAX_HOSTS: usize = 500;
 
-/// The stream keeps a report for a week, so a web server that starts without history finds one.
+/// How often all hosts are reported again. The stream keeps a report for a week, so a web server
+/// that starts without history always finds one.
 pub(super) const REPEAT_EVERY: Duration = Duration::from_secs(24 * 60 * 60);
 
-/// Hosts with their rules, and since when the engine knows alerts.
+/// Hosts whose rules must be reported.
 pub(super) struct UnreportedHosts {
     pub(super) hosts: Vec<Reported>,
     pub(super) known_since_ms: u64,
 }
 
-/// Publishes reports about `hosts` until they end. `publisher` is isolated: a login from before
-/// reports may not publish them, and must go on with alerts.
+/// Publishes reports about `hosts` until that queue closes. `publisher` must be isolated: older
+/// credentials lack the permission for reports, and alerts must still be published.
 pub(super) async fn publish(
     mut hosts: mpsc::Receiver<UnreportedHosts>,
     active_config: watch::Receiver<ActiveConfig>,
@@ -56,7 +58,7 @@ pub(super) async fn publish(
     }
 }
 
-/// One report for all hosts with the same rules and notifications.
+/// Makes one report for each set of hosts that have the same rules and notifications.
 fn reports(hosts: Vec<Reported>, channels: &Channels, known_since_ms: u64) -> Vec<Report> {
     let report = |rules, notifications| Report {
         hosts: Vec::new(),

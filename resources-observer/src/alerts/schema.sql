@@ -3,7 +3,7 @@ DROP TABLE IF EXISTS fleet;
 DROP TABLE IF EXISTS hosts;
 DROP TABLE IF EXISTS alerts;
 
--- The state of the fleet as a whole, as JSON, and the last message of the stream that was judged. One row.
+-- The state of the fleet as a whole, as JSON, and the last message of the stream that was evaluated. One row.
 CREATE TABLE fleet (
     id INTEGER PRIMARY KEY CHECK (id = 1),
     offset INTEGER,

@@ -1,4 +1,5 @@
-//! Reads analyses, judges them on a thread of its own, and publishes the alerts that follow.
+//! Runs the alert engine as a service: reads analyses, evaluates them on a thread of its own, and
+//! publishes the alerts. The decisions are all in `evaluator`.
 
 use std::time::Duration;
 
@@ -29,9 +30,9 @@ const SUMMARY_EVERY: Duration = Duration::from_secs(60);
 /// How long the last confirms may take when the service stops.
 const LAST_CONFIRMS_TIMEOUT: Duration = Duration::from_secs(3);
 
-/// Judges the analyses of `bus` and publishes alerts over `alerts_bus`, until `stop` or until a bus
-/// is closed. The state is stored in `state`. An empty one first reads from the stream of alerts
-/// which are raised, so that they can be cleared.
+/// Evaluates the analyses from `bus` and publishes alerts to `alerts_bus`, until `stop` or until a
+/// bus is closed. The state is stored in `state`. If that is empty, the active alerts are first
+/// read from the stream of alerts, so that they can be cleared.
 ///
 /// # Errors
 /// When the state cannot be opened, or a bus is closed before `stop`.
@@ -46,10 +47,10 @@ pub async fn run(
     run_with(active_config, None, state, bus, alerts_bus, stop).await
 }
 
-/// What connects the judge to the other parts of a whole observer.
+/// The engine's connections to the other parts of the observer.
 #[derive(Debug)]
 pub(crate) struct Wiring {
-    /// Reports the rules of each host to the page. It is isolated.
+    /// An isolated publisher for reports, such as the rules of each host.
     pub(crate) reports: Publisher,
     pub(crate) is_dry_run: bool,
     pub(crate) broker: Broker,
@@ -68,7 +69,7 @@ impl Wiring {
     }
 }
 
-/// Like [`run`].
+/// Like [`run`], with rules that may change, and with `wiring` if there is a notifier.
 pub(crate) async fn run_with(
     mut active_config: watch::Receiver<ActiveConfig>,
     wiring: Option<Wiring>,
@@ -84,11 +85,12 @@ pub(crate) async fn run_with(
     let Wiring { reports, is_dry_run, broker, to_notifier } =
         wiring.unwrap_or_else(|| Wiring::standalone(&alerts_bus));
 
-    // Before any link is up, so that a login without the rights for events is refused at each start.
+    // Subscribe before any link is up, so that credentials without the permission for events are
+    // refused at every start.
     let (to_worker, events) = mpsc::channel(1);
     let receiving =
         events::subscribe_and_forward(bus.clone(), active_config.clone(), is_dry_run, to_worker);
-    // These end when the set is dropped.
+    // These tasks end when the set is dropped.
     let mut helpers = JoinSet::new();
     let reading = raised::read(alerts_bus.clone(), evaluator.empty_past(), stop.clone());
     let (to_catch_up, past) = mpsc::channel(1);
@@ -96,13 +98,13 @@ pub(crate) async fn run_with(
         let Some(past) = reading.await? else { return Ok(()) };
         evaluator.catch_up(&past, &config, Now::read());
     } else {
-        // Meanwhile the worker can raise the alert about a broker that is down.
+        // Catch up in the background, so that the worker can raise an alert if the broker is down.
         helpers.spawn(async move { to_catch_up.send(reading.await.ok()??).await.ok() });
     }
     let start = evaluator.start_of_analyses(Now::read());
     tracing::info!(hosts = evaluator.host_count(), state = %state, "evaluating hosts, state in {state}");
 
-    // Both have room for all alerts that are published at a time, so neither side waits.
+    // Both queues hold all alerts that can be outstanding, so neither side waits.
     let (to_publish, alerts) = mpsc::channel(MAX_PUBLISHING);
     let (confirmed, confirms) = mpsc::channel(MAX_PUBLISHING);
     let publisher = alerts_bus.publisher();
@@ -141,7 +143,8 @@ pub(crate) async fn run_with(
     outcome
 }
 
-/// Resolves when alerts are no longer published, which a new process would do.
+/// Resolves if the publishing task has panicked. The service then fails, as only a new process
+/// would publish the alerts.
 async fn publishing_failed(publishing: &mut JoinHandle<()>) -> Failure {
     match publishing.await {
         Err(error) => Failure::failed(format_args!("publishing alerts ended by itself: {error}")),
@@ -150,7 +153,7 @@ async fn publishing_failed(publishing: &mut JoinHandle<()>) -> Failure {
     }
 }
 
-/// Connects the evaluator to the channels, the clock and the disk.
+/// Connects the evaluator to the queues, the clock and the disk.
 struct Worker {
     evaluator: Evaluator,
     commit_requests: CommitRequests,
@@ -186,7 +189,7 @@ impl Worker {
                         let config = self.active_config.borrow_and_update().clone();
                         self.evaluator.catch_up(&past, &config, Now::read());
                     }
-                    // The service stops.
+                    // The service is stopping.
                     None => break,
                 },
                 chunk = chunks.recv(), if has_caught_up => match chunk {
@@ -207,7 +210,8 @@ impl Worker {
                 }
                 _ = summary.tick() => self.evaluator.log_summary(),
             }
-            // Timers advance only while this waits: a backlog would hold up ticks, as an absence does.
+            // Timers advance only while this task yields. Otherwise a backlog would hold up the
+            // ticks, which would look like downtime of the observer.
             tokio::task::yield_now().await;
             self.writer.alive(self.evaluator.displaced());
             if self.evaluator.is_store_due(Now::read()) {
@@ -242,19 +246,19 @@ impl Worker {
     }
 
     async fn receive_events(&mut self, chunk: EventChunk) -> Result<(), Stopped> {
-        // These may be the events of new rules.
+        // The events may belong to rules that are not applied yet.
         if self.active_config.has_changed().unwrap_or(false) {
             self.reload();
         }
         if self.evaluator.receive_events(&chunk.deliveries, chunk.link_is_up, Now::read()) {
             self.store().await?;
         }
-        // Without a reader the service stops, and the events are delivered again.
+        // This fails only while the service stops. The events are then delivered again.
         chunk.stored.send(()).ok();
         Ok(())
     }
 
-    /// Has the rules of new hosts reported, when the reports before are published.
+    /// Passes the next hosts on to be reported, once the previous reports are published.
     fn report(&mut self) {
         if let Ok(permit) = self.to_report.try_reserve() {
             let unreported = self.evaluator.take_unreported();
@@ -268,8 +272,8 @@ impl Worker {
         self.writer.write(|| self.evaluator.store(Now::read())).await
     }
 
-    /// Sends stored alerts to the broker and to the notifier. Both channels have the capacity, and are
-    /// closed only when the service stops.
+    /// Sends stored alerts to the publisher and to the notifier. No more are taken than their
+    /// queues can hold, and those close only when the service stops.
     async fn send_stored(&mut self) -> Result<(), Stopped> {
         let Self { evaluator, writer, to_publish, to_notifier, .. } = self;
         for alert in writer.write(|| evaluator.take_unpublished()).await? {

@@ -1,4 +1,5 @@
-//! Reads the reactions and routes of a rules file, and checks all of them before anything starts.
+//! Parses and validates the notification channels and routes of a rules file. The file calls a
+//! channel `reaction`.
 
 use std::borrow::Cow;
 use std::sync::Arc;
@@ -25,26 +26,28 @@ use super::values::{HttpUrl, config_error, read};
 use crate::defaults::{self, DEFAULT_LISTED, MAX_GROUP_MS, MAX_RETRY_MS};
 use crate::filter::Filter;
 
-/// Most alerts listed in all notifications of a reaction that are in flight: they are stored
-/// together whenever one of them changes.
+/// The most alerts that a channel's notifications in flight may list in total. They are all stored
+/// again whenever one of them changes.
 const MAX_LISTED_IN_FLIGHT: usize = 2_000;
 
-/// Reactions and the routes that lead to them.
+/// The notification settings of a rules file. Channels and receivers are referred to by their index
+/// here.
 #[derive(Debug, Default)]
 pub(super) struct Config {
     pub(super) channels: Vec<Channel>,
     pub(super) receivers: Vec<Receiver>,
     pub(super) routes: Vec<Route>,
-    /// The address of the page, for links in notifications.
+    /// The dashboard's address, for links in notifications.
     pub(super) dashboard_url: Option<Url>,
-    /// That of the times in texts.
+    /// The time zone for the times in notifications.
     pub(super) zone: Option<Zone>,
     pub(super) heartbeat: Option<HeartbeatUrl>,
     pub(super) job_tokens: JobTokens,
 }
 
 impl Config {
-    /// `notification` for an attempt at `now_ms`.
+    /// Prepares `notification` for an attempt at `now_ms`. Removes its log lines unless its channel
+    /// asks for them.
     pub(super) fn for_attempt(&self, notification: &Notification, now_ms: u64) -> Notification {
         let timed = notification
             .for_attempt(Clock { zone: self.zone.clone(), now_ms })
@@ -53,22 +56,22 @@ impl Config {
         if self.channels.iter().any(asks) { timed } else { timed.without_log_lines() }
     }
 
-    /// Whether anything is ever sent through the reaction with this index.
+    /// Whether the channel with this index has a route or gets a summary.
     pub(super) fn is_used(&self, channel: usize) -> bool {
         self.channels[channel].summary.is_some()
             || self.routes.iter().any(|route| route.to.contains(&channel))
     }
 }
 
-/// Where a reaction sends to. Most have one receiver, an e-mail one for each address. Each has its
-/// own outbox, so that one full mailbox delays no other.
+/// One destination of a channel. An email channel has one for each address, and other channels have
+/// one. Each has its own outbox, so that one full mailbox delays no other.
 #[derive(Debug)]
 pub(super) struct Receiver {
-    /// The index of its reaction.
+    /// The index of its channel.
     pub(super) channel: usize,
-    /// Which of the addresses of the reaction it is.
+    /// The index of its email address in the channel; 0 for other types.
     pub(super) address: usize,
-    /// Names it in the stored state.
+    /// Identifies the receiver in the stored state, and across reloads.
     pub(super) key: Box<str>,
 }
 
@@ -124,7 +127,7 @@ fn receivers(channels: &[Channel]) -> Vec<Receiver> {
     receivers
 }
 
-/// A way to notify people or programs.
+/// A notification channel: one `[reaction.NAME]` of the rules file.
 #[derive(Debug)]
 pub(super) struct Channel {
     pub(super) name: Box<str>,
@@ -132,17 +135,18 @@ pub(super) struct Channel {
     pub(super) limits: Limits,
     /// How long a notification is retried.
     pub(super) retry_for: Duration,
-    /// Whether it was made on the page. Its errors then quote no answer.
+    /// Whether it was created in the dashboard. Its errors then quote nothing of a response.
     pub(super) is_from_dashboard: bool,
     /// Whether it gets the log lines of failures, which may hold secrets.
     pub(super) has_log_lines: bool,
     pub(super) summary: Option<Schedule>,
 }
 
-/// The key that marks a reaction of the page, once both files are joined.
+/// The key that marks the dashboard's channels once its rules are joined with the operator's.
 pub(crate) const FROM_DASHBOARD_KEY: &str = "of_page";
 
-/// The rest of a rules file. Its other keys are rules, which are read apart.
+/// The top-level keys for notifications, apart from the channels. The file's other keys are alert
+/// rules, which are parsed separately.
 #[derive(Deserialize)]
 struct FileTable {
     page_url: Option<HttpUrl>,
@@ -166,7 +170,7 @@ struct RouteTable {
     stop: bool,
 }
 
-/// The keys that every reaction takes.
+/// The keys that every channel takes.
 const COMMON_KEYS: [&str; 8] =
     ["rate", "retry_for", "parallel", "list", "per_alert", "log_lines", "summary", "summary_at"];
 
@@ -259,7 +263,7 @@ fn default_rate(sender: &Sender) -> Option<Rate> {
     Some(Rate { count, period_ms: 60_000 })
 }
 
-/// The periods of a rate: name, milliseconds, and words for people.
+/// The periods that a rate may have: the unit, its milliseconds, and its name in explanations.
 pub(super) const PERIODS: [(&str, u64, &str); 4] = [
     ("s", 1_000, "a second"),
     ("min", 60_000, "a minute"),
@@ -293,7 +297,7 @@ impl TryFrom<String> for RateLimit {
     }
 }
 
-/// The index of a reaction.
+/// The index of the channel `name`, or an error that lists the known channels.
 pub(super) fn channel_index(channels: &[Channel], name: &str) -> Result<usize, String> {
     channels.iter().position(|channel| *channel.name == *name).ok_or_else(|| {
         let known: Vec<&str> = channels.iter().map(|channel| &*channel.name).collect();
@@ -302,7 +306,7 @@ pub(super) fn channel_index(channels: &[Channel], name: &str) -> Result<usize, S
         } else {
             known.join(", ")
         };
-        // People write the URL itself there, which may be a secret.
+        // Only a valid name is quoted. People also write the URL here, which may be a secret.
         let name = if is_name(name) { format!("{name:?}") } else { "of this name".to_owned() };
         format!("there is no notification channel {name}; known channels: {known}")
     })
@@ -313,7 +317,7 @@ fn is_name(name: &str) -> bool {
         && name.bytes().all(|byte| byte.is_ascii_alphanumeric() || matches!(byte, b'-' | b'_'))
 }
 
-/// Reads the text of a rules file.
+/// Parses the text of a rules file.
 pub(super) fn parse(text: &str) -> Result<Config, Mistake> {
     let file = DeTable::parse(text).map_err(config_error)?;
     let span = file.span();
@@ -351,7 +355,7 @@ pub(super) fn parse(text: &str) -> Result<Config, Mistake> {
     })
 }
 
-/// The keys of a table such as `[reaction.chat]`.
+/// Checks that a value such as `reaction.chat` is a table.
 fn table_of(table: Spanned<DeValue<'_>>) -> Result<DeTable<'_>, Mistake> {
     let at = table.span().start;
     match table.into_inner() {

@@ -1,6 +1,8 @@
-//! The decisions of the notifier's worker: which input counts when, which alerts about the hub are
-//! raised, and when a heartbeat is due. It reads no clock and waits for nothing, so the service and the
-//! simulation both drive it.
+//! Decides when the notifier gets which input, and connects it to the delivery workers.
+//!
+//! The [`Dispatcher`] delays the engine's alerts until the stream has had time to bring their
+//! silences, reports the hub's health to the notifier, and says when a heartbeat is due. It reads
+//! no clock and waits for nothing, so the service and the simulation drive the same code.
 
 mod startup;
 
@@ -23,28 +25,28 @@ use crate::broker::BrokerState;
 use crate::engine_event::{ALERT_DELAY, EngineEvent, EngineStatus, MAX_WAITING, Outlook, Traced};
 use crate::now::Now;
 
-/// Longest sleep: the clock of the machine may be set meanwhile, and the health check has to see
-/// that the worker runs.
+/// The longest time between two ticks. The wall clock may be set meanwhile, and the health check
+/// must see that the worker runs.
 pub(super) const MAX_SLEEP: Duration = Duration::from_secs(5);
 
-/// After an old message of the stream, more of a backlog is expected for this long.
+/// After an old message from the stream, more of the backlog is expected for this long.
 const BACKLOG_PAUSE: Duration = Duration::from_secs(1);
 
-/// How much longer than the engine the notifier waits before it raises an alert about the broker, so
-/// that the engine's comes first. In milliseconds.
+/// The notifier waits this much longer than the engine before it raises an alert about the broker,
+/// so that the engine's alert comes first.
 const AFTER_ENGINE_MS: u64 = 10_000;
 
 /// For this long after its last status, the engine counts as working.
 const ENGINE_TIMEOUT: Duration = Duration::from_millis(SignOfLife::EVERY_MS);
 
-/// A larger difference between the two clocks means that the wall clock was set, in milliseconds.
+/// If the wall clock and the monotonic clock drift apart by more than this, the wall clock was set.
 const CLOCK_STEP_MS: u64 = 2_000;
 
-/// What the worker finds out about the hub, for the alerts about it.
+/// The facts from which the alerts about the hub are raised.
 #[derive(Debug)]
 pub(super) struct HubHealth<'a> {
     pub(super) broker: BrokerState,
-    /// The disk of the state.
+    /// The disk that holds the state.
     pub(super) disk: Option<Disk>,
     /// What is wrong with the hub's certificates.
     pub(super) certificates: Option<&'a str>,
@@ -59,27 +61,28 @@ pub(crate) struct WorkerStatus {
     pub(crate) heartbeat: SignOfLife,
 }
 
-/// Decides who is notified, stores that, and then has the notifications delivered.
+/// Drives the [`Notifier`], and hands its stored notifications to the [`DeliveryPool`].
 pub(super) struct Dispatcher<T> {
     notifier: Notifier,
     pool: DeliveryPool<T>,
     rules: Rules,
     startup: Startup,
-    /// When it last received anything or ticked.
+    /// The time of the last tick, or of the last message from the stream.
     last: Now,
-    /// The last status of the engine, and when it came; `None` without an engine in this process.
+    /// The engine's last status and when it came; `None` if this process has no engine.
     engine: Option<(EngineStatus, Instant)>,
-    /// The engine's alerts, each until its copy in the stream has had time to arrive.
+    /// Alerts from the engine. Each waits until its copy in the stream has had time to arrive.
     delayed: VecDeque<(Instant, Box<Traced>)>,
-    /// Until then the stream counts as having a backlog.
+    /// Until this time, the stream counts as having a backlog.
     backlog_until: Instant,
     is_heartbeat_due: bool,
-    /// The notifier's own alerts are published one at a time.
+    /// Whether an alert from [`take_unpublished`](Self::take_unpublished) is unconfirmed. They are
+    /// published one at a time.
     is_publishing: bool,
 }
 
 impl<T: Transport> Dispatcher<T> {
-    /// Opens the state.
+    /// Opens the notifier's database, and starts the delivery workers.
     pub(super) fn open(
         (rules, config): (Rules, Arc<Config>),
         state: &Location,
@@ -117,11 +120,11 @@ impl<T: Transport> Dispatcher<T> {
         }
     }
 
-    /// Receives messages of the stream of alerts.
+    /// Receives messages from the stream of alerts.
     pub(super) fn receive(&mut self, chunk: &Chunk, now: Now) {
         self.detect_clock_step(now);
         self.startup.set_link(chunk.link_is_up, now);
-        // The times of messages are in whole seconds.
+        // The extra second below allows for timestamps that are in whole seconds.
         let sent_ms = chunk.deliveries.last().and_then(|last| last.timestamp_ms);
         let age = Duration::from_millis(sent_ms.map_or(0, |ms| now.ms.saturating_sub(ms)));
         if age > ALERT_DELAY + Duration::from_secs(1) {
@@ -143,7 +146,7 @@ impl<T: Transport> Dispatcher<T> {
         }
     }
 
-    /// How many more events of the engine it takes.
+    /// How many more events from the engine it accepts.
     pub(super) fn capacity(&self) -> usize {
         MAX_WAITING.saturating_sub(self.delayed.len())
     }
@@ -175,7 +178,7 @@ impl<T: Transport> Dispatcher<T> {
         }
     }
 
-    /// When [`tick`](Self::tick) is to be called next, unless something is received before.
+    /// When [`tick`](Self::tick) must be called next, unless something is received before.
     pub(super) fn next_tick(&self, now: Now) -> Instant {
         if let Some(until) = self.startup.waits_until(now) {
             return until;
@@ -189,7 +192,7 @@ impl<T: Transport> Dispatcher<T> {
         }
     }
 
-    /// Raises and clears the alerts about the hub, and forms the notifications that are due.
+    /// Raises and clears the alerts about the hub, and creates the notifications that are due.
     pub(super) fn tick(&mut self, health: HubHealth<'_>, now: Now) {
         self.detect_clock_step(now);
         if self.startup.waits_until(now).is_some() {
@@ -223,7 +226,7 @@ impl<T: Transport> Dispatcher<T> {
         self.notifier.evaluate_certificates(health.certificates, now.ms);
     }
 
-    /// Stores all changes, and then sends the new notifications; to be called again when it fails.
+    /// Stores all changes, and then sends the new notifications. Call it again if it fails.
     pub(super) fn store(&mut self, now: Now) -> rusqlite::Result<()> {
         self.notifier.return_to_file(now.instant.into_std());
         self.notifier.store()?;
@@ -240,7 +243,8 @@ impl<T: Transport> Dispatcher<T> {
         }
     }
 
-    /// The next alert that the notifier itself publishes. It is to be [confirmed](Self::confirm).
+    /// Returns the next alert that the notifier itself publishes. It must later be
+    /// [confirmed](Self::confirm).
     pub(super) fn take_unpublished(&mut self) -> Option<AlertMessage> {
         let alert = self.notifier.unpublished().filter(|_| !self.is_publishing)?;
         self.is_publishing = true;
@@ -252,7 +256,8 @@ impl<T: Transport> Dispatcher<T> {
         self.is_publishing = false;
     }
 
-    /// A heartbeat says that both workers run, so it needs a recent status of an engine that reads.
+    /// Whether a heartbeat is due. It says that both workers run, so it needs a recent status from
+    /// an engine that is reading analyses.
     pub(super) fn has_heartbeat(&self, now: Now) -> bool {
         let works = |(status, at): &(EngineStatus, Instant)| {
             status.is_reading && now.instant - *at <= ENGINE_TIMEOUT
@@ -281,7 +286,7 @@ impl<T: Transport> Dispatcher<T> {
         self.notifier.has_in_flight()
     }
 
-    /// Lets the channel of outcomes end with the last delivery worker.
+    /// See [`DeliveryPool::close`].
     pub(super) fn close(&mut self) {
         self.pool.close();
     }

@@ -1,4 +1,5 @@
-//! Reactions and routes in words, for `resources observer check`.
+//! Describes the channels and routes for people, for `resources observer check` and for the rules
+//! of a host in the dashboard.
 
 use std::fmt::Write as _;
 use std::time::Duration;
@@ -14,7 +15,7 @@ use super::outbox::{Limits, Rate};
 use super::route::{Route, Target, as_cleared, end_targets, targets};
 use super::warnings::unreachable_routes;
 
-/// Each reaction and each route in words; nothing when there is none.
+/// Describes each channel and each route. The text is empty if there are none.
 pub(super) fn describe_all(config: &Config) -> String {
     let Config { channels, routes, .. } = config;
     let mut text = String::new();
@@ -57,7 +58,7 @@ fn describe_route(config: &Config, route: &Route) -> String {
     )
 }
 
-/// Which reactions notify of each kind of alert that `rules` can raise for `host`.
+/// Describes which channels get each kind of alert that `rules` can raise for `host`.
 pub(super) fn describe_host(
     config: &Config,
     host: &HostName,
@@ -88,7 +89,8 @@ pub(super) fn describe_host(
     text
 }
 
-/// A line for each kind of alert that `rules` can raise; none when there is no reaction.
+/// Returns a line with the channels of each kind of alert that `rules` can raise for `host`. There
+/// are no lines if there is no channel.
 pub(super) fn lines_of_host(
     config: &Config,
     host: &HostName,
@@ -106,8 +108,7 @@ pub(super) fn lines_of_host(
     rules.examples().into_iter().map(line).collect()
 }
 
-/// Which reactions notify when `alert` is raised, and where that differs, of reminders and when
-/// it is cleared.
+/// Describes which channels get `alert`, and which get its reminders and its end if those differ.
 fn describe_alert(config: &Config, name: &str, alert: &AlertMessage) -> RuleText {
     let routes = &config.routes;
     let raised = targets(routes, alert, None);

@@ -1,4 +1,5 @@
-//! Calls a URL regularly, so that a service elsewhere notices when the observer is gone.
+//! Calls the heartbeat URL of the rules file regularly, so that an external service notices when
+//! the observer is down.
 
 use std::time::Duration;
 
@@ -41,7 +42,8 @@ impl HeartbeatUrl {
         })
     }
 
-    /// Beats while the observer can work: `link` is up, and no part of it has a problem.
+    /// Calls the URL while the observer works: `link` is up, and no part of the process has a
+    /// problem.
     pub(super) async fn run(&self, mut link: watch::Receiver<Link>) {
         let mut beats = interval(self.every);
         beats.set_missed_tick_behavior(MissedTickBehavior::Delay);

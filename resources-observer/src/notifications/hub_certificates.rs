@@ -1,4 +1,5 @@
-//! Whether the hub's certificates are about to expire. Hosts could then no longer connect.
+//! Watches whether the hub's certificates are about to expire, after which hosts could no longer
+//! connect.
 
 use std::path::PathBuf;
 use std::time::{Duration, UNIX_EPOCH};
@@ -6,10 +7,10 @@ use std::time::{Duration, UNIX_EPOCH};
 use resources_core::bus::inspect::certificate_ends_ms;
 use resources_service::hub_kind::RENEWAL_OVERDUE;
 
-/// A renewal ends the alert after this time at the latest.
+/// How often the file is read, and so how long a renewal may take to clear the alert.
 const READ_EVERY_MS: u64 = 60_000;
 
-/// Follows the list of the certificates that the hub has issued.
+/// Reads the file that lists the certificates that the hub has issued.
 #[derive(Debug)]
 pub(super) struct HubCertificates {
     file: PathBuf,
@@ -18,12 +19,12 @@ pub(super) struct HubCertificates {
 }
 
 impl HubCertificates {
-    /// A host that is no hub lacks the `file`.
+    /// The `file` does not exist on a host that is not a hub.
     pub(super) fn new(file: impl Into<PathBuf>) -> Self {
         Self { file: file.into(), read_ms: None, problem: None }
     }
 
-    /// When the first one expires and what to do, if its renewal is overdue.
+    /// If a renewal is overdue, says when the first certificate expires and what to do.
     pub(super) fn problem(&mut self, now_ms: u64) -> Option<&str> {
         if self.read_ms.is_none_or(|read_ms| read_ms.abs_diff(now_ms) >= READ_EVERY_MS) {
             self.read_ms = Some(now_ms);

@@ -1,4 +1,5 @@
-//! The tokens of jobs. They are read with the other secrets of a rules file, and kept only as digests.
+//! Reads the tokens of jobs. They are parsed with the other secrets of a rules file, and kept only
+//! as digests.
 
 use std::collections::BTreeMap;
 
@@ -8,11 +9,11 @@ use serde::Deserialize;
 
 use super::secret::Hidden;
 
-/// By the names of the jobs.
+/// The token of each job, by the job's name.
 pub(super) type JobTokens = BTreeMap<Box<str>, JobTable>;
 
-/// One line for each token that several jobs have. Two imports of one monitor would otherwise break its URL
-/// without a word.
+/// Returns a warning for each token that several jobs share. Otherwise importing a monitor twice
+/// would silently break its ping URL.
 pub(super) fn shared(tokens: &JobTokens) -> Vec<String> {
     let mut names: BTreeMap<TokenDigest, Vec<&str>> = BTreeMap::new();
     tokens.iter().for_each(|(name, job)| names.entry(job.token.0).or_default().push(name));
@@ -24,7 +25,8 @@ pub(super) fn shared(tokens: &JobTokens) -> Vec<String> {
     shared.map(warning).collect()
 }
 
-/// Its other keys are rules.
+/// The `token` of a `[job.NAME]`. The table's other keys are alert rules, which are parsed
+/// separately.
 #[derive(Debug, Deserialize)]
 pub(super) struct JobTable {
     pub(super) token: Token,

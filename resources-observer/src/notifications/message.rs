@@ -1,4 +1,4 @@
-//! A notification as a message for the broker.
+//! Serializes a notification as JSON, and wraps it in a message for the broker.
 
 use resources_core::bus::Message;
 use resources_core::contract::{MAX_BODY_BYTES, Topic};
@@ -8,8 +8,8 @@ use serde::Serialize;
 
 use super::notification::{Notification, Outcome};
 
-/// The message in the trace of the notification, with the body that `write` makes of it. Lists
-/// fewer alerts when the body would be larger than receivers accept.
+/// Makes a message in the notification's trace, with the body that `write` produces. If the body
+/// would be larger than readers accept, it lists fewer alerts.
 pub(super) fn message<E: From<String>>(
     topic: Topic,
     notification: &Notification,
@@ -23,7 +23,7 @@ pub(super) fn message<E: From<String>>(
     })
 }
 
-/// The fields of the notification, and its outcome.
+/// The notification's fields and its outcome, as webhooks and programs get them.
 pub(super) fn as_json(notification: &Notification) -> Result<String, String> {
     #[derive(Serialize)]
     struct Body<'a> {

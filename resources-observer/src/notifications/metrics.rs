@@ -1,4 +1,4 @@
-//! What is counted for each reaction.
+//! Defines the Prometheus metrics of notification channels.
 
 use std::sync::LazyLock;
 
@@ -6,12 +6,12 @@ use resources_core::telemetry::metrics::{
     Counter, Counters, Gauge, Gauges, counter, counters_by, gauges_by,
 };
 
-/// Silences that have no effect.
+/// Counts the silences that have no effect because there are too many.
 pub(super) static SKIPPED_SILENCES: LazyLock<Counter> = LazyLock::new(|| {
     counter("resources_silences_left_out_total", "Silences ignored because the limit was reached")
 });
 
-/// The metrics of one reaction, or the families that have one of each.
+/// The metrics of one channel, or the labelled families from which they are taken.
 #[derive(Debug, Clone)]
 pub(super) struct Metrics<Count, Value> {
     /// Notifications that were delivered.

@@ -1,4 +1,5 @@
-//! A notification: one or more alerts, as they are sent by a reaction.
+//! Defines [`Notification`], one message to a receiver about one or more alerts. Its JSON is a
+//! released interface: webhooks, programs and templates get it.
 
 mod listed;
 mod text;
@@ -21,42 +22,43 @@ pub(super) use self::text::Clock;
 use self::text::{add_explanation, line_of, line_without_delay};
 use super::summary::Summary;
 
-/// Version of the fields of a [`Notification`].
+/// The version of a [`Notification`]'s JSON format.
 const VERSION: u32 = 1;
 
 const TEST_TITLE: &str = "Test notification from Resources";
 
-/// Most characters of a title. Pushover refuses over 250, and counts some twice.
+/// The longest title. Pushover refuses more than 250 characters, and counts some characters twice.
 const MAX_TITLE_CHARACTERS: usize = 100;
 
-/// One or more alerts, as web hooks and programs get them.
+/// One or more alerts, as webhooks and programs get them.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub(super) struct Notification {
     version: u32,
-    /// The same for each attempt, also after a restart, so that receivers can drop repeats.
+    /// It is the same for each attempt, even after a restart, so that receivers can drop
+    /// duplicates.
     pub(super) id: Box<str>,
-    /// The name of the reaction.
+    /// The name of the channel.
     #[serde(rename = "reaction")]
     pub(super) channel: Box<str>,
     pub(super) group: Counts,
     /// How many of the counted alerts are not listed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) truncated: Option<u64>,
-    /// In the order in which they came.
+    /// The listed alerts, in the order in which they arrived.
     pub(super) alerts: Vec<ListedAlert>,
     /// The trace that the first alert belongs to.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) traceparent: Option<Box<str>>,
-    /// Where the page shows these alerts.
+    /// The link to these alerts in the dashboard.
     #[serde(rename = "page_url", default, skip_serializing_if = "Option::is_none")]
     pub(super) dashboard_url: Option<Box<str>>,
-    /// Present in place of alerts.
+    /// A daily or weekly summary has this instead of alerts.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) summary: Option<Summary>,
     /// Whether somebody is testing the channel.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     test: bool,
-    /// For its texts; set for each attempt.
+    /// The clock for the texts. It is set for each attempt.
     #[serde(skip)]
     pub(super) clock: Clock,
 }
@@ -99,7 +101,7 @@ impl Counts {
 }
 
 impl Notification {
-    /// About `counts` alerts, of which some are listed.
+    /// Creates a notification about the alerts that `group` counts, of which `alerts` are listed.
     pub(super) fn new(
         channel: &str,
         group: Counts,
@@ -130,7 +132,8 @@ impl Notification {
         }
     }
 
-    /// The same, marked as a test. Its alert has no view to link to.
+    /// Marks the notification as a test. It links to the list of alerts, as its own alert is not
+    /// real.
     pub(super) fn into_test(self, dashboard_url: Option<&Url>) -> Self {
         Self {
             test: true,
@@ -153,7 +156,7 @@ impl Notification {
         self.traceparent.as_deref().and_then(|trace| trace.parse().ok())
     }
 
-    /// Ends that are only counted have no known reason, so they are no recoveries.
+    /// An end that is only counted has no known reason, and so does not count as a recovery.
     pub(super) fn outcome(&self) -> Outcome {
         if self.group.raised > 0 {
             Outcome::Raised
@@ -165,20 +168,21 @@ impl Notification {
         }
     }
 
-    /// Whether anything in it is wrong now. An alert that is only counted may be.
+    /// Whether any of its alerts is a current problem. A raised alert that is only counted is
+    /// assumed to be one.
     pub(super) fn is_alarm(&self) -> bool {
         let raised = self.alerts.iter().filter(|listed| listed.alert.state == AlertState::Raised);
         self.group.raised > raised.count() as u64
             || last_messages(&self.alerts).into_iter().any(ListedAlert::is_current_problem)
     }
 
-    /// How many listed alerts ended for such a reason.
+    /// How many listed alerts ended for a reason that `is_wanted` selects.
     fn ends(&self, is_wanted: impl Fn(EndReason) -> bool) -> u64 {
         self.alerts.iter().filter(|one| one.alert.end_reason().is_some_and(&is_wanted)).count()
             as u64
     }
 
-    /// Everything in one line: the alert, or the title if there are several.
+    /// The notification in one line: the text of its only alert, or else the title.
     pub(super) fn subject(&self) -> String {
         match (&*self.alerts, self.group.count) {
             ([only], 1) if !self.test => line_of(&only.alert, &self.clock),
@@ -186,7 +190,7 @@ impl Notification {
         }
     }
 
-    /// The leading alert's thing and trouble, and how many others there are.
+    /// A short title that names the leading alert, and how many others there are.
     pub(super) fn title(&self) -> String {
         let first = match (&self.summary, leading(&self.alerts)) {
             _ if self.test => return TEST_TITLE.to_owned(),
@@ -205,7 +209,8 @@ impl Notification {
         }
     }
 
-    /// The lines of each listed alert, and how many more there are.
+    /// The lines of each listed alert, and a line that counts the others. With `shows_delay`, the
+    /// line of an old alert says how late it is sent.
     pub(super) fn lines(&self, shows_delay: bool) -> Vec<String> {
         let line = if shows_delay { line_of } else { line_without_delay };
         let mut lines = self.summary.as_ref().map(|it| it.lines.clone()).unwrap_or_default();
@@ -224,15 +229,15 @@ impl Notification {
         lines
     }
 
-    /// The lines, and the address of the page.
+    /// The whole text: the lines, and the link to the dashboard.
     pub(super) fn text(&self) -> String {
         let mut lines = self.lines(true);
         lines.extend(self.dashboard_url.as_deref().map(str::to_owned));
         lines.join("\n")
     }
 
-    /// The notification as receivers get it: each end names its reason, and no text of a host can
-    /// change the direction of the text around it.
+    /// The notification as receivers get it. Each end names its reason, and Unicode direction marks
+    /// are removed, so that text from a host cannot reverse the text around it.
     pub(super) fn for_attempt(&self, clock: Clock) -> Self {
         let mut sent = Self { clock, ..self.clone() };
         for ListedAlert { alert: message, .. } in &mut sent.alerts {
@@ -251,7 +256,7 @@ impl Notification {
         sent
     }
 
-    /// The same with the link to the alert that leads now.
+    /// Updates the link, as another alert may lead by now.
     pub(super) fn with_link_updated(self, dashboard_url: Option<&Url>) -> Self {
         let dashboard_url = dashboard_url
             .filter(|_| !self.test)
@@ -259,17 +264,17 @@ impl Notification {
         Self { dashboard_url: dashboard_url.or(self.dashboard_url), ..self }
     }
 
-    /// The trace, for logs; empty when there is none.
+    /// The trace id for logs; empty if there is none.
     pub(super) fn trace_id(&self) -> String {
         self.trace().map(|trace| trace.trace_id_text().to_string()).unwrap_or_default()
     }
 
-    /// The same notification, sent by the step `trace`.
+    /// A copy whose `traceparent` is `trace`.
     pub(super) fn with_trace(&self, trace: TraceParent) -> Self {
         Self { traceparent: Some(trace.to_string().into()), ..self.clone() }
     }
 
-    /// The same notification with only the first `most` alerts listed; the others are counted.
+    /// A copy that lists only the first `max` alerts, and counts the others.
     pub(super) fn truncated_to(&self, max: usize) -> Self {
         let mut shorter = self.clone();
         shorter.alerts.truncate(max);
@@ -277,8 +282,8 @@ impl Notification {
         shorter
     }
 
-    /// A notification of its own about some of the listed alerts. The part with the last one also
-    /// counts those that are not listed.
+    /// A separate notification about a range of the listed alerts. The part with the last listed
+    /// alert also counts the alerts that are not listed.
     pub(super) fn part(&self, listed: Range<usize>, dashboard_url: Option<&Url>) -> Self {
         if listed.len() == self.alerts.len() {
             return self.clone();
@@ -293,7 +298,7 @@ impl Notification {
         Self::new(&self.channel, group, self.alerts[listed].to_vec(), dashboard_url)
     }
 
-    /// The notification of the end of its alerts.
+    /// The notification that would clear all its alerts.
     pub(super) fn cleared(&self, dashboard_url: Option<&Url>) -> Self {
         let mut alerts = self.alerts.clone();
         alerts.iter_mut().for_each(|one| one.alert.state = AlertState::Cleared);
@@ -301,7 +306,7 @@ impl Notification {
         Self::new(&self.channel, Counts { count, raised: 0, cleared: count }, alerts, dashboard_url)
     }
 
-    /// An example with the ends of as many alerts as there are reasons.
+    /// An example with one cleared alert for each of the `reasons`.
     #[cfg(test)]
     pub(super) fn of_ends(reasons: &[EndReason]) -> Self {
         let alert = Self::example("test", 0, None, false).alerts.remove(0).alert.alert;
@@ -313,7 +318,8 @@ impl Notification {
         Self::new("test", group, reasons.iter().map(end).collect(), None)
     }
 
-    /// An example to test a reaction with: one alert, or several of which some are not listed.
+    /// An example for testing a channel or a template. It has one alert, or `several` of which one
+    /// is not listed.
     pub(super) fn example(
         channel: &str,
         now_ms: u64,
@@ -349,7 +355,7 @@ impl Notification {
     }
 }
 
-/// An example of a raised alert, of the highest level.
+/// An example of a raised alert. If its kind has a level, that is the highest.
 pub(super) fn example_alert(host: &HostName, kind: AlertKind, resource: Option<&str>) -> Alert {
     let has_level = matches!(kind, AlertKind::Level | AlertKind::Flapping)
         && resource.is_some_and(|name| {
@@ -375,8 +381,9 @@ fn not_listed(group: Counts, listed: &[ListedAlert]) -> Option<u64> {
     (count > 0).then_some(count)
 }
 
-/// The same for the same alerts of the same reaction. After a power cut the alerts may be grouped
-/// in another way; then the id differs, so that no receiver drops alerts that it does not have.
+/// Derives the id from the channel and the alerts, so that the same notification gets the same id.
+/// After a power cut the alerts may be grouped differently. The id then differs too, so that no
+/// receiver drops alerts that it has not seen.
 fn id_of(channel: &str, group: Counts, alerts: &[ListedAlert]) -> Box<str> {
     let mut digest = ring::digest::Context::new(&ring::digest::SHA256);
     digest.update(channel.as_bytes());
@@ -394,11 +401,11 @@ fn id_of(channel: &str, group: Counts, alerts: &[ListedAlert]) -> Box<str> {
         };
         let repeat = alert.repeat.unwrap_or_default().to_string();
         for part in [&*alert.id, state, &repeat] {
-            // Separates the parts, as none of them holds a zero byte.
+            // A zero byte separates the parts, as none of them contains one.
             digest.update(&[0]);
             digest.update(part.as_bytes());
         }
-        // The incident of a replaced alert gets a second end, which is no repeat of the first.
+        // The incident of a replaced alert gets a second end, which must not look like a duplicate.
         if alert.end_reason() == Some(EndReason::Replaced) {
             digest.update(b"\0replaced");
         }
@@ -411,10 +418,11 @@ pub(super) fn hex(bytes: &[u8]) -> String {
     bytes.iter().map(|byte| format!("{byte:02x}")).collect()
 }
 
-/// The view of the leading alert, which also lists the alerts that began with it.
+/// The link to the leading alert's view, which also lists the alerts that began with it.
 fn link_to(dashboard_url: &Url, alerts: &[ListedAlert]) -> Box<str> {
     let mut dashboard_url = dashboard_url.clone();
-    // A removed host's alerts are deleted, and other publishers may use ids that would need escaping.
+    // Not every alert has a view: those of a removed host are deleted, and other publishers may use
+    // ids that would need escaping.
     let has_view =
         |it: &&AlertMessage| it.reason != Some(EndReason::HostRemoved) && Figure::is_name(&it.id);
     let id = leading(alerts).filter(has_view).map(|alert| &alert.id);

@@ -278,7 +278,8 @@ impl Notifier {
         self.hub.summaries.apply_removal(removal);
     }
 
-    /// Sends the summaries that are due. The observer was down for `absence_ms` since the last call.
+    /// Sends the summaries that are due. The observer was down for `absence_ms` since the last
+    /// call.
     pub(super) fn summarize(&mut self, input: Option<&Outlook>, absence_ms: u64, now_ms: u64) {
         let summaries = &mut self.hub.summaries;
         summaries.update_ledgers(&self.config, absence_ms, now_ms);

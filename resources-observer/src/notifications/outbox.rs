@@ -1,13 +1,13 @@
-//! Forms the notifications of one reaction. Pure: alerts and the time in, notifications out.
+//! Groups the alerts of one receiver into notifications: the stage "group". It does no I/O and
+//! reads no clock.
 //!
-//! Alerts wait in one group until its window is over, the notifications before it are settled and
-//! the rate allows another; alerts that arrive meanwhile join the group. So an outbox is bounded:
-//! the notifications in flight and one group, which lists the first alerts and counts the others.
+//! New alerts join one group. The group is *flushed* into a notification when its window is over,
+//! the earlier notifications are settled, and the rate allows it. So an outbox is bounded: it has
+//! the notifications in flight and one group, which lists its first alerts and only counts the
+//! others. A channel with `per_alert` instead has a queue with one group for each alert.
 //!
-//! A reaction with `per_alert` has a group for each alert instead, in a queue.
-//!
-//! A notification is formed once and stays in flight until it is settled: sent, or rejected. After
-//! a restart those in flight are sent again with the same id.
+//! A notification is created once, and stays in flight until it is *settled*: delivered or
+//! rejected. After a restart, the notifications in flight are sent again with the same id.
 
 use std::collections::{HashSet, VecDeque};
 
@@ -17,39 +17,39 @@ use url::Url;
 
 use super::notification::{Counts, ListedAlert, Notification};
 
-/// Most notifications of a reaction in flight at a time.
+/// The most notifications that one receiver can have in flight.
 pub(super) const MAX_PARALLEL: usize = 64;
 
-/// With so many groups in the queue no more raised alerts are added: they wait in the router. Ends are
-/// always added, and are no more than the beginnings before.
+/// With this many groups in the queue, no more raised alerts are added; they stay due in the
+/// triage. Ends are always added, as there are no more of them than there were beginnings.
 const MAX_QUEUED: usize = 256;
 
 /// At most `count` notifications in each period.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct Rate {
-    /// 1–1,000.
+    /// From 1 to 1,000.
     pub(super) count: usize,
     pub(super) period_ms: u64,
 }
 
-/// The bounds of a reaction.
+/// The limits on a channel's notifications.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct Limits {
     pub(super) rate: Option<Rate>,
-    /// Most notifications in flight at a time, 1 to [`MAX_PARALLEL`].
+    /// The most notifications in flight at a time, from 1 to [`MAX_PARALLEL`].
     pub(super) parallel: usize,
-    /// Most alerts listed in one notification.
+    /// The most alerts that one notification lists.
     pub(super) listed: usize,
     /// Whether each alert has a notification of its own.
     pub(super) per_alert: bool,
 }
 
-/// The notifications of one reaction that are not settled, and the alerts of the next.
+/// One receiver's notifications in flight, and the alerts that wait for the next ones.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 pub(super) struct Outbox {
     /// The group that new alerts join.
     group: Option<Group>,
-    /// Groups before it that take no more alerts, oldest first.
+    /// Earlier groups that take no more alerts, oldest first.
     #[serde(default, skip_serializing_if = "VecDeque::is_empty")]
     queue: VecDeque<Group>,
     /// The number of the newest group.
@@ -57,26 +57,26 @@ pub(super) struct Outbox {
     groups: u64,
     #[serde(rename = "under_way")]
     in_flight: Vec<InFlight>,
-    /// When the last notifications were formed, as many as the rate needs.
+    /// When the last notifications were created, as far back as the rate needs.
     #[serde(rename = "formed_ms")]
     flushed_ms: VecDeque<u64>,
-    /// Until then the group waits beyond its window.
+    /// Until this time, `group` waits even if its window is over.
     #[serde(skip)]
     held_until_ms: Option<u64>,
 }
 
-/// A notification in flight, as it is stored.
+/// A notification that is stored and not yet settled.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub(super) struct InFlight {
     pub(super) notification: Notification,
-    /// That of its group.
+    /// The number of the group that it was created from.
     #[serde(default)]
     pub(super) number: u64,
 }
 
 #[derive(Debug, Clone, Serialize, Deserialize)]
 struct Group {
-    /// Counts from 1.
+    /// Groups are numbered from 1.
     #[serde(default)]
     number: u64,
     /// When its window is over.
@@ -85,40 +85,41 @@ struct Group {
     counts: Counts,
     /// The first alerts; the others are only counted.
     alerts: Vec<ListedAlert>,
-    /// Ends whose beginning is in a group that is not settled, by the number of that group.
+    /// The ends in this group whose beginning is in another group that is not settled yet.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     ends: Vec<Ends>,
 }
 
-/// The ends in a group of alerts that began in another one.
+/// The ends in one group of the alerts that began in the group `began_in`.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 struct Ends {
     began_in: u64,
-    /// The ids of those that are listed.
+    /// The ids of the ends that are listed. The others are only counted.
     listed: Vec<Box<str>>,
     not_listed: u64,
 }
 
-/// An alert for an outbox.
+/// An alert to add to an outbox.
 #[derive(Debug)]
 pub(super) struct Entry {
     pub(super) listed: ListedAlert,
-    /// How long it waits for others.
+    /// How long the alert waits for others.
     pub(super) window_ms: u64,
-    /// For an end, the number of the group with its beginning.
+    /// For an end: the number of the group that has its beginning.
     pub(super) began_in: Option<u64>,
 }
 
 impl Group {
-    /// An end that is sent again stands before later alerts about the same thing, or the last line
-    /// would say that all is well.
+    /// Adds an alert to the list. An end that is sent again goes before later alerts about the same
+    /// resource, or the last line would wrongly say that all is well.
     fn list(&mut self, listed: ListedAlert) {
         let new = &listed.alert;
         let is_later = |ListedAlert { alert, .. }: &ListedAlert| {
             (&alert.host, &alert.resource) == (&new.host, &new.resource)
                 && alert.timestamp_ms > new.timestamp_ms
         };
-        // The times mislead after our clock was set back, so it never passes a message of its own.
+        // Timestamps mislead after our clock was set back, so a message never goes before another
+        // one of the same alert.
         let first = self.alerts.iter().rposition(|it| it.alert.id == new.id).map_or(0, |at| at + 1);
         let later = self.alerts[first..]
             .iter()
@@ -127,7 +128,7 @@ impl Group {
         self.alerts.insert(later.map_or(self.alerts.len(), |at| first + at), listed);
     }
 
-    /// Whether it lists an alert about the host and resource of `other`, which must not overtake it.
+    /// Whether the group lists an alert about the same host and resource as `other`.
     fn is_about_same(&self, other: &ListedAlert) -> bool {
         let about = (&other.alert.host, &other.alert.resource);
         self.alerts.iter().any(|ListedAlert { alert, .. }| (&alert.host, &alert.resource) == about)
@@ -160,7 +161,8 @@ impl Outbox {
     pub(super) fn add(&mut self, entry: Entry, now_ms: u64, limits: &Limits) -> u64 {
         let Entry { listed, window_ms, began_in } = entry;
         let began_in = began_in.filter(|number| self.is_unsettled(*number));
-        // A full group that can be sent now has no reason to count further alerts.
+        // A group that is full and could be sent now is closed, so that the alert is listed in a
+        // new one.
         if self.in_flight.len() + self.queue.len() + 1 < limits.parallel {
             let is_ready =
                 |group: &mut Group| group.alerts.len() >= limits.listed && group.due_ms <= now_ms;
@@ -168,7 +170,8 @@ impl Outbox {
         }
         let due_ms = now_ms.saturating_add(window_ms);
         if limits.per_alert {
-            // One from before the reaction had this setting.
+            // A group may be left from before the channel had `per_alert`. And the new alert must
+            // not overtake earlier ones about the same resource.
             self.queue.extend(self.group.take());
             let earlier = self.queue.iter_mut().filter(|group| group.is_about_same(&listed));
             earlier.for_each(|group| group.due_ms = group.due_ms.min(due_ms));
@@ -189,7 +192,7 @@ impl Outbox {
         if has_capacity {
             group.list(listed);
         } else if listed.is_worse_than_all(&group.alerts) && group.alerts.pop().is_some() {
-            // The title must name it.
+            // The list is full, but the title must name the worst alert.
             group.list(listed);
         }
         if limits.per_alert {
@@ -198,7 +201,7 @@ impl Outbox {
         number
     }
 
-    /// Has the group wait `until_ms`, if each of its alerts `may_wait`.
+    /// Makes the open group wait until `until_ms`, provided that each of its alerts `may_wait`.
     pub(super) fn hold(&mut self, until_ms: Option<u64>, may_wait: impl Fn(&AlertMessage) -> bool) {
         let can_wait = |group: &Group| {
             group.counts.count == group.alerts.len() as u64
@@ -207,7 +210,7 @@ impl Outbox {
         self.held_until_ms = until_ms.filter(|_| self.group.as_ref().is_some_and(can_wait));
     }
 
-    /// The messages that are not settled, oldest first.
+    /// All listed messages that are not settled, oldest first.
     pub(super) fn listed(&self) -> impl Iterator<Item = &ListedAlert> {
         let outgoing = self.in_flight.iter().map(|outgoing| &outgoing.notification.alerts);
         outgoing.chain(self.queue.iter().chain(&self.group).map(|group| &group.alerts)).flatten()
@@ -233,7 +236,7 @@ impl Outbox {
         self.group.take_if(|group| group.counts.count == 0);
     }
 
-    /// How many more raised alerts it takes.
+    /// How many more raised alerts the outbox accepts.
     pub(super) fn capacity(&self, limits: &Limits) -> usize {
         if limits.per_alert { MAX_QUEUED.saturating_sub(self.queue.len()) } else { usize::MAX }
     }
@@ -244,9 +247,9 @@ impl Outbox {
             || self.queue.binary_search_by_key(&number, |group| group.number).is_ok()
     }
 
-    /// The group to form next, with its place in the queue. An end in the queue waits until its
-    /// beginning is settled, and any message until no other of its alert is in flight, so that it
-    /// overtakes none.
+    /// The group to flush next, with its index if it is in the queue. To keep the order, a queued
+    /// end waits until its beginning is settled, and any queued message waits until no other
+    /// message of its alert is in flight.
     fn next_group(&self) -> Option<(Option<usize>, &Group)> {
         let is_in_flight = |listed: &ListedAlert| {
             let mut firsts = self.in_flight.iter().filter_map(|it| it.notification.alerts.first());
@@ -263,8 +266,8 @@ impl Outbox {
             .min_by_key(|(_, group)| group.due_ms)
     }
 
-    /// When the next notification can be formed; `None` while there is no alert for one, or while
-    /// another has to be settled first.
+    /// When the next group can be flushed; `None` if there is none, or if a notification must be
+    /// settled first.
     pub(super) fn due_ms(&self, limits: &Limits) -> Option<u64> {
         if self.in_flight.len() >= limits.parallel {
             return None;
@@ -278,7 +281,7 @@ impl Outbox {
         [Some(group.due_ms), allowed_ms, held_ms].into_iter().flatten().max()
     }
 
-    /// Forms a notification if one is due at `now_ms`.
+    /// Turns the next group into a notification, if one is due at `now_ms`.
     pub(super) fn flush(
         &mut self,
         channel: &str,
@@ -305,7 +308,8 @@ impl Outbox {
         self.in_flight.last()
     }
 
-    /// Puts a summary in flight, unless the receiver still has its last one to send, or no room.
+    /// Puts a summary in flight, unless the previous summary still is, or too many notifications
+    /// are.
     pub(super) fn add_summary(&mut self, notification: Notification) -> Option<&InFlight> {
         if self.in_flight.len() >= MAX_PARALLEL
             || self.in_flight.iter().any(|it| it.notification.summary.is_some())
@@ -316,7 +320,7 @@ impl Outbox {
         Some(self.in_flight.push_mut(InFlight { notification, number: self.groups }))
     }
 
-    /// Shortens waits that would last longer because the clock was set back.
+    /// Shortens waits that have become longer because the clock was set back.
     fn limit_waits(&mut self, now_ms: u64) {
         self.flushed_ms.retain(|flushed_ms| *flushed_ms <= now_ms);
         for group in self.queue.iter_mut().chain(&mut self.group) {
@@ -324,15 +328,18 @@ impl Outbox {
         }
     }
 
-    /// Takes out a notification that was sent or rejected.
+    /// Removes a notification that was delivered or rejected.
     pub(super) fn settle(&mut self, id: &str) -> Option<InFlight> {
         let at = self.in_flight.iter().position(|outgoing| &*outgoing.notification.id == id)?;
         Some(self.in_flight.remove(at))
     }
 
-    /// Drops the waiting ends and reminders of alerts that began in the group `began_in`, if their
-    /// beginning `is_lost`. That gets the id of each end, or `None` for those that are only counted.
-    /// `raised` are the ids of such alerts that have no end yet.
+    /// Drops the waiting ends and reminders of the alerts whose beginning was lost with the group
+    /// `began_in`.
+    ///
+    /// `is_lost` says whether the beginning of an end is lost. It gets the alert's id, or `None`
+    /// for the ends that are only counted. `raised` has the ids of lost alerts that have no end
+    /// yet.
     pub(super) fn drop_later_messages(
         &mut self,
         began_in: u64,
@@ -348,7 +355,7 @@ impl Outbox {
                 }
             }
         }
-        // A reminder in flight may arrive, and needs its end.
+        // A reminder in flight may still arrive, and then its end is needed.
         for outgoing in &self.in_flight {
             for ListedAlert { alert, .. } in &outgoing.notification.alerts {
                 ids.remove(&alert.id);
@@ -364,12 +371,11 @@ impl Outbox {
         self.in_flight.iter().map(|outgoing| outgoing.number).chain(waiting)
     }
 
-    /// Notifications that were formed and are not settled.
     pub(super) fn in_flight(&self) -> &[InFlight] {
         &self.in_flight
     }
 
-    /// How many alerts are in notifications that are not settled.
+    /// How many alerts are waiting or in flight.
     pub(super) fn alert_count(&self) -> u64 {
         let in_flight = self.in_flight.iter().map(|outgoing| outgoing.notification.group.count);
         let groups = self.queue.iter().chain(&self.group);

@@ -1,4 +1,5 @@
-//! Which reactions notify of an alert.
+//! Matches an alert against the routes of the rules file, to find its channels and their grouping
+//! delays.
 
 use std::ops::RangeInclusive;
 
@@ -9,13 +10,13 @@ use serde_json::Value;
 use crate::defaults::{self, GROUP_MS};
 use crate::filter::Filter;
 
-/// Leads alerts to reactions.
+/// One `[[route]]`: the alerts that match `filter` go to the channels `to`.
 #[derive(Debug, Clone)]
 pub(super) struct Route {
     pub(super) filter: Filter,
-    /// The indexes of the reactions.
+    /// The indexes of the channels.
     pub(super) to: Vec<usize>,
-    /// How long an alert waits for others, if the file says so.
+    /// How long an alert waits for others, if the route sets that.
     pub(super) group_ms: Option<u64>,
     /// How long an alert must stay unacknowledged before it takes this route.
     pub(super) after_ms: u64,
@@ -43,13 +44,14 @@ impl Route {
     }
 }
 
-/// Whether `alert` says that a check, or all checks of a place, have just failed.
+/// Whether `alert` says that a check, or all checks of a location, have just failed.
 fn is_failed_check(alert: &Alert) -> bool {
     (alert.state, alert.repeat) == (AlertState::Raised, None)
         && matches!(AlertSubject::of(alert), AlertSubject::Check(_) | AlertSubject::CutOff)
 }
 
-/// Whether `alert` says that an item of an urgent kind has just failed or become worse. A warning has a level.
+/// Whether `alert` says that something urgent, such as a UPS, has just failed or become worse. An
+/// alert with a level is only a warning.
 fn is_urgent(alert: &AlertMessage) -> bool {
     let AlertSubject::Item(kind, _) = AlertSubject::of(alert) else { return false };
     (alert.state, alert.level) == (AlertState::Raised, None)
@@ -57,16 +59,16 @@ fn is_urgent(alert: &AlertMessage) -> bool {
         && defaults::is_urgent(kind)
 }
 
-/// A reaction that notifies of an alert.
+/// A channel that an alert goes to, and how long the alert waits there for others.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct Target {
     pub(super) channel: usize,
     pub(super) group_ms: u64,
-    /// Its wait while another check is down that has just failed.
+    /// Replaces `group_ms` while another check is down that has just failed.
     pub(super) busy_group_ms: u64,
-    /// Whether no route sets that wait, so that it may be longer after a reboot.
+    /// Whether no route sets the wait, so that it may be extended after a reboot.
     pub(super) is_flexible: bool,
-    /// That of its route.
+    /// The `after` of the route.
     pub(super) after_ms: u64,
 }
 
@@ -76,10 +78,10 @@ impl Target {
     }
 }
 
-/// The reactions that notify of `alert`, each once, with its shortest wait.
+/// The channels that `alert` goes to. Each is listed once, with its shortest wait.
 ///
-/// A cleared alert takes the routes that it took when it was `raised`: filters see its figures of
-/// that time, so that a route with `level=HIGH` also leads to the notification that it is over.
+/// A cleared alert takes the routes that it took when it was `raised`. Filters see its values of
+/// that time, so that a route with `level=HIGH` also gets the end.
 pub(super) fn targets(
     routes: &[Route],
     alert: &AlertMessage,
@@ -88,7 +90,7 @@ pub(super) fn targets(
     targets_after(routes, &(0..=u64::MAX), alert, raised)
 }
 
-/// The same by the routes whose `after` is within `waited_ms`.
+/// Like [`targets`], but only for the routes whose `after` is within `waited_ms`.
 pub(super) fn targets_after(
     routes: &[Route],
     waited_ms: &RangeInclusive<u64>,
@@ -117,7 +119,7 @@ pub(super) fn targets_after(
                 None => targets.push(new),
             }
         }
-        // A route that is still waiting must not keep the alert from everybody else.
+        // A route whose `after` has not elapsed must not keep the alert from the later routes.
         if route.stop && route.after_ms <= *waited_ms.end() {
             break;
         }
@@ -125,8 +127,8 @@ pub(super) fn targets_after(
     targets
 }
 
-/// Of the reactions that `notified` of a raised alert, those that notify of its end: where routes
-/// lead the same alert once it is cleared, so that `state=raised` leaves out ends.
+/// Those of the `notified` channels that also get the end of the raised `alert`. They are found by
+/// routing the alert as if it were cleared, so that a route with `state=raised` gets no ends.
 pub(super) fn end_targets(
     routes: &[Route],
     alert: &AlertMessage,
@@ -137,7 +139,7 @@ pub(super) fn end_targets(
     ends
 }
 
-/// `alert` with all its fields, once it is cleared.
+/// A copy of `alert` whose only change is that it is cleared.
 pub(super) fn as_cleared(alert: &AlertMessage) -> AlertMessage {
     let mut end = alert.clone();
     end.state = AlertState::Cleared;

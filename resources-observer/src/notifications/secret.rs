@@ -1,4 +1,5 @@
-//! Finds the secrets of a reaction in what servers answer and programs print, and hides only them.
+//! Masks a channel's secrets in the responses of servers and the output of programs, and leaves the
+//! rest of the text readable.
 
 use std::ops::Range;
 
@@ -8,30 +9,32 @@ pub(super) use resources_core::service::Hidden;
 use url::Url;
 use url::form_urlencoded::{byte_serialize, parse};
 
-/// Stands for a secret.
+/// The text that replaces a secret.
 pub(super) const MASK: &str = "***";
 
-/// Shortest part of a secret that is looked for, in letters and digits.
+/// The shortest part of a secret that is searched for, in letters and digits.
 const MIN_PART_LENGTH: usize = 4;
 
-/// Longest word of a path that counts as a plain word, in letters.
+/// The longest segment of a path that counts as an ordinary word, in letters.
 const MAX_WORD_LENGTH: usize = 13;
 
-/// Words of protocols and of the paths of services. Answers use them too, and they open nothing.
+/// Words from protocols and from the paths of services. They are no secrets, and responses use them
+/// too.
 const COMMON_WORDS: &str = "alert alertmanager alerts application basic bearer channel chat client \
     create enqueue event events false form geniekey gotify hook hooks html incoming integration \
     invoke json manual matrix message messages notification notifications notify ping plain post \
     publish push send sendmessage services text token topic trigger true webhook webhooks workflows";
 
-/// The secrets of one reaction, each as its letters and digits: other characters may be escaped.
+/// The secrets of one channel. Each is reduced to its letters and digits, as a response may escape
+/// the other characters.
 #[derive(Clone, Default)]
 pub(super) struct Secrets(Vec<Box<str>>);
 
 impl Secrets {
-    /// Adds a secret, whole and each part of it that stands between spaces or marks of a URL.
+    /// Adds a secret as a whole, and each part of it between spaces or URL delimiters.
     pub(super) fn add(&mut self, secret: &str) {
         let parts = secret.split(|c: char| c.is_whitespace() || "/?&=#:@;,".contains(c));
-        // A word has its short parts, too: the token of `Bearer ab/cdef`.
+        // Also add each whole word, whose parts may be too short: the token in `Bearer ab/cdef`.
         let parts = parts.chain(secret.split_whitespace());
         parts.filter(|part| !is_common(part)).for_each(|part| self.add_whole(part));
         self.add_whole(secret);
@@ -53,12 +56,12 @@ impl Secrets {
         }
     }
 
-    /// Adds a secret as logins send it.
+    /// Adds the Base64 form of a secret, in which credentials are sent.
     pub(super) fn add_base64(&mut self, secret: &str) {
         self.add_whole(&STANDARD.encode(secret));
     }
 
-    /// Adds a secret that a template writes, also as the template escapes it.
+    /// Adds a secret that a template writes, including its URL-encoded and HTML-escaped forms.
     pub(super) fn add_escaped(&mut self, secret: &str) {
         self.add(secret);
         self.add_whole(&byte_serialize(secret.as_bytes()).collect::<String>());
@@ -69,8 +72,9 @@ impl Secrets {
         self.0.extend_from_slice(&other.0);
     }
 
-    /// Adds what may be secret in a URL: the login, the values of the query, and the path. Plain
-    /// words before the end of the path are hidden only where the whole path is repeated.
+    /// Adds the parts of a URL that may be secret: the credentials, the query's values, and the
+    /// path. Ordinary words before the path's last segment are masked only as part of the whole
+    /// path.
     pub(super) fn add_url(&mut self, url: &Url) {
         let [user, password] = [url.username(), url.password().unwrap_or_default()].map(unescaped);
         if !(user.is_empty() && password.is_empty()) {
@@ -97,12 +101,13 @@ impl Secrets {
         }
     }
 
-    /// Adds the words of a template that look like secrets: long ones with digits, and those behind
-    /// a name such as `token`. People paste keys there, and servers quote what they were sent.
+    /// Adds the words in a template's source that look like secrets: long words with digits, and
+    /// words after a name such as `token`. People paste keys there, and servers quote what they
+    /// were sent.
     pub(super) fn add_written(&mut self, template: &str) {
         const NAMES: [&str; 5] = ["key", "pass", "secret", "token", "user"];
         let is_in_word = |c: char| c.is_alphanumeric() || "-_".contains(c);
-        // Without the expressions, whose words are the names of fields.
+        // Skip the expressions in `{{ }}`, whose words are the names of fields.
         let texts =
             template.split("{{").map(|text| text.split_once("}}").map_or(text, |(_, text)| text));
         for text in texts {
@@ -122,8 +127,8 @@ impl Secrets {
         self.masked(text) != text
     }
 
-    /// `text` with `***` for each word that holds a secret, also an escaped one or one that is
-    /// spread over several words or lines.
+    /// Replaces each word of `text` that contains a secret by `***`. This also finds a secret that
+    /// is escaped, or spread over several words or lines.
     pub(super) fn masked(&self, text: &str) -> String {
         let mut is_secret = vec![false; text.len()];
         for unescapes in [false, true] {
@@ -147,13 +152,13 @@ impl Secrets {
                 (word_start, has_secret) = (at + character.len_utf8(), false);
             }
         }
-        // The blank that ended the last word.
+        // Remove the space that was appended to end the last word.
         masked.pop();
         masked
     }
 }
 
-/// Whether `text` has only [`COMMON_WORDS`], and at most a few other characters as in `api/v2`.
+/// Whether `text` consists only of [`COMMON_WORDS`] and API prefixes such as `api/v2`.
 fn is_common(text: &str) -> bool {
     let is_listed = |word: &str| {
         word.is_empty()
@@ -167,7 +172,7 @@ fn is_plain_word(word: &str) -> bool {
     word.len() <= MAX_WORD_LENGTH && word.bytes().all(|byte| byte.is_ascii_lowercase())
 }
 
-/// A part of a URL without its `%2F`.
+/// Decodes the percent escapes, such as `%2F`, in a part of a URL.
 pub(super) fn unescaped(part: &str) -> String {
     let field = part.replace('+', "%2B").replace('&', "%26").replace('=', "%3D");
     parse(field.as_bytes()).map(|(name, _)| name).collect()
@@ -197,7 +202,7 @@ impl Letters {
     }
 }
 
-/// The character and the length of an escape of a URL, JSON or HTML at the start of `text`.
+/// Decodes a URL, JSON or HTML escape at the start of `text`. Returns its character and length.
 fn leading_escape(text: &str) -> Option<(char, usize)> {
     let coded = |digits: &str, radix| char::from_u32(u32::from_str_radix(digits, radix).ok()?);
     match text.as_bytes() {
@@ -224,7 +229,8 @@ fn leading_escape(text: &str) -> Option<(char, usize)> {
     }
 }
 
-/// `answer` without the secrets of a reaction that has `setting` as its key, template and URL.
+/// For fuzzing: masks `response` as a channel would that has `setting` as its key, template and
+/// URL.
 #[must_use]
 pub fn mask_response(setting: &str, response: &str) -> String {
     let mut secrets = Secrets::default();

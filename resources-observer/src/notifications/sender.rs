@@ -1,4 +1,5 @@
-//! One attempt to send a notification, by each type of reaction.
+//! Makes one attempt to send a notification. Each type of channel has a module here, and [`Sender`]
+//! chooses between them. Retries are in `delivery`.
 
 mod email;
 mod endpoint;
@@ -34,21 +35,21 @@ use self::webhook::Webhook;
 use super::notification::{ListedAlert, Notification};
 use super::values::read;
 
-/// Attempts that failed, of all reactions.
+/// Counts the failed attempts of all channels.
 pub(super) static FAILED: LazyLock<metrics::Counter> = LazyLock::new(|| {
     metrics::counter("resources_reaction_failures_total", "Failed attempts to send a notification")
 });
 
-/// The types of reactions, as a rules file names them.
+/// Lists the types of channels for an error message.
 pub(super) fn types() -> String {
     let names: Vec<_> = Preset::names().chain(["webhook", "exec", "email", "publish"]).collect();
     format!("\"{}\" or \"log\"", names.join("\", \""))
 }
 
-/// Shortest timeout of an attempt, in milliseconds.
+/// The shortest `timeout` that a channel may have.
 const MIN_TIMEOUT_MS: u64 = 100;
 
-/// Sends notifications.
+/// The part of a channel that depends on its `type`.
 pub(super) enum Sender {
     Webhook(Box<Webhook>),
     Preset(Box<Preset>),
@@ -70,12 +71,12 @@ impl fmt::Debug for Sender {
 #[serde(deny_unknown_fields)]
 struct LogTable {}
 
-/// A notification was sent.
+/// The result of a successful attempt.
 #[derive(Debug)]
 pub(super) struct Sent {
-    /// Who accepted it, without any secret.
+    /// Says who accepted the notification, without secrets.
     pub(super) how: String,
-    /// The beginning of the answer, if there is one; likewise.
+    /// The beginning of the response, if there is one, without secrets.
     pub(super) response: String,
     /// The receiver asks not to be called again for this long.
     pub(super) pause: Option<Duration>,
@@ -88,9 +89,10 @@ impl From<String> for Sent {
 }
 
 impl Sender {
-    /// Reads the keys that only reactions of this type take.
+    /// Parses the keys that only channels of the type `kind` take.
     ///
-    /// An enum tagged by `type` would be shorter, but serde loses the lines of mistakes in one.
+    /// An enum tagged by `type` would be shorter, but serde's errors would then lose their line
+    /// numbers.
     pub(super) fn read(
         kind: &Spanned<String>,
         table: Spanned<DeValue<'_>>,
@@ -113,7 +115,7 @@ impl Sender {
         })
     }
 
-    /// Whether `notification` is within the limit on length, as far as that is known.
+    /// Whether `notification` is short enough for the service, as far as its limit is known.
     pub(super) fn fits(&self, notification: &Notification) -> bool {
         match self {
             Self::Preset(preset) => preset.fits(notification),
@@ -121,7 +123,7 @@ impl Sender {
         }
     }
 
-    /// What it sends of `notification`, for people and without secrets.
+    /// The body that is sent for `notification`, without secrets, to show after a test.
     pub(super) fn shown(&self, notification: &Notification) -> String {
         let body = match self {
             Self::Webhook(webhook) => webhook.shown(notification),
@@ -131,7 +133,8 @@ impl Sender {
         body.unwrap_or_else(|| notification.text())
     }
 
-    /// Sends `notification` as a step of its trace, to the one of its addresses with this index.
+    /// Sends `notification`, and records the attempt as a span in its trace. `address` is the index
+    /// of the email address, and 0 for other types.
     pub(super) async fn send(
         &self,
         notification: &Notification,
@@ -140,7 +143,7 @@ impl Sender {
     ) -> Result<Sent, SendError> {
         let (begun, parent) = (Instant::now(), notification.trace());
         let span = Span::after(parent);
-        // The receiver's steps follow from this one when it is recorded.
+        // If the span is recorded, the receiver gets it as the parent of its own spans.
         let sent = match parent {
             Some(parent) if parent != span.trace() => {
                 Cow::Owned(notification.with_trace(span.trace()))
@@ -169,7 +172,8 @@ impl Sender {
         outcome
     }
 
-    /// How long an attempt for each address takes at most; `None` when that depends on the broker.
+    /// The longest time that one attempt for each address takes in total; `None` if that depends on
+    /// the broker.
     pub(super) fn max_attempt_time(&self) -> Option<Duration> {
         match self {
             Self::Webhook(webhook) => Some(webhook.endpoint.timeout),
@@ -181,7 +185,7 @@ impl Sender {
         }
     }
 
-    /// Where notifications go, for people and without secrets.
+    /// Describes where notifications go, without secrets.
     pub(super) fn target(&self) -> String {
         match self {
             Self::Webhook(webhook) => format!("webhook at {}", webhook.endpoint.server()),
@@ -193,7 +197,7 @@ impl Sender {
         }
     }
 
-    /// Its `type` in the rules file.
+    /// The channel's `type` in the rules file.
     pub(super) fn kind(&self) -> &str {
         match self {
             Self::Webhook(_) => "webhook",
@@ -220,7 +224,8 @@ impl Sender {
         self.keeps_incidents_open() || self.resend_every().is_some()
     }
 
-    /// Whether only people read its notifications. A program may rely on an end for each alert.
+    /// Whether only people read the notifications. A program, in contrast, may rely on getting an
+    /// end for each alert.
     pub(super) fn is_only_for_people(&self) -> bool {
         matches!(self, Self::Preset(_) | Self::Email(_)) && !self.tracks_alerts()
     }

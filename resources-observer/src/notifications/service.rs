@@ -1,5 +1,5 @@
-//! Reads alerts, decides on a thread of its own who is notified, and has the notifications
-//! delivered.
+//! Runs the notifier as a service: reads the stream of alerts, and drives the dispatcher on a
+//! thread of its own. The decisions are all in `dispatcher` and `notifier`.
 
 use std::sync::{Arc, LazyLock};
 
@@ -27,14 +27,14 @@ use crate::engine_event::EngineEvent;
 use crate::now::Now;
 use crate::state_writer::StateWriter;
 
-/// What connects the notifier to the other parts of a whole observer.
+/// The notifier's connections to the other parts of the observer.
 #[derive(Debug)]
 pub(crate) struct Wiring {
     pub(crate) broker: Broker,
     /// See [`broker_limit`](resources_store::broker_limit).
     pub(crate) broker_limit: u64,
     pub(crate) from_engine: mpsc::Receiver<EngineEvent>,
-    /// Takes since when the engine knows alerts, and the notifier's part of a heartbeat.
+    /// Leads to the task that publishes the heartbeat.
     pub(crate) heartbeats: mpsc::Sender<WorkerStatus>,
 }
 
@@ -50,8 +50,8 @@ impl Wiring {
     }
 }
 
-/// Reacts to the alerts of `bus` until `stop` or until the bus is closed. The state is stored
-/// beside the file `state`.
+/// Sends notifications for the alerts on `bus`, until `stop` or until the bus is closed. The
+/// notifier's state is stored beside the file `state`.
 ///
 /// # Errors
 /// When the state cannot be used, or the bus is closed before `stop`.
@@ -67,7 +67,7 @@ pub async fn run(
     run_with(active_config, mode, None, state, bus, stop).await
 }
 
-/// Like [`run`].
+/// Like [`run`], with settings that may change, and with `wiring` if there is an engine.
 pub(crate) async fn run_with(
     mut active_config: watch::Receiver<ActiveConfig>,
     mode: Mode,
@@ -119,7 +119,7 @@ pub(crate) async fn run_with(
             notifying.await.and(Err(failure))
         }
     };
-    // The worker waits for them, unless it failed.
+    // Wait for the delivery workers to end. The worker has already done so, unless it failed.
     while failed.recv().await.is_some() {}
     outcome
 }
@@ -135,8 +135,9 @@ fn log_start(config: &Config, location: &Location) {
     );
 }
 
-/// Waits until there are reactions. The state stays closed until then, as it would lose the outboxes
-/// of all receivers. Signs of life go on, so that the page shows why nobody is notified.
+/// Waits until the channels can be loaded. The database stays closed until then, as opening it
+/// without channels would drop all outboxes. Heartbeats go on, so that the dashboard can show why
+/// nobody is notified.
 async fn first_config(
     active_config: &mut watch::Receiver<ActiveConfig>,
     wiring: &mut Wiring,
@@ -149,7 +150,7 @@ async fn first_config(
         }
         tokio::select! {
                     Ok(()) = active_config.changed() => {}
-                    // Alerts are read from the stream later.
+                    // The engine's alerts are dropped here, and later read from the stream.
                     Some(event) = wiring.from_engine.recv() => {
                         if let EngineEvent::Status { status, .. } = event
                             && status.is_reading
@@ -164,7 +165,8 @@ async fn first_config(
     }
 }
 
-/// Publishes the notifier's own alerts, and returns each one when the broker has confirmed it.
+/// Publishes the alerts that the notifier itself raises or republishes. Sends each to `confirmed`
+/// once the broker has confirmed it.
 async fn publish_hub_alerts(
     bus: Bus,
     mut alerts: mpsc::Receiver<AlertMessage>,
@@ -187,7 +189,7 @@ pub(super) fn message_of(alert: &AlertMessage) -> Option<Message> {
     Message::json(topic, alert, alert.timestamp_ms, begin_trace()).ok()
 }
 
-/// The database of the reactions, beside that of the alerts.
+/// The location of the notifier's database, beside the engine's database `state`.
 pub(super) fn state_location(state: &Location) -> Location {
     match state {
         Location::Memory => Location::Memory,
@@ -199,7 +201,7 @@ pub(super) fn state_location(state: &Location) -> Location {
     }
 }
 
-/// Connects the dispatcher to the channels, the clock and the disk.
+/// Connects the dispatcher to the queues, the clock and the disk.
 struct Worker {
     dispatcher: Dispatcher<Network>,
     active_config: watch::Receiver<ActiveConfig>,
@@ -247,13 +249,14 @@ impl Worker {
                 () = sleep_until(dispatcher.next_tick(now)), if !self.stop.is_cancelled() => {}
             }
             self.writer.alive(self.dispatcher.displaced());
-            // No new notifications while the service stops.
+            // No new notifications are created while the service stops.
             if !self.stop.is_cancelled() {
                 self.tick();
             }
             self.store().await?;
             if let Some(alert) = self.dispatcher.take_unpublished() {
-                // Only one is published at a time. A dry run publishes none.
+                // The queue is never full, as only one alert is outstanding. In a dry run it is
+                // closed.
                 self.to_publish.try_send(alert).ok();
             }
             self.dispatcher.log_summary();

@@ -1,4 +1,5 @@
-//! The daily or weekly summary. Pure: the episodes of a period and the present state in, text out.
+//! Writes the daily or weekly summary from the problems of its period and the current state. It
+//! does no I/O and reads no clock.
 
 use std::cmp::Reverse;
 use std::fmt;
@@ -17,11 +18,12 @@ use serde::{Deserialize, Serialize};
 use super::triage::Silences;
 use crate::engine_event::{DiskUsage, Outlook};
 
-/// Most problems and most disks in a ledger. Further problems make it incomplete; the fullest disks stay.
+/// The most problems, and the most disks, in a ledger. Further problems mark it as incomplete. Of
+/// the disks, the fullest are kept.
 const MAX_ENTRIES: usize = 500;
-/// Most entries under one heading; the others are counted.
+/// The most entries under one heading. The others are only counted.
 const MAX_LISTED: usize = 5;
-/// A disk is listed if its growth in the period would fill it within so many days.
+/// A disk is listed if it would be full within this many days, at its growth during the period.
 const FILLING_DAYS: f64 = 30.0;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
@@ -32,6 +34,7 @@ pub(super) enum Period {
     Weekly,
 }
 
+/// When a channel gets its summary.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Schedule {
     period: Period,
@@ -69,7 +72,7 @@ pub(super) struct Summary {
     pub(super) to_ms: u64,
 }
 
-/// What has happened since the last summary.
+/// The record of what has happened since a channel's last summary.
 #[derive(Debug, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub(super) struct Ledger {
@@ -79,13 +82,14 @@ pub(super) struct Ledger {
     #[serde(rename = "tallies")]
     problems: Vec<Problem>,
     is_incomplete: bool,
-    /// At the start of the period.
+    /// The usage of each disk at the start of the period.
     disks: Vec<DiskUsage>,
 }
 
+/// All episodes of one problem during the period.
 #[derive(Debug, Serialize, Deserialize)]
 struct Problem {
-    /// One of its alerts, with only what a title needs.
+    /// One of the problem's alerts, reduced to what its title needs.
     alert: AlertMessage,
     episodes: u32,
     lasted_ms: u64,
@@ -98,7 +102,7 @@ impl Problem {
             == (&alert.host, &alert.resource, alert.kind.slot())
     }
 
-    /// The host or check that it means to be down.
+    /// The name of the host or check that was down, if the problem is an outage.
     fn down_subject(&self) -> Option<String> {
         let name = owner_name(&self.alert);
         match AlertSubject::of(&self.alert) {
@@ -122,7 +126,8 @@ impl Ledger {
         self.since_ms > now_ms + DAY_MS
     }
 
-    /// Enters the episode that `end` is the last message of, without the maintenance among `silences`.
+    /// Records the episode whose last message is `end`. Time under a maintenance silence does not
+    /// count.
     pub(super) fn count(&mut self, end: &AlertMessage, silences: &Silences) {
         let ended_ms = end.end_ms().min(end.timestamp_ms);
         let episode = end.episode_ms().min(ended_ms).max(self.since_ms)..ended_ms;
@@ -162,6 +167,7 @@ impl Ledger {
         self.disks.extend(disks.into_iter().map(|(_, disk, used)| (successor.clone(), disk, used)));
     }
 
+    /// Ends the period, and writes its summary. `open` are the alerts that are still active.
     pub(super) fn close(
         mut self,
         schedule: Schedule,

@@ -1,4 +1,5 @@
-//! Sends an example alert through one reaction, for `test-reaction` and for the page's Test.
+//! Sends an example alert through one channel, for `resources observer test-reaction` and for the
+//! dashboard's Test button.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -12,13 +13,15 @@ use super::config::{Channel, Config, channel_index};
 use super::notification::Notification;
 use super::sender::{FailureKind, SendError, Sender, Sent};
 
-/// The web server waits a second longer for the result of a trial.
+/// How long a test from the dashboard may take. The web server waits a second longer for the
+/// result.
 const TEST_TIMEOUT: Duration = Duration::from_secs(11);
 
-/// What was sent, without secrets, and how that went.
+/// The body that was sent, without secrets, and the result.
 type Attempt = (String, Result<Sent, SendError>);
 
-/// Returns a text that shows what was sent, and the response or the error.
+/// Tests the channel `name`. Returns a text that shows what was sent, and the response or the
+/// error.
 pub(super) async fn for_operator(
     config: &Config,
     name: &str,
@@ -42,7 +45,8 @@ pub(super) async fn for_operator(
     if has_failed { Err(Failure::failed(text)) } else { Ok(text) }
 }
 
-/// The same for the page, which gets no text of an answer, and starts no program.
+/// Prepares a test of the channel `name` for the dashboard. Its result has no text of a response,
+/// and it refuses channels that run a program or publish.
 pub(super) fn for_dashboard(config: Arc<Config>, name: &str) -> Result<Trial, &'static str> {
     let index = channel_index(&config.channels, name);
     let index = index.map_err(|_| "there is no notification of this name")?;
@@ -55,7 +59,7 @@ pub(super) fn for_dashboard(config: Arc<Config>, name: &str) -> Result<Trial, &'
         _ => "the server accepted it",
     };
     Ok(Box::pin(async move {
-        // Only `publish` would use it.
+        // Sending needs a publisher, which only a channel of the type `publish` would use.
         let bus = Bus::open(BusConfig::in_memory("trial"));
         let publisher = bus.isolated_publisher();
         let error = match timeout(TEST_TIMEOUT, send_example(&config, index, &publisher)).await {

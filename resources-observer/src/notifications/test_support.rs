@@ -1,4 +1,5 @@
-//! The real dispatcher and delivery workers, with channels that record their requests.
+//! Runs the real dispatcher and delivery workers for the simulation, with channels that only record
+//! their requests.
 
 use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex};
@@ -29,7 +30,7 @@ use crate::now::Now;
 pub struct Request {
     /// The notification, as a webhook gets it.
     pub notification: serde_json::Value,
-    /// The headers and the body for the channel's service; `None` if that is sent nothing.
+    /// The headers and the body for the channel's service; `None` if the service is sent nothing.
     pub http: Option<(Vec<(&'static str, String)>, String)>,
 }
 
@@ -72,7 +73,7 @@ pub(crate) struct SimulatedNotifier {
     dispatcher: Dispatcher<Arc<Mutex<Servers>>>,
     servers: Arc<Mutex<Servers>>,
     delivery_events: mpsc::Receiver<(u64, DeliveryEvent)>,
-    /// Its own alert that the broker has not confirmed.
+    /// The notifier's own alert that the broker has not confirmed yet.
     publishing: Option<AlertMessage>,
     /// Runs the delivery workers. Its clock is paused, and follows that of the simulation.
     runtime: Runtime,
@@ -129,7 +130,7 @@ impl SimulatedNotifier {
         self.dispatcher.is_heartbeat_due()
     }
 
-    /// One turn of the worker's loop.
+    /// Runs one iteration of the worker's loop.
     pub(crate) fn work(
         &mut self,
         events: Vec<EngineEvent>,
@@ -142,13 +143,13 @@ impl SimulatedNotifier {
         }
         events.into_iter().for_each(|event| self.dispatcher.receive_event(event, now));
         self.dispatcher.tick(HubHealth { broker, disk: Some(disk), certificates: None }, now);
-        // The service tries again, too.
+        // A failed write is retried in the next iteration, as in the service.
         if self.dispatcher.store(now).is_ok() && self.publishing.is_none() {
             self.publishing = self.dispatcher.take_unpublished();
         }
     }
 
-    /// Its own alerts, which the broker confirms.
+    /// Returns the notifier's own alerts, and treats them as confirmed.
     pub(crate) fn publish(&mut self) -> Vec<Message> {
         let mut messages = Vec::new();
         while let Some(alert) = self.publishing.take() {

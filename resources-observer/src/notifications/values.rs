@@ -1,4 +1,5 @@
-//! Values that several reactions take from a rules file, each checked as it is read.
+//! Parses values that several types of channels take from a rules file, with errors that never
+//! quote a secret.
 
 use resources_core::service::settings_file::{Mistake, TABLE};
 use resources_core::text::without_types;
@@ -10,7 +11,7 @@ use url::Url;
 
 use super::secret::Hidden;
 
-/// What the parser found wrong, without any text of the file: that may be a secret.
+/// Converts the parser's error, and removes any text of the file from it, as that may be a secret.
 pub(super) fn config_error(mut error: toml::de::Error) -> Mistake {
     let at = error.span().map(|span| span.start);
     // With its input the error would show the whole line.
@@ -20,7 +21,7 @@ pub(super) fn config_error(mut error: toml::de::Error) -> Mistake {
     Mistake { at, reason: without_types(&without_value(reason), TABLE) }
 }
 
-/// Removes the value that serde did not expect.
+/// Removes the unexpected value that serde quotes in an "invalid type" error.
 fn without_value(reason: String) -> String {
     let parts =
         reason.strip_prefix("invalid type: ").and_then(|rest| rest.rsplit_once(", expected "));

@@ -1,13 +1,15 @@
-//! Reactions and routes that can never notify anybody.
+//! Finds settings that are valid but probably wrong, such as channels and routes that can never
+//! notify anybody.
 
 use super::config::Config;
 use super::job_tokens;
 use super::route::Route;
 
-/// One line for each route that no alert reaches.
+/// Returns a warning for each route that no alert can reach.
 pub(super) fn unreachable_routes(config: &Config) -> impl Iterator<Item = String> {
     let Config { channels, routes, .. } = config;
-    // The routes of the page stand in front and never stop. The numbers are those of the file.
+    // Skip the dashboard's routes, which come first and never stop, so that the numbers are those
+    // in the operator's file.
     let is_from_dashboard =
         |route: &&Route| route.to.iter().all(|to| channels[*to].is_from_dashboard);
     let routes = &routes[routes.iter().take_while(is_from_dashboard).count()..];
@@ -20,7 +22,8 @@ pub(super) fn unreachable_routes(config: &Config) -> impl Iterator<Item = String
     })
 }
 
-/// The same, and one line for each reaction without a route and for each token that jobs share.
+/// Returns a warning for each unused channel, each unreachable route, and each token that jobs
+/// share.
 pub(super) fn all(config: &Config) -> Vec<String> {
     let channels = &config.channels;
     let is_unused = |(index, _): &(usize, _)| !config.is_used(*index);

@@ -1,4 +1,5 @@
-//! What the page may not set in the rules. The parser finds every other mistake.
+//! Restricts which rules the dashboard may set. For example, it may not run programs or touch the
+//! operator's channels. The parser finds all other errors.
 
 use resources_core::editing::Refusal;
 use toml::{Table, Value};
@@ -8,7 +9,7 @@ use crate::notifications::reads_environment;
 const KEYS: [&str; 9] =
     ["default", "group", "host", "check", "job", "reaction", "route", "page_url", "time_zone"];
 
-/// Checks the table of the `page` beside the operator's `own`.
+/// Checks the rules from the `dashboard`, given the rules in the `operator`'s file.
 pub(super) fn check(operator: &Table, dashboard: &Table) -> Result<(), Refusal> {
     if let Some(key) = dashboard.keys().find(|key| !KEYS.contains(&key.as_str())) {
         let reason = format!("the dashboard sets only {}; use the rules file", KEYS.join(", "));
@@ -80,7 +81,8 @@ fn check_route(dashboard: &Table, index: &str, route: &Value) -> Result<(), Refu
     Ok(())
 }
 
-/// Removes the jobs and reactions of `page` whose names the operator uses, and the routes to them.
+/// Removes the dashboard's jobs and channels whose names the operator uses, and the routes to those
+/// channels.
 pub(super) fn remove_clashes(operator: &Table, dashboard: &mut Table) {
     if let Some(jobs) = dashboard.get_mut("job").and_then(Value::as_table_mut) {
         jobs.retain(|name, _| !has_job(operator, name));

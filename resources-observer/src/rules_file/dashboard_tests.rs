@@ -1,4 +1,4 @@
-//! The rules of the page beside the operator's.
+//! Tests how the dashboard's rules are joined with the operator's.
 
 use resources_core::contract::Labels;
 use resources_core::editing::{Editable as _, Refusal};
@@ -16,7 +16,7 @@ fn try_join(operator: &str, dashboard: &str) -> Result<ActiveConfig, Refusal> {
     parsed.map_err(|failure| Refusal::at(&["parser"], failure))
 }
 
-/// The rules and notifications of the host `web` in words.
+/// The explanation of the rules and notifications of the host `web`.
 fn explained(operator: &str, dashboard: &str) -> String {
     let ActiveConfig { rules, channels } = try_join(operator, dashboard).unwrap();
     let (host, labels) = ("web".parse().unwrap(), Labels::default());
@@ -149,14 +149,14 @@ async fn a_trial_runs_no_program_of_the_operator() {
     assert_eq!(trial("note").unwrap().await.unwrap(), "it is in the log");
 }
 
-/// The names in backticks in the parser's answer to a key or a type that it does not know.
+/// The keys of a channel type, taken from the parser's error about an unknown key.
 fn known_keys(kind: &str) -> Vec<String> {
     let text = format!("reaction.a = {{ type = '{kind}', zzz = 1 }}");
     let reason = try_join("", &text).unwrap_err().reason;
     reason.split('`').skip(3).step_by(2).map(str::to_owned).collect()
 }
 
-/// The page makes its forms from `services.json`.
+/// The dashboard makes its forms from `services.json`.
 #[test]
 fn the_forms_of_the_dashboard_have_every_service_with_its_keys() {
     // Rare keys that only files and the API set.

@@ -1,4 +1,5 @@
-//! The rules as a part that the page edits.
+//! Makes the rules editable in the dashboard: says how its rules join the operator's, and which
+//! keys are secrets.
 
 use resources_core::editing::{Editable, Part, Refusal, Trial};
 use resources_rules::join;
@@ -8,7 +9,8 @@ use url::Url;
 use super::{RulesFile, allowed};
 use crate::notifications::{ActiveConfig, Channels, FROM_DASHBOARD_KEY};
 
-/// The keys of a reaction that hold no secret. Any other key is hidden, also one that is added later.
+/// The keys of a channel that hold no secret. Any other key is hidden, including keys that are
+/// added later.
 const PUBLIC: [&str; 22] = [
     "type",
     "rate",
@@ -34,10 +36,11 @@ const PUBLIC: [&str; 22] = [
     "to",
 ];
 
-/// The keys of a reaction that are tables, each of whose values is a secret of its own.
+/// The keys of a channel that are tables in which each value is a separate secret.
 const TABLES: [&str; 4] = ["headers", "secrets", "env", "oauth"];
 
-/// A template decides where its secrets are written, and could write them into an error.
+/// The keys that decide where a channel's secrets are sent. When one changes, the secrets must be
+/// entered again. The template is among them, as it could write them into an error.
 const ADDRESSES: [&str; 8] =
     ["type", "url", "proxy", "server", "port", "tls", "method", "template"];
 
@@ -60,7 +63,7 @@ impl Editable for RulesFile {
 
     fn is_secret(path: &[&str]) -> bool {
         match path {
-            // It may have an access link in it.
+            // It may contain an access link.
             ["page_url"] => true,
             ["job", _, key] => *key == "token",
             ["heartbeat", key] => *key != "every",

@@ -1,4 +1,5 @@
-//! No event is lost when the observer dies in the middle of its handlers, or the broker does.
+//! Tests that no event is lost when the observer dies in the middle of its handlers, or when the
+//! broker dies.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
@@ -13,16 +14,16 @@ use tokio::task::JoinHandle;
 /// How often each event was handled to the end.
 type Handled = Arc<Mutex<BTreeMap<u64, u32>>>;
 
-/// What the events of a test go through.
+/// The broker of a test, and the record of its handled events.
 struct World {
     url: String,
     handled: Handled,
-    /// Rung with each event that was handled.
+    /// Is notified of each event that was handled.
     updates: Arc<Notify>,
 }
 
 impl World {
-    /// An observer over a bus of its own, as in a process of its own, once it listens.
+    /// Starts an observer with its own bus, like a separate process, and waits until it listens.
     async fn observe(&self) -> JoinHandle<()> {
         let (handled, updates) = (Arc::clone(&self.handled), Arc::clone(&self.updates));
         let (ready, is_ready) = oneshot::channel();
@@ -33,7 +34,7 @@ impl World {
                 let (handled, updates) = (Arc::clone(&handled), Arc::clone(&updates));
                 async move {
                     let number = event.body()["number"].as_u64().expect("a number");
-                    // Long enough that there are always some at work.
+                    // This is long enough that some handlers are always running.
                     tokio::time::sleep(Duration::from_millis(5)).await;
                     *handled.lock().expect("no panic").entry(number).or_default() += 1;
                     updates.notify_waiters();
@@ -63,7 +64,7 @@ impl World {
     }
 }
 
-/// Has no timeout, as a confirm may have to wait for two restarts of the broker.
+/// Sends events without a timeout, as a confirm may have to wait for two restarts of the broker.
 async fn send(sender: &Sender, numbers: std::ops::Range<u64>) {
     for number in numbers {
         let body = json!({ "number": number });
@@ -87,7 +88,7 @@ async fn every_event_is_handled_though_observers_and_the_broker_die() {
     in_time("the confirms", send(&sender, 0..300)).await;
     assert_eq!(world.count(), 0);
 
-    // Observers that die in the middle of handlers.
+    // These observers die in the middle of their handlers.
     for round in 1..=4 {
         let observer = world.observe().await;
         world.wait_for(round * 60).await;
@@ -95,7 +96,7 @@ async fn every_event_is_handled_though_observers_and_the_broker_die() {
         assert!(in_time("it is gone", observer).await.expect_err("aborted").is_cancelled());
     }
 
-    // Two that share the work while the broker dies, twice, and events go on coming.
+    // Two observers share the work while the broker dies twice, and events keep coming.
     let observers = [world.observe().await, world.observe().await];
     let publishing = tokio::spawn(async move { send(&sender, 300..900).await });
     for wanted in [400, 550] {
@@ -116,6 +117,6 @@ async fn every_event_is_handled_though_observers_and_the_broker_die() {
     assert!((0..900).all(|number| handled.contains_key(&number)));
     let again: u32 = handled.values().map(|times| times - 1).sum();
     println!("900 events, {again} handled once more");
-    // What was at work at each death, and what was published again as its confirm was lost.
+    // The duplicates are events that were being handled at a death, or whose confirm was lost.
     assert!(again <= 300, "{again} of 900 events were handled again");
 }

@@ -1,4 +1,4 @@
-//! From the lists of three places to a notification, through the whole service.
+//! Tests the whole service, from the check results of three locations to a notification.
 
 use resources_core::bus::{Bus, BusConfig, Source, Start};
 use resources_core::contract::{CheckRule, Kind, ReportMessage, TraceParent};
@@ -14,7 +14,7 @@ use tokio_util::sync::CancellationToken;
 use crate::notifications::publish;
 use crate::receivers::Web;
 
-/// Sends the lists of three places again and again, with the shop in the `state` at two of them.
+/// Keeps sending the results of three locations. At two of them the shop is in `state`.
 async fn send_lists(bus: &Bus, state: &str) -> ! {
     let (mut ticks, since_ms) = (interval(Duration::from_millis(100)), now_ms());
     loop {
@@ -36,7 +36,7 @@ async fn send_lists(bus: &Bus, state: &str) -> ! {
     }
 }
 
-/// Runs an observer, and the places once it is up, until the next notification.
+/// Runs an observer, and then the locations, until the next notification.
 async fn next_notification(settings: Settings, bus: &Bus, state: &str, web: &mut Web) -> Value {
     let stop = CancellationToken::new();
     let mut heartbeats =

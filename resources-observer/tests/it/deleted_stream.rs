@@ -1,4 +1,4 @@
-//! Alerts wait while their stream is deleted.
+//! Tests that alerts wait while their stream is deleted.
 
 use std::num::NonZeroU16;
 
@@ -47,7 +47,7 @@ async fn alerts_wait_for_a_stream_that_was_deleted() {
     in_time("the observer's publisher", bus.publisher().publish_until_confirmed(&probe))
         .await
         .expect("the stream is there");
-    // It has read what is raised once it judges.
+    // Once the engine evaluates analyses, it has finished reading the stream of alerts.
     in_time("an analysis", publisher.publish_until_confirmed(&high("first")))
         .await
         .expect("a stream");
@@ -71,7 +71,8 @@ async fn alerts_wait_for_a_stream_that_was_deleted() {
     // A new link declares the missing stream.
     let reading = open();
     let mut alerts = reading.subscribe(Source::Alerts(Start::First), PREFETCH);
-    // Before it may come the first alert again, whose confirm was lost, or one about the pause.
+    // The first alert may come again before it, if its confirm was lost, or an alert about the
+    // pause.
     let delivery = loop {
         let delivery = in_time("the alert", alerts.next()).await.expect("the bus is up");
         if &*delivery.topic == "web.alert" {

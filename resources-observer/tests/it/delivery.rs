@@ -1,4 +1,4 @@
-//! Receivers that have limits, are away or ask to wait.
+//! Tests delivery to receivers that have limits, are down, or ask to wait.
 
 use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -134,7 +134,7 @@ async fn mail_that_is_refused_for_its_sender_is_retried_for_each_recipient() {
     let running = Running::start(&rules).await;
     let begun = Instant::now();
     running.publish(&alert("a", "web", Raised)).await;
-    // A refusal that is permanent has one try, but so has a stalled machine.
+    // A permanent refusal gets only one try. A stalled host may also have time for only one.
     let cause = running.rejected().await.rejection.expect("a cause");
     let was_retried = !cause.contains("after 1 try") || begun.elapsed() >= Duration::from_secs(1);
     assert!(cause.contains("550") && was_retried, "{cause}");

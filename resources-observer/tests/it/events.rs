@@ -1,4 +1,4 @@
-//! A whole observer over a real broker: events that must come, its heartbeat and its report.
+//! Tests a whole observer over a real broker: awaited events, its heartbeat URL and its reports.
 
 use std::num::NonZeroU16;
 

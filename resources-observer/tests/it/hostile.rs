@@ -1,4 +1,4 @@
-//! Web servers that answer without end: what that costs is bounded in bytes and in time.
+//! Tests that a web server with an endless response costs only bounded memory and time.
 
 use std::io::{Read as _, Write as _};
 use std::net::{TcpListener, TcpStream};
@@ -10,7 +10,8 @@ use resources_core::test_support::in_time;
 use resources_observer::notifications::Channels;
 use tokio::task::{JoinHandle, spawn_blocking};
 
-/// Takes one call and has `answer` write until the other side has enough; gives what that gives.
+/// Accepts one request, and lets `response` write until the client hangs up. The thread returns the
+/// result of `response`.
 fn server<T: Send + 'static>(
     response: impl FnOnce(&mut TcpStream) -> T + Send + 'static,
 ) -> (String, JoinHandle<T>) {
@@ -20,7 +21,7 @@ fn server<T: Send + 'static>(
         let (mut socket, _) = listener.accept().expect("a call");
         socket.set_write_timeout(Some(Duration::from_secs(30))).expect("a limit");
         let mut request = Vec::new();
-        // The head; the rest may stay where it is.
+        // Read only the request's head.
         while !request.ends_with(b"\r\n\r\n") {
             let mut byte = [0];
             socket.read_exact(&mut byte).expect("a request");
@@ -32,7 +33,7 @@ fn server<T: Send + 'static>(
 }
 
 async fn notify(url: &str) -> Result<String, Failure> {
-    // Long enough for the head of an answer on a machine that stalls.
+    // The timeout is long enough for the head of a response, even on a host that stalls.
     let rules = format!("[reaction.hook]\ntype = \"webhook\"\nurl = \"{url}\"\ntimeout = \"9s\"\n");
     let channels = Channels::parse("r.toml", &rules).expect("rules");
     let bus = Bus::open(BusConfig::in_memory("test"));
@@ -42,7 +43,7 @@ async fn notify(url: &str) -> Result<String, Failure> {
 #[tokio::test]
 async fn two_gigabytes_of_a_response_are_not_taken() {
     const LENGTH_BYTES: u64 = 2 << 30;
-    // Besides what is read, the system holds some megabytes on both sides.
+    // In addition to what is read, the kernel buffers some megabytes on both sides.
     const MAX_BYTES: u64 = 32 << 20;
     let (url, served) = server(|socket| {
         let head = format!("HTTP/1.1 200 OK\r\ncontent-length: {LENGTH_BYTES}\r\n\r\n");

@@ -1,4 +1,4 @@
-//! The program, killed for real, between analyses and alerts of a real broker.
+//! Tests the real program with a real broker, while the program is killed or the broker fails.
 
 use std::collections::BTreeMap;
 use std::num::NonZeroU16;
@@ -17,7 +17,8 @@ use tokio::time::timeout;
 
 const PREFETCH: NonZeroU16 = NonZeroU16::new(1_000).unwrap();
 
-/// The alert about the pipeline comes after the 15 s that make a host silent, and creates a file.
+/// The alert about the pipeline comes later than the 15 s after which a host is offline. Its
+/// notification creates a file.
 const RULES: &str = r#"
 [default]
 cpu = { raise = 90, clear = 50, hold = "0s", clear_hold = "0s" }
@@ -55,7 +56,7 @@ impl Program {
         Self(child)
     }
 
-    /// As `kill -9` does.
+    /// Kills the program as `kill -9` does.
     fn kill(mut self) {
         self.0.kill().expect("it runs");
         self.0.wait().expect("it ends");
@@ -77,8 +78,8 @@ async fn publish(publisher: &Publisher, host: &str, sequence: u64, cpu: u64) {
     in_time("it is confirmed", publisher.publish_until_confirmed(&message)).await.expect("a queue");
 }
 
-/// All level alerts until each of `hosts` was cleared so many times; duplicates dropped, as any
-/// reader does.
+/// Returns all threshold alerts until each of `hosts` was cleared often enough. Duplicates are
+/// dropped, as any reader does.
 async fn alerts(bus: &Bus, hosts: usize, episodes: usize) -> BTreeMap<String, Vec<Alert>> {
     let mut stream = bus.subscribe(Source::Alerts(Start::First), PREFETCH);
     let mut by_host: BTreeMap<String, Vec<Alert>> = BTreeMap::new();
@@ -117,10 +118,12 @@ async fn an_observer_killed_at_any_time_raises_each_alert_once() {
             sequence += 1;
         }
         if episode == 0 {
-            // One that never stored anything first looks for what is raised.
+            // An observer that has never stored anything would first read the active alerts from
+            // the stream.
             alerts_until(&bus, 1).await;
         }
-        // At another moment each time: before it reads, while it stores, after it published.
+        // Kill it at another moment each time: before it reads, while it stores, after it
+        // published.
         tokio::time::sleep(Duration::from_millis(17 * episode as u64 * 3)).await;
         program.kill();
         program = Program::start(dir.path(), url, &exchange);
@@ -186,15 +189,15 @@ async fn the_only_host_is_not_reported_offline_while_the_broker_blocks() {
     eventually("people are notified without the broker", async || notified.exists()).await;
     broker.set_memory_alarm(false);
     let kinds: Vec<_> = alerts_until(&bus, 2).await.iter().map(|alert| alert.kind).collect();
-    // The host sends no more, so it is called silent later.
+    // The host sends nothing more, so it is reported as offline later.
     let mut before_it = kinds.iter().take_while(|kind| **kind != AlertKind::Silent);
     assert!(before_it.any(|kind| *kind == AlertKind::Pipeline), "{kinds:?}");
     program.kill();
     bus.close().await;
 }
 
-/// The first so many alerts, and whatever comes within a moment more. Reminders, which correct the
-/// cause of an outage, are left out.
+/// Returns the first `count` alerts, and any that follow within a moment. Reminders, which correct
+/// the cause of an outage, are left out.
 async fn alerts_until(bus: &Bus, count: usize) -> Vec<Alert> {
     let mut stream = bus.subscribe(Source::Alerts(Start::First), PREFETCH);
     let mut alerts: Vec<Alert> = Vec::new();
@@ -206,7 +209,7 @@ async fn alerts_until(bus: &Bus, count: usize) -> Vec<Alert> {
             alerts.push(alert);
         }
     }
-    // What comes too much would follow at once.
+    // Any surplus alert would follow at once.
     while let Ok(Some(delivery)) = timeout(Duration::from_secs(2), past_reports(&mut stream)).await
     {
         let alert = Alert::decode(&delivery.topic, &delivery.body).expect("an alert");

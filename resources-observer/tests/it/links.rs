@@ -1,4 +1,4 @@
-//! What the engine makes of links that are down, but not its own.
+//! Tests that the engine ignores links that are down, unless they are its own.
 
 use std::num::NonZeroU16;
 use std::time::Duration;
@@ -15,7 +15,7 @@ use tokio_util::sync::CancellationToken;
 
 const PREFETCH: NonZeroU16 = NonZeroU16::new(100).unwrap();
 
-/// The pipeline alert would come before a silent host.
+/// With these rules, a pipeline alert would come before the alert about an offline host.
 const RULES: &str = "[default]\n\
     cpu = { raise = 90, hold = \"0s\" }\nclock = { enabled = false }\n\
     silent = { intervals = 20, at_least = \"20s\" }\n[pipeline]\nafter = \"15s\"\n";

@@ -1,4 +1,4 @@
-//! An observer that lost its state, or was moved away from it, and the alerts it had raised.
+//! Tests what an observer that has lost its state does with the alerts that it had raised.
 
 use std::collections::BTreeSet;
 use std::num::NonZeroU16;
@@ -28,7 +28,7 @@ async fn publish(bus: &Bus, topic: String, body: Vec<u8>, timestamp_ms: u64) {
         .expect("a stream");
 }
 
-/// A sample of now.
+/// Publishes a sample with the current time.
 async fn sample(bus: &Bus, host: &str, sequence: u64, cpu: u8) {
     let body = serde_json::json!({
         "host": host, "run": "r", "sequence": sequence, "timestamp_ms": now_ms(),
@@ -56,7 +56,7 @@ fn alert(host: &str, kind: AlertKind, id: u64, state: AlertState) -> Alert {
     }
 }
 
-/// Alerts that are over are cleared; those that still hold are not raised again.
+/// Alerts that are over are cleared, and those that still hold are not raised again.
 async fn it_ends_what_was_raised_before(bus: Bus) {
     let (raised, cleared) = (AlertState::Raised, AlertState::Cleared);
     let before = [
@@ -75,14 +75,15 @@ async fn it_ends_what_was_raised_before(bus: Bus) {
     let rules = Rules::parse("rules.toml", RULES).expect("rules");
     let evaluating = alerts::run(rules, Location::Memory, bus.clone(), bus.clone(), stop.clone());
     let evaluating = tokio::spawn(evaluating);
-    // The last alert is a new one: all before it are judged by then.
+    // The last sample raises a new alert. When that arrives, all earlier samples have been
+    // evaluated.
     for (host, cpu) in [("calm", 1), ("back", 1), ("busy", 99), ("new", 99)] {
         sample(&bus, host, 0, cpu).await;
     }
     let mut stream = bus.subscribe(Source::Alerts(Start::First), PREFETCH);
     let mut alerts_seen = BTreeSet::new();
     let mut count = 0;
-    // Three that end and one that begins, in any order as they are of several hosts.
+    // Three alerts end and one begins, in any order, as they belong to different hosts.
     while count < before.len() + 4 {
         let delivery = in_time("an alert", stream.next()).await.expect("the bus is open");
         stream.acknowledge_through(delivery.receipt).await;
@@ -106,7 +107,7 @@ async fn it_ends_what_was_raised_before(bus: Bus) {
     bus.close().await;
 }
 
-/// What came before something was raised does not end it.
+/// A sample from before an alert was raised does not clear it.
 async fn it_evaluates_only_newer_samples(bus: Bus) {
     for host in ["calm", "silent"] {
         sample(&bus, host, 0, 1).await;
@@ -132,7 +133,7 @@ async fn it_evaluates_only_newer_samples(bus: Bus) {
     for (_, host, _) in raised_before {
         assert_eq!(next().await, (host.to_owned(), true));
     }
-    // The observer receives samples from now on: all that came before is judged by then.
+    // Once the observer reacts to new samples, it has dealt with all earlier ones.
     let mut sequence = 0;
     let mut beats = tokio::time::interval(std::time::Duration::from_millis(100));
     let first = {

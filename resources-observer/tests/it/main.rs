@@ -1,4 +1,4 @@
-//! The observer around a real broker.
+//! Integration tests of the observer, most of them with a real broker or real servers.
 
 mod at_least_once;
 mod checks;

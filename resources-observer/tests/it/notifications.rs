@@ -1,5 +1,5 @@
-//! Reactions to alerts: to real servers and programs, over a bus in memory; and the program
-//! itself, killed for real, over a real broker.
+//! Tests notifications to real servers and programs over an in-memory bus. Also kills the real
+//! program while it notifies over a real broker.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -25,7 +25,7 @@ use tokio_util::sync::CancellationToken;
 
 use crate::receivers::{Mail, Web};
 
-/// Reactions that run over a bus in memory.
+/// A notifier that runs over an in-memory bus.
 pub(crate) struct Running {
     bus: Bus,
     stop: CancellationToken,
@@ -50,7 +50,7 @@ impl Running {
                 .await
                 .expect("it runs to the end");
         });
-        // There are no notifications of alerts from before the start.
+        // Wait for the start, as alerts from before it are not notified.
         let kept = dir.path().join("state.reactions");
         eventually("it has started", async || has_started(&kept)).await;
         silence_channel_alerts(&bus).await;
@@ -76,7 +76,7 @@ impl Running {
     }
 }
 
-/// Whether this file says from when on alerts lead to notifications.
+/// Whether the notifier has stored the time of its first start in the file `kept`.
 pub(crate) fn has_started(kept: &Path) -> bool {
     let reading = rusqlite::OpenFlags::SQLITE_OPEN_READ_ONLY;
     let noted = || -> rusqlite::Result<u64> {
@@ -101,7 +101,7 @@ pub(crate) async fn publish<T: Serialize>(
     in_time("it is published", publisher.publish_until_confirmed(&message)).await.expect("a queue");
 }
 
-/// Keeps the alerts about reactions that fail from the other reactions of a test.
+/// Silences the alerts about failing channels, which would go to the test's other channels.
 pub(crate) async fn silence_channel_alerts(bus: &Bus) {
     let silence = serde_json::json!({
         "id": "failing", "host": Alert::PIPELINE, "kind": "failed", "by": "test",
@@ -135,7 +135,7 @@ fn raised(id: &str) -> Alert {
     alert(id, "web", AlertState::Raised)
 }
 
-/// The same of another resource: episodes of one take each other's place.
+/// Moves `alert` to another resource, as alerts about the same resource supersede each other.
 fn of(resource: &str, alert: Alert) -> Alert {
     Alert { resource: Some(resource.into()), ..alert }
 }
@@ -201,7 +201,7 @@ fn tries(cause: &str) -> u32 {
 #[tokio::test]
 async fn a_notification_that_cannot_be_sent_is_rejected_with_its_cause_and_trace() {
     let mut web = Web::start().await;
-    // An answer that comes late is none of those, and takes of the time there is to try again.
+    // A slow response must not count as a failure, and it uses up time for retries.
     let patient = "timeout = \"1m\"\nretry_for = \"10s\"";
     let brief = "timeout = \"1s\"\nretry_for = \"1s\"";
     let names = ["error", "redirect", "endless", "hang", "unwanted", "fine"];
@@ -226,7 +226,7 @@ async fn a_notification_that_cannot_be_sent_is_rejected_with_its_cause_and_trace
     ] {
         assert!(causes[channel].contains(words), "{channel}: {}", causes[channel]);
     }
-    // How many there is time for is up to the machine.
+    // How many tries there is time for depends on the host.
     assert!(tries(&causes["error"]) >= 2, "{}", causes["error"]);
     let calls = web.calls();
     assert_eq!(calls.iter().filter(|call| call.path == "/fine").count(), 1);
@@ -234,7 +234,7 @@ async fn a_notification_that_cannot_be_sent_is_rejected_with_its_cause_and_trace
     let errors: Vec<_> = calls.iter().filter(|call| call.path == "/error").collect();
     let id = errors[0].header("idempotency-key");
     assert!(errors.len() >= 2 && errors.iter().all(|call| call.header("idempotency-key") == id));
-    // A reaction that hangs does not delay the others.
+    // A channel that hangs does not delay the others.
     running.publish(&of("memory", raised("b"))).await;
     loop {
         let call = web.next().await;
@@ -292,7 +292,7 @@ async fn silences_and_acknowledgements_prevent_notifications() {
     let trace = TraceParent::begin();
     publish(&publisher, &host("web"), Kind::Acknowledgement, &acknowledgement, trace).await;
     running.publish(&Alert { repeat: Some(1), ..raised("a") }).await;
-    // Long enough for all alerts below.
+    // The silence lasts long enough for all alerts below.
     let until_ms = now_ms() + 15_000;
     let silence = Silence {
         id: "s".into(),
@@ -340,7 +340,7 @@ async fn a_program_gets_the_alert_and_is_bounded_in_time_output_and_number() {
     std::fs::write(file("secret"), "s3cret").expect("a file");
     let fine = format!("{fine}env.SECRET = {{ file = {:?} }}\n", file("secret"));
     let flood = script("flood", "yes | head -c 50000000; echo over >&2; exit 3");
-    // What it starts ends with it.
+    // The processes that the program starts are ended with it.
     let slow = script("slow", &format!("sleep 600 & echo $! > {}; wait", file("pid")));
     let once = script(
         "once",
@@ -573,7 +573,7 @@ impl Program {
         Self(child)
     }
 
-    /// As `kill -9` does.
+    /// Kills the program as `kill -9` does.
     fn kill(mut self) {
         self.0.kill().expect("it runs");
         self.0.wait().expect("it ends");
@@ -589,7 +589,7 @@ async fn a_killed_observer_loses_no_alert_and_repeats_only_with_the_same_id() {
     let dir = tempfile::tempdir().expect("a folder");
     let rules = format!(
         "{}[[route]]\nto = [\"hook\"]\ngroup = \"0s\"\n",
-        // Where the program starts slowly, all that came meanwhile is one message.
+        // If the program starts slowly, all alerts of that time are in one notification.
         hook(&web, "hook", "rate = \"off\"\nlist = 1000")
     );
     let mut program = Program::start(dir.path(), url, &exchange, &rules);
@@ -598,7 +598,7 @@ async fn a_killed_observer_loses_no_alert_and_repeats_only_with_the_same_id() {
         10.try_into().expect("not zero"),
     );
     assert!(in_time("the broker is there", stream.ready()).await);
-    // There are no notifications of alerts from before the first start.
+    // Wait for the first start, as alerts from before it are not notified.
     let state = dir.path().join("state.sqlite.reactions");
     eventually("it has started", async || has_started(&state)).await;
     let publisher = bus.publisher();
@@ -606,7 +606,8 @@ async fn a_killed_observer_loses_no_alert_and_repeats_only_with_the_same_id() {
         let one = alert(&format!("{number}"), &format!("host-{number}"), AlertState::Raised);
         publish(&publisher, &one.host, Kind::Alert, &one, TraceParent::begin()).await;
         if number % 60 == 59 {
-            // At another moment each time: before it reads, while it stores, while it calls.
+            // Kill it at another moment each time: before it reads, while it stores, while it
+            // sends.
             tokio::time::sleep(Duration::from_millis(number as u64 % 37 * 10)).await;
             program.kill();
             program = Program::start(dir.path(), url, &exchange, &rules);

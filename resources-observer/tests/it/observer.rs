@@ -1,4 +1,4 @@
-//! The library: which handlers get which events, and what becomes of an event then.
+//! Tests the event library: which handlers get which events, and what then becomes of an event.
 #![expect(clippy::unwrap_used, reason = "a test ends when its ground gives way")]
 
 use std::num::NonZeroU16;
@@ -18,14 +18,14 @@ use tokio::task::JoinHandle;
 
 const PREFETCH: NonZeroU16 = NonZeroU16::new(100).expect("not zero");
 
-/// So short that a test need not wait for it.
+/// A pause so short that a test need not wait for it.
 const SHORT: Duration = Duration::from_millis(2);
 
 fn memory() -> Bus {
     Bus::open(BusConfig::in_memory("test"))
 }
 
-/// An observer that runs.
+/// A running observer.
 struct Running {
     stop: oneshot::Sender<()>,
     stopping: oneshot::Receiver<()>,
@@ -46,7 +46,7 @@ impl Running {
         Self { stop, stopping, ended }
     }
 
-    /// Asks it to stop; returns once it knows. What is given back ends with it.
+    /// Asks the observer to stop, and waits until it has noticed. The returned task ends with it.
     async fn ask(self) -> JoinHandle<Result<(), ObserverError>> {
         self.stop.send(()).expect("it runs");
         in_time("the observer knows", self.stopping).await.expect("it runs");
@@ -80,7 +80,7 @@ async fn rejected(bus: &Bus) -> Delivery {
     delivery
 }
 
-/// A handler that hands over what it gets.
+/// A handler that passes each event to the returned receiver.
 fn collect() -> (impl Fn(Event) -> std::future::Ready<()>, mpsc::Receiver<Event>) {
     let (sender, receiver) = mpsc::channel(1_000);
     let handler = move |event| {
@@ -144,7 +144,7 @@ async fn a_failing_event_is_retried_then_rejected_with_its_cause(bus: Bus) {
             let attempt = counted.fetch_add(1, Ordering::SeqCst) + 1;
             async move {
                 match event.body()["host"].as_str().unwrap() {
-                    // Succeeds in the end.
+                    // This event succeeds at its third attempt.
                     "web-1" if attempt == 3 => Ok(()),
                     "web-1" | "web-2" => Err(format!("the pager is off\n(call {attempt})")),
                     "web-3" => panic!("no such case"),
@@ -172,7 +172,7 @@ async fn a_failing_event_is_retried_then_rejected_with_its_cause(bus: Bus) {
     for host in ["web-1", "web-2", "web-3"] {
         assert_eq!(next(&mut seen).await.body()["host"], host);
     }
-    // What a handler did is counted a moment after it was seen.
+    // A handler's result is counted a moment after it can be seen.
     let dealt_with = || {
         let figures = counts.figures();
         (figures.received, figures.handled, figures.rejected)
@@ -250,7 +250,7 @@ async fn an_event_that_a_retry_cannot_help_is_rejected_at_once(bus: Bus) {
     }
     assert_eq!(counts.figures().failed_attempts, 3);
     running.stop().await;
-    // What an earlier version of the program asked for keeps coming, and is kept.
+    // Events that an earlier version of the program subscribed to keep coming, and are kept.
     let observer = Observer::over(bus.clone()).named("pager").on("#.alert", async |_| {});
     let running = Running::start(observer).await;
     publish(&bus, "slow", "{}").await;
@@ -269,7 +269,7 @@ async fn a_handler_works_on_as_many_events_as_its_concurrency(bus: Bus) {
             at_most.fetch_max(now.fetch_add(1, Ordering::SeqCst) + 1, Ordering::SeqCst);
             let (together, now) = (Arc::clone(&together), Arc::clone(&now));
             async move {
-                // Opens once three are here.
+                // The barrier opens once three handlers wait at it.
                 together.wait().await;
                 now.fetch_sub(1, Ordering::SeqCst);
             }
@@ -330,7 +330,7 @@ async fn a_stop_lets_handlers_end_and_returns_the_other_events(bus: Bus) {
     let (handler, mut seen) = collect();
     let observer = Observer::over(bus.clone()).named("pager").on("job", handler);
     let running = Running::start(observer).await;
-    // Returned events may come behind those that were never delivered.
+    // Returned events may come after those that were never delivered.
     let mut again = Vec::new();
     while again.len() < 3 {
         again.push(next(&mut seen).await.body().as_u64().expect("a number"));
@@ -400,13 +400,13 @@ async fn rejecting_is_retried_until_the_rejected_queue_is_back() {
         .on("job", async |_| Err::<(), _>(Reject("no such job".to_owned())));
     let counts = observer.counts();
     let running = Running::start(observer).await;
-    // The link to publish over is up, and so makes no queue any more.
+    // Bring the publishing link up first, so that it does not declare the deleted queue again.
     publish(&bus, "job", "1").await;
     assert_eq!(&*rejected(&bus).await.body, b"1");
     broker.ctl(&["delete_queue", "resources.rejected"]);
     publish(&bus, "job", "2").await;
     eventually("it was handled", async || counts.figures().failed_attempts == 2).await;
-    // A new link declares it.
+    // A new link declares the missing queue.
     let other = open_bus(&broker.url(), "resources");
     assert_eq!(&*rejected(&other).await.body, b"2");
     eventually("both are counted", async || counts.figures().rejected == 2).await;
@@ -460,7 +460,7 @@ async fn invalid_settings_are_an_error_before_anything_runs() {
         assert!(matches!(error, ObserverError::Settings(_)));
         assert!(error.to_string().contains(expected), "{error}");
     }
-    // What the environment says of the broker is enough.
+    // The broker's URL from the environment is enough.
     let from_environment = Observer::from_environment("test").unwrap();
     assert!(format!("{from_environment:?}").contains("problem: None"));
     let sender = observer().sender();

@@ -1,4 +1,4 @@
-//! The rights that an observer needs, as docs/internals/brokers.md lists them.
+//! Tests the broker permissions that an observer needs, as `docs/internals/brokers.md` lists them.
 
 use std::num::NonZeroU16;
 
@@ -8,7 +8,7 @@ use resources_observer::{Event, Observer, Reject, SendError};
 use tokio::sync::{mpsc, oneshot};
 use tokio::task::JoinHandle;
 
-/// An observer named `pager` that listens as `user`, and the bodies it gets.
+/// Starts an observer named `pager` that listens as `user`. Also returns the bodies that it gets.
 async fn listen(broker: &VirtualHost, user: &str) -> (JoinHandle<()>, mpsc::Receiver<String>) {
     let (sender, bodies) = mpsc::channel(10);
     let (ready, is_ready) = oneshot::channel();
@@ -17,7 +17,7 @@ async fn listen(broker: &VirtualHost, user: &str) -> (JoinHandle<()>, mpsc::Rece
         .when_ready(|| ready.send(()).expect("the test waits"))
         .on("ring", move |event: Event| {
             sender.try_send(event.body().to_string()).expect("room");
-            // Whatever it was, it goes to the rejected queue.
+            // Every event goes to the rejected queue.
             std::future::ready(Err::<(), _>(Reject("no one is in".into())))
         });
     let task = tokio::spawn(async move {
@@ -32,7 +32,7 @@ async fn a_listener_needs_permissions_to_its_own_queue_only() {
     let broker = VirtualHost::new();
     let guest = open_bus(&broker.url(), "resources");
     let sender = Observer::over(guest.clone()).sender();
-    // Declares what all parts share.
+    // Sending declares the exchange and the queues that all services share.
     drop(sender.send("web.measure", "{}").await);
     let configure = "^resources\\.on\\.pager$";
     let write = "^resources(\\.on\\.pager|\\.rejected)?$";
@@ -48,7 +48,7 @@ async fn a_listener_needs_permissions_to_its_own_queue_only() {
     task.abort();
     assert!(in_time("it is gone", task).await.expect_err("aborted").is_cancelled());
 
-    // What may not be sent says so, and holds up nothing that may.
+    // A forbidden message fails with an error, and holds up no permitted message.
     broker.ctl(&["set_topic_permissions", user, "resources", "^ring$", "^ring$"]);
     let pager = open_bus(&broker.url_of(user, "secret"), "resources");
     let observer = Observer::over(pager.clone()).named("other").on("ring", async |_| {});
@@ -62,7 +62,7 @@ async fn a_listener_needs_permissions_to_its_own_queue_only() {
     }
     pager.close().await;
 
-    // Without the right to its queue it ends, and says so.
+    // Without the permission for its queue, the observer ends with an error.
     broker.ctl(&["set_permissions", user, "^$", write, read]);
     let bus = open_bus(&broker.url_of(user, "secret"), "resources");
     let observer = Observer::over(bus).named("pager").on("ring", async |_| {});

@@ -1,4 +1,5 @@
-//! Each preset against a server that refuses what breaks the rules of its service.
+//! Tests each preset against a server that refuses any request that breaks the rules of its
+//! service.
 
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
@@ -17,10 +18,10 @@ use crate::receivers::{Call, Web};
 
 const HOSTS: usize = 80;
 
-/// A name that would mention everybody, format text or end a string.
+/// A name that would mention everybody, format text or end a string if it were not escaped.
 const ODD_DISK: &str = "disk:/srv/<!channel>@everyone*ü😀\"&";
 
-/// What a service understood: its text, and for incidents their key and whether they open.
+/// What a service has understood: the text and, for an incident, its key and whether it opens.
 #[derive(Debug)]
 struct Understood {
     text: String,
@@ -199,7 +200,7 @@ fn file(web: &Web, name: &str, path: &str, keys: &str) -> String {
     )
 }
 
-/// The first one has a name that is too long for most services by itself.
+/// The alerts of a large outage. The first has a name that alone is too long for most services.
 fn outage(state: AlertState) -> impl Iterator<Item = Alert> {
     (0..HOSTS).map(move |number| {
         let host = format!("host-{number:02}");
@@ -211,7 +212,8 @@ fn outage(state: AlertState) -> impl Iterator<Item = Alert> {
 #[tokio::test]
 async fn every_service_is_notified_of_a_whole_outage_and_of_its_end_within_its_rules() {
     let each = SERVICES.map(async |(name, path, keys, rules)| {
-        // It takes everything, so that a broken rule fails the test instead of a retry hiding it.
+        // The server accepts everything, so that a broken rule fails the test and no retry hides
+        // it.
         let mut web = Web::start().await;
         let running = Running::start(&file(&web, name, path, keys)).await;
         let mut open = BTreeSet::new();

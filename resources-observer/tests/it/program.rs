@@ -1,4 +1,4 @@
-//! The program itself: what it refuses, and how it ends.
+//! Tests the program itself: which settings it refuses, and how it ends.
 
 use std::process::{Command, Output};
 
@@ -96,7 +96,7 @@ async fn it_reports_its_health_and_stops_when_asked() {
         .spawn()
         .expect("the program starts");
     eventually("it is healthy", async || check() == Some(0)).await;
-    // Until then the second observer could be the one that gets the state.
+    // Wait until the first observer has its state, or the second one could get it instead.
     let channels = dir.path().join("state.sqlite.reactions");
     eventually("it has its state", async || crate::notifications::has_started(&channels)).await;
     let state = state.to_str().expect("UTF-8");

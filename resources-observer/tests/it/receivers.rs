@@ -1,4 +1,4 @@
-//! Receivers of notifications in tests: a web server, also with faults, and a mail server.
+//! Provides receivers of notifications for tests: a web server that can fail, and a mail server.
 
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -15,10 +15,10 @@ use tokio::io::{AsyncBufReadExt as _, AsyncWriteExt as _, BufReader};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::mpsc;
 
-/// Most that a test looks at; what comes beyond is dropped.
+/// The most requests that are kept for a test. Further ones are dropped.
 const MAX_KEPT: usize = 10_000;
 
-/// One call of the web server.
+/// One request to the web server.
 #[derive(Debug, Clone)]
 pub(crate) struct Call {
     pub(crate) method: Method,
@@ -38,8 +38,8 @@ impl Call {
     }
 }
 
-/// A web server: `/error`, `/redirect`, `/endless` and `/hang` fail in these ways, and `/echo/`
-/// repeats the request in its answer.
+/// A web server. The paths `/error`, `/redirect`, `/endless` and `/hang` fail in these ways, and
+/// `/echo/` repeats the request in its response.
 #[derive(Debug)]
 pub(crate) struct Web {
     pub(crate) address: SocketAddr,
@@ -51,7 +51,7 @@ impl Web {
         Self::refusing(|_| None).await
     }
 
-    /// One that only takes the calls for which `refusal` has no answer.
+    /// Starts a server that accepts only the requests for which `refusal` returns no response.
     pub(crate) async fn refusing(
         refusal: impl Fn(&Call) -> Option<Response> + Send + Sync + 'static,
     ) -> Self {
@@ -69,7 +69,7 @@ impl Web {
         call.expect("a call").expect("the server runs")
     }
 
-    /// Those that came already.
+    /// The requests that have already arrived.
     pub(crate) fn calls(&mut self) -> Vec<Call> {
         std::iter::from_fn(|| self.calls.try_recv().ok()).collect()
     }
@@ -146,7 +146,7 @@ impl Mail {
     }
 }
 
-/// Speaks as much SMTP as it takes to be given one e-mail.
+/// Speaks just enough SMTP to receive one email.
 async fn take_mail(socket: TcpStream) -> Option<String> {
     let mut stream = BufReader::new(socket);
     stream.write_all(b"220 sink ESMTP\r\n").await.ok()?;

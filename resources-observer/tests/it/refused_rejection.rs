@@ -1,5 +1,5 @@
-//! A login without the right to write to the rejected queue: a notification that cannot be rejected
-//! affects its own reaction only.
+//! Tests credentials that may not write to the rejected queue. A notification that cannot be
+//! rejected must affect only its own channel.
 
 use resources_core::bus::Source;
 use resources_core::contract::{AlertState, Kind, TraceParent};
@@ -17,7 +17,8 @@ async fn a_notification_that_cannot_be_rejected_delays_no_other_channel() {
         10.try_into().expect("not zero"),
     );
     assert!(in_time("the exchange is there", alerts.ready()).await);
-    // As in docs/internals/brokers.md, but without the rejected queue; it may declare what is missing.
+    // The permissions are those of `docs/internals/brokers.md` without the rejected queue. The user
+    // may declare what is missing.
     let observer = broker.add_user([".*", r"^resources(\.(analyses|alerts))?$", ".*"]);
     let mut web = Web::start().await;
     let dir = tempfile::tempdir().expect("a folder");

@@ -1,4 +1,5 @@
-//! The program with a login that may do what `docs/internals/brokers.md` gives it, and nothing else.
+//! Tests the program with credentials that have only the permissions that
+//! `docs/internals/brokers.md` gives it.
 
 use std::num::NonZeroU16;
 use std::path::Path;
@@ -12,14 +13,14 @@ use resources_core::test_support::{VirtualHost, in_time, open_bus, past_reports}
 
 const PREFETCH: NonZeroU16 = NonZeroU16::new(100).unwrap();
 
-/// Longer than an alert takes on a busy machine, and shorter than one waits that is held up.
+/// An alert that takes longer than this was held up, even on a busy host.
 const HELD_UP: Duration = Duration::from_secs(20);
 
-/// Rights to configure, write and read, as in `docs/internals/brokers.md`.
+/// The permissions to configure, write and read, as in `docs/internals/brokers.md`.
 const PERMISSIONS: [&str; 3] =
     ["^$", r"^resources(\.rejected)?$", r"^resources\.(analyses|alerts)$"];
 
-/// The key of the reaction is not among the rights.
+/// The permissions do not cover the routing key of this channel.
 const RULES: &str = r#"
 default.cpu = { raise = 90, hold = "0s" }
 # Each host sends once, however long the test takes.
@@ -72,7 +73,7 @@ async fn publish(publisher: &Publisher, topic: &str) {
     in_time(topic, publisher.publish_until_confirmed(&message)).await.expect("a queue");
 }
 
-/// Skips the alert about the reaction that fails.
+/// Returns the next alert about a host, and skips the alert about the failing channel.
 async fn alert_of_host(alerts: &mut Subscription) -> Delivery {
     loop {
         let delivery = in_time("an alert", past_reports(alerts)).await.expect("the bus is up");
@@ -85,7 +86,7 @@ async fn alert_of_host(alerts: &mut Subscription) -> Delivery {
 #[tokio::test(flavor = "multi_thread")]
 async fn an_observer_may_read_analyses_and_publish_alerts_and_nothing_else() {
     let broker = VirtualHost::new();
-    // The analyzer has the right to declare the streams.
+    // The analyzer has the permission to declare the streams.
     let analyzer = open_bus(&broker.url(), "resources");
     publish(&analyzer.publisher(), "web.analysis").await;
     let user = broker.add_user(PERMISSIONS);
@@ -97,7 +98,7 @@ async fn an_observer_may_read_analyses_and_publish_alerts_and_nothing_else() {
     let delivery = alert_of_host(&mut alerts).await;
     assert!(Alert::decode(&delivery.topic, &delivery.body).is_ok(), "{delivery:?}");
 
-    // A reaction that may not publish to its key says so at once, and holds up no alert.
+    // A channel that may not publish to its key fails at once, and holds up no alert.
     let mut rejected = analyzer.subscribe(Source::Rejected, PREFETCH);
     for host in ["db", "mail", "cache"] {
         let begun = Instant::now();
@@ -105,7 +106,7 @@ async fn an_observer_may_read_analyses_and_publish_alerts_and_nothing_else() {
         assert!(begun.elapsed() < HELD_UP, "{:?}", begun.elapsed());
         assert_eq!(&*rejection.topic, "chat.notification");
         let reason = rejection.rejection.expect("a reason");
-        // The refused sign of life shares the link, and may break it during a try.
+        // The refused heartbeat shares the link, and may break it during a try.
         assert!(reason.contains("refused: ACCESS_REFUSED"), "{reason}");
         assert!(reason.contains("chat.alerts"), "{reason}");
         rejected.acknowledge_through(rejection.receipt).await;
@@ -117,7 +118,7 @@ async fn an_observer_may_read_analyses_and_publish_alerts_and_nothing_else() {
     }
     drop(rejected);
 
-    // Neither does a notification that cannot even be rejected.
+    // A notification that cannot even be rejected holds up no alert either.
     broker.ctl(&["set_permissions", &user, "^$", "^resources$", PERMISSIONS[2]]);
     for host in ["proxy", "store", "queue"] {
         let begun = Instant::now();

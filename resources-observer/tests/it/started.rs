@@ -1,4 +1,4 @@
-//! The program with rules of a test's own, over a real broker.
+//! Starts the real program with a test's rules, over a real broker.
 
 use std::fs::File;
 use std::path::{Path, PathBuf};
@@ -11,7 +11,7 @@ use tempfile::TempDir;
 
 use crate::notifications::{has_started, publish, silence_channel_alerts};
 
-/// The program, which notifies of alerts from now on; it ends with the test.
+/// The running program, which notifies of alerts from now on. It is ended with the test.
 pub(crate) struct Started {
     pub(crate) bus: Bus,
     child: Child,
@@ -42,7 +42,7 @@ impl Started {
         started
     }
 
-    /// The file that stores the notifications.
+    /// The notifier's database.
     pub(crate) fn state(&self) -> PathBuf {
         self.dir.path().join("state.sqlite.reactions")
     }
@@ -55,7 +55,7 @@ impl Started {
         self.bus.subscribe(Source::Rejected, 100.try_into().expect("not zero"))
     }
 
-    /// What it logged so far.
+    /// The program's log so far.
     pub(crate) fn log(&self) -> String {
         std::fs::read_to_string(self.dir.path().join("log")).expect("a file")
     }

@@ -1,4 +1,4 @@
-//! The example of the documentation, run as a user runs it.
+//! Runs the documentation's example as a user would.
 
 use std::path::PathBuf;
 use std::process::{Command, Stdio};
@@ -11,7 +11,7 @@ use resources_core::test_support::{
 };
 use tokio::io::{AsyncBufReadExt as _, BufReader};
 
-/// The example, where `cargo test` puts it; built here when only this test was.
+/// The path of the example program. It is built here if `cargo test` has not built it.
 fn example() -> PathBuf {
     let this = std::env::current_exe().expect("a path");
     let dir = this.ancestors().nth(2).expect("the folder of the profile");
@@ -26,7 +26,7 @@ fn example() -> PathBuf {
     example
 }
 
-/// Runs the example, and has `send` send the event until that says it was received.
+/// Runs the example, and calls `send` until that reports that the event was received.
 async fn see_terminator(url: &str, exchange: &str, send: impl AsyncFn() -> bool) {
     let mut child = tokio::process::Command::new(example())
         .env_clear()
@@ -55,7 +55,7 @@ async fn the_terminator_is_seen() {
         timestamp_ms: now_ms(),
         trace: TraceParent::begin(),
     };
-    // Until it listens, the broker gives it back.
+    // Until the example listens, the broker returns the event as unroutable.
     see_terminator(url, &exchange, async || bus.publisher().publish(&message).await.is_ok()).await;
     bus.close().await;
 }

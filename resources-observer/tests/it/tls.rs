@@ -1,5 +1,5 @@
-//! Web hooks and e-mail over TLS: only servers with a certificate of an authority in
-//! `SSL_CERT_FILE` get a notification.
+//! Tests webhooks and email over TLS. Only servers with a certificate from a CA in `SSL_CERT_FILE`
+//! get a notification.
 
 use std::collections::BTreeMap;
 use std::io::{Read, Write as _};
@@ -22,12 +22,12 @@ use crate::notifications::alert;
 use crate::receivers::Web;
 use crate::started::Started;
 
-/// Most that a test looks at.
+/// The most connections that are kept for a test.
 const MAX_KEPT: usize = 100;
 
 type Issuer = CertifiedIssuer<'static, KeyPair>;
 
-/// An authority of the test's own.
+/// Creates a CA for the test.
 fn certificate_authority(name: &str) -> Issuer {
     let mut params = CertificateParams::new(Vec::<String>::new()).expect("no names");
     params.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
@@ -35,7 +35,7 @@ fn certificate_authority(name: &str) -> Issuer {
     CertifiedIssuer::self_signed(params, KeyPair::generate().expect("a key")).expect("signed")
 }
 
-/// A server whom `authority` vouches for as `name`.
+/// The TLS configuration of a server with a certificate for `name` from the given CA.
 fn server(certificate_authority: &Issuer, name: &str) -> Arc<ServerConfig> {
     let key = KeyPair::generate().expect("a key");
     let mut params = CertificateParams::new(vec![name.to_owned()]).expect("a name");
@@ -59,7 +59,7 @@ fn secure(config: &Arc<ServerConfig>, socket: TcpStream) -> Secure {
     StreamOwned::new(ServerConnection::new(Arc::clone(config)).expect("a connection"), socket)
 }
 
-/// Serves connections one after the other, and keeps what `serve` gives; its port.
+/// Serves connections one after the other, and keeps the results of `serve`. Returns the port.
 fn listen(
     kept: &mpsc::Sender<String>,
     serve: impl Fn(TcpStream) -> Option<String> + Send + 'static,
@@ -78,7 +78,7 @@ fn listen(
     port
 }
 
-/// No more than the line, as TLS may begin behind it.
+/// Reads one line and nothing more, as TLS may begin right after it.
 fn read_line(from: &mut impl Read) -> Option<String> {
     let (mut line, mut byte) = (Vec::new(), [0]);
     while !line.ends_with(b"\n") {
@@ -88,7 +88,7 @@ fn read_line(from: &mut impl Read) -> Option<String> {
     String::from_utf8(line).ok()
 }
 
-/// Takes one call, and gives its head.
+/// Accepts one HTTP request, and returns its head.
 fn take_call(mut stream: Secure) -> Option<String> {
     let (mut head, mut body_bytes) = (String::new(), 0);
     loop {
@@ -108,7 +108,7 @@ fn take_call(mut stream: Secure) -> Option<String> {
     Some(head)
 }
 
-/// What goes before TLS when it is begun with STARTTLS: nothing but that.
+/// Handles the plain-text part of a session, in which only STARTTLS is allowed.
 fn begin_tls(socket: &mut TcpStream) -> Option<()> {
     socket.write_all(b"220 sink ESMTP\r\n").ok()?;
     read_line(socket)?.starts_with("EHLO ").then_some(())?;
@@ -123,7 +123,7 @@ fn xoauth2(token: &str) -> String {
     format!("AUTH XOAUTH2 {}\r\n", STANDARD.encode(login))
 }
 
-/// Takes one e-mail, and gives all that was said.
+/// Receives one email, and returns all that the client sent.
 fn take_mail(mut stream: Secure) -> Option<String> {
     let (mut said, mut in_data) = (String::new(), false);
     loop {
@@ -229,7 +229,7 @@ async fn a_private_ca_is_trusted_for_the_names_it_certified() {
     ] {
         assert!(all.contains(expected), "{expected:?} is not in\n{all}");
     }
-    // The login as it is sent: both parts of it, a zero byte before each.
+    // `AUTH PLAIN` sends the user and the password, each after a zero byte.
     assert_eq!(all.matches("AUTH PLAIN AG1vbml0b3IAczNjcmV0\r\n").count(), 2, "{all}");
     assert!(served.try_recv().is_err(), "a server without trust got a notification");
 }

@@ -1,5 +1,5 @@
-//! One trace through a notification: at the web hook, in the program, in the log and at a
-//! collector.
+//! Follows one trace through a notification: to the webhook, the program, the log and an
+//! OpenTelemetry collector.
 
 use opentelemetry_proto::tonic::trace::v1::Span;
 use resources_core::contract::{AlertState, TraceParent};
@@ -13,7 +13,7 @@ use sink::{Sink, text};
 #[path = "../../../resources-cli/tests/it/observability/sink.rs"]
 mod sink;
 
-/// The exported span of the trace of `trace` for which `is_it` holds.
+/// Waits for an exported span in the trace of `trace` for which `is_it` holds.
 async fn span(sink: &Sink, what: &str, trace: TraceParent, is_it: impl Fn(&Span) -> bool) -> Span {
     let id = trace.trace_id().to_be_bytes();
     let found = || sink.spans_of(&id).into_iter().find(|span| is_it(span));
@@ -26,7 +26,7 @@ async fn receivers_get_the_exported_step_and_failures_have_their_cause() {
     let (mut web, sink) = (Web::start().await, Sink::start().await);
     let dir = tempfile::tempdir().expect("a folder");
     let file = |name: &str| dir.path().join(name).display().to_string();
-    // Busy until it may go on, so that what comes meanwhile gathers.
+    // The program blocks until it is released, so that the alerts of that time are grouped.
     let script = format!(
         "cat > {0}.new; echo $TRACEPARENT > {0}.$RESOURCES_ALERT; while [ ! -e {1} ]; do sleep \
          0.05; done; mv {0}.new {0}.$RESOURCES_ALERT.json",
@@ -62,7 +62,7 @@ async fn receivers_get_the_exported_step_and_failures_have_their_cause() {
     assert_eq!(hook.parent_span_id, routed.span_id);
     assert_eq!(text(&hook, "error.type"), None);
 
-    // The failure: in the span, in the rejected queue and in the log.
+    // The failure shows in the span, in the rejected queue and in the log.
     let failed = span(&sink, "the failure is exported", first, is_of("error")).await;
     assert_eq!(text(&failed, "error.type"), Some("http_500"));
     let status = failed.status.expect("a status").message;
@@ -77,7 +77,7 @@ async fn receivers_get_the_exported_step_and_failures_have_their_cause() {
     };
     eventually("it is logged", async || observer.log().lines().any(is_logged)).await;
 
-    // Two that gather behind the first.
+    // These two alerts are grouped while the first is being sent.
     observer.publish(&alert("b", "second", AlertState::Raised), second).await;
     observer.publish(&alert("c", "third", AlertState::Raised), third).await;
     let gathered = || {

@@ -1,4 +1,5 @@
-//! The whole observer when alerting itself fails: its sign of life, and a broker that is away or full.
+//! Tests the whole observer when alerting itself fails: its heartbeat, and a broker that is down or
+//! full.
 
 use std::time::Duration;
 
@@ -29,7 +30,7 @@ struct Observer {
 }
 
 impl Observer {
-    /// Notifies `web` of every alert under each of the names in `reactions`.
+    /// Starts an observer with one webhook to `web` for each name in `channels`.
     fn start(bus: &Bus, web: &Web, channels: &[&str], state: Location, dry_run: bool) -> Self {
         let mut text = format!(
             "[default]\ncpu = {{ raise = 90, hold = '0s' }}\nsilent = {{ at_least = '10m' }}\n\
@@ -86,8 +87,8 @@ async fn next_alert(web: &mut Web) -> Value {
     body["alerts"][0].clone()
 }
 
-/// Waits until the stream has an alert of `kind`, then shows that its copy notifies nobody: the next
-/// notification is of an alert behind it.
+/// Waits until the stream has an alert of `kind`, and shows that this copy notifies nobody: the
+/// next notification is about a later alert.
 async fn assert_not_repeated(bus: &Bus, kind: &str, web: &mut Web) {
     let mut stream = stream(bus);
     loop {

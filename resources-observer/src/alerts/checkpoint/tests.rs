@@ -20,7 +20,7 @@ fn refused(path: &Path) -> String {
     Judge::open(Rules::default(), &Location::File(path.to_owned())).unwrap_err().to_string()
 }
 
-/// Messages of a stream in memory: the CPU of one host crosses its limit every third sample.
+/// Analyses of one host whose CPU crosses its threshold with every third sample.
 async fn stream(samples: u64) -> Vec<Delivery> {
     let bus = Bus::open(BusConfig::in_memory("test"));
     let mut analyses = bus.subscribe(Source::Analyses(Start::First), 10_000.try_into().unwrap());
@@ -45,7 +45,7 @@ async fn stream(samples: u64) -> Vec<Delivery> {
     deliveries
 }
 
-/// When a process is killed.
+/// The moment at which a process is killed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Kill {
     BeforeStoring,
@@ -109,7 +109,7 @@ async fn a_kill_at_any_moment_loses_no_alert_and_raises_none_twice() {
         }
         let batch = judge.checkpoint.alerts(0, 100).unwrap();
         published.extend(batch.into_iter().map(|alert| alert.body));
-        // Repeated byte for byte, so that a reader can drop duplicates.
+        // A duplicate is identical byte for byte, so that a reader can drop it.
         published.dedup();
         let alerts: Vec<Alert> =
             published.iter().map(|body| Alert::decode("web.alert", body).unwrap()).collect();
@@ -228,7 +228,7 @@ fn of_unconfirmed_reminders_only_the_last_one_is_stored() {
     checkpoint.store(&mut engine, None, (&[], &[]), &last).unwrap();
     assert_eq!(checkpoint.unconfirmed, 0);
 
-    // As in a copy of a file that could not be read.
+    // This is the situation after the state has moved into memory from an unreadable file.
     checkpoint.state.connection().execute_batch("DELETE FROM sqlite_sequence").unwrap();
     checkpoint.store(&mut engine, None, (&[alert("third", None)], &[]), &[]).unwrap();
     assert_eq!(checkpoint.alerts(last[0], 100).unwrap().len(), 1);
@@ -308,7 +308,7 @@ fn a_new_state_starts_after_the_newest_adopted_alert() {
     });
     let mut judge = open(&path);
     assert_eq!(looks_back(judge.start(now_ms)), 60);
-    // The newest alert counts; one from the future counts as one of now.
+    // The newest alert decides. An alert from the future counts as raised now.
     for (raised_s_ago, look_back_s) in [(3_600, 60), (20, 18), (40, 18), (2, 0), (-5, 0)] {
         let timestamp_ms = now_ms.saturating_add_signed(-raised_s_ago * 1_000);
         let raised = Alert {
@@ -329,6 +329,6 @@ fn a_new_state_starts_after_the_newest_adopted_alert() {
     }
     judge.store().unwrap();
     drop(judge);
-    // Also when no message was judged before the restart.
+    // That also holds if no message was evaluated before the restart.
     assert_eq!(looks_back(open(&path).start(now_ms + 10_000)), 8);
 }

@@ -9,7 +9,7 @@ fn parse(text: &str) -> Channels {
     Channels::parse("r.toml", text).expect(text)
 }
 
-/// The example file with every part that `#:` comments out.
+/// The example file, with all lines that begin with `#:` uncommented.
 fn uncommented() -> String {
     let dir = std::env::temp_dir().join(format!("resources-example-{}", std::process::id()));
     std::fs::create_dir_all(&dir).unwrap();

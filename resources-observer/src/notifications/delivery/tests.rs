@@ -12,7 +12,7 @@ use super::*;
 use crate::notifications::Channels;
 use crate::notifications::notification::{Counts, ListedAlert};
 
-/// Whether the reaction of `rules` settles `formed`.
+/// Whether a worker for the channel in `rules` settles the notification `outgoing`.
 async fn is_settled(rules: &str, bus: &Bus, outgoing: InFlight) -> bool {
     let config = Channels::parse("r.toml", rules).unwrap().0;
     let (delivery_events, mut events) = mpsc::channel(16);
@@ -57,7 +57,7 @@ async fn the_time_before_the_start_does_not_count_as_retrying() {
         "[reaction.hook]\ntype = \"webhook\"\nurl = \"http://{}/\"\nretry_for = \"1h\"",
         listener.local_addr().unwrap()
     );
-    // Formed long before the network is up again.
+    // It was created long before the network came up again.
     let notification = Notification::example("hook", 0, None, false);
     let stored = serde_json::json!({ "at_ms": 0, "notification": notification });
     let outgoing = serde_json::from_value(stored).unwrap();
@@ -67,7 +67,7 @@ async fn the_time_before_the_start_does_not_count_as_retrying() {
         let (mut second, _) = in_time("it is retried", listener.accept()).await.unwrap();
         second.read_exact(&mut [0]).await.unwrap();
         second.write_all(b"HTTP/1.1 204 No Content\r\n\r\n").await.unwrap();
-        // Open until the answer was read.
+        // Keep the connection open until the response has been read.
         second.read_to_end(&mut Vec::new()).await.ok();
     };
     let (is_settled, ()) = tokio::join!(is_settled(&rules, &bus, outgoing), serve);
@@ -87,7 +87,7 @@ async fn a_message_that_grows_while_it_is_retried_loses_no_alert() {
         (status, [("retry-after", "3")])
     };
     tokio::spawn(async { axum::serve(listener, axum::Router::new().fallback(response)).await });
-    // From two minutes on each line says that it is late.
+    // Once an alert is two minutes old, its line says that it is late.
     let almost_late_ms = now_ms() - 118_000;
     let alert =
         Notification::example("hook", almost_late_ms, None, false).alerts.remove(0).alert.alert;

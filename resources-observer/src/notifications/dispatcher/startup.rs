@@ -1,5 +1,6 @@
-//! After a start, the notifier reads what the stream of alerts has of the past before it sends anything.
-//! Those messages may say that a notification was delivered, or that its alert was silenced.
+//! Holds notifications back after a start, until the older messages in the stream of alerts have
+//! been read. Those may say that a notification was already delivered, or that its alert was
+//! silenced.
 
 use std::time::Duration;
 
@@ -8,13 +9,13 @@ use tokio::time::Instant;
 
 use crate::now::Now;
 
-/// Longest wait for the broker. People must hear that it is down.
+/// The longest wait for the broker. If it is down, people must be notified of that.
 const CONNECTING: Duration = Duration::from_secs(5);
 
-/// The past has been read when no message of it has come for this long…
+/// The older messages have been read when none has arrived for this long.
 const QUIET: Duration = Duration::from_secs(1);
 
-/// … or this long after the link came up.
+/// The longest wait for the older messages after the link came up.
 const MAX_READING_TIME: Duration = Duration::from_secs(30);
 
 #[derive(Debug)]
@@ -22,7 +23,8 @@ pub(super) struct Startup {
     started: Now,
     /// When the link first came up.
     connected_at: Option<Instant>,
-    /// The time of the latest message of the past, and when that was read.
+    /// When the latest of the older messages was published (`ms`), and when it was read
+    /// (`instant`).
     past: Now,
 }
 
@@ -37,16 +39,18 @@ impl Startup {
         }
     }
 
-    /// When `delivery` was published, if it is of the past that is being read.
+    /// Returns when `delivery` was published, if it is one of the older messages that are being
+    /// read.
     pub(super) fn time_of(&mut self, delivery: &Delivery, now: Now) -> Option<u64> {
         self.waits_until(now)?;
         let sent_ms = delivery.timestamp_ms.filter(|ms| *ms < self.started.ms)?;
-        // That time is in whole seconds, and a message may have waited for the broker.
+        // The timestamp is in whole seconds. It may also be out of order, if the message had to
+        // wait for the broker.
         self.past = Now { ms: self.past.ms.max(sent_ms + 999), ..now };
         Some(self.past.ms)
     }
 
-    /// Until when nothing is sent; `None` if that is over.
+    /// Until when nothing may be sent; `None` once the wait is over.
     pub(super) fn waits_until(&self, now: Now) -> Option<Instant> {
         let until = match self.connected_at {
             None => self.started.instant + CONNECTING,

@@ -1,4 +1,5 @@
-//! Decides whether a notification is an alarm, and which of its alerts the title names.
+//! Defines an alert as a notification lists it, and ranks alerts to choose the one that the title
+//! names.
 
 use std::cmp::Reverse;
 use std::sync::Arc;
@@ -10,30 +11,32 @@ use resources_core::contract::{
 use resources_model::alert_subject::{AlertSubject, is_outage};
 use serde::{Deserialize, Serialize};
 
-/// An alert of the list.
+/// An alert message in the list of a notification.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub(crate) struct ListedAlert {
     #[serde(flatten)]
     pub(crate) alert: AlertMessage,
-    /// The step of its own trace that it follows from.
+    /// The alert's own trace context.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) traceparent: Option<Box<str>>,
-    /// The `after` of the route by which it is escalated.
+    /// If the alert is escalated: the `after` of the route.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) unacknowledged_ms: Option<u64>,
-    /// In an end: whether only an outage of a recurring alert is over.
+    /// For an end: whether only one outage of a recurring alert is over, so that the alert stays
+    /// open.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub(crate) stays_open: bool,
-    /// The name under which the alert was raised, if its host was renamed since and Alertmanager needs that.
+    /// The host's name when the alert was raised, if it was renamed since and Alertmanager needs
+    /// that.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) first_host: Option<HostName>,
-    /// Whether its problem has ended while the notification was being sent.
+    /// Whether the problem has ended while the notification was being sent.
     #[serde(skip)]
     pub(crate) is_over: SharedFlag,
     /// See [`Target::is_flexible`](crate::notifications::route::Target::is_flexible).
     #[serde(skip)]
     pub(crate) is_flexible: bool,
-    /// Whether it is only sent because the service needs open alerts regularly.
+    /// Whether it is only sent because the service needs all active alerts regularly.
     #[serde(skip)]
     pub(crate) is_refresh: bool,
 }
@@ -56,14 +59,15 @@ impl ListedAlert {
         self.traceparent.as_deref().and_then(|trace| trace.parse().ok())
     }
 
-    /// The record of its delivery through `channel`.
+    /// The record of this message's delivery through `channel`, for the heartbeat.
     pub(crate) fn delivery(&self, channel: &str, at_ms: u64, has_failed: bool) -> AlertDelivery {
         let mut delivery = AlertDelivery::new(&self.alert, channel, at_ms, has_failed);
         delivery.unacknowledged_ms = self.unacknowledged_ms;
         delivery
     }
 
-    /// Whether it says that something is wrong now. A host that has restarted is back.
+    /// Whether the message says that something is wrong now. A restart does not, as the host is
+    /// back.
     pub(super) fn is_current_problem(&self) -> bool {
         let alert = &self.alert;
         alert.state == AlertState::Raised
@@ -81,7 +85,8 @@ impl ListedAlert {
     }
 }
 
-/// A flag that all its clones share. The notifier sets it, and a delivery worker reads it at each attempt.
+/// A flag that all its clones share. The notifier sets it, and a delivery worker reads it at each
+/// attempt.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct SharedFlag(Arc<AtomicBool>);
 
@@ -108,7 +113,7 @@ enum Severity {
     Warning,
     Threshold,
     Failure,
-    /// A host or more cannot be seen at all.
+    /// A host, a location or the whole fleet cannot be seen at all.
     Blackout,
 }
 
@@ -127,7 +132,7 @@ impl Severity {
     }
 }
 
-/// The last message of each alert, in the order of the first ones.
+/// The last message of each alert, in the order in which the alerts first appear.
 pub(super) fn last_messages(alerts: &[ListedAlert]) -> Vec<&ListedAlert> {
     let mut last: Vec<&ListedAlert> = Vec::new();
     for listed in alerts {
@@ -139,7 +144,7 @@ pub(super) fn last_messages(alerts: &[ListedAlert]) -> Vec<&ListedAlert> {
     last
 }
 
-/// The alert that a title names: the worst that is wrong now, or else the worst of all.
+/// The alert that the title names: the worst current problem, or else the worst of all.
 pub(super) fn leading(alerts: &[ListedAlert]) -> Option<&AlertMessage> {
     last_messages(alerts)
         .into_iter()

@@ -1,4 +1,5 @@
-//! Notifications in words, for people.
+//! Writes the lines that describe one alert in a notification. The wording of the alert itself
+//! comes from `resources_model::alert_text`.
 
 use resources_core::contract::AlertMessage;
 use resources_model::alert_text::{duration, sentence};
@@ -6,19 +7,19 @@ use resources_model::zone::Zone;
 
 const MINUTE_MS: u64 = 60_000;
 
-/// A text that is sent this long after its alert says so.
+/// A line that is sent this long after its alert says that it is late.
 const LATE_MS: u64 = 2 * MINUTE_MS;
 
-/// When and where a text is written.
+/// The time at which a text is written, and its time zone.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub(crate) struct Clock {
-    /// That of the rules file. Without one, times are in UTC and say so.
+    /// The time zone of the rules file. Without one, times are in UTC and say so.
     pub(crate) zone: Option<Zone>,
     pub(crate) now_ms: u64,
 }
 
 impl Clock {
-    /// `03:12`, or `24 Dec 03:12` on another day.
+    /// Formats a time as `03:12`, or as `24 Dec 03:12` if it is not today.
     fn time(&self, time_ms: u64) -> String {
         let zone = self.zone.clone().unwrap_or_default();
         let time = zone.at(time_ms);
@@ -28,7 +29,7 @@ impl Clock {
     }
 }
 
-/// Log lines come last, as a service may cut the text.
+/// Adds the lines that follow a raised alert. Log lines come last, as a service may cut the text.
 pub(super) fn add_explanation(lines: &mut Vec<String>, alert: &AlertMessage) {
     let progress = alert.progress();
     if progress.recurrence.is_some() && progress.lasted_ms.is_none() && alert.repeat.is_none() {

@@ -1,5 +1,5 @@
-//! Brings a stored state up to date that is older than the stream of alerts. Such a state comes from
-//! a backup, or was left behind on a full or failing disk.
+//! Brings a stored state up to date that is older than the stream of alerts. Such a state comes
+//! from a backup, or was left behind on a full or failing disk.
 //!
 //! Reading the stream again fills the outboxes, as it did for the process whose later state is
 //! lost. The heartbeats of that process are in the same stream, and list what it has delivered.

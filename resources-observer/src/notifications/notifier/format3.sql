@@ -4,7 +4,7 @@ CREATE TABLE incidents (
     state BLOB NOT NULL
 ) WITHOUT ROWID;
 
--- The alerts that the reactions raised themselves, as JSON. One row.
+-- The notifier's alerts about the hub, its queue for the broker and its summaries, as JSON. One row.
 CREATE TABLE own_alerts (
     id INTEGER PRIMARY KEY CHECK (id = 1),
     state BLOB NOT NULL

@@ -129,8 +129,8 @@ impl ReceiverState {
         }
     }
 
-    /// Adds the alerts that this receiver already has, if its service needs them regularly. They are
-    /// added only while nothing else waits, so that new alerts do not queue behind them.
+    /// Adds the alerts that this receiver already has, if its service needs them regularly. They
+    /// are added only while nothing else waits, so that new alerts do not queue behind them.
     pub(super) fn add_refreshes(&mut self, episodes: &Episodes, now_ms: u64) {
         let (channel, refresh) = (self.config.channel(), &mut self.refresh);
         let Some(every) = channel.sender.resend_every() else { return };

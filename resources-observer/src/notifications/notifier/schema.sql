@@ -24,7 +24,7 @@ CREATE TABLE silences (
     state BLOB NOT NULL
 ) WITHOUT ROWID;
 
--- What each reaction has yet to send, as JSON.
+-- The outbox and the status of each receiver, as JSON.
 CREATE TABLE outboxes (
     reaction TEXT PRIMARY KEY,
     state BLOB NOT NULL

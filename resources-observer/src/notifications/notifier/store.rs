@@ -28,16 +28,18 @@ const RECEIVERS: JsonTable = JsonTable { name: "outboxes", key_column: "reaction
 
 const FORMAT: &Format = &Format {
     program: "observer",
-    // "Rrea"
+    // The ASCII codes of "Rrea".
     application_id: 0x5272_6561,
-    // Version 2 has more fields in its JSON, of which a program for version 1 would lose alerts.
+    // Version 2 changes only the JSON. A program for version 1 would ignore its new fields, and so
+    // lose alerts.
     versions: &[include_str!("schema.sql"), "", include_str!("format3.sql")],
     page_bytes: 4_096,
     cache_bytes: 2 << 20,
     log_bytes: 16 << 20,
 };
 
-/// The other tables are as of the time of the damage, and would have notifications sent again.
+/// How `resources repair` repairs this database. It saves only silences and incidents. The other
+/// tables date from the time of the damage, and would cause notifications to be sent again.
 pub(crate) const REPAIR: Kind = Kind {
     name: "the observer's state of notifications",
     format: FORMAT,

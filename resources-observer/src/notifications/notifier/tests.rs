@@ -22,7 +22,7 @@ fn open(path: &Path, rules: &str) -> Notifier {
     Notifier::open(config(rules), &Location::File(path.to_owned()), 0).unwrap()
 }
 
-/// Messages of a stream in memory: alerts that are raised and cleared, one after the other.
+/// Messages that raise and clear one alert after another.
 async fn stream(episodes: u64) -> Vec<Delivery> {
     let bus = Bus::open(BusConfig::in_memory("test"));
     let prefetch = 10_000.try_into().unwrap();
@@ -49,7 +49,7 @@ async fn stream(episodes: u64) -> Vec<Delivery> {
     deliveries
 }
 
-/// When a process is killed.
+/// The moment at which a process is killed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Kill {
     BeforeStoring,
@@ -197,7 +197,7 @@ async fn forty_thousand_offline_hosts_that_return_make_a_few_small_notifications
     }
 }
 
-/// The reactions that are notified of `alert`, with the state they are sent.
+/// The channels that are notified of `alert`, each with the state that it is sent.
 fn notified(
     notifier: &mut Notifier,
     delivery: &Delivery,

@@ -124,8 +124,8 @@ fn a_clock_that_is_set_back_delays_no_notification() {
 }
 
 proptest! {
-    /// For any sequence of alerts: each is in one notification, no period has more notifications
-    /// than the rate allows, none is late without a reason, and a stored outbox continues the same.
+    /// For any sequence of alerts: each is in exactly one notification, the rate is kept, no
+    /// notification is late without a reason, and storing the outbox changes nothing.
     #[test]
     fn every_alert_is_notified_once_within_the_rate(
         steps in prop::collection::vec((0u64..3_000, 0usize..5, 0u64..5_000, any::<bool>()), 1..60),

@@ -1,4 +1,4 @@
-//! Sends an e-mail, to each receiver apart.
+//! Sends a notification as an email, separately to each recipient.
 
 mod oauth;
 mod smtp;
@@ -21,7 +21,7 @@ use super::{FailureKind, MIN_TIMEOUT_MS, Retry, SendError, Sent, one_line};
 use crate::notifications::notification::Notification;
 use crate::notifications::secret::Hidden;
 
-/// How long the server may take for one receiver by default.
+/// How long the server may take for one recipient by default.
 const TIMEOUT: Duration = Duration::from_secs(30);
 
 const MAX_TIMEOUT_MS: u64 = 10 * 60 * 1000;
@@ -30,7 +30,7 @@ const SUBJECT: &str = "[resources] {{ subject }}";
 
 const BODY: &str = "{{ text }}\n";
 
-/// Longest subject, in characters.
+/// The longest subject.
 const SUBJECT_CHARACTERS: usize = 200;
 
 /// `type = "email"`, as it is written in a rules file.
@@ -40,7 +40,7 @@ pub(super) struct EmailTable {
     server: Spanned<String>,
     port: Option<u16>,
     tls: Option<TlsMode>,
-    /// The name of this machine in `EHLO`.
+    /// This host's name in `EHLO`.
     hello: Option<Spanned<String>>,
     user: Option<Spanned<Hidden>>,
     password: Option<Spanned<Hidden>>,
@@ -52,7 +52,7 @@ pub(super) struct EmailTable {
     timeout: Option<DurationWithin<MIN_TIMEOUT_MS, MAX_TIMEOUT_MS>>,
 }
 
-/// An address of e-mail, with or without a name.
+/// An email address, with or without a display name.
 #[derive(Deserialize)]
 #[serde(try_from = "String")]
 struct Address(Mailbox);
@@ -85,7 +85,7 @@ impl Account {
     }
 }
 
-/// An e-mail to people.
+/// A channel of the type `email`.
 pub(crate) struct Email {
     server: Server,
     account: Account,
@@ -126,7 +126,8 @@ impl Email {
             return Err(Mistake::of(hello, "hello is a name such as \"monitor.example.com\""));
         }
         let timeout = timeout.map_or(TIMEOUT, DurationWithin::duration);
-        // A server on this port waits for TLS, while STARTTLS would wait for its greeting.
+        // On port 465 the server waits for TLS to begin, while STARTTLS would wait for its
+        // greeting.
         let tls =
             tls.unwrap_or(if port == Some(465) { TlsMode::Implicit } else { TlsMode::Starttls });
         let account = account(tls, user, password, oauth, &from.0)?;
@@ -161,7 +162,7 @@ impl Email {
         format!("e-mail to {} by {}", self.addresses().collect::<Vec<_>>().join(", "), self.server)
     }
 
-    /// How long an attempt may take: the timeout is for each receiver.
+    /// How long one attempt for each recipient may take in total.
     pub(super) fn max_attempt_time(&self) -> Duration {
         let each = match &self.account {
             Account::OAuth { tokens, .. } => self.timeout + tokens.max_request_time(),
@@ -170,7 +171,7 @@ impl Email {
         each.saturating_mul(u32::try_from(self.to.len()).unwrap_or(u32::MAX))
     }
 
-    /// Sends an e-mail to the receiver with this index.
+    /// Sends the email to the recipient with this index.
     pub(super) async fn send(
         &self,
         notification: &Notification,
@@ -185,7 +186,7 @@ impl Email {
                 ..format!("{server} accepted the e-mail for {address}").into()
             }),
             Err(error) => {
-                // The token may be revoked, or lack a right that was granted since.
+                // The token may have been revoked, or lack a permission that was granted since.
                 if let Account::OAuth { tokens, .. } = &self.account
                     && error.kind == FailureKind::Credentials
                 {
@@ -193,7 +194,8 @@ impl Email {
                 }
                 let (causes, hint) =
                     (&error.cause, self.server.tls_mode_hint().unwrap_or_default());
-                // The only receiver is retried even then: its account gets fixed.
+                // A channel's only recipient is retried even after a permanent error, as somebody
+                // will fix the account.
                 let can_be_split =
                     error.retry == Retry::WithFewerAlerts && notification.alerts.len() > 1;
                 let retry =
@@ -205,7 +207,7 @@ impl Email {
         }
     }
 
-    /// The subject and the body. When a template fails, people get the usual words and the cause.
+    /// If a template fails, people get the default text, with the cause of the failure.
     fn subject_and_body(&self, notification: &Notification) -> (String, String) {
         let subject = self.subject.render(notification);
         let subject_and_body =
@@ -238,7 +240,7 @@ impl Email {
             let name = HeaderName::new_from_ascii_str(name);
             message.headers_mut().insert_raw(HeaderValue::new(name, value.to_owned()));
         };
-        // Keeps out-of-office notes from coming back.
+        // This header suppresses out-of-office replies.
         add("Auto-Submitted", "auto-generated");
         if let Some(trace) = &notification.traceparent {
             add("Traceparent", trace);

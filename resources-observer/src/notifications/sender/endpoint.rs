@@ -1,4 +1,5 @@
-//! Calls a web server, for web hooks, presets and the heartbeat.
+//! Makes HTTP requests for webhooks, presets and the heartbeat URL, and turns the responses into
+//! results without secrets.
 
 use std::fmt;
 use std::time::Duration;
@@ -22,13 +23,14 @@ use crate::notifications::values::HttpUrl;
 /// How long a call may take by default.
 const TIMEOUT: Duration = Duration::from_secs(10);
 
-/// Longest wait that a server can ask for.
+/// The longest wait that a server can ask for.
 const MAX_RETRY_AFTER: Duration = Duration::from_secs(60 * 60);
 
-/// Most that is read of an answer, in bytes, so that its connection can be used again.
+/// The most that is read of a response. A response that is read in full lets its connection be used
+/// again.
 const MAX_RESPONSE_BYTES: usize = 64 * 1024;
 
-/// How much of an answer is quoted, in characters.
+/// How much of a response is quoted.
 const QUOTED_CHARACTERS: usize = 300;
 
 pub(super) type Timeout = DurationWithin<MIN_TIMEOUT_MS, { 5 * 60 * 1000 }>;
@@ -40,7 +42,7 @@ pub(crate) struct Access {
     pub(crate) proxy: Option<Spanned<HttpUrl>>,
 }
 
-/// What a web server answered. It may hold secrets.
+/// A web server's response. It may hold secrets.
 pub(super) struct HttpResponse {
     pub(super) status: StatusCode,
     pub(super) headers: HeaderMap,
@@ -48,7 +50,7 @@ pub(super) struct HttpResponse {
 }
 
 impl HttpResponse {
-    /// What the status and a wait in the answer mean for any web server.
+    /// Whether and when to retry, by the rules that hold for any web server.
     pub(super) fn retry(&self) -> Retry {
         match self.status.as_u16() {
             400 | 413 | 414 | 422 => Retry::WithFewerAlerts,
@@ -62,7 +64,7 @@ impl HttpResponse {
         Some(self.headers.get(name)?.to_str().ok()?.trim())
     }
 
-    /// The wait of a header that counts seconds.
+    /// Reads a header whose value is a wait in seconds.
     pub(super) fn wait_in(&self, header: &str) -> Option<Duration> {
         bounded_wait(self.header(header)?.parse().ok()?)
     }
@@ -73,11 +75,11 @@ impl HttpResponse {
     }
 }
 
-/// A web server.
+/// A URL with its HTTP client.
 pub(crate) struct Endpoint {
     client: Client,
     pub(crate) url: Url,
-    /// Kept out of logs and errors, also when the server repeats them.
+    /// These are masked in logs and errors, even when the server echoes them.
     pub(super) secrets: Secrets,
     pub(super) timeout: Duration,
 }
@@ -89,7 +91,7 @@ impl fmt::Debug for Endpoint {
 }
 
 impl Endpoint {
-    /// `secrets` are those beside the URL.
+    /// `secrets` are the channel's other secrets. Those in the URL are added here.
     pub(crate) fn new(url: Url, access: Access, mut secrets: Secrets) -> Result<Self, Mistake> {
         secrets.add_url(&url);
         let timeout = access.timeout.map_or(TIMEOUT, DurationWithin::duration);
@@ -105,7 +107,7 @@ impl Endpoint {
         Ok(Self { client, url, secrets, timeout })
     }
 
-    /// Scheme, host and port: the rest of the URL may be a secret.
+    /// The URL's scheme, host and port. The rest of it may be a secret.
     pub(crate) fn server(&self) -> String {
         self.url.origin().ascii_serialization()
     }
@@ -114,7 +116,7 @@ impl Endpoint {
         self.client.request(method, url)
     }
 
-    /// Any 2xx answer is success.
+    /// Sends `request`. Any 2xx response is a success.
     pub(crate) async fn call(&self, request: RequestBuilder) -> Result<Sent, SendError> {
         let response = self.fetch(request).await?;
         if response.status.is_success() {
@@ -124,7 +126,7 @@ impl Endpoint {
         }
     }
 
-    /// Fails only when there is no answer.
+    /// Sends `request`, and fails only if there is no response.
     pub(super) async fn fetch(&self, request: RequestBuilder) -> Result<HttpResponse, SendError> {
         let mut raw_response = request.send().await.map_err(|error| self.no_response(error))?;
         let body = read_some(&mut raw_response).await;
@@ -138,7 +140,7 @@ impl Endpoint {
         Sent { response: one_line(&words, QUOTED_CHARACTERS), ..how.into() }
     }
 
-    /// The error for an answer that is no success, with the reason that the server gives.
+    /// The error for an unsuccessful response, with the reason that the server gives.
     pub(super) fn error_from(&self, response: &HttpResponse, retry: Retry) -> SendError {
         let Sent { how, response: quoted, .. } = self.sent(response);
         if response.status.is_redirection() {
@@ -168,8 +170,7 @@ impl Endpoint {
     }
 }
 
-/// The beginning of an answer. The connection is closed when there is more than
-/// [`MAX_RESPONSE_BYTES`].
+/// Reads the body up to [`MAX_RESPONSE_BYTES`]. If there is more, the connection gets closed.
 async fn read_some(raw_response: &mut Response) -> String {
     let mut read = Vec::new();
     while read.len() < MAX_RESPONSE_BYTES
@@ -181,7 +182,8 @@ async fn read_some(raw_response: &mut Response) -> String {
     String::from_utf8_lossy(&read).into_owned()
 }
 
-/// How long a server asks to wait: by the header, or in the body as Discord, Telegram and Matrix do.
+/// How long a server asks to wait: in `Retry-After`, or in the body as Discord, Telegram and Matrix
+/// do.
 fn retry_after(headers: &HeaderMap, body: &str, now: Timestamp) -> Option<Duration> {
     let from_header = || {
         let text = headers.get(RETRY_AFTER)?.to_str().ok()?.trim();

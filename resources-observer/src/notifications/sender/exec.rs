@@ -1,4 +1,5 @@
-//! Runs a program.
+//! Sends a notification by running a program, which gets it as JSON on its standard input and as
+//! environment variables.
 
 use std::collections::BTreeMap;
 use std::error::Error as _;
@@ -21,10 +22,10 @@ const TIMEOUT: Duration = Duration::from_secs(30);
 
 const MAX_TIMEOUT_MS: u64 = 60 * 60 * 1000;
 
-/// How much of what a program prints is logged, in bytes of each output.
+/// How much of each of a program's two outputs is logged.
 const LOGGED_BYTES: usize = 4 * 1024;
 
-/// Variables of the observer that programs get, too. Others may be secrets.
+/// The environment variables that programs inherit from the observer. Others may be secrets.
 const INHERITED: [&str; 6] = ["HOME", "LANG", "LC_ALL", "PATH", "TMPDIR", "TZ"];
 
 /// `type = "exec"`, as it is written in a rules file.
@@ -48,18 +49,18 @@ impl TryFrom<String> for VariableName {
 
     fn try_from(name: String) -> Result<Self, Self::Error> {
         if name.is_empty() || name.contains(['=', '\0']) {
-            // Not shown: people write `"NAME=secret"` there.
+            // The name is not quoted, as people write `"NAME=secret"` there.
             return Err("this is not the name of an environment variable; write env.NAME = \"…\"");
         }
         Ok(Self(name))
     }
 }
 
-/// A program with its arguments, started without a shell.
+/// A channel of the type `exec`: a program with its arguments, started without a shell.
 pub(crate) struct Exec {
     program: Program,
     environment: BTreeMap<VariableName, Hidden>,
-    /// Kept out of logs and errors, also when the program prints them.
+    /// These are masked in logs and errors, even when the program prints them.
     secrets: Secrets,
     pub(super) timeout: Duration,
 }
@@ -97,7 +98,7 @@ impl Exec {
         let variables = variables(notification).into_iter().chain(configured);
         let (printed, outcome) = self.program.run(body.as_bytes(), variables).await;
         let program = self.program();
-        // The program may print the log lines that it was given.
+        // The output is not shown if the program was given log lines, as it may print them.
         let shown =
             |bytes| if notification.has_log_lines() { String::new() } else { self.masked(bytes) };
         let (output, errors) = (shown(&printed.output), shown(&printed.errors));
@@ -111,17 +112,19 @@ impl Exec {
         }
     }
 
-    /// What a program printed, without its secrets.
+    /// A program's output without secrets.
     fn masked(&self, printed: &[u8]) -> String {
         let text = String::from_utf8_lossy(printed);
         let is_cut_off = printed.len() >= MAX_OUTPUT_BYTES;
-        // The last line may end within a secret.
+        // If the output was cut off, its last line may end within a secret, which would not be
+        // found.
         let whole = if is_cut_off { text.rsplit_once('\n').unwrap_or_default().0 } else { &text };
         self.secrets.masked(whole)
     }
 }
 
-/// Shows only the first word of the path: people write a whole command line there.
+/// The error for a program that cannot be started. It shows only the first word of `path`, as
+/// people write a whole command line there, with secrets.
 fn cannot_start(path: &str, error: &ProgramError) -> String {
     let program = path.split([' ', '=']).next().unwrap_or_default();
     let cause = error.source().map(ToString::to_string).unwrap_or_default();
@@ -141,8 +144,8 @@ const fn kind_of(error: &ProgramError) -> FailureKind {
     }
 }
 
-/// The notification as variables, for programs that do not read JSON. Of several alerts host,
-/// resource, kind and the like are those of the first.
+/// The notification as environment variables, for programs that do not read JSON. If there are
+/// several alerts, the host, resource and so on are those of the first.
 fn variables(notification: &Notification) -> Vec<(&'static str, String)> {
     let counts = notification.group;
     let text = |text: &Option<Box<str>>| text.as_deref().map(str::to_owned);
@@ -175,7 +178,7 @@ fn variables(notification: &Notification) -> Vec<(&'static str, String)> {
     variables.into_iter().filter_map(given).collect()
 }
 
-/// The word that stands for a value in JSON.
+/// The string as which `value` is serialized, if it is one.
 fn word(value: impl Serialize) -> Option<String> {
     serde_json::to_value(value).ok()?.as_str().map(str::to_owned)
 }
@@ -194,7 +197,7 @@ fn log(notification: &Notification, program: &str, output: &str, errors: &str) {
     }
 }
 
-/// The last line of what a program printed, to follow a cause.
+/// The last line of a program's output, formatted to be appended to an error.
 fn last_line(text: &str) -> String {
     match text.trim_end().lines().next_back() {
         None | Some("") => String::new(),

@@ -1,4 +1,4 @@
-//! The `headers` of web hooks and presets.
+//! Parses the `headers` of webhooks and presets, and names the headers that a webhook sets itself.
 
 use std::collections::HashMap;
 
@@ -7,11 +7,11 @@ use serde::Deserialize;
 
 use crate::notifications::secret::{Hidden, Secrets};
 
-/// The id of the notification, the same in each attempt: a receiver that drops an id it knows gets
-/// no notification twice.
+/// Carries the notification's id, which is the same in each attempt. A receiver that drops known
+/// ids gets no notification twice.
 pub(super) const IDEMPOTENCY: &str = "idempotency-key";
 
-/// Time and HMAC-SHA256 of time and body.
+/// Carries the time, and the HMAC-SHA256 of the time and the body.
 pub(super) const SIGNATURE: &str = "x-resources-signature";
 
 pub(super) const TRACE: &str = "traceparent";
@@ -30,7 +30,7 @@ const PUBLIC: [&str; 7] =
 pub(super) struct Headers(HashMap<SettableHeader, SecretHeader>);
 
 impl Headers {
-    /// Adds the values that may be secret to `secrets`.
+    /// Converts the headers, and adds the values that may be secret to `secrets`.
     pub(super) fn into_map(self, secrets: &mut Secrets) -> HeaderMap {
         let mut headers = HeaderMap::new();
         for (SettableHeader(name), SecretHeader(value)) in self.0 {
@@ -56,7 +56,7 @@ impl TryFrom<String> for SettableHeader {
                 Err(format!("the header {name} is set by the notification channel itself"))
             }
             Ok(name) => Ok(Self(name)),
-            // Not shown: people write `"Authorization: Bearer …"` there.
+            // The name is not quoted, as people write `"Authorization: Bearer …"` there.
             Err(_) => Err("this is no name of a header; write headers.NAME = \"…\"".to_owned()),
         }
     }

@@ -1,4 +1,7 @@
-//! Reactions for well-known services. `services` has one file for each, and `service` says what it holds.
+//! Sends notifications to well-known services, such as ntfy or PagerDuty.
+//!
+//! A *preset* is the type of channel for one such service. This module has what all presets share.
+//! `services` has one file for each preset, and `service` defines what such a file must contain.
 
 mod copied;
 #[cfg(test)]
@@ -28,9 +31,9 @@ use crate::notifications::notification::Notification;
 use crate::notifications::secret::{MASK, Secrets};
 use crate::notifications::values::{HttpUrl, read};
 
-/// A reaction that notifies one of these.
+/// A channel whose type is a preset.
 pub(crate) struct Preset {
-    /// Its `type`.
+    /// The channel's `type`.
     pub(super) name: Box<str>,
     spec: &'static ServiceSpec,
     service: Box<dyn Service>,
@@ -66,7 +69,7 @@ impl Preset {
         services::ALL.iter().map(|(name, _)| *name)
     }
 
-    /// Reads a reaction of the type `name`; `None` when that is no preset.
+    /// Parses a channel of the type `name`; `None` if that is not a preset.
     pub(super) fn read(
         name: &str,
         mut table: Spanned<DeValue<'_>>,
@@ -96,19 +99,17 @@ impl Preset {
             return Err(Mistake::at(span.start, reason));
         }
         let priority = Priority::new(priority, spec.priorities.as_ref())?;
-        // What is cut off may be a token, too.
+        // The part of the URL that is stripped below may be a token too.
         secrets.add_url(&url);
         let url = base_url(url, spec.stripped_paths, spec.kept_segments);
         let endpoint = Endpoint::new(url, Access { timeout, proxy }, secrets)?;
         Ok(Some(Self { name: name.into(), spec, service, priority, headers, endpoint }))
     }
 
-    /// Most requests at a time that the service allows.
     pub(crate) const fn max_parallel(&self) -> usize {
         self.spec.max_parallel
     }
 
-    /// Whether the service has an incident for each alert, so that it needs a request for each.
     pub(crate) const fn opens_incidents(&self) -> bool {
         self.spec.opens_incidents
     }
@@ -121,7 +122,6 @@ impl Preset {
         self.spec.resend_every
     }
 
-    /// Most notifications per minute by default: no more than the service takes for long.
     pub(crate) const fn per_minute(&self) -> usize {
         self.spec.per_minute
     }
@@ -131,14 +131,14 @@ impl Preset {
             && self.spec.max_length.allows(&self.service.text(notification))
     }
 
-    /// The body, without the keys in it.
+    /// The request's body, with its tokens masked.
     pub(super) fn shown(&self, notification: &Notification) -> Option<String> {
         let body = self.request(notification)?.body;
         let hide = |body: String, token: &Token| body.replace(token.reveal(), MASK);
         Some(self.service.tokens().into_iter().fold(body, hide))
     }
 
-    /// `None` when the service is sent nothing.
+    /// The request for `notification`; `None` if the service is sent nothing.
     fn request(&self, notification: &Notification) -> Option<Request> {
         self.service.request(RequestInput {
             url: &self.endpoint.url,

@@ -1,4 +1,5 @@
-//! Publishes to another key of the same exchange.
+//! Sends a notification by publishing it to the broker, under a routing key that the channel
+//! chooses.
 
 use resources_core::bus::{PublishError, Publisher};
 use resources_core::contract::{Kind, Topic};
@@ -19,9 +20,9 @@ pub(super) struct PublishTable {
     template: Option<Spanned<String>>,
 }
 
-/// Another key.
+/// A channel of the type `publish`.
 pub(crate) struct PublishTo {
-    /// The key as it is written in the rules file.
+    /// The key's template, as it is written in the rules file.
     pub(super) source: String,
     key: Template,
     template: Option<Template>,
@@ -65,7 +66,7 @@ impl PublishTo {
     }
 }
 
-/// Reactions cannot publish to the keys of Resources itself.
+/// Validates a routing key. Channels may not publish to the keys that Resources itself uses.
 fn topic(key: &str) -> Result<Topic, String> {
     let topic = Topic::new(key).map_err(|error| format!("key: {error}"))?;
     match Kind::ALL.into_iter().find(|kind| kind.as_str() == topic.last_word()) {

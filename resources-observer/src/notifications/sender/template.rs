@@ -1,4 +1,5 @@
-//! Texts with the fields of a notification in them.
+//! Loads and renders the MiniJinja templates of channels, which put a notification's fields into a
+//! text.
 
 mod limits;
 mod meter;
@@ -19,7 +20,7 @@ use super::{Retry, SendError};
 use crate::notifications::notification::Notification;
 use crate::notifications::secret::{Hidden, MASK, Secrets};
 
-/// What the engine calls every template.
+/// The name that MiniJinja is given for every template.
 const NAME: &str = "template";
 
 /// The variables of a template.
@@ -39,7 +40,7 @@ const VARIABLES: [&str; 13] = [
     "truncated",
 ];
 
-/// The variables that only the template of a web hook has: secrets by name.
+/// The two variables through which a webhook's template, and no other, reads secrets.
 const ENV: &str = "env";
 const SECRETS: &str = "secrets";
 
@@ -57,7 +58,7 @@ pub(super) enum Escaping {
     /// `{{ text }}` writes a JSON string with its quotes.
     Json,
     Html,
-    /// The fields of a form, or a query.
+    /// For the fields of a form, or a URL's query.
     UrlEncoded,
     Plain,
 }
@@ -77,7 +78,7 @@ impl Escaping {
 #[error("{message}")]
 pub(super) struct TemplateError {
     message: String,
-    /// Whether it exceeded its memory or time, which may not happen with fewer alerts.
+    /// Whether the template exceeded its memory or time, which may not happen with fewer alerts.
     is_over_budget: bool,
 }
 
@@ -94,24 +95,24 @@ impl From<TemplateError> for SendError {
     }
 }
 
-/// A template that works: it was tried with example notifications.
+/// A template that is known to work, as it has rendered example notifications.
 pub(super) struct Template {
     environment: Environment<'static>,
     source: String,
     escaping: Escaping,
-    /// Those that it writes, to keep them out of its errors.
+    /// The secrets that the template writes, to mask them in its errors.
     secrets: Secrets,
 }
 
 impl Template {
-    /// Reads a template of a rules file and tries it.
+    /// Loads a template from a rules file, and tries it.
     pub(super) fn read(source: &Spanned<String>, escaping: Escaping) -> Result<Self, Mistake> {
         Self::new(source.get_ref().clone(), escaping, None)
             .map_err(|reason| Mistake::of(source, reason))
     }
 
-    /// The same for a template that may write `secrets.NAME` for one of `named`, and `env.NAME` for a
-    /// variable of the environment. Adds all that it may hold of secrets to `secrets`.
+    /// Like [`read`](Self::read), but the template may write `secrets.NAME` for one of `named`, and
+    /// `env.NAME` for an environment variable. Adds every secret that it may contain to `secrets`.
     pub(super) fn read_with_secrets(
         source: &Spanned<String>,
         escaping: Escaping,
@@ -131,7 +132,7 @@ impl Template {
         named: Option<BTreeMap<String, Hidden>>,
     ) -> Result<Self, TemplateError> {
         let mut environment = limits::environment();
-        // Some alerts have no resource or no level: nothing is written for it.
+        // Some alerts have no resource or no level. A missing field is rendered as nothing.
         environment.set_undefined_behavior(UndefinedBehavior::Chainable);
         environment.set_formatter(move |output, state, value| {
             if escaping == Escaping::UrlEncoded && !value.is_safe() {
@@ -141,7 +142,7 @@ impl Template {
             escape_formatter(output, state, value)
         });
         if escaping == Escaping::UrlEncoded {
-            // The built-in one marks its result as escaped.
+            // The built-in filter marks its result as safe, so it would not be URL-encoded.
             environment.add_filter("tojson", |value: Value| {
                 serde_json::to_string(&value)
                     .map_err(|error| Error::new(ErrorKind::InvalidOperation, error.to_string()))
@@ -167,12 +168,12 @@ impl Template {
         Ok(template)
     }
 
-    /// The variables that it reads; `with_fields` as paths such as `secrets.key`.
+    /// The variables that the template reads. `with_fields` gives paths such as `secrets.key`.
     fn variables(&self, with_fields: bool) -> Result<HashSet<String>, String> {
         variables_of(&self.source, with_fields)
     }
 
-    /// Reads the secrets that it names. It gets no others.
+    /// Gives the template the secrets that it names, and no others.
     fn add_secrets(&mut self, named: &BTreeMap<String, Hidden>) -> Result<(), String> {
         let mut values: BTreeMap<&str, BTreeMap<String, String>> = BTreeMap::new();
         for path in self.variables(true)? {
@@ -209,7 +210,7 @@ impl Template {
         })
     }
 
-    /// Like [`render`](Self::render), with `***` for each secret that it names.
+    /// Like [`render`](Self::render), with `***` for each secret that the template names.
     pub(super) fn render_masked(
         &self,
         notification: &Notification,
@@ -225,7 +226,7 @@ impl Template {
         self.render_in(&environment, notification)
     }
 
-    /// The text for one notification, or what failed in which line of the template.
+    /// Renders the text for one notification. An error names the line of the template.
     pub(super) fn render(&self, notification: &Notification) -> Result<String, TemplateError> {
         self.render_in(&self.environment, notification)
     }
@@ -260,13 +261,13 @@ fn variables_of(source: &str, with_fields: bool) -> Result<HashSet<String>, Stri
     Ok(template.map_err(|error| one_line(&error))?.undeclared_variables(with_fields))
 }
 
-/// Whether the template of a web hook would be given a variable of the environment.
+/// Whether a webhook with this template would read an environment variable.
 pub(crate) fn reads_environment(source: &str) -> bool {
     let paths = variables_of(&limits::without_constant_products(source), true).unwrap_or_default();
     paths.iter().any(|path| path.split('.').next() == Some(ENV))
 }
 
-/// The filter that writes a time in milliseconds, by default as `2026-01-31 18:00 CET`.
+/// The filter that formats a time in milliseconds, by default as `2026-01-31 18:00 CET`.
 fn datetimeformat(
     state: &State<'_, '_>,
     time_ms: u64,

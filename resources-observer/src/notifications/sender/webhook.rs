@@ -1,4 +1,4 @@
-//! Calls a web hook.
+//! Sends a notification to a webhook, as JSON or rendered by a template, and optionally signs it.
 
 use std::collections::BTreeMap;
 
@@ -29,7 +29,7 @@ pub(super) struct WebhookTable {
     headers: Headers,
     template: Option<Spanned<String>>,
     content_type: Option<Spanned<String>>,
-    /// For the template, by name.
+    /// The secrets that the template can write, by name.
     #[serde(default)]
     secrets: BTreeMap<String, Hidden>,
     secret: Option<Hidden>,
@@ -44,12 +44,12 @@ enum HttpMethod {
     Post,
     #[serde(alias = "put")]
     Put,
-    /// The template is the query, as gateways for SMS want it.
+    /// The template is the URL's query, as SMS gateways want it.
     #[serde(alias = "get")]
     Get,
 }
 
-/// A web hook.
+/// A channel of the type `webhook`.
 pub(crate) struct Webhook {
     pub(super) endpoint: Endpoint,
     method: Method,
@@ -101,7 +101,7 @@ impl Webhook {
         }
     }
 
-    /// The body, without the secrets in it.
+    /// The request's body, with its secrets masked.
     pub(super) fn shown(&self, notification: &Notification) -> Option<String> {
         let Some(template) = &self.template else { return as_json(notification).ok() };
         Some(self.endpoint.secrets.masked(&template.render_masked(notification).ok()?))
@@ -127,7 +127,8 @@ impl Webhook {
     }
 }
 
-/// `t=<seconds>,v1=<HMAC>`. The time is signed too, so that an old call cannot be repeated later.
+/// The signature `t=<seconds>,v1=<HMAC>`. The time is signed too, so that an old request cannot be
+/// replayed.
 fn sign(key: &hmac::Key, seconds: u64, body: &str) -> String {
     let tag = hmac::sign(key, format!("{seconds}.{body}").as_bytes());
     format!("t={seconds},v1={}", hex(tag.as_ref()))

@@ -1,4 +1,5 @@
-//! The silences that hold notifications back.
+//! Keeps the known silences, and says which alerts they cover and when they end. A *series* is a
+//! silence that repeats, and each of its periods is an *occurrence*.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -8,7 +9,7 @@ use resources_core::contract::{Alert, HostName, Silence, SilenceMessage};
 use resources_model::zone::Zone;
 use serde::{Deserialize, Serialize};
 
-/// Most silences that are known at a time; further ones are dropped.
+/// The most silences that are known at a time. Further ones are dropped.
 pub(crate) const MAX_SILENCES: usize = 10_000;
 
 /// How long an ended series stays known, so that a late message does not begin it again.
@@ -17,7 +18,7 @@ const SERIES_REMEMBERED_MS: u64 = Silence::MAX_LENGTH_MS;
 /// How long past maintenance stays known, for a weekly summary.
 const MAINTENANCE_REMEMBERED_MS: u64 = 8 * DAY_MS;
 
-/// Silences by id.
+/// The known silences, by id.
 #[derive(Debug, Default)]
 pub(crate) struct Silences {
     known: BTreeMap<Box<str>, KnownSilence>,
@@ -26,27 +27,28 @@ pub(crate) struct Silences {
     pub(crate) changed: BTreeSet<Box<str>>,
 }
 
-/// A silence, held for as long as a message about it may come late.
+/// A silence. It is kept after its end for as long as a late message about it may arrive.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct KnownSilence {
     silence: SilenceMessage,
-    /// The latest end that a message named.
+    /// When the silence is forgotten. That is not before the latest end that any message has named.
     forget_ms: u64,
-    /// Whether it has ended. It stays so when our clock is set back.
+    /// Whether the silence has ended for good. This stays true when our clock is set back.
     over: bool,
-    /// The occurrences that ended until then have released what they held back.
+    /// The occurrences that ended up to this time have released their notifications.
     #[serde(default)]
     released_ms: u64,
     /// When the first occurrence after `released_ms` ends; 0 when there is none.
     #[serde(skip)]
     due_ms: u64,
-    /// The new name of its host. A web server makes a copy for that, but may be down.
+    /// The new name of the silence's host. The web server copies the silence to that name, but it
+    /// may be down.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     successor: Option<HostName>,
 }
 
 impl KnownSilence {
-    /// Whether it is about `alert`, under either name of a renamed host.
+    /// Whether the silence applies to `alert`, under either name of a renamed host.
     pub(super) fn covers(&self, alert: &Alert) -> bool {
         let Self { silence, successor, .. } = self;
         let former =
@@ -56,7 +58,8 @@ impl KnownSilence {
         silence.covers(host, alert.resource.as_deref(), alert.kind)
     }
 
-    /// Finds the next end after the silence or `released_ms` changed. Returns whether there is one.
+    /// Updates `due_ms` and `forget_ms` after the silence or `released_ms` has changed. Returns
+    /// whether an occurrence is still to end.
     fn plan(&mut self) -> bool {
         let next = self.silence.occurrences::<Zone>(self.released_ms).next();
         self.due_ms = next.as_ref().map_or(0, |next| next.end);
@@ -142,7 +145,7 @@ impl Silences {
         }
     }
 
-    /// How much of `range` was maintenance of what `alert` is about.
+    /// How much of `range` is covered by maintenance silences that apply to `alert`.
     pub(crate) fn maintenance_ms(&self, alert: &Alert, range: Range<u64>) -> u64 {
         let covers = |known: &&KnownSilence| known.silence.maintenance && known.covers(alert);
         let mut occurrences: Vec<Range<u64>> = Vec::new();
@@ -164,7 +167,8 @@ impl Silences {
     pub(super) fn end_due(&mut self, now_ms: u64) -> Vec<KnownSilence> {
         let mut ended = Vec::new();
         self.known.retain(|id, known| {
-            // After our clock was set back, an earlier occurrence comes next.
+            // After our clock was set back, the next occurrence is an earlier one, so it is planned
+            // anew.
             let ends = !known.over && !(known.released_ms..known.due_ms).contains(&now_ms);
             if ends {
                 known.released_ms = now_ms;
@@ -180,8 +184,8 @@ impl Silences {
         ended
     }
 
-    /// When the next occurrence ends or a silence is forgotten: then [`end_due`](Self::end_due) has
-    /// to be called.
+    /// When [`end_due`](Self::end_due) must next be called: when an occurrence ends, or a silence
+    /// is to be forgotten.
     pub(crate) fn due_ms(&self) -> Option<u64> {
         let due_ms = |known: &KnownSilence| if known.over { known.forget_ms } else { known.due_ms };
         self.known.values().map(due_ms).min()
@@ -196,13 +200,13 @@ impl Silences {
         self.known.get(id)
     }
 
-    /// Takes a silence from the store.
+    /// Adds a silence that was read from the database.
     pub(crate) fn restore(&mut self, mut known: KnownSilence) {
         known.plan();
         self.known.insert(known.silence.id.clone(), known);
     }
 
-    /// How many silences were dropped since the last call, as there was no room.
+    /// How many silences were dropped since the last call, because there were too many.
     pub(crate) fn take_dropped(&mut self) -> u64 {
         std::mem::take(&mut self.dropped)
     }

@@ -151,7 +151,7 @@ fn a_silence_ended_early_does_not_begin_again() {
 
 const DAY_MS: u64 = 86_400_000;
 
-/// From 1 s to 2 s after each midnight.
+/// A silence from 1 s to 2 s after each midnight.
 fn daily() -> SilenceMessage {
     let mut message = SilenceMessage::from(silence("s", 1_000, 2_000));
     let repeat = r#"{"days":["mon","tue","wed","thu","fri","sat","sun"],"zone":"UTC"}"#;
@@ -214,11 +214,11 @@ fn a_message_about_another_host_changes_no_silence() {
     triage.acknowledge(&Acknowledgement { host: db(), ..acknowledge("a") });
     assert_eq!(notified(&mut triage, reminder("a", 1, 2)).len(), 1);
     triage.silences.receive(silence("s", 10, 1_000), 10);
-    // Neither ended, nor moved.
+    // A message about another host neither ends the silence nor moves it.
     triage.silences.receive(Silence { host: db(), until_ms: 20, ..silence("s", 10, 1_000) }, 10);
     assert_eq!(notified(&mut triage, raised("b", 30)), []);
     assert_eq!(notified(&mut triage, alert("c", "db", Raised, 30)).len(), 1);
-    // A message that ends it does not widen it.
+    // A message that shortens a silence does not widen it.
     let narrow = Silence { resource: Some("memory".into()), ..silence("t", 0, 1_000) };
     let mut triage = Triage::new(0);
     triage.silences.receive(narrow, 0);
@@ -282,7 +282,7 @@ fn notifications_wait_until_all_their_silences_end() {
 #[test]
 fn setting_the_clock_back_holds_no_notification_back() {
     let mut triage = Triage::new(1_000_000_000);
-    // Noticed with an alert that was already in flight.
+    // The change is noticed with an alert that was already in flight.
     assert_eq!(notified_at(&mut triage, raised("a", 500_000_000), 500_000_100).len(), 1);
     assert_eq!(notified(&mut triage, raised("b", 500_000_200)).len(), 1);
     let mut triage = Triage::new(1_000_000_000);
@@ -299,7 +299,7 @@ fn setting_the_clock_back_holds_no_notification_back() {
 fn an_ended_silence_stays_ended_when_the_clock_is_set_back() {
     let mut triage = Triage::new(0);
     triage.silences.receive(silence("s", 10, 1_000), 10);
-    // Its first end is yet to come late, so it is remembered.
+    // The message with its original end may still arrive late, so the silence is remembered.
     triage.silences.receive(Silence { until_ms: 500, ..silence("s", 10, 1_000) }, 20);
     ticked(&mut triage, 600);
     assert_eq!(notified(&mut triage, raised("a", 400)).len(), 1);
@@ -315,7 +315,7 @@ fn a_newer_alert_supersedes_one_that_is_never_cleared() {
     let mut triage = Triage::new(0);
     notified(&mut triage, at("x", "cpu", AlertKind::Level, 1));
     notified(&mut triage, at("other", "memory", AlertKind::Level, 2));
-    // The state of the engine was lost.
+    // The engine has lost its state, and raises the alert under a new id.
     assert_eq!(
         notified(&mut triage, at("y", "cpu", AlertKind::Flapping, 5)),
         [("x".to_owned(), Cleared, None), ("y".to_owned(), Raised, None)]
@@ -388,8 +388,8 @@ fn episodes_stored_by_version_0_1_are_read() {
 }
 
 proptest! {
-    /// Whatever is received, and however often: the notifications of an alert begin with raised,
-    /// alternate, and end with its state.
+    /// Whatever is received, and however often: an alert is notified as raised and then as cleared,
+    /// at most once each, and the last notification matches its state.
     #[test]
     fn notifications_alternate_and_end_with_the_state_of_the_alert(
         steps in prop::collection::vec((0usize..4, 0usize..6, 1u64..50), 1..120),
@@ -424,7 +424,7 @@ proptest! {
                     triage.silences.receive(silence(&format!("s{silences}"), now_ms, now_ms + 100), now_ms);
                 }
                 4 => if let Some((_, since_ms)) = states.get(&id) {
-                    // The broker gives it a second time.
+                    // The broker delivers the message a second time.
                     let alert = Alert { timestamp_ms: now_ms, ..raised(&id, *since_ms) };
                     note(notified(&mut triage, alert));
                 },

@@ -1,4 +1,4 @@
-//! Receivers that refuse, are added or need alerts again, and the alerts about alerting itself.
+//! Tests receivers that refuse alerts, are new or need alerts again, and the alerts about the hub.
 
 use resources_core::contract::{AlertKind, EndReason};
 use serde_json::json;
@@ -9,7 +9,7 @@ use crate::notifications::notification::ListedAlert;
 
 pub(super) const MINUTE_MS: u64 = 60_000;
 
-/// A reaction with a route of its own.
+/// The TOML of a channel with a route of its own.
 pub(super) fn channel(name: &str, kind: &str, filter: &str) -> String {
     let keys = match kind {
         "exec" => "command = ['true']",
@@ -27,12 +27,12 @@ pub(super) fn hook(name: &str) -> String {
     channel(name, "webhook", "")
 }
 
-/// A notifier whose receivers answer at once.
+/// A notifier whose receivers respond at once.
 pub(super) struct Stage {
     dir: tempfile::TempDir,
     pub(super) notifier: Notifier,
     pub(super) now_ms: u64,
-    /// Reactions and ids of alerts that are refused.
+    /// The names of the channels that refuse everything, and the ids of alerts that all refuse.
     refused: Vec<&'static str>,
     resend_policy: ResendPolicy,
 }
@@ -77,7 +77,8 @@ impl Stage {
         self.receive(id, json!({}));
     }
 
-    /// Every attempt until nothing is left to send: `reaction alert [reason] [note] [refused]`.
+    /// Waits, and returns every attempt until nothing is left to send, in the form `channel alert
+    /// [reason] [note] [refused]`.
     pub(super) fn calls_after(&mut self, wait_ms: u64) -> Vec<String> {
         self.now_ms += wait_ms;
         let mut calls = Vec::new();
@@ -309,7 +310,7 @@ fn a_broker_that_is_down_is_one_alert_with_its_cause() {
     away(&mut stage, 1);
     assert_eq!(stage.calls(), ["one engine Recovered"], "one link may return later");
 
-    // An engine without hosts raises none.
+    // An engine without hosts raises no alert, so the notifier does.
     let mut stage = Stage::new(&hook("one"));
     away(&mut stage, 0);
     away(&mut stage, 39);

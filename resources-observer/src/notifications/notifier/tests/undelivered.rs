@@ -1,4 +1,4 @@
-//! What follows when a notification is not delivered.
+//! Tests what is sent again after a notification could not be delivered.
 
 use AlertState::{Cleared, Raised};
 
@@ -7,7 +7,7 @@ use crate::notifications::delivery::ResendPolicy;
 
 const MINUTE_MS: u64 = 60_000;
 
-/// A notifier with one reaction, which is restarted before each notification is taken.
+/// A notifier with one channel. It is restarted before each notification is taken.
 struct Stage {
     dir: tempfile::TempDir,
     rules: String,
@@ -30,7 +30,7 @@ impl Stage {
         self.notifier.receive(&delivery, self.now_ms);
     }
 
-    /// An alert of the host `id`.
+    /// Receives the alert `id` of the host with the same name.
     fn receive(&mut self, id: &str, state: AlertState) {
         let alert =
             Notification::example("x", self.now_ms, None, false).alerts.remove(0).alert.alert;

@@ -1,4 +1,4 @@
-//! Alerts that get worse, routes that wait, log lines, and summaries.
+//! Tests alerts that get worse, escalation, log lines, and summaries.
 
 use resources_core::calendar::DAY_MS;
 use serde_json::{Value, from_value, json};
@@ -130,7 +130,8 @@ fn a_summary_reports_its_period_once_also_after_a_restart() {
     assert_eq!(notification.lines(true), expected);
 }
 
-/// The uptime in the daily summary after `db` was offline from minute 60 to 90, and `then` has happened.
+/// The uptime in the daily summary after `db` was offline from minute 60 to 90, and `then` has
+/// happened.
 fn uptime_after_an_outage(maintenance: &[[u64; 2]], then: impl FnOnce(&mut Stage)) -> String {
     let mut stage =
         Stage::new("reaction.mail = { type = 'log', summary = 'daily', summary_at = '00:00' }");

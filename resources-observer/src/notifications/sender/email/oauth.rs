@@ -1,4 +1,5 @@
-//! Gets the token with which e-mail signs in: OAuth 2 with client credentials (RFC 6749, 4.4).
+//! Gets the access token with which an email channel signs in, by OAuth 2 with client credentials
+//! (RFC 6749, section 4.4).
 
 use std::time::Duration;
 
@@ -18,14 +19,14 @@ use crate::notifications::sender::endpoint::{Access, Endpoint, HttpResponse};
 use crate::notifications::sender::{FailureKind, Retry, SendError};
 use crate::notifications::values::HttpUrl;
 
-/// The provider of Microsoft 365, and the scope of its mail server.
+/// The host of Microsoft 365's token endpoint, and the default scope for its mail server.
 const MICROSOFT: (&str, &str) =
     ("login.microsoftonline.com", "https://outlook.office365.com/.default");
 
-/// How long a token is taken to last when the provider does not say, in seconds.
+/// The assumed lifetime of a token if the provider states none, in seconds.
 const USUAL_LIFETIME_S: u64 = 300;
 
-/// `oauth` of an e-mail, as it is written in a rules file.
+/// The `oauth` table of an email channel, as it is written in a rules file.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields, expecting = "a table with token_url, client_id and client_secret")]
 pub(super) struct OAuthTable {
@@ -36,7 +37,7 @@ pub(super) struct OAuthTable {
     proxy: Option<Spanned<HttpUrl>>,
 }
 
-/// A client of a provider of OAuth 2, with its current token.
+/// An OAuth 2 client with its current token.
 pub(super) struct OAuth {
     endpoint: Endpoint,
     id: Hidden,
@@ -48,7 +49,8 @@ pub(super) struct OAuth {
 
 struct AccessToken {
     text: String,
-    /// By the wall clock, which also runs while the machine is suspended.
+    /// When the token is used. This is by the wall clock, which also runs while the host is
+    /// suspended.
     usable_ms: std::ops::Range<u64>,
 }
 
@@ -86,7 +88,7 @@ impl OAuth {
         }
         let token = self.request(now_ms).await.map_err(|error| SendError {
             cause: format!("no OAuth token for the e-mail: {error}"),
-            // The fault is not in the notification, and can be mended at the provider.
+            // The notification is not at fault, and the problem can be fixed at the provider.
             retry: if error.is_temporary() { error.retry } else { Retry::Later },
             kind: error.kind,
         })?;
@@ -100,7 +102,8 @@ impl OAuth {
 
     async fn request(&self, now_ms: u64) -> Result<AccessToken, SendError> {
         let mut response = self.post(false).await?;
-        // Providers take the secret either in the form or as a login, and do not say which.
+        // Providers take the secret either in the form or by Basic authentication, and do not say
+        // which.
         if response.status == StatusCode::UNAUTHORIZED || response.body.contains("invalid_client") {
             response =
                 self.post(true).await.ok().filter(|it| it.status.is_success()).unwrap_or(response);
@@ -108,7 +111,7 @@ impl OAuth {
         if !response.status.is_success() {
             return Err(self.endpoint.error_from(&response, response.retry()));
         }
-        // This answer is never quoted: it may hold a token under another name.
+        // This response is never quoted, as it may hold a token under another name.
         access_token(&response.body, now_ms).ok_or_else(|| {
             let server = self.endpoint.server();
             let cause = format!("the response of {server} has no access_token; check token_url");
@@ -135,7 +138,7 @@ impl OAuth {
     }
 }
 
-/// OAuth 2 encodes both parts of a login as it does the fields of a form.
+/// The user and password for Basic authentication. OAuth 2 encodes both like the fields of a form.
 fn basic_login(id: &Hidden, secret: &Hidden) -> [String; 2] {
     [id, secret].map(|part| byte_serialize(part.reveal().as_bytes()).collect())
 }
@@ -148,15 +151,15 @@ fn is_loopback(url: &Url) -> bool {
     }
 }
 
-/// The token of an answer. It is used for three quarters of its lifetime.
+/// Reads the token from a response. It is used for three quarters of its lifetime.
 fn access_token(body: &str, now_ms: u64) -> Option<AccessToken> {
     let body: Value = serde_json::from_str(body).ok()?;
     let text = body["access_token"].as_str().filter(|text| !text.is_empty())?.to_owned();
-    // Some providers write the number as a text.
+    // Some providers write the number as a string.
     let lifetime = &body["expires_in"];
     let lifetime_s = lifetime.as_u64().or_else(|| lifetime.as_str()?.parse().ok());
     let used_ms = lifetime_s.unwrap_or(USUAL_LIFETIME_S).saturating_mul(750);
-    // Recipients that waited for this request read the clock a little earlier.
+    // Other recipients, which waited for this request, have read the clock a little earlier.
     let usable_ms = now_ms.saturating_sub(1_000)..now_ms.saturating_add(used_ms);
     Some(AccessToken { text, usable_ms })
 }

@@ -1,4 +1,4 @@
-//! Gives one e-mail to a server.
+//! Hands one email to a mail server over SMTP, and classifies the server's errors.
 
 use std::fmt;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
@@ -20,14 +20,14 @@ use tokio::time::timeout;
 use crate::notifications::secret::Secrets;
 use crate::notifications::sender::{ConnectFailure, FailureKind, Retry, SendError, one_line};
 
-/// Answers to `RCPT` that refuse the address itself. Others are about the login or the server, which
-/// may be mended.
+/// The codes with which `RCPT` refuses the address itself. Other codes are about the credentials or
+/// the server, which may be fixed.
 const ABOUT_ADDRESS: [u16; 4] = [501, 550, 551, 553];
 
-/// How much of an answer is quoted, in characters.
+/// How much of a response is quoted.
 const QUOTED_CHARACTERS: usize = 400;
 
-/// How long the answer to `QUIT` is waited for.
+/// How long to wait for the response to `QUIT`.
 const QUIT_TIMEOUT: Duration = Duration::from_secs(1);
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
@@ -43,11 +43,12 @@ pub(super) enum TlsMode {
     None,
 }
 
-/// A user with a password, or with a token of OAuth 2.
+/// A user with a password or an OAuth 2 token.
 pub(super) struct Login {
     credentials: Credentials,
     is_token: bool,
-    /// In each form in which they are sent: a server may repeat a command that it does not know.
+    /// The secret in each form in which it is sent, as a server may echo a command that it does not
+    /// know.
     secrets: Secrets,
 }
 
@@ -104,8 +105,9 @@ pub(super) struct Server {
     pub(super) name: String,
     port: u16,
     mode: TlsMode,
-    /// They accept any certificate whose key the server has, as lettre takes no verifier of ours.
-    /// [`verify`](Self::verify) checks it before the login or the e-mail is sent.
+    /// These accept any certificate whose key the server has, as lettre cannot use our verifier.
+    /// [`verify`](Self::verify) checks the certificate before the credentials or the email are
+    /// sent.
     parameters: TlsParameters,
     trust: Trust,
     hello: ClientId,
@@ -182,7 +184,7 @@ impl Server {
             if let Some(login) = login {
                 login.sign_in(&mut connection).await?;
             }
-            // Command by command, to know whether a refusal is about the recipient.
+            // The commands are sent one by one, to know whether an error is about the recipient.
             let is_ascii = from.to_string().is_ascii() && to.to_string().is_ascii();
             let parameters = if is_ascii { vec![] } else { vec![MailParameter::SmtpUtfEight] };
             let mail = Mail::new(Some(from.clone()), parameters);
@@ -199,7 +201,7 @@ impl Server {
                 format_args!("no response within {time_limit}"),
             )
         })??;
-        // The server has the e-mail, whatever it answers to that.
+        // The server has accepted the email, whatever it responds to `QUIT`.
         timeout(QUIT_TIMEOUT, connection.quit()).await.ok();
         Ok(format!("{} {}", response.code(), response.first_line().unwrap_or_default()))
     }
@@ -250,7 +252,8 @@ impl Server {
     }
 }
 
-/// Strict servers refuse a name without a domain, such as that of a container, and accept an address.
+/// Replaces a name without a domain, such as a container's, by an address. Strict servers refuse
+/// such a name in `EHLO`.
 fn strict_id(id: ClientId) -> ClientId {
     match &id {
         ClientId::Domain(name) if !name.contains('.') => ClientId::Ipv4(Ipv4Addr::LOCALHOST),
@@ -266,6 +269,7 @@ fn given_id(name: String) -> ClientId {
     }
 }
 
+/// The error for any failed step. It is temporary, as the server or the settings may be fixed.
 fn about_server(error: Error) -> SendError {
     let kind = match error.status() {
         Some(code) => FailureKind::SmtpStatus(code.into()),
@@ -296,13 +300,14 @@ fn about_recipient(error: Error) -> SendError {
     SendError { retry, ..about_server(error) }
 }
 
-/// A filter or a limit on size refuses the same e-mail each time, and later ones would wait behind it.
+/// The error for a refused message. A spam filter or a size limit refuses the same email each time,
+/// so retrying it would only hold up later ones.
 fn about_content(error: Error) -> SendError {
     let retry = if error.is_permanent() { Retry::WithFewerAlerts } else { Retry::Later };
     SendError { retry, ..about_server(error) }
 }
 
-/// An error and its causes, in a line.
+/// An error and its sources, as one line.
 fn causes(error: &dyn std::error::Error) -> String {
     let causes = std::iter::successors(Some(error), |&error| error.source());
     let text = causes.fold(String::new(), |text, cause| match cause.to_string() {

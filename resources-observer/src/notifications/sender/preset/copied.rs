@@ -1,11 +1,12 @@
-//! URLs and tokens of presets, in the forms in which people copy them from a service's pages.
+//! Cleans up the URLs and tokens of presets, so that they work in any form in which people copy
+//! them from a service's website.
 
 use serde::Deserialize;
 use url::Url;
 
 use crate::notifications::secret::{Hidden, unescaped};
 
-/// `url` without one of the `shown_paths`, or its beginning, at its end.
+/// Strips one of the `stripped_paths`, or the beginning of one, from the end of `url`.
 pub(super) fn base_url(mut url: Url, stripped_paths: &[&str], kept_segments: usize) -> Url {
     let path = url.path().trim_end_matches('/').to_owned();
     if stripped_paths.is_empty() {
@@ -18,7 +19,7 @@ pub(super) fn base_url(mut url: Url, stripped_paths: &[&str], kept_segments: usi
     url
 }
 
-/// Whether the path `shown` begins with `segments`.
+/// Whether the path `pattern` begins with `segments`.
 fn begins(shown: &str, segments: &[&str]) -> bool {
     let mut shown = shown.split('/');
     segments.iter().all(|segment| match shown.next() {
@@ -28,7 +29,7 @@ fn begins(shown: &str, segments: &[&str]) -> bool {
     })
 }
 
-/// A secret that can stand in a header, a path and JSON as it is.
+/// A secret that needs no escaping in a header, a path or JSON.
 #[derive(Deserialize)]
 #[serde(try_from = "Hidden")]
 pub(super) struct Token(pub(super) Box<str>);
@@ -37,7 +38,7 @@ impl TryFrom<Hidden> for Token {
     type Error = &'static str;
 
     fn try_from(secret: Hidden) -> Result<Self, Self::Error> {
-        // Examples show a token within its header.
+        // The examples of services show a token within its header.
         const BEFORE: [&str; 4] = ["authorization:", "x-gotify-key:", "bearer", "geniekey"];
         let is_before = |word: &&str| BEFORE.iter().any(|known| known.eq_ignore_ascii_case(word));
         let is_plain = |byte: u8| byte.is_ascii_graphic() && !matches!(byte, b'"' | b'\\');

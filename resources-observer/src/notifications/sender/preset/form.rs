@@ -1,4 +1,5 @@
-//! Describes the dashboard's form for a notification channel. `make reference` writes all forms to a file.
+//! Describes the dashboard's form for a notification channel. `make reference` writes all forms to
+//! a file.
 
 use serde::Serialize;
 use serde_json::{Value, json};

@@ -1,4 +1,4 @@
-//! The `priority` of a preset, on the scale of its service.
+//! Converts the `priority` of a preset to the scale of its service.
 
 use std::ops::RangeInclusive;
 
@@ -8,7 +8,7 @@ use toml::Spanned;
 
 use crate::notifications::notification::Notification;
 
-/// The severities of PagerDuty, which Alertmanager is sent too.
+/// PagerDuty's severities, which are also used for Alertmanager.
 const SEVERITIES: [&str; 4] = ["info", "warning", "error", "critical"];
 
 /// `priority`, as it is written in a rules file.
@@ -23,11 +23,11 @@ pub(super) enum GivenPriority {
 #[derive(Clone, Copy)]
 pub(super) struct Priority(Option<i64>);
 
-/// The priorities of a service.
+/// The priorities that a service has.
 pub(super) struct Scale {
-    /// The numbers that may be written.
+    /// The numbers that the rules file may use.
     pub(super) numbers: Option<RangeInclusive<i64>>,
-    /// The words for the numbers, from the first of them or from 0.
+    /// The name of each number in order. They count from the start of `numbers`, or else from 0.
     pub(super) words: &'static [&'static str],
     pub(super) allowed: &'static str,
 }
@@ -80,7 +80,8 @@ impl Priority {
         self.0.unwrap_or(default)
     }
 
-    /// The number for a notification, by the defaults for an `alarm` and for all that is `calm`.
+    /// The priority of `notification`. An alarm gets the configured priority, by default `alarm`.
+    /// Other notifications get at most `calm`.
     pub(super) fn number(self, notification: &Notification, alarm: i64, calm: i64) -> i64 {
         if notification.is_alarm() { self.or(alarm) } else { self.or(alarm).min(calm) }
     }

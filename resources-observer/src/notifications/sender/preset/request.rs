@@ -1,4 +1,4 @@
-//! The parts of the request by which a service is notified. Pure.
+//! Provides the types and helpers with which a preset builds its HTTP request. They do no I/O.
 
 use reqwest::Method;
 use resources_core::contract::AlertKind;
@@ -27,10 +27,10 @@ impl Request {
     }
 }
 
-/// The longest text that a service takes.
+/// The longest text that a service accepts.
 #[derive(Clone, Copy)]
 pub(super) enum MaxLength {
-    /// In UTF-16, as these services count an emoji twice.
+    /// In UTF-16 code units, as these services count an emoji twice.
     Characters(usize),
     Bytes(usize),
 }
@@ -43,7 +43,7 @@ impl MaxLength {
         }
     }
 
-    /// `text`, or its beginning and an ellipsis.
+    /// Returns `text`, or its beginning and an ellipsis if it is too long.
     pub(super) fn cut(self, text: String) -> String {
         if self.allows(&text) {
             return text;
@@ -55,18 +55,17 @@ impl MaxLength {
     }
 }
 
-/// What a request is made of.
+/// The input from which a preset builds its request.
 pub(super) struct RequestInput<'a> {
     pub(super) url: &'a Url,
-    /// The service's own text, cut to its longest.
+    /// The result of `Service::text`, cut to the service's maximum length.
     pub(super) text: String,
-    /// The link to the dashboard.
     pub(super) dashboard_url: Option<&'a str>,
     pub(super) priority: Priority,
     pub(super) notification: &'a Notification,
 }
 
-/// The escaped lines, and the link as it is.
+/// The notification's lines, escaped by `escape`, and then its link, which is not escaped.
 pub(super) fn with_link(notification: &Notification, escape: impl Fn(&str) -> String) -> String {
     let link =
         notification.dashboard_url.as_ref().map(|dashboard_url| format!("\n{dashboard_url}"));
@@ -82,7 +81,7 @@ pub(super) fn join_path(url: &Url, segments: &[&str]) -> Url {
     url
 }
 
-/// Whether something is broken now, rather than worth a look.
+/// Whether alerts of this kind mean that something is broken now, and not just worth a look.
 pub(super) const fn is_critical(kind: AlertKind) -> bool {
     use AlertKind::{Clock, Filling, Flapping, Restarted, Unusual};
     !matches!(kind, Clock | Filling | Flapping | Restarted | Unusual)

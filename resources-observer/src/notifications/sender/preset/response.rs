@@ -1,4 +1,5 @@
-//! What the answers of each service mean: success, a pause, or no retry.
+//! Classifies a service's response as a success or a failure, and works out when to call the
+//! service again.
 
 use std::time::Duration;
 
@@ -36,7 +37,8 @@ impl dyn Service {
         at_least(self.paused(response.retry(), Some(status)), self.announced_pause(response))
     }
 
-    /// `retry` with the pause that the service wants after this status, or after no answer.
+    /// Extends `retry` to the pause that the service wants after `status`. That is `None` if there
+    /// was no response.
     pub(super) fn paused(&self, retry: Retry, status: Option<u16>) -> Retry {
         at_least(retry, self.pause_s(retry, status).map(Duration::from_secs))
     }

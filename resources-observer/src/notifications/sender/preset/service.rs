@@ -1,4 +1,5 @@
-//! What a preset says about its service. Only [`Service::request`] has no default.
+//! Defines what each preset must provide: a [`ServiceSpec`] and an implementation of [`Service`].
+//! Only [`Service::request`] has no default.
 
 use std::time::Duration;
 
@@ -19,21 +20,21 @@ use crate::notifications::values::read;
 
 type Read = fn(Spanned<DeValue<'_>>) -> Result<Box<dyn Service>, Mistake>;
 
-/// The constants of a service.
+/// The fixed properties of a service.
 pub(super) struct ServiceSpec {
     pub(super) read: Read,
-    /// Without one, the key `url` is required.
+    /// If there is no default, the key `url` is required.
     pub(super) default_url: Option<&'static str>,
-    /// Paths that people copy along with the base URL, and that are cut off. `*` is any segment, and
-    /// `bot*` a token of Telegram.
+    /// Paths that people copy along with the base URL, and that are stripped from it. `*` matches
+    /// any segment, and `bot*` a Telegram token.
     pub(super) stripped_paths: &'static [&'static str],
-    /// So many segments are never cut off.
+    /// This many leading segments of the path are never stripped.
     pub(super) kept_segments: usize,
     pub(super) max_length: MaxLength,
-    /// The default rate: no more than the service takes for long.
+    /// The default rate. It must not exceed what the service accepts over a long time.
     pub(super) per_minute: usize,
     pub(super) max_parallel: usize,
-    /// Whether it has an incident for each alert, so that it needs a request for each.
+    /// Whether the service has an incident for each alert, and so needs a request for each.
     pub(super) opens_incidents: bool,
     /// Whether an incident stays open when its alert ends for a reason that does not resolve it.
     pub(super) keeps_incidents_open: bool,
@@ -43,7 +44,8 @@ pub(super) struct ServiceSpec {
 }
 
 impl ServiceSpec {
-    /// The defaults. The fields of `S` are the keys that the preset takes beside the common ones.
+    /// The defaults. The fields of `S` are the keys that the preset takes in addition to the common
+    /// ones.
     pub(super) const fn of<S: Service + DeserializeOwned + 'static>() -> Self {
         Self {
             read: |table| Ok(Box::new(read::<S>(table)?)),
@@ -61,18 +63,18 @@ impl ServiceSpec {
     }
 }
 
-/// A service with the values of its keys. No I/O.
+/// Builds the requests for a service, and interprets its responses. It does no I/O.
 pub(super) trait Service: Send + Sync {
-    /// `None` when it is sent nothing.
+    /// Builds the request; `None` if the service is to be sent nothing.
     fn request(&self, input: RequestInput<'_>) -> Option<Request>;
 
-    /// The text, by default unescaped and without the link. A service with markup or mentions must escape
-    /// it. A single alert that is still too long is cut afterwards.
+    /// The text, by default unescaped and without the link. A service with markup or mentions must
+    /// escape it. A single alert that is still too long is cut afterwards.
     fn text(&self, notification: &Notification) -> String {
         notification.lines(true).join("\n")
     }
 
-    /// Its secrets beside the URL, to be masked in logs and errors.
+    /// The secrets other than the URL, which are masked in logs and errors.
     fn tokens(&self) -> Vec<&Token> {
         Vec::new()
     }
@@ -82,32 +84,33 @@ pub(super) trait Service: Send + Sync {
         None
     }
 
-    /// Why the URL cannot be right, and the remedy.
+    /// If `url` cannot be right, says why and how to correct it.
     fn url_error(&self, _url: &Url) -> Option<&'static str> {
         None
     }
 
-    /// The real status, if the body of a successful answer names a failure.
+    /// The real status, if the body of a successful response reports a failure.
     fn status_in_text(&self, _body: &str) -> Option<StatusCode> {
         None
     }
 
-    /// Whether a request with this answer must not be retried, although a webhook would be.
+    /// Whether this status forbids a retry, although a plain webhook would be retried.
     fn is_final(&self, _status: u16) -> bool {
         false
     }
 
-    /// The least pause after this status, or after no answer.
+    /// The shortest pause in seconds after this status. That is `None` if there was no response.
     fn pause_s(&self, _retry: Retry, _status: Option<u16>) -> Option<u64> {
         None
     }
 
-    /// The wait that it names in headers of its own.
+    /// The wait that the service asks for in headers of its own.
     fn announced_pause(&self, _response: &HttpResponse) -> Option<Duration> {
         None
     }
 
-    /// The notification to send once more, if the answer shows that its clock differs too much.
+    /// A corrected notification to send as well, if the response shows that the service's clock
+    /// differs too much from ours.
     fn correct_clock_skew(
         &self,
         _sent: &Notification,

@@ -1,4 +1,5 @@
-//! One module for each preset, named like its `type`. `build.rs` lists these `mod` lines in `ALL`.
+//! Lists the presets. Each has a module that is named like its `type`. `build.rs` reads the `mod`
+//! lines below, and generates `ALL` from them.
 
 mod alertmanager;
 mod discord;

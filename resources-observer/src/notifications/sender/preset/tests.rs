@@ -6,7 +6,7 @@ use toml::de::DeTable;
 use super::*;
 use crate::notifications::sender::Retry;
 
-/// A preset at `path`, with the keys that it needs unless `keys` has them.
+/// A preset with the URL `path` and `keys`. Required keys that are missing are added.
 fn preset(name: &str, path: &str, keys: &str) -> Preset {
     let needed: &[&str] = match name {
         "telegram" => &["token = '1:AA'", "chat = 1"],
@@ -143,7 +143,7 @@ fn only_recoveries_are_coloured_as_good_news() {
     let colour = "/attachments/0/content/body/0/inlines/0/color";
     for (name, field, good, other) in [
         ("ntfy", "/tags", json!("white_check_mark"), json!("grey_question")),
-        // No end is an alarm.
+        // An end never has the priority of an alarm.
         ("ntfy", "/priority", json!("3"), json!("3")),
         ("gotify", "/priority", json!(4), json!(4)),
         ("teams", colour, json!("Good"), json!("Warning")),
@@ -236,7 +236,7 @@ fn generated_forms_are_current() {
     let mut forms: Vec<_> =
         presets.map(|((name, kind), form)| (*name, form().with_common_fields(kind))).collect();
     forms.extend([("email", form::Form::of_email()), ("webhook", form::Form::of_webhook())]);
-    // The quickest to set up come first.
+    // The services that are quickest to set up come first.
     forms.sort_by_key(|(name, _)| (*name != "ntfy", *name != "email"));
     let is_secret = |key: &str| crate::rules_file::RulesFile::is_secret(&["reaction", "a", key]);
     let forms: Value =

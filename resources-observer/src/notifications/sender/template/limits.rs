@@ -1,7 +1,8 @@
 //! Runs a template within limits of memory and time.
 //!
-//! The engine only counts steps, and one step such as `a ~ a` can double the memory in use. So every
-//! instruction that reads or makes whole values gets a check of [`meter`] before and behind it.
+//! MiniJinja itself only counts steps, but one step such as `a ~ a` can double the memory in use.
+//! So this module rewrites the compiled template: every instruction that reads or creates whole
+//! values gets a check from [`meter`] before and after it.
 
 use std::borrow::Cow;
 use std::thread;
@@ -15,13 +16,14 @@ use minijinja::{AutoEscape, Environment, Error, ErrorKind, Value};
 use super::NAME;
 use super::meter::{self, MAX_TEXT_BYTES, too_long, too_much};
 
-/// A million steps of a template, enough for a thousand alerts, and the steps that measure them.
+/// Allows a million steps, which is enough for a thousand alerts, plus the steps that measure them.
 const FUEL: u64 = 5_000_000;
 
-/// The engine frees nested values recursively. Only the part in use takes memory.
+/// MiniJinja frees nested values recursively, so it needs a large stack. Only the part in use takes
+/// memory.
 const STACK_BYTES: usize = 128 << 20;
 
-/// Makes the engine look a filter up by its name.
+/// Makes MiniJinja look a filter up by its name.
 const NOT_CACHED: u8 = u8::MAX;
 
 /// An environment for [`render`]. It holds no template, as an included one would not be measured.
@@ -32,11 +34,11 @@ pub(super) fn environment() -> Environment<'static> {
     environment
 }
 
-/// The same template, in which the compiler computes no product such as `'x' * 99999999`. It would
-/// do so without a limit.
+/// Rewrites `source` so that the compiler cannot fold a constant product such as `'x' * 99999999`,
+/// which it would do without any limit.
 pub(super) fn without_constant_products(source: &str) -> String {
     let (mut text, mut copied, mut may_be_constant) = (String::new(), 0, false);
-    // The parser reports a mistake.
+    // Syntax errors are ignored here, as the parser reports them later.
     for (token, span) in tokenize(source, false, SyntaxConfig::default()).map_while(Result::ok) {
         if may_be_constant && matches!(token, Token::Mul) {
             let at = span.start_offset as usize;
@@ -57,8 +59,8 @@ pub(super) fn without_constant_products(source: &str) -> String {
     text + &source[copied..]
 }
 
-/// The text of `source`, which [`without_constant_products`] has prepared. It is made on a thread of
-/// its own, so that a panic of the engine is an error.
+/// Renders `source`, which [`without_constant_products`] must have prepared. That happens on a
+/// separate thread, so that a panic in MiniJinja becomes an error.
 pub(super) fn render(
     environment: &Environment<'_>,
     source: &str,
@@ -92,8 +94,8 @@ fn run(
     if text.len() > MAX_TEXT_BYTES { Err(too_much()) } else { Ok(text) }
 }
 
-/// Replaces instructions by jumps to their measured forms behind the end. Inserting those would move
-/// the targets of other jumps.
+/// Replaces each instruction that needs checks by a jump to a checked version, which is appended to
+/// the program. Inserting the checks in place would move the targets of other jumps.
 fn add_meters(program: &mut Instructions<'_>) {
     let end = program.add(Instruction::Jump(u32::MAX));
     for at in 0..end {
@@ -131,7 +133,7 @@ fn measured<'a>(instruction: &Instruction<'a>) -> Option<Vec<Instruction<'a>>> {
         I::Mul => (FACTORS, 2),
         I::StringConcat | I::In | I::CompareAndPreserve(_) => (OPERANDS, 2),
         I::PerformTest(_, Some(count @ 2..), _) => (OPERANDS, count),
-        // Without a count the arguments are those that `UnpackLists` has checked.
+        // If there is no count, `UnpackLists` has already checked the arguments.
         I::ApplyFilter(_, count, _)
         | I::CallFunction(_, count)
         | I::CallMethod(_, count)

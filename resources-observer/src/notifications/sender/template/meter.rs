@@ -8,26 +8,27 @@ use minijinja::tests::is_sameas;
 use minijinja::value::{Rest, Value, ValueKind, ValueOrKwargs};
 use minijinja::{Environment, Error, ErrorKind, State, filters, functions};
 
-/// Longest text a template may make.
+/// The longest text that a template may produce.
 pub(super) const MAX_TEXT_BYTES: usize = 1 << 20;
 
-/// Most that one instruction may read or make. A thousand alerts have about a quarter of it.
+/// The most that one instruction may read or create. A thousand alerts take about a quarter of it.
 const MAX_VALUE_BYTES: usize = 4 << 20;
 
-/// Most that a template writes in all. Text of a macro or a `set` block is written more than once.
+/// The most that a template may write in total. The text of a macro or a `set` block is written
+/// more than once.
 const MAX_WRITTEN_BYTES: usize = 8 << 20;
 
-/// Most that all texts in use and all lists ever made may take together.
+/// The most that all strings in use, and all lists ever created, may take together.
 const MAX_RETAINED_BYTES: usize = 64 << 20;
 
-/// What an item of a list or map counts for, beside its text.
+/// The assumed size of an item of a list or map, apart from its text.
 const ITEM_BYTES: usize = 16;
 
-/// What each list or map that is made counts for. It also limits how deeply namespaces can be chained,
-/// which no walk sees when they are changed after they were stored.
+/// The assumed size of each list or map that is created. This also limits how deeply namespaces can
+/// be chained, which [`walk`] cannot see if they are changed after they were stored.
 const OBJECT_BYTES: usize = 512;
 
-/// Shorter texts are not counted as held: the steps of a template limit their number.
+/// Shorter strings are not counted as retained, as the limit on steps bounds their number.
 const LONG_TEXT_BYTES: usize = 256;
 
 const MAX_DEPTH: usize = 64;
@@ -66,7 +67,7 @@ fn within(bytes: usize, limit: usize) -> Result<usize, Error> {
     if bytes > limit { Err(too_much()) } else { Ok(bytes) }
 }
 
-/// Each run of a template has a thread of its own.
+/// The CPU time of the current run, which has a thread of its own.
 #[cfg(unix)]
 fn thread_cpu_time() -> Duration {
     use rustix::time::{ClockId, clock_gettime};
@@ -82,9 +83,11 @@ const fn thread_cpu_time() -> Duration {
 struct Meter {
     begun: Instant,
     written_bytes: usize,
-    /// What filters have added in the current instruction; `map` calls one for each item.
+    /// How much filters have added during the current instruction. `map` calls a filter for each
+    /// item.
     growth_bytes: usize,
-    /// The long texts that were seen, by address. A text that only this map has is no longer in use.
+    /// The long strings that were seen, by address. A string that only this map refers to is no
+    /// longer in use.
     texts: HashMap<usize, Arc<str>>,
     text_bytes: usize,
     list_bytes: usize,
@@ -100,7 +103,7 @@ impl Meter {
             text_bytes: 0,
             list_bytes: 0,
         });
-        // A machine that stalls must not cost a notification.
+        // The CPU time must be over too, so that a host that stalls loses no notification.
         let is_over = meter.begun.elapsed() > RENDER_TIMEOUT && thread_cpu_time() > RENDER_TIMEOUT;
         if is_over { Err(too_long()) } else { Ok(meter) }
     }
@@ -110,7 +113,7 @@ impl Meter {
         values.iter().try_fold(0, |before, value| walk(value, before, 0, &mut |_| Ok(())))
     }
 
-    /// Only the lengths count, as the sum of lists reads no item.
+    /// Only the lengths count, as adding lists reads none of their items.
     fn summands(&mut self, values: &[Value]) -> Result<usize, Error> {
         within(values.iter().map(length_bytes).sum(), MAX_VALUE_BYTES)
     }
@@ -120,7 +123,7 @@ impl Meter {
         within(self.summands(values)?.saturating_mul(times), MAX_VALUE_BYTES)
     }
 
-    /// A namespace that holds itself would never be freed.
+    /// Refuses to store a namespace in itself, as it would never be freed.
     fn stored(&mut self, values: &[Value]) -> Result<usize, Error> {
         let [value, namespace] = values else { return Ok(0) };
         walk(value, 0, 0, &mut |part| {
@@ -134,7 +137,7 @@ impl Meter {
     fn result(&mut self, value: &Value) -> Result<(), Error> {
         self.list_bytes += value.as_object().map_or(0, |_| OBJECT_BYTES);
         match value.kind() {
-            // It makes its items when they are read.
+            // An iterable creates its items only when they are read.
             ValueKind::Iterable => return Ok(()),
             ValueKind::Seq => self.list_bytes += length_bytes(value),
             _ => {}
@@ -162,8 +165,8 @@ impl Meter {
     }
 }
 
-/// Calls `visit` with `value` and all its parts, and adds their size to `before`. A part counts each
-/// time it occurs, as it does in a text.
+/// Calls `visit` with `value` and all its parts, and returns their size plus `before`. A part
+/// counts each time it occurs, as it would in the rendered text.
 fn walk(
     value: &Value,
     before: usize,
@@ -185,12 +188,12 @@ fn walk(
     }
 }
 
-/// Beyond every limit when `value` is too large to measure.
+/// The size of `value`, or a size beyond every limit if it is too large to measure.
 fn size(value: &Value) -> usize {
     walk(value, 0, 0, &mut |_| Ok(())).unwrap_or(MAX_RETAINED_BYTES)
 }
 
-/// The size of a text, or of a list without what is in its items.
+/// The size of a string, or of a list without the contents of its items.
 fn length_bytes(value: &Value) -> usize {
     match (value.as_str(), value.len()) {
         (Some(text), _) => text.len(),
@@ -199,7 +202,8 @@ fn length_bytes(value: &Value) -> usize {
     }
 }
 
-/// Adds the checks, and makes the filters that multiply their input estimate their result first.
+/// Adds the checking filters. Also wraps each built-in filter that can multiply its input, so that
+/// the size of its result is estimated first.
 pub(super) fn add_filters(environment: &mut Environment<'static>) {
     type Check = fn(&mut Meter, &[Value]) -> Result<usize, Error>;
     type Count = fn(&mut Meter, &Value) -> Result<(), Error>;
@@ -250,7 +254,8 @@ pub(super) fn add_filters(environment: &mut Environment<'static>) {
     environment.add_function("debug", debug);
 }
 
-/// Without arguments the engine's function prints all variables, which no instruction has measured.
+/// Wraps MiniJinja's `debug`. Without arguments it prints all variables, which no instruction has
+/// measured.
 fn debug(state: &mut State<'_, '_>, arguments: Rest<Value>) -> Result<String, Error> {
     if arguments.is_empty() {
         let names = state.known_variables();
@@ -260,14 +265,15 @@ fn debug(state: &mut State<'_, '_>, arguments: Rest<Value>) -> Result<String, Er
     Ok(functions::debug(state, arguments))
 }
 
-/// What `filter` takes when it makes an item of each character of a text.
+/// The memory that `filter` needs if it makes an item of each character of a string.
 fn characters(filter: &str, values: &[Value]) -> usize {
     let makes_items = matches!(filter, "batch" | "list" | "map" | "slice" | "sort");
     let text = values.first().and_then(Value::as_str).filter(|_| makes_items);
     text.map_or(0, |text| text.len() * ITEM_BYTES)
 }
 
-/// About how many bytes `filter` adds to its input; `None` when it lacks an argument for that.
+/// Estimates how many bytes `filter` adds to its input; `None` if it lacks the argument that would
+/// make it grow.
 fn growth(filter: &str, values: &[Value]) -> Option<usize> {
     let (input, arguments) = values.split_first()?;
     let (times, bytes) = match filter {
@@ -292,14 +298,15 @@ fn length_items(value: &Value) -> usize {
     value.len().unwrap_or_else(|| value.try_iter().map_or(0, Iterator::count))
 }
 
-/// Also among the arguments that are given by name.
+/// The largest number among `arguments`, including keyword arguments.
 fn largest_number(arguments: &[Value]) -> Option<usize> {
     let maps = arguments.iter().filter_map(|value| value.as_object()?.try_iter_pairs());
     let named = maps.flatten().map(|(_, value)| value);
     arguments.iter().cloned().chain(named).filter_map(|value| value.as_usize()).max()
 }
 
-/// The widths and precisions in `format`, and the values of `%(name)s`, which may be repeated.
+/// Estimates the growth of a `format` filter: its widths and precisions, and the values of
+/// `%(name)s`, which may be repeated.
 fn format_growth(format: &str, arguments: &[Value]) -> usize {
     let field_bytes = |field: &str| {
         let (value_bytes, rest) = match field.strip_prefix('(').and_then(|it| it.split_once(')')) {

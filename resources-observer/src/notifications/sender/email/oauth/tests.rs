@@ -7,7 +7,7 @@ use tokio::net::TcpListener;
 
 use super::*;
 
-/// A client of a provider that answers by `answer(number of the call, login, form)`.
+/// A client of a provider that responds with `response(number of the call, authorization, form)`.
 async fn client(response: fn(usize, &str, &str) -> (u16, String)) -> OAuth {
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let address = listener.local_addr().unwrap();

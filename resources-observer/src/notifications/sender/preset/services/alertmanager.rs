@@ -1,4 +1,4 @@
-//! Alertmanager.
+//! Posts alerts to Prometheus Alertmanager.
 
 use std::time::Duration;
 
@@ -36,7 +36,7 @@ impl Service for Alertmanager {
                 alert.timestamp_ms.min(now_ms.saturating_sub(CLOCK_MARGIN_MS))
             }
         };
-        // The labels identify an alert, so its end must have the same.
+        // The labels identify an alert, so its end must have the same labels.
         let mut labels = json!({
             "alertname": alert.kind, "instance": first_host.as_ref().unwrap_or(&alert.host), "id": alert.id,
             "severity": priority.severity(is_critical(alert.kind)),
@@ -44,7 +44,7 @@ impl Service for Alertmanager {
         if let Some(resource) = &alert.resource {
             labels["resource"] = json!(resource);
         }
-        // The clock of the host may be ahead, and an end before the start is refused.
+        // The host's clock may be ahead, and Alertmanager refuses an end before the start.
         let starts_ms = alert.since_ms.min(alert.timestamp_ms).min(ends_ms);
         let mut body = json!({
             "labels": labels, "annotations": annotations,
@@ -56,12 +56,13 @@ impl Service for Alertmanager {
         Some(Request::json(join_path(url, &["api", "v2", "alerts"]), &json!([body])))
     }
 
-    /// It gets a raised alert again and again, which is no delay.
+    /// Alertmanager gets a raised alert again and again, so the text must not say that it is late.
     fn text(&self, notification: &Notification) -> String {
         notification.lines(false).join("\n")
     }
 
-    /// An end for Alertmanager by its own clock, if its answer shows that the margin is too small.
+    /// Times an end by Alertmanager's clock, if its response shows that [`CLOCK_MARGIN_MS`] is too
+    /// small.
     fn correct_clock_skew(
         &self,
         sent: &Notification,
@@ -78,11 +79,12 @@ impl Service for Alertmanager {
     }
 }
 
-/// Alertmanager resolves an alert that is not sent again within minutes, unless it has an end. So a
-/// raised one ends this much later.
+/// Alertmanager resolves an alert that is not sent again within minutes, unless it has `endsAt`. So
+/// a raised alert gets an `endsAt` this far in the future.
 const FAR_END_MS: u64 = 365 * 24 * 60 * 60 * 1_000;
 
-/// Alertmanager ignores an end that is in its future. So ends are this much earlier than our clock.
+/// Alertmanager ignores an end that lies in its future. So ends are dated this much earlier than
+/// our clock.
 const CLOCK_MARGIN_MS: u64 = 5 * 60 * 1_000;
 
 #[cfg(test)]

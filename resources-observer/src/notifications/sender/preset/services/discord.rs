@@ -1,4 +1,4 @@
-//! Discord.
+//! Posts notifications to a Discord webhook.
 
 use std::time::Duration;
 
@@ -43,7 +43,7 @@ impl Service for Discord {
         )
     }
 
-    /// It blocks an address that keeps repeating such requests.
+    /// Discord blocks an IP address that keeps repeating such requests.
     fn is_final(&self, status: u16) -> bool {
         matches!(status, 401 | 403 | 404)
     }
@@ -57,7 +57,8 @@ impl Service for Discord {
 /// Discord's flag for a message without a sound.
 const SUPPRESS_NOTIFICATIONS: u32 = 1 << 12;
 
-/// Without `wait=true` Discord answers with success also for a message that it does not save.
+/// Adds `wait=true` to `url`. Without it, Discord reports success even for a message that it does
+/// not save.
 fn waiting(url: &Url) -> Url {
     let mut waiting = url.clone();
     let others = url.query_pairs().filter(|(name, _)| name != "wait");

@@ -1,4 +1,4 @@
-//! Gotify.
+//! Sends notifications to a Gotify server.
 
 use serde::Deserialize;
 use serde_json::json;

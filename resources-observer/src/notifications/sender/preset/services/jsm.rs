@@ -1,4 +1,4 @@
-//! Jira Service Management, which has the API of Opsgenie.
+//! Sends alerts to Jira Service Management, which has the same API as Opsgenie.
 
 use super::ServiceSpec;
 

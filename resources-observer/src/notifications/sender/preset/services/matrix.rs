@@ -1,4 +1,4 @@
-//! Matrix.
+//! Posts notifications to a Matrix room.
 
 use reqwest::Method;
 use serde::Deserialize;
@@ -46,7 +46,7 @@ impl Service for Matrix {
     }
 }
 
-/// A room of Matrix.
+/// The id of a Matrix room.
 #[derive(Deserialize)]
 #[serde(try_from = "String")]
 struct Room(String);

@@ -1,4 +1,5 @@
-//! Mattermost. It has no plain text mode, but ignores Markdown and mentions in a code block.
+//! Posts notifications to a Mattermost webhook. Mattermost has no plain text mode, but ignores
+//! Markdown and mentions in a code block.
 
 use serde::Deserialize;
 use serde_json::json;

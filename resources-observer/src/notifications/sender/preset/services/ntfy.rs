@@ -1,4 +1,4 @@
-//! ntfy.
+//! Publishes notifications to an ntfy topic.
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use reqwest::Method;
@@ -11,7 +11,7 @@ use crate::notifications::sender::Retry;
 
 pub(super) const SPEC: ServiceSpec = ServiceSpec {
     stripped_paths: &["json", "sse", "ws", "raw", "publish", "send", "trigger"],
-    // A topic may have any name.
+    // The first segment is the topic, which may have any name.
     kept_segments: 1,
     max_length: MaxLength::Bytes(4_095),
     per_minute: 12,
@@ -63,7 +63,7 @@ impl Service for Ntfy {
             .then_some("url ends in the topic, as in \"https://ntfy.sh/TOPIC\"")
     }
 
-    /// It names no wait. It allows one more request every 5 to 10 seconds.
+    /// ntfy's response names no wait. It allows one more request every 5 to 10 seconds.
     fn pause_s(&self, retry: Retry, status: Option<u16>) -> Option<u64> {
         (status == Some(429) && retry == Retry::Later).then_some(10)
     }

@@ -1,4 +1,4 @@
-//! Opsgenie.
+//! Creates and closes alerts in Opsgenie.
 
 use std::time::Duration;
 

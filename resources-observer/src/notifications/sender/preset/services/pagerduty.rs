@@ -1,4 +1,4 @@
-//! PagerDuty.
+//! Triggers and resolves incidents in PagerDuty.
 
 use resources_model::zone::timestamp;
 use serde::Deserialize;
@@ -33,7 +33,8 @@ impl Service for PagerDuty {
         let mut body = json!({"routing_key": self.key.reveal(), "dedup_key": alert.id});
         match alert.end_reason() {
             Some(reason) if reason.resolves_incident() => body["event_action"] = "resolve".into(),
-            // There is no event for a note, and a trigger would open an incident that a person closed.
+            // Nothing is sent for other ends. PagerDuty has no event for a note, and a trigger
+            // would reopen an incident that a person has closed.
             Some(_) => return None,
             None => {
                 body["event_action"] = "trigger".into();

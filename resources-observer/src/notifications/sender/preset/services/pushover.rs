@@ -1,4 +1,4 @@
-//! Pushover.
+//! Sends notifications through Pushover.
 
 use serde::Deserialize;
 use serde_json::json;
@@ -36,7 +36,8 @@ impl Service for Pushover {
             "priority": priority,
         });
         if priority == 2 {
-            // An emergency is refused without its repeats, in seconds.
+            // Pushover refuses an emergency unless it says how often and how long to repeat, in
+            // seconds.
             (body["retry"], body["expire"]) = (120.into(), 3_600.into());
         }
         if let Some(dashboard_url) =
@@ -51,7 +52,8 @@ impl Service for Pushover {
         vec![&self.token, &self.user]
     }
 
-    /// It blocks an address that repeats such requests. Its 429 means that the month's messages are used up.
+    /// Pushover blocks an IP address that repeats such requests. Its 429 means that the month's
+    /// messages are used up.
     fn is_final(&self, status: u16) -> bool {
         matches!(status, 400..=499)
     }

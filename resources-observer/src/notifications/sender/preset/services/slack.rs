@@ -1,4 +1,4 @@
-//! Slack.
+//! Posts notifications to a Slack webhook.
 
 use serde::Deserialize;
 use serde_json::json;

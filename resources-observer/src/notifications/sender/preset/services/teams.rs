@@ -1,4 +1,4 @@
-//! Microsoft Teams.
+//! Posts notifications to a Microsoft Teams webhook, as Adaptive Cards.
 
 use reqwest::StatusCode;
 use serde::Deserialize;
@@ -9,7 +9,7 @@ use crate::notifications::notification::Outcome;
 use crate::notifications::sender::Retry;
 
 pub(super) const SPEC: ServiceSpec = ServiceSpec {
-    // Of 28 KB for the whole card, in which each line has about 80 bytes more.
+    // The whole card may have 28 KB, and each line adds about 80 bytes of JSON.
     max_length: MaxLength::Bytes(6_000),
     per_minute: 30,
     ..ServiceSpec::of::<Teams>()
@@ -29,7 +29,7 @@ impl Service for Teams {
         ))
     }
 
-    /// The connectors of Teams answer 200, and name a failure only in their text.
+    /// Teams connectors respond with 200, and report a failure only in the text.
     fn status_in_text(&self, body: &str) -> Option<StatusCode> {
         match body.split_once("returned HTTP error ") {
             Some((_, rest)) => rest.get(..3)?.parse().ok(),
@@ -37,7 +37,7 @@ impl Service for Teams {
         }
     }
 
-    /// It names no wait.
+    /// The response of Teams names no wait.
     fn pause_s(&self, retry: Retry, status: Option<u16>) -> Option<u64> {
         (status == Some(429) && retry == Retry::Later).then_some(10)
     }

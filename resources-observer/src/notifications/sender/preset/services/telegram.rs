@@ -1,4 +1,4 @@
-//! Telegram.
+//! Sends notifications through a Telegram bot.
 
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -52,19 +52,20 @@ impl Service for Telegram {
     }
 }
 
-/// Without the `bot` that stands before it in Telegram's URLs. The token begins with a digit.
+/// Reads a bot's token, without the `bot` that precedes it in Telegram's URLs. The token itself
+/// begins with a digit.
 fn deserialize_bot_token<'de, D: serde::Deserializer<'de>>(written: D) -> Result<Token, D::Error> {
     let Token(token) = Token::deserialize(written)?;
     let bare = token.strip_prefix("bot").filter(|bare| bare.starts_with(char::is_numeric));
     Ok(Token(bare.unwrap_or(&token).into()))
 }
 
-/// A chat of Telegram.
+/// A Telegram chat, as it is written in a rules file.
 #[derive(Deserialize)]
 #[serde(untagged, expecting = "write the number of the chat, or \"@channel\"")]
 enum Chat {
     Number(i64),
-    /// Also a number in quotes, a name without its `@`, or a link.
+    /// `@channel`, a name without its `@`, a number in quotes, or a link.
     Name(Hidden),
 }
 
@@ -86,7 +87,7 @@ impl Chat {
     }
 }
 
-/// A topic of a group in Telegram.
+/// The number of a topic in a Telegram group.
 #[derive(Clone, Copy, Deserialize)]
 #[serde(try_from = "Value")]
 struct Topic(u64);
@@ -102,7 +103,8 @@ impl TryFrom<Value> for Topic {
 }
 
 impl Topic {
-    /// The `message_thread_id` of a request. Telegram refuses that of "General", which is 1.
+    /// The `message_thread_id` of a request. The topic "General" is number 1, which Telegram
+    /// refuses there.
     fn thread(self) -> Option<u64> {
         (self.0 > 1).then_some(self.0)
     }
