@@ -23,7 +23,7 @@ const MIN_PAUSE: Duration = Duration::from_secs(1);
 #[derive(Debug)]
 pub(crate) struct HeartbeatPublisher {
     /// The notifier sends a status here regularly, while it and the engine work.
-    pub(crate) heartbeats: mpsc::Receiver<WorkerStatus>,
+    pub(crate) statuses: mpsc::Receiver<WorkerStatus>,
     /// It is isolated, as the credentials may lack the permission for reports, and alerts must
     /// still be published.
     pub(crate) publisher: Publisher,
@@ -38,7 +38,7 @@ impl HeartbeatPublisher {
     /// Publishes heartbeats until the notifier has ended or the bus is closed.
     pub(crate) async fn run(mut self) -> Option<()> {
         let mut is_logged = false;
-        let mut status = self.heartbeats.recv().await?;
+        let mut status = self.statuses.recv().await?;
         let mut received_at = Instant::now();
         loop {
             status.heartbeat.check_rules = self.active_config.borrow().rules.quorums();
@@ -62,7 +62,7 @@ impl HeartbeatPublisher {
                 self.config_errors.changed().await.is_ok() && received_at.elapsed() < EVERY
             };
             tokio::select! {
-                next = self.heartbeats.recv() => (status, received_at) = (next?, Instant::now()),
+                next = self.statuses.recv() => (status, received_at) = (next?, Instant::now()),
                 // An error in a settings file is shown at once, unless the workers have stopped.
                 true = has_new_error => status.heartbeat.deliveries.clear(),
             }
@@ -111,14 +111,13 @@ mod tests {
     async fn a_heartbeat_is_published_only_while_the_workers_send_them() {
         let bus = Bus::open(BusConfig::in_memory("test"));
         let mut stream = bus.subscribe(Source::Alerts(Start::First), 10.try_into().unwrap());
-        let (workers, heartbeats) = mpsc::channel(1);
+        let (workers, statuses) = mpsc::channel(1);
         let (publisher, broker) = (bus.publisher(), Broker::new(bus.link(), None));
         let (set_errors, config_errors) = watch::channel(Vec::new());
         let rules = Rules::parse("r", "check.shop.places = 2").unwrap();
         let (_, active_config) = watch::channel(ActiveConfig { rules, channels: None });
         tokio::spawn(
-            HeartbeatPublisher { heartbeats, publisher, broker, config_errors, active_config }
-                .run(),
+            HeartbeatPublisher { statuses, publisher, broker, config_errors, active_config }.run(),
         );
         let mut next = async || {
             let delivery = timeout(EVERY * 9, stream.next()).await.ok()??;

@@ -99,7 +99,7 @@ fn connect(
         heartbeats: to_heartbeat,
     };
     let heartbeat = HeartbeatPublisher {
-        heartbeats: from_notifier,
+        statuses: from_notifier,
         publisher: reports,
         broker,
         config_errors: mistakes(),

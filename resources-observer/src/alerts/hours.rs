@@ -22,23 +22,23 @@ pub(super) fn exchange(connection: &Connection, engine: &mut Engine) -> rusqlite
          FROM hours WHERE host = ?1 AND figure = ?2 AND hour >= ?3 AND hour < ?4",
     )?;
     let (mut bands, steady_hour) = (Vec::new(), engine.steady_ms() / 3_600_000);
-    for NewHour { host, figure, hour, ended, held_hours } in engine.new_hours() {
+    for NewHour { host, figure: metric, hour, ended, held_hours } in engine.new_hours() {
         let host = host.as_str();
         if let Some((ended, [mean, low, high])) = ended {
-            put.execute((host, figure, ended, mean, low, high))?;
+            put.execute((host, metric, ended, mean, low, high))?;
             // Use the earliest clock, so that a wrong one cannot delete the whole baseline.
             let newest = steady_hour.min(*ended.min(hour));
-            delete_old.execute((host, figure, newest.saturating_sub(HOURS_BACK)))?;
+            delete_old.execute((host, metric, newest.saturating_sub(HOURS_BACK)))?;
         }
         let learned = usual::learned_hours(hour.saturating_sub(*held_hours));
-        bands.push(read.query_row((host, figure, learned.start, learned.end), |row| {
+        bands.push(read.query_row((host, metric, learned.start, learned.end), |row| {
             let band = |timescale: Timescale, at: usize| -> rusqlite::Result<_> {
                 let (seen, hours) = (Option::zip(row.get(at)?, row.get(at + 1)?), row.get(at + 2)?);
                 let span =
                     row.get::<_, Option<u64>>(at + 3)?.map_or(0, |first| learned.end - first);
                 Ok(seen
                     .filter(|_| usual::is_learned(hours, span))
-                    .map(|(low, high)| timescale.band(figure, low..=high)))
+                    .map(|(low, high)| timescale.band(metric, low..=high)))
             };
             Ok([band(Timescale::Minutes, 0)?, band(Timescale::Hour, 4)?])
         })?);

@@ -21,14 +21,14 @@ const PREFETCH: NonZeroU16 = NonZeroU16::new(1_000).expect("not zero");
 
 /// If no message arrives for this long, the whole stream has been read. An empty stream is
 /// recognized sooner.
-const PAUSE: Duration = Duration::from_secs(3);
+const QUIET_TIME: Duration = Duration::from_secs(3);
 
 /// Reading starts this much earlier than needed, as the broker selects messages by its own clock
 /// and in whole seconds.
 const LOOK_BACK_MARGIN: Duration = Duration::from_secs(30);
 
-/// A state of at most this age lacks only a few messages, so reading does not wait for [`PAUSE`].
-const RECENT: Duration = Duration::from_secs(60);
+/// A state of at most this age lacks only a few messages, so reading does not wait for [`QUIET_TIME`].
+const MAX_RECENT_AGE: Duration = Duration::from_secs(60);
 
 /// The alerts, removals and job reports of earlier observers that the stored state lacks.
 #[derive(Debug, Default)]
@@ -61,13 +61,13 @@ impl Past {
 
     fn catch_up(&self) -> CatchUp {
         let is_short = |lacking: &Range<u64>| {
-            Duration::from_millis(lacking.end.saturating_sub(lacking.start)) <= RECENT
+            Duration::from_millis(lacking.end.saturating_sub(lacking.start)) <= MAX_RECENT_AGE
         };
         let catch_up = CatchUp::start();
         if self.lacking.as_ref().is_some_and(is_short) {
             catch_up
         } else {
-            catch_up.with_quiet_time(PAUSE)
+            catch_up.with_quiet_time(QUIET_TIME)
         }
     }
 
@@ -234,15 +234,15 @@ mod tests {
         let stop = CancellationToken::new();
         raise(&bus, "first").await;
         let others = async {
-            sleep(PAUSE * 100).await;
+            sleep(QUIET_TIME * 100).await;
             link.send_replace(Link::since_now(LinkState::Up));
-            sleep(PAUSE / 2).await;
+            sleep(QUIET_TIME / 2).await;
             raise(&bus, "second").await;
-            sleep(PAUSE / 2).await;
+            sleep(QUIET_TIME / 2).await;
             link.send_replace(Link::since_now(LinkState::Connecting));
-            sleep(PAUSE * 100).await;
+            sleep(QUIET_TIME * 100).await;
             link.send_replace(Link::since_now(LinkState::Up));
-            sleep(PAUSE / 2).await;
+            sleep(QUIET_TIME / 2).await;
             raise(&bus, "third").await;
         };
         let (read, ()) = tokio::join!(read_past(&mut alerts, seen, Past::default(), &stop), others);
@@ -260,7 +260,7 @@ mod tests {
         let past =
             read(bus.clone(), Past::default(), CancellationToken::new()).await.unwrap().unwrap();
         assert_eq!((past.since_ms, past.active()), (None, Vec::new()));
-        assert!(begun.elapsed() < PAUSE);
+        assert!(begun.elapsed() < QUIET_TIME);
         bus.close().await;
     }
 }

@@ -39,7 +39,7 @@ const MAX_WAIT: Duration = Duration::from_secs(60);
 const STOP_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// A receiver keeps failing once attempts have failed for this long.
-const LASTING: Duration = Duration::from_secs(20);
+const LASTING_FAILURE: Duration = Duration::from_secs(20);
 
 /// A receiver also keeps failing if it asks for a pause this long, as nobody is notified meanwhile.
 const LASTING_PAUSE: Duration = Duration::from_secs(5 * 60);
@@ -251,7 +251,7 @@ impl<T: Transport> DeliveryWorker<T> {
                     attempts,
                     "notification channel {name} sent a notification of {} alerts: {}",
                     notification.group.count,
-                    sent.how,
+                    sent.description,
                 );
                 Ok(())
             }
@@ -359,7 +359,7 @@ impl<T: Transport> DeliveryWorker<T> {
 /// Whether a receiver keeps failing, given its latest `error` after failing for `elapsed`.
 fn is_lasting(error: &SendError, elapsed: Duration) -> bool {
     error.kind.is_misconfiguration()
-        || elapsed >= LASTING
+        || elapsed >= LASTING_FAILURE
         || matches!(error.retry, Retry::After(pause) if pause >= LASTING_PAUSE)
 }
 

@@ -17,7 +17,7 @@ pub(super) fn message<E: From<String>>(
 ) -> Result<Message, E> {
     Ok(Message {
         topic,
-        body: fitting(notification, write)?.into_bytes().into(),
+        body: write_within_limit(notification, write)?.into_bytes().into(),
         timestamp_ms: now_ms(),
         trace: notification.trace().map_or_else(begin_trace, next_of),
     })
@@ -35,7 +35,7 @@ pub(super) fn as_json(notification: &Notification) -> Result<String, String> {
     serde_json::to_string(&body).map_err(|error| error.to_string())
 }
 
-fn fitting<E: From<String>>(
+fn write_within_limit<E: From<String>>(
     notification: &Notification,
     write: impl Fn(&Notification) -> Result<String, E>,
 ) -> Result<String, E> {
@@ -63,14 +63,15 @@ mod tests {
         notification.alerts = vec![one; 1_000];
         notification.group.count = 1_005;
         assert!(as_json(&notification).unwrap().len() > MAX_BODY_BYTES);
-        let body = fitting(&notification, as_json).unwrap();
+        let body = write_within_limit(&notification, as_json).unwrap();
         assert!((MAX_BODY_BYTES / 2..=MAX_BODY_BYTES).contains(&body.len()), "{}", body.len());
         let read: Notification = serde_json::from_str(&body).unwrap();
         assert_eq!(read.alerts.len() as u64 + read.truncated.unwrap(), 1_005);
         assert_eq!(read.id, notification.id);
         let small = notification.truncated_to(3);
-        assert_eq!(fitting(&small, as_json), as_json(&small));
-        let error = fitting::<String>(&small, |_| Ok("x".repeat(MAX_BODY_BYTES + 1))).unwrap_err();
+        assert_eq!(write_within_limit(&small, as_json), as_json(&small));
+        let error = write_within_limit::<String>(&small, |_| Ok("x".repeat(MAX_BODY_BYTES + 1)))
+            .unwrap_err();
         assert!(error.contains("without any alert"), "{error}");
     }
 }

@@ -104,7 +104,7 @@ impl Secrets {
     /// Adds the words in a template's source that look like secrets: long words with digits, and
     /// words after a name such as `token`. People paste keys there, and servers quote what they
     /// were sent.
-    pub(super) fn add_written(&mut self, template: &str) {
+    pub(super) fn add_template_literals(&mut self, template: &str) {
         const NAMES: [&str; 5] = ["key", "pass", "secret", "token", "user"];
         let is_in_word = |c: char| c.is_alphanumeric() || "-_".contains(c);
         // Skip the expressions in `{{ }}`, whose words are the names of fields.
@@ -235,7 +235,7 @@ fn leading_escape(text: &str) -> Option<(char, usize)> {
 pub fn mask_response(setting: &str, response: &str) -> String {
     let mut secrets = Secrets::default();
     secrets.add_escaped(setting);
-    secrets.add_written(setting);
+    secrets.add_template_literals(setting);
     if let Ok(url) = setting.parse() {
         secrets.add_url(&url);
     }

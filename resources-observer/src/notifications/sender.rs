@@ -75,7 +75,7 @@ struct LogTable {}
 #[derive(Debug)]
 pub(super) struct Sent {
     /// Says who accepted the notification, without secrets.
-    pub(super) how: String,
+    pub(super) description: String,
     /// The beginning of the response, if there is one, without secrets.
     pub(super) response: String,
     /// The receiver asks not to be called again for this long.
@@ -83,8 +83,8 @@ pub(super) struct Sent {
 }
 
 impl From<String> for Sent {
-    fn from(how: String) -> Self {
-        Self { how, response: String::new(), pause: None }
+    fn from(description: String) -> Self {
+        Self { description, response: String::new(), pause: None }
     }
 }
 
@@ -124,10 +124,10 @@ impl Sender {
     }
 
     /// The body that is sent for `notification`, without secrets, to show after a test.
-    pub(super) fn shown(&self, notification: &Notification) -> String {
+    pub(super) fn masked_body(&self, notification: &Notification) -> String {
         let body = match self {
-            Self::Webhook(webhook) => webhook.shown(notification),
-            Self::Preset(preset) => preset.shown(notification),
+            Self::Webhook(webhook) => webhook.masked_body(notification),
+            Self::Preset(preset) => preset.masked_body(notification),
             _ => None,
         };
         body.unwrap_or_else(|| notification.text())

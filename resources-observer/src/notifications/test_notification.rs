@@ -30,11 +30,11 @@ pub(super) async fn for_operator(
     let index = channel_index(&config.channels, name).map_err(Failure::settings)?;
     let target = config.channels[index].sender.target();
     let (mut lines, mut failures) = (Vec::new(), Vec::new());
-    for (shown, outcome) in send_example(config, index, publisher).await {
-        let sent = format!("  sent: {}", shown.replace('\n', "\n        "));
+    for (masked_body, outcome) in send_example(config, index, publisher).await {
+        let sent = format!("  sent: {}", masked_body.replace('\n', "\n        "));
         match outcome {
-            Ok(Sent { how, response, .. }) => {
-                lines.extend([how, sent]);
+            Ok(Sent { description, response, .. }) => {
+                lines.extend([description, sent]);
                 lines.extend((!response.is_empty()).then(|| format!("  response: {response}")));
             }
             Err(error) => failures.extend([format!("{target} failed: {error}"), sent]),
@@ -85,7 +85,7 @@ async fn send_example(config: &Config, index: usize, publisher: &Publisher) -> V
             let notification = config.for_attempt(notification, now_ms()).into_test(dashboard_url);
             let outcome = sender.send(&notification, address, publisher).await;
             let has_failed = outcome.is_err();
-            attempts.push((sender.shown(&notification), outcome));
+            attempts.push((sender.masked_body(&notification), outcome));
             if has_failed {
                 break;
             }

@@ -112,7 +112,7 @@ fn the_dashboard_cannot_reach_into_the_hub_or_the_operators_notifications() {
 }
 
 #[test]
-fn a_name_that_the_operator_takes_costs_only_that_notification() {
+fn a_name_clash_with_the_operator_removes_only_that_channel() {
     let dashboard = format!(
         "{PHONE}reaction.ops.type = 'log'\nroute = [{{ to = ['ops'] }}, {{ to = ['ops', 'phone'] }}]"
     );
@@ -140,7 +140,7 @@ fn secrets_of_all_kinds_are_hidden_and_a_hint_has_only_the_server() {
 }
 
 #[tokio::test]
-async fn a_trial_runs_no_program_of_the_operator() {
+async fn a_test_from_the_dashboard_runs_no_program_of_the_operator() {
     let operator =
         "reaction.run = { type = 'exec', command = ['/bin/sh'] }\nreaction.note.type = 'log'";
     let trial = |name| RulesFile.trial(try_join(operator, "").unwrap(), name);

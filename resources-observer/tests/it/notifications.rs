@@ -217,14 +217,14 @@ async fn a_notification_that_cannot_be_sent_is_rejected_with_its_cause_and_trace
         assert_eq!(rejected.trace.expect("a trace").trace_id(), trace.trace_id());
         causes.insert(channel, rejected.rejection.expect("a cause").to_string());
     }
-    for (channel, words) in [
+    for (channel, expected) in [
         ("error", "answered 500 Internal Server Error: no room at all"),
         ("redirect", "307 Temporary Redirect, a redirect, which is not followed"),
         ("endless", "answered 500 Internal Server Error: xxx"),
         ("hang", "did not respond within 1s"),
         ("unwanted", "after 1 try: "),
     ] {
-        assert!(causes[channel].contains(words), "{channel}: {}", causes[channel]);
+        assert!(causes[channel].contains(expected), "{channel}: {}", causes[channel]);
     }
     // How many tries there is time for depends on the host.
     assert!(tries(&causes["error"]) >= 2, "{}", causes["error"]);
@@ -428,7 +428,7 @@ async fn an_email_needs_tls_unless_the_settings_say_none() {
         assert!(mail.contains(&format!("RCPT TO:<{receiver}@example.com>")), "{mail}");
         assert_eq!(mail.matches("RCPT TO:").count(), 1, "{mail}");
     }
-    for words in [
+    for expected in [
         "MAIL FROM:<monitor@example.com>",
         "To: ops@example.com, ada@example.com",
         "Subject: [resources] db: CPU at 97% since ",
@@ -437,7 +437,7 @@ async fn an_email_needs_tls_unless_the_settings_say_none() {
         "@example.com>",
         "\r\n\r\ndb: CPU at 97% since ",
     ] {
-        assert!(first.contains(words), "{words:?} is not in\n{first}");
+        assert!(first.contains(expected), "{expected:?} is not in\n{first}");
     }
     running.end().await;
 }

@@ -97,8 +97,8 @@ async fn it_reports_its_health_and_stops_when_asked() {
         .expect("the program starts");
     eventually("it is healthy", async || check() == Some(0)).await;
     // Wait until the first observer has its state, or the second one could get it instead.
-    let channels = dir.path().join("state.sqlite.reactions");
-    eventually("it has its state", async || crate::notifications::has_started(&channels)).await;
+    let database = dir.path().join("state.sqlite.reactions");
+    eventually("it has its state", async || crate::notifications::has_started(&database)).await;
     let state = state.to_str().expect("UTF-8");
     let second = observer(&["--broker-url", "memory:", "--log", "off", "--state", state]);
     let said = String::from_utf8_lossy(&second.stderr);

@@ -106,12 +106,12 @@ async fn a_message_that_grows_while_it_is_retried_loses_no_alert() {
 }
 
 #[test]
-fn a_refused_login_keeps_failing_at_once_and_a_busy_server_only_after_a_while() {
+fn wrong_credentials_are_a_lasting_failure_at_once_and_a_busy_server_only_after_a_while() {
     use FailureKind::{HttpStatus, Timeout};
     let lasts = |kind, elapsed| is_lasting(&SendError::temporary(kind, ""), elapsed);
     assert!(lasts(HttpStatus(401), Duration::ZERO));
     for kind in [HttpStatus(429), HttpStatus(503), Timeout] {
-        assert!(!lasts(kind, LASTING / 2) && lasts(kind, LASTING), "{kind:?}");
+        assert!(!lasts(kind, LASTING_FAILURE / 2) && lasts(kind, LASTING_FAILURE), "{kind:?}");
     }
     let busy = SendError::temporary(HttpStatus(429), "");
     assert!(is_lasting(&SendError { retry: Retry::After(LASTING_PAUSE), ..busy }, Duration::ZERO));

@@ -10,10 +10,10 @@ use tokio::time::Instant;
 use crate::now::Now;
 
 /// The longest wait for the broker. If it is down, people must be notified of that.
-const CONNECTING: Duration = Duration::from_secs(5);
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The older messages have been read when none has arrived for this long.
-const QUIET: Duration = Duration::from_secs(1);
+const QUIET_TIME: Duration = Duration::from_secs(1);
 
 /// The longest wait for the older messages after the link came up.
 const MAX_READING_TIME: Duration = Duration::from_secs(30);
@@ -53,8 +53,10 @@ impl Startup {
     /// Until when nothing may be sent; `None` once the wait is over.
     pub(super) fn waits_until(&self, now: Now) -> Option<Instant> {
         let until = match self.connected_at {
-            None => self.started.instant + CONNECTING,
-            Some(connected_at) => (self.past.instant + QUIET).min(connected_at + MAX_READING_TIME),
+            None => self.started.instant + CONNECT_TIMEOUT,
+            Some(connected_at) => {
+                (self.past.instant + QUIET_TIME).min(connected_at + MAX_READING_TIME)
+            }
         };
         (now.instant < until).then_some(until)
     }

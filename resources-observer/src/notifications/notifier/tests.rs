@@ -223,7 +223,7 @@ fn notified(
 }
 
 #[tokio::test]
-async fn who_was_notified_of_an_alert_is_notified_of_its_end_after_a_restart() {
+async fn a_channel_that_got_an_alert_gets_its_end_after_a_restart() {
     let rules = "[reaction.chat]\ntype = \"log\"\n[reaction.boss]\ntype = \"log\"\n\
         [reaction.once]\ntype = \"log\"\n\
         [[route]]\nwhere = \"level=LOW\"\nto = [\"chat\"]\ngroup = \"0s\"\n\

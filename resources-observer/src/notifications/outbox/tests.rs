@@ -74,7 +74,7 @@ fn of_forty_thousand_alerts_the_first_are_listed_and_all_are_counted() {
 }
 
 #[test]
-fn alerts_gather_while_a_notification_is_under_way() {
+fn alerts_are_grouped_while_a_notification_is_in_flight() {
     let mut outbox = Outbox::default();
     outbox.add(entry(0, None, 0), 0, &NONE);
     let first = outbox.flush("x", 0, &NONE, None).unwrap().notification.id.clone();
@@ -98,7 +98,7 @@ fn a_full_group_that_is_due_uses_a_free_slot_in_flight() {
 }
 
 #[test]
-fn an_end_of_its_own_does_not_overtake_its_beginning() {
+fn with_per_alert_an_end_does_not_overtake_its_beginning() {
     let limits = Limits { parallel: 8, per_alert: true, ..NONE };
     let mut outbox = Outbox::default();
     let began_in = Some(outbox.add(entry(1, None, 0), 0, &limits));

@@ -28,13 +28,14 @@ fn a_ups_on_battery_or_a_check_waits_for_other_alerts_only_if_its_route_says_so(
     let routes = [Route { group_ms: None, ..route("", &[0], 0, false) }, route("", &[1], 7, false)];
     assert_eq!(names(&routes, &failed("ups:main"), None), [(0, 0), (1, 7)]);
     let end = Alert { state: AlertState::Cleared, ..failed("ups:main") };
-    let of_checks = |it| Alert { host: Alert::CHECKS.parse().unwrap(), ..failed(it) };
-    for urgent in [of_checks("check:shop"), failed("cut-off")] {
+    let check_alert = |it| Alert { host: Alert::CHECKS.parse().unwrap(), ..failed(it) };
+    for urgent in [check_alert("check:shop"), failed("cut-off")] {
         let waits = targets(&routes, &urgent.into(), None).into_iter();
         let waits: Vec<_> = waits.map(|it| (it.group_ms, it.busy_group_ms)).collect();
         assert_eq!(waits, [(0, GROUP_MS), (7, 7)]);
     }
-    for usual in [end, failed("container:ups"), failed("check:shop"), of_checks("certificate:shop")]
+    for usual in
+        [end, failed("container:ups"), failed("check:shop"), check_alert("certificate:shop")]
     {
         assert_eq!(names(&routes, &usual, None), [(0, GROUP_MS), (1, 7)]);
     }

@@ -302,7 +302,7 @@ mod tests {
     }
 
     #[test]
-    fn a_template_that_fails_costs_only_the_wording() {
+    fn a_failing_template_falls_back_to_the_default_text() {
         let table = "server = 'a.example'\nfrom = 'a@b.c'\nto = ['b@b.c']\n\
             body = '{{ text * 9999999 if reaction == \"mail\" }}'";
         let email = Email::new(toml::from_str(table).unwrap()).unwrap();

@@ -135,20 +135,22 @@ impl Endpoint {
     }
 
     pub(super) fn sent(&self, HttpResponse { status, body, .. }: &HttpResponse) -> Sent {
-        let how = format!("{} answered {status}", self.server());
+        let description = format!("{} answered {status}", self.server());
         let words = self.secrets.masked(body).split_whitespace().collect::<Vec<_>>().join(" ");
-        Sent { response: one_line(&words, QUOTED_CHARACTERS), ..how.into() }
+        Sent { response: one_line(&words, QUOTED_CHARACTERS), ..description.into() }
     }
 
     /// The error for an unsuccessful response, with the reason that the server gives.
     pub(super) fn error_from(&self, response: &HttpResponse, retry: Retry) -> SendError {
-        let Sent { how, response: quoted, .. } = self.sent(response);
+        let Sent { description, response: quoted, .. } = self.sent(response);
         if response.status.is_redirection() {
-            let cause =
-                format!("{how}, a redirect, which is not followed; give the URL it leads to");
+            let cause = format!(
+                "{description}, a redirect, which is not followed; give the URL it leads to"
+            );
             return SendError { kind: FailureKind::Redirect, cause, retry };
         }
-        let cause = if quoted.is_empty() { how } else { format!("{how}: {quoted}") };
+        let cause =
+            if quoted.is_empty() { description } else { format!("{description}: {quoted}") };
         SendError { kind: FailureKind::HttpStatus(response.status.as_u16()), cause, retry }
     }
 

@@ -155,7 +155,7 @@ fn variables(notification: &Notification) -> Vec<(&'static str, String)> {
         ("RESOURCES_COUNT", Some(counts.count.to_string())),
         ("RESOURCES_RAISED", Some(counts.raised.to_string())),
         ("RESOURCES_CLEARED", Some(counts.cleared.to_string())),
-        ("RESOURCES_OUTCOME", word(notification.outcome())),
+        ("RESOURCES_OUTCOME", serialized_name(notification.outcome())),
         ("RESOURCES_TITLE", Some(notification.title())),
         ("RESOURCES_SUBJECT", Some(notification.subject())),
         ("RESOURCES_PAGE_URL", text(&notification.dashboard_url)),
@@ -165,10 +165,10 @@ fn variables(notification: &Notification) -> Vec<(&'static str, String)> {
         variables.extend([
             ("RESOURCES_ALERT", Some(first.id.to_string())),
             ("RESOURCES_HOST", Some(first.host.to_string())),
-            ("RESOURCES_STATE", word(first.state)),
-            ("RESOURCES_REASON", word(first.end_reason())),
+            ("RESOURCES_STATE", serialized_name(first.state)),
+            ("RESOURCES_REASON", serialized_name(first.end_reason())),
             ("RESOURCES_NOTE", text(&first.note)),
-            ("RESOURCES_KIND", word(first.kind)),
+            ("RESOURCES_KIND", serialized_name(first.kind)),
             ("RESOURCES_RESOURCE", text(&first.resource)),
             ("RESOURCES_LEVEL", first.level.map(|level| level.to_string())),
         ]);
@@ -179,7 +179,7 @@ fn variables(notification: &Notification) -> Vec<(&'static str, String)> {
 }
 
 /// The string as which `value` is serialized, if it is one.
-fn word(value: impl Serialize) -> Option<String> {
+fn serialized_name(value: impl Serialize) -> Option<String> {
     serde_json::to_value(value).ok()?.as_str().map(str::to_owned)
 }
 

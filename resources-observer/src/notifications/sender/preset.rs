@@ -132,7 +132,7 @@ impl Preset {
     }
 
     /// The request's body, with its tokens masked.
-    pub(super) fn shown(&self, notification: &Notification) -> Option<String> {
+    pub(super) fn masked_body(&self, notification: &Notification) -> Option<String> {
         let body = self.request(notification)?.body;
         let hide = |body: String, token: &Token| body.replace(token.reveal(), MASK);
         Some(self.service.tokens().into_iter().fold(body, hide))
@@ -182,8 +182,10 @@ impl Preset {
         let service_headers = headers.into_iter().chain(login);
         let request = service_headers.fold(request, |it, (name, value)| it.header(name, value));
         let response = self.endpoint.fetch(request.headers(self.headers.clone())).await;
-        response
-            .map_err(|error| SendError { retry: self.service.paused(error.retry, None), ..error })
+        response.map_err(|error| SendError {
+            retry: self.service.with_pause(error.retry, None),
+            ..error
+        })
     }
 }
 

@@ -122,7 +122,7 @@ impl Template {
         let template = Self::new(source.get_ref().clone(), escaping, Some(named));
         let template = template.map_err(|reason| Mistake::of(source, reason))?;
         secrets.extend(&template.secrets);
-        secrets.add_written(source.get_ref());
+        secrets.add_template_literals(source.get_ref());
         Ok(template)
     }
 

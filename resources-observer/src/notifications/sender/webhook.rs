@@ -102,7 +102,7 @@ impl Webhook {
     }
 
     /// The request's body, with its secrets masked.
-    pub(super) fn shown(&self, notification: &Notification) -> Option<String> {
+    pub(super) fn masked_body(&self, notification: &Notification) -> Option<String> {
         let Some(template) = &self.template else { return as_json(notification).ok() };
         Some(self.endpoint.secrets.masked(&template.render_masked(notification).ok()?))
     }

@@ -335,11 +335,11 @@ fn a_newer_alert_supersedes_one_that_is_never_cleared() {
 }
 
 #[test]
-fn an_end_that_the_router_makes_is_no_recovery() {
-    let of_cpu = |id, at_ms| Alert { resource: Some("cpu".into()), ..raised(id, at_ms) };
+fn an_end_that_the_triage_makes_is_no_recovery() {
+    let cpu_alert = |id, at_ms| Alert { resource: Some("cpu".into()), ..raised(id, at_ms) };
     let (mut triage, mut all) = (Triage::new(0), Vec::new());
-    all.extend(triage.receive_alert(of_cpu("older", 1).into(), None, 1));
-    all.extend(triage.receive_alert(of_cpu("00000000000000aa", 2).into(), None, 2));
+    all.extend(triage.receive_alert(cpu_alert("older", 1).into(), None, 1));
+    all.extend(triage.receive_alert(cpu_alert("00000000000000aa", 2).into(), None, 2));
     let (hosts, rules, notifications) = Default::default();
     let report = Report { hosts, rules, notifications, known_since_ms: 3, timestamp_ms: 3 };
     all.extend(triage.receive_report(&report, 3));
@@ -349,13 +349,13 @@ fn an_end_that_the_router_makes_is_no_recovery() {
 
 #[test]
 fn an_alert_from_before_the_first_start_supersedes_no_later_one() {
-    let of_cpu = |alert| Alert { resource: Some("cpu".into()), ..alert };
+    let cpu_alert = |alert| Alert { resource: Some("cpu".into()), ..alert };
     let mut triage = Triage::new(100);
-    assert_eq!(notified(&mut triage, of_cpu(raised("new", 150))).len(), 1);
+    assert_eq!(notified(&mut triage, cpu_alert(raised("new", 150))).len(), 1);
     for old in [raised("old", 50), cleared("old", 60)] {
-        assert_eq!(notified_at(&mut triage, of_cpu(old), 200), []);
+        assert_eq!(notified_at(&mut triage, cpu_alert(old), 200), []);
     }
-    assert_eq!(notified(&mut triage, of_cpu(cleared("new", 210))).len(), 1);
+    assert_eq!(notified(&mut triage, cpu_alert(cleared("new", 210))).len(), 1);
 }
 
 #[test]

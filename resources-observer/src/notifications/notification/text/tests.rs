@@ -79,7 +79,7 @@ fn one_alert_is_a_line_and_several_are_counted() {
 }
 
 #[test]
-fn an_end_without_a_recovery_says_why_and_brings_no_good_news() {
+fn an_end_without_a_recovery_says_why_and_claims_no_recovery() {
     let end = |kind: &str, reason: &str| {
         let fields =
             json!({"resource": "disk:/var", "kind": kind, "state": "cleared", "reason": reason});
@@ -108,7 +108,7 @@ fn an_end_without_a_recovery_says_why_and_brings_no_good_news() {
 }
 
 #[test]
-fn only_recoveries_are_good_news() {
+fn only_recoveries_have_the_outcome_recovered() {
     use EndReason::{Forgotten, Gone, HostRemoved, Recovered, Replaced};
 
     use crate::notifications::notification::Outcome;

@@ -277,7 +277,7 @@ fn one_failing_address_makes_an_email_channel_fail() {
 }
 
 #[test]
-fn an_alert_of_a_lost_state_about_a_channel_is_cleared() {
+fn a_channel_alert_from_a_lost_state_is_cleared() {
     let mut notifier = Notifier::open(config(""), &Location::Memory, 100).unwrap();
     for (id, at_ms) in [("reactions-lost", 50), ("reactions-of-another-observer", 150)] {
         let alert = json!({

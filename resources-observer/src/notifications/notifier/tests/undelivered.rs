@@ -74,7 +74,7 @@ fn of(id: &str, state: AlertState) -> (String, AlertState) {
 }
 
 #[tokio::test]
-async fn after_an_outage_what_is_raised_is_sent_and_ends_without_a_beginning_are_not() {
+async fn after_an_outage_active_alerts_are_sent_and_ends_without_a_beginning_are_not() {
     let mut stage = Stage::new("type = 'log'").await;
     stage.receive("known", Raised);
     assert_eq!(stage.deliver().0, [of("known", Raised)]);
@@ -111,7 +111,7 @@ async fn a_reminder_is_left_out_with_the_end_of_its_alert() {
 }
 
 #[tokio::test]
-async fn an_end_that_is_sent_again_stands_before_a_new_alert_about_the_same() {
+async fn a_resent_end_is_listed_before_a_new_alert_about_the_same_resource() {
     let mut stage = Stage::new("type = 'log'").await;
     stage.receive("a", Raised);
     stage.deliver();

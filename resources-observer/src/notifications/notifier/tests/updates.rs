@@ -43,7 +43,7 @@ fn a_waiting_route_gets_only_unacknowledged_alerts_as_they_are_then_and_their_en
 }
 
 #[test]
-fn what_got_worse_during_a_silence_is_sent_after_it() {
+fn an_alert_that_got_worse_during_a_silence_is_sent_after_it() {
     let mut stage = Stage::new(&hook("chat"));
     stage.raise("a");
     stage.calls();

@@ -13,16 +13,16 @@ pub(super) fn base_url(mut url: Url, stripped_paths: &[&str], kept_segments: usi
         return url;
     }
     let segments: Vec<&str> = path.split('/').skip(1).collect();
-    let is_shown = |from: &usize| stripped_paths.iter().any(|it| begins(it, &segments[*from..]));
-    let end = (kept_segments..segments.len()).find(is_shown).unwrap_or(segments.len());
+    let is_stripped = |from: &usize| stripped_paths.iter().any(|it| begins(it, &segments[*from..]));
+    let end = (kept_segments..segments.len()).find(is_stripped).unwrap_or(segments.len());
     url.set_path(&segments[..end].join("/"));
     url
 }
 
 /// Whether the path `pattern` begins with `segments`.
-fn begins(shown: &str, segments: &[&str]) -> bool {
-    let mut shown = shown.split('/');
-    segments.iter().all(|segment| match shown.next() {
+fn begins(pattern: &str, segments: &[&str]) -> bool {
+    let mut pattern = pattern.split('/');
+    segments.iter().all(|segment| match pattern.next() {
         Some("*") => true,
         Some("bot*") => segment.starts_with("bot") && unescaped(segment).contains([':', '<']),
         other => other == Some(segment),

@@ -22,8 +22,10 @@ impl dyn Service {
         let sent = endpoint.sent(&response);
         if is_web_page(&response.body) {
             let remedy = "check url, and whether a proxy asks for a login";
-            let cause =
-                format!("{} with a web page, as the service never does; {remedy}", sent.how);
+            let cause = format!(
+                "{} with a web page, as the service never does; {remedy}",
+                sent.description
+            );
             return Err(SendError::temporary(FailureKind::WebPage, cause));
         }
         Ok(Sent { pause: self.announced_pause(&response), ..sent })
@@ -34,12 +36,12 @@ impl dyn Service {
         if self.is_final(status) {
             return Retry::Never;
         }
-        at_least(self.paused(response.retry(), Some(status)), self.announced_pause(response))
+        at_least(self.with_pause(response.retry(), Some(status)), self.announced_pause(response))
     }
 
     /// Extends `retry` to the pause that the service wants after `status`. That is `None` if there
     /// was no response.
-    pub(super) fn paused(&self, retry: Retry, status: Option<u16>) -> Retry {
+    pub(super) fn with_pause(&self, retry: Retry, status: Option<u16>) -> Retry {
         at_least(retry, self.pause_s(retry, status).map(Duration::from_secs))
     }
 }

@@ -139,7 +139,7 @@ fn a_priority_and_a_topic_reach_the_service() {
 }
 
 #[test]
-fn only_recoveries_are_coloured_as_good_news() {
+fn only_recoveries_are_coloured_as_recovered() {
     let colour = "/attachments/0/content/body/0/inlines/0/color";
     for (name, field, good, other) in [
         ("ntfy", "/tags", json!("white_check_mark"), json!("grey_question")),
@@ -220,7 +220,7 @@ fn each_service_gets_its_pause_or_no_retry() {
         let error = preset.service.classify(&preset.endpoint, response).unwrap_err();
         assert_eq!(error.retry, expected, "{name} {status}");
     }
-    assert_eq!(preset("pushover", "", "").service.paused(Retry::Later, None), after(5));
+    assert_eq!(preset("pushover", "", "").service.with_pause(Retry::Later, None), after(5));
     let discord = preset("discord", "/t", "");
     let used_up =
         response(200, &[("x-ratelimit-remaining", "0"), ("x-ratelimit-reset-after", "1.5")], "");

@@ -83,12 +83,12 @@ fn secrets_are_written_by_name_and_known_as_secrets() {
     assert_eq!(text, "s3cret resources-observer token: hunter");
     assert!(["s3cret", "resources-observer", "hunter"].iter().all(|one| secrets.are_in(one)));
     assert!(!secrets.are_in("invalid token"));
-    for (source, words) in [
+    for (source, expected) in [
         ("{{ secrets.other }}", "set that key"),
         ("{{ env.NO_SUCH_VARIABLE }}", "is not set"),
         ("{{ env }}", "env.NAME"),
     ] {
-        assert!(read(source).is_err_and(|error| error.contains(words)), "{source}");
+        assert!(read(source).is_err_and(|error| error.contains(expected)), "{source}");
     }
     assert!(render("{{ env.PATH }}", Escaping::Plain).is_err(), "an e-mail would show it");
 }
@@ -125,7 +125,7 @@ fn a_template_ends_before_its_variables_fill_the_memory() {
              {{% set a = n.a %}}{{% set n.a = {next} %}}{{% endfor %}}"
         )
     };
-    let unwritten = |value: &str| format!("{{% set a = {value} %}}");
+    let assigned = |value: &str| format!("{{% set a = {value} %}}");
     let big = "'x' * 1000000";
     for source in [
         grown("text", "a ~ a"),
@@ -139,19 +139,19 @@ fn a_template_ends_before_its_variables_fill_the_memory() {
         grown(&format!("[{big}]"), "a + a"),
         grown(&format!("({big},)"), "a + a"),
         grown(&format!("[{big}]"), "a | chain(a) | list"),
-        unwritten("'x' * 99999999 ~ 'x' * 99999999"),
-        unwritten("(1,) * 99999999"),
-        unwritten(&format!("({big}) | map('upper')")),
-        unwritten(&format!("({big}) | batch(1)")),
-        unwritten(&format!("[{big}] * 100")) + "{{ debug() | length }}",
-        unwritten("'%999999999s' | format(1)"),
-        unwritten(&format!("('%(a)s' * 9999) | format({{'a': {big}}})")),
-        unwritten("[1] | batch(999999999, 0)"),
-        unwritten("[1] | slice(999999999)"),
-        unwritten("[1] | tojson(indent=999999999)"),
-        unwritten("text | indent(*[999999999])"),
-        unwritten("range(9999) | map('indent', 999999, true)"),
-        unwritten(&format!("([none] * 9999) | map(attribute='a', default={big})")),
+        assigned("'x' * 99999999 ~ 'x' * 99999999"),
+        assigned("(1,) * 99999999"),
+        assigned(&format!("({big}) | map('upper')")),
+        assigned(&format!("({big}) | batch(1)")),
+        assigned(&format!("[{big}] * 100")) + "{{ debug() | length }}",
+        assigned("'%999999999s' | format(1)"),
+        assigned(&format!("('%(a)s' * 9999) | format({{'a': {big}}})")),
+        assigned("[1] | batch(999999999, 0)"),
+        assigned("[1] | slice(999999999)"),
+        assigned("[1] | tojson(indent=999999999)"),
+        assigned("text | indent(*[999999999])"),
+        assigned("range(9999) | map('indent', 999999, true)"),
+        assigned(&format!("([none] * 9999) | map(attribute='a', default={big})")),
         format!("{{% set a %}}{{% for _ in range(99999) %}}{:9999}{{% endfor %}}{{% endset %}}", 1),
         "{% macro m(a) %}{{ m(a ~ a) }}{% endmacro %}{{ m(text) }}".to_owned(),
         format!("{{% macro m(a) %}}{{{{ m(a ~ 1) }}}}{{% endmacro %}}{{{{ m({big} * 3) }}}}"),
@@ -204,7 +204,7 @@ fn the_limits_change_no_text() {
 
 #[test]
 fn a_template_that_cannot_work_is_refused() {
-    for (source, escaping, words) in [
+    for (source, escaping, expected) in [
         ("a\n{% if %}", Escaping::Plain, "in its line 2"),
         ("{{ txet }}", Escaping::Plain, "names txet, but there is only alerts, group"),
         ("{\"text\": \"{{ text }}\"}", Escaping::Json, "no JSON"),
@@ -222,6 +222,6 @@ fn a_template_that_cannot_work_is_refused() {
         ),
     ] {
         let error = render(source, escaping).unwrap_err().to_string();
-        assert!(error.contains(words), "{source}: {error}");
+        assert!(error.contains(expected), "{source}: {error}");
     }
 }

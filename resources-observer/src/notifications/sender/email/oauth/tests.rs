@@ -41,7 +41,7 @@ async fn a_token_is_kept_until_it_is_about_to_expire_or_is_refused() {
 }
 
 #[tokio::test]
-async fn a_provider_that_takes_the_secret_only_as_a_login_gets_it_so() {
+async fn a_provider_that_needs_basic_authentication_gets_the_secret_that_way() {
     let oauth = client(|_, login, form| match login {
         "Basic YXBwOnMzYyUyQnJldA==" if !form.contains("client_secret") => {
             (200, r#"{"access_token": "t"}"#.to_owned())

@@ -29,7 +29,7 @@ impl Service for Discord {
         if priority.is_quiet() {
             body["flags"] = SUPPRESS_NOTIFICATIONS.into();
         }
-        Some(Request::json(waiting(url), &body))
+        Some(Request::json(with_wait_parameter(url), &body))
     }
 
     fn text(&self, notification: &Notification) -> String {
@@ -59,11 +59,11 @@ const SUPPRESS_NOTIFICATIONS: u32 = 1 << 12;
 
 /// Adds `wait=true` to `url`. Without it, Discord reports success even for a message that it does
 /// not save.
-fn waiting(url: &Url) -> Url {
-    let mut waiting = url.clone();
+fn with_wait_parameter(url: &Url) -> Url {
+    let mut with_wait_parameter = url.clone();
     let others = url.query_pairs().filter(|(name, _)| name != "wait");
-    waiting.query_pairs_mut().clear().extend_pairs(others).append_pair("wait", "true");
-    waiting
+    with_wait_parameter.query_pairs_mut().clear().extend_pairs(others).append_pair("wait", "true");
+    with_wait_parameter
 }
 
 #[cfg(test)]
