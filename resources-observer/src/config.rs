@@ -20,8 +20,8 @@ use crate::rules_file::{RulesFile, read_rules};
 ///
 /// It evaluates the rules against the analyses of every host, and publishes `<host>.alert` when an
 /// alert is raised and when it clears. It then notifies the configured channels, such as webhooks,
-/// e-mail and programs. Its state is stored in a file, so that a restart neither repeats nor loses an
-/// alert.
+/// e-mail and programs. Its state is stored in a file, so that a restart neither repeats nor loses
+/// an alert.
 #[derive(Debug, Parser)]
 #[command(version, after_help = service::EXIT_CODES)]
 #[command(common_flags(&["broker-url", "broker-url-file", "rules", "state", "dry-run", "check"]))]
@@ -29,12 +29,14 @@ use crate::rules_file::{RulesFile, read_rules};
 pub struct CommandLine {
     /// Validate the configuration, explain the rules and exit, without connecting to a broker.
     ///
-    /// The secrets and programs that the rules refer to are also checked. If resources-observer.service
-    /// is installed, its configuration is checked, unless a rules file is named.
+    /// The secrets and programs that the rules refer to are also checked. If
+    /// resources-observer.service is installed, its configuration is checked, unless a rules file
+    /// is named.
     #[arg(long)]
     pub check: bool,
 
-    /// The rules file to use if `--rules` is not set. It need not exist, and is loaded when it appears.
+    /// The rules file to use if `--rules` is not set. It need not exist, and is loaded when it
+    /// appears.
     #[arg(long, value_name = "FILE", env = "RESOURCES_DEFAULT_RULES", help_heading = "Alerts")]
     pub default_rules: Option<PathBuf>,
 

@@ -1,4 +1,4 @@
-//! Alerts and reactions in one service.
+//! Runs the alert engine and the notifier together as one service, and connects them.
 
 use futures_util::future::BoxFuture;
 use resources_core::bus::{Bus, BusConfig};
@@ -22,7 +22,8 @@ pub async fn run(settings: Settings, bus: Bus, stop: CancellationToken) -> Resul
     run_reloading(settings.into(), bus, stop).await
 }
 
-/// Like [`run`], with rules that may change meanwhile. Holds, alerts and waiting notifications stay.
+/// Like [`run`], with rules that may change meanwhile. A change keeps running hold times, active
+/// alerts and waiting notifications.
 ///
 /// # Errors
 /// As [`run`].
@@ -31,7 +32,8 @@ pub fn run_reloading(
     bus: Bus,
     stop: CancellationToken,
 ) -> BoxFuture<'static, Result<(), Failure>> {
-    // Boxed, so that the service is compiled here once, and not again in each crate that awaits it.
+    // The future is boxed, so that the service is compiled once here, and not again in each crate
+    // that awaits it.
     Box::pin(observe(settings, bus, stop))
 }
 

@@ -93,7 +93,6 @@ impl SimulatedObserver {
     }
 
     /// From where the notifier reads the stream of alerts.
-    #[must_use]
     pub fn start_of_alerts(&self) -> Start {
         self.notifier.start()
     }
@@ -119,7 +118,6 @@ impl SimulatedObserver {
     }
 
     /// Whether [`work`](Self::work) would do only routine work: commit, and send a heartbeat.
-    #[must_use]
     pub fn is_idle(&self, time: Time) -> bool {
         !self.evaluator.has_output()
             && self.publishing.is_empty()
@@ -127,7 +125,6 @@ impl SimulatedObserver {
     }
 
     /// Whether a heartbeat waits for [`work`](Self::work) or for the broker.
-    #[must_use]
     pub const fn is_heartbeat_due(&self) -> bool {
         self.notifier.is_heartbeat_due()
     }

@@ -27,7 +27,8 @@ const QUIET_TIME: Duration = Duration::from_secs(3);
 /// and in whole seconds.
 const LOOK_BACK_MARGIN: Duration = Duration::from_secs(30);
 
-/// A state of at most this age lacks only a few messages, so reading does not wait for [`QUIET_TIME`].
+/// A state of at most this age lacks only a few messages, so reading does not wait for
+/// [`QUIET_TIME`].
 const MAX_RECENT_AGE: Duration = Duration::from_secs(60);
 
 /// The alerts, removals and job reports of earlier observers that the stored state lacks.

@@ -231,7 +231,6 @@ fn leading_escape(text: &str) -> Option<(char, usize)> {
 
 /// For fuzzing: masks `response` as a channel would that has `setting` as its key, template and
 /// URL.
-#[must_use]
 pub fn mask_response(setting: &str, response: &str) -> String {
     let mut secrets = Secrets::default();
     secrets.add_escaped(setting);
