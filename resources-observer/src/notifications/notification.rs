@@ -115,7 +115,7 @@ impl Notification {
             group,
             truncated: not_listed(group, &alerts),
             traceparent: alerts.first().and_then(|first| first.traceparent.clone()),
-            dashboard_url: dashboard_url.map(|dashboard_url| link_to(dashboard_url, &alerts)),
+            dashboard_url: dashboard_url.map(|url| link_to(url, &alerts)),
             alerts,
             summary: None,
             test: false,
@@ -135,11 +135,7 @@ impl Notification {
     /// Marks the notification as a test. It links to the list of alerts, as its own alert is not
     /// real.
     pub(super) fn into_test(self, dashboard_url: Option<&Url>) -> Self {
-        Self {
-            test: true,
-            dashboard_url: dashboard_url.map(|dashboard_url| link_to(dashboard_url, &[])),
-            ..self
-        }
+        Self { test: true, dashboard_url: dashboard_url.map(|url| link_to(url, &[])), ..self }
     }
 
     pub(super) fn has_log_lines(&self) -> bool {
@@ -258,9 +254,8 @@ impl Notification {
 
     /// Updates the link, as another alert may lead by now.
     pub(super) fn with_link_updated(self, dashboard_url: Option<&Url>) -> Self {
-        let dashboard_url = dashboard_url
-            .filter(|_| !self.test)
-            .map(|dashboard_url| link_to(dashboard_url, &self.alerts));
+        let dashboard_url =
+            dashboard_url.filter(|_| !self.test).map(|url| link_to(url, &self.alerts));
         Self { dashboard_url: dashboard_url.or(self.dashboard_url), ..self }
     }
 

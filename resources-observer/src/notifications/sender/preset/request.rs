@@ -67,8 +67,7 @@ pub(super) struct RequestInput<'a> {
 
 /// The notification's lines, escaped by `escape`, and then its link, which is not escaped.
 pub(super) fn with_link(notification: &Notification, escape: impl Fn(&str) -> String) -> String {
-    let link =
-        notification.dashboard_url.as_ref().map(|dashboard_url| format!("\n{dashboard_url}"));
+    let link = notification.dashboard_url.as_ref().map(|url| format!("\n{url}"));
     escape(&notification.lines(true).join("\n")) + &link.unwrap_or_default()
 }
 

@@ -44,10 +44,7 @@ impl Service for PagerDuty {
                     "timestamp": timestamp(alert.since_ms).to_string(), "class": alert.kind,
                     "custom_details": alert,
                 });
-                body["links"] = dashboard_url
-                    .map(|dashboard_url| json!({"href": dashboard_url}))
-                    .into_iter()
-                    .collect();
+                body["links"] = dashboard_url.map(|url| json!({"href": url})).into_iter().collect();
             }
         }
         Some(Request::json(join_path(url, &["v2", "enqueue"]), &body))

@@ -40,9 +40,7 @@ impl Service for Pushover {
             // seconds.
             (body["retry"], body["expire"]) = (120.into(), 3_600.into());
         }
-        if let Some(dashboard_url) =
-            dashboard_url.filter(|dashboard_url| dashboard_url.len() <= 512)
-        {
+        if let Some(dashboard_url) = dashboard_url.filter(|url| url.len() <= 512) {
             body["url"] = dashboard_url.into();
         }
         Some(Request::json(join_path(url, &["1", "messages.json"]), &body))

@@ -54,7 +54,7 @@ fn card(title: &str, text: &str, outcome: Outcome, dashboard_url: Option<&str>) 
     let heading = json!({"type": "TextRun", "text": title, "weight": "Bolder", "color": color});
     let lines = text.lines().map(|line| json!({"type": "TextRun", "text": line}));
     let body: Vec<Value> = [heading].into_iter().chain(lines).map(block).collect();
-    let open = |dashboard_url| json!({"type": "Action.OpenUrl", "title": "Open the dashboard", "url": dashboard_url});
+    let open = |url| json!({"type": "Action.OpenUrl", "title": "Open the dashboard", "url": url});
     let actions: Vec<Value> = dashboard_url.map(open).into_iter().collect();
     json!({"type": "message", "attachments": [{
         "contentType": "application/vnd.microsoft.card.adaptive",
