@@ -1,7 +1,6 @@
 //! Keeps the text of an open alert current, and notifies when its problem gets worse.
 
-use std::hash::{DefaultHasher, Hash as _, Hasher as _};
-
+use resources_model::fingerprint;
 use serde::{Deserialize, Serialize};
 
 use super::rule::ConditionRule;
@@ -20,8 +19,9 @@ const VISIBLE: u64 = 10;
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub(super) struct Published {
-    /// A hash of its texts. Another version's hash only causes one more update.
-    texts: u64,
+    /// The fingerprint of the alert's note, item and log lines. `None` in a state that an earlier
+    /// version stored: its hash, `texts`, depended on the version of Rust and is ignored.
+    text_fingerprint: Option<u64>,
     severity: i64,
     /// The highest severity that has notified, unless the problem has since eased for long.
     notified: i64,
@@ -43,10 +43,10 @@ impl Published {
         reason = "a severity is at most that of an item, a u32"
     )]
     pub(super) fn new(subject: Subject<'_>) -> Self {
-        let mut hasher = DefaultHasher::new();
-        (subject.note, subject.item, subject.log_lines).hash(&mut hasher);
+        let texts = serde_json::to_vec(&(subject.note, subject.item, subject.log_lines));
+        let text_fingerprint = Some(fingerprint(&texts.unwrap_or_default()));
         let severity = (subject.severity * 100.0).round() as i64;
-        Self { texts: hasher.finish(), severity, notified: severity, ..Self::default() }
+        Self { text_fingerprint, severity, notified: severity, ..Self::default() }
     }
 
     /// Lowers `notified` when the problem has been better for long, so that a disk which was cleaned up
@@ -84,7 +84,7 @@ impl RaisedAlert {
     pub(super) fn resume(&mut self, rule: &ConditionRule<'_>, context: &mut Context<'_>) {
         let now = Published::new(rule.subject);
         if let Some(known) = &mut self.published {
-            (known.texts, known.severity) = (now.texts, now.severity);
+            (known.text_fingerprint, known.severity) = (now.text_fingerprint, now.severity);
             (known.worse_since_ms, known.eased_since_ms) = (Some(0), None);
             known.notified = known.notified.max(known.peak);
         }
@@ -107,13 +107,16 @@ impl RaisedAlert {
         context: &mut Context<'_>,
     ) {
         let now = Published::new(rule.subject);
-        let texts = if rule.subject.note.is_some() { 0 } else { now.texts };
-        let known = self.published.get_or_insert(Published { texts, ..now });
+        // An adopted alert may have been published with another note, so it gets one update.
+        let text_fingerprint = rule.subject.note.map_or(now.text_fingerprint, |_| Some(0));
+        let known = self.published.get_or_insert(Published { text_fingerprint, ..now });
+        // Without a stored fingerprint the texts count as unchanged, so an upgrade sends no update.
+        known.text_fingerprint = known.text_fingerprint.or(now.text_fingerprint);
         known.ease(now.severity, at_ms, rule);
         let since_ms = known.worse_since_ms.map_or(at_ms, |since_ms| since_ms.min(at_ms));
         known.worse_since_ms = (now.severity >= known.notified + STEP).then_some(since_ms);
-        let has_changed =
-            known.texts != now.texts || known.severity.abs_diff(now.severity) >= VISIBLE;
+        let has_changed = known.text_fingerprint != now.text_fingerprint
+            || known.severity.abs_diff(now.severity) >= VISIBLE;
         let has_lasted = at_ms - since_ms >= known.hold_ms(now.severity, rule);
         if may_notify && known.worse_since_ms.is_some() && has_lasted {
             let (peak, worsenings) = (known.peak, known.worsenings.saturating_add(1));
@@ -123,8 +126,54 @@ impl RaisedAlert {
             self.episodes.stands_out |= rule.is_urgent();
             self.notify(true, rule.subject, context);
         } else if has_changed && known.take_update(context.now_ms) {
-            (known.texts, known.severity) = (now.texts, now.severity);
+            (known.text_fingerprint, known.severity) = (now.text_fingerprint, now.severity);
             self.update(rule.subject, context);
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use resources_model::contract::{AlertKind, AlertMessage};
+    use serde_json::json;
+
+    use super::*;
+    use crate::HostRules;
+    use crate::alert_slot::AlertSlot;
+
+    const START_MS: u64 = 1_800_000_000_000;
+
+    /// The messages about a problem that has this `note` after so many `seconds`.
+    fn fail(slot: &mut AlertSlot, note: &str, seconds: u64) -> Vec<AlertMessage> {
+        let (host, rules) = ("web".parse().unwrap(), HostRules::default());
+        let (now_ms, mut alerts) = (START_MS + seconds * 1_000, Vec::new());
+        let rule = ConditionRule {
+            subject: Subject { note: Some(note), ..Subject::of("container:db") },
+            ..ConditionRule::at_once(AlertKind::Failed, &rules)
+        };
+        let context = &mut Context { host: &host, now_ms, alerts: &mut alerts };
+        slot.fail(now_ms, seconds * 1_000, &rule, context);
+        alerts
+    }
+
+    #[test]
+    fn a_state_with_the_hash_of_an_earlier_version_causes_no_message() {
+        let mut slot = AlertSlot::default();
+        assert_eq!(fail(&mut slot, "exited with 1", 0).len(), 1);
+        let mut stored = json!(slot);
+        let published = stored["published"].as_object_mut().unwrap();
+        published.remove("text_fingerprint").unwrap();
+        published.insert("texts".into(), 0x9e37_79b9_7f4a_7c15_u64.into());
+
+        let mut slot: AlertSlot = serde_json::from_value(stored).unwrap();
+        assert_eq!(fail(&mut slot, "exited with 1", 1), []);
+        let changed = fail(&mut slot, "exited with 2", 2);
+        assert!(matches!(&*changed, [message] if message.is_update), "{changed:?}");
+    }
+
+    #[test]
+    fn the_stored_fingerprint_does_not_depend_on_the_compiler() {
+        let published = Published::new(Subject { note: Some("down"), ..Subject::default() });
+        assert_eq!(published.text_fingerprint, Some(fingerprint(br#"["down",null,null]"#)));
     }
 }
