@@ -3,13 +3,17 @@
 //! It serves alert thresholds and levels alike. The dashboard shows these answers and computes none.
 
 mod edits;
+mod index;
 mod settings;
 mod types;
+
+use std::collections::HashSet;
 
 use resources_model::metric::MetricName;
 use resources_service::editing::{Part, Refusal};
 use serde_json::{Value, json};
 
+use self::index::Index;
 use self::settings::{Setting, decides};
 pub use self::types::{SettingSource, Threshold, ThresholdDetail, ThresholdTarget, Values};
 use crate::Rules;
@@ -45,6 +49,7 @@ pub struct Resolver<'a> {
     hosts: &'a Hosts,
     /// In the order in which they apply.
     settings: Vec<Setting>,
+    index: Index,
 }
 
 impl<'a> Resolver<'a> {
@@ -53,7 +58,7 @@ impl<'a> Resolver<'a> {
             Part::Levels => settings::of_levels(&tables.own, &tables.page)?.1,
             _ => settings::of_rules(&tables.own, &tables.page)?.1,
         };
-        Ok(Self { part, tables, hosts, settings })
+        Ok(Self { part, tables, hosts, index: Index::new(&settings), settings })
     }
 
     /// That of each target with an entry: by scope, and the most usual metrics first.
@@ -76,7 +81,9 @@ impl<'a> Resolver<'a> {
             it.target.scope.includes(&target.scope, self.hosts)
                 && covers(it.entry.selector.as_ref(), &target.metric)
         };
-        for setting in self.settings.iter().filter(applies) {
+        for setting in
+            self.candidates(target).into_iter().map(|(_, setting)| setting).filter(applies)
+        {
             let mut own = setting.values.clone();
             if setting.entry.limit.is_some() {
                 let fits = family.is_none_or(|it| setting.entry.limit_in(it.unit).is_some());
@@ -135,22 +142,29 @@ impl<'a> Resolver<'a> {
         })
     }
 
+    /// The effective threshold of each distinct target among `settings`, in their order.
     fn each_once<'s>(&self, settings: impl Iterator<Item = &'s Setting>) -> Vec<Threshold> {
-        let mut all: Vec<Threshold> = Vec::new();
-        for Setting { target, .. } in settings {
-            if all.iter().all(|known| known.target != *target) {
-                all.push(self.effective(target));
-            }
-        }
-        all
+        // A scope cannot be hashed, but equal scopes have equal JSON.
+        let mut seen = HashSet::new();
+        settings
+            .filter(|setting| seen.insert(json!(setting.target).to_string()))
+            .map(|setting| self.effective(&setting.target))
+            .collect()
+    }
+
+    /// The settings that may apply to `target`, with their positions, in the order in which they
+    /// apply.
+    fn candidates(&self, target: &ThresholdTarget) -> Vec<(usize, &Setting)> {
+        let positions = self.index.candidates(target);
+        positions.into_iter().map(|position| (position, &self.settings[position])).collect()
     }
 
     /// The dashboard's entry for exactly `target`, with its position.
     fn page_entry(&self, target: &ThresholdTarget) -> Option<(usize, &Setting)> {
-        self.settings
-            .iter()
-            .enumerate()
-            .rfind(|(_, it)| it.of_page.is_some() && !it.entry.is_inherited && it.target == *target)
+        let is_exact = |setting: &Setting| {
+            setting.of_page.is_some() && !setting.entry.is_inherited && setting.target == *target
+        };
+        self.candidates(target).into_iter().rfind(|(_, setting)| is_exact(setting))
     }
 
     fn with_entry(&self, target: &ThresholdTarget, values: Value) -> Result<Self, Refusal> {

@@ -63,6 +63,22 @@ fn a_detail_names_what_is_inherited_and_what_still_wins() {
 }
 
 #[test]
+fn resolving_one_target_reads_no_override_of_another_host_or_metric() {
+    let hosts = hosts();
+    let target = target("disk:/d0", Scope::Host { host: "h0".parse().unwrap() });
+    let [few, many] = [1, 200].map(|count| {
+        let overrides = (0..count).map(|number| {
+            format!("host.h{number}.disk.raise = 70\ndefault.disks.'/d{number}'.raise = 60\n")
+        });
+        let tables = tables(&overrides.collect::<String>(), "");
+        let resolver = Resolver::new(Part::Rules, tables, &hosts).unwrap();
+        assert_eq!(resolver.effective(&target).values["raise"], 70);
+        (resolver.candidates(&target).len(), resolver.all().len() - 2 * count)
+    });
+    assert_eq!(few, many);
+}
+
+#[test]
 fn a_group_gets_only_the_changed_keys_and_goes_with_its_last_entry() {
     let scope = json!({"kind": "group", "hosts": [], "labels": {"role": "db"}});
     let (target, hosts) = (target("cpu", serde_json::from_value(scope).unwrap()), hosts());
