@@ -226,14 +226,32 @@ impl EventRule {
         next_ms.unwrap_or(MAX_TIME_MS).max(after_ms)
     }
 
-    /// A text that changes with the schedule or its grace; `None` without a schedule.
-    pub fn schedule(&self) -> Option<String> {
-        let has_schedule = !matches!(self.when, When::Every(_));
-        has_schedule.then(|| format!("{} {}", self.times(), self.grace_ms()))
+    /// Whether the event is expected at fixed times, rather than a period after the last one.
+    pub const fn has_schedule(&self) -> bool {
+        !matches!(self.when, When::Every(_))
+    }
+
+    /// Identifies the period or the schedule. The observer stores this key to notice a changed
+    /// rule, so its format must stay as it is.
+    pub fn timing_key(&self) -> String {
+        let zone = self.zone().map_or("UTC", |zone| &zone.name);
+        match &self.when {
+            When::Every(every_ms) => format!("every={every_ms}"),
+            When::At(schedule) => format!("{};zone={zone}", schedule.key()),
+            When::Cron(cron, _) => format!("cron={};zone={zone}", cron.text),
+        }
+    }
+
+    /// Earlier versions stored the description of the times as the key. If `stored`
+    /// begins with this rule's description, replaces it with the [`timing_key`](Self::timing_key).
+    pub fn upgrade_timing_key(&self, stored: &mut String) {
+        if let Some(rest) = stored.strip_prefix(&self.times()) {
+            *stored = self.timing_key() + rest;
+        }
     }
 
     /// The period or the schedule in words.
-    pub fn times(&self) -> String {
+    fn times(&self) -> String {
         match &self.when {
             When::Every(every_ms) => format!("every {}", time(*every_ms)),
             When::At(schedule) => schedule.to_string(),
@@ -281,6 +299,20 @@ struct Schedule {
 }
 
 impl Schedule {
+    /// The times and days for [`EventRule::timing_key`], such as `at=10800000;days=w1111100`.
+    fn key(&self) -> String {
+        let days_key = |days: &calendar::Days| match *days {
+            calendar::Days::OfWeek(days) => {
+                format!("w{}", days.map(|is_named| if is_named { "1" } else { "0" }).concat())
+            }
+            calendar::Days::OfMonth(day) => format!("m{day}"),
+            _ => String::new(),
+        };
+        let times: Vec<String> = self.times_ms.iter().map(u64::to_string).collect();
+        let days: Vec<String> = self.days.iter().map(days_key).collect();
+        format!("at={};days={}", times.join(","), days.join(","))
+    }
+
     fn next_after(&self, after_ms: u64) -> Option<u64> {
         let zone = self.zone.clone().unwrap_or_default();
         let next = |days: &calendar::Days, time_ms: &u64| {

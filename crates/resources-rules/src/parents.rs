@@ -17,8 +17,8 @@ const FORMS: &str = "depends_on is { host = \"NAME\" }, { check = \"NAME\" }, \
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Parent {
     pub kind: ParentKind,
-    /// Such as `the host gw`. Equal parents have equal names.
-    pub name: Box<str>,
+    /// Identifies the parent in the observer's stored state. Equal parents have equal keys.
+    pub key: Box<str>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -27,6 +27,20 @@ pub enum ParentKind {
     Check(Box<str>),
     /// Down when all hosts with these labels are.
     Labels(Labels),
+}
+
+impl ParentKind {
+    /// Stored states contain this text, so it must stay as it is. Messages use `Display`.
+    fn key(&self) -> String {
+        match self {
+            Self::Host(host) => format!("the host {host}"),
+            Self::Check(check) => format!("the check {check}"),
+            Self::Labels(labels) => {
+                let labels: Vec<_> = labels.iter().map(Labels::written).collect();
+                format!("every host with {}", labels.join(" and "))
+            }
+        }
+    }
 }
 
 /// Each of them alone explains a failure of the dependent.
@@ -72,7 +86,7 @@ impl TryFrom<&Value> for Parent {
             }
             _ => return Err(FORMS.to_owned()),
         };
-        Ok(Self { name: kind.to_string().into(), kind })
+        Ok(Self { key: kind.key().into(), kind })
     }
 }
 
@@ -91,9 +105,9 @@ impl Parents {
     }
 
     pub(super) fn line(&self) -> Option<RuleText> {
-        let names: Vec<&str> = self.0.iter().map(|parent| &*parent.name).collect();
+        let names: Vec<String> = self.0.iter().map(|parent| parent.kind.to_string()).collect();
         let all = match names.split_last()? {
-            (only, []) => (*only).to_owned(),
+            (only, []) => only.clone(),
             (last, others) => format!("{} or {last}", others.join(", ")),
         };
         Some(RuleText::new("depends_on", format!("no alert that it is down while {all} is down")))
@@ -108,7 +122,7 @@ impl Rules {
         let of_checks = self.file.checks.0.iter().map(|(_, table)| &table.depends_on);
         let named = of_hosts.chain(of_checks).flatten();
         let mut parents: Vec<Parent> = named.flat_map(|it| it.0.iter().cloned()).collect();
-        parents.sort_by(|one, other| one.name.cmp(&other.name));
+        parents.sort_by(|one, other| one.key.cmp(&other.key));
         parents.dedup();
         parents
     }

@@ -47,6 +47,13 @@ fn the_rules_of_checks_are_explained() {
 }
 
 #[test]
+fn parents_keep_the_keys_that_stored_states_have() {
+    let parents = Rules::parse("r.toml", RULES).unwrap().parents();
+    let keys: Vec<&str> = parents.iter().map(|parent| &*parent.key).collect();
+    assert_eq!(keys, ["every host with role=gateway", "the check uplink", "the host gw"]);
+}
+
+#[test]
 fn a_mistake_has_its_line_and_a_remedy() {
     for (text, remedy) in [
         ("[check.a]\nurl = 'https://u:hunter22@localhost'", "belongs in the checks file"),

@@ -42,6 +42,22 @@ fn a_later_table_replaces_the_period_or_the_whole_schedule() {
 }
 
 #[test]
+fn a_stored_description_of_the_same_times_becomes_their_key() {
+    for (keys, stored, expected) in [
+        ("every = '2h'", "every 2 h", "every=7200000"),
+        ("every = '3h'", "every 2 h", "every 2 h"),
+        ("cron = '0 3 * * *'", "at 0 3 * * * (UTC) 60000", "cron=0 3 * * *;zone=UTC 60000"),
+        ("at = '3am'\ndays = 'sat'", "on sat at 03:00 (UTC)", "at=10800000;days=w0000010;zone=UTC"),
+    ] {
+        let rules = Rules::parse("r.toml", &format!("[default.events.done]\n{keys}")).unwrap();
+        let rules = rules.for_host(&"db".parse().unwrap(), &Labels::default());
+        let mut stored = stored.to_owned();
+        rules.events["done"].upgrade_timing_key(&mut stored);
+        assert_eq!(stored, expected);
+    }
+}
+
+#[test]
 fn a_wrong_schedule_is_refused_with_its_line_and_a_remedy() {
     for (keys, line, words) in [
         ("at = '03:00'\nevery = '1h'", 2, "both `at` and `every`"),

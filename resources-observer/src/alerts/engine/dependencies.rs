@@ -40,7 +40,7 @@ impl Dependencies {
     pub(super) fn relabel(&mut self, host: &HostName, labels: &Labels) {
         for parent in &self.parents {
             let ParentKind::Labels(wanted) = &parent.kind else { continue };
-            let members = self.members.entry(parent.name.clone()).or_default();
+            let members = self.members.entry(parent.key.clone()).or_default();
             if wanted.iter().all(|(name, value)| labels.get(name) == Some(value)) {
                 members.insert(host.clone());
             } else {
@@ -64,7 +64,7 @@ impl Engine {
         }
         let outage_of = |parent: &Parent| {
             let mut walk = Walk::new(self, now_ms);
-            let last = self.fleet.outages.get(&parent.name).copied();
+            let last = self.fleet.outages.get(&parent.key).copied();
             let earlier_end_ms = last.map_or(0, |it| it.ended_ms.unwrap_or(it.earlier_end_ms));
             let lasting = |lacks_alert| Outage {
                 alerted_ms: now_ms,
@@ -87,7 +87,7 @@ impl Engine {
                 }
                 last => last.filter(|it| now_ms.saturating_sub(it.alerted_ms) < DAY_MS)?,
             };
-            Some((parent.name.clone(), outage))
+            Some((parent.key.clone(), outage))
         };
         self.fleet.outages = self.dependencies.parents.iter().filter_map(outage_of).collect();
     }
@@ -98,7 +98,7 @@ impl Engine {
         let mut walk = Walk::new(self, now_ms);
         let mut back_ms = 0;
         for parent in walk.parents_of(node) {
-            if let Some(outage) = self.fleet.outages.get(&parent.name) {
+            if let Some(outage) = self.fleet.outages.get(&parent.key) {
                 let holds_nothing = outage.lacks_alert && walk.is_failing(parent);
                 back_ms = back_ms.max(if holds_nothing {
                     outage.earlier_end_ms
@@ -138,8 +138,8 @@ impl Engine {
         }
         let walk = Walk::new(self, now_ms);
         let unknown = parents.iter().filter(|parent| walk.members(parent).is_empty());
-        let warnings = unknown.map(|Parent { name, .. }| {
-            format!("depends_on names {name}, but none such sends, so it holds back no alert; correct the name")
+        let warnings = unknown.map(|Parent { kind, .. }| {
+            format!("depends_on names {kind}, but none such sends, so it holds back no alert; correct the name")
         });
         let warnings = warnings.collect();
         self.dependencies.has_warned = true;

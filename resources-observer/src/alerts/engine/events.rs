@@ -46,7 +46,9 @@ struct Awaited {
 /// raises no alert about the past.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 struct Followed {
-    text: String,
+    /// The timing key of the rule, followed by its grace time.
+    #[serde(rename = "text")]
+    key: String,
     since_ms: u64,
 }
 
@@ -57,8 +59,11 @@ impl Awaited {
 
     /// Takes the schedule of `rule`. Returns whether it is another one than before.
     fn follow(&mut self, rule: &EventRule, context: &mut Context<'_>) -> bool {
-        let text = rule.schedule();
-        if text.as_ref() == self.schedule.as_ref().map(|schedule| &schedule.text) {
+        if let Some(stored) = &mut self.schedule {
+            rule.upgrade_timing_key(&mut stored.key);
+        }
+        let key = rule.has_schedule().then(|| format!("{} {}", rule.timing_key(), rule.grace_ms()));
+        if key.as_ref() == self.schedule.as_ref().map(|schedule| &schedule.key) {
             return false;
         }
         // A missing event stays missing if the new schedule misses it, too.
@@ -67,11 +72,11 @@ impl Awaited {
             (true, None) => self.last_ms,
             (false, _) => context.now_ms,
         };
-        if text.is_none() && !self.missing.is_raised() {
+        if key.is_none() && !self.missing.is_raised() {
             // The schedule may have had days off, which the period must not count.
             self.last_ms = context.now_ms;
         }
-        self.schedule = text.map(|text| Box::new(Followed { text, since_ms }));
+        self.schedule = key.map(|key| Box::new(Followed { key, since_ms }));
         if context.now_ms < rule.due_ms(self.last_ms, since_ms) {
             self.missing.clear(Subject::of(&self.resource), EndReason::RuleRemoved, context);
         }

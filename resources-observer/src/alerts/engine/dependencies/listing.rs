@@ -33,7 +33,7 @@ impl Engine {
             let mut next: Vec<&str> = Vec::new();
             for parent in self.dependencies.parents.iter().filter(|_| !subjects.is_empty()) {
                 if has_subject(&walk, parent) && walk.is_down(parent) {
-                    next.push(&parent.name);
+                    next.push(&parent.key);
                 }
             }
             if next.is_empty() {
@@ -69,7 +69,7 @@ impl Engine {
         let mut dependents = Dependents::new();
         for node in hosts.map(|(name, _)| Node::Host(name)).chain(checks) {
             for parent in walk.parents_of(node) {
-                dependents.entry(&parent.name).or_default().push(node);
+                dependents.entry(&parent.key).or_default().push(node);
             }
         }
         dependents
@@ -87,12 +87,12 @@ impl Engine {
         while !next.is_empty() {
             found.extend(next.iter().filter_map(|name| dependents.get(name)).flatten().copied());
             visited.append(&mut next.drain(..).collect());
-            for parent in self.dependencies.parents.iter().filter(|it| !visited.contains(&*it.name))
+            for parent in self.dependencies.parents.iter().filter(|it| !visited.contains(&*it.key))
             {
                 let members = walk.members(parent);
                 let is_found = |node: &Node<'a>| found.contains(node) || subjects.contains(node);
                 if !members.is_empty() && members.iter().all(is_found) {
-                    next.push(&parent.name);
+                    next.push(&parent.key);
                 }
             }
         }

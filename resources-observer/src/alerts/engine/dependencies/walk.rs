@@ -29,7 +29,7 @@ impl<'a> Walk<'a> {
             }
             ParentKind::Host(name) => vec![name],
             ParentKind::Labels(_) => {
-                dependencies.members.get(&parent.name).into_iter().flatten().collect()
+                dependencies.members.get(&parent.key).into_iter().flatten().collect()
             }
         };
         let is_known = |name: &&_| hosts.get(*name).is_some_and(|host| host.has_tracker());
@@ -47,7 +47,7 @@ impl<'a> Walk<'a> {
             (ParentKind::Host(name), Node::Host(own)) => name == own,
             (ParentKind::Check(name), Node::Check(own)) => **name == *own,
             (ParentKind::Labels(_), Node::Host(own)) => {
-                dependencies.members.get(&parent.name).is_some_and(|all| all.contains(own))
+                dependencies.members.get(&parent.key).is_some_and(|all| all.contains(own))
             }
             _ => false,
         };
@@ -80,10 +80,10 @@ impl<'a> Walk<'a> {
 
     /// Whether a raised alert says that all of `parent` is down: its own, or one that holds its own back.
     pub(super) fn is_down(&mut self, parent: &'a Parent) -> bool {
-        if let Some(known) = self.down.get(&*parent.name) {
+        if let Some(known) = self.down.get(&*parent.key) {
             return *known;
         }
-        self.down.insert(&parent.name, false);
+        self.down.insert(&parent.key, false);
         let members = self.members(parent);
         let is_down = !members.is_empty()
             && members.into_iter().all(|node| {
@@ -91,13 +91,13 @@ impl<'a> Walk<'a> {
                     || self.fails(node)
                         && self.parents_of(node).into_iter().any(|it| self.is_down(it))
             });
-        self.down.insert(&parent.name, is_down);
+        self.down.insert(&parent.key, is_down);
         is_down
     }
 
     /// Whether `parent` was not seen working after `failed_ms`, and may yet turn out to be down.
     pub(super) fn is_awaited(&mut self, parent: &'a Parent, failed_ms: u64) -> bool {
-        if !self.awaited.insert(&parent.name) {
+        if !self.awaited.insert(&parent.key) {
             return false;
         }
         let Engine { hosts, checks, fleet, .. } = self.engine;

@@ -79,7 +79,7 @@ const NOT_RECEIVED: &str = "the hub could not receive pings when the last run wa
 /// next ping may come as early as the last one did after `before_ms`.
 fn window_after(ended_ms: u64, before_ms: Option<u64>, rule: &EventRule) -> Window {
     let mut window = rule.window_after(ended_ms);
-    if rule.schedule().is_none() {
+    if !rule.has_schedule() {
         let gap_ms = before_ms.map_or(0, |before_ms| ended_ms.saturating_sub(before_ms));
         window.opens_ms = window.opens_ms.min(ended_ms + gap_ms.saturating_sub(rule.grace_ms()));
     }
@@ -140,7 +140,10 @@ impl Job {
             self.schedule = None;
             return true;
         }
-        let before = self.schedule.replace(rule.runs.times());
+        if let Some(stored) = &mut self.schedule {
+            rule.runs.upgrade_timing_key(stored);
+        }
+        let before = self.schedule.replace(rule.runs.timing_key());
         if before == self.schedule {
             return false;
         }

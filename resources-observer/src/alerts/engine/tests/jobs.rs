@@ -252,6 +252,18 @@ fn a_longer_period_a_pause_or_a_removal_ends_the_alert_without_a_recovery() {
 }
 
 #[test]
+fn a_job_whose_schedule_an_earlier_version_stored_is_late_on_time() {
+    let mut hub = Hub::new(EVERY);
+    hub.until(110);
+    let mut stored = serde_json::json!(hub.engine.jobs.to_store().next().unwrap().1);
+    stored["schedule"] = "every 100 s".into();
+    hub.engine.jobs.restore([("a".into(), serde_json::from_value(stored).unwrap())].into());
+    hub.reload(rules(EVERY));
+    hub.until(125);
+    assert_eq!(hub.told(), [LATE]);
+}
+
+#[test]
 fn an_observer_that_lost_its_state_clears_the_alert_of_a_job() {
     let mut hub = Hub::new(EVERY);
     hub.ping(Signal::Failure(None), "", "");
