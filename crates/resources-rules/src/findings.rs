@@ -2,11 +2,12 @@
 
 use std::collections::BTreeMap;
 
+use resources_model::contract::{List, RuleText};
 use resources_model::metric::{Metric, MetricName};
 
 use super::effective::HostRules;
 use super::entry::Entry;
-use crate::defaults::{FORGET_AFTER_MS, MAX_REPORTED_METRICS};
+use crate::defaults::{FORGET_AFTER_MS, MAX_PROBLEMS, MAX_REPORTED_METRICS};
 
 /// Longer names are not reported, so that a report has room in a message.
 const MAX_NAME_BYTES: usize = 200;
@@ -113,6 +114,28 @@ impl Findings {
         entry.is_surveyed
             && !self.matched.contains_key(&entry.key)
             && self.awaited.as_ref().is_some_and(|kinds| !kinds.iter().any(|kind| may_come(kind)))
+    }
+
+    /// What it means that a host [is crowded](Self::is_crowded).
+    pub fn crowded() -> String {
+        format!(
+            "only {MAX_PROBLEMS} problems and {} lists of a host are followed, and further ones raise no \
+             alert; turn off the rules or lists that are not needed",
+            List::MOST
+        )
+    }
+
+    /// A line for each limit of the observer that the host has reached.
+    pub(super) fn lines(&self) -> impl Iterator<Item = RuleText> {
+        let crowded = self.is_crowded.then(|| RuleText::new("too many", Self::crowded()));
+        let undrawn = (self.metrics.len() >= MAX_REPORTED_METRICS).then(|| {
+            let text = format!(
+                "only {MAX_REPORTED_METRICS} metrics that match a pattern are listed and have \
+                 their threshold drawn; all are evaluated"
+            );
+            RuleText::new("patterns", text)
+        });
+        crowded.into_iter().chain(undrawn)
     }
 }
 

@@ -14,7 +14,7 @@ mod effective;
 mod entry;
 mod event;
 mod explain;
-mod explain_limits;
+
 mod file;
 mod findings;
 mod job;
@@ -39,7 +39,7 @@ mod words;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use resources_model::contract::{DisplayName, HostName, Labels};
+use resources_model::contract::{DisplayName, HostName, Labels, RuleText};
 
 pub use resources_service::settings_file::SettingsFileError as RulesError;
 use resources_service::settings_file::{self, Mistake};
@@ -92,6 +92,25 @@ impl Rules {
             groups.push(HostGroup::new(hosts.as_ref(), labels));
         }
         Ok(Self { file: Arc::new(file), groups })
+    }
+
+    /// Describes the rules that apply without a file. The name of each line is the rule's key in the
+    /// file.
+    #[must_use]
+    pub fn defaults() -> Vec<RuleText> {
+        explain::default_rules()
+    }
+
+    /// Describes the rules of a host that no table names, and how each group and host differs.
+    #[must_use]
+    pub fn explain(&self) -> String {
+        explain::whole_file(self)
+    }
+
+    /// Describes the rules of one host with these labels, and names the tables they come from.
+    #[must_use]
+    pub fn explain_host(&self, host: &HostName, labels: &Labels) -> String {
+        explain::one_host(self, host, labels)
     }
 
     /// The rules of one host with these labels.

@@ -1,0 +1,194 @@
+//! Describes the rules of one host, with one line for each rule.
+
+use resources_model::contract::{AlertKind, AlertMessage, RuleText};
+
+use super::{Line, thresholds};
+use crate::defaults::STATES;
+use crate::effective::HostRules;
+use crate::entry::key_of;
+use crate::findings::Findings;
+use crate::words::{held, repeated, time};
+
+impl HostRules {
+    /// One line for each rule, with remarks from the `findings` on one host.
+    pub fn lines(&self, findings: &Findings) -> Vec<RuleText> {
+        let name = self.display_name.iter();
+        let mut lines: Vec<_> =
+            name.map(|name| RuleText::new(RuleText::DISPLAY_NAME, name.as_str())).collect();
+        if self.paused {
+            lines.push(RuleText::new("paused", "no alert is raised until the host is resumed"));
+            return lines;
+        }
+        lines.extend(alert_lines(self, findings).into_iter().map(|line| line.rule));
+        lines.extend(self.depends_on.line());
+        lines.extend(self.dismissed.keys().map(|item| RuleText::new(RuleText::DISMISSED, &**item)));
+        if !self.quiet.is_empty() {
+            let hours: Vec<String> = self.quiet.iter().map(ToString::to_string).collect();
+            lines.push(RuleText::new("quiet", format!("no alert is raised {}", hours.join(", "))));
+        }
+        lines.extend(findings.lines());
+        lines
+    }
+
+    /// An alert of each rule that is on: a name for it, its kind and its resource.
+    pub fn examples(&self) -> Vec<(String, AlertKind, Option<String>)> {
+        use AlertKind::{
+            Clock, Failed, Filling, Flapping, Missing, Restarted, Silent, Stopped, Unusual,
+        };
+        if self.paused {
+            return Vec::new();
+        }
+        let expected_offline = self.expected_offline;
+        let unusual = self.unusual.metrics.first().map_or("", |name| name);
+        let fixed = [
+            ("filling", Filling, "disk:/", self.filling.enabled),
+            ("unusual", Unusual, unusual, self.unusual.enabled),
+            (
+                "services",
+                Failed,
+                "service:example.service",
+                thresholds::has_rule_for_services(self),
+            ),
+            ("states", Failed, "container:example", self.of_item("*", "*").is_some()),
+            ("lists", Failed, "list:example", thresholds::has_rule_for_lists(self)),
+            ("flapping", Flapping, "cpu", self.flapping.enabled),
+            ("silent", Silent, "", self.silent.enabled && !expected_offline),
+            ("stopped", Stopped, "", self.stopped.enabled && !expected_offline),
+            ("restarted", Restarted, "", self.restarted.enabled),
+            ("clock", Clock, "", self.clock.enabled),
+            ("name", Failed, AlertMessage::SHARED_NAME, self.shared_name.enabled),
+            ("cut_off", Failed, AlertMessage::CUT_OFF, self.cut_off.enabled),
+        ];
+        let fixed =
+            fixed.into_iter().filter(|(.., is_on)| *is_on).map(|(name, kind, resource, _)| {
+                (name.to_owned(), kind, (!resource.is_empty()).then(|| resource.to_owned()))
+            });
+        let events = (self.events.keys())
+            .map(|name| (format!("event {name}"), Missing, Some(format!("event:{name}"))));
+        let mut examples = thresholds::metric_examples(self);
+        // Their notifications differ from those of other states.
+        let urgent =
+            STATES.iter().filter(|it| it.is_urgent && self.of_item(it.kind, "*").is_some());
+        let urgent = urgent.map(|it| {
+            (format!("state {}", it.pattern()), Failed, Some(format!("{}:example", it.kind)))
+        });
+        examples.extend(fixed.chain(urgent).chain(events));
+        examples
+    }
+}
+
+/// The lines of the rules that raise alerts.
+pub(super) fn alert_lines(rules: &HostRules, findings: &Findings) -> Vec<Line> {
+    let mut lines = thresholds::metric_lines(rules, findings);
+    lines.extend(trend_lines(rules));
+    lines.extend(thresholds::state_lines(rules, findings));
+    lines.extend(thresholds::list_lines(rules, findings));
+    lines.extend(event_lines(rules));
+    lines.extend(presence_lines(rules));
+    lines.push(cut_off_line(rules));
+    lines
+}
+
+fn trend_lines(rules: &HostRules) -> [Line; 2] {
+    let HostRules { filling, unusual, .. } = rules;
+    let filling_text = format!(
+        "raised when a disk from {}% on would be full within {}, {}{}",
+        filling.above_percentage,
+        time(filling.within_ms),
+        held(filling.hold_ms),
+        repeated(filling.repeat_ms)
+    );
+    let unusual_text = format!(
+        "raised when {} leaves the range of the last four weeks {}{}",
+        unusual.metrics.join(" or "),
+        held(unusual.hold_ms),
+        repeated(unusual.repeat_ms)
+    );
+    [
+        switchable("filling", filling.enabled, filling_text),
+        switchable("unusual", unusual.enabled, unusual_text),
+    ]
+}
+
+fn event_lines(rules: &HostRules) -> impl Iterator<Item = Line> {
+    rules.events.iter().map(|(name, rule)| {
+        Line::titled(&key_of("events", name), format!("event {name}"), rule.explain())
+    })
+}
+
+fn cut_off_line(rules: &HostRules) -> Line {
+    let rule = &rules.cut_off;
+    let text = format!(
+        "raised when it loses its network connection, or alone fails all of its checks, {}{}",
+        held(rule.hold_ms),
+        repeated(rule.repeat_ms)
+    );
+    switchable("cut_off", rule.enabled, text)
+}
+
+fn presence_lines(rules: &HostRules) -> [Line; 6] {
+    let HostRules { flapping, silent, stopped, restarted, clock, shared_name, .. } = rules;
+    let recurring = match flapping.memory_ms {
+        0 => String::new(),
+        memory_ms => format!(
+            "; so are all episodes from the third on, while they are less than {} apart",
+            time(memory_ms)
+        ),
+    };
+    let flapping_text = if flapping.enabled {
+        format!(
+            "{} changes within {} are one alert, until there is none for {}{recurring}",
+            flapping.changes,
+            time(flapping.window_ms),
+            time(flapping.calm_ms)
+        )
+    } else {
+        "every change is an alert".to_owned()
+    };
+    let absent = |name, enabled, alert: String| {
+        let expected = "no alert: it is expected to be off at times";
+        switchable(name, enabled, if rules.expected_offline { expected.into() } else { alert })
+    };
+    let offline_text = format!(
+        "raised after {} intervals without a sample, and at least {}, cleared by samples {}{}",
+        silent.intervals,
+        time(silent.at_least_ms),
+        held(silent.clear_hold_ms),
+        repeated(silent.repeat_ms)
+    );
+    let stopped_text = format!(
+        "raised when its tracker was stopped and is not back within {}{}",
+        time(stopped.hold_ms),
+        repeated(stopped.repeat_ms)
+    );
+    let restarted_text = format!(
+        "raised when the host or its tracker restarted, cleared after {}",
+        time(restarted.clear_after_ms)
+    );
+    let clock_text = format!(
+        "raised when its clock is off by more than {} for {}, cleared after {}{}",
+        time(clock.tolerance_ms),
+        time(clock.hold_ms),
+        time(clock.clear_hold_ms),
+        repeated(clock.repeat_ms)
+    );
+    let shared_name_text =
+        format!("raised when several hosts send under its name{}", repeated(shared_name.repeat_ms));
+    [
+        Line::new("flapping", flapping_text),
+        absent("silent", silent.enabled, offline_text),
+        absent("stopped", stopped.enabled, stopped_text),
+        switchable("restarted", restarted.enabled, restarted_text),
+        switchable("clock", clock.enabled, clock_text),
+        Line::titled("shared_name", "name", if_enabled(shared_name.enabled, shared_name_text)),
+    ]
+}
+
+/// The line of a rule that can be turned off.
+fn switchable(key: &str, enabled: bool, text: String) -> Line {
+    Line::new(key, if_enabled(enabled, text))
+}
+
+fn if_enabled(enabled: bool, text: String) -> String {
+    if enabled { text } else { "no alert".to_owned() }
+}
