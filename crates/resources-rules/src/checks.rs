@@ -11,7 +11,6 @@ use resources_service::settings_file::Mistake;
 use serde::Deserialize;
 use toml::{Spanned, Value};
 
-use super::Rules;
 use super::kinds::set;
 use super::parents::Parents;
 use super::selector::Selector;
@@ -64,6 +63,48 @@ impl Default for CheckRule {
             certificate_clear_hold_ms: defaults::CERTIFICATE_CLEAR_HOLD_MS,
             depends_on: Parents::default(),
         }
+    }
+}
+
+impl CheckRule {
+    /// Whether a certificate must be renewed.
+    pub fn needs_renewal(&self, left: &Expiry) -> bool {
+        self.certificate.is_some_and(|least| left.margin(least) < 1.0)
+    }
+
+    fn apply(&mut self, table: &CheckTable) {
+        set(&mut self.enabled, table.enabled);
+        set(&mut self.places, table.places.map(|it| it.0));
+        set(&mut self.hold_ms, table.hold.map(|it| it.0));
+        set(&mut self.clear_hold_ms, table.clear_hold.map(|it| it.0));
+        set(&mut self.repeat_ms, table.repeat.map(|it| it.0));
+        set(&mut self.certificate, table.certificate.map(|it| it.0));
+        set(&mut self.certificate_clear_hold_ms, table.certificate_clear_hold.map(|it| it.0));
+        set(&mut self.depends_on, table.depends_on.clone());
+    }
+
+    pub(super) fn lines(&self) -> Vec<RuleText> {
+        let places = match self.places.map(NonZeroU16::get) {
+            None => "most of the locations that are reporting".to_owned(),
+            Some(1) => "any location".to_owned(),
+            Some(count) => format!("{count} locations"),
+        };
+        let (hold, clear_hold) = (held(self.hold_ms), held(self.clear_hold_ms));
+        let repeated = repeated(self.repeat_ms);
+        let down =
+            format!("raised {hold} when it fails from {places}, cleared {clear_hold}{repeated}");
+        let certificate = self.certificate.map(|percent| {
+            format!(
+                "raised when less than {}% of its lifetime is left, cleared {} after its renewal{repeated}",
+                number(percent, 0),
+                time(self.certificate_clear_hold_ms)
+            )
+        });
+        let line = |name, text: Option<String>| {
+            RuleText::new(name, text.filter(|_| self.enabled).unwrap_or_else(|| "no alert".into()))
+        };
+        let lines = [line("check", Some(down)), line("certificate", certificate)];
+        lines.into_iter().chain(self.depends_on.line()).collect()
     }
 }
 
@@ -176,76 +217,24 @@ impl CheckTables {
         tables.sort_by_cached_key(|(it, _)| Selector::rank_of(it.as_str(), it.is_literal()));
         Ok(Self(tables))
     }
-}
 
-impl CheckRule {
-    /// Whether a certificate must be renewed.
-    pub fn needs_renewal(&self, left: &Expiry) -> bool {
-        self.certificate.is_some_and(|least| left.margin(least) < 1.0)
-    }
-
-    fn apply(&mut self, table: &CheckTable) {
-        set(&mut self.enabled, table.enabled);
-        set(&mut self.places, table.places.map(|it| it.0));
-        set(&mut self.hold_ms, table.hold.map(|it| it.0));
-        set(&mut self.clear_hold_ms, table.clear_hold.map(|it| it.0));
-        set(&mut self.repeat_ms, table.repeat.map(|it| it.0));
-        set(&mut self.certificate, table.certificate.map(|it| it.0));
-        set(&mut self.certificate_clear_hold_ms, table.certificate_clear_hold.map(|it| it.0));
-        set(&mut self.depends_on, table.depends_on.clone());
-    }
-
-    pub(super) fn lines(&self) -> Vec<RuleText> {
-        let places = match self.places.map(NonZeroU16::get) {
-            None => "most of the locations that are reporting".to_owned(),
-            Some(1) => "any location".to_owned(),
-            Some(count) => format!("{count} locations"),
-        };
-        let (hold, clear_hold) = (held(self.hold_ms), held(self.clear_hold_ms));
-        let repeated = repeated(self.repeat_ms);
-        let down =
-            format!("raised {hold} when it fails from {places}, cleared {clear_hold}{repeated}");
-        let certificate = self.certificate.map(|percent| {
-            format!(
-                "raised when less than {}% of its lifetime is left, cleared {} after its renewal{repeated}",
-                number(percent, 0),
-                time(self.certificate_clear_hold_ms)
-            )
-        });
-        let line = |name, text: Option<String>| {
-            RuleText::new(name, text.filter(|_| self.enabled).unwrap_or_else(|| "no alert".into()))
-        };
-        let lines = [line("check", Some(down)), line("certificate", certificate)];
-        lines.into_iter().chain(self.depends_on.line()).collect()
-    }
-}
-
-impl Rules {
-    /// The rule of the check `name`.
-    #[doc(hidden)]
-    pub fn for_check(&self, name: &str) -> CheckRule {
-        self.check_rule(|pattern| pattern.matches(name))
-    }
-
-    /// The rule from the tables whose pattern is `chosen`.
-    pub(super) fn check_rule(&self, chosen: impl Fn(&Glob) -> bool) -> CheckRule {
-        let repeat_ms = self.file.default.repeat.and_then(|repeat| repeat.0);
+    /// The rule from the tables whose pattern is `chosen`. `repeat_ms` is the file's default.
+    pub(super) fn rule(&self, chosen: impl Fn(&Glob) -> bool, repeat_ms: Option<u64>) -> CheckRule {
         let mut rule = CheckRule { repeat_ms, ..CheckRule::default() };
-        let tables = self.file.checks.0.iter().filter(|(pattern, _)| chosen(pattern));
+        let tables = self.0.iter().filter(|(pattern, _)| chosen(pattern));
         tables.for_each(|(_, table)| rule.apply(table));
         rule
     }
 
-    /// How many places must agree on which checks, and for how long, for the web server.
-    #[doc(hidden)]
-    pub fn quorums(&self) -> Vec<contract::CheckRule> {
+    /// The quorum and hold time of each table that sets either.
+    pub(super) fn quorums(&self) -> Vec<contract::CheckRule> {
         let quorum = |(pattern, table): &(Glob, CheckTable)| {
             let places = table.places.and_then(|places| places.0);
             let mut rule = contract::CheckRule::new(pattern.as_str(), places);
             (rule.hold_ms, rule.only_hold) = (table.hold.map(|it| it.0), table.places.is_none());
             (table.places.is_some() || table.hold.is_some()).then_some(rule)
         };
-        self.file.checks.0.iter().filter_map(quorum).collect()
+        self.0.iter().filter_map(quorum).collect()
     }
 }
 

@@ -9,7 +9,6 @@ use serde::Deserialize;
 use serde::de::IgnoredAny;
 use toml::Spanned;
 
-use super::Rules;
 use super::event::{Cron, EventRule, EventTable, EventText, Period};
 use super::values::{Repeat, Time, check_name};
 use crate::defaults::MAX_JOBS;
@@ -104,12 +103,4 @@ pub(super) fn rules(
         jobs.insert(name.into_inner().into(), rule);
     }
     Ok(jobs)
-}
-
-impl Rules {
-    /// The jobs by their names.
-    #[doc(hidden)]
-    pub fn jobs(&self) -> &BTreeMap<Box<str>, JobRule> {
-        &self.file.jobs
-    }
 }

@@ -36,10 +36,11 @@ mod warnings;
 mod week;
 mod words;
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use resources_model::contract::{DisplayName, HostName, Labels, RuleText};
+use resources_model::contract::{self, DisplayName, HostName, Labels, RuleText};
+use resources_model::glob::Glob;
 
 pub use resources_service::settings_file::SettingsFileError as RulesError;
 use resources_service::settings_file::{self, Mistake};
@@ -175,6 +176,54 @@ impl Rules {
             groups: groups.map(|(number, _)| number).collect(),
             own: self.file.host.contains_key(host.as_str()),
         }
+    }
+
+    /// The rule of the check `name`.
+    #[doc(hidden)]
+    pub fn for_check(&self, name: &str) -> CheckRule {
+        self.check_rule(|pattern| pattern.matches(name))
+    }
+
+    /// The rule from the tables whose pattern is `chosen`.
+    fn check_rule(&self, chosen: impl Fn(&Glob) -> bool) -> CheckRule {
+        let repeat_ms = self.file.default.repeat.and_then(|repeat| repeat.0);
+        self.file.checks.rule(chosen, repeat_ms)
+    }
+
+    /// How many places must agree on which checks, and for how long, for the web server.
+    #[doc(hidden)]
+    pub fn quorums(&self) -> Vec<contract::CheckRule> {
+        self.file.checks.quorums()
+    }
+
+    /// The jobs by their names.
+    #[doc(hidden)]
+    pub fn jobs(&self) -> &BTreeMap<Box<str>, JobRule> {
+        &self.file.jobs
+    }
+
+    /// Each parent that any table names, once.
+    #[doc(hidden)]
+    pub fn parents(&self) -> Vec<Parent> {
+        let of_hosts = self.file.tables().map(|table| &table.depends_on);
+        let of_checks = self.file.checks.0.iter().map(|(_, table)| &table.depends_on);
+        let named = of_hosts.chain(of_checks).flatten();
+        let mut parents: Vec<Parent> = named.flat_map(|it| it.0.iter().cloned()).collect();
+        parents.sort_by(|one, other| one.key.cmp(&other.key));
+        parents.dedup();
+        parents
+    }
+
+    /// A warning, with its remedy, for each rule that cannot work as it is written.
+    #[doc(hidden)]
+    pub fn warnings(&self) -> Vec<String> {
+        warnings::all(self)
+    }
+
+    /// The additional warnings for a program without a broker, which no event or script can reach.
+    #[doc(hidden)]
+    pub fn warnings_without_broker(&self) -> Vec<String> {
+        warnings::without_broker(self)
     }
 }
 

@@ -7,7 +7,6 @@ use resources_model::contract::{HostName, Labels, RuleText};
 use serde::Deserialize;
 use toml::Value;
 
-use super::Rules;
 use super::values::check_name;
 
 const FORMS: &str = "depends_on is { host = \"NAME\" }, { check = \"NAME\" }, \
@@ -111,19 +110,5 @@ impl Parents {
             (last, others) => format!("{} or {last}", others.join(", ")),
         };
         Some(RuleText::new("depends_on", format!("no alert that it is down while {all} is down")))
-    }
-}
-
-impl Rules {
-    /// Each parent that any table names, once.
-    #[doc(hidden)]
-    pub fn parents(&self) -> Vec<Parent> {
-        let of_hosts = self.file.tables().map(|table| &table.depends_on);
-        let of_checks = self.file.checks.0.iter().map(|(_, table)| &table.depends_on);
-        let named = of_hosts.chain(of_checks).flatten();
-        let mut parents: Vec<Parent> = named.flat_map(|it| it.0.iter().cloned()).collect();
-        parents.sort_by(|one, other| one.key.cmp(&other.key));
-        parents.dedup();
-        parents
     }
 }

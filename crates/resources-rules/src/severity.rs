@@ -33,22 +33,20 @@ fn is_capacity(resource: &str) -> bool {
         || name.column.is_some_and(|it| it.ends_with("used"))
 }
 
-impl LimitRule {
-    /// The severity of a `value` that is beyond this rule's threshold.
-    pub fn severity(&self, resource: &str, value: f64, unit: &str) -> f64 {
-        let (upper, lower) = match self.limit {
-            Some(Limit::Values { upper, lower }) => (upper, lower.filter(|it| value < it.clear)),
-            _ => (None, None),
-        };
-        if lower.is_none() && unit == "%" && is_capacity(resource) {
-            return of_capacity(value);
-        }
-        let Some(raise) = lower.or(upper).map(|bound| bound.raise) else { return 0.0 };
-        let excess = if lower.is_some() { raise - value } else { value - raise };
-        match unit {
-            "°C" => (excess / DEGREES_PER_STEP).clamp(0.0, MOST_STEPS),
-            _ if lower.is_some() && raise > 0.0 => of_ratio(raise / value.max(0.0)),
-            _ => of_ratio(1.0 + excess / raise.abs()),
-        }
+/// The severity of a `value` that is beyond the threshold of `rule`.
+pub fn of_value(rule: &LimitRule, resource: &str, value: f64, unit: &str) -> f64 {
+    let (upper, lower) = match rule.limit {
+        Some(Limit::Values { upper, lower }) => (upper, lower.filter(|it| value < it.clear)),
+        _ => (None, None),
+    };
+    if lower.is_none() && unit == "%" && is_capacity(resource) {
+        return of_capacity(value);
+    }
+    let Some(raise) = lower.or(upper).map(|bound| bound.raise) else { return 0.0 };
+    let excess = if lower.is_some() { raise - value } else { value - raise };
+    match unit {
+        "°C" => (excess / DEGREES_PER_STEP).clamp(0.0, MOST_STEPS),
+        _ if lower.is_some() && raise > 0.0 => of_ratio(raise / value.max(0.0)),
+        _ => of_ratio(1.0 + excess / raise.abs()),
     }
 }

@@ -16,82 +16,76 @@ use super::selector::Selector;
 const CELSIUS: (f64, f64) = (-273.15, 10_000.0);
 const FIGURE: (f64, f64) = (-(MAX_INTEGER as f64), MAX_INTEGER as f64);
 
-impl Rules {
-    /// One line for each rule that cannot work as it is written, with the remedy.
-    #[doc(hidden)]
-    pub fn warnings(&self) -> Vec<String> {
-        let file = &*self.file;
-        let groups =
-            file.group.iter().zip(1..).map(|(group, number)| {
-                (format!("[[group]] {number}"), &group.get_ref().rules, None)
-            });
-        let hosts =
-            file.host.iter().map(|(host, table)| (format!("[host.{host}]"), table, Some(host)));
-        let tables =
-            [("[default]".to_owned(), &file.default, None)].into_iter().chain(groups).chain(hosts);
-        let (mut warnings, mut of_default) = (Vec::new(), Vec::new());
-        for (number, (name, table, host)) in tables.enumerate() {
-            let mut found = never_met(&HostRules::of([&file.default, table].into_iter()), host);
-            found.extend(self.without_effect(table));
-            found.extend(table.quiet.iter().flatten().filter_map(|quiet| quiet.warning()));
-            found.retain(|warning| !of_default.contains(warning));
-            warnings.extend(found.iter().map(|warning| format!("{name}: {warning}")));
-            if number == 0 {
-                of_default = found;
-            }
+/// One line for each rule that cannot work as it is written, with the remedy.
+pub(crate) fn all(rules: &Rules) -> Vec<String> {
+    let file = &*rules.file;
+    let groups = file
+        .group
+        .iter()
+        .zip(1..)
+        .map(|(group, number)| (format!("[[group]] {number}"), &group.get_ref().rules, None));
+    let hosts = file.host.iter().map(|(host, table)| (format!("[host.{host}]"), table, Some(host)));
+    let tables =
+        [("[default]".to_owned(), &file.default, None)].into_iter().chain(groups).chain(hosts);
+    let (mut warnings, mut of_default) = (Vec::new(), Vec::new());
+    for (number, (name, table, host)) in tables.enumerate() {
+        let mut found = never_met(&HostRules::of([&file.default, table].into_iter()), host);
+        found.extend(without_effect(rules, table));
+        found.extend(table.quiet.iter().flatten().filter_map(|quiet| quiet.warning()));
+        found.retain(|warning| !of_default.contains(warning));
+        warnings.extend(found.iter().map(|warning| format!("{name}: {warning}")));
+        if number == 0 {
+            of_default = found;
         }
-        warnings
     }
+    warnings
+}
 
-    /// The same for a program that has no broker: nothing reaches it from outside.
-    #[doc(hidden)]
-    pub fn warnings_without_broker(&self) -> Vec<String> {
-        const REMEDY: &str = "start with --broker-url, or delete the rule";
-        let events = self.event_names().into_iter().map(|name| {
+/// The same for a program that has no broker: nothing reaches it from outside.
+pub(crate) fn without_broker(rules: &Rules) -> Vec<String> {
+    const REMEDY: &str = "start with --broker-url, or delete the rule";
+    let events = rules.event_names().into_iter().map(|name| {
             format!("the event {name} cannot arrive without a broker, and will be reported as missing; {REMEDY}")
         });
-        let entries = self.file.tables().flat_map(|table| table.entries.metrics.entries());
-        let figures: BTreeSet<_> =
-            entries.filter_map(|it| it.text().strip_prefix("figure:")).collect();
-        let figures = figures
-            .into_iter()
-            .map(|name| format!("no script can send the metric {name} without a broker; {REMEDY}"));
-        events.chain(figures).collect()
-    }
+    let entries = rules.file.tables().flat_map(|table| table.entries.metrics.entries());
+    let figures: BTreeSet<_> = entries.filter_map(|it| it.text().strip_prefix("figure:")).collect();
+    let figures = figures
+        .into_iter()
+        .map(|name| format!("no script can send the metric {name} without a broker; {REMEDY}"));
+    events.chain(figures).collect()
+}
 
-    /// The rules of `table` that can match nothing, or that lack a key which no other table has either.
-    fn without_effect(&self, table: &Table) -> Vec<String> {
-        let any = |has: &dyn Fn(&Table) -> bool| self.file.tables().any(has);
-        let built_in = LimitRules::of_metrics();
-        let all = self.file.tables().map(|table| &table.entries.metrics).chain([&built_in]);
-        let limited = all.flat_map(LimitRules::entries).filter(|entry| entry.limit.is_some());
-        let limited: Vec<&Selector> = limited.filter_map(|entry| entry.selector.as_ref()).collect();
-        let of_metrics = table.entries.metrics.entries().filter(|entry| !entry.is_inherited);
-        let mut found: Vec<String> =
-            of_metrics.filter_map(|entry| warning_of(entry, &limited)).collect();
-        let of_lists = table
-            .entries
-            .lists
-            .entries()
-            .filter(|entry| !crate::defaults::UNREADABLE_KINDS.contains(&entry.text()))
-            .map(|entry| (entry, !entry.text().contains(':')));
-        for (entry, is_whole) in table.entries.states.entries().map(|it| (it, true)).chain(of_lists)
-        {
-            if !is_whole || !entry.selector.as_ref().is_some_and(Selector::has_kind_of_list) {
-                found.push(format!(
-                    "{} can never match, as no collector has this kind; write one such as container",
-                    entry.key
-                ));
-            }
+/// The rules of `table` that can match nothing, or that lack a key which no other table has either.
+fn without_effect(rules: &Rules, table: &Table) -> Vec<String> {
+    let any = |has: &dyn Fn(&Table) -> bool| rules.file.tables().any(has);
+    let built_in = LimitRules::of_metrics();
+    let all = rules.file.tables().map(|table| &table.entries.metrics).chain([&built_in]);
+    let limited = all.flat_map(LimitRules::entries).filter(|entry| entry.limit.is_some());
+    let limited: Vec<&Selector> = limited.filter_map(|entry| entry.selector.as_ref()).collect();
+    let of_metrics = table.entries.metrics.entries().filter(|entry| !entry.is_inherited);
+    let mut found: Vec<String> =
+        of_metrics.filter_map(|entry| warning_of(entry, &limited)).collect();
+    let of_lists = table
+        .entries
+        .lists
+        .entries()
+        .filter(|entry| !crate::defaults::UNREADABLE_KINDS.contains(&entry.text()))
+        .map(|entry| (entry, !entry.text().contains(':')));
+    for (entry, is_whole) in table.entries.states.entries().map(|it| (it, true)).chain(of_lists) {
+        if !is_whole || !entry.selector.as_ref().is_some_and(Selector::has_kind_of_list) {
+            found.push(format!(
+                "{} can never match, as no collector has this kind; write one such as container",
+                entry.key
+            ));
         }
-        if table.unusual.has_keys()
-            && table.unusual.enabled.is_none()
-            && !any(&|other| other.unusual.enabled == Some(true))
-        {
-            found.push("unusual is off by default and raises no alert; add enabled = true".into());
-        }
-        found
     }
+    if table.unusual.has_keys()
+        && table.unusual.enabled.is_none()
+        && !any(&|other| other.unusual.enabled == Some(true))
+    {
+        found.push("unusual is off by default and raises no alert; add enabled = true".into());
+    }
+    found
 }
 
 /// What can never happen by `rules`. They are those of `host` alone, if that is given.

@@ -1,6 +1,7 @@
 use resources_model::checks::Quorums;
 
 use super::*;
+use crate::Rules;
 
 const RULES: &str = r#"
     default.repeat = "4h"

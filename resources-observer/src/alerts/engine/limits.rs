@@ -7,7 +7,7 @@ use resources_core::contract::{AlertDetails, AlertKind, Analysis, EndReason};
 use resources_core::metric::{Family, Metric, MetricName, Sample};
 use resources_rules::alert_slot::{Context, Subject};
 use resources_rules::condition::ConditionRule;
-use resources_rules::{HostRules, LimitRule};
+use resources_rules::{HostRules, LimitRule, severity};
 
 use super::problems::{About, LATE_MS, LastValue, Problem, Problems, is_of_script};
 use crate::defaults::FORGET_AFTER_MS;
@@ -176,7 +176,7 @@ impl Problem {
             return;
         }
         self.sampled_ms = sampled_ms;
-        let severity = rule.severity(&self.name, metric.value, metric.unit);
+        let severity = severity::of_value(&rule, &self.name, metric.value, metric.unit);
         let (subject, condition) = self.split();
         let subject = Subject { severity, ..subject };
         let rule = ConditionRule::of(AlertKind::Level, subject, &rule, rules);
@@ -231,7 +231,7 @@ impl Problem {
         let Some(rule) = self.rule(Some(unit), rules) else {
             return self.end(EndReason::RuleRemoved, context);
         };
-        let severity = rule.severity(&self.name, value, unit);
+        let severity = severity::of_value(&rule, &self.name, value, unit);
         let (subject, condition) = self.split();
         let subject = Subject { severity, ..subject };
         let holds = rule.is_exceeded(condition.is_past_limit(), value);

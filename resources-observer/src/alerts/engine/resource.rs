@@ -2,9 +2,9 @@
 
 use compact_str::CompactString;
 use resources_core::contract::{AlertKind, Analysis, EndReason, ResourceLevel};
-use resources_rules::HostRules;
 use resources_rules::alert_slot::{Context, Subject};
 use resources_rules::condition::{Condition, ConditionRule};
+use resources_rules::{HostRules, severity};
 use serde::{Deserialize, Serialize};
 
 use super::filling::Filling;
@@ -60,7 +60,7 @@ impl Resource {
             rule.subject.note = self.too_high.alert.is_raised().then_some("memory is plenty again");
         }
         if is_too_high {
-            rule.subject.severity = level.severity(&self.name, usage.percentage, "%");
+            rule.subject.severity = severity::of_value(&level, &self.name, usage.percentage, "%");
         }
         self.too_high.judge(is_too_high, analysis.timestamp_ms, &rule, context);
     }
