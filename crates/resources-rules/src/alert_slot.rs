@@ -4,17 +4,18 @@
 
 mod episodes;
 mod news;
+mod raised;
 mod rule;
 
 use resources_model::contract::{
-    Alert, AlertDetails, AlertItem, AlertKind, AlertMessage, AlertProgress, AlertState, EndReason,
-    HostName, Level, LogLines, is_in_seconds,
+    AlertDetails, AlertItem, AlertKind, AlertMessage, EndReason, HostName, Level, LogLines,
+    is_in_seconds,
 };
-use resources_model::fingerprint;
 use serde::{Deserialize, Serialize};
 
 use self::episodes::Episodes;
-use self::news::Published;
+pub use self::raised::RaisedAlert;
+use self::raised::{Phase, id_text};
 pub use self::rule::ConditionRule;
 
 /// The host that is judged, the time by our clock, and where its alerts go.
@@ -57,39 +58,6 @@ impl<'a> Subject<'a> {
 #[serde(transparent)]
 pub struct AlertSlot(Option<Box<RaisedAlert>>);
 
-/// An alert that was raised.
-#[derive(Debug, Clone, Serialize, Deserialize)]
-pub struct RaisedAlert {
-    id: u64,
-    pub kind: AlertKind,
-    since_ms: u64,
-    /// When its newest message was made.
-    #[serde(rename = "told_ms")]
-    pub message_ms: u64,
-    #[serde(default)]
-    repeats: u64,
-    #[serde(default, skip_serializing_if = "is_default")]
-    phase: Phase,
-    #[serde(default, skip_serializing_if = "is_default")]
-    progress: AlertProgress,
-    #[serde(default)]
-    episodes: Episodes,
-    /// `None` for an alert that was adopted, or stored by an earlier version.
-    #[serde(default)]
-    published: Option<Published>,
-}
-
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
-enum Phase {
-    #[default]
-    Failing,
-    /// The problem is absent, and the alert stays open for its next episode.
-    Dormant,
-    /// Only its episodes are remembered.
-    Cleared,
-}
-
 impl Context<'_> {
     /// Runs `judge`, and adds `details` to the alerts that follow from it. Mostly none does, so they
     /// are only made then.
@@ -106,119 +74,6 @@ impl Context<'_> {
             self.alerts[before..].iter_mut().for_each(|alert| alert.details.clone_from(&details));
         }
     }
-
-    /// Raises or repeats an alert, or clears it for the reason `end`.
-    fn publish(
-        &mut self,
-        raised: &RaisedAlert,
-        end: Option<EndReason>,
-        subject: Subject<'_>,
-    ) -> &mut AlertMessage {
-        let is_repeat = end.is_none() && raised.repeats > 0;
-        let mut message = AlertMessage::from(Alert {
-            id: id_text(raised.id).into(),
-            host: self.host.clone(),
-            resource: subject.resource.map(Into::into),
-            state: if end.is_some() { AlertState::Cleared } else { AlertState::Raised },
-            kind: raised.kind,
-            level: subject.level,
-            percentage: subject.percentage,
-            details: None,
-            repeat: is_repeat.then_some(raised.repeats),
-            // Readers would reject the time of a host whose clock began at 1970.
-            since_ms: if is_in_seconds(raised.since_ms) {
-                raised.message_ms
-            } else {
-                raised.since_ms
-            },
-            timestamp_ms: self.now_ms,
-        });
-        (message.reason, message.note) = (end, subject.note.map(Into::into));
-        message.item = subject.item.cloned().map(Box::new);
-        message.log_lines = subject.log_lines.cloned().unwrap_or_default();
-        message.progress = (!is_default(&raised.progress)).then(|| raised.progress.into());
-        self.alerts.push_mut(message)
-    }
-}
-
-impl RaisedAlert {
-    /// An alert from the stream; `None` when no engine has raised it.
-    pub fn read(alert: &Alert, now_ms: u64) -> Option<Self> {
-        let id = u64::from_str_radix(&alert.id, 16).ok()?;
-        Alert::is_id_of_observer(&alert.id).then_some(Self {
-            id,
-            kind: alert.kind,
-            since_ms: alert.since_ms,
-            // The clock of another observer may be ahead of ours.
-            message_ms: alert.timestamp_ms.min(now_ms),
-            repeats: alert.repeat.unwrap_or(0),
-            phase: Phase::Failing,
-            progress: AlertProgress::default(),
-            episodes: Episodes::default(),
-            published: None,
-        })
-    }
-
-    fn new(kind: AlertKind, subject: Subject<'_>, since_ms: u64, context: &Context<'_>) -> Self {
-        Self {
-            id: new_id(kind, subject, since_ms, context),
-            kind,
-            since_ms,
-            message_ms: context.now_ms,
-            repeats: 0,
-            phase: Phase::Failing,
-            progress: AlertProgress::default(),
-            episodes: Episodes::default(),
-            published: Some(Published::new(subject)),
-        }
-    }
-
-    /// Revisions follow our clock, so they also grow after the state was lost.
-    fn revise(&mut self, now_ms: u64) {
-        self.progress.revision = now_ms.max(self.progress.revision + 1);
-    }
-
-    /// Publishes its current state without notifying anybody.
-    fn update<'a>(
-        &mut self,
-        subject: Subject<'_>,
-        context: &'a mut Context<'_>,
-    ) -> &'a mut AlertMessage {
-        self.revise(context.now_ms);
-        let update = context.publish(self, None, subject);
-        update.is_update = true;
-        update
-    }
-
-    /// Notifies again. A message that `is_worse` also ends an acknowledgement.
-    fn notify(&mut self, is_worse: bool, subject: Subject<'_>, context: &mut Context<'_>) {
-        (self.message_ms, self.repeats) = (context.now_ms, self.repeats + 1);
-        if is_worse || !is_default(&self.progress) {
-            self.revise(context.now_ms);
-        }
-        if is_worse {
-            self.progress.worse_revision = Some(self.progress.revision);
-        }
-        context.publish(self, None, subject);
-    }
-}
-
-fn id_text(id: u64) -> String {
-    format!("{id:016x}")
-}
-
-/// The time is in it, so that an engine that lost its state gives no id a second time.
-fn new_id(kind: AlertKind, subject: Subject<'_>, since_ms: u64, context: &Context<'_>) -> u64 {
-    let parts = [
-        context.host.as_str().as_bytes(),
-        b"\0",
-        subject.resource.unwrap_or_default().as_bytes(),
-        b"\0",
-        &serde_json::to_vec(&kind).unwrap_or_default(),
-        &since_ms.to_be_bytes(),
-        &context.now_ms.to_be_bytes(),
-    ];
-    fingerprint(parts.into_iter().flatten())
 }
 
 impl AlertSlot {
@@ -259,14 +114,14 @@ impl AlertSlot {
             return;
         }
         let raised = RaisedAlert::new(kind, subject, since_ms, context);
-        context.publish(&raised, None, subject);
+        raised.publish(None, subject, context);
         self.0 = Some(Box::new(raised));
     }
 
     /// Clears the open alert, if there is one, and forgets its episodes.
     pub fn clear(&mut self, subject: Subject<'_>, reason: EndReason, context: &mut Context<'_>) {
         if let Some(raised) = self.0.take().filter(|alert| alert.phase != Phase::Cleared) {
-            context.publish(&raised, Some(reason), subject);
+            raised.publish(Some(reason), subject, context);
         }
     }
 
@@ -301,6 +156,128 @@ impl AlertSlot {
     pub fn clock_set_back(&mut self, now_ms: u64) {
         if let Some(raised) = &mut self.0 {
             raised.message_ms = raised.message_ms.min(now_ms);
+        }
+    }
+
+    /// Whether its open alert stands for several episodes.
+    pub fn is_recurring(&self) -> bool {
+        self.is_open() && self.0.as_ref().is_some_and(|alert| alert.progress.recurrence.is_some())
+    }
+
+    /// The problem is present at `at_ms`, has passed its hold, and has had no break for `lasted_ms`.
+    pub fn fail(
+        &mut self,
+        at_ms: u64,
+        lasted_ms: u64,
+        rule: &ConditionRule<'_>,
+        context: &mut Context<'_>,
+    ) {
+        let may_notify = !rule.host_rules.is_quiet(context.now_ms);
+        if !self.is_raised() && may_notify {
+            self.begin(at_ms, lasted_ms, rule, context);
+        }
+        let Some(alert) = self.0.as_mut().filter(|alert| alert.phase == Phase::Failing) else {
+            return;
+        };
+        alert.episodes.seen_ms = at_ms;
+        alert.episodes.current_ms = alert.episodes.current_ms.max(lasted_ms);
+        if may_notify && alert.has_become_long(lasted_ms, rule) {
+            alert.notify_of_length(rule, context);
+        }
+        alert.publish_changes(at_ms, may_notify, rule, context);
+        self.repeat(rule.subject, rule.repeat_ms.filter(|_| may_notify), context);
+    }
+
+    fn begin(
+        &mut self,
+        at_ms: u64,
+        lasted_ms: u64,
+        rule: &ConditionRule<'_>,
+        context: &mut Context<'_>,
+    ) {
+        let since_ms = rule.since_ms.unwrap_or(at_ms.saturating_sub(lasted_ms));
+        // Readers would reject the time of a host whose clock began at 1970.
+        let since_ms = if is_in_seconds(since_ms) { context.now_ms } else { since_ms };
+        if let Some(alert) = self.0.as_mut().filter(|alert| alert.phase == Phase::Dormant) {
+            (alert.phase, alert.episodes.follows_outage) = (Phase::Failing, false);
+            alert.episodes.add(since_ms, at_ms);
+            alert.show_episode(since_ms);
+            return alert.resume(rule, context);
+        }
+        let earlier =
+            self.0.take().map(|alert| alert.episodes).filter(|it| !it.is_forgotten(at_ms, rule));
+        let alert =
+            self.0.insert(RaisedAlert::new(rule.kind, rule.subject, since_ms, context).into());
+        let follows_outage = earlier.as_ref().is_some_and(|it| it.is_long_outage(rule));
+        alert.episodes =
+            Episodes { has_paused: false, follows_outage, ..earlier.unwrap_or_default() };
+        alert.episodes.add(since_ms, at_ms);
+        if alert.episodes.is_recurring(rule) {
+            alert.show_episode(since_ms);
+            alert.has_become_long(lasted_ms, rule);
+            alert.episodes.stands_out |= rule.is_urgent() && rule.subject.severity > 0.0;
+        }
+        alert.publish(None, rule.subject, context);
+    }
+
+    /// Time in which nobody looked does not show that the problem has calmed down.
+    pub fn shift(&mut self, by_ms: i64) {
+        if let Some(alert) = self.0.as_mut().filter(|alert| alert.is_dormant()) {
+            alert.episodes.seen_ms = alert.episodes.seen_ms.saturating_add_signed(by_ms);
+        }
+    }
+
+    /// The problem is absent, but not yet for its clear time.
+    pub fn pause(&mut self) {
+        if let Some(alert) = &mut self.0 {
+            alert.episodes.has_paused = true;
+            alert.published.iter_mut().for_each(|published| published.worse_since_ms = None);
+        }
+    }
+
+    /// The problem has been absent for its clear time. The alert of one that `flaps` stays open.
+    pub fn recover(
+        &mut self,
+        at_ms: u64,
+        flaps: bool,
+        rule: &ConditionRule<'_>,
+        context: &mut Context<'_>,
+    ) {
+        let Some(alert) = &mut self.0 else { return };
+        if alert.episodes.count == 0 {
+            alert.episodes.add(alert.since_ms, at_ms);
+        }
+        let episodes = &mut alert.episodes;
+        episodes.seen_ms =
+            if alert.phase == Phase::Failing { at_ms } else { episodes.seen_ms.min(at_ms) };
+
+        let stays_open = !episodes.stands_out
+            && !episodes.is_long_outage(rule)
+            && (flaps || !episodes.is_calm(at_ms, rule));
+        let is_forgotten = episodes.is_forgotten(at_ms, rule);
+        let ended_ms = rule.ended_ms.unwrap_or(at_ms);
+        // Readers would reject the time of a host whose clock began at 1970.
+        let ended_ms = if is_in_seconds(ended_ms) { context.now_ms } else { ended_ms };
+        let since_ms = alert.progress.recurrence.map_or(alert.since_ms, |it| it.latest_ms);
+        let ended_ms = (alert.phase == Phase::Failing).then_some(ended_ms);
+        if !stays_open && alert.phase != Phase::Cleared {
+            alert.phase = Phase::Cleared;
+            let end = alert.publish(Some(rule.end), rule.subject, context);
+            end.ended_ms = ended_ms.filter(|ms| rule.end.is_recovery() && *ms >= since_ms);
+        } else if let Some(ended_ms) = ended_ms {
+            alert.phase = Phase::Dormant;
+            alert.show_episode(since_ms).ended_ms = Some(ended_ms.max(since_ms));
+            alert.update(rule.subject, context).reason =
+                Some(rule.end).filter(|end| !end.is_recovery());
+        }
+        self.0.take_if(|alert| alert.phase == Phase::Cleared && is_forgotten);
+    }
+
+    /// Clears the open alert, and remembers its episodes.
+    pub fn close(&mut self, subject: Subject<'_>, reason: EndReason, context: &mut Context<'_>) {
+        if let Some(alert) = self.0.as_mut().filter(|alert| alert.phase != Phase::Cleared) {
+            alert.phase = Phase::Cleared;
+            alert.publish(Some(reason), subject, context);
         }
     }
 }

@@ -3,8 +3,8 @@
 use resources_model::fingerprint;
 use serde::{Deserialize, Serialize};
 
+use super::Subject;
 use super::rule::ConditionRule;
-use super::{Context, RaisedAlert, Subject};
 use crate::defaults::{EASED_MS, MINUTE_MS, PROMPT_WORSENINGS, RECURRING_MEMORY_MS};
 
 /// Each update is a synchronous write. After a burst of this many, one follows in each period.
@@ -37,6 +37,15 @@ pub(super) struct Published {
     rested_ms: u64,
 }
 
+/// A difference between a problem and what was last published about it.
+#[derive(Debug, Clone, Copy)]
+pub(super) enum Change {
+    /// The texts or the value differ. The dashboard shows that, and nobody is notified.
+    Update,
+    /// The severity has been a step higher for the hold time, which notifies again.
+    Worse,
+}
+
 impl Published {
     #[expect(
         clippy::cast_possible_truncation,
@@ -47,6 +56,60 @@ impl Published {
         let text_fingerprint = Some(fingerprint(&texts.unwrap_or_default()));
         let severity = (subject.severity * 100.0).round() as i64;
         Self { text_fingerprint, severity, notified: severity, ..Self::default() }
+    }
+
+    /// For an alert of which it is not known what was published. If it has a note, that may differ
+    /// from the published one, so the alert gets one update.
+    pub(super) fn adopted(subject: Subject<'_>) -> Self {
+        let current = Self::new(subject);
+        let text_fingerprint = subject.note.map_or(current.text_fingerprint, |_| Some(0));
+        Self { text_fingerprint, ..current }
+    }
+
+    /// Forgets all earlier severities. Only the rate limit of updates continues.
+    pub(super) fn reset(&mut self, subject: Subject<'_>) {
+        *self = Self { rested_ms: self.rested_ms, ..Self::new(subject) };
+    }
+
+    /// Records the first message of a further episode. That episode has passed its hold time, so a
+    /// higher severity notifies without waiting again.
+    pub(super) fn begin_episode(&mut self, subject: Subject<'_>) {
+        let current = Self::new(subject);
+        (self.text_fingerprint, self.severity) = (current.text_fingerprint, current.severity);
+        (self.worse_since_ms, self.eased_since_ms) = (Some(0), None);
+        self.notified = self.notified.max(self.peak);
+    }
+
+    /// Compares the problem at `at_ms` with what was published. A change that is returned counts as
+    /// published.
+    pub(super) fn take_change(
+        &mut self,
+        at_ms: u64,
+        may_notify: bool,
+        rule: &ConditionRule<'_>,
+        now_ms: u64,
+    ) -> Option<Change> {
+        let current = Self::new(rule.subject);
+        // Without a stored fingerprint the texts count as unchanged, so an upgrade sends no update.
+        self.text_fingerprint = self.text_fingerprint.or(current.text_fingerprint);
+        self.ease(current.severity, at_ms, rule);
+
+        let since_ms = self.worse_since_ms.map_or(at_ms, |since_ms| since_ms.min(at_ms));
+        self.worse_since_ms = (current.severity >= self.notified + STEP).then_some(since_ms);
+        let has_lasted = at_ms - since_ms >= self.hold_ms(current.severity, rule);
+        if may_notify && self.worse_since_ms.is_some() && has_lasted {
+            let (peak, worsenings) = (self.peak, self.worsenings.saturating_add(1));
+            *self = Self { rested_ms: self.rested_ms, peak, worsenings, ..current };
+            return Some(Change::Worse);
+        }
+
+        let has_changed = self.text_fingerprint != current.text_fingerprint
+            || self.severity.abs_diff(current.severity) >= VISIBLE;
+        if has_changed && self.take_update(now_ms) {
+            (self.text_fingerprint, self.severity) = (current.text_fingerprint, current.severity);
+            return Some(Change::Update);
+        }
+        None
     }
 
     /// Lowers `notified` when the problem has been better for long, so that a disk which was cleaned up
@@ -79,59 +142,6 @@ impl Published {
     }
 }
 
-impl RaisedAlert {
-    /// Publishes that a further episode has begun. A higher severity has already passed the hold.
-    pub(super) fn resume(&mut self, rule: &ConditionRule<'_>, context: &mut Context<'_>) {
-        let now = Published::new(rule.subject);
-        if let Some(known) = &mut self.published {
-            (known.text_fingerprint, known.severity) = (now.text_fingerprint, now.severity);
-            (known.worse_since_ms, known.eased_since_ms) = (Some(0), None);
-            known.notified = known.notified.max(known.peak);
-        }
-        self.update(rule.subject, context);
-    }
-
-    /// Notifies that an episode has lasted long. Its severity is then the one that people know.
-    pub(super) fn notify_of_length(&mut self, rule: &ConditionRule<'_>, context: &mut Context<'_>) {
-        let rested_ms = self.published.as_ref().map_or(0, |known| known.rested_ms);
-        self.published = Some(Published { rested_ms, ..Published::new(rule.subject) });
-        self.notify(true, rule.subject, context);
-    }
-
-    /// Publishes what has changed. A higher severity notifies once it has lasted for the rule's hold.
-    pub(super) fn follow(
-        &mut self,
-        at_ms: u64,
-        may_notify: bool,
-        rule: &ConditionRule<'_>,
-        context: &mut Context<'_>,
-    ) {
-        let now = Published::new(rule.subject);
-        // An adopted alert may have been published with another note, so it gets one update.
-        let text_fingerprint = rule.subject.note.map_or(now.text_fingerprint, |_| Some(0));
-        let known = self.published.get_or_insert(Published { text_fingerprint, ..now });
-        // Without a stored fingerprint the texts count as unchanged, so an upgrade sends no update.
-        known.text_fingerprint = known.text_fingerprint.or(now.text_fingerprint);
-        known.ease(now.severity, at_ms, rule);
-        let since_ms = known.worse_since_ms.map_or(at_ms, |since_ms| since_ms.min(at_ms));
-        known.worse_since_ms = (now.severity >= known.notified + STEP).then_some(since_ms);
-        let has_changed = known.text_fingerprint != now.text_fingerprint
-            || known.severity.abs_diff(now.severity) >= VISIBLE;
-        let has_lasted = at_ms - since_ms >= known.hold_ms(now.severity, rule);
-        if may_notify && known.worse_since_ms.is_some() && has_lasted {
-            let (peak, worsenings) = (known.peak, known.worsenings.saturating_add(1));
-            *known = Published { rested_ms: known.rested_ms, peak, worsenings, ..now };
-            self.progress.lasted_ms = None;
-            // Its alert then ends with this episode, so the next battery that runs low notifies again.
-            self.episodes.stands_out |= rule.is_urgent();
-            self.notify(true, rule.subject, context);
-        } else if has_changed && known.take_update(context.now_ms) {
-            (known.text_fingerprint, known.severity) = (now.text_fingerprint, now.severity);
-            self.update(rule.subject, context);
-        }
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use resources_model::contract::{AlertKind, AlertMessage};
@@ -139,7 +149,7 @@ mod tests {
 
     use super::*;
     use crate::HostRules;
-    use crate::alert_slot::AlertSlot;
+    use crate::alert_slot::{AlertSlot, Context};
 
     const START_MS: u64 = 1_800_000_000_000;
 

@@ -1,8 +1,10 @@
 //! The rule by which an alert is raised and cleared.
 
+use resources_model::alert_subject::is_outage;
 use resources_model::contract::{AlertKind, EndReason};
 
 use super::Subject;
+use crate::defaults::{self, MINUTE_MS, OUTAGE_MS, OUTAGE_NOTICE_MS, URGENT_OUTAGE_MS};
 use crate::{HostRules, LimitRule};
 
 /// When a condition is raised, repeated and cleared, and what its alert is about.
@@ -56,5 +58,33 @@ impl<'a> ConditionRule<'a> {
     ) -> Self {
         let LimitRule { hold_ms, clear_hold_ms, repeat_ms, .. } = *rule;
         Self { subject, hold_ms, clear_hold_ms, repeat_ms, ..Self::at_once(kind, host_rules) }
+    }
+
+    /// Whether something is down, rather than a value being off.
+    pub(super) const fn is_outage(&self) -> bool {
+        is_outage(self.kind)
+    }
+
+    /// From this length on, an outage notifies however often it has happened.
+    pub(super) fn outage_ms(&self) -> u64 {
+        if self.is_urgent() {
+            return URGENT_OUTAGE_MS;
+        }
+        let unseen_ms = self.period_ms.saturating_sub(OUTAGE_NOTICE_MS);
+        OUTAGE_MS.saturating_sub(unseen_ms).max(MINUTE_MS)
+    }
+
+    pub(super) fn kind_of_resource(&self) -> Option<&str> {
+        self.subject.resource?.split(':').next()
+    }
+
+    pub(super) fn is_urgent(&self) -> bool {
+        self.kind == AlertKind::Failed && self.kind_of_resource().is_some_and(defaults::is_urgent)
+    }
+
+    /// An unusual value that returns becomes usual by itself.
+    pub(super) fn memory_ms(&self) -> u64 {
+        let flapping = &self.host_rules.flapping;
+        if flapping.enabled && self.kind != AlertKind::Unusual { flapping.memory_ms } else { 0 }
     }
 }

@@ -1,0 +1,252 @@
+//! One alert, from its first message to its last, and the messages that it publishes.
+
+use resources_model::contract::{
+    Alert, AlertKind, AlertMessage, AlertProgress, AlertState, EndReason, Recurrence, is_in_seconds,
+};
+use resources_model::fingerprint;
+use serde::{Deserialize, Serialize};
+
+use super::episodes::Episodes;
+use super::news::{Change, Published};
+use super::rule::ConditionRule;
+use super::{Context, Subject, is_default};
+use crate::defaults::BROKEN_OUTAGE_MS;
+
+/// An alert that was raised.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub struct RaisedAlert {
+    pub(super) id: u64,
+    pub kind: AlertKind,
+    pub(super) since_ms: u64,
+    /// When its newest message was made.
+    #[serde(rename = "told_ms")]
+    pub message_ms: u64,
+    #[serde(default)]
+    repeats: u64,
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(super) phase: Phase,
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(super) progress: AlertProgress,
+    #[serde(default)]
+    pub(super) episodes: Episodes,
+    /// `None` for an alert that was adopted, or stored by an earlier version.
+    #[serde(default)]
+    pub(super) published: Option<Published>,
+}
+
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(super) enum Phase {
+    #[default]
+    Failing,
+    /// The problem is absent, and the alert stays open for its next episode.
+    Dormant,
+    /// Only its episodes are remembered.
+    Cleared,
+}
+
+impl RaisedAlert {
+    /// An alert from the stream; `None` when no engine has raised it.
+    pub fn read(alert: &Alert, now_ms: u64) -> Option<Self> {
+        let id = u64::from_str_radix(&alert.id, 16).ok()?;
+        Alert::is_id_of_observer(&alert.id).then_some(Self {
+            id,
+            kind: alert.kind,
+            since_ms: alert.since_ms,
+            // The clock of another observer may be ahead of ours.
+            message_ms: alert.timestamp_ms.min(now_ms),
+            repeats: alert.repeat.unwrap_or(0),
+            phase: Phase::Failing,
+            progress: AlertProgress::default(),
+            episodes: Episodes::default(),
+            published: None,
+        })
+    }
+
+    pub(super) fn new(
+        kind: AlertKind,
+        subject: Subject<'_>,
+        since_ms: u64,
+        context: &Context<'_>,
+    ) -> Self {
+        Self {
+            id: new_id(kind, subject, since_ms, context),
+            kind,
+            since_ms,
+            message_ms: context.now_ms,
+            repeats: 0,
+            phase: Phase::Failing,
+            progress: AlertProgress::default(),
+            episodes: Episodes::default(),
+            published: Some(Published::new(subject)),
+        }
+    }
+
+    /// Revisions follow our clock, so they also grow after the state was lost.
+    fn revise(&mut self, now_ms: u64) {
+        self.progress.revision = now_ms.max(self.progress.revision + 1);
+    }
+
+    /// Publishes its current state without notifying anybody.
+    pub(super) fn update<'a>(
+        &mut self,
+        subject: Subject<'_>,
+        context: &'a mut Context<'_>,
+    ) -> &'a mut AlertMessage {
+        self.revise(context.now_ms);
+        let update = self.publish(None, subject, context);
+        update.is_update = true;
+        update
+    }
+
+    /// Notifies again. A message that `is_worse` also ends an acknowledgement.
+    pub(super) fn notify(
+        &mut self,
+        is_worse: bool,
+        subject: Subject<'_>,
+        context: &mut Context<'_>,
+    ) {
+        (self.message_ms, self.repeats) = (context.now_ms, self.repeats + 1);
+        if is_worse || !is_default(&self.progress) {
+            self.revise(context.now_ms);
+        }
+        if is_worse {
+            self.progress.worse_revision = Some(self.progress.revision);
+        }
+        self.publish(None, subject, context);
+    }
+
+    /// Raises or repeats an alert, or clears it for the reason `end`.
+    pub(super) fn publish<'a>(
+        &self,
+        end: Option<EndReason>,
+        subject: Subject<'_>,
+        context: &'a mut Context<'_>,
+    ) -> &'a mut AlertMessage {
+        let is_repeat = end.is_none() && self.repeats > 0;
+        let mut message = AlertMessage::from(Alert {
+            id: id_text(self.id).into(),
+            host: context.host.clone(),
+            resource: subject.resource.map(Into::into),
+            state: if end.is_some() { AlertState::Cleared } else { AlertState::Raised },
+            kind: self.kind,
+            level: subject.level,
+            percentage: subject.percentage,
+            details: None,
+            repeat: is_repeat.then_some(self.repeats),
+            // Readers would reject the time of a host whose clock began at 1970.
+            since_ms: if is_in_seconds(self.since_ms) { self.message_ms } else { self.since_ms },
+            timestamp_ms: context.now_ms,
+        });
+        (message.reason, message.note) = (end, subject.note.map(Into::into));
+        message.item = subject.item.cloned().map(Box::new);
+        message.log_lines = subject.log_lines.cloned().unwrap_or_default();
+        message.progress = (!is_default(&self.progress)).then(|| self.progress.into());
+        context.alerts.push_mut(message)
+    }
+
+    /// An adopted alert, with the `progress` of its last message.
+    #[must_use]
+    pub fn with_progress(mut self, progress: AlertProgress, now_ms: u64) -> Self {
+        if let Some(Recurrence { episodes: count, first_ms, .. }) = progress.recurrence {
+            let stands_out = progress.lasted_ms.is_some();
+            self.episodes = Episodes {
+                count,
+                first_ms,
+                began_ms: now_ms,
+                seen_ms: now_ms,
+                stands_out,
+                ..Episodes::default()
+            };
+        }
+        Self {
+            progress,
+            phase: if progress.is_dormant() { Phase::Dormant } else { Phase::Failing },
+            ..self
+        }
+    }
+
+    pub fn is_dormant(&self) -> bool {
+        self.phase == Phase::Dormant
+    }
+
+    pub(super) fn show_episode(&mut self, since_ms: u64) -> &mut Recurrence {
+        let Episodes { count, first_ms, .. } = self.episodes;
+        let shown = self.progress.recurrence.insert(Recurrence::default());
+        (shown.episodes, shown.first_ms, shown.latest_ms) = (count, first_ms, since_ms);
+        shown
+    }
+
+    /// Notes that the problem has been present for `lasted_ms`. Returns whether that is news.
+    pub(super) fn has_become_long(&mut self, lasted_ms: u64, rule: &ConditionRule<'_>) -> bool {
+        let episodes = &mut self.episodes;
+        let whole_ms = episodes.seen_ms.saturating_sub(episodes.began_ms);
+        let is_broken_outage =
+            self.progress.recurrence.is_some() && rule.is_outage() && whole_ms >= BROKEN_OUTAGE_MS;
+        let lasted_ms = if is_broken_outage { whole_ms.max(lasted_ms) } else { lasted_ms };
+        let may_be_overlooked =
+            self.progress.recurrence.is_some() || (episodes.has_paused && rule.is_outage());
+        let is_news =
+            may_be_overlooked && !episodes.stands_out && lasted_ms >= episodes.long_ms(rule);
+        if is_news {
+            (episodes.stands_out, self.progress.lasted_ms) = (true, Some(lasted_ms));
+        }
+        is_news
+    }
+
+    /// Publishes that a further episode has begun, without notifying.
+    pub(super) fn resume(&mut self, rule: &ConditionRule<'_>, context: &mut Context<'_>) {
+        if let Some(published) = &mut self.published {
+            published.begin_episode(rule.subject);
+        }
+        self.update(rule.subject, context);
+    }
+
+    /// Notifies that an episode has lasted long. Its current severity then counts as notified.
+    pub(super) fn notify_of_length(&mut self, rule: &ConditionRule<'_>, context: &mut Context<'_>) {
+        self.published.get_or_insert_default().reset(rule.subject);
+        self.notify(true, rule.subject, context);
+    }
+
+    /// Publishes an update if the texts or the value have changed, and notifies if the problem has
+    /// become worse.
+    pub(super) fn publish_changes(
+        &mut self,
+        at_ms: u64,
+        may_notify: bool,
+        rule: &ConditionRule<'_>,
+        context: &mut Context<'_>,
+    ) {
+        let published = self.published.get_or_insert_with(|| Published::adopted(rule.subject));
+        match published.take_change(at_ms, may_notify, rule, context.now_ms) {
+            Some(Change::Worse) => {
+                self.progress.lasted_ms = None;
+                // The alert then ends with this episode, so the next low battery notifies again.
+                self.episodes.stands_out |= rule.is_urgent();
+                self.notify(true, rule.subject, context);
+            }
+            Some(Change::Update) => {
+                self.update(rule.subject, context);
+            }
+            None => {}
+        }
+    }
+}
+
+pub(super) fn id_text(id: u64) -> String {
+    format!("{id:016x}")
+}
+
+/// The time is in it, so that an engine that lost its state gives no id a second time.
+fn new_id(kind: AlertKind, subject: Subject<'_>, since_ms: u64, context: &Context<'_>) -> u64 {
+    let parts = [
+        context.host.as_str().as_bytes(),
+        b"\0",
+        subject.resource.unwrap_or_default().as_bytes(),
+        b"\0",
+        &serde_json::to_vec(&kind).unwrap_or_default(),
+        &since_ms.to_be_bytes(),
+        &context.now_ms.to_be_bytes(),
+    ];
+    fingerprint(parts.into_iter().flatten())
+}
