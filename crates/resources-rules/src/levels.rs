@@ -37,7 +37,6 @@ impl<'a> Resource<'a> {
     }
 
     /// Its name in an analysis: `cpu`, `memory`, `swap` or `disk:<mount point>`.
-    #[must_use]
     pub fn name(self) -> Box<str> {
         match self {
             Self::Cpu => "cpu".into(),
@@ -48,7 +47,6 @@ impl<'a> Resource<'a> {
     }
 
     /// Its thresholds unless a setting names others.
-    #[must_use]
     pub const fn default_thresholds(self) -> Thresholds {
         match self {
             Self::Cpu => Thresholds::CPU,
@@ -122,7 +120,6 @@ impl ThresholdRules {
     }
 
     /// The thresholds of one host without labels.
-    #[must_use]
     pub fn for_host(&self, host: &HostName) -> HostThresholds<'_> {
         self.for_labelled(host, |_, _| false)
     }
@@ -150,7 +147,6 @@ pub struct HostThresholds<'a> {
 
 impl HostThresholds<'_> {
     /// The thresholds of one resource of this host.
-    #[must_use]
     pub fn of(&self, resource: Resource<'_>) -> Thresholds {
         self.own
             .into_iter()

@@ -115,7 +115,6 @@ impl Rules {
     }
 
     /// The rules of one host with these labels.
-    #[must_use]
     #[doc(hidden)]
     pub fn for_host(&self, host: &HostName, labels: &Labels) -> HostRules {
         HostRules::of(self.tables_of(host, labels))

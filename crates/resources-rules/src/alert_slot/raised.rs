@@ -146,7 +146,6 @@ impl RaisedAlert {
     }
 
     /// An adopted alert, with the `progress` of its last message.
-    #[must_use]
     pub fn with_progress(mut self, progress: AlertProgress, now_ms: u64) -> Self {
         if let Some(Recurrence { episodes: count, first_ms, .. }) = progress.recurrence {
             let stands_out = progress.lasted_ms.is_some();
