@@ -119,7 +119,7 @@ impl Judge {
     /// Adopts the alerts and jobs that an earlier observer has reported, and the state lacks.
     pub(super) fn catch_up(&mut self, past: &Past, now_ms: u64) {
         let (raised, mut alerts) = (past.active(), Vec::new());
-        self.engine.catch_up(&past.later, &raised, now_ms, &mut alerts);
+        past.later.apply_to(&mut self.engine, &raised, now_ms, &mut alerts);
         self.add(alerts, None);
         if !raised.is_empty() {
             let count = raised.len();
@@ -175,9 +175,7 @@ impl Judge {
     /// routes choose.
     fn add(&mut self, alerts: Vec<AlertMessage>, trace: Option<TraceParent>) {
         for mut alert in alerts {
-            alert.labels = self.engine.labels_of(&alert.host).map(Box::new);
-            self.engine.add_display_name(&mut alert);
-            self.engine.add_pause(&mut alert);
+            self.engine.annotate(&mut alert);
             self.alerts.push((alert, trace));
         }
     }

@@ -4,38 +4,42 @@
 //! that have a problem, are. Times are by our clock.
 
 mod check;
-mod cut_off;
-mod judge;
-pub(super) mod notes;
 mod place;
+mod tally;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use resources_core::checks::Reach;
-use resources_core::contract::{Alert, AlertMessage, Analysis, EndReason, HostName, List};
-use resources_rules::Rules;
-use resources_rules::alert_slot::{Context, RaisedAlert};
+use resources_core::checks::{Reach, Verdict, Vote};
+use resources_core::contract::{Alert, AlertMessage, EndReason, HostName, Labels, List};
+use resources_rules::alert_slot::{Context, RaisedAlert, Subject};
 use resources_rules::condition::Condition;
+use resources_rules::{HostRules, Rules};
 use serde::{Deserialize, Serialize};
 
-use self::check::{Check, Reading};
-use self::place::{Delivery, Place};
-use super::Engine;
-use super::sending::Sending;
-use crate::defaults::{MAX_CHECKS, MAX_PLACES};
+pub(super) use self::check::{Certificate, Check, Reading, is_failure};
+use self::place::Delivery;
+pub(super) use self::place::{Place, Standing};
+pub(super) use self::tally::Tally;
+use super::hosts::Hosts;
+use super::sample::ReceivedSample;
+use super::step::{CHECKS_HOST, Step};
+use crate::defaults::{FORGET_AFTER_MS, MAX_CHECKS, MAX_PLACES, PLACE_WAIT_MS};
+
+/// The subject of the alert that a location is cut off.
+pub(super) const CUT_OFF: Subject<'static> = Subject::of(AlertMessage::CUT_OFF);
 
 /// The state of all checks.
 #[derive(Debug, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub(in crate::alerts) struct Checks {
-    places: BTreeMap<HostName, Place>,
+    pub(super) places: BTreeMap<HostName, Place>,
     #[serde(serialize_with = "only_problems")]
-    checks: BTreeMap<Box<str>, Check>,
+    pub(super) checks: BTreeMap<Box<str>, Check>,
     /// When the first list came. Further places may have been on their way then.
-    first_list_ms: u64,
+    pub(super) first_list_ms: u64,
     /// The checks that fail somewhere, or have a problem. No others are judged.
     #[serde(skip)]
-    open: BTreeSet<Box<str>>,
+    pub(super) open: BTreeSet<Box<str>>,
     /// When this process began to judge.
     #[serde(skip)]
     started_ms: u64,
@@ -47,10 +51,13 @@ pub(in crate::alerts) struct Checks {
     pub(super) changed: bool,
     /// Whether a place or a check found no room.
     #[serde(skip)]
-    is_crowded: bool,
+    pub(super) is_crowded: bool,
     /// Whether a list came that is not judged yet.
     #[serde(skip)]
-    has_news: bool,
+    pub(super) has_news: bool,
+    /// The rules of the reserved host of checks, for quiet hours and flapping.
+    #[serde(skip)]
+    pub(super) host_rules: HostRules,
 }
 
 fn only_problems<S: serde::Serializer>(
@@ -58,55 +65,6 @@ fn only_problems<S: serde::Serializer>(
     serializer: S,
 ) -> Result<S::Ok, S::Error> {
     serializer.collect_map(checks.iter().filter(|(_, check)| !check.is_idle()))
-}
-
-impl Engine {
-    /// Judges the list of checks among the `lists` of the newest sample of a host.
-    pub(super) fn judge_list_of_checks(
-        &mut self,
-        analysis: &Analysis,
-        lists: &[List],
-        sending: Sending,
-        now_ms: u64,
-        alerts: &mut Vec<AlertMessage>,
-    ) {
-        let name = &analysis.host;
-        if let Some(list) = lists.iter().find(|list| &*list.kind == List::CHECKS)
-            && let Some(host) = self.hosts.get(name).filter(|host| !host.is_removed())
-        {
-            let delivery = Delivery {
-                sampled_ms: analysis.timestamp_ms,
-                waited_ms: sending.age_ms,
-                slack_ms: host.list_slack_ms(),
-                listening_since_ms: self.fleet.listening_since_ms,
-                now_ms,
-            };
-            self.checks.take(name, list, delivery, &self.rules);
-            self.checks.has_news = true;
-        }
-        // A later sample of the same message may say that the failure is over.
-        if !sending.is_earlier && std::mem::take(&mut self.checks.has_news) {
-            let first = alerts.len();
-            self.judge_checks(Some(name), now_ms, alerts);
-            self.list_dependents(&mut alerts[first..], now_ms);
-        }
-    }
-
-    /// The state of checks, if it changed since [`stored`](Self::stored) was called.
-    pub(in crate::alerts) fn stored_checks(&self) -> Option<&Checks> {
-        Some(&self.checks).filter(|checks| checks.changed)
-    }
-
-    /// Takes the state of checks from the store.
-    pub(in crate::alerts) fn restore_checks(&mut self, checks: Checks) {
-        self.checks = checks;
-        self.checks.set_rules(&self.rules);
-    }
-
-    /// Whether a place or a check found no room since the last call.
-    pub(in crate::alerts) fn take_crowded(&mut self) -> bool {
-        std::mem::take(&mut self.checks.is_crowded)
-    }
 }
 
 impl Checks {
@@ -120,14 +78,41 @@ impl Checks {
 
     /// Looks up the rules again, after a start or a change.
     pub(super) fn set_rules(&mut self, rules: &Rules) {
+        self.host_rules = rules.for_host(&CHECKS_HOST, &Labels::default());
         for (name, check) in &mut self.checks {
             check.rule = rules.for_check(name);
             self.open.insert(name.clone());
         }
     }
 
-    /// Takes the newest list of the place `host`.
-    fn take(&mut self, host: &HostName, list: &List, delivery: Delivery, rules: &Rules) {
+    /// Records the results of checks in `sample`, if it has any.
+    pub(super) fn record_sample(
+        &mut self,
+        sample: &ReceivedSample<'_>,
+        hosts: &Hosts,
+        step: &Step<'_>,
+    ) {
+        let name = &sample.analysis.host;
+        if let Some(list) = sample.lists.iter().find(|list| &*list.kind == List::CHECKS)
+            && let Some(host) = hosts.get(name).filter(|host| !host.is_removed())
+        {
+            let delivery = Delivery {
+                sampled_ms: sample.analysis.timestamp_ms,
+                waited_ms: sample.age_ms,
+                slack_ms: host.list_slack_ms(),
+                listening_since_ms: step.fleet.listening_since_ms,
+                now_ms: step.now_ms,
+            };
+            self.record_arrival(name, list, delivery);
+            if list.error.is_none() || list.ended {
+                self.record_results(name, list, delivery, step.rules);
+            }
+            self.has_news = true;
+        }
+    }
+
+    /// Records that the location `host` has sent a list. A new location is added if there is space.
+    fn record_arrival(&mut self, host: &HostName, list: &List, delivery: Delivery) {
         let now_ms = delivery.now_ms;
         if !self.places.contains_key(host) {
             if list.ended || self.places.len() >= MAX_PLACES {
@@ -146,9 +131,12 @@ impl Checks {
             self.last_outage_ms = [last_ms, now_ms];
         }
         self.changed |= place.stored_times() != before;
-        if list.error.is_some() && !list.ended {
-            return;
-        }
+    }
+
+    /// Gives each check in `list` the result of the location `host`, and removes that location's
+    /// vote from the checks that it no longer lists.
+    fn record_results(&mut self, host: &HostName, list: &List, delivery: Delivery, rules: &Rules) {
+        let Some(place) = self.places.get_mut(host) else { return };
         let (reach, mut known, mut listed) = (Reach::of(list), 0, 0);
         let items = if list.ended { &[] } else { &*list.items };
         for item in items {
@@ -157,7 +145,7 @@ impl Checks {
                     self.is_crowded = true;
                     continue;
                 }
-                let new = Check::new(rules.for_check(&item.name), now_ms);
+                let new = Check::new(rules.for_check(&item.name), delivery.now_ms);
                 self.checks.insert(item.name.clone(), new);
             }
             let Some(check) = self.checks.get_mut(&item.name) else { continue };
@@ -177,6 +165,82 @@ impl Checks {
         }
     }
 
+    /// Decides which locations have a vote, and forgets those that no longer run checks.
+    pub(super) fn review_places(&mut self, hosts: &Hosts, step: &mut Step<'_>) {
+        let (fleet, now_ms) = (&*step.fleet, step.now_ms);
+        if self.started_ms == 0 {
+            self.started_ms = now_ms;
+        }
+        // While nothing can be received, a missing list is not the location's fault.
+        let resumed_ms = if fleet.link_down_ms.is_some() || fleet.pipeline.is_raised() {
+            now_ms + 1
+        } else {
+            self.started_ms.max(fleet.listening_since_ms)
+        };
+        let mut gone = Vec::new();
+        for (name, place) in &mut self.places {
+            let host = hosts.get(name);
+            let absent_ms = host.and_then(|host| host.absent_since_ms());
+            place.review(absent_ms, resumed_ms, self.last_outage_ms, now_ms);
+            let stale_ms = place.received_ms.max(resumed_ms).saturating_add(place.stale_after_ms);
+            let is_old = fleet.steady.limit(now_ms).saturating_sub(stale_ms) >= FORGET_AFTER_MS;
+            if place.has_ended || host.is_none() || (is_old && absent_ms.is_none()) {
+                gone.push(name.clone());
+            }
+        }
+        for host in &gone {
+            self.remove_place(EndReason::Gone, &mut step.context(host));
+        }
+    }
+
+    pub(super) fn tally<'a>(&self, check: &'a Check, now_ms: u64) -> Tally<'a> {
+        let is_new = now_ms < check.new_since_ms + PLACE_WAIT_MS;
+        let mut tally = Tally { check, votes: Vec::new(), awaited: 0 };
+        let listing = check.readings.keys().filter_map(|name| self.places.get(name));
+        let heard = listing.filter(|place| place.standing == Standing::Heard);
+        let all_heard_ms = heard.map(|place| place.received_ms).min().unwrap_or(u64::MAX);
+        for (name, place) in &self.places {
+            let is_awaited = match (place.standing, check.readings.get_key_value(name)) {
+                // The others may be lost with it, and only not be missed yet.
+                (Standing::Unheard, reading) => reading.is_some() && place.lost_ms >= all_heard_ms,
+                // Its file of checks may be changed a moment later.
+                (_, None) => is_new || place.lists == 0,
+                (Standing::Awaited, Some(_)) => true,
+                (Standing::Heard, Some((_, reading))) if reading.list != place.lists => false,
+                (Standing::Heard, Some((name, reading))) => {
+                    let old = reading.old_failure.filter(|_| !reading.is_awaited(now_ms));
+                    tally.votes.extend(reading.vote.or(old).map(|vote| (name, reading, vote)));
+                    reading.is_awaited(now_ms)
+                }
+            };
+            tally.awaited += usize::from(is_awaited);
+        }
+        // An engine without a state does not know how many places there are.
+        if check.new_since_ms > 0 && now_ms < self.first_list_ms + PLACE_WAIT_MS {
+            tally.awaited = MAX_PLACES;
+        }
+        tally
+    }
+
+    /// Whether an alert says that `check` fails: its own, or that of its only places that they are cut off.
+    pub(super) fn has_alert(&self, check: &Check, now_ms: u64) -> bool {
+        check.down.alert.is_raised()
+            || check.readings.keys().any(|place| self.is_cut_off(place)) && {
+                let votes = self.tally(check, now_ms).votes;
+                !votes.is_empty() && votes.iter().all(|(place, ..)| self.is_cut_off(place))
+            }
+    }
+
+    /// Whether results from after `time_ms` show that `check` will not be called down.
+    pub(super) fn is_seen(&self, check: &Check, time_ms: u64, now_ms: u64) -> bool {
+        let tally = self.tally(check, now_ms).without(|reading, _| reading.read_ms <= time_ms);
+        match tally.verdict_with(Vote::Down) {
+            Verdict::Up => true,
+            Verdict::Down => false,
+            _ => tally.awaited == 0,
+        }
+    }
+
     /// Checks that `host` no longer lists lose its vote.
     fn drop_readings(&mut self, host: &HostName, is_gone: impl Fn(&Reading) -> bool) {
         for (name, check) in &mut self.checks {
@@ -191,7 +255,7 @@ impl Checks {
     /// Forgets the place of `context`, and clears its alert.
     pub(super) fn remove_place(&mut self, reason: EndReason, context: &mut Context<'_>) {
         if let Some(mut place) = self.places.remove(context.host) {
-            place.cut_off.end(cut_off::SUBJECT, reason, context);
+            place.cut_off.end(CUT_OFF, reason, context);
             self.drop_readings(context.host, |_| true);
             self.changed = true;
         }
@@ -202,7 +266,7 @@ impl Checks {
         let Some(location) = self.places.remove(former) else { return };
         self.changed = true;
         if let Some(own) = self.places.get_mut(context.host) {
-            own.cut_off.inherit(location.cut_off, cut_off::SUBJECT, context);
+            own.cut_off.inherit(location.cut_off, CUT_OFF, context);
             return self.drop_readings(former, |_| true);
         }
         self.places.insert(context.host.clone(), location);

@@ -3,13 +3,13 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use resources_core::contract::{HostName, Labels};
+use resources_core::contract::{Analysis, HostName, Labels};
 use resources_rules::Rules;
 use resources_rules::alert_slot::AlertSlot;
 use resources_store::SteadyClock;
 use serde::{Deserialize, Serialize};
 
-use super::outage::Outage;
+use crate::defaults::DAY_MS;
 
 /// Ticks come each second: after a longer pause than this the program was away, and hosts are not
 /// blamed for what it could not receive.
@@ -26,6 +26,9 @@ const EVENTS_READ_MS: u64 = 5_000;
 
 /// The same for the analyses in the stream.
 pub(super) const BACKLOG_READ_MS: u64 = 10_000;
+
+/// How many starts without a broker are remembered. The oldest is dropped.
+const MAX_UNCONNECTED: usize = 64;
 
 /// The state of the fleet. Times are by our clock.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
@@ -100,6 +103,29 @@ struct ShortestDelays {
     previous_ms: Option<u64>,
 }
 
+/// The last time that a parent was down.
+#[derive(Debug, Clone, Copy, Serialize, Deserialize)]
+pub(super) struct Outage {
+    /// When an alert last said so: its own, or that of a parent of it.
+    pub(super) alerted_ms: u64,
+    /// When it worked again.
+    pub(super) ended_ms: Option<u64>,
+    /// Whether it fails without an alert, as in a quick reboot. Only its return then holds alerts back.
+    #[serde(default)]
+    pub(super) lacks_alert: bool,
+    /// When the outage before it ended, or 0.
+    #[serde(default)]
+    pub(super) earlier_end_ms: u64,
+}
+
+impl Outage {
+    fn clock_set_back(&mut self, now_ms: u64) {
+        self.alerted_ms = self.alerted_ms.min(now_ms);
+        self.earlier_end_ms = self.earlier_end_ms.min(now_ms);
+        self.ended_ms = self.ended_ms.map(|ended_ms| ended_ms.min(now_ms));
+    }
+}
+
 impl Fleet {
     /// The name by which `rules` know `host`. Its table follows a rename only a little later, and its
     /// alerts must not end meanwhile.
@@ -169,5 +195,33 @@ impl Fleet {
         let current_ms = delays.current_ms.map_or(delay_ms, |shortest| shortest.min(delay_ms));
         delays.current_ms = Some(current_ms);
         delays.previous_ms.map_or(current_ms, |previous| previous.min(current_ms))
+    }
+
+    /// When its state was stored.
+    pub(super) fn last_stored_ms(&self) -> u64 {
+        // An earlier version did not note that.
+        if self.stored_ms == 0 { self.ticked_ms } else { self.stored_ms }
+    }
+
+    /// Records that a process stores alerts at `now_ms`, and has not caught up since `started_ms`.
+    pub(super) fn add_unconnected(&mut self, started_ms: u64, now_ms: u64) {
+        let periods = &mut self.unconnected;
+        periods.retain(|period| period.start != started_ms);
+        periods.truncate(MAX_UNCONNECTED - 1);
+        periods.insert(0, started_ms..now_ms + 1);
+    }
+
+    /// After our clock was set back, the earlier time stays: the alerts until then are no later messages.
+    pub(super) fn set_stored_ms(&mut self, stored_ms: u64) {
+        self.unconnected.clear();
+        if stored_ms > self.stored_ms || self.stored_ms - stored_ms > DAY_MS {
+            self.stored_ms = stored_ms;
+        }
+    }
+
+    /// Whether the process with the later state has evaluated this sample.
+    pub(super) fn was_evaluated(&self, sample: &Analysis) -> bool {
+        let offset_ms = self.clock_offsets_ms.get(&sample.host).copied().unwrap_or(0);
+        self.evaluated.contains(&sample.timestamp_ms.saturating_add_signed(offset_ms))
     }
 }

@@ -17,7 +17,7 @@ use std::num::NonZeroU64;
 use std::sync::Arc;
 
 use resources_core::bus::fingerprint;
-use resources_core::contract::{AlertMessage, Analysis, Disk, EndReason, Labels, List, Process};
+use resources_core::contract::{AlertMessage, Analysis, Disk, EndReason, Labels, Process};
 use resources_rules::HostRules;
 use resources_rules::alert_slot::{AlertSlot, Context, Subject};
 use resources_rules::condition::{Condition, is_default};
@@ -27,14 +27,16 @@ use thin_vec::ThinVec;
 use self::runs::OtherRun;
 use self::twins::{Twins, with_twins};
 use super::events::Events;
-use super::fleet::Fleet;
+
 use super::limits::cores_of;
 use super::lists::{Lists, Order};
 use super::problems::Problems;
 use super::resource::Resource;
-use super::sending::Sending;
+use super::sample::ReceivedSample;
+use super::step::Step;
 use super::survey::Survey;
-use super::unusual::{NewHour, Unusual};
+pub(super) use super::unusual::NewHour;
+use super::unusual::{Bands, Unusual};
 
 pub(super) use self::parent::Held;
 pub(super) use self::runs::Arrival;
@@ -118,9 +120,9 @@ pub(in crate::alerts) struct Host {
     #[serde(skip)]
     survey: Option<Box<Survey>>,
     #[serde(skip_serializing_if = "Unusual::is_empty")]
-    pub(super) unusual: Unusual,
+    unusual: Unusual,
     #[serde(skip_serializing_if = "Events::is_empty")]
-    pub(super) events: Events,
+    events: Events,
     #[serde(skip_serializing_if = "Condition::is_idle")]
     silent: Condition,
     stopped: AlertSlot,
@@ -142,8 +144,14 @@ impl Host {
         (self.rules, self.survey) = (rules, None);
     }
 
-    /// Takes its labels. Returns whether they are other ones, from which other rules may follow.
-    pub(super) fn relabel(&mut self, labels: &Labels) -> bool {
+    /// Records the labels in `analysis`; only samples with system information have them. Returns
+    /// whether they have changed, in which case other rules may apply.
+    pub(super) fn record_labels(&mut self, analysis: &Analysis) -> bool {
+        if analysis.system.is_none() {
+            return false;
+        }
+        self.awaits_labels = false;
+        let labels = &analysis.labels;
         let parts = labels.iter().flat_map(|(name, value)| [name, "=", value, "\0"]);
         let fingerprint = fingerprint(parts.flat_map(str::as_bytes));
         if std::mem::replace(&mut self.labels_fingerprint, fingerprint) == fingerprint {
@@ -164,68 +172,53 @@ impl Host {
         self.interval_ms.map_or(assumed_ms, NonZeroU64::get)
     }
 
+    /// The longest time for which its tracker holds a sample back to fill a batch.
+    fn wait_ms(&self) -> u64 {
+        u64::from(self.wait_s) * 1_000
+    }
+
     pub(super) fn labels(&self) -> Labels {
         serde_json::from_str(&self.labels).unwrap_or_default()
     }
 
-    /// Judges the newest sample of the host.
-    pub(super) fn judge(
+    /// Evaluates the newest sample of the host's tracker.
+    pub(super) fn evaluate_tracker_sample(
         &mut self,
-        analysis: &Analysis,
-        lists: &[List],
-        (arrival, sending): (Arrival, Sending),
-        fleet: &mut Fleet,
+        sample: &ReceivedSample<'_>,
+        arrival: Arrival,
         hours: &mut Vec<NewHour>,
-        context: &mut Context<'_>,
+        step: &mut Step<'_>,
     ) {
-        let (sampled_ms, now_ms) = (analysis.timestamp_ms, context.now_ms);
-        let uptimes = self.uptime_seconds.zip(analysis.uptime_seconds);
-        let has_booted = uptimes.is_some_and(|(before, now)| now < before);
-        let restarted_ms = match arrival {
-            // The tracker may outlive what it watches, as in a container.
-            Arrival::Next => has_booted.then_some(sampled_ms),
-            // A tracker that was stopped on purpose is expected to start again.
-            Arrival::NewRun { since_ms } if has_booted || self.stopped_ms.is_none() => {
-                Some(since_ms)
-            }
-            _ => None,
-        };
-        if let Some(since_ms) = restarted_ms.filter(|_| !sending.was_evaluated) {
-            self.raise_restarted(since_ms, context);
-        }
-        if arrival != Arrival::Next && !has_booted {
-            self.problems.doubt_services();
-        }
-        self.uptime_seconds = analysis.uptime_seconds.or(self.uptime_seconds);
-
-        let is_clock_set_back = sampled_ms < self.timestamp_ms;
-        self.skip_gap(sampled_ms);
+        let ReceivedSample { analysis, lists, .. } = *sample;
+        let (fleet, context) = &mut step.fleet_and_context(&analysis.host);
+        let has_booted = self.detect_restart(sample, arrival, context);
         let was_stopped = arrival != Arrival::Next && self.stopped_ms.is_some();
-        let may_clock_differ = has_booted || was_stopped || is_clock_set_back;
-        let taken_ms = sampled_ms.saturating_add_signed(self.delay_ms.unwrap_or(0)).min(now_ms);
-        let is_back = self.note_delay(sampled_ms, may_clock_differ, now_ms);
-        (self.timestamp_ms, self.received_ms) = (sampled_ms, now_ms);
-        self.interval_ms = analysis.interval_ms.and_then(NonZeroU64::new);
-        self.wait_s = sending.wait_ms.div_ceil(1_000).try_into().unwrap_or(u8::MAX);
-        self.stopped_ms = analysis.stopping.then_some(non_zero(now_ms));
-        if let Some(delay_ms) = self.trusted_delay_ms(now_ms) {
-            let taken_ms = sampled_ms.saturating_add_signed(delay_ms);
-            fleet.known_until_ms = fleet.known_until_ms.max(taken_ms);
-        }
+        let timing = self.record_times(sample, has_booted || was_stopped, fleet, context.now_ms);
+        self.take_lists(analysis, lists, Order::Newest, context.now_ms);
 
-        self.take_lists(analysis, lists, Order::Newest, now_ms);
-
-        // The last sample of a run repeats the one before it, and says that the host is away.
-        if analysis.stopping || sending.was_evaluated {
+        // The last sample of a run only repeats the one before it, to say that the tracker stops.
+        if analysis.stopping || sample.was_evaluated {
             return;
         }
-        self.end_absence(is_back, taken_ms, context);
+        self.end_absence(timing.is_back, timing.taken_ms, context);
         if !self.restarted.is_idle() {
             self.judge_restarted(None, EndReason::Recovered, context);
         }
-        if !sending.is_earlier {
+        if !sample.is_earlier {
             self.judge_clock(fleet, context);
         }
+        self.evaluate_metrics(sample, hours, context);
+        self.survey(analysis, context.now_ms);
+    }
+
+    /// Evaluates thresholds, lists and trends, and adds the probable cause to their alerts.
+    fn evaluate_metrics(
+        &mut self,
+        &ReceivedSample { analysis, lists, .. }: &ReceivedSample<'_>,
+        hours: &mut Vec<NewHour>,
+        context: &mut Context<'_>,
+    ) {
+        let sampled_ms = analysis.timestamp_ms;
         let (worst, first) = (&*self.worst(analysis), context.alerts.len());
         self.judge_resources(worst, context);
         self.cores = cores_of(analysis).unwrap_or(self.cores);
@@ -235,18 +228,16 @@ impl Host {
         self.judge_trends(worst, lists, hours, context);
         self.note_processes(worst);
         context.alerts[first..].iter_mut().for_each(|alert| self.add_cause(alert, worst));
-        self.survey(analysis, now_ms);
     }
 
     /// Judges a sample of a script. It says nothing about the tracker, which may be dead.
-    pub(super) fn judge_figures(
+    pub(super) fn evaluate_script_sample(
         &mut self,
-        analysis: &Analysis,
-        lists: &[List],
-        sending: Sending,
+        sample: &ReceivedSample<'_>,
         hours: &mut Vec<NewHour>,
         context: &mut Context<'_>,
     ) {
+        let ReceivedSample { analysis, lists, .. } = *sample;
         if self.run == 0 {
             if analysis.timestamp_ms <= self.timestamp_ms {
                 return;
@@ -254,7 +245,7 @@ impl Host {
             // A host without a tracker: it is neither removed nor forgotten.
             (self.timestamp_ms, self.received_ms) = (0, context.now_ms);
         }
-        if sending.was_evaluated {
+        if sample.was_evaluated {
             return self.take_lists(analysis, lists, Order::Script, context.now_ms);
         }
         self.problems.judge_fields(
@@ -268,6 +259,11 @@ impl Host {
         self.judge_lists_of_scripts(context);
         self.judge_trends(analysis, lists, hours, context);
         self.survey(analysis, context.now_ms);
+    }
+
+    /// Sets the usual range of the metric `name` for the current hour.
+    pub(super) fn set_bands(&mut self, name: &str, bands: Bands) {
+        self.unusual.set_band(name, bands);
     }
 
     /// The conditions that the clock of the host times.

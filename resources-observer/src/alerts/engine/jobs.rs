@@ -5,17 +5,17 @@ mod job;
 use std::collections::{BTreeMap, BTreeSet};
 
 use resources_core::checks::Verdict;
-use resources_core::contract::{AlertItem, AlertKind, AlertMessage, EndReason, Level};
+use resources_core::contract::{AlertItem, AlertKind, AlertMessage, EndReason, Labels, Level};
 use resources_model::alert_subject::AlertSubject;
 use resources_model::jobs::{
     HEARTBEAT_MS, JobNews, JobRun, JobStatus, JobsMessage, PREFIX, PingMessage, RunOutcome, Signal,
     TokenDigest,
 };
 use resources_rules::alert_slot::{ConditionRule, Context, RaisedAlert, Subject};
-use resources_rules::{HostRules, JobRule};
+use resources_rules::{HostRules, JobRule, Rules};
 
 pub(in crate::alerts) use self::job::Job;
-use super::Engine;
+use super::step::{CHECKS_HOST, HUB_HOST, Step};
 use crate::defaults::{JOB_CLOCK_ERROR_MS, PINGS_UNHEARD_MS};
 
 /// The state of all jobs.
@@ -30,9 +30,123 @@ pub(in crate::alerts) struct Jobs {
     heard_ms: u64,
     /// Whether its last message was old when it arrived.
     has_backlog: bool,
+    /// The rules of the reserved host of checks, for quiet hours and flapping.
+    host_rules: HostRules,
 }
 
 impl Jobs {
+    /// Looks up the quiet hours and flapping rule again. See also [`reload`](Self::reload).
+    pub(super) fn set_rules(&mut self, rules: &Rules) {
+        self.host_rules = rules.for_host(&CHECKS_HOST, &Labels::default());
+    }
+
+    /// Adds, changes and removes jobs to match the rules, and reports them all. `token_of` returns
+    /// `None` for a token that cannot be read.
+    pub(super) fn reload(
+        &mut self,
+        token_of: impl Fn(&str) -> Option<TokenDigest>,
+        step: &mut Step<'_>,
+    ) {
+        let (rules, now_ms) = (step.rules.jobs(), step.now_ms);
+        let context = &mut step.context(&CHECKS_HOST);
+        for (name, mut job) in self.all.extract_if(.., |name, _| !rules.contains_key(name)) {
+            job.alert.clear(Subject::of(&resource(&name)), EndReason::RuleRemoved, context);
+            self.changed.insert(name);
+        }
+        for (name, rule) in rules {
+            let (job, first) = (self.all.entry(name.clone()).or_default(), context.alerts.len());
+            if job.follow(rule, token_of(name), now_ms) {
+                job.alert.clear(Subject::of(&resource(name)), EndReason::RuleRemoved, context);
+            }
+            for end in context.alerts[first..].iter_mut().filter(|_| !rule.runs.enabled) {
+                end.progress.get_or_insert_default().paused = true;
+            }
+            add_display_name(&mut context.alerts[first..], rule);
+            self.report(name, rule, Vec::new(), now_ms);
+        }
+        let names = JobNews::Names(rules.keys().cloned().collect());
+        self.reports.push(JobsMessage::new(names, now_ms));
+    }
+
+    /// Processes a ping, or a heartbeat of the web server. Either advances the time of all jobs.
+    pub(super) fn receive_ping(
+        &mut self,
+        message: PingMessage,
+        is_redelivered: bool,
+        step: &mut Step<'_>,
+    ) {
+        let PingMessage { at_ms, receiving_since_ms, mut ping } = message;
+        let (rules, now_ms) = (step.rules.jobs(), step.now_ms);
+        let (fleet, context) = &mut step.fleet_and_context(&HUB_HOST);
+        fleet.pings.clear(Subject::of(AlertMessage::HUB_PINGS), EndReason::Recovered, context);
+        (self.heard_ms, self.has_backlog) = (now_ms, at_ms + JOB_CLOCK_ERROR_MS < now_ms);
+        for (name, rule) in rules {
+            let Some(job) = self.all.get_mut(name) else { continue };
+            let mut runs = Vec::new();
+            let mut has_changed = job.pass_time(at_ms, receiving_since_ms, rule, &mut runs);
+            if let Some(ping) = ping.take_if(|ping| ping.job == *name)
+                && !job.knows_ping(at_ms, is_redelivered)
+            {
+                let is_end = matches!(ping.signal, Signal::Success | Signal::Failure(_));
+                job.receive(ping, at_ms, &rule.runs, &mut runs);
+                has_changed = true;
+                // Waiting for the next tick would let a success in the same backlog hide a failure.
+                if is_end {
+                    update_alert(
+                        job,
+                        (name, rule),
+                        &self.host_rules,
+                        &mut step.context(&CHECKS_HOST),
+                    );
+                }
+            }
+            if has_changed {
+                self.report(name, rule, runs, now_ms);
+            }
+        }
+    }
+
+    /// Raises, repeats and clears the alerts of jobs. It waits while pings are queued, as one of
+    /// them may show that a late job has run.
+    pub(super) fn evaluate(&mut self, step: &mut Step<'_>) {
+        self.evaluate_web_server(step);
+        let (rules, now_ms) = (step.rules.jobs(), step.now_ms);
+        // A backlog arrives without pauses, unlike the heartbeats of a server whose clock is behind.
+        let is_reading = self.has_backlog && now_ms < self.heard_ms + HEARTBEAT_MS / 2;
+        let has_all_pings = step.fleet.has_all_events(now_ms) && !is_reading;
+        let context = &mut step.context(&CHECKS_HOST);
+        for (name, rule) in rules {
+            let Some(job) = self.all.get_mut(name) else { continue };
+            let (was_set_back, first) =
+                (job.follow_clock(&rule.runs, now_ms), context.alerts.len());
+            if has_all_pings {
+                update_alert(job, (name, rule), &self.host_rules, context);
+            }
+            if was_set_back {
+                self.report(name, rule, Vec::new(), now_ms);
+            } else if context.alerts.len() > first {
+                self.changed.insert(name.clone());
+            }
+        }
+    }
+
+    /// Raises an alert if no web server sends heartbeats, as no job can become late without them.
+    fn evaluate_web_server(&mut self, step: &mut Step<'_>) {
+        let (fleet, context) = &mut step.fleet_and_context(&HUB_HOST);
+        let (subject, now_ms) = (Subject::of(AlertMessage::HUB_PINGS), context.now_ms);
+        if self.all.values().all(Job::is_paused) {
+            self.heard_ms = now_ms;
+            return fleet.pings.clear(subject, EndReason::RuleRemoved, context);
+        }
+        let Some(linked_ms) = fleet.events_up_ms else { return };
+        self.heard_ms = self.heard_ms.min(now_ms);
+        let since_ms = linked_ms.max(self.heard_ms);
+        if now_ms.saturating_sub(since_ms) >= PINGS_UNHEARD_MS {
+            let note = Some("all jobs are unknown; start resources-web, or see its log");
+            fleet.pings.raise(AlertKind::Failed, Subject { note, ..subject }, since_ms, context);
+        }
+    }
+
     fn report(&mut self, name: &str, rule: &JobRule, runs: Vec<JobRun>, now_ms: u64) {
         let Some(job) = self.all.get(name) else { return };
         let status = job.status(name, rule).into();
@@ -81,117 +195,6 @@ impl Jobs {
     }
 }
 
-impl Engine {
-    /// Takes the jobs of the active rules, and reports them. `token_of` is `None` for an unreadable token.
-    pub(in crate::alerts) fn follow_jobs(
-        &mut self,
-        token_of: impl Fn(&str) -> Option<TokenDigest>,
-        now_ms: u64,
-        alerts: &mut Vec<AlertMessage>,
-    ) {
-        let (rules, jobs) = (self.rules.jobs(), &mut self.jobs);
-        let context = &mut Context { host: &self.checks_host, now_ms, alerts };
-        for (name, mut job) in jobs.all.extract_if(.., |name, _| !rules.contains_key(name)) {
-            job.alert.clear(Subject::of(&resource(&name)), EndReason::RuleRemoved, context);
-            jobs.changed.insert(name);
-        }
-        for (name, rule) in rules {
-            let (job, first) = (jobs.all.entry(name.clone()).or_default(), context.alerts.len());
-            if job.follow(rule, token_of(name), now_ms) {
-                job.alert.clear(Subject::of(&resource(name)), EndReason::RuleRemoved, context);
-            }
-            for end in context.alerts[first..].iter_mut().filter(|_| !rule.runs.enabled) {
-                end.progress.get_or_insert_default().paused = true;
-            }
-            add_display_name(&mut context.alerts[first..], rule);
-            jobs.report(name, rule, Vec::new(), now_ms);
-        }
-        let names = JobNews::Names(rules.keys().cloned().collect());
-        jobs.reports.push(JobsMessage::new(names, now_ms));
-    }
-
-    /// Takes a ping or a heartbeat. One that `may_repeat` was delivered before.
-    pub(in crate::alerts) fn receive_ping(
-        &mut self,
-        message: PingMessage,
-        may_repeat: bool,
-        now_ms: u64,
-        alerts: &mut Vec<AlertMessage>,
-    ) {
-        let PingMessage { at_ms, receiving_since_ms, mut ping } = message;
-        let context = &mut Context { host: &self.pipeline, now_ms, alerts };
-        self.fleet.pings.clear(Subject::of(AlertMessage::HUB_PINGS), EndReason::Recovered, context);
-        let jobs = &mut self.jobs;
-        (jobs.heard_ms, jobs.has_backlog) = (now_ms, at_ms + JOB_CLOCK_ERROR_MS < now_ms);
-        for (name, rule) in self.rules.jobs() {
-            let Some(job) = jobs.all.get_mut(name) else { continue };
-            let mut runs = Vec::new();
-            let mut has_changed = job.pass_time(at_ms, receiving_since_ms, rule, &mut runs);
-            if let Some(ping) = ping.take_if(|ping| ping.job == *name)
-                && !job.knows_ping(at_ms, may_repeat)
-            {
-                let is_end = matches!(ping.signal, Signal::Success | Signal::Failure(_));
-                job.receive(ping, at_ms, &rule.runs, &mut runs);
-                has_changed = true;
-                // At once, or a success in the same backlog would hide a failure.
-                if is_end {
-                    let context = &mut Context { host: &self.checks_host, now_ms, alerts };
-                    judge(job, (name, rule), &self.checks_rules, context);
-                }
-            }
-            if has_changed {
-                jobs.report(name, rule, runs, now_ms);
-            }
-        }
-    }
-
-    /// Raises, repeats and clears the alerts of jobs. A lateness that a waiting ping ends raises none.
-    pub(super) fn judge_jobs(&mut self, now_ms: u64, alerts: &mut Vec<AlertMessage>) {
-        self.judge_ping_route(now_ms, alerts);
-        let jobs = &mut self.jobs;
-        // A backlog has no pauses, unlike the heartbeats of a server whose clock is behind.
-        let is_reading = jobs.has_backlog && now_ms < jobs.heard_ms + HEARTBEAT_MS / 2;
-        let has_all_pings = self.fleet.has_all_events(now_ms) && !is_reading;
-        let context = &mut Context { host: &self.checks_host, now_ms, alerts };
-        for (name, rule) in self.rules.jobs() {
-            let Some(job) = jobs.all.get_mut(name) else { continue };
-            let (was_set_back, first) =
-                (job.follow_clock(&rule.runs, now_ms), context.alerts.len());
-            if has_all_pings {
-                judge(job, (name, rule), &self.checks_rules, context);
-            }
-            if was_set_back {
-                jobs.report(name, rule, Vec::new(), now_ms);
-            } else if context.alerts.len() > first {
-                jobs.changed.insert(name.clone());
-            }
-        }
-    }
-
-    /// Without a web server no job is ever late, so that has an alert of its own.
-    fn judge_ping_route(&mut self, now_ms: u64, alerts: &mut Vec<AlertMessage>) {
-        let context = &mut Context { host: &self.pipeline, now_ms, alerts };
-        let (alert, subject) = (&mut self.fleet.pings, Subject::of(AlertMessage::HUB_PINGS));
-        let heard_ms = &mut self.jobs.heard_ms;
-        if self.jobs.all.values().all(Job::is_paused) {
-            *heard_ms = now_ms;
-            return alert.clear(subject, EndReason::RuleRemoved, context);
-        }
-        let Some(linked_ms) = self.fleet.events_up_ms else { return };
-        *heard_ms = now_ms.min(*heard_ms);
-        let since_ms = linked_ms.max(*heard_ms);
-        if now_ms.saturating_sub(since_ms) >= PINGS_UNHEARD_MS {
-            let note = "all jobs are unknown; start resources-web, or see its log";
-            alert.raise(
-                AlertKind::Failed,
-                Subject { note: Some(note), ..subject },
-                since_ms,
-                context,
-            );
-        }
-    }
-}
-
 fn resource(job: &str) -> String {
     [AlertMessage::CHECK, PREFIX, job].concat()
 }
@@ -202,7 +205,7 @@ fn add_display_name(alerts: &mut [AlertMessage], rule: &JobRule) {
 
 /// Makes the alert of `job` follow its verdict. An unconfirmed run raises a warning. While the verdict is
 /// unknown for another reason, the alert stays as it is.
-fn judge(
+fn update_alert(
     job: &mut Job,
     (name, rule): (&str, &JobRule),
     host_rules: &HostRules,

@@ -5,19 +5,15 @@
 //! alerts and jobs over, and only skims the samples that it had evaluated.
 
 use std::collections::{BTreeMap, HashSet};
-use std::ops::Range;
 
-use resources_core::contract::{AlertMessage, Analysis, Removal};
+use resources_core::contract::{AlertMessage, Removal};
 use resources_model::jobs::{JobStatus, RunOutcome};
 
-use super::{Engine, mark_changed};
-use crate::defaults::{DAY_MS, HOUR_MS, MINUTE_MS};
+use super::Engine;
+use crate::defaults::{HOUR_MS, MINUTE_MS};
 
 /// A state that was not stored for longer than this has lost more than a kill loses.
 const ROUTINE_LOSS_MS: u64 = MINUTE_MS;
-
-/// How many starts without a broker are remembered. The oldest is dropped.
-const MAX_UNCONNECTED: usize = 64;
 
 /// What an observer has published after a state was stored.
 #[derive(Debug, Default)]
@@ -32,81 +28,49 @@ pub(in crate::alerts) struct LaterMessages {
     pub(in crate::alerts) jobs: BTreeMap<Box<str>, (JobStatus, Option<RunOutcome>)>,
 }
 
-impl Engine {
-    /// When its state was stored.
-    pub(in crate::alerts) fn stored_ms(&self) -> u64 {
-        // An earlier version did not note that.
-        if self.fleet.stored_ms == 0 { self.fleet.ticked_ms } else { self.fleet.stored_ms }
-    }
-
-    /// The periods after [`stored_ms`](Self::stored_ms) whose alerts the state has.
-    pub(in crate::alerts) fn unconnected(&self) -> &[Range<u64>] {
-        &self.fleet.unconnected
-    }
-
-    /// Records that a process stores alerts at `now_ms`, and has not caught up since `started_ms`.
-    pub(in crate::alerts) fn add_unconnected(&mut self, started_ms: u64, now_ms: u64) {
-        let periods = &mut self.fleet.unconnected;
-        periods.retain(|period| period.start != started_ms);
-        periods.truncate(MAX_UNCONNECTED - 1);
-        periods.insert(0, started_ms..now_ms + 1);
-    }
-
-    /// After our clock was set back, the earlier time stays: the alerts until then are no later messages.
-    pub(in crate::alerts) fn set_stored_ms(&mut self, stored_ms: u64) {
-        self.fleet.unconnected.clear();
-        if stored_ms > self.fleet.stored_ms || self.fleet.stored_ms - stored_ms > DAY_MS {
-            self.fleet.stored_ms = stored_ms;
-        }
-    }
-
-    /// Whether the process with the later state has evaluated this sample.
-    pub(super) fn was_evaluated(&self, sample: &Analysis) -> bool {
-        let offset_ms = self.fleet.clock_offsets_ms.get(&sample.host).copied().unwrap_or(0);
-        self.fleet.evaluated.contains(&sample.timestamp_ms.saturating_add_signed(offset_ms))
-    }
-
-    /// Applies the `later` messages. `active` are those of their alerts that are still open.
-    pub(in crate::alerts) fn catch_up(
-        &mut self,
-        later: &LaterMessages,
+impl LaterMessages {
+    /// Brings `engine` up to date. `active` are the alerts among these messages that are still open.
+    pub(in crate::alerts) fn apply_to(
+        &self,
+        engine: &mut Engine,
         active: &[AlertMessage],
         now_ms: u64,
         alerts: &mut Vec<AlertMessage>,
     ) {
-        let stored_ms = self.stored_ms();
-        if !later.ids.is_empty() {
-            let has_changed = &|id: &str| later.ids.contains(id);
-            // The position in the stream is older than the state where it had a backlog.
-            let known_ms =
-                Some(self.fleet.known_until_ms).filter(|ms| *ms > 0).unwrap_or(stored_ms);
-            self.fleet.evaluated =
-                known_ms.min(stored_ms).saturating_sub(HOUR_MS)..later.last_alert_ms + 1;
-            self.fleet.pipeline.forget_outdated(has_changed);
-            self.fleet.pings.forget_outdated(has_changed);
-            self.checks.forget_outdated(has_changed);
-            self.jobs.forget_outdated(has_changed);
-            let offsets = self
-                .hosts
-                .iter()
-                .filter_map(|(name, host)| Some((name.clone(), host.clock_offset_ms()?)));
-            self.fleet.clock_offsets_ms = offsets.collect();
-            for (name, host) in &mut self.hosts {
-                host.forget_outdated(has_changed);
-                mark_changed(&mut self.changed, name, host);
-            }
+        let stored_ms = engine.stored_ms();
+        if !self.ids.is_empty() {
+            self.mark_evaluated_samples(engine);
+            self.forget_changed_alerts(engine);
         }
-        // First, as a host may have returned since, with new alerts.
-        for removal in &later.removals {
-            self.judge_removal(removal, now_ms, alerts);
+        // Removals come first, as a host may have returned since, with new alerts.
+        for removal in &self.removals {
+            engine.judge_removal(removal, now_ms, alerts);
         }
-        active.iter().for_each(|alert| self.adopt(alert, now_ms));
-        later.jobs.values().for_each(|(status, outcome)| self.jobs.resume(status, *outcome));
-        if later.last_ms > stored_ms + ROUTINE_LOSS_MS {
-            for (name, host) in &mut self.hosts {
-                host.events.skip_until(later.last_ms, &host.rules);
-                mark_changed(&mut self.changed, name, host);
-            }
+        active.iter().for_each(|alert| engine.adopt(alert, now_ms));
+        self.jobs.values().for_each(|(status, outcome)| engine.jobs.resume(status, *outcome));
+        if self.last_ms > stored_ms + ROUTINE_LOSS_MS {
+            engine.hosts.update_all(|host| host.skip_events_until(self.last_ms));
         }
+    }
+
+    /// Records which samples the later process has evaluated, so that they raise no alert again.
+    fn mark_evaluated_samples(&self, Engine { fleet, hosts, .. }: &mut Engine) {
+        let stored_ms = fleet.last_stored_ms();
+        // If the observer had a backlog, its position in the stream is older than its state.
+        let known_ms = Some(fleet.known_until_ms).filter(|ms| *ms > 0).unwrap_or(stored_ms);
+        fleet.evaluated = known_ms.min(stored_ms).saturating_sub(HOUR_MS)..self.last_alert_ms + 1;
+        let offsets =
+            hosts.iter().filter_map(|(name, host)| Some((name.clone(), host.clock_offset_ms()?)));
+        fleet.clock_offsets_ms = offsets.collect();
+    }
+
+    /// Drops the stored alerts that the later process has changed or cleared.
+    fn forget_changed_alerts(&self, engine: &mut Engine) {
+        let has_changed = &|id: &str| self.ids.contains(id);
+        engine.fleet.pipeline.forget_outdated(has_changed);
+        engine.fleet.pings.forget_outdated(has_changed);
+        engine.checks.forget_outdated(has_changed);
+        engine.jobs.forget_outdated(has_changed);
+        engine.hosts.update_all(|host| host.forget_outdated(has_changed));
     }
 }

@@ -31,7 +31,7 @@ mod worse;
 use std::collections::{BTreeMap, HashSet};
 use std::sync::LazyLock;
 
-use resources_core::contract::{AlertState, Level, Measure, Removal, ResourceLevel};
+use resources_core::contract::{AlertState, Level, Measure, ResourceLevel};
 
 use super::*;
 
@@ -81,9 +81,7 @@ impl Stage {
 
     fn observe(&mut self, analysis: &Analysis, at_ms: u64) {
         self.engine.judge_sample(
-            analysis,
-            &[],
-            Sending::default(),
+            &ReceivedSample::alone(analysis, &[]),
             START_MS + at_ms,
             &mut self.alerts,
         );

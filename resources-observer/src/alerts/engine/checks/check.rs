@@ -1,76 +1,72 @@
 //! One check: what each place says of it, and what follows from their votes.
-//!
-//! A place that has not answered yet may say anything. So a verdict only counts if no such place can
-//! change it.
 
 use std::collections::BTreeMap;
 
 use resources_core::checks::{
-    DISPLAY_NAME, Expiry, FAILURES, HOLD_MS, Reach, Verdict, Vote, agree, is_disconnected,
+    DISPLAY_NAME, Expiry, FAILURES, HOLD_MS, Reach, Vote, is_disconnected,
 };
 use resources_core::contract::{DisplayName, HostName, Item, List};
 use resources_rules::CheckRule;
 use resources_rules::condition::Condition;
 use serde::{Deserialize, Serialize};
 
-use super::Checks;
-use super::place::{Delivery, Place, Standing};
-use crate::defaults::{CHECK_RESULT_WAIT_MS, MAX_PLACES, PLACE_WAIT_MS, SECOND_MS};
+use super::place::{Delivery, Place};
+use crate::defaults::{CHECK_RESULT_WAIT_MS, SECOND_MS};
 
 #[derive(Debug, Default, Serialize, Deserialize)]
 #[serde(default)]
-pub(in crate::alerts::engine) struct Check {
+pub(crate) struct Check {
     #[serde(skip_serializing_if = "Condition::is_idle")]
-    pub(in crate::alerts::engine) down: Condition,
+    pub(crate) down: Condition,
     #[serde(skip_serializing_if = "Condition::is_idle")]
-    pub(super) certificate: Condition,
+    pub(crate) certificate: Condition,
     /// By the places that list it. Only their names are stored.
     #[serde(rename = "places")]
-    pub(super) readings: BTreeMap<HostName, Reading>,
+    pub(crate) readings: BTreeMap<HostName, Reading>,
     /// From the first location that sets one. It outlasts the readings, for the alert's last message.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub(super) display_name: Option<DisplayName>,
+    pub(crate) display_name: Option<DisplayName>,
     /// When its alert was taken over, until a place lists it.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub(super) adopted_ms: Option<u64>,
+    pub(crate) adopted_ms: Option<u64>,
     /// When it first appeared; 0 once it has passed somewhere.
     #[serde(skip)]
-    new_since_ms: u64,
+    pub(crate) new_since_ms: u64,
     #[serde(skip)]
-    pub(in crate::alerts::engine) rule: CheckRule,
+    pub(crate) rule: CheckRule,
 }
 
 /// What the newest list of one place says of a check. Times are by our clock.
 #[derive(Debug, Default, Serialize, Deserialize)]
-pub(super) struct Reading {
+pub(crate) struct Reading {
     /// The number of that list; 0 when it was stored by an earlier process.
     #[serde(skip)]
-    pub(super) list: u64,
+    pub(crate) list: u64,
     /// `None` while the place owes a result: its first one, or one from after its return.
     #[serde(skip)]
-    pub(super) vote: Option<Vote>,
+    pub(crate) vote: Option<Vote>,
     /// The failure from before its return. It counts when no newer result comes, as for a rare check.
     #[serde(skip)]
-    old_failure: Option<Vote>,
+    pub(crate) old_failure: Option<Vote>,
     /// Whether its location had no network connection in two attempts, the last one since its return.
     #[serde(skip)]
-    pub(super) is_disconnected: bool,
+    pub(crate) is_disconnected: bool,
     /// Until when that result is awaited.
     #[serde(skip)]
     awaited_until_ms: u64,
     /// Since when it has this vote; 0 if it passes and does not say.
     #[serde(skip)]
-    pub(super) since_ms: u64,
+    pub(crate) since_ms: u64,
     #[serde(skip)]
-    pub(super) read_ms: u64,
+    pub(crate) read_ms: u64,
     /// The time between its last two results.
     #[serde(skip)]
-    pub(super) period_ms: u64,
+    pub(crate) period_ms: u64,
     #[serde(skip)]
-    pub(super) cause: Option<Box<str>>,
+    pub(crate) cause: Option<Box<str>>,
     /// Whether it has failed fewer times in a row than the check allows.
     #[serde(skip)]
-    pub(super) is_pending: bool,
+    pub(crate) is_pending: bool,
     /// About how long those failures take.
     #[serde(skip)]
     hold_ms: u64,
@@ -78,18 +74,18 @@ pub(super) struct Reading {
     display_name: Option<DisplayName>,
     /// The last certificate that the place saw, until the check passes without one.
     #[serde(skip)]
-    pub(super) certificate: Option<Certificate>,
+    pub(crate) certificate: Option<Certificate>,
 }
 
 #[derive(Debug, Clone, Copy)]
-pub(super) struct Certificate {
-    pub(super) left: Expiry,
+pub(crate) struct Certificate {
+    pub(crate) left: Expiry,
     /// Whether the newest result has it.
-    pub(super) is_current: bool,
+    pub(crate) is_current: bool,
 }
 
 impl Reading {
-    pub(super) fn new(list: &List, item: &Item, reach: Reach, place: &Place, by: Delivery) -> Self {
+    pub(crate) fn new(list: &List, item: &Item, reach: Reach, place: &Place, by: Delivery) -> Self {
         let (vote, read_ms) = (Vote::of(item, reach), item.read_ms.unwrap_or(by.sampled_ms));
         let is_owed = match vote {
             _ if is_disconnected(item) => {
@@ -116,22 +112,22 @@ impl Reading {
         }
     }
 
-    pub(super) const fn is_awaited(&self, now_ms: u64) -> bool {
+    pub(crate) const fn is_awaited(&self, now_ms: u64) -> bool {
         self.vote.is_none() && now_ms < self.awaited_until_ms
     }
 }
 
-pub(super) const fn is_failure(vote: Vote) -> bool {
+pub(crate) const fn is_failure(vote: Vote) -> bool {
     matches!(vote, Vote::Down | Vote::CutOff)
 }
 
 impl Check {
-    pub(super) fn new(rule: CheckRule, now_ms: u64) -> Self {
+    pub(crate) fn new(rule: CheckRule, now_ms: u64) -> Self {
         Self { rule, new_since_ms: now_ms, ..Self::default() }
     }
 
     /// Takes the `reading` of `place`. Returns whether that place listed the check before.
-    pub(super) fn take(&mut self, place: &HostName, mut reading: Reading) -> bool {
+    pub(crate) fn take(&mut self, place: &HostName, mut reading: Reading) -> bool {
         self.adopted_ms = None;
         if reading.vote == Some(Vote::Up) && self.is_idle() {
             self.new_since_ms = 0;
@@ -156,35 +152,35 @@ impl Check {
         true
     }
 
-    pub(super) fn update_display_name(&mut self) {
+    pub(crate) fn update_display_name(&mut self) {
         self.display_name = self.readings.values().find_map(|it| it.display_name.clone());
     }
 
     /// Its display name, or else `name`.
-    pub(in crate::alerts::engine) fn title<'a>(&'a self, name: &'a str) -> &'a str {
+    pub(crate) fn title<'a>(&'a self, name: &'a str) -> &'a str {
         self.display_name.as_ref().map_or(name, DisplayName::as_str)
     }
 
-    pub(in crate::alerts::engine) fn is_made_from(&self, place: &HostName) -> bool {
+    pub(crate) fn is_made_from(&self, place: &HostName) -> bool {
         self.readings.contains_key(place)
     }
 
     /// How long it must fail before its alert, by its rule or its `failures`.
-    pub(in crate::alerts::engine) fn hold_ms(&self) -> u64 {
+    pub(crate) fn hold_ms(&self) -> u64 {
         self.readings.values().map(|it| it.hold_ms).fold(self.rule.hold_ms, u64::max)
     }
 
     /// Whether there is nothing to store.
-    pub(super) fn is_idle(&self) -> bool {
+    pub(crate) fn is_idle(&self) -> bool {
         self.down.is_idle() && self.certificate.is_idle()
     }
 
-    pub(super) fn is_expiring(&self, certificate: &Certificate) -> bool {
+    pub(crate) fn is_expiring(&self, certificate: &Certificate) -> bool {
         self.rule.needs_renewal(&certificate.left)
     }
 
     /// The days that its certificate has left, if that is under a month and an automatic renewal is overdue.
-    pub(in crate::alerts::engine) fn days_to_renew(&self) -> Option<f64> {
+    pub(crate) fn days_to_renew(&self) -> Option<f64> {
         let overdue = self
             .readings
             .values()
@@ -194,7 +190,7 @@ impl Check {
     }
 
     /// Whether it has a problem, or may get one without a further list.
-    pub(super) fn needs_judging(&self) -> bool {
+    pub(crate) fn needs_judging(&self) -> bool {
         let is_bad = |reading: &Reading| {
             reading.vote.or(reading.old_failure).is_some_and(is_failure)
                 || reading.certificate.is_some_and(|it| self.is_expiring(&it))
@@ -202,105 +198,9 @@ impl Check {
         !self.is_idle() || self.readings.values().any(is_bad)
     }
 
-    pub(super) fn clock_set_back(&mut self, now_ms: u64) {
+    pub(crate) fn clock_set_back(&mut self, now_ms: u64) {
         self.new_since_ms = self.new_since_ms.min(now_ms);
         self.adopted_ms = self.adopted_ms.map(|it| it.min(now_ms));
         self.readings.values_mut().for_each(|reading| *reading = Reading::default());
-    }
-}
-
-/// The votes on one check.
-#[derive(Debug, Clone)]
-pub(super) struct Tally<'a> {
-    pub(super) check: &'a Check,
-    /// Of the places that are heard and have a result.
-    pub(super) votes: Vec<(&'a HostName, &'a Reading, Vote)>,
-    /// How many places may vote soon.
-    pub(super) awaited: usize,
-}
-
-impl Checks {
-    pub(super) fn tally<'a>(&self, check: &'a Check, now_ms: u64) -> Tally<'a> {
-        let is_new = now_ms < check.new_since_ms + PLACE_WAIT_MS;
-        let mut tally = Tally { check, votes: Vec::new(), awaited: 0 };
-        let listing = check.readings.keys().filter_map(|name| self.places.get(name));
-        let heard = listing.filter(|place| place.standing == Standing::Heard);
-        let all_heard_ms = heard.map(|place| place.received_ms).min().unwrap_or(u64::MAX);
-        for (name, place) in &self.places {
-            let is_awaited = match (place.standing, check.readings.get_key_value(name)) {
-                // The others may be lost with it, and only not be missed yet.
-                (Standing::Unheard, reading) => reading.is_some() && place.lost_ms >= all_heard_ms,
-                // Its file of checks may be changed a moment later.
-                (_, None) => is_new || place.lists == 0,
-                (Standing::Awaited, Some(_)) => true,
-                (Standing::Heard, Some((_, reading))) if reading.list != place.lists => false,
-                (Standing::Heard, Some((name, reading))) => {
-                    let old = reading.old_failure.filter(|_| !reading.is_awaited(now_ms));
-                    tally.votes.extend(reading.vote.or(old).map(|vote| (name, reading, vote)));
-                    reading.is_awaited(now_ms)
-                }
-            };
-            tally.awaited += usize::from(is_awaited);
-        }
-        // An engine without a state does not know how many places there are.
-        if check.new_since_ms > 0 && now_ms < self.first_list_ms + PLACE_WAIT_MS {
-            tally.awaited = MAX_PLACES;
-        }
-        tally
-    }
-
-    /// Whether an alert says that `check` fails: its own, or that of its only places that they are cut off.
-    pub(in crate::alerts::engine) fn has_alert(&self, check: &Check, now_ms: u64) -> bool {
-        check.down.alert.is_raised()
-            || check.readings.keys().any(|place| self.is_cut_off(place)) && {
-                let votes = self.tally(check, now_ms).votes;
-                !votes.is_empty() && votes.iter().all(|(place, ..)| self.is_cut_off(place))
-            }
-    }
-
-    /// Whether results from after `time_ms` show that `check` will not be called down.
-    pub(in crate::alerts::engine) fn is_seen(
-        &self,
-        check: &Check,
-        time_ms: u64,
-        now_ms: u64,
-    ) -> bool {
-        let tally = self.tally(check, now_ms).without(|reading, _| reading.read_ms <= time_ms);
-        match tally.verdict_with(Vote::Down) {
-            Verdict::Up => true,
-            Verdict::Down => false,
-            _ => tally.awaited == 0,
-        }
-    }
-}
-
-impl Tally<'_> {
-    /// The verdict if all awaited places had this vote.
-    pub(super) fn verdict_with(&self, awaited: Vote) -> Verdict {
-        let votes = self.votes.iter().map(|(.., vote)| *vote);
-        agree(votes.chain(std::iter::repeat_n(awaited, self.awaited)), self.check.rule.places)
-    }
-
-    /// Whether the check is down; `None` while that is not known.
-    pub(super) fn is_down(&self) -> Option<bool> {
-        let is_always = |verdict, awaited| {
-            self.verdict_with(Vote::Unknown) == verdict && self.verdict_with(awaited) == verdict
-        };
-        if is_always(Verdict::Down, Vote::Up) {
-            return Some(true);
-        }
-        is_always(Verdict::Up, Vote::Down).then_some(false)
-    }
-
-    /// The same with the votes that are `too_old` awaited again.
-    pub(super) fn without(mut self, too_old: impl Fn(&Reading, Vote) -> bool) -> Self {
-        self.awaited += self.votes.extract_if(.., |(_, it, vote)| too_old(it, *vote)).count();
-        self
-    }
-
-    /// Since when all places fail that fail now. One of them alone may have failed for days.
-    pub(super) fn failed_ms(&self) -> Option<u64> {
-        let failures = self.votes.iter().filter(|(.., vote)| is_failure(*vote));
-        failures.map(|(_, reading, _)| reading.since_ms).max()
     }
 }

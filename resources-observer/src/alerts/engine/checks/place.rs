@@ -18,20 +18,20 @@ const DELAY_GROWS_BY: u64 = 64;
 
 /// How a list came.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct Delivery {
+pub(crate) struct Delivery {
     /// When its sample was taken, by the clock of the place.
-    pub(super) sampled_ms: u64,
+    pub(crate) sampled_ms: u64,
     /// For how long that sample waited for its message.
-    pub(super) waited_ms: u64,
+    pub(crate) waited_ms: u64,
     /// By how much the next list may be later than its period says.
-    pub(super) slack_ms: u64,
-    pub(super) listening_since_ms: u64,
-    pub(super) now_ms: u64,
+    pub(crate) slack_ms: u64,
+    pub(crate) listening_since_ms: u64,
+    pub(crate) now_ms: u64,
 }
 
 /// Whether the results of a place count.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub(super) enum Standing {
+pub(crate) enum Standing {
     Heard,
     /// Its next list is expected soon, and may say anything.
     #[default]
@@ -42,27 +42,27 @@ pub(super) enum Standing {
 
 #[derive(Debug, Default, Serialize, Deserialize)]
 #[serde(default)]
-pub(super) struct Place {
+pub(crate) struct Place {
     /// Our clock less that of the place. The delay of its host would not do: after an absence of this
     /// program that begins again with the backlog.
     offset_ms: i64,
     /// The age from which its list is stale; 0 before the first list.
-    pub(super) stale_after_ms: u64,
+    pub(crate) stale_after_ms: u64,
     #[serde(skip_serializing_if = "Condition::is_idle")]
-    pub(super) cut_off: Condition,
+    pub(crate) cut_off: Condition,
     /// When its newest list came; 0 before the first one of this process.
     #[serde(skip)]
-    pub(super) received_ms: u64,
+    pub(crate) received_ms: u64,
     /// Counts its lists.
     #[serde(skip)]
-    pub(super) lists: u64,
+    pub(crate) lists: u64,
     /// How many checks have a reading of it, if that is known.
     #[serde(skip)]
-    pub(super) listed: Option<usize>,
+    pub(crate) listed: Option<usize>,
     #[serde(skip)]
-    pub(super) reach: Option<Reach>,
+    pub(crate) reach: Option<Reach>,
     #[serde(skip)]
-    pub(super) has_ended: bool,
+    pub(crate) has_ended: bool,
     #[serde(skip)]
     has_error: bool,
     /// While its lists come late.
@@ -73,13 +73,13 @@ pub(super) struct Place {
     was_away: bool,
     /// When it lost its vote.
     #[serde(skip)]
-    pub(super) lost_ms: u64,
+    pub(crate) lost_ms: u64,
     /// When it was heard again, by its own clock. Failures from before belong to that outage.
     #[serde(skip)]
-    pub(super) returned_ms: u64,
+    pub(crate) returned_ms: u64,
     /// As of the last judging.
     #[serde(skip)]
-    pub(super) standing: Standing,
+    pub(crate) standing: Standing,
 }
 
 #[derive(Debug, Clone, Copy)]
@@ -93,17 +93,17 @@ struct Lag {
 
 impl Place {
     /// What is worth storing again when it changes.
-    pub(super) const fn stored_times(&self) -> (i64, u64) {
+    pub(crate) const fn stored_times(&self) -> (i64, u64) {
         (self.offset_ms / 1_000, self.stale_after_ms)
     }
 
     /// A time of its clock, by ours.
-    pub(super) const fn our_time(&self, its_ms: u64) -> u64 {
+    pub(crate) const fn our_time(&self, its_ms: u64) -> u64 {
         its_ms.saturating_add_signed(self.offset_ms)
     }
 
     /// Notes that `list` came. Returns whether the place had no vote until then.
-    pub(super) fn take(&mut self, list: &List, delivery: Delivery, resumed_ms: u64) -> bool {
+    pub(crate) fn take(&mut self, list: &List, delivery: Delivery, resumed_ms: u64) -> bool {
         let Delivery { sampled_ms, waited_ms, slack_ms, now_ms, .. } = delivery;
         let passed_ms = now_ms.saturating_sub(self.received_ms);
         let is_first = self.stale_after_ms == 0 && !self.cut_off.alert.is_raised();
@@ -139,7 +139,7 @@ impl Place {
 
     /// Decides its standing. Its host is silent or stopped since `absent_ms`, samples can be received since
     /// `resumed_ms`, and `outage_ms` are begin and end of the outage of the place that returned last.
-    pub(super) fn review(
+    pub(crate) fn review(
         &mut self,
         absent_ms: Option<u64>,
         resumed_ms: u64,
@@ -171,7 +171,7 @@ impl Place {
         self.standing = standing;
     }
 
-    pub(super) fn clock_set_back(&mut self, by_ms: u64) {
+    pub(crate) fn clock_set_back(&mut self, by_ms: u64) {
         self.offset_ms = self.offset_ms.saturating_sub_unsigned(by_ms);
         (self.received_ms, self.lost_ms, self.lag) = (0, 0, None);
     }

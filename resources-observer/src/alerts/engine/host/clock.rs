@@ -1,11 +1,14 @@
 //! The clock of a host compared with ours, and steps of our own.
 
+use std::num::NonZeroU64;
+
 use resources_core::contract::{AlertKind, EndReason};
 use resources_rules::alert_slot::{Context, Subject};
 use resources_rules::condition::ConditionRule;
 
 use super::{Host, non_zero};
 use crate::alerts::engine::fleet::Fleet;
+use crate::alerts::engine::sample::ReceivedSample;
 use crate::defaults::ASSUMED_INTERVAL_MS;
 
 /// The known delay of samples may grow by this part of the time that passes.
@@ -15,19 +18,47 @@ const DELAY_GROWS_BY: u64 = 16;
 /// that all hosts have for a moment may be taken for the usual one.
 const DELAY_TRUSTED_AFTER_MS: u64 = 30_000;
 
+/// What the times of a sample say about the host's presence.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Timing {
+    /// False if the host is offline, and the sample was taken before it went offline.
+    pub(super) is_back: bool,
+    /// When the sample was taken, by the observer's clock.
+    pub(super) taken_ms: u64,
+}
+
 impl Host {
+    /// Records when the newest sample was taken and received, and when the next one is promised.
+    /// After `has_restarted`, the host's clock may have been set.
+    pub(super) fn record_times(
+        &mut self,
+        sample: &ReceivedSample<'_>,
+        has_restarted: bool,
+        fleet: &mut Fleet,
+        now_ms: u64,
+    ) -> Timing {
+        let (analysis, sampled_ms) = (sample.analysis, sample.analysis.timestamp_ms);
+        let may_clock_differ = has_restarted || sampled_ms < self.timestamp_ms;
+        self.skip_gap(sampled_ms);
+        let taken_ms = sampled_ms.saturating_add_signed(self.delay_ms.unwrap_or(0)).min(now_ms);
+        let is_back = self.note_delay(sampled_ms, may_clock_differ, now_ms);
+        (self.timestamp_ms, self.received_ms) = (sampled_ms, now_ms);
+        self.interval_ms = analysis.interval_ms.and_then(NonZeroU64::new);
+        self.wait_s = sample.wait_ms.div_ceil(1_000).try_into().unwrap_or(u8::MAX);
+        self.stopped_ms = analysis.stopping.then_some(non_zero(now_ms));
+        if let Some(delay_ms) = self.trusted_delay_ms(now_ms) {
+            let taken_ms = sampled_ms.saturating_add_signed(delay_ms);
+            fleet.known_until_ms = fleet.known_until_ms.max(taken_ms);
+        }
+        Timing { is_back, taken_ms }
+    }
+
     /// Notes what a sample took to arrive, and whether it was taken after the host fell silent, if it
     /// did: an older one that was held up does not end the silence.
-    pub(super) fn note_delay(
-        &mut self,
-        sampled_ms: u64,
-        may_clock_differ: bool,
-        now_ms: u64,
-    ) -> bool {
+    fn note_delay(&mut self, sampled_ms: u64, may_clock_differ: bool, now_ms: u64) -> bool {
         let delay_ms = now_ms.cast_signed().saturating_sub(sampled_ms.cast_signed());
         let waited_ms = now_ms.saturating_sub(self.received_ms);
-        let period_ms =
-            self.interval_or(ASSUMED_INTERVAL_MS).saturating_add(u64::from(self.wait_s) * 1_000);
+        let period_ms = self.interval_or(ASSUMED_INTERVAL_MS).saturating_add(self.wait_ms());
         let longest_step_ms = period_ms.saturating_mul(2);
         let passed_ms = waited_ms.min(longest_step_ms);
         // Two samples that were held up, with an outage between them, are no wrong clock.
@@ -60,7 +91,7 @@ impl Host {
     }
 
     /// The delay, once it is known for long enough to rely on it.
-    pub(super) fn trusted_delay_ms(&self, now_ms: u64) -> Option<i64> {
+    fn trusted_delay_ms(&self, now_ms: u64) -> Option<i64> {
         let known_for_ms = now_ms.saturating_sub(self.delay_since_ms);
         self.delay_ms.filter(|_| known_for_ms >= DELAY_TRUSTED_AFTER_MS)
     }

@@ -27,7 +27,7 @@ impl Host {
 
     /// By when it failed at the latest, if it sends nothing and has no alert for that.
     pub(in super::super) fn failed_ms(&self, fleet: &Fleet, now_ms: u64) -> Option<u64> {
-        let period_ms = self.interval_or(0).saturating_add(u64::from(self.wait_s) * 1_000);
+        let period_ms = self.interval_or(0).saturating_add(self.wait_ms());
         let is_away = self.absent_since_ms().is_some() || self.is_late(fleet, now_ms);
         (is_away && !self.has_absence_alert())
             .then(|| self.quiet_since_ms(fleet).saturating_add(period_ms))
@@ -56,6 +56,6 @@ impl Host {
 
     /// By how much its next list may be later than the period of that list says.
     pub(in super::super) fn list_slack_ms(&self) -> u64 {
-        self.longest_pause_ms().saturating_add(u64::from(self.wait_s) * 1_000)
+        self.longest_pause_ms().saturating_add(self.wait_ms())
     }
 }

@@ -4,8 +4,9 @@ use resources_core::contract::{AlertKind, EndReason};
 use resources_rules::alert_slot::{Context, Subject};
 use resources_rules::condition::ConditionRule;
 
-use super::{Held, Host};
+use super::{Arrival, Held, Host};
 use crate::alerts::engine::fleet::{BACKLOG_READ_MS, Fleet};
+use crate::alerts::engine::sample::ReceivedSample;
 use crate::defaults::{ASSUMED_INTERVAL_MS, FORGET_AFTER_MS};
 
 /// A host is late after three intervals, and never before this.
@@ -29,13 +30,36 @@ enum Presence {
 }
 
 impl Host {
-    /// Raises that the host or its tracker was started at `since_ms`.
-    pub(super) fn raise_restarted(&mut self, since_ms: u64, context: &mut Context<'_>) {
-        if self.rules.restarted.enabled {
+    /// Raises the alert `restarted` if `sample` shows that the host or its tracker has restarted.
+    /// Returns whether the host has booted.
+    pub(super) fn detect_restart(
+        &mut self,
+        sample: &ReceivedSample<'_>,
+        arrival: Arrival,
+        context: &mut Context<'_>,
+    ) -> bool {
+        let analysis = sample.analysis;
+        let uptimes = self.uptime_seconds.zip(analysis.uptime_seconds);
+        let has_booted = uptimes.is_some_and(|(before, now)| now < before);
+        let restarted_ms = match arrival {
+            // A tracker may outlive the system that it watches, as in a container.
+            Arrival::Next => has_booted.then_some(analysis.timestamp_ms),
+            // A tracker that was stopped on purpose is expected to start again.
+            Arrival::NewRun { since_ms } if has_booted || self.stopped_ms.is_none() => {
+                Some(since_ms)
+            }
+            _ => None,
+        };
+        if restarted_ms.is_some() && !sample.was_evaluated && self.rules.restarted.enabled {
             let clear_after_ms = self.rules.restarted.clear_after_ms;
             self.restarted_until_ms = context.now_ms.saturating_add(clear_after_ms);
-            self.judge_restarted(Some(since_ms), EndReason::Recovered, context);
+            self.judge_restarted(restarted_ms, EndReason::Recovered, context);
         }
+        if arrival != Arrival::Next && !has_booted {
+            self.problems.doubt_services();
+        }
+        self.uptime_seconds = analysis.uptime_seconds.or(self.uptime_seconds);
+        has_booted
     }
 
     /// Clears a restart that is no longer of interest, for the reason `end` unless an alert about
@@ -171,6 +195,16 @@ impl Host {
         self.stopped.fail(now_ms, lasted_ms, &rule, context);
     }
 
+    /// Whether a rule expects the event `name`, under the host's current or former name.
+    pub(in super::super) fn expects_event(&self, name: &str) -> bool {
+        self.rules.events.contains_key(name) || self.events.is_inherited(name)
+    }
+
+    /// See [`Events::skip_until`](super::Events::skip_until).
+    pub(in super::super) fn skip_events_until(&mut self, until_ms: u64) {
+        self.events.skip_until(until_ms, &self.rules);
+    }
+
     /// Notes that the host sent the event `name` at `sent_ms`.
     pub(in super::super) fn receive_event(
         &mut self,
@@ -218,15 +252,36 @@ impl Host {
         self.run == 0 && !self.is_removed() && !self.rules.events.is_empty()
     }
 
-    /// Judges what changes with time alone. Returns whether its state changed without an alert.
+    /// Evaluates everything that changes with time alone. Returns whether the state changed in a way
+    /// that no alert shows.
     pub(in super::super) fn tick(
         &mut self,
         held: Held,
         fleet: &Fleet,
         context: &mut Context<'_>,
     ) -> bool {
+        let now_ms = context.now_ms;
         let has_changed =
-            context.now_ms >= self.events_due_ms && self.judge_events(held.events, fleet, context);
+            now_ms >= self.events_due_ms && self.judge_events(held.events, fleet, context);
+        self.expire_restart(fleet, context);
+        if !self.awaits_labels {
+            self.follow_rules(context);
+        }
+        self.detect_offline(held, fleet, context);
+        self.judge_stopped(held, fleet, context);
+        if fleet.has_all_samples(now_ms) {
+            self.problems.tick(&self.rules, context);
+            self.judge_lists_of_scripts(context);
+        }
+        self.plan(fleet, now_ms);
+        if held.absence {
+            self.due_ms = now_ms;
+        }
+        has_changed
+    }
+
+    /// Ends the alert `restarted` without a sample, if no sample or other alert will end it.
+    fn expire_restart(&mut self, fleet: &Fleet, context: &mut Context<'_>) {
         // Only a sample shows that recurring restarts have ended.
         let is_dormant = self.restarted.alert.is_open()
             && !self.restarted.alert.is_raised()
@@ -237,28 +292,18 @@ impl Host {
         {
             self.judge_restarted(None, EndReason::Forgotten, context);
         }
-        if !self.awaits_labels {
-            self.follow_rules(context);
-        }
-        // Only a sample ends a silence, or its alert.
+    }
+
+    /// Raises or repeats the offline alert. Only a sample or a changed rule ends it.
+    fn detect_offline(&mut self, held: Held, fleet: &Fleet, context: &mut Context<'_>) {
         let is_silent = self.silent.holds || self.is_silent(fleet, context.now_ms);
-        let is_calming = !self.silent.is_idle() && !self.silent.alert.is_open();
+        let has_only_history = !self.silent.is_idle() && !self.silent.alert.is_open();
         if is_silent {
             let has_link = fleet.link_down_ms.is_none();
             self.judge_silent(Presence::Silent { is_held: held.absence, has_link }, context);
-        } else if is_calming || !self.may_be_called_silent() {
+        } else if has_only_history || !self.may_be_called_silent() {
             self.judge_silent(Presence::Back(None), context);
         }
-        self.judge_stopped(held, fleet, context);
-        if fleet.has_all_samples(context.now_ms) {
-            self.problems.tick(&self.rules, context);
-            self.judge_lists_of_scripts(context);
-        }
-        self.plan(fleet, context.now_ms);
-        if held.absence {
-            self.due_ms = context.now_ms;
-        }
-        has_changed
     }
 
     /// Works out when the next tick has something to do.
@@ -291,7 +336,7 @@ impl Host {
     /// How long it may send nothing; `assumed_interval_ms` counts where it promises none.
     pub(in super::super) fn silent_after_ms(&self, assumed_interval_ms: u64) -> u64 {
         let after_ms = self.rules.silent.after_ms(self.interval_or(assumed_interval_ms));
-        after_ms.saturating_add(u64::from(self.wait_s) * 1_000)
+        after_ms.saturating_add(self.wait_ms())
     }
 
     /// Whether it has sent nothing for so long that the sender of its newest sample is gone.
@@ -313,7 +358,7 @@ impl Host {
     pub(super) fn late_after_ms(&self) -> u64 {
         let late_ms = self.interval_or(0).saturating_mul(3).max(LATE_AT_LEAST_MS);
         let silent_ms = self.rules.silent.after_ms(self.interval_or(0));
-        late_ms.min(silent_ms / 2).saturating_add(u64::from(self.wait_s) * 1_000)
+        late_ms.min(silent_ms / 2).saturating_add(self.wait_ms())
     }
 
     /// Whether its next sample should have arrived by now.

@@ -7,12 +7,14 @@
 use resources_core::bus::fingerprint;
 use resources_core::contract::Analysis;
 use resources_rules::alert_slot::Context;
+use resources_rules::condition::Doubt;
 use serde::{Deserialize, Serialize};
 
 use super::Host;
 use super::twins::Uptime;
-use crate::alerts::engine::fleet::Fleet;
-use crate::alerts::engine::sending::Sending;
+
+use crate::alerts::engine::sample::ReceivedSample;
+use crate::alerts::engine::step::Step;
 
 /// The run of samples that name none.
 const UNNAMED: u64 = 1;
@@ -60,12 +62,10 @@ impl Host {
     /// Finds out what a sample is, and which run is judged from now on.
     pub(in super::super) fn receive(
         &mut self,
-        analysis: &Analysis,
-        sending: Sending,
-        fleet: &Fleet,
-        context: &mut Context<'_>,
+        sample: &ReceivedSample<'_>,
+        step: &mut Step<'_>,
     ) -> Arrival {
-        let now_ms = context.now_ms;
+        let (analysis, now_ms) = (sample.analysis, step.now_ms);
         let run = run_of(analysis);
         let sequence = analysis.sequence.unwrap_or(analysis.timestamp_ms);
         if self.is_removed() && analysis.timestamp_ms <= self.timestamp_ms {
@@ -76,8 +76,8 @@ impl Host {
             return Arrival::Next;
         }
         let is_followed = run != UNNAMED && (run != self.run || self.twins.is_some());
-        if is_followed && !sending.is_earlier && self.is_new(run, sequence) {
-            self.follow_run(run, sequence, analysis, sending, context);
+        if is_followed && !sample.is_earlier && self.is_new(run, sequence) {
+            self.detect_twins(run, sequence, sample, &mut step.context(&analysis.host));
         }
         if run == self.run {
             if !self.follows(self.sequence, run, sequence, now_ms) {
@@ -87,7 +87,7 @@ impl Host {
             self.other_runs.iter_mut().for_each(|other| other.alone_since_ms = None);
             return Arrival::Next;
         }
-        self.receive_other(run, sequence, analysis, sending, fleet, now_ms)
+        self.receive_other(run, sequence, sample, step)
     }
 
     /// Whether a sample of a named run is newer than all that are known of that run.
@@ -101,11 +101,10 @@ impl Host {
         &mut self,
         run: u64,
         sequence: u64,
-        analysis: &Analysis,
-        sending: Sending,
-        fleet: &Fleet,
-        now_ms: u64,
+        sample: &ReceivedSample<'_>,
+        step: &Step<'_>,
     ) -> Arrival {
+        let (analysis, now_ms) = (sample.analysis, step.now_ms);
         let sampled_ms = analysis.timestamp_ms;
         let known = self.other_runs.iter().position(|other| other.run == run);
         let mut other = match known {
@@ -131,26 +130,9 @@ impl Host {
         }
         let since_ms = other.alone_since_ms.map_or(sampled_ms, |since_ms| since_ms.min(sampled_ms));
         let has_interval = analysis.interval_ms.is_some_and(|interval| interval > 0);
-        // After an outage the first sample of a new run comes before what the ended one had stored.
-        let ended_meanwhile = known.is_none()
-            && self.is_gone(now_ms)
-            && sampled_ms.saturating_sub(self.timestamp_ms) >= self.late_after_ms();
-        let has_ended = ended_meanwhile || self.stopped_ms.is_some() || self.is_late(fleet, now_ms);
-        let uptimes = Uptime::new(self.timestamp_ms, self.uptime_seconds)
-            .zip(Uptime::new(sampled_ms, analysis.uptime_seconds));
-        let age_ms = analysis
-            .sequence
-            .zip(analysis.interval_ms)
-            .map_or(0, |(count, ms)| count.saturating_mul(ms));
-        let ran_before = sampled_ms.saturating_sub(age_ms) < self.timestamp_ms;
-        let is_other_machine =
-            is_twin || ran_before || uptimes.is_some_and(|(own, other)| own.excludes(other));
-        // A run with one sample so far may have crashed at its start. And a state that catches up has
-        // forgotten that a run was stopped or late.
-        let may_have_ended = !self.is_run_established || sending.was_evaluated;
-        let has_ended = has_ended || (may_have_ended && !is_other_machine);
+        let has_ended = self.seems_to_have_ended(sample, known.is_none(), is_twin, step);
         // Its oldest sample may have waited since before the last message of the judged run.
-        let alone_ms = (sampled_ms - since_ms).saturating_sub(sending.wait_ms.into());
+        let alone_ms = (sampled_ms - since_ms).saturating_sub(sample.wait_ms.into());
         if !self.is_replaced(has_ended, has_interval, alone_ms) {
             self.remember(OtherRun { alone_since_ms: Some(since_ms), ..other });
             return Arrival::OtherRun { is_newest };
@@ -166,6 +148,35 @@ impl Host {
         (self.run, self.sequence) = (run, sequence);
         self.is_run_established = known.is_some();
         if is_restart { Arrival::NewRun { since_ms } } else { Arrival::Replacement }
+    }
+
+    /// Whether the evaluated run seems to have ended, now that `sample` of another run has arrived.
+    fn seems_to_have_ended(
+        &self,
+        sample: &ReceivedSample<'_>,
+        is_new_run: bool,
+        is_twin: bool,
+        step: &Step<'_>,
+    ) -> bool {
+        let (analysis, sampled_ms) = (sample.analysis, sample.analysis.timestamp_ms);
+        // After an outage, a new run's first sample arrives before the spool of the run that ended.
+        let ended_in_outage = is_new_run
+            && self.is_gone(step.now_ms)
+            && sampled_ms.saturating_sub(self.timestamp_ms) >= self.late_after_ms();
+        if ended_in_outage || self.stopped_ms.is_some() || self.is_late(step.fleet, step.now_ms) {
+            return true;
+        }
+        let uptimes = Uptime::new(self.timestamp_ms, self.uptime_seconds)
+            .zip(Uptime::new(sampled_ms, analysis.uptime_seconds));
+        let samples = analysis.sequence.zip(analysis.interval_ms);
+        let age_ms = samples.map_or(0, |(count, interval_ms)| count.saturating_mul(interval_ms));
+        let ran_before = sampled_ms.saturating_sub(age_ms) < self.timestamp_ms;
+        let is_other_host = is_twin
+            || ran_before
+            || uptimes.is_some_and(|(current, other)| current.excludes(other));
+        // A run with only one sample may have crashed at its start. And a state that is catching up
+        // has forgotten that a run was stopped or late.
+        (!self.is_run_established || sample.was_evaluated) && !is_other_host
     }
 
     /// Whether a sample comes after the one numbered `newest` of its run. Those of no run are
@@ -190,5 +201,46 @@ impl Host {
     fn remember(&mut self, other: OtherRun) {
         self.other_runs.truncate(MAX_OTHER_RUNS - 1);
         self.other_runs.insert(0, other);
+    }
+
+    /// Records a sample of a named `run`, and raises or clears the alert about a shared host name.
+    fn detect_twins(
+        &mut self,
+        run: u64,
+        sequence: u64,
+        sample: &ReceivedSample<'_>,
+        context: &mut Context<'_>,
+    ) {
+        let twins = self.twins.get_or_insert_default();
+        if twins.has_sample(run, sequence) {
+            return;
+        }
+        let ended_twins = twins.record(run, sequence, sample, context.now_ms);
+        twins.evaluate(&self.rules, context);
+        if twins.is_only(self.run) {
+            self.twins = None;
+        }
+        if !ended_twins.is_empty() {
+            // The host that remains says nothing about the problems of the one that left.
+            self.measured_mut().for_each(|condition| condition.doubt_recovery(Doubt::Machine));
+            self.problems.mark_gone(|problem| {
+                problem.listed.as_ref().is_some_and(|listed| ended_twins.contains(&listed.run))
+            });
+        }
+    }
+
+    /// Whether samples of several runs are followed.
+    pub(in super::super) const fn has_several_runs(&self) -> bool {
+        self.twins.is_some()
+    }
+
+    /// Whether `run` is of a machine that shares its name.
+    fn is_twin(&self, run: u64) -> bool {
+        self.runs_of_twins().any(|twin| twin == run)
+    }
+
+    /// The runs of the hosts that share this name.
+    pub(super) fn runs_of_twins(&self) -> impl Iterator<Item = u64> {
+        self.twins.iter().flat_map(|twins| twins.twin_runs())
     }
 }

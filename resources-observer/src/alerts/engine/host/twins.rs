@@ -6,12 +6,12 @@
 
 use resources_core::contract::{AlertKind, AlertMessage, Analysis, EndReason};
 use resources_model::quantity::amount;
+use resources_rules::HostRules;
 use resources_rules::alert_slot::{AlertSlot, Context, RaisedAlert, Subject};
-use resources_rules::condition::Doubt;
+
 use serde::{Deserialize, Serialize};
 
-use super::Host;
-use crate::alerts::engine::sending::Sending;
+use crate::alerts::engine::sample::ReceivedSample;
 use crate::defaults::ASSUMED_INTERVAL_MS;
 
 /// Runs that are followed. A further one replaces one that is no twin, or else is not followed.
@@ -84,73 +84,6 @@ impl Uptime {
     }
 }
 
-impl Host {
-    /// Follows the named `run` of a sample, and raises or clears the alert about the name.
-    pub(super) fn follow_run(
-        &mut self,
-        run: u64,
-        sequence: u64,
-        analysis: &Analysis,
-        sending: Sending,
-        context: &mut Context<'_>,
-    ) {
-        let twins = self.twins.get_or_insert_default();
-        if twins.runs.iter().any(|known| known.fingerprint == run && known.sequence >= sequence) {
-            return;
-        }
-        let period_ms = interval_ms(analysis).saturating_add(sending.wait_ms.into());
-        let ended_twins = twins.drop_ended(run, period_ms, context.now_ms);
-        twins.add(run, sequence, analysis, period_ms, context.now_ms);
-        let subject = Subject::of(AlertMessage::SHARED_NAME);
-        let live = twins.runs.iter().filter(|run| run.is_twin);
-        let rule = &self.rules.shared_name;
-        if !rule.enabled {
-            twins.alert.clear(subject, EndReason::RuleRemoved, context);
-        }
-        if live.clone().count() >= 2 {
-            let longest_ms = live.clone().map(|run| run.interval_ms).max().unwrap_or_default();
-            twins.clear_in_ms = CLEAR_AFTER_MS.max(longest_ms.saturating_mul(2));
-            if rule.enabled && !self.rules.is_quiet(context.now_ms) {
-                let since_ms = live.map(|run| run.first.received_ms).max().unwrap_or_default();
-                let first = context.alerts.len();
-                twins.alert.raise(AlertKind::Failed, subject, since_ms, context);
-                twins.alert.repeat(subject, rule.repeat_ms, context);
-                for alert in &mut context.alerts[first..] {
-                    alert.note = Some(twins.note().into());
-                }
-            }
-        } else if twins.clear_in_ms == 0 {
-            twins.alert.clear(subject, EndReason::Recovered, context);
-        }
-        if !twins.alert.is_raised() && twins.runs.iter().all(|run| run.fingerprint == self.run) {
-            self.twins = None;
-        }
-        if !ended_twins.is_empty() {
-            // The machine that remains says nothing about the problems of the one that left.
-            self.measured_mut().for_each(|condition| condition.doubt_recovery(Doubt::Machine));
-            self.problems.mark_gone(|problem| {
-                problem.listed.as_ref().is_some_and(|listed| ended_twins.contains(&listed.run))
-            });
-        }
-    }
-
-    /// Whether samples of several runs are followed.
-    pub(in super::super) const fn has_several_runs(&self) -> bool {
-        self.twins.is_some()
-    }
-
-    /// Whether `run` is of a machine that shares its name.
-    pub(super) fn is_twin(&self, run: u64) -> bool {
-        self.runs_of_twins().any(|twin| twin == run)
-    }
-
-    /// The runs of the machines that share its name.
-    pub(super) fn runs_of_twins(&self) -> impl Iterator<Item = u64> {
-        let runs = self.twins.iter().flat_map(|twins| &twins.runs);
-        runs.filter(|run| run.is_twin).map(|run| run.fingerprint)
-    }
-}
-
 /// `analysis` of the `judged` run, and then the newest samples of the machines that send beside it.
 pub(super) fn with_twins<'a>(
     analysis: &'a Analysis,
@@ -163,6 +96,59 @@ pub(super) fn with_twins<'a>(
 }
 
 impl Twins {
+    /// Whether this sample of `run`, or a later one, is already recorded.
+    pub(super) fn has_sample(&self, run: u64, sequence: u64) -> bool {
+        self.runs.iter().any(|known| known.fingerprint == run && known.sequence >= sequence)
+    }
+
+    /// Whether there is no alert and no other run than `run`, so that this state can be dropped.
+    pub(super) fn is_only(&self, run: u64) -> bool {
+        !self.alert.is_raised() && self.runs.iter().all(|known| known.fingerprint == run)
+    }
+
+    /// The runs that are known to belong to different hosts.
+    pub(super) fn twin_runs(&self) -> impl Iterator<Item = u64> {
+        self.runs.iter().filter(|run| run.is_twin).map(|run| run.fingerprint)
+    }
+
+    /// Records a sample of `run`. Returns the runs of twins that have ended.
+    pub(super) fn record(
+        &mut self,
+        run: u64,
+        sequence: u64,
+        sample: &ReceivedSample<'_>,
+        now_ms: u64,
+    ) -> Vec<u64> {
+        let period_ms = interval_ms(sample.analysis).saturating_add(sample.wait_ms.into());
+        let ended_twins = self.drop_ended(run, period_ms, now_ms);
+        self.add(run, sequence, sample.analysis, period_ms, now_ms);
+        ended_twins
+    }
+
+    /// Raises the alert while at least two twins send, and clears it some time after that.
+    pub(super) fn evaluate(&mut self, rules: &HostRules, context: &mut Context<'_>) {
+        let (subject, rule) = (Subject::of(AlertMessage::SHARED_NAME), &rules.shared_name);
+        if !rule.enabled {
+            self.alert.clear(subject, EndReason::RuleRemoved, context);
+        }
+        let live = self.runs.iter().filter(|run| run.is_twin);
+        if live.clone().count() >= 2 {
+            let longest_ms = live.clone().map(|run| run.interval_ms).max().unwrap_or_default();
+            self.clear_in_ms = CLEAR_AFTER_MS.max(longest_ms.saturating_mul(2));
+            if rule.enabled && !rules.is_quiet(context.now_ms) {
+                let since_ms = live.map(|run| run.first.received_ms).max().unwrap_or_default();
+                let first = context.alerts.len();
+                self.alert.raise(AlertKind::Failed, subject, since_ms, context);
+                self.alert.repeat(subject, rule.repeat_ms, context);
+                for alert in &mut context.alerts[first..] {
+                    alert.note = Some(self.note().into());
+                }
+            }
+        } else if self.clear_in_ms == 0 {
+            self.alert.clear(subject, EndReason::Recovered, context);
+        }
+    }
+
     /// Takes over the alert of an earlier engine. It stays until the twins would have been noticed.
     pub(super) fn adopt(&mut self, raised: RaisedAlert) {
         self.clear_in_ms = 3 * LIVE_AFTER_MS;

@@ -11,7 +11,7 @@ use resources_rules::HostRules;
 use serde::{Deserialize, Serialize};
 use thin_vec::ThinVec;
 
-use crate::alerts::engine::checks::notes::listing;
+use crate::alerts::engine::name_list::listing;
 use crate::alerts::engine::problems::{Explanation, News};
 use crate::alerts::engine::unreadable;
 

@@ -21,7 +21,7 @@ pub(super) fn of_script(second: u64, value: f64) -> Analysis {
 
 impl Stage {
     /// Observes a sample with these fields in each of these seconds.
-    pub(super) fn observe_all(&mut self, seconds: std::ops::Range<u64>, fields: &Value) {
+    pub(super) fn observe_all(&mut self, seconds: Range<u64>, fields: &Value) {
         for second in seconds {
             self.observe(&sample_with(second, fields), second * SECOND_MS);
         }

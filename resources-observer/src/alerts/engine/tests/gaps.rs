@@ -9,7 +9,7 @@ use super::*;
 const HOUR_MS: u64 = 60 * MINUTE_MS;
 
 /// Observes `fields` in each of these seconds, by a clock of the host that is off by `step_ms`.
-fn observe(stage: &mut Stage, seconds: std::ops::Range<u64>, step_ms: i64, fields: &Value) {
+fn observe(stage: &mut Stage, seconds: Range<u64>, step_ms: i64, fields: &Value) {
     for second in seconds {
         let mut sample = sample_with(second, fields);
         sample.timestamp_ms = sample.timestamp_ms.saturating_add_signed(step_ms);

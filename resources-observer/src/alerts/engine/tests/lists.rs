@@ -37,7 +37,7 @@ fn daily(mut list: List) -> List {
 impl Stage {
     pub(super) fn observe_lists(&mut self, analysis: &Analysis, lists: &[List], second: u64) {
         let now_ms = START_MS + second * SECOND_MS;
-        self.engine.judge_sample(analysis, lists, Sending::default(), now_ms, &mut self.alerts);
+        self.engine.judge_sample(&ReceivedSample::alone(analysis, lists), now_ms, &mut self.alerts);
     }
 
     /// A sample in each of these seconds, of which each tenth has the `lists`.
@@ -426,7 +426,7 @@ fn a_host_without_a_tracker_is_kept_until_its_list_is_forgotten() {
         stage.tick(at_ms);
     }
     assert_eq!(stage.take_ends(), episode(FAILED, Gone));
-    assert!(stage.engine.hosts.is_empty());
+    assert!(stage.engine.hosts.by_name.is_empty());
 }
 
 #[test]

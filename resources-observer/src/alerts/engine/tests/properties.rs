@@ -95,8 +95,7 @@ pub(super) fn restored(engine: &Engine, rules: &str) -> Engine {
         }
     }
     // So that its state can be stored in turn.
-    copy.changed = copy.hosts.keys().cloned().collect();
-    copy.hosts.values_mut().for_each(|host| host.changed = true);
+    copy.hosts.update_all(|_| {});
     copy
 }
 
@@ -219,7 +218,7 @@ proptest! {
         // Neither the link nor when something is due is stored.
         stage.engine.link(true, START_MS + play.at_ms);
         stage.alerts.clear();
-        stage.engine.hosts.values_mut().for_each(|host| (host.due_ms, host.events_due_ms) = (0, 0));
+        stage.engine.hosts.by_name.values_mut().for_each(|host| (host.due_ms, host.events_due_ms) = (0, 0));
         let mut other = Stage { engine: restored(&stage.engine, TOUCHY), alerts: Vec::new(), sent: 0 };
         for input in after.iter().filter(goes_on).filter(is_link) {
             play.give(input, true, &mut [&mut stage, &mut other]);

@@ -14,7 +14,7 @@ fn remove(stage: &mut Stage, removed_ms: u64, at_ms: u64) {
 #[test]
 fn alerts_of_a_removed_host_are_cleared_and_late_samples_raise_none() {
     let mut stage = Stage::new(AT_ONCE);
-    let witness = |stage: &mut Stage, seconds: std::ops::Range<u64>| {
+    let witness = |stage: &mut Stage, seconds: Range<u64>| {
         for second in seconds {
             stage.observe(&sample("witness", second, second * SECOND_MS, 1.0), second * SECOND_MS);
             stage.tick(second * SECOND_MS);
@@ -58,7 +58,7 @@ fn without_other_hosts_than_removed_ones_no_outage_is_raised() {
     stage.wait(0, 600);
     assert_eq!(stage.take(), []);
     stage.tick(8 * 24 * 60 * MINUTE_MS);
-    assert!(stage.engine.hosts.is_empty(), "after a week nothing is left of it");
+    assert!(stage.engine.hosts.by_name.is_empty(), "after a week nothing is left of it");
 }
 
 #[test]

@@ -16,11 +16,7 @@ pub(super) fn hours_table() -> Connection {
 }
 
 /// Observes a disk of 1 TB once a minute.
-pub(super) fn fill(
-    stage: &mut Stage,
-    minutes: std::ops::Range<u32>,
-    percentage: impl Fn(f64) -> f64,
-) {
+pub(super) fn fill(stage: &mut Stage, minutes: Range<u32>, percentage: impl Fn(f64) -> f64) {
     for minute in minutes {
         let (percentage, second) = (percentage(f64::from(minute) / 60.0), u64::from(minute) * 60);
         let used_bytes: u64 = format!("{:.0}", percentage * 1e10).parse().unwrap();

@@ -21,7 +21,7 @@ fn of_run(run: &str, second: u64, skew_s: i64, uptime_s: u64, fields: &Value) ->
 }
 
 /// Observes the samples that `sent` gives for each of these seconds.
-fn play(stage: &mut Stage, seconds: std::ops::Range<u64>, sent: impl Fn(u64) -> Vec<Analysis>) {
+fn play(stage: &mut Stage, seconds: Range<u64>, sent: impl Fn(u64) -> Vec<Analysis>) {
     for second in seconds {
         for (late_ms, sample) in (0..).zip(sent(second)) {
             stage.observe(&sample, second * SECOND_MS + late_ms);

@@ -71,7 +71,11 @@ fn an_unknown_item_keeps_its_alert_under_the_new_name_of_its_host() {
         let (analysis, now_ms) =
             (sample("nas", second, second * SECOND_MS, 1.0), START_MS + second * SECOND_MS);
         let lists = ups(if second < 1_300 { ItemState::Unknown } else { ItemState::Ok });
-        stage.engine.judge_sample(&analysis, &lists, Sending::default(), now_ms, &mut stage.alerts);
+        stage.engine.judge_sample(
+            &ReceivedSample::alone(&analysis, &lists),
+            now_ms,
+            &mut stage.alerts,
+        );
     }
     assert_eq!(stage.alerts[0].id, stage.alerts[1].id);
     assert_eq!(

@@ -138,7 +138,7 @@ impl World {
     pub(super) fn receive(&mut self, samples: impl IntoIterator<Item = (Analysis, Vec<List>)>) {
         let (now_ms, Stage { engine, alerts, .. }) = (self.now_ms(), &mut self.stage);
         for (analysis, lists) in samples {
-            engine.judge_sample(&analysis, &lists, Sending::default(), now_ms, alerts);
+            engine.judge_sample(&ReceivedSample::alone(&analysis, &lists), now_ms, alerts);
         }
     }
 
@@ -206,7 +206,10 @@ impl World {
         let (old, mut new) = (&self.stage.engine, self.new_engine());
         new.restore_fleet(stored(&old.fleet));
         new.restore_checks(stored(&old.checks));
-        old.hosts.iter().for_each(|(name, host)| new.restore_host(name.clone(), stored(host)));
+        old.hosts
+            .by_name
+            .iter()
+            .for_each(|(name, host)| new.restore_host(name.clone(), stored(host)));
         self.stage.engine = new;
     }
 

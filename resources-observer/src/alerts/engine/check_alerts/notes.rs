@@ -7,7 +7,8 @@ use resources_core::checks::Vote;
 use resources_core::text::{number, plain_line};
 use resources_rules::Rules;
 
-use super::check::{Certificate, Reading, Tally, is_failure};
+use crate::alerts::engine::checks::{Certificate, Reading, Tally, is_failure};
+use crate::alerts::engine::name_list::{listing, shortened};
 use crate::defaults::CLOCK_MARGIN_MS;
 
 /// Most characters of the causes, and of the places of one.
@@ -76,30 +77,4 @@ fn by_cause<'a, T>(failures: impl Iterator<Item = (&'a Reading, T)>) -> Vec<(Str
     let mut causes: Vec<_> = causes.into_iter().map(|(cause, all)| (short(cause), all)).collect();
     causes.sort_by_key(|(_, all)| Reverse(all.len()));
     causes
-}
-
-/// `a, b and 7 more`, in at most `room` characters.
-pub(in crate::alerts::engine) fn listing(
-    names: &[impl AsRef<str>],
-    between: &str,
-    room: usize,
-) -> String {
-    let more = |count: usize| if count == 0 { String::new() } else { format!(" and {count} more") };
-    let Some((first, others)) = names.split_first() else { return String::new() };
-    let mut text = shortened(first.as_ref(), room.saturating_sub(more(others.len()).len()));
-    for (at, name) in others.iter().enumerate() {
-        let longer = [&text, between, name.as_ref()].concat();
-        if longer.chars().count() + more(others.len() - at - 1).len() > room {
-            return text + &more(others.len() - at);
-        }
-        text = longer;
-    }
-    text
-}
-
-fn shortened(text: &str, room: usize) -> String {
-    if text.chars().count() <= room {
-        return text.to_owned();
-    }
-    text.chars().take(room.saturating_sub(1)).chain(['…']).collect()
 }

@@ -1,0 +1,244 @@
+//! Raises and clears the alerts of checks, of their certificates, and of locations that are cut off.
+//!
+//! Each alert takes two steps. A function reads the votes and the dependencies and returns a
+//! [`Finding`], which is then applied to the alert's condition.
+
+mod cut_off;
+mod notes;
+
+use resources_core::checks::{Reach, Vote};
+use resources_core::contract::{AlertKind, AlertMessage, EndReason, HostName, Level};
+use resources_rules::alert_slot::{Context, Subject};
+use resources_rules::condition::{Condition, ConditionRule};
+use resources_rules::{Rules, severity};
+
+use super::checks::{CUT_OFF, Certificate, Check, Checks, Reading, Standing, Tally, is_failure};
+use super::dependencies::{Dependencies, Graph, Node};
+use super::hosts::Hosts;
+use super::step::{CHECKS_HOST, Step};
+use crate::defaults::{CHECK_RESULT_WAIT_MS, DAY_MS, FORGET_AFTER_MS};
+
+/// The parts of the engine from which the alerts of checks follow.
+#[derive(Debug)]
+pub(super) struct CheckAlerts<'a> {
+    pub(super) checks: &'a mut Checks,
+    pub(super) hosts: &'a Hosts,
+    pub(super) dependencies: &'a Dependencies,
+}
+
+impl CheckAlerts<'_> {
+    /// Evaluates the checks and locations that have a problem.
+    ///
+    /// Each location costs a pass over all checks. So after a sample, `only` limits the work to the
+    /// location that sent it, and to that location's checks.
+    pub(super) fn evaluate(&mut self, only: Option<&HostName>, step: &mut Step<'_>) {
+        self.checks.review_places(self.hosts, step);
+        for name in self.checks_with_a_problem(only) {
+            self.evaluate_check(&name, step);
+        }
+        for name in self.locations_with_a_problem(only) {
+            self.evaluate_location(&name, step);
+        }
+    }
+
+    fn checks_with_a_problem(&self, only: Option<&HostName>) -> Vec<Box<str>> {
+        let is_chosen = |name: &str| {
+            only.is_none_or(|place| self.checks.get(name).is_some_and(|it| it.is_made_from(place)))
+        };
+        self.checks.open.iter().filter(|name| is_chosen(name)).cloned().collect()
+    }
+
+    fn locations_with_a_problem(&self, only: Option<&HostName>) -> Vec<HostName> {
+        let chosen = self.checks.places.iter().filter(|(name, place)| {
+            let is_failing = place.reach.is_some_and(|reach| reach != Reach::Works);
+            (is_failing || !place.cut_off.is_idle()) && only.is_none_or(|only| only == *name)
+        });
+        chosen.map(|(name, _)| name.clone()).collect()
+    }
+
+    /// Evaluates whether the check `name` is down, and whether its certificate expires.
+    fn evaluate_check(&mut self, name: &str, step: &mut Step<'_>) {
+        let graph = self.dependencies.graph(self.hosts, self.checks, step);
+        let Some([down, certificate]) = assess_check(name, graph) else { return };
+
+        let Checks { checks, open, changed, host_rules, .. } = &mut *self.checks;
+        let Some(check) = checks.get_mut(name) else { return };
+        let [down_resource, certificate_resource] =
+            [AlertMessage::CHECK, AlertMessage::CERTIFICATE].map(|prefix| [prefix, name].concat());
+        let down_rule = ConditionRule {
+            subject: Subject::of(&down_resource),
+            hold_ms: check.rule.hold_ms,
+            clear_hold_ms: check.rule.clear_hold_ms,
+            repeat_ms: check.rule.repeat_ms,
+            period_ms: check.readings.values().map(|it| it.period_ms).max().unwrap_or(0),
+            ..ConditionRule::at_once(AlertKind::Failed, host_rules)
+        };
+        let certificate_rule = ConditionRule {
+            subject: Subject { level: Some(Level::Medium), ..Subject::of(&certificate_resource) },
+            hold_ms: 0,
+            clear_hold_ms: check.rule.certificate_clear_hold_ms,
+            ..down_rule
+        };
+        let first_alert = step.alerts.len();
+        let context = &mut step.context(&CHECKS_HOST);
+        *changed |= down.apply(&mut check.down, down_rule, context);
+        *changed |= certificate.apply(&mut check.certificate, certificate_rule, context);
+        for alert in &mut step.alerts[first_alert..] {
+            alert.display_name.clone_from(&check.display_name);
+        }
+
+        if !check.needs_judging() {
+            open.remove(name);
+            if check.readings.is_empty() {
+                checks.remove(name);
+            }
+        }
+    }
+
+    /// Evaluates whether the location `name` is cut off.
+    fn evaluate_location(&mut self, name: &HostName, step: &mut Step<'_>) {
+        let Some(host) = self.hosts.get(name) else { return };
+        let Some(place) = self.checks.places.get(name) else { return };
+        let rule = &host.rules.cut_off;
+        let finding = if !rule.enabled && !host.awaits_labels {
+            Finding::End(EndReason::RuleRemoved)
+        } else if rule.enabled && place.standing == Standing::Heard {
+            cut_off::assess(name, place, self.dependencies.graph(self.hosts, self.checks, step))
+        } else {
+            Finding::Unknown
+        };
+        let rule = ConditionRule {
+            subject: CUT_OFF,
+            hold_ms: rule.hold_ms,
+            clear_hold_ms: rule.clear_hold_ms,
+            repeat_ms: rule.repeat_ms,
+            ..ConditionRule::at_once(AlertKind::Failed, &host.rules)
+        };
+        let Some(place) = self.checks.places.get_mut(name) else { return };
+        self.checks.changed |= finding.apply(&mut place.cut_off, rule, &mut step.context(name));
+    }
+}
+
+/// What the places say of one condition.
+#[derive(Debug)]
+enum Finding {
+    Holds {
+        since_ms: u64,
+        note: String,
+        severity: f64,
+        /// Whether its alert waits, for further failures or as a parent may be the cause.
+        is_held: bool,
+    },
+    Over,
+    Unknown,
+    End(EndReason),
+}
+
+impl Finding {
+    /// Judges `condition` by it. Returns whether there is something new to store.
+    fn apply(
+        &self,
+        condition: &mut Condition,
+        rule: ConditionRule<'_>,
+        context: &mut Context<'_>,
+    ) -> bool {
+        let (now_ms, before) = (context.now_ms, (condition.holds, condition.is_idle()));
+        let first = context.alerts.len();
+        match self {
+            Self::Holds { since_ms, note, severity, is_held } => {
+                let subject = Subject { note: Some(note), severity: *severity, ..rule.subject };
+                let rule = ConditionRule { subject, since_ms: Some(*since_ms), ..rule };
+                condition.judge(true, now_ms, &rule.held(*is_held), context);
+            }
+            Self::Over => condition.judge(false, now_ms, &rule, context),
+            Self::Unknown => condition.judge_unknown(now_ms),
+            Self::End(reason) => condition.end(rule.subject, *reason, context),
+        }
+        context.alerts.len() > first || before != (condition.holds, condition.is_idle())
+    }
+}
+
+/// Assesses whether the check `name` is down, and then its certificate.
+fn assess_check(name: &str, graph: Graph<'_>) -> Option<[Finding; 2]> {
+    let check = graph.checks.get(name)?;
+    if let Some(reason) = end_reason(check, graph) {
+        return Some([Finding::End(reason), Finding::End(reason)]);
+    }
+    let tally = graph.checks.tally(check, graph.now_ms);
+    let certificate = assess_certificate(&tally, graph.rules, graph.now_ms);
+    Some([assess_votes(name, tally, graph), certificate])
+}
+
+/// Why both alerts of `check` end, whatever the places say.
+fn end_reason(check: &Check, graph: Graph<'_>) -> Option<EndReason> {
+    if !check.rule.enabled {
+        return Some(EndReason::RuleRemoved);
+    }
+    // The places of an alert that was taken over get time to send, once any place does.
+    let is_awaited = check.adopted_ms.is_some_and(|adopted_ms| {
+        let since_ms = adopted_ms.max(graph.fleet.listening_since_ms);
+        let until_ms = match graph.checks.first_list_ms {
+            0 => since_ms + FORGET_AFTER_MS,
+            first_ms => since_ms.max(first_ms) + CHECK_RESULT_WAIT_MS,
+        };
+        graph.now_ms < until_ms || !graph.fleet.is_listening()
+    });
+    (check.readings.is_empty() && !is_awaited).then_some(EndReason::Gone)
+}
+
+/// Assesses whether the check `name` is down.
+fn assess_votes(name: &str, tally: Tally<'_>, graph: Graph<'_>) -> Finding {
+    match tally.is_down() {
+        None => return Finding::Unknown,
+        Some(false) => return Finding::Over,
+        Some(true) => {}
+    }
+    let since_ms = tally.failed_ms().unwrap_or(graph.now_ms);
+    let note = notes::of_votes(&tally, graph.rules);
+    let is_raised = tally.check.down.alert.is_raised();
+    let needs_more_failures = tally.clone().without(|it, _| it.is_pending).is_down() != Some(true);
+    // Failures from before a parent returned do not count against the check.
+    let parent_may_explain = || {
+        graph.parents_returned_ms(Node::Check(name), since_ms).is_none_or(|returned_ms| {
+            let is_old = |it: &Reading, vote| is_failure(vote) && it.read_ms < returned_ms;
+            tally.without(is_old).is_down() != Some(true)
+        })
+    };
+    let is_held = !is_raised && (needs_more_failures || parent_may_explain());
+    Finding::Holds { since_ms, note, severity: 0.0, is_held }
+}
+
+/// What follows from the certificate that is closest to its threshold.
+fn assess_certificate(tally: &Tally<'_>, rules: &Rules, now_ms: u64) -> Finding {
+    let check = tally.check;
+    let Some(threshold) = check.rule.certificate else {
+        return Finding::End(EndReason::RuleRemoved);
+    };
+    let margin = |it: &Certificate| it.left.margin(threshold);
+    let seen = tally.votes.iter().filter_map(|(place, it, _)| Some((*place, it.certificate?)));
+    let current = seen.filter(|(_, it)| it.is_current);
+    // Also by places without a vote: each may be sent another certificate.
+    let recent = check.readings.values().filter(|reading| now_ms < reading.read_ms + DAY_MS);
+    let mut last_seen = recent.filter_map(|reading| reading.certificate);
+    match current.min_by(|one, other| margin(&one.1).total_cmp(&margin(&other.1))) {
+        Some((place, lowest)) if check.is_expiring(&lowest) => {
+            let note = notes::of_certificate(&lowest, rules.title(place));
+            // It notifies again with a third of the time left, and when the certificate has expired.
+            let severity = if margin(&lowest) <= 0.0 {
+                3.0
+            } else {
+                severity::of_ratio(margin(&lowest).recip()).floor().min(1.0)
+            };
+            Finding::Holds { since_ms: now_ms, note, severity, is_held: false }
+        }
+        _ if tally.awaited > 0 || last_seen.any(|it| check.is_expiring(&it)) => Finding::Unknown,
+        Some(_) => Finding::Over,
+        // It passes everywhere without a certificate, as after a change to `tcp://`.
+        None if !tally.votes.is_empty()
+            && tally.votes.iter().all(|(.., vote)| *vote == Vote::Up) =>
+        {
+            Finding::End(EndReason::Gone)
+        }
+        None => Finding::Unknown,
+    }
+}

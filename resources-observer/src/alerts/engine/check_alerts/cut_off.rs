@@ -1,0 +1,116 @@
+//! Decides whether a location is cut off, which raises one alert instead of one for each check.
+//!
+//! That needs evidence: the location reports that it has no network connection, or all of its checks
+//! fail while another location reaches one of the targets. Otherwise the targets count as down.
+
+use resources_core::checks::{Reach, Verdict, Vote};
+use resources_core::contract::{EndReason, HostName};
+
+use super::{Finding, notes};
+use crate::alerts::engine::checks::{Check, Place, Reading, Tally, is_failure};
+use crate::alerts::engine::dependencies::{Graph, Node};
+use crate::defaults::{CHECK_RESULT_WAIT_MS, CLOCK_MARGIN_MS};
+
+/// The result of one check in the newest list of the location.
+#[derive(Clone, Copy)]
+struct LocalResult<'a> {
+    name: &'a str,
+    check: &'a Check,
+    reading: &'a Reading,
+}
+
+/// Assesses whether the location `name` is cut off.
+pub(super) fn assess(name: &HostName, place: &Place, graph: Graph<'_>) -> Finding {
+    let results = graph.checks.all().filter_map(|(check_name, check)| {
+        let reading = check.readings.get(name).filter(|reading| reading.list == place.lists)?;
+        Some(LocalResult { name: check_name, check, reading })
+    });
+    let readings = results.clone().map(|result| result.reading);
+    // This comes first, as checks of the location's local services pass without a network.
+    if place.reach == Some(Reach::Disconnected) {
+        return assess_disconnected(name, place, readings, graph);
+    }
+    if readings.clone().any(|reading| reading.vote == Some(Vote::Up)) {
+        return Finding::Over;
+    }
+    if place.reach == Some(Reach::Works) {
+        // Fewer than two checks are no evidence. With more, those without a result may still fail.
+        let is_gone = place.listed.is_some_and(|count| count < 2);
+        return if is_gone { Finding::End(EndReason::Gone) } else { Finding::Unknown };
+    }
+    if readings.clone().any(|reading| reading.is_awaited(graph.now_ms)) {
+        return Finding::Unknown;
+    }
+    let failures: Vec<_> = results.filter(|it| it.reading.vote.is_some_and(is_failure)).collect();
+    assess_failures(name, place, &failures, graph)
+}
+
+/// Assesses a location at which no check passes, by what other locations say about its `failures`.
+fn assess_failures(
+    name: &HostName,
+    place: &Place,
+    failures: &[LocalResult<'_>],
+    graph: Graph<'_>,
+) -> Finding {
+    let readings: Vec<&Reading> = failures.iter().map(|failure| failure.reading).collect();
+    let Some(since_ms) = readings.iter().map(|reading| reading.since_ms).max() else {
+        return Finding::Unknown;
+    };
+    let (mut passes_elsewhere, mut are_all_down) = (false, true);
+    let (mut parents_explain_all, mut is_any_pending) = (true, false);
+    for &LocalResult { name, check, reading } in failures {
+        let tally = graph.checks.tally(check, graph.now_ms);
+        if tally.is_down() == Some(true) {
+            is_any_pending |= tally.without(|it, _| it.is_pending).is_down() != Some(true);
+            continue;
+        }
+        are_all_down = false;
+        parents_explain_all = parents_explain_all
+            && (graph.parents_returned_ms(Node::Check(name), reading.since_ms))
+                .is_none_or(|returned_ms| reading.read_ms < returned_ms);
+        let tally = after_failure(tally, reading, graph.now_ms);
+        passes_elsewhere |= tally.verdict_with(Vote::Down) == Verdict::Up;
+    }
+    if are_all_down {
+        // The location's alert stays until the alerts of the checks are there to replace it.
+        return if is_any_pending { Finding::Unknown } else { Finding::End(EndReason::Replaced) };
+    }
+    let is_raised = place.cut_off.alert.is_raised();
+    if !passes_elsewhere && !is_raised {
+        return Finding::Unknown;
+    }
+    let is_held = !is_raised
+        && (parents_explain_all
+            || readings.iter().all(|it| it.is_pending)
+            || (graph.parents_returned_ms(Node::Host(name), since_ms))
+                .is_none_or(|returned_ms| readings.iter().all(|it| it.read_ms < returned_ms)));
+    Finding::Holds { since_ms, note: notes::of_failures(&readings), severity: 0.0, is_held }
+}
+
+/// Assesses a location that reports that it has no network connection.
+fn assess_disconnected<'a>(
+    name: &HostName,
+    place: &Place,
+    readings: impl Iterator<Item = &'a Reading> + Clone,
+    graph: Graph<'_>,
+) -> Finding {
+    let disconnected = readings.filter(|reading| reading.is_disconnected);
+    let Some(since_ms) = disconnected.clone().map(|reading| reading.since_ms).min() else {
+        return Finding::Unknown;
+    };
+    let is_held = !place.cut_off.alert.is_raised()
+        && (graph.parents_returned_ms(Node::Host(name), since_ms))
+            .is_none_or(|returned_ms| disconnected.clone().all(|it| it.read_ms < returned_ms));
+    let note = "it has lost its network link or route, so its checks cannot run".to_owned();
+    Finding::Holds { since_ms, note, severity: 0.0, is_held }
+}
+
+/// `tally` with those passing places awaited that may have seen another state of the target than `failure`:
+/// they have not checked since it began, or the target has recovered since it was read.
+fn after_failure<'a>(tally: Tally<'a>, failure: &Reading, now_ms: u64) -> Tally<'a> {
+    let is_patient = now_ms < failure.since_ms + CHECK_RESULT_WAIT_MS;
+    tally.without(|other, vote| {
+        let is_older = is_patient && other.read_ms <= failure.since_ms + CLOCK_MARGIN_MS;
+        vote == Vote::Up && (is_older || failure.read_ms <= other.since_ms + CLOCK_MARGIN_MS)
+    })
+}

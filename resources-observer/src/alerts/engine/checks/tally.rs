@@ -1,0 +1,50 @@
+//! Counts the votes of all locations on one check.
+//!
+//! A location that has not reported yet may vote either way. So a verdict only counts if no such
+//! location can change it.
+
+use resources_core::checks::{Verdict, Vote, agree};
+use resources_core::contract::HostName;
+
+use super::check::{Check, Reading, is_failure};
+
+/// The votes on one check.
+#[derive(Debug, Clone)]
+pub(crate) struct Tally<'a> {
+    pub(crate) check: &'a Check,
+    /// Of the places that are heard and have a result.
+    pub(crate) votes: Vec<(&'a HostName, &'a Reading, Vote)>,
+    /// How many places may vote soon.
+    pub(crate) awaited: usize,
+}
+
+impl Tally<'_> {
+    /// The verdict if all awaited places had this vote.
+    pub(crate) fn verdict_with(&self, awaited: Vote) -> Verdict {
+        let votes = self.votes.iter().map(|(.., vote)| *vote);
+        agree(votes.chain(std::iter::repeat_n(awaited, self.awaited)), self.check.rule.places)
+    }
+
+    /// Whether the check is down; `None` while that is not known.
+    pub(crate) fn is_down(&self) -> Option<bool> {
+        let is_always = |verdict, awaited| {
+            self.verdict_with(Vote::Unknown) == verdict && self.verdict_with(awaited) == verdict
+        };
+        if is_always(Verdict::Down, Vote::Up) {
+            return Some(true);
+        }
+        is_always(Verdict::Up, Vote::Down).then_some(false)
+    }
+
+    /// The same with the votes that are `too_old` awaited again.
+    pub(crate) fn without(mut self, too_old: impl Fn(&Reading, Vote) -> bool) -> Self {
+        self.awaited += self.votes.extract_if(.., |(_, it, vote)| too_old(it, *vote)).count();
+        self
+    }
+
+    /// Since when all places fail that fail now. One of them alone may have failed for days.
+    pub(crate) fn failed_ms(&self) -> Option<u64> {
+        let failures = self.votes.iter().filter(|(.., vote)| is_failure(*vote));
+        failures.map(|(_, reading, _)| reading.since_ms).max()
+    }
+}
