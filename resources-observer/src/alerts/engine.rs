@@ -18,25 +18,21 @@
 mod check_alerts;
 mod checks;
 mod dependencies;
-mod events;
-mod filling;
+
 mod fleet;
 mod host;
 mod hosts;
 mod jobs;
-mod limits;
-mod lists;
+
 mod name_list;
 mod outdated;
 mod pipeline;
-mod problems;
-mod resource;
+
 mod sample;
-mod shares;
+
 mod step;
-mod survey;
+
 mod unreadable;
-mod unusual;
 
 use std::ops::Range;
 
@@ -53,6 +49,7 @@ use self::check_alerts::CheckAlerts;
 use self::checks::Checks;
 use self::dependencies::Dependencies;
 use self::fleet::Fleet;
+pub(super) use self::host::{Bands, NewHour};
 use self::host::{Held, Host};
 pub(super) use self::hosts::Reported;
 use self::hosts::{Hosts, Removed, Source};
@@ -60,7 +57,6 @@ use self::jobs::Jobs;
 pub(super) use self::outdated::LaterMessages;
 use self::sample::ReceivedSample;
 use self::step::{HUB_HOST, Step};
-pub(super) use self::unusual::{Bands, NewHour};
 use crate::defaults::MAX_HOSTS;
 use crate::engine_event::Outlook;
 

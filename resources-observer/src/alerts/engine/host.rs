@@ -1,45 +1,61 @@
-//! The state of one host, and what a sample changes in it.
+//! The state of one host, and how a sample changes it.
+//!
+//! [`Host`] is one flat struct, as it is stored in that form and a large fleet has many of them. This
+//! file evaluates samples. Its other methods are in:
+//!
+//! - `runs`: which sender's samples count, if several use the host's name.
+//! - `presence`: the alerts that the host is offline, stopped or restarted, and the periodic tick.
+//! - `clock`: the host's clock compared with the observer's, and gaps between samples.
+//! - `lifecycle`: adopting alerts, and renaming or removing the host.
+//!
+//! The remaining modules each evaluate one kind of rule. `resource` has CPU, memory, swap and disks,
+//! `fields` all other metrics of a sample, and `lists` the containers, services and drives.
 
-mod adopt;
 mod cause;
 mod clock;
-mod gaps;
-mod listing;
-mod parent;
+mod events;
+mod fields;
+mod filling;
+mod lifecycle;
+mod lists;
 mod presence;
-mod rename;
+mod problems;
+mod resource;
 mod runs;
-mod trends;
+mod shares;
+mod survey;
 mod twins;
-mod worst;
+mod unusual;
 
 use std::num::NonZeroU64;
 use std::sync::Arc;
 
 use resources_core::bus::fingerprint;
-use resources_core::contract::{AlertMessage, Analysis, Disk, EndReason, Labels, Process};
-use resources_rules::HostRules;
-use resources_rules::alert_slot::{AlertSlot, Context, Subject};
+use resources_core::contract::{Analysis, EndReason, Labels, List, Process};
+use resources_core::metric::Sample;
+use resources_rules::alert_slot::{AlertSlot, Context};
 use resources_rules::condition::{Condition, is_default};
+use resources_rules::{Findings, HostRules};
 use serde::{Deserialize, Serialize};
 use thin_vec::ThinVec;
 
-use self::runs::OtherRun;
+use self::events::Events;
+use self::fields::{Fields, cores_of};
+use self::lists::{Evaluation, Lists, Order, Origin};
+pub(super) use self::presence::Held;
+use self::problems::Problems;
+use self::resource::Resource;
+pub(super) use self::runs::Arrival;
+use self::runs::{OtherRun, run_of};
+use self::survey::Survey;
 use self::twins::{Twins, with_twins};
-use super::events::Events;
-
-use super::limits::cores_of;
-use super::lists::{Lists, Order};
-use super::problems::Problems;
-use super::resource::Resource;
+pub(in crate::alerts) use self::unusual::{Bands, NewHour};
+use self::unusual::{Unusual, Values, compares_occasional};
 use super::sample::ReceivedSample;
 use super::step::Step;
-use super::survey::Survey;
-pub(super) use super::unusual::NewHour;
-use super::unusual::{Bands, Unusual};
 
-pub(super) use self::parent::Held;
-pub(super) use self::runs::Arrival;
+/// Trends are evaluated only this often, as their state is usually not in the CPU's cache.
+const TRENDS_EVERY_S: u32 = 10;
 
 /// The state of one host, as it is stored.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
@@ -214,20 +230,27 @@ impl Host {
     /// Evaluates thresholds, lists and trends, and adds the probable cause to their alerts.
     fn evaluate_metrics(
         &mut self,
-        &ReceivedSample { analysis, lists, .. }: &ReceivedSample<'_>,
+        sample: &ReceivedSample<'_>,
         hours: &mut Vec<NewHour>,
         context: &mut Context<'_>,
     ) {
-        let sampled_ms = analysis.timestamp_ms;
-        let (worst, first) = (&*self.worst(analysis), context.alerts.len());
+        let (analysis, first_alert) = (sample.analysis, context.alerts.len());
+        let worst = &*twins::worst(analysis, self.twins.as_deref(), self.run, &self.rules);
         self.judge_resources(worst, context);
+
         self.cores = cores_of(analysis).unwrap_or(self.cores);
-        let analyses = with_twins(analysis, self.twins.as_deref(), self.run);
-        self.problems.judge_fields(analysis, analyses, self.cores, &self.rules, context);
-        self.lists.judge(Some(worst), sampled_ms, &mut self.problems, &self.rules, context);
-        self.judge_trends(worst, lists, hours, context);
-        self.note_processes(worst);
-        context.alerts[first..].iter_mut().for_each(|alert| self.add_cause(alert, worst));
+        let (twins, rules) = (self.twins.as_deref(), &*self.rules);
+        let fields = Fields { analysis, twins, run: self.run, cores: self.cores, rules };
+        fields.evaluate(&mut self.problems, context);
+
+        let evaluation = Evaluation { sample: Some(worst), at_ms: analysis.timestamp_ms, rules };
+        self.lists.judge(evaluation, &mut self.problems, context);
+        self.judge_trends(worst, sample.lists, hours, context);
+
+        cause::remember_processes(self, worst);
+        for alert in &mut context.alerts[first_alert..] {
+            cause::add_to(self, alert, worst);
+        }
     }
 
     /// Judges a sample of a script. It says nothing about the tracker, which may be dead.
@@ -248,13 +271,9 @@ impl Host {
         if sample.was_evaluated {
             return self.take_lists(analysis, lists, Order::Script, context.now_ms);
         }
-        self.problems.judge_fields(
-            analysis,
-            std::iter::once(analysis),
-            self.cores,
-            &self.rules,
-            context,
-        );
+        let fields =
+            Fields { analysis, twins: None, run: self.run, cores: self.cores, rules: &self.rules };
+        fields.evaluate(&mut self.problems, context);
         self.take_lists(analysis, lists, Order::Script, context.now_ms);
         self.judge_lists_of_scripts(context);
         self.judge_trends(analysis, lists, hours, context);
@@ -295,97 +314,130 @@ impl Host {
         }
     }
 
-    /// Whether any of its alerts is open.
-    fn has_alert(&mut self) -> bool {
-        [&self.silent.alert, &self.stopped, &self.restarted.alert, &self.clock.alert]
-            .into_iter()
-            .any(AlertSlot::is_open)
-            || self.events.has_alert()
-            || self.twins.as_ref().is_some_and(|twins| twins.alert.is_raised())
-            || self.measured_mut().any(|condition| condition.alert.is_open())
-    }
-
-    /// Clears the alerts about its samples whose rule is off. A dead host sends no sample that would.
-    fn follow_rules(&mut self, context: &mut Context<'_>) {
-        let rules = &self.rules;
-        self.resources.iter_mut().for_each(|resource| resource.follow(rules, context));
-        self.problems.follow(rules, context);
-        self.unusual.follow(rules, context);
-        if !rules.clock.enabled {
-            self.clock.end(Subject::default(), EndReason::RuleRemoved, context);
-        }
-        if !rules.shared_name.enabled {
-            self.end_shared_name(EndReason::RuleRemoved, context);
-        }
-    }
-
-    fn end_shared_name(&mut self, reason: EndReason, context: &mut Context<'_>) {
-        if let Some(twins) = &mut self.twins {
-            twins.alert.clear(Subject::of(AlertMessage::SHARED_NAME), reason, context);
-        }
-    }
-
-    /// Clears all its alerts.
-    pub(super) fn end(&mut self, reason: EndReason, context: &mut Context<'_>) {
-        for condition in [&mut self.silent, &mut self.restarted, &mut self.clock] {
-            condition.end(Subject::default(), reason, context);
-        }
-        self.stopped.clear(Subject::default(), reason, context);
-        self.end_shared_name(reason, context);
-        for resource in &mut self.resources {
-            resource.end(reason, context);
-        }
-        self.problems.end(reason, context);
-        self.unusual.end(reason, context);
-        self.events.end(reason, context);
-    }
-
-    /// Forgets everything but that samples taken until `until_ms` are ignored: they must not bring it
-    /// back. `rules` are those without labels. Returns what it was, with its alerts.
-    pub(super) fn remove(&mut self, until_ms: u64, rules: Arc<HostRules>, now_ms: u64) -> Self {
-        let removed = Self {
-            changed: self.changed,
-            timestamp_ms: until_ms,
-            received_ms: now_ms,
-            ..Self::new(rules)
-        };
-        std::mem::replace(self, removed)
-    }
-
-    /// See [`Condition::forget_outdated`].
-    pub(super) fn forget_outdated(&mut self, has_changed: &dyn Fn(&str) -> bool) {
-        let resources = self.resources.iter_mut().flat_map(Resource::conditions_mut);
-        let own = [&mut self.silent, &mut self.restarted, &mut self.clock];
-        for condition in resources.chain(own).chain(self.unusual.conditions_mut()) {
-            condition.forget_outdated(has_changed);
-        }
-        // Their last values are outdated, too.
-        self.problems.0.retain_mut(|problem| {
-            !problem.condition.forget_outdated(has_changed) || {
-                (problem.last, problem.listed) = (None, None);
-                !problem.condition.is_idle()
+    /// Evaluates what changes over hours: disks that fill, and metrics that are unusual.
+    fn judge_trends(
+        &mut self,
+        analysis: &Analysis,
+        lists: &[List],
+        hours: &mut Vec<NewHour>,
+        context: &mut Context<'_>,
+    ) {
+        let (rules, sampled_ms) = (&self.rules, analysis.timestamp_ms);
+        let sampled_s = u32::try_from(sampled_ms / 1_000).unwrap_or(u32::MAX);
+        let is_due =
+            !analysis.has_only_figures() && sampled_s.abs_diff(self.trends_s) >= TRENDS_EVERY_S;
+        if is_due {
+            self.trends_s = sampled_s;
+            for resource in &mut self.resources {
+                resource.evaluate_filling(analysis, rules, context);
             }
-        });
-        if self.stopped.forget_outdated(has_changed) || !self.stopped.is_raised() {
-            self.stopped_ms = None;
         }
-        self.twins.iter_mut().for_each(|twins| _ = twins.alert.forget_outdated(has_changed));
-        self.events.forget_outdated(has_changed);
+        // A figure, a process or a list may come once an hour, so none of them is skipped.
+        let has_occasional =
+            !analysis.figures.is_empty() || !analysis.processes.is_empty() || !lists.is_empty();
+        if is_due || (has_occasional && compares_occasional(rules)) {
+            let values = Values {
+                samples: with_twins(analysis, self.twins.as_deref(), self.run).map(Sample::from),
+                lists,
+                sampled_ms,
+                is_due,
+                longest_ms: self
+                    .longest_pause_ms()
+                    .saturating_add(u64::from(TRENDS_EVERY_S) * 1_000),
+            };
+            self.unusual.judge(&values, rules, hours, context);
+            self.is_unusual = self.unusual.conditions_mut().any(|condition| condition.is_active());
+        }
     }
 
-    /// Forgets everything but its events: a backup is missing also when the tracker is long dead.
-    pub(super) fn forget_tracker(&mut self) {
-        let events = std::mem::take(&mut self.events);
-        *self = Self { changed: self.changed, events, ..Self::new(Arc::clone(&self.rules)) };
+    /// The mount point of each disk, and the percentage that was used within the last minutes.
+    pub(super) fn disks(&self) -> impl Iterator<Item = (&str, f64)> {
+        self.resources.iter().filter_map(|it| {
+            Some((it.name.strip_prefix("disk:")?, it.filling.as_ref()?.used_percentage()?))
+        })
+    }
+
+    /// Takes the lists of a sample that is not judged: a late one, or one of another run.
+    pub(super) fn take_other_lists(
+        &mut self,
+        analysis: &Analysis,
+        lists: &[List],
+        arrival: Arrival,
+        now_ms: u64,
+    ) {
+        match arrival {
+            Arrival::OtherRun { is_newest: true } => {
+                self.take_lists(analysis, lists, Order::Newest, now_ms);
+            }
+            // A later time is from before the clock was set back.
+            _ if self.is_removed() || analysis.timestamp_ms > self.timestamp_ms => {}
+            _ => self.take_lists(analysis, lists, Order::Late, now_ms),
+        }
+    }
+
+    fn take_lists(&mut self, analysis: &Analysis, lists: &[List], order: Order, now_ms: u64) {
+        if lists.is_empty() {
+            return;
+        }
+        let (run, sampled_ms) = (run_of(analysis), analysis.timestamp_ms);
+        let twins: Vec<u64> = self.runs_of_twins().filter(|twin| *twin != run).collect();
+        let at_ms = match order {
+            Order::Late => sampled_ms,
+            _ if self.run == 0 => now_ms,
+            _ => self.timestamp_ms,
+        };
+        let slack_ms = self.longest_pause_ms();
+        let origin = Origin { order, sampled_ms, at_ms, slack_ms, run, twins: &twins };
+        for list in lists {
+            if !self.lists.take(list, origin, &mut self.problems, &self.rules) {
+                survey_of(&mut self.survey, now_ms).note_crowded(now_ms);
+            } else if self.rules.need_survey {
+                survey_of(&mut self.survey, now_ms).add_list(list, &self.rules, now_ms);
+            }
+        }
+    }
+
+    /// Whether time alone changes what its lists say, as no tracker sends samples. The alerts of
+    /// a forgotten list outlive it by their clear hold.
+    fn has_lists_of_scripts(&self) -> bool {
+        self.run == 0 && (!self.lists.is_empty() || self.problems.has_listed())
+    }
+
+    fn judge_lists_of_scripts(&mut self, context: &mut Context<'_>) {
+        if self.has_lists_of_scripts() {
+            let evaluation = Evaluation { sample: None, at_ms: context.now_ms, rules: &self.rules };
+            self.lists.judge(evaluation, &mut self.problems, context);
+        }
+    }
+
+    /// Our clock jumped by `by_ms`, or this program was away for as long.
+    fn shift_lists_of_scripts(&mut self, by_ms: i64) {
+        if self.has_lists_of_scripts() {
+            self.lists.shift(by_ms);
+            self.problems.shift(by_ms);
+        }
+    }
+
+    /// Notes what its report has to say after a sample that was judged.
+    fn survey(&mut self, analysis: &Analysis, now_ms: u64) {
+        if self.problems.is_full() {
+            survey_of(&mut self.survey, now_ms).note_crowded(now_ms);
+        }
+        if self.rules.need_survey || self.survey.is_some() {
+            let survey = survey_of(&mut self.survey, now_ms);
+            survey.add_fields(analysis, self.cores, &self.rules, now_ms);
+            survey.settle(&self.lists, &self.rules, now_ms);
+            self.is_reported &= !std::mem::take(&mut survey.findings.has_changed);
+        }
+    }
+
+    pub(super) fn findings(&self) -> Findings {
+        self.survey.as_ref().map(|survey| survey.findings.clone()).unwrap_or_default()
     }
 
     /// Whether it was removed, and no later sample came.
     pub(in crate::alerts) const fn is_removed(&self) -> bool {
         self.run == 0 && self.timestamp_ms > 0
-    }
-
-    pub(super) const fn was_removed_at(&self, time_ms: u64) -> bool {
-        self.is_removed() && self.timestamp_ms == time_ms
     }
 
     /// Memory it takes beside itself, in bytes.
@@ -406,12 +458,6 @@ fn non_zero(time_ms: u64) -> NonZeroU64 {
     NonZeroU64::new(time_ms).unwrap_or(NonZeroU64::MIN)
 }
 
-/// The disk that is the resource of this name, if its size is known.
-fn disk_of<'a>(analysis: &'a Analysis, resource: &str) -> Option<&'a Disk> {
-    let mount_point = resource.strip_prefix("disk:")?;
-    analysis.disks.iter().find(|disk| *disk.mount_point == *mount_point && disk.total_bytes > 0)
-}
-
 /// Where the resource of this name is; a new one is added.
 fn resource_index(resources: &mut Box<[Resource]>, name: &str) -> usize {
     resources.iter().position(|resource| *resource.name == *name).unwrap_or_else(|| {
@@ -421,4 +467,8 @@ fn resource_index(resources: &mut Box<[Resource]>, name: &str) -> usize {
         *resources = all.into();
         resources.len() - 1
     })
+}
+
+fn survey_of(survey: &mut Option<Box<Survey>>, now_ms: u64) -> &mut Survey {
+    survey.get_or_insert_with(|| Box::new(Survey::new(now_ms)))
 }

@@ -9,7 +9,8 @@ use resources_core::metric::MetricName;
 use thin_vec::ThinVec;
 
 use super::Host;
-use crate::alerts::engine::shares::{self, Whole};
+use super::resource::disk_of;
+use super::shares::{self, Whole};
 use crate::defaults::COLUMNS;
 
 /// Processes that an alert names.
@@ -20,80 +21,77 @@ const LEAST_PART_OF_MEMORY: u64 = 50;
 /// Longest name of one, in bytes. Linux has 15; other senders have no limit.
 const NAME_BYTES: usize = 64;
 
-impl Host {
-    /// Keeps the busiest processes while an alert may need them: most samples list none.
-    pub(super) fn note_processes(&mut self, analysis: &Analysis) {
-        if analysis.processes.is_empty() {
-            return;
-        }
-        let mut active = self.resources.iter().filter(|resource| resource.too_high.is_active());
-        let may_raise = active.any(|resource| !resource.name.starts_with("disk:"))
-            || self.problems.is_active("load")
-            || self.is_unusual;
-        self.busiest = if may_raise {
-            let busiest = by_cpu(&analysis.processes);
-            let mut largest = by_memory(&analysis.processes);
-            largest.retain(|process| !busiest.contains(process));
-            busiest.into_iter().chain(largest).collect()
-        } else {
-            ThinVec::new()
-        };
+/// Keeps the busiest processes while an alert may need them: most samples list none.
+pub(super) fn remember_processes(host: &mut Host, analysis: &Analysis) {
+    if analysis.processes.is_empty() {
+        return;
     }
+    let mut active = host.resources.iter().filter(|resource| resource.too_high.is_active());
+    let may_raise = active.any(|resource| !resource.name.starts_with("disk:"))
+        || host.problems.is_active("load")
+        || host.is_unusual;
+    host.busiest = if may_raise {
+        let busiest = by_cpu(&analysis.processes);
+        let mut largest = by_memory(&analysis.processes);
+        largest.retain(|process| !busiest.contains(process));
+        busiest.into_iter().chain(largest).collect()
+    } else {
+        ThinVec::new()
+    };
+}
 
-    /// Adds what is known of the cause to `alert`, which follows from `analysis`.
-    pub(super) fn add_cause(&self, message: &mut AlertMessage, analysis: &Analysis) {
-        let AlertMessage { alert, note, .. } = message;
-        let (Some(resource), AlertState::Raised) = (alert.resource.as_deref(), alert.state) else {
-            return;
-        };
-        let listed =
-            if analysis.processes.is_empty() { &*self.busiest } else { &analysis.processes };
-        let mut details = alert.details.take().unwrap_or_default();
-        let cause = match resource {
-            "cpu" | "load" => {
-                details.processes = by_cpu(listed);
-                self.largest_items(Whole::Cpu, analysis)
-            }
-            "memory" | "swap" => {
-                details.processes = by_memory(listed);
-                let used_bytes = analysis.memory.map_or(0, |memory| memory.used_bytes);
-                details
-                    .processes
-                    .retain(|process| process.memory_bytes >= used_bytes / LEAST_PART_OF_MEMORY);
-                self.largest_items(Whole::Memory, analysis)
-            }
-            _ => {
-                if details.growth_bytes_per_hour.is_none() {
-                    self.add_cause_of_disk(resource, analysis, &mut details);
-                }
-                note_of_column(resource, &details).filter(|_| alert.kind == AlertKind::Level)
-            }
-        };
-        *note = note.take().or(cause);
-        alert.details = Some(details).filter(|details| **details != AlertDetails::default());
-    }
-
-    fn largest_items(&self, whole: Whole, analysis: &Analysis) -> Option<Box<str>> {
-        // The newest list may be that of the other machine with this name.
-        if self.runs_of_twins().next().is_some() {
-            return None;
+/// Adds what is known of the cause to `alert`, which follows from `analysis`.
+pub(super) fn add_to(host: &Host, message: &mut AlertMessage, analysis: &Analysis) {
+    let AlertMessage { alert, note, .. } = message;
+    let (Some(resource), AlertState::Raised) = (alert.resource.as_deref(), alert.state) else {
+        return;
+    };
+    let listed = if analysis.processes.is_empty() { &*host.busiest } else { &analysis.processes };
+    let mut details = alert.details.take().unwrap_or_default();
+    let cause = match resource {
+        "cpu" | "load" => {
+            details.processes = by_cpu(listed);
+            largest_items(host, Whole::Cpu, analysis)
         }
-        shares::in_words(self.lists.shares(self.timestamp_ms), whole, analysis)
-    }
-
-    fn add_cause_of_disk(&self, name: &str, analysis: &Analysis, details: &mut AlertDetails) {
-        let Some(disk) = super::disk_of(analysis, name) else { return };
-        let space = Usage { total_bytes: disk.total_bytes, used_bytes: disk.used_bytes };
-        if disk.percentage() > space.percentage() {
-            (details.value, details.unit) =
-                (Some(disk.percentage().round()), Some("% of inodes".into()));
-            return;
+        "memory" | "swap" => {
+            details.processes = by_memory(listed);
+            let used_bytes = analysis.memory.map_or(0, |memory| memory.used_bytes);
+            details
+                .processes
+                .retain(|process| process.memory_bytes >= used_bytes / LEAST_PART_OF_MEMORY);
+            largest_items(host, Whole::Memory, analysis)
         }
-        let resource = self.resources.iter().find(|resource| *resource.name == *name);
-        let filling = resource.and_then(|resource| resource.filling.as_ref());
-        details.growth_bytes_per_hour =
-            filling.and_then(|filling| filling.growth_bytes_per_hour(disk, analysis.timestamp_ms));
+        _ => {
+            if details.growth_bytes_per_hour.is_none() {
+                add_cause_of_disk(host, resource, analysis, &mut details);
+            }
+            note_of_column(resource, &details).filter(|_| alert.kind == AlertKind::Level)
+        }
+    };
+    *note = note.take().or(cause);
+    alert.details = Some(details).filter(|details| **details != AlertDetails::default());
+}
+
+fn largest_items(host: &Host, whole: Whole, analysis: &Analysis) -> Option<Box<str>> {
+    // The newest list may be that of the other machine with this name.
+    if host.runs_of_twins().next().is_some() {
+        return None;
     }
+    shares::in_words(host.lists.shares(host.timestamp_ms), whole, analysis)
+}
+
+fn add_cause_of_disk(host: &Host, name: &str, analysis: &Analysis, details: &mut AlertDetails) {
+    let Some(disk) = disk_of(analysis, name) else { return };
+    let space = Usage { total_bytes: disk.total_bytes, used_bytes: disk.used_bytes };
+    if disk.percentage() > space.percentage() {
+        (details.value, details.unit) =
+            (Some(disk.percentage().round()), Some("% of inodes".into()));
+        return;
+    }
+    let resource = host.resources.iter().find(|resource| *resource.name == *name);
+    let filling = resource.and_then(|resource| resource.filling.as_ref());
+    details.growth_bytes_per_hour =
+        filling.and_then(|filling| filling.growth_bytes_per_hour(disk, analysis.timestamp_ms));
 }
 
 fn note_of_column(resource: &str, details: &AlertDetails) -> Option<Box<str>> {

@@ -4,7 +4,11 @@
 //! that, as the old run ends. Nor does a spool that is replayed: it comes faster, and its samples are
 //! from before the new run.
 
-use resources_core::contract::{AlertKind, AlertMessage, Analysis, EndReason};
+use std::borrow::Cow;
+
+use resources_core::contract::{
+    AlertKind, AlertMessage, Analysis, EndReason, FailedService, ResourceLevel,
+};
 use resources_model::quantity::amount;
 use resources_rules::HostRules;
 use resources_rules::alert_slot::{AlertSlot, Context, RaisedAlert, Subject};
@@ -278,4 +282,54 @@ fn facts(sample: &Analysis) -> String {
     };
     let run = sample.run.as_ref().map(|run| format!("the run {run}"));
     [uptime, memory, cores, run].into_iter().flatten().collect::<Vec<_>>().join(", ")
+}
+
+/// Merges `analysis` with the newest samples of its twins: the worse usage of each resource, and all
+/// failed services. A name has one alert for each resource, so a healthy twin must not hide a problem.
+pub(super) fn worst<'a>(
+    analysis: &'a Analysis,
+    twins: Option<&Twins>,
+    judged: u64,
+    rules: &HostRules,
+) -> Cow<'a, Analysis> {
+    let mut worst = Cow::Borrowed(analysis);
+    for twin in with_twins(analysis, twins, judged).skip(1) {
+        take_worse(worst.to_mut(), twin, rules);
+    }
+    worst
+}
+
+fn take_worse(own: &mut Analysis, twin: &Analysis, rules: &HostRules) {
+    let gravity = |usage: &ResourceLevel| {
+        let rule = rules.metrics.of_usage(&usage.name);
+        let exceeds = |was| rule.is_some_and(|rule| rule.is_exceeded_by_usage(was, usage));
+        (exceeds(false), exceeds(true), usage.percentage)
+    };
+    merge(&mut own.resources, &twin.resources, |it| &it.name, |a, b| gravity(a) > gravity(b));
+    merge(
+        &mut own.disks,
+        &twin.disks,
+        |it| &it.mount_point,
+        |a, b| a.percentage() > b.percentage(),
+    );
+    merge(&mut own.failed_services, &twin.failed_services, |it| &it.name, |_, _| false);
+    own.failed_services
+        .sort_by(|a, b| FailedService::order(&a.name).cmp(&FailedService::order(&b.name)));
+    own.processes.extend_from_slice(&twin.processes);
+}
+
+/// Adds the entries of `twin` that `own` lacks, and those that are worse than its own.
+fn merge<T: Clone>(
+    own: &mut Vec<T>,
+    twin: &[T],
+    name: impl Fn(&T) -> &str,
+    is_worse: impl Fn(&T, &T) -> bool,
+) {
+    for theirs in twin {
+        match own.iter_mut().find(|ours| name(ours) == name(theirs)) {
+            Some(ours) if is_worse(theirs, ours) => ours.clone_from(theirs),
+            Some(_) => {}
+            None => own.push(theirs.clone()),
+        }
+    }
 }

@@ -11,8 +11,8 @@ use resources_rules::HostRules;
 use serde::{Deserialize, Serialize};
 use thin_vec::ThinVec;
 
+use crate::alerts::engine::host::problems::{Explanation, News};
 use crate::alerts::engine::name_list::listing;
-use crate::alerts::engine::problems::{Explanation, News};
 use crate::alerts::engine::unreadable;
 
 /// Most characters of the names of further items in a note.

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use resources_core::contract::{Analysis, List};
 use resources_rules::{Findings, HostRules, SERVICE};
 
-use super::limits::sample_of;
+use super::fields::sample_of;
 use super::lists::Lists;
 use crate::defaults::{HOUR_MS, MINUTE_MS};
 

@@ -19,8 +19,7 @@ use resources_rules::defaults::UNUSUAL_PAUSE_MS;
 use serde::{Deserialize, Serialize};
 use thin_vec::ThinVec;
 
-use super::limits::details;
-use super::problems::is_of_script;
+use super::problems::{details, is_of_script};
 use crate::defaults::{FORGET_AFTER_MS, MINUTE_MS, UNUSUAL_CONSTANT_HOLD_MS, UNUSUAL_ECHO_MS};
 
 const TIMESCALES: [Timescale; 2] = [Timescale::Minutes, Timescale::Hour];

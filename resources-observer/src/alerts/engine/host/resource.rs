@@ -1,13 +1,13 @@
 //! One resource of one host, and its level.
 
 use compact_str::CompactString;
-use resources_core::contract::{AlertKind, Analysis, EndReason, ResourceLevel};
+use resources_core::contract::{AlertKind, Analysis, Disk, EndReason, ResourceLevel};
 use resources_rules::alert_slot::{Context, Subject};
 use resources_rules::condition::{Condition, ConditionRule};
 use resources_rules::{HostRules, severity};
 use serde::{Deserialize, Serialize};
 
-use super::filling::Filling;
+use super::filling::{DiskSample, Filling};
 
 /// The state of one resource.
 #[derive(Debug, Clone, Serialize, Deserialize)]
@@ -65,6 +65,25 @@ impl Resource {
         self.too_high.judge(is_too_high, analysis.timestamp_ms, &rule, context);
     }
 
+    /// Evaluates whether the resource will soon be full, if it is a disk.
+    pub(super) fn evaluate_filling(
+        &mut self,
+        analysis: &Analysis,
+        rules: &HostRules,
+        context: &mut Context<'_>,
+    ) {
+        let disk = disk_of(analysis, &self.name);
+        if disk.is_some() || self.filling.is_some() {
+            let sample = DiskSample {
+                resource: &self.name,
+                disk,
+                has_level_alert: self.too_high.alert.is_raised(),
+                sampled_ms: analysis.timestamp_ms,
+            };
+            self.filling.get_or_insert_default().judge(sample, rules, context);
+        }
+    }
+
     /// Clears the alerts whose rule is off.
     pub(super) fn follow(&mut self, rules: &HostRules, context: &mut Context<'_>) {
         let subject = Subject::of(&self.name);
@@ -113,4 +132,10 @@ impl Resource {
         let filling = self.filling.as_ref().map_or(0, |_| size_of::<Filling>());
         self.too_high.heap_bytes() + filling
     }
+}
+
+/// The disk that is the resource of this name, if its size is known.
+pub(super) fn disk_of<'a>(analysis: &'a Analysis, resource: &str) -> Option<&'a Disk> {
+    let mount_point = resource.strip_prefix("disk:")?;
+    analysis.disks.iter().find(|disk| *disk.mount_point == *mount_point && disk.total_bytes > 0)
 }

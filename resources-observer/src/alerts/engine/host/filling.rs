@@ -37,18 +37,26 @@ pub(super) struct Filling {
     pub(super) condition: Condition,
 }
 
+/// One disk in one sample.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct DiskSample<'a> {
+    pub(super) resource: &'a str,
+    /// `None` if it is not mounted.
+    pub(super) disk: Option<&'a Disk>,
+    /// Whether its usage has already raised a threshold alert.
+    pub(super) has_level_alert: bool,
+    pub(super) sampled_ms: u64,
+}
+
 impl Filling {
-    /// Judges the disk `resource` in a sample; `None` when it is not mounted. `has_level_alert`
-    /// says whether its usage has an alert of its own.
+    /// Records the disk's usage, and raises an alert if it will be full within the rule's time.
     pub(super) fn judge(
         &mut self,
-        resource: &str,
-        disk: Option<&Disk>,
-        has_level_alert: bool,
-        sampled_ms: u64,
+        sample: DiskSample<'_>,
         host_rules: &HostRules,
         context: &mut Context<'_>,
     ) {
+        let DiskSample { resource, disk, has_level_alert, sampled_ms } = sample;
         let now = disk.map(|disk| point(disk, sampled_ms));
         now.into_iter().for_each(|now| self.add(now));
         let percentage = now.map(|(_, used)| (f64::from(used) * 10_000.0).round() / 100.0);

@@ -3,17 +3,19 @@
 //! A host may have thousands of them, and nearly all are well. So only these have a state. `limits` judges
 //! those in the fields of a sample, and `lists` the others.
 
+use std::mem::discriminant;
+
 use resources_core::contract::{
-    Alert, AlertItem, AlertKind, AlertMessage, EndReason, ItemState, Level, LogLines,
+    Alert, AlertDetails, AlertItem, AlertKind, AlertMessage, EndReason, ItemState, Level, LogLines,
 };
 use resources_core::metric::MetricName;
 use resources_rules::alert_slot::{Context, RaisedAlert, Subject};
-use resources_rules::condition::{Condition, Doubt, is_default};
-use resources_rules::{HostRules, LimitRule, SERVICE};
+use resources_rules::condition::{Condition, ConditionRule, Doubt, is_default};
+use resources_rules::{HostRules, LimitRule, SERVICE, severity};
 use serde::{Deserialize, Serialize};
 use thin_vec::ThinVec;
 
-use crate::defaults::MAX_PROBLEMS;
+use crate::defaults::{FORGET_AFTER_MS, MAX_PROBLEMS};
 
 /// A script's sample that is older than its last one by less than this came late; by more, a clock was set
 /// back.
@@ -108,6 +110,25 @@ pub(super) enum News {
     /// A shortened list lacks the item.
     Omitted,
     Gone,
+}
+
+impl News {
+    pub(super) fn ok() -> Self {
+        Self::State {
+            state: ItemState::Ok,
+            text: None,
+            since_ms: None,
+            explanation: Explanation::default(),
+        }
+    }
+
+    /// Whether it says the same as `other`, values and texts aside.
+    pub(super) fn is_like(&self, other: &Self) -> bool {
+        match (self, other) {
+            (Self::State { state, .. }, Self::State { state: other, .. }) => state == other,
+            _ => discriminant(self) == discriminant(other),
+        }
+    }
 }
 
 /// What a collector says about a state, beside its text.
@@ -245,6 +266,41 @@ impl Problems {
     pub(super) fn end(&mut self, reason: EndReason, context: &mut Context<'_>) {
         self.0.drain(..).for_each(|mut problem| problem.end(reason, context));
     }
+
+    /// Judges the last values of scripts again: holds and quiet hours end between two of them.
+    pub(super) fn tick(&mut self, rules: &HostRules, context: &mut Context<'_>) {
+        self.0.retain_mut(|problem| {
+            if is_of_script(&problem.name) {
+                problem.judge_last_value(rules, context);
+            }
+            !is_of_script(&problem.name) || !problem.condition.is_idle()
+        });
+    }
+
+    /// Whether [`tick`](Self::tick) has something to judge.
+    pub(super) fn has_last_values(&self) -> bool {
+        self.0.iter().any(|problem| is_of_script(&problem.name))
+    }
+
+    /// The last values of scripts do not age in the `away_ms` before `now_ms`.
+    pub(super) fn resume(&mut self, away_ms: u64, now_ms: u64) {
+        for last in self.0.iter_mut().filter_map(|problem| problem.last.as_mut()) {
+            last.received_ms = last.received_ms.saturating_add(away_ms).min(now_ms);
+        }
+    }
+
+    pub(super) fn has_unknown_list(&self, kind: &str) -> bool {
+        self.0
+            .iter()
+            .any(|it| it.about == About::List && it.parts().kind == kind && it.condition.holds)
+    }
+
+    /// Nothing is known any more of the problems of lists for which `is_gone`.
+    pub(super) fn mark_gone(&mut self, is_gone: impl Fn(&Problem) -> bool) {
+        for problem in self.0.iter_mut().filter(|it| it.about != About::Field && is_gone(it)) {
+            problem.listed.get_or_insert_default().news = News::Gone;
+        }
+    }
 }
 
 impl Problem {
@@ -301,8 +357,65 @@ impl Problem {
         let (subject, condition) = self.split();
         condition.end(subject, reason, context);
     }
+
+    fn judge_last_value(&mut self, rules: &HostRules, context: &mut Context<'_>) {
+        // An alert that was taken over has no value.
+        let received_ms = self.last.as_ref().map_or(self.sampled_ms, |last| last.received_ms);
+        let age_ms = context.now_ms.saturating_sub(received_ms);
+        if age_ms >= FORGET_AFTER_MS {
+            return self.end(EndReason::Gone, context);
+        }
+        let Some(LastValue { value, unit, .. }) = self.last.as_deref().cloned() else { return };
+        let at_ms = self.sampled_ms + age_ms;
+        self.judge_value(value, &unit.unwrap_or_default(), at_ms, rules, context);
+    }
+
+    /// Judges a value that came earlier and still counts at `at_ms`.
+    pub(super) fn judge_value(
+        &mut self,
+        value: f64,
+        unit: &str,
+        at_ms: u64,
+        rules: &HostRules,
+        context: &mut Context<'_>,
+    ) {
+        let Some(rule) = self.rule(Some(unit), rules) else {
+            return self.end(EndReason::RuleRemoved, context);
+        };
+        let severity = severity::of_value(&rule, &self.name, value, unit);
+        let (subject, condition) = self.split();
+        let subject = Subject { severity, ..subject };
+        let holds = rule.is_exceeded(condition.is_past_limit(), value);
+        let rule = ConditionRule::of(AlertKind::Level, subject, &rule, rules);
+        context.with_details(
+            || details(value, unit),
+            |context| condition.judge(holds, at_ms, &rule, context),
+        );
+    }
+
+    /// What its list says of its state.
+    pub(super) fn text(&self) -> Option<&str> {
+        match &self.listed.as_ref()?.news {
+            News::State { text, .. } => text.as_deref(),
+            _ => None,
+        }
+    }
+
+    /// For how long its list has said the same of it.
+    pub(super) fn news_age_ms(&self, at_ms: u64) -> u64 {
+        at_ms.saturating_sub(self.listed.as_ref().map_or(0, |listed| listed.changed_ms))
+    }
 }
 
 pub(super) fn is_of_script(name: &str) -> bool {
     name.starts_with("figure:")
+}
+
+/// The details of an alert about a metric.
+pub(super) fn details(value: f64, unit: &str) -> AlertDetails {
+    AlertDetails { value: Some(value), unit: named_unit(unit), ..AlertDetails::default() }
+}
+
+pub(super) fn named_unit(unit: &str) -> Option<Box<str>> {
+    (!unit.is_empty()).then(|| unit.into())
 }

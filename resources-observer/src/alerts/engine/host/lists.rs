@@ -4,14 +4,10 @@
 //! says of it, and every sample of the host judges that, until the list is stale. Healthy items need no
 //! room, and holds end between two lists.
 
-mod verdict;
+mod evaluation;
 mod watched;
 
-use std::mem::discriminant;
-
-use resources_core::contract::{
-    AlertItem, AlertMessage, Analysis, FailedService, Item, ItemState, List,
-};
+use resources_core::contract::{AlertItem, AlertMessage, FailedService, Item, ItemState, List};
 use resources_core::metric::MetricName;
 use resources_rules::alert_slot::Context;
 use resources_rules::condition::is_default;
@@ -20,10 +16,11 @@ use resources_rules::{HostRules, SERVICE};
 use serde::{Deserialize, Serialize};
 use thin_vec::ThinVec;
 
+pub(super) use self::evaluation::Evaluation;
 use self::watched::Watched;
 use super::problems::{About, Explanation, LATE_MS, Listed, News, Problem, Problems};
 use super::shares::{self, Share};
-use super::unreadable;
+use crate::alerts::engine::unreadable;
 use crate::defaults::FORGET_AFTER_MS;
 
 /// The newest list of each kind, without its items.
@@ -105,6 +102,37 @@ impl Held {
             None => Status::Known,
         }
     }
+
+    /// Adds a problem for this list if it is unknown or has unknown items. Returns false if the list
+    /// has been stale for so long that it is forgotten.
+    fn review(&mut self, evaluation: Evaluation<'_>, problems: &mut Problems) -> bool {
+        let Evaluation { sample, at_ms, rules } = evaluation;
+        if let Some(sample) = sample
+            && at_ms > self.stale_ms
+            && unreadable::is_kind(&self.kind)
+        {
+            self.watched.end_unreadable(&self.kind, sample);
+        }
+        if at_ms.saturating_sub(self.stale_ms) >= FORGET_AFTER_MS {
+            problems.mark_gone(|problem| problem.parts().kind == &*self.kind);
+            return false;
+        }
+        let is_unknown = matches!(self.status(at_ms), Status::Error(_) | Status::Stale);
+        if (is_unknown || self.watched.has_unknown_items()) && self.has_rule(rules) {
+            let is_explained =
+                rules.of_list(&self.kind).is_none() && is_cause_alerted(problems, self);
+            let prefix = AlertMessage::UNKNOWN_LIST.trim_end_matches(':');
+            let problem =
+                problems.state(About::List, MetricName::new(prefix, Some(&self.kind), None));
+            if let Some(problem) =
+                problem.filter(|it| is_explained && !it.condition.alert.is_raised())
+            {
+                // One cause should raise one alert, so the hold time keeps starting again.
+                problem.condition.since_ms = at_ms;
+            }
+        }
+        true
+    }
 }
 
 impl Lists {
@@ -184,52 +212,24 @@ impl Lists {
         if let Some(held) = self.0.iter_mut().find(|held| held.kind == list.kind) {
             held.watched.follow(list, rules);
         }
-        problems.update(list, origin);
+        update_problems(problems, list, origin);
         if list.error.is_none() && !list.ended {
-            problems.add_new(list, origin, rules);
+            add_new_problems(problems, list, origin, rules);
         }
         true
     }
 
-    /// Judges what the newest lists say at `at_ms`. `sample` is the tracker's, if the host has one.
+    /// Evaluates all problems that come from lists, by what the newest lists say.
     pub(super) fn judge(
         &mut self,
-        sample: Option<&Analysis>,
-        at_ms: u64,
+        evaluation: Evaluation<'_>,
         problems: &mut Problems,
-        rules: &HostRules,
         context: &mut Context<'_>,
     ) {
-        let failed = sample.map(|sample| &*sample.failed_services);
-        self.0.retain_mut(|held| {
-            if let Some(sample) = sample
-                && at_ms > held.stale_ms
-                && unreadable::is_kind(&held.kind)
-            {
-                held.watched.end_unreadable(&held.kind, sample);
-            }
-            let is_forgotten = at_ms.saturating_sub(held.stale_ms) >= FORGET_AFTER_MS;
-            if is_forgotten {
-                problems.mark_gone(|problem| problem.parts().kind == &*held.kind);
-            } else if (matches!(held.status(at_ms), Status::Error(_) | Status::Stale)
-                || held.watched.has_unknown_items())
-                && held.has_rule(rules)
-            {
-                let prefix = AlertMessage::UNKNOWN_LIST.trim_end_matches(':');
-                let is_explained =
-                    rules.of_list(&held.kind).is_none() && problems.explain_list(held);
-                let problem =
-                    problems.state(About::List, MetricName::new(prefix, Some(&held.kind), None));
-                if let Some(problem) =
-                    problem.filter(|it| is_explained && !it.condition.alert.is_raised())
-                {
-                    problem.condition.since_ms = at_ms;
-                }
-            }
-            !is_forgotten
-        });
+        self.0.retain_mut(|held| held.review(evaluation, problems));
+        let failed = evaluation.sample.map(|sample| &*sample.failed_services);
         for unit in failed.unwrap_or_default().iter().take(FailedService::MOST) {
-            if rules.of_item(SERVICE, &unit.name).is_some() {
+            if evaluation.rules.of_item(SERVICE, &unit.name).is_some() {
                 problems.state(About::Item, MetricName::new(SERVICE, Some(&unit.name), None));
             }
         }
@@ -239,7 +239,7 @@ impl Lists {
             }
             let kind = problem.parts().kind;
             let held = self.0.iter().find(|held| *held.kind == *kind);
-            problem.judge_listed(held, sample, at_ms, rules, context);
+            evaluation.evaluate(problem, held, context);
             !problem.condition.is_idle()
         });
     }
@@ -252,90 +252,93 @@ impl Lists {
     }
 }
 
-impl Problems {
-    fn has_unknown_list(&self, kind: &str) -> bool {
-        self.0
-            .iter()
-            .any(|it| it.about == About::List && it.parts().kind == kind && it.condition.holds)
-    }
+/// Whether a raised alert already names why `held` is unknown. One cause is one alert, so the list's hold
+/// does not run meanwhile.
+///
+/// Exporters and the inspector's jobs are items that are named after their list. Any other cause, such as
+/// an engine that is down, gives its own text to all that it makes unknown.
+fn is_cause_alerted(problems: &Problems, held: &Held) -> bool {
+    let cause = held.error.as_deref().or_else(|| held.watched.cause());
+    let raised =
+        problems.0.iter().filter(|it| it.about == About::Item && it.condition.alert.is_raised());
+    raised.map(|it| (it.parts(), it.text())).any(|(name, text)| {
+        let is_source = SOURCE_KINDS.contains(&name.kind);
+        let is_cause = cause.is_some() && text == cause;
+        (is_source && name.item == Some(&held.kind))
+            || (is_cause && (is_source || name.kind == &*held.kind))
+    })
+}
 
-    /// Whether a raised alert already names why `held` is unknown. One cause is one alert, so the list's hold
-    /// does not run meanwhile.
-    ///
-    /// Exporters and the inspector's jobs are items that are named after their list. Any other cause, such as
-    /// an engine that is down, gives its own text to all that it makes unknown.
-    fn explain_list(&self, held: &Held) -> bool {
-        let cause = held.error.as_deref().or_else(|| held.watched.cause());
-        let raised =
-            self.0.iter().filter(|it| it.about == About::Item && it.condition.alert.is_raised());
-        raised.map(|it| (it.parts(), it.text())).any(|(name, text)| {
-            let is_source = SOURCE_KINDS.contains(&name.kind);
-            let is_cause = cause.is_some() && text == cause;
-            (is_source && name.item == Some(&held.kind))
-                || (is_cause && (is_source || name.kind == &*held.kind))
-        })
+/// Gives the problems of its kind what `list` says of them.
+fn update_problems(problems: &mut Problems, list: &List, origin: Origin<'_>) {
+    for problem in problems.0.iter_mut().filter(|problem| problem.about != About::Field) {
+        let name = problem.parts();
+        let is_of_twin = problem.listed.as_ref().is_some_and(|it| origin.twins.contains(&it.run));
+        if name.kind == &*list.kind && !is_of_twin {
+            let news = news_of(name, list);
+            record(problem, news, origin);
+        }
     }
+}
 
-    /// Gives the problems of its kind what `list` says of them.
-    fn update(&mut self, list: &List, origin: Origin<'_>) {
-        for problem in self.0.iter_mut().filter(|problem| problem.about != About::Field) {
-            let name = problem.parts();
-            let is_of_twin =
-                problem.listed.as_ref().is_some_and(|it| origin.twins.contains(&it.run));
-            if name.kind == &*list.kind && !is_of_twin {
-                let news = news_of(name, list);
-                problem.take(news, origin);
+/// Adds the items and metrics of `list` that are beyond their limit.
+fn add_new_problems(problems: &mut Problems, list: &List, origin: Origin<'_>, rules: &HostRules) {
+    let limits = rules.metrics.rules.for_list(&list.kind);
+    for item in &list.items {
+        let is_exceeded = |state| {
+            let rule = || rules.of_item(&list.kind, &item.name);
+            state >= ItemState::Warning && rule().is_some_and(|it| it.is_exceeded_by_state(state))
+        };
+        if item.state.is_some_and(is_exceeded) {
+            let name = MetricName::new(&list.kind, Some(&item.name), None);
+            add_problem(problems, About::Item, name, state_of(list, item), origin);
+        }
+        if limits.is_empty() {
+            continue;
+        }
+        list.each_metric_of(item, |metric| {
+            let (value, unit) = (metric.value, metric.unit);
+            if limits.of_metric(&metric).is_some_and(|rule| rule.is_exceeded(false, value)) {
+                add_problem(
+                    problems,
+                    About::Column,
+                    metric.name,
+                    News::Value { value, unit: unit.into() },
+                    origin,
+                );
             }
-        }
+        });
     }
+}
 
-    /// Adds the items and metrics of `list` that are beyond their limit.
-    fn add_new(&mut self, list: &List, origin: Origin<'_>, rules: &HostRules) {
-        let limits = rules.metrics.rules.for_list(&list.kind);
-        for item in &list.items {
-            let is_exceeded = |state| {
-                let rule = || rules.of_item(&list.kind, &item.name);
-                state >= ItemState::Warning
-                    && rule().is_some_and(|it| it.is_exceeded_by_state(state))
-            };
-            if item.state.is_some_and(is_exceeded) {
-                let name = MetricName::new(&list.kind, Some(&item.name), None);
-                self.add(About::Item, name, state_of(list, item), origin);
-            }
-            if limits.is_empty() {
-                continue;
-            }
-            list.each_metric_of(item, |metric| {
-                let (value, unit) = (metric.value, metric.unit);
-                if limits.of_metric(&metric).is_some_and(|rule| rule.is_exceeded(false, value)) {
-                    self.add(
-                        About::Column,
-                        metric.name,
-                        News::Value { value, unit: unit.into() },
-                        origin,
-                    );
-                }
-            });
-        }
+fn add_problem(
+    problems: &mut Problems,
+    about: About,
+    name: MetricName<'_>,
+    news: News,
+    origin: Origin<'_>,
+) {
+    let Some(problem) = problems.state(about, name) else { return };
+    let is_new = problem.listed.is_none();
+    let is_of_twin = |listed: &Listed| listed.is_exceeded && origin.twins.contains(&listed.run);
+    if !problem.listed.as_deref().is_some_and(is_of_twin) {
+        let listed = record(problem, news, origin);
+        listed.is_exceeded = true;
+        listed.is_only_listed |= is_new;
     }
+}
 
-    fn add(&mut self, about: About, name: MetricName<'_>, news: News, origin: Origin<'_>) {
-        let Some(problem) = self.state(about, name) else { return };
-        let is_new = problem.listed.is_none();
-        let is_of_twin = |listed: &Listed| listed.is_exceeded && origin.twins.contains(&listed.run);
-        if !problem.listed.as_deref().is_some_and(is_of_twin) {
-            let listed = problem.take(news, origin);
-            listed.is_exceeded = true;
-            listed.is_only_listed |= is_new;
-        }
-    }
+/// Stores in `problem` what the newest list says about it.
 
-    /// Nothing is known any more of the problems of lists for which `is_gone`.
-    pub(super) fn mark_gone(&mut self, is_gone: impl Fn(&Problem) -> bool) {
-        for problem in self.0.iter_mut().filter(|it| it.about != About::Field && is_gone(it)) {
-            problem.listed.get_or_insert_default().news = News::Gone;
-        }
+fn record<'a>(problem: &'a mut Problem, news: News, origin: Origin<'_>) -> &'a mut Listed {
+    problem.sampled_ms = origin.at_ms;
+    let listed = problem.listed.get_or_insert_default();
+    if !listed.news.is_like(&news) {
+        listed.changed_ms = origin.at_ms;
     }
+    (listed.news, listed.run, listed.is_exceeded) = (news, origin.run, false);
+    listed.is_only_listed |= origin.order == Order::Script;
+    listed
 }
 
 /// What `list` says of the metric or item `name`, or of itself.
@@ -374,50 +377,5 @@ fn state_of(list: &List, item: &Item) -> News {
             };
             News::State { state, text, since_ms: item.since_ms, explanation }
         }
-    }
-}
-
-impl News {
-    fn ok() -> Self {
-        Self::State {
-            state: ItemState::Ok,
-            text: None,
-            since_ms: None,
-            explanation: Explanation::default(),
-        }
-    }
-
-    /// Whether it says the same as `other`, values and texts aside.
-    fn is_like(&self, other: &Self) -> bool {
-        match (self, other) {
-            (Self::State { state, .. }, Self::State { state: other, .. }) => state == other,
-            _ => discriminant(self) == discriminant(other),
-        }
-    }
-}
-
-impl Problem {
-    /// What its list says of its state.
-    fn text(&self) -> Option<&str> {
-        match &self.listed.as_ref()?.news {
-            News::State { text, .. } => text.as_deref(),
-            _ => None,
-        }
-    }
-
-    /// For how long its list has said the same of it.
-    fn news_age_ms(&self, at_ms: u64) -> u64 {
-        at_ms.saturating_sub(self.listed.as_ref().map_or(0, |listed| listed.changed_ms))
-    }
-
-    fn take(&mut self, news: News, origin: Origin<'_>) -> &mut Listed {
-        self.sampled_ms = origin.at_ms;
-        let listed = self.listed.get_or_insert_default();
-        if !listed.news.is_like(&news) {
-            listed.changed_ms = origin.at_ms;
-        }
-        (listed.news, listed.run, listed.is_exceeded) = (news, origin.run, false);
-        listed.is_only_listed |= origin.order == Order::Script;
-        listed
     }
 }

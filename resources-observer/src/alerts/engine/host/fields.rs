@@ -1,0 +1,216 @@
+//! Evaluates the thresholds of the metrics in a sample's fields, such as load, temperatures and
+//! custom metrics. `resource` evaluates the metrics that have a level.
+
+use std::ops::Range;
+use std::sync::LazyLock;
+
+use resources_core::contract::{AlertDetails, AlertKind, Analysis, EndReason};
+use resources_core::metric::{Family, Metric, MetricName, Sample};
+use resources_rules::alert_slot::{Context, Subject};
+use resources_rules::condition::ConditionRule;
+use resources_rules::{HostRules, LimitRule, severity};
+
+use super::problems::{
+    About, LATE_MS, LastValue, Problem, Problems, details, is_of_script, named_unit,
+};
+use super::twins::{Twins, with_twins};
+
+/// The metric `temperature`, which is the value of the hottest sensor.
+const HOTTEST: MetricName<'static> = MetricName::new("temperature", None, None);
+
+static SENSORS: LazyLock<&Family> = LazyLock::new(|| {
+    MetricName::new(HOTTEST.kind, Some(""), None).family().expect("sensors are a family")
+});
+
+/// The fields of one sample, with the rules that apply to them.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Fields<'a> {
+    pub(super) analysis: &'a Analysis,
+    /// Other hosts with the same name. The worst value of all their newest samples counts.
+    pub(super) twins: Option<&'a Twins>,
+    /// The run that sent `analysis`.
+    pub(super) run: u64,
+    /// The number of cores, for samples that do not state it.
+    pub(super) cores: u16,
+    pub(super) rules: &'a HostRules,
+}
+
+/// The value of a metric that is beyond its threshold, or that already has a [`Problem`].
+#[derive(Debug, Clone, Copy)]
+struct Reading<'a> {
+    metric: Metric<'a>,
+    /// For [`HOTTEST`], the label of that sensor.
+    sensor: Option<&'a str>,
+    rule: Option<LimitRule>,
+    holds: bool,
+}
+
+impl<'a> Fields<'a> {
+    /// Updates the host's `problems` with the values of this sample.
+    pub(super) fn evaluate(&self, problems: &mut Problems, context: &mut Context<'_>) {
+        let mut readings = Vec::new();
+        for analysis in self.analyses() {
+            self.read(&sample_of(analysis, self.cores), problems, &mut readings);
+        }
+        for reading in readings {
+            if let Some(problem) = problems.state(About::Field, reading.metric.name) {
+                self.evaluate_reading(problem, &reading, context);
+            }
+        }
+        problems.0.retain_mut(|problem| {
+            if problem.about == About::Field && problem.sampled_ms != self.analysis.timestamp_ms {
+                self.evaluate_missing(problem, context);
+            }
+            problem.about != About::Field || !problem.condition.is_idle()
+        });
+    }
+
+    fn analyses(&self) -> impl Iterator<Item = &'a Analysis> + use<'a> {
+        with_twins(self.analysis, self.twins, self.run)
+    }
+
+    fn has_sensor(&self, label: &str) -> bool {
+        self.analyses().flat_map(|it| &it.temperatures).any(|sensor| *sensor.label == *label)
+    }
+
+    /// Collects the readings of the metric families that have a threshold. For a value in its
+    /// family's safe range, no rule needs to be looked up.
+    fn read(&self, sample: &Sample<'a>, problems: &Problems, readings: &mut Vec<Reading<'a>>) {
+        for (family, safe) in &self.rules.metrics.families {
+            if family.item.is_none() && family.kind == HOTTEST.kind {
+                if let Some(mut metric) = self.hottest_sensor(sample, safe, problems) {
+                    let sensor = std::mem::replace(&mut metric.name, HOTTEST).item;
+                    self.add_reading(metric, sensor, problems, readings);
+                }
+                continue;
+            }
+            sample.each_of(family, |metric| {
+                if !safe.contains(&metric.value) || find(problems, metric.name).is_some() {
+                    self.add_reading(metric, None, problems, readings);
+                }
+            });
+        }
+    }
+
+    /// The hottest sensor without a rule of its own, unless temperatures need no evaluation. A hot
+    /// CPU has a sensor for each core, but should raise only one alert.
+    fn hottest_sensor(
+        &self,
+        sample: &Sample<'a>,
+        safe: &Range<f64>,
+        problems: &Problems,
+    ) -> Option<Metric<'a>> {
+        let mut is_needed = find(problems, HOTTEST).is_some();
+        sample.each_of(&SENSORS, |sensor| is_needed |= !safe.contains(&sensor.value));
+        if !is_needed {
+            return None;
+        }
+        let mut hottest: Option<Metric<'a>> = None;
+        sample.each_of(&SENSORS, |sensor| {
+            if hottest.is_none_or(|so_far| sensor.value > so_far.value)
+                && self.rules.metrics.rules.resolve(sensor.name, None).is_none()
+            {
+                hottest = Some(sensor);
+            }
+        });
+        hottest
+    }
+
+    /// Adds a reading for `metric` if it matters. Among twins, a value beyond the threshold wins.
+    fn add_reading(
+        &self,
+        metric: Metric<'a>,
+        sensor: Option<&'a str>,
+        problems: &Problems,
+        readings: &mut Vec<Reading<'a>>,
+    ) {
+        let known = find(problems, metric.name);
+        let was_exceeded = known.is_some_and(|problem| problem.condition.is_past_limit());
+        let rule = self.rules.metrics.rules.of_metric(&metric);
+        let holds = rule.is_some_and(|rule| rule.is_exceeded(was_exceeded, metric.value));
+        let reading = Reading { metric, sensor, rule, holds };
+        match readings.iter_mut().find(|other| other.metric.name == metric.name) {
+            Some(other) if holds && !other.holds => *other = reading,
+            None if holds || known.is_some() => readings.push(reading),
+            _ => {}
+        }
+    }
+
+    fn evaluate_reading(
+        &self,
+        problem: &mut Problem,
+        reading: &Reading<'_>,
+        context: &mut Context<'_>,
+    ) {
+        let Reading { metric, sensor, rule, holds } = *reading;
+        let sampled_ms = self.analysis.timestamp_ms;
+        let Some(rule) = rule else { return problem.end(EndReason::RuleRemoved, context) };
+        if is_of_script(&problem.name) {
+            if (1..LATE_MS).contains(&problem.sampled_ms.saturating_sub(sampled_ms)) {
+                return;
+            }
+            let (unit, received_ms) = (named_unit(metric.unit), context.now_ms);
+            let last = LastValue { value: metric.value, unit, received_ms };
+            if let Some(before) = problem.last.replace(Box::new(last)) {
+                let waited_ms = received_ms.saturating_sub(before.received_ms);
+                problem.condition.skip_step([problem.sampled_ms, sampled_ms], waited_ms);
+            }
+        }
+        if holds && problem.sensor.as_deref() != sensor {
+            problem.sensor = sensor.map(Into::into);
+        }
+        // Other sensors that are cool say nothing about the hot one.
+        if problem.condition.is_active()
+            && problem.sensor.as_deref().is_some_and(|hot| !self.has_sensor(hot))
+        {
+            return;
+        }
+        problem.sampled_ms = sampled_ms;
+        let severity = severity::of_value(&rule, &problem.name, metric.value, metric.unit);
+        let (subject, condition) = problem.split();
+        let subject = Subject { severity, ..subject };
+        let rule = ConditionRule::of(AlertKind::Level, subject, &rule, self.rules);
+        context.with_details(
+            || AlertDetails {
+                sensor: sensor.map(Into::into),
+                ..details(metric.value, metric.unit)
+            },
+            |context| condition.judge(holds, sampled_ms, &rule, context),
+        );
+    }
+
+    /// Evaluates a problem whose metric the sample lacks.
+    fn evaluate_missing(&self, problem: &mut Problem, context: &mut Context<'_>) {
+        let Self { analysis, rules, .. } = *self;
+        let Some(rule) = problem.rule(None, rules) else {
+            return problem.end(EndReason::RuleRemoved, context);
+        };
+        // The last value of a script counts until its next one, and a script knows no others.
+        if is_of_script(&problem.name) || analysis.has_only_figures() {
+            return;
+        }
+        // Most samples list no process, which says nothing about any.
+        let is_unknown = analysis.processes.is_empty() && problem.name.starts_with("process:");
+        let (subject, condition) = problem.split();
+        let rule = ConditionRule::of(AlertKind::Level, subject, &rule, rules);
+        if !is_unknown {
+            condition.judge_absent(EndReason::Gone, analysis.timestamp_ms, &rule, context);
+        }
+    }
+}
+
+fn find<'a>(problems: &'a Problems, name: MetricName<'_>) -> Option<&'a Problem> {
+    problems.position(About::Field, name).map(|index| &problems.0[index])
+}
+
+/// The cores that `analysis` names.
+pub(super) fn cores_of(analysis: &Analysis) -> Option<u16> {
+    let listed = Some(analysis.cores_percentage.len() as u64).filter(|cores| *cores > 0);
+    let cores = listed.or_else(|| analysis.system.as_ref()?.cores)?;
+    Some(u16::try_from(cores).unwrap_or(u16::MAX))
+}
+
+/// The metrics of `analysis`. Its host had this many `cores` before.
+pub(super) fn sample_of(analysis: &Analysis, cores: u16) -> Sample<'_> {
+    Sample::from(analysis).with_cores(cores_of(analysis).unwrap_or(cores))
+}

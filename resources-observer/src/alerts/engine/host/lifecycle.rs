@@ -1,0 +1,193 @@
+//! Changes that concern all alerts of a host at once: adopting them, renaming or removing the host,
+//! and ending the alerts of disabled rules. A new kind of alert needs a line in most of these.
+
+use std::sync::Arc;
+
+use resources_core::contract::{Alert, AlertKind, AlertMessage, EndReason};
+use resources_rules::alert_slot::{AlertSlot, Context, RaisedAlert, Subject};
+use resources_rules::{HostRules, name_of_usage};
+
+use super::resource::Resource;
+use super::{Host, non_zero, resource_index};
+
+impl Host {
+    /// Takes over `alert`, which an earlier engine raised, as its own.
+    pub(in super::super) fn adopt(&mut self, alert: &Alert, raised: RaisedAlert, now_ms: u64) {
+        // Also for an alert of long ago the host has all its time to send from now on.
+        self.received_ms = now_ms;
+        self.due_ms = 0;
+        match (alert.kind, &alert.resource) {
+            (AlertKind::Failed, Some(name)) if **name == *AlertMessage::SHARED_NAME => {
+                self.twins.get_or_insert_default().adopt(raised);
+            }
+            (AlertKind::Level | AlertKind::Flapping, Some(name))
+                if name_of_usage(name).is_some() =>
+            {
+                let at = resource_index(&mut self.resources, name);
+                self.resources[at].too_high.adopt(raised);
+            }
+            (AlertKind::Level | AlertKind::Flapping | AlertKind::Failed, Some(name)) => {
+                self.problems.adopt(name, alert, raised, now_ms);
+            }
+            (AlertKind::Filling, Some(name)) => {
+                let at = resource_index(&mut self.resources, name);
+                self.resources[at].filling.get_or_insert_default().condition.adopt(raised);
+            }
+            (AlertKind::Unusual, Some(name)) => self.unusual.condition_of(name).adopt(raised),
+            (AlertKind::Missing, Some(name)) if raised.is_dormant() => {
+                self.events.adopt(name, raised.message_ms, raised);
+            }
+            (AlertKind::Missing, Some(name)) => self.events.adopt(name, alert.since_ms, raised),
+            (AlertKind::Silent, None) => self.silent.adopt(raised),
+            (AlertKind::Stopped, None) => {
+                self.stopped_ms = (!raised.is_dormant()).then(|| non_zero(alert.since_ms));
+                self.stopped.adopt(raised);
+            }
+            (AlertKind::Restarted, None) if raised.is_dormant() => self.restarted.adopt(raised),
+            (AlertKind::Restarted, None) => {
+                self.restarted_until_ms =
+                    raised.message_ms.saturating_add(self.rules.restarted.clear_after_ms);
+                self.restarted.adopt(raised);
+            }
+            (AlertKind::Clock, None) => self.clock.adopt(raised),
+            // No engine raises any other.
+            _ => {}
+        }
+    }
+
+    /// Takes over the state under its `former` name. It has usually sent a few samples by now, and an
+    /// alert that these have raised is replaced by the older one about the same problem.
+    pub(in super::super) fn inherit(
+        &mut self,
+        mut former: Self,
+        renamed_ms: u64,
+        context: &mut Context<'_>,
+    ) {
+        if self.run == 0 {
+            self.received_ms = context.now_ms;
+            self.labels = std::mem::take(&mut former.labels);
+        } else {
+            former.skip_gap(self.timestamp_ms);
+        }
+        if let Some(twins) = &mut former.twins {
+            twins.alert.clear(
+                Subject::of(AlertMessage::SHARED_NAME),
+                EndReason::HostRemoved,
+                context,
+            );
+        }
+        self.lists.inherit(former.lists.unknown(&former.problems));
+        self.problems.inherit(former.problems, context);
+        self.events.inherit(former.events, renamed_ms, context);
+        for resource in former.resources {
+            let at = resource_index(&mut self.resources, &resource.name);
+            self.resources[at].inherit(resource, context);
+        }
+        if !former.unusual.is_empty() {
+            self.unusual.end(EndReason::Replaced, context);
+            self.unusual = former.unusual;
+        }
+        let subject = Subject::default();
+        self.silent.inherit(former.silent, subject, context);
+        self.clock.inherit(former.clock, subject, context);
+        self.restarted.inherit(former.restarted, subject, context);
+        self.restarted_until_ms = self.restarted_until_ms.max(former.restarted_until_ms);
+        if !former.stopped.is_empty() {
+            self.stopped.clear(subject, EndReason::Replaced, context);
+            self.stopped = former.stopped;
+        }
+    }
+
+    /// Forgets everything but that samples taken until `until_ms` are ignored: they must not bring it
+    /// back. `rules` are those without labels. Returns what it was, with its alerts.
+    pub(in super::super) fn remove(
+        &mut self,
+        until_ms: u64,
+        rules: Arc<HostRules>,
+        now_ms: u64,
+    ) -> Self {
+        let removed = Self {
+            changed: self.changed,
+            timestamp_ms: until_ms,
+            received_ms: now_ms,
+            ..Self::new(rules)
+        };
+        std::mem::replace(self, removed)
+    }
+
+    pub(in super::super) const fn was_removed_at(&self, time_ms: u64) -> bool {
+        self.is_removed() && self.timestamp_ms == time_ms
+    }
+
+    /// Forgets everything but its events: a backup is missing also when the tracker is long dead.
+    pub(in super::super) fn forget_tracker(&mut self) {
+        let events = std::mem::take(&mut self.events);
+        *self = Self { changed: self.changed, events, ..Self::new(Arc::clone(&self.rules)) };
+    }
+
+    /// See [`Condition::forget_outdated`].
+    pub(in super::super) fn forget_outdated(&mut self, has_changed: &dyn Fn(&str) -> bool) {
+        let resources = self.resources.iter_mut().flat_map(Resource::conditions_mut);
+        let own = [&mut self.silent, &mut self.restarted, &mut self.clock];
+        for condition in resources.chain(own).chain(self.unusual.conditions_mut()) {
+            condition.forget_outdated(has_changed);
+        }
+        // Their last values are outdated, too.
+        self.problems.0.retain_mut(|problem| {
+            !problem.condition.forget_outdated(has_changed) || {
+                (problem.last, problem.listed) = (None, None);
+                !problem.condition.is_idle()
+            }
+        });
+        if self.stopped.forget_outdated(has_changed) || !self.stopped.is_raised() {
+            self.stopped_ms = None;
+        }
+        self.twins.iter_mut().for_each(|twins| _ = twins.alert.forget_outdated(has_changed));
+        self.events.forget_outdated(has_changed);
+    }
+
+    /// Clears all its alerts.
+    pub(in super::super) fn end(&mut self, reason: EndReason, context: &mut Context<'_>) {
+        for condition in [&mut self.silent, &mut self.restarted, &mut self.clock] {
+            condition.end(Subject::default(), reason, context);
+        }
+        self.stopped.clear(Subject::default(), reason, context);
+        self.end_shared_name(reason, context);
+        for resource in &mut self.resources {
+            resource.end(reason, context);
+        }
+        self.problems.end(reason, context);
+        self.unusual.end(reason, context);
+        self.events.end(reason, context);
+    }
+
+    /// Clears the alerts about its samples whose rule is off. A dead host sends no sample that would.
+    pub(super) fn follow_rules(&mut self, context: &mut Context<'_>) {
+        let rules = &self.rules;
+        self.resources.iter_mut().for_each(|resource| resource.follow(rules, context));
+        self.problems.follow(rules, context);
+        self.unusual.follow(rules, context);
+        if !rules.clock.enabled {
+            self.clock.end(Subject::default(), EndReason::RuleRemoved, context);
+        }
+        if !rules.shared_name.enabled {
+            self.end_shared_name(EndReason::RuleRemoved, context);
+        }
+    }
+
+    fn end_shared_name(&mut self, reason: EndReason, context: &mut Context<'_>) {
+        if let Some(twins) = &mut self.twins {
+            twins.alert.clear(Subject::of(AlertMessage::SHARED_NAME), reason, context);
+        }
+    }
+
+    /// Whether any of its alerts is open.
+    pub(super) fn has_alert(&mut self) -> bool {
+        [&self.silent.alert, &self.stopped, &self.restarted.alert, &self.clock.alert]
+            .into_iter()
+            .any(AlertSlot::is_open)
+            || self.events.has_alert()
+            || self.twins.as_ref().is_some_and(|twins| twins.alert.is_raised())
+            || self.measured_mut().any(|condition| condition.alert.is_open())
+    }
+}

@@ -1,0 +1,189 @@
+//! Evaluates the problem of one item, metric or list, by what the newest list says about it.
+
+use resources_core::contract::{AlertKind, Analysis, EndReason, FailedService, ItemState};
+use resources_rules::alert_slot::{Context, Subject};
+use resources_rules::condition::ConditionRule;
+use resources_rules::defaults::OUTAGE_MS;
+use resources_rules::{HostRules, LimitRule};
+
+use super::{Held, Status};
+use crate::alerts::engine::host::problems::{About, Explanation, News, Problem};
+use crate::defaults::{BOOT_WAIT_MS, FORGET_AFTER_MS, is_urgent};
+
+const STALE: &str = "no data has arrived for three intervals";
+
+/// The moment at which the lists of a host are evaluated.
+#[derive(Debug, Clone, Copy)]
+pub(in super::super) struct Evaluation<'a> {
+    /// The newest sample of the tracker. `None` for a host to which only scripts send.
+    pub(in super::super) sample: Option<&'a Analysis>,
+    /// The time of that sample, or else the observer's time.
+    pub(in super::super) at_ms: u64,
+    pub(in super::super) rules: &'a HostRules,
+}
+
+impl Evaluation<'_> {
+    /// Evaluates `problem`, whose kind has the list `held`.
+    pub(super) fn evaluate(
+        self,
+        problem: &mut Problem,
+        held: Option<&Held>,
+        context: &mut Context<'_>,
+    ) {
+        let Self { at_ms, rules, .. } = self;
+        let status = held.map_or(Status::Absent, |held| held.status(at_ms));
+        let has_rule = problem.about != About::List
+            || held.is_none_or(|held| held.ended || held.has_rule(rules));
+        let Some(rule) = problem.rule(None, rules).filter(|_| has_rule) else {
+            return problem.end(EndReason::RuleRemoved, context);
+        };
+        let (news, age_ms) = (self.observe(problem, held, status), problem.news_age_ms(at_ms));
+        match self.with_failed_services(problem, news, status) {
+            News::Value { value, unit } => problem.judge_value(value, &unit, at_ms, rules, context),
+            News::Unknown => problem.condition.judge_unknown(at_ms),
+            // A list that is too long keeps only its worst items, so a recovered one may never
+            // appear again. It counts as gone after a while.
+            News::Omitted if age_ms < FORGET_AFTER_MS => problem.condition.judge_unknown(at_ms),
+            // The time for which it was unknown before does not count towards the clear hold.
+            News::Gone if age_ms < rule.clear_hold_ms => problem.condition.judge_unknown(at_ms),
+            News::Gone | News::Omitted => {
+                let kind = if problem.about == About::Column {
+                    AlertKind::Level
+                } else {
+                    AlertKind::Failed
+                };
+                let (subject, condition) = problem.split();
+                let rule = ConditionRule::of(kind, subject, &rule, rules);
+                condition.judge_absent(EndReason::Gone, at_ms, &rule, context);
+            }
+            state @ News::State { .. } => self.evaluate_state(problem, state, &rule, context),
+        }
+    }
+
+    /// What the list `held` currently says about `problem`.
+    fn observe(self, problem: &Problem, held: Option<&Held>, status: Status<'_>) -> News {
+        let unseen_ms = self.at_ms.saturating_sub(problem.sampled_ms);
+        match (problem.about, status, problem.listed.as_ref().map(|listed| &listed.news)) {
+            (About::List, Status::Known, _) => {
+                held.map_or(News::Unknown, |held| held.watched.news())
+            }
+            (About::List, Status::Error(error), _) => unknown_list(error),
+            (About::List, Status::Stale, _) => unknown_list(STALE),
+            (_, _, Some(News::Gone)) => News::Gone,
+            (_, Status::Known, Some(news)) => news.clone(),
+            // The alert was adopted, and no list of its kind has arrived since.
+            (_, Status::Absent, _) if unseen_ms >= FORGET_AFTER_MS => News::Gone,
+            _ => News::Unknown,
+        }
+    }
+
+    /// Merges the two sources of a systemd unit's state: its list, and the field `failed_services` of
+    /// each sample. For any other problem it returns `news` unchanged.
+    fn with_failed_services(self, problem: &mut Problem, news: News, status: Status<'_>) -> News {
+        let (failed, at_ms) = (self.sample.map(|sample| &*sample.failed_services), self.at_ms);
+        let Some((unit, failed)) = problem.unit_of_systemd().zip(failed) else { return news };
+        let is_beyond = FailedService::is_beyond(failed, unit);
+        if let Some(found) = failed.iter().find(|one| *one.name == *unit) {
+            problem.sampled_ms = at_ms;
+            problem.listed.iter_mut().for_each(|listed| listed.is_only_listed = false);
+            let (text, since_ms, explanation) = match news {
+                News::State { state: ItemState::Failed, text, since_ms, explanation } => {
+                    (text, since_ms, explanation)
+                }
+                _ => Default::default(),
+            };
+            return News::State {
+                state: ItemState::Failed,
+                text,
+                since_ms: found.since_ms.or(since_ms),
+                explanation,
+            };
+        }
+        let is_in_list = status == Status::Known && problem.listed.is_some();
+        // A wanted unit stays failed in the list after `systemctl reset-failed`.
+        if problem.sampled_ms == at_ms
+            && matches!(news, News::State { state: ItemState::Failed, .. })
+        {
+            problem.listed.iter_mut().for_each(|listed| listed.is_only_listed |= !is_beyond);
+        }
+        let is_only_listed = problem.listed.as_ref().is_some_and(|listed| listed.is_only_listed);
+        if is_in_list || !failed.is_empty() {
+            problem.condition.trust_tracker();
+        }
+        match news {
+            _ if is_only_listed => news,
+            // Both sources drop a unit that works again.
+            News::Gone if is_in_list => News::ok(),
+            News::Omitted if !is_beyond => News::ok(),
+            _ if is_in_list => news,
+            _ if is_beyond || matches!(status, Status::Error(_)) => News::Unknown,
+            _ => News::ok(),
+        }
+    }
+
+    /// Evaluates the state of an item, or of a list that is unknown.
+    fn evaluate_state(
+        self,
+        problem: &mut Problem,
+        news: News,
+        rule: &LimitRule,
+        context: &mut Context<'_>,
+    ) {
+        let News::State { state, text, since_ms, explanation } = news else { return };
+        let Explanation { item, log_lines, severity } = explanation;
+        if problem.is_dismissed(item.as_deref(), self.rules) {
+            return problem.end(EndReason::RuleRemoved, context);
+        }
+        let (holds, is_warning) = (rule.is_exceeded_by_state(state), state == ItemState::Warning);
+        if holds {
+            self.switch_warning_and_failure(problem, is_warning, rule, context);
+            problem.item = item;
+        }
+        // The severities of a warning and of a failure are not comparable.
+        let severity = if is_warning == problem.is_warning { severity.into() } else { 0.0 };
+        let uptime_s = self.sample.and_then(|sample| sample.uptime_seconds);
+        let is_starting = uptime_s.is_some_and(|uptime_s| uptime_s < BOOT_WAIT_MS / 1_000)
+            && !is_urgent(problem.parts().kind);
+        let (subject, condition) = problem.split();
+        let note = text.as_deref().filter(|_| holds || is_warning);
+        let subject = Subject { note, log_lines: holds.then_some(&log_lines), severity, ..subject };
+        let end = if is_warning { EndReason::Improved } else { EndReason::Recovered };
+        let rule =
+            ConditionRule::of(AlertKind::Failed, subject, rule, self.rules).held(is_starting);
+        condition.judge(holds, self.at_ms, &ConditionRule { since_ms, end, ..rule }, context);
+    }
+
+    /// Ends the alert about a warning once its item has failed for the hold time, and the other way
+    /// round. The condition then raises the new alert.
+    fn switch_warning_and_failure(
+        self,
+        problem: &mut Problem,
+        is_warning: bool,
+        rule: &LimitRule,
+        context: &mut Context<'_>,
+    ) {
+        let Self { at_ms, rules, .. } = self;
+        let lasted_ms = problem.news_age_ms(at_ms);
+        let hold_ms = if is_warning { rule.clear_hold_ms } else { rule.hold_ms };
+        // An item that keeps changing between the two stays under the alert of its failure.
+        let is_covered =
+            is_warning && lasted_ms < OUTAGE_MS / 2 && problem.condition.alert.is_recurring();
+        if problem.is_warning != is_warning
+            && !is_covered
+            && lasted_ms >= hold_ms
+            && !rules.is_quiet(context.now_ms)
+        {
+            let (subject, condition) = problem.split();
+            condition.alert.close(subject, EndReason::Replaced, context);
+        }
+        if !problem.condition.alert.is_open() {
+            problem.is_warning = is_warning;
+        }
+    }
+}
+
+/// This is worse than any number of unknown items.
+fn unknown_list(cause: &str) -> News {
+    let explanation = Explanation { severity: u32::MAX, ..Explanation::default() };
+    News::State { state: ItemState::Failed, text: Some(cause.into()), since_ms: None, explanation }
+}
