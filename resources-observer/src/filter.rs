@@ -28,21 +28,22 @@
 
 mod fields;
 mod parse;
+mod reflection;
 mod search;
 mod value;
 
 use std::fmt;
 
-use resources_core::contract::AlertKind;
+use resources_core::contract::{AlertKind, Kind};
 use resources_model::alert_subject::AlertSubject;
 use serde::{Deserialize, Deserializer, de};
 use serde_json::Value;
 
-#[doc(hidden)]
-pub use fields::field_names;
 #[cfg(test)]
 pub(crate) use fields::{ALERT, Values};
 pub use parse::FilterError;
+#[doc(hidden)]
+pub use reflection::field_names;
 use value::{Operand, Order, Text};
 
 /// Conditions on an event, all of which must hold; see the [module](self) for how they are
@@ -69,6 +70,16 @@ enum Condition {
 }
 
 impl Filter {
+    /// Reads a filter for alerts, which may also have `role=db`, `role:db,web`, `-role:db`, `level:high`,
+    /// and `label:prod` for a label with any value, such as a tag.
+    ///
+    /// # Errors
+    /// Names a term that cannot be read or never holds, and what is allowed.
+    pub fn for_alerts(text: &str) -> Result<Self, String> {
+        let filter = search::parse(text).map_err(|error| error.to_string())?;
+        filter.check_for(Kind::Alert).map(|()| filter)
+    }
+
     /// Whether the event with routing key `key` and this body matches.
     #[must_use]
     pub fn matches(&self, key: &str, body: &Value) -> bool {
@@ -79,6 +90,23 @@ impl Filter {
     #[must_use]
     pub const fn takes_everything(&self) -> bool {
         self.0.is_empty()
+    }
+
+    /// Checks that messages of `kind` can match.
+    ///
+    /// # Errors
+    /// Names a term that never holds, or always, and what is allowed.
+    pub fn check_for(&self, kind: Kind) -> Result<(), String> {
+        if kind == Kind::Alert {
+            fields::check_all(self, "an alert", &fields::ALERT)?;
+        }
+        self.check_known_fields(kind)
+    }
+
+    /// Checks the terms about known fields. Other senders may add fields, so unknown ones are only
+    /// logged as a warning.
+    pub(crate) fn check_known_fields(&self, kind: Kind) -> Result<(), String> {
+        fields::check_known_fields(self, kind)
     }
 }
 

@@ -1,20 +1,15 @@
 //! Checks that a filter can match events whose fields are known.
 
-use std::cell::Cell;
-use std::iter::once;
-
 use resources_core::contract::{
     Acknowledgement, Alert, AlertResource, Analysis, Figure, Kind, Levels, List, Measure, Removal,
     ResourceScope, Silence,
 };
 use resources_core::metric::{Family, MetricName};
 use resources_core::service::settings_file::is_mount_point;
-use serde::de::value::{Error, MapDeserializer, SeqDeserializer};
-use serde::de::{DeserializeOwned, Error as _, IntoDeserializer, Visitor};
-use serde::{Deserializer, forward_to_deserialize_any};
 use serde_json::Value;
 
-use super::value::{Operand, Text};
+use super::reflection::has_field;
+use super::value::{Operand, Order, Text};
 use super::{Condition, Filter, Term};
 
 /// What can be in a field.
@@ -82,172 +77,162 @@ const SAMPLE: [(&str, Values); 8] = [
     ("timestamp_ms", Values::Number),
 ];
 
-impl Filter {
-    /// Checks that messages of `kind` can match.
-    ///
-    /// # Errors
-    /// Names a term that never holds, or always, and what is allowed.
-    pub fn check_for(&self, kind: Kind) -> Result<(), String> {
-        if kind == Kind::Alert {
-            self.check("an alert", &ALERT)?;
-        }
-        self.check_known_fields(kind)
+/// The same for messages to which other senders may add fields: those are logged as a warning.
+pub(super) fn check_known_fields(filter: &Filter, kind: Kind) -> Result<(), String> {
+    let unknown = unknown_fields(filter, kind)?;
+    if !unknown.is_empty() {
+        let unknown = unknown.join(", ");
+        tracing::warn!(
+            "our programs send no field {unknown}; see `resources listen '{}'`",
+            kind.pattern()
+        );
     }
+    Ok(())
+}
 
-    /// The same for messages to which other senders may add fields: those are logged as a warning.
-    pub(crate) fn check_known_fields(&self, kind: Kind) -> Result<(), String> {
-        let unknown = self.unknown_fields(kind)?;
-        if !unknown.is_empty() {
-            let unknown = unknown.join(", ");
-            tracing::warn!(
-                "our programs send no field {unknown}; see `resources listen '{}'`",
-                kind.pattern()
-            );
+/// The fields that messages of `kind` do not have by themselves, when all others can match.
+fn unknown_fields(filter: &Filter, kind: Kind) -> Result<Vec<&str>, String> {
+    let is_known: fn(&str) -> bool = match kind {
+        Kind::Measure => has_field::<Measure>,
+        Kind::Analysis => has_field::<Analysis>,
+        Kind::Alert => has_field::<Alert>,
+        Kind::Acknowledgement => has_field::<Acknowledgement>,
+        Kind::Silence => has_field::<Silence>,
+        Kind::Removal => has_field::<Removal>,
+    };
+    let is_sample = matches!(kind, Kind::Measure | Kind::Analysis);
+    // The others have some fields of an alert, with the same values.
+    let fields = if is_sample { &SAMPLE[..] } else { &ALERT };
+    let mut unknown = Vec::new();
+    for term in &filter.0 {
+        let field = &*term.field;
+        let name = field.split('.').next().unwrap_or_default();
+        if kind == Kind::Measure && Levels::FIELDS.contains(&name) {
+            return Err(format!("filter: `{term}`: a measure has no levels; an analysis has them"));
         }
-        Ok(())
-    }
-
-    /// The fields that messages of `kind` do not have by themselves, when all others can match.
-    fn unknown_fields(&self, kind: Kind) -> Result<Vec<&str>, String> {
-        let is_known: fn(&str) -> bool = match kind {
-            Kind::Measure => has_field::<Measure>,
-            Kind::Analysis => has_field::<Analysis>,
-            Kind::Alert => has_field::<Alert>,
-            Kind::Acknowledgement => has_field::<Acknowledgement>,
-            Kind::Silence => has_field::<Silence>,
-            Kind::Removal => has_field::<Removal>,
-        };
-        let is_sample = matches!(kind, Kind::Measure | Kind::Analysis);
-        // The others have some fields of an alert, with the same values.
-        let fields = if is_sample { &SAMPLE[..] } else { &ALERT };
-        let mut unknown = Vec::new();
-        for term in &self.0 {
-            let field = &*term.field;
-            let name = field.split('.').next().unwrap_or_default();
-            if kind == Kind::Measure && Levels::FIELDS.contains(&name) {
-                return Err(format!(
-                    "filter: `{term}`: a measure has no levels; an analysis has them"
-                ));
-            }
-            if field == "key" {
-                term.check_values(Values::Key(kind.pattern().trim_start_matches('#')))?;
-            } else if kind == Kind::Alert && term.is_of_label() {
-                term.check_values(Values::Text)?;
-            } else if is_sample && name == "lists" {
-                let of_list = field.strip_prefix("lists.");
-                unknown.extend(of_list.filter(|path| !has_field::<List>(path)).map(|_| field));
-            } else if is_sample && matches!(name, "earlier" | "sample_interval_ms") {
-                let of_sample =
-                    field.strip_prefix("earlier.").filter(|it| !it.starts_with("lists"));
-                let is_unknown =
-                    |path: &&str| !has_field::<Measure>(path) || Levels::FIELDS.contains(path);
-                unknown.extend(of_sample.filter(is_unknown).map(|_| field));
-            } else if !is_known(field) {
-                unknown.push(field);
-            } else if let Some((_, values)) = fields.iter().find(|(known, _)| *known == field) {
-                term.check_values(*values)?;
-            }
+        if field == "key" {
+            check_values(term, Values::Key(kind.pattern().trim_start_matches('#')))?;
+        } else if kind == Kind::Alert && is_about_label(term) {
+            check_values(term, Values::Text)?;
+        } else if is_sample && name == "lists" {
+            let of_list = field.strip_prefix("lists.");
+            unknown.extend(of_list.filter(|path| !has_field::<List>(path)).map(|_| field));
+        } else if is_sample && matches!(name, "earlier" | "sample_interval_ms") {
+            let of_sample = field.strip_prefix("earlier.").filter(|it| !it.starts_with("lists"));
+            let is_unknown =
+                |path: &&str| !has_field::<Measure>(path) || Levels::FIELDS.contains(path);
+            unknown.extend(of_sample.filter(is_unknown).map(|_| field));
+        } else if !is_known(field) {
+            unknown.push(field);
+        } else if let Some((_, values)) = fields.iter().find(|(known, _)| *known == field) {
+            check_values(term, *values)?;
         }
-        Ok(unknown)
     }
+    Ok(unknown)
+}
 
-    fn check(&self, event: &str, fields: &[(&str, Values)]) -> Result<(), String> {
-        let mut terms = self.0.iter().filter(|term| !term.is_of_label());
-        terms.try_for_each(|term| term.check(event, fields))
+pub(super) fn check_all(
+    filter: &Filter,
+    event: &str,
+    fields: &[(&str, Values)],
+) -> Result<(), String> {
+    let mut terms = filter.0.iter().filter(|term| !is_about_label(term));
+    terms.try_for_each(|term| check_term(term, event, fields))
+}
+
+fn is_about_label(term: &Term) -> bool {
+    term.field.strip_prefix("labels.").is_some_and(|name| !name.is_empty())
+}
+
+fn check_term(term: &Term, event: &str, fields: &[(&str, Values)]) -> Result<(), String> {
+    let field = &*term.field;
+    let Some((_, values)) = fields.iter().find(|(name, _)| *name == field) else {
+        let names: Vec<&str> = fields.iter().map(|(name, _)| *name).collect();
+        let names = names.join(", ");
+        return Err(format!(
+            "filter: `{term}`: {event} has no field {field}; it has {names}, labels.NAME"
+        ));
+    };
+    check_values(term, *values)
+}
+
+/// Checks that `term` can match a field that has such `values`.
+fn check_values(term: &Term, values: Values) -> Result<(), String> {
+    let (can_match, allowed) = match &term.condition {
+        Condition::Ordered(order, operand) => check_order(&term.field, values, *order, operand),
+        Condition::Is(texts) | Condition::IsNot(texts) => {
+            check_equality(&term.field, values, texts)
+        }
+    };
+    if can_match { Ok(()) } else { Err(format!("filter: `{term}`: {allowed}")) }
+}
+
+/// Whether `field` can be on that side of `operand`, and the hint for the error if it cannot.
+fn check_order(field: &str, values: Values, order: Order, operand: &Operand) -> (bool, String) {
+    match (values, operand) {
+        (Values::Number, Operand::Number(_)) | (Values::Levels, Operand::Level(_)) => {
+            (true, String::new())
+        }
+        (Values::Percentage, Operand::Number(number)) => (
+            number.as_f64().is_some_and(|number| order.has_percentage(number)),
+            format!("{field} is from 0 to 100"),
+        ),
+        (Values::Number | Values::Percentage, _) => {
+            (false, format!("{field} is compared with a number"))
+        }
+        (Values::Levels, _) => (false, format!("{field} is compared with {}", LEVELS.join(", "))),
+        _ => (false, format!("{field} has no order; write = or !=")),
     }
 }
 
-impl Term {
-    fn is_of_label(&self) -> bool {
-        self.field.strip_prefix("labels.").is_some_and(|name| !name.is_empty())
-    }
-
-    fn check(&self, event: &str, fields: &[(&str, Values)]) -> Result<(), String> {
-        let field = &*self.field;
-        let Some((_, values)) = fields.iter().find(|(name, _)| *name == field) else {
-            let names: Vec<&str> = fields.iter().map(|(name, _)| *name).collect();
-            let names = names.join(", ");
-            return Err(format!(
-                "filter: `{self}`: {event} has no field {field}; it has {names}, labels.NAME"
-            ));
-        };
-        self.check_values(*values)
-    }
-
-    fn check_values(&self, values: Values) -> Result<(), String> {
-        let field = &*self.field;
-        let (can_hold, allowed) = match &self.condition {
-            Condition::Ordered(order, operand) => match (values, operand) {
-                (Values::Number, Operand::Number(_)) | (Values::Levels, Operand::Level(_)) => {
-                    return Ok(());
-                }
-                (Values::Percentage, Operand::Number(number)) => (
-                    number.as_f64().is_some_and(|number| order.has_percentage(number)),
-                    format!("{field} is from 0 to 100"),
-                ),
-                (Values::Number | Values::Percentage, _) => {
-                    (false, format!("{field} is compared with a number"))
-                }
-                (Values::Levels, _) => {
-                    (false, format!("{field} is compared with {}", LEVELS.join(", ")))
-                }
-                _ => (false, format!("{field} has no order; write = or !=")),
-            },
-            Condition::Is(texts) | Condition::IsNot(texts) => {
-                let all = |can_be: &dyn Fn(&Text) -> bool| texts.iter().all(can_be);
-                let one_of = |words: &[&str]| {
-                    let is_known =
-                        |text: &Text| words.iter().any(|word| text.is(&Value::from(*word)));
-                    let words = words.join(", ");
-                    (all(&is_known), format!("{field} is one of {words}; `|` separates several"))
-                };
-                match values {
-                    Values::Text => return Ok(()),
-                    Values::Number => (all(&Text::can_be_number), format!("{field} is a number")),
-                    Values::Percentage => {
-                        (all(&is_percentage), format!("{field} is a number from 0 to 100"))
-                    }
-                    Values::Levels => one_of(LEVELS),
-                    Values::Words(words) => one_of(words),
-                    Values::Host => (
-                        all(&|text| text.has_only(is_in_host_names)),
-                        format!(
-                            "{field} has letters, digits, '-', '_' and '.', and * for any text; `|` \
+/// Whether `field` can equal each of the `texts`, and the hint for the error if it cannot.
+fn check_equality(field: &str, values: Values, texts: &[Text]) -> (bool, String) {
+    let all = |can_be: &dyn Fn(&Text) -> bool| texts.iter().all(can_be);
+    let one_of = |words: &[&str]| {
+        let is_known = |text: &Text| words.iter().any(|word| text.is(&Value::from(*word)));
+        let words = words.join(", ");
+        (all(&is_known), format!("{field} is one of {words}; `|` separates several"))
+    };
+    match values {
+        Values::Text => (true, String::new()),
+        Values::Number => (all(&Text::can_be_number), format!("{field} is a number")),
+        Values::Percentage => (all(&is_percentage), format!("{field} is a number from 0 to 100")),
+        Values::Levels => one_of(LEVELS),
+        Values::Words(words) => one_of(words),
+        Values::Host => (
+            all(&|text| text.has_only(is_in_host_names)),
+            format!(
+                "{field} has letters, digits, '-', '_' and '.', and * for any text; `|` \
                              separates several"
-                        ),
-                    ),
-                    Values::Resource => (
-                        all(&|text| resources(true).any(|form| can_be(text, form))),
-                        format!(
-                            "{field} is cpu, memory, swap or a disk such as disk:/var; disk:* is every \
+            ),
+        ),
+        Values::Resource => (
+            all(&|text| resources(true).any(|form| can_be(text, form))),
+            format!(
+                "{field} is cpu, memory, swap or a disk such as disk:/var; disk:* is every \
                              disk"
-                        ),
-                    ),
-                    Values::Subject => (
-                        all(&|text| {
-                            AlertResource::ALL.iter().any(|form| can_be(text, form))
-                                || can_be_metric_or_item(text)
-                        }),
-                        format!(
-                            "{field} is cpu, memory, swap or a disk such as disk:/var; disk:* is every \
+            ),
+        ),
+        Values::Subject => (
+            all(&|text| {
+                AlertResource::ALL.iter().any(|form| can_be(text, form))
+                    || can_be_metric_or_item(text)
+            }),
+            format!(
+                "{field} is cpu, memory, swap or a disk such as disk:/var; disk:* is every \
                              disk. Others are {}, names that begin with {}, {}",
-                            other_prefixes(false),
-                            other_prefixes(true),
-                            AlertResource::OTHERS
-                        ),
-                    ),
-                    Values::Key(end) => (
-                        all(&|text| {
-                            let last = text.end();
-                            last.ends_with(end)
-                                || (text.literal().is_none() && end.ends_with(&last))
-                        }),
-                        format!("{field} is a routing key, which ends in {end}"),
-                    ),
-                }
-            }
-        };
-        if can_hold { Ok(()) } else { Err(format!("filter: `{self}`: {allowed}")) }
+                other_prefixes(false),
+                other_prefixes(true),
+                AlertResource::OTHERS
+            ),
+        ),
+        Values::Key(end) => (
+            all(&|text| {
+                let last = text.end();
+                last.ends_with(end) || (text.literal().is_none() && end.ends_with(&last))
+            }),
+            format!("{field} is a routing key, which ends in {end}"),
+        ),
     }
 }
 
@@ -302,89 +287,6 @@ fn can_be_metric_or_item(text: &Text) -> bool {
     }
 }
 
-/// Whether messages of type `T` have a field at `path`, such as `disks.mount_point`.
-fn has_field<T: DeserializeOwned>(path: &str) -> bool {
-    search::<T>(path).is_found.get()
-}
-
-/// The names of the fields of messages of type `T`.
-#[must_use]
-pub fn field_names<T: DeserializeOwned>() -> &'static [&'static str] {
-    search::<T>("").names.get()
-}
-
-fn search<T: DeserializeOwned>(path: &str) -> SearchResult {
-    let result = SearchResult::default();
-    // Always an error, as there is no value to read.
-    drop(T::deserialize(FieldSearch { path, result: &result }));
-    result
-}
-
-#[derive(Default)]
-struct SearchResult {
-    is_found: Cell<bool>,
-    /// The fields of the struct in which the path ends.
-    names: Cell<&'static [&'static str]>,
-}
-
-/// Follows a path through the fields that types ask for, and reads no value.
-#[derive(Clone, Copy)]
-struct FieldSearch<'a> {
-    path: &'a str,
-    result: &'a SearchResult,
-}
-
-impl<'de> IntoDeserializer<'de, Error> for FieldSearch<'_> {
-    type Deserializer = Self;
-
-    fn into_deserializer(self) -> Self {
-        self
-    }
-}
-
-impl<'de> Deserializer<'de> for FieldSearch<'_> {
-    type Error = Error;
-
-    fn deserialize_any<V: Visitor<'de>>(self, _: V) -> Result<V::Value, Error> {
-        Err(Error::custom("there is no value"))
-    }
-
-    fn deserialize_struct<V: Visitor<'de>>(
-        self,
-        _: &'static str,
-        fields: &'static [&'static str],
-        visitor: V,
-    ) -> Result<V::Value, Error> {
-        let (name, path) = self.path.split_once('.').unwrap_or((self.path, ""));
-        if fields.contains(&name) && !path.is_empty() {
-            let below = Self { path, ..self };
-            return visitor.visit_map(MapDeserializer::<_, Error>::new(once((name, below))));
-        }
-        self.result.is_found.set(fields.contains(&name));
-        self.result.names.set(fields);
-        self.deserialize_any(visitor)
-    }
-
-    /// Any name may be in a map.
-    fn deserialize_map<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Error> {
-        self.result.is_found.set(true);
-        self.deserialize_any(visitor)
-    }
-
-    fn deserialize_option<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Error> {
-        visitor.visit_some(self)
-    }
-
-    fn deserialize_seq<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Error> {
-        visitor.visit_seq(SeqDeserializer::<_, Error>::new(once(self)))
-    }
-
-    forward_to_deserialize_any! {
-        bool i8 i16 i32 i64 i128 u8 u16 u32 u64 u128 f32 f64 char str string bytes byte_buf unit
-        unit_struct newtype_struct tuple tuple_struct enum identifier ignored_any
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -397,7 +299,7 @@ mod tests {
     ];
 
     fn check(text: &str) -> Result<(), String> {
-        text.parse::<Filter>().unwrap().check("an alert", &FIELDS)
+        check_all(&text.parse().unwrap(), "an alert", &FIELDS)
     }
 
     #[test]
@@ -448,7 +350,7 @@ mod tests {
     fn messages_may_have_fields_of_other_senders() {
         let check = |kind: Kind, text: &str| {
             let filter: Filter = text.parse().unwrap();
-            filter.unknown_fields(kind).map(|unknown| unknown.join(" "))
+            unknown_fields(&filter, kind).map(|unknown| unknown.join(" "))
         };
         for (kind, text, unknown) in [
             (Kind::Analysis, "cpu_percentage>90 labels.role=db key=db-1.analysis", ""),

@@ -3,12 +3,11 @@
 //! Only text that no alert could match gets a meaning here. The search passes the same cases:
 //! `static/src/lib/cases/filters.json`.
 
-use resources_core::contract::Kind;
 use resources_core::metric::MetricName;
 
 use super::Filter;
 use super::fields::ALERT;
-use super::parse::{check_length, split_outside_quotes};
+use super::parse::{FilterError, check_length, split_outside_quotes};
 
 /// Other fields of alerts and of the search, and likely guesses at fields. None is taken for a label.
 const RESERVED: [&str; 13] = [
@@ -16,23 +15,12 @@ const RESERVED: [&str; 13] = [
     "name", "has", "item", "disk",
 ];
 
-impl Filter {
-    /// Reads a filter for alerts, which may also have `role=db`, `role:db,web`, `-role:db`, `level:high`,
-    /// and `label:prod` for a label with any value, such as a tag.
-    ///
-    /// # Errors
-    /// Names a term that cannot be read or never holds, and what is allowed.
-    pub fn for_alerts(text: &str) -> Result<Self, String> {
-        let terms =
-            check_length(text).and_then(|()| split_outside_quotes(text, char::is_whitespace));
-        let filter = terms.and_then(|terms| {
-            let terms =
-                terms.into_iter().map(|term| translated(term).unwrap_or_else(|| term.to_owned()));
-            terms.collect::<Vec<_>>().join(" ").parse::<Self>()
-        });
-        let filter = filter.map_err(|error| error.to_string())?;
-        filter.check_for(Kind::Alert).map(|()| filter)
-    }
+/// Parses `text` after rewriting each term from the syntax of the search to that of filters.
+pub(super) fn parse(text: &str) -> Result<Filter, FilterError> {
+    check_length(text)?;
+    let terms = split_outside_quotes(text, char::is_whitespace)?.into_iter();
+    let terms = terms.map(|term| translated(term).unwrap_or_else(|| term.to_owned()));
+    terms.collect::<Vec<_>>().join(" ").parse()
 }
 
 /// `None` for a term that is no equality.
@@ -87,6 +75,7 @@ fn with_bars(values: &str) -> String {
 mod tests {
     use proptest::prelude::*;
     use proptest::test_runner::RngSeed;
+    use resources_core::contract::Kind;
     use serde_json::Value;
 
     use super::*;
