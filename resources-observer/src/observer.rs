@@ -51,7 +51,7 @@ use std::time::Duration;
 
 use clap::{Args as _, FromArgMatches as _};
 use futures_util::future::try_join_all;
-use resources_core::bus::{Bus, BusArgs, BusConfig, ListenerName, Source};
+use resources_core::bus::{Bus, BusArgs, BusConfig, ListenerName, Source, Subscription};
 use resources_core::service::{self, GRACE};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -234,34 +234,8 @@ impl Observer {
     ///
     /// # Errors
     /// See [`ObserverError`].
-    pub async fn run_until(self, stop: impl Future<Output = ()>) -> Result<(), ObserverError> {
-        if let Some(problem) = self.problem {
-            return Err(ObserverError::Settings(problem));
-        }
-        if self.handlers.is_empty() {
-            return Err(ObserverError::Settings("an observer needs a handler: `on(…)`".to_owned()));
-        }
-        // The handlers of a name share its queue. Without one each has its own, so that a slow
-        // handler delays no other.
-        let shares: Vec<Vec<Registered>> = match self.name {
-            Some(_) => vec![self.handlers],
-            None => self.handlers.into_iter().map(|handler| vec![handler]).collect(),
-        };
-        let prefetches: Vec<_> =
-            shares.iter().map(|handlers| prefetch(handlers)).collect::<Result<_, _>>()?;
-        let mut queues = Vec::new();
-        for (handlers, prefetch) in shares.into_iter().zip(prefetches) {
-            let patterns = handlers.iter().map(|handler| handler.pattern.clone()).collect();
-            let source = match &self.name {
-                Some(name) => Source::Named { name: name.clone(), patterns },
-                None => Source::Patterns(patterns),
-            };
-            // Isolated, as handlers choose the keys they publish to and the broker may refuse one.
-            let publisher = self.bus.isolated_publisher();
-            let counts = Arc::clone(&self.counts);
-            let dispatcher = Dispatcher::new(handlers, publisher, counts, self.name.clone());
-            queues.push((dispatcher, self.bus.subscribe(source, prefetch), prefetch));
-        }
+    pub async fn run_until(mut self, stop: impl Future<Output = ()>) -> Result<(), ObserverError> {
+        let mut queues = self.subscribe()?;
         let stopping = CancellationToken::new();
         let work = async {
             let mut all_ready = true;
@@ -296,6 +270,40 @@ impl Observer {
             service::within(GRACE, "closing the links to the broker", self.bus.close()).await;
         }
         outcome
+    }
+
+    /// Checks the settings, and subscribes to the queue of each group of handlers. Returns each
+    /// queue's dispatcher, subscription and prefetch count.
+    fn subscribe(&mut self) -> Result<Vec<(Dispatcher, Subscription, NonZeroU16)>, ObserverError> {
+        if let Some(problem) = self.problem.take() {
+            return Err(ObserverError::Settings(problem));
+        }
+        if self.handlers.is_empty() {
+            return Err(ObserverError::Settings("an observer needs a handler: `on(…)`".to_owned()));
+        }
+        // The handlers of a name share its queue. Without one each has its own, so that a slow
+        // handler delays no other.
+        let handlers = std::mem::take(&mut self.handlers);
+        let shares: Vec<Vec<Registered>> = match self.name {
+            Some(_) => vec![handlers],
+            None => handlers.into_iter().map(|handler| vec![handler]).collect(),
+        };
+        let prefetches: Vec<_> =
+            shares.iter().map(|handlers| prefetch(handlers)).collect::<Result<_, _>>()?;
+        let mut queues = Vec::new();
+        for (handlers, prefetch) in shares.into_iter().zip(prefetches) {
+            let patterns = handlers.iter().map(|handler| handler.pattern.clone()).collect();
+            let source = match &self.name {
+                Some(name) => Source::Named { name: name.clone(), patterns },
+                None => Source::Patterns(patterns),
+            };
+            // Isolated, as handlers choose the keys they publish to and the broker may refuse one.
+            let publisher = self.bus.isolated_publisher();
+            let counts = Arc::clone(&self.counts);
+            let dispatcher = Dispatcher::new(handlers, publisher, counts, self.name.clone());
+            queues.push((dispatcher, self.bus.subscribe(source, prefetch), prefetch));
+        }
+        Ok(queues)
     }
 
     fn add(mut self, events: Events, run: Run) -> Self {

@@ -72,13 +72,31 @@ where
 /// Why a call did not succeed.
 #[derive(Debug)]
 pub(super) struct Failure {
-    /// The kind of the failure, in one word.
-    class: &'static str,
+    kind: FailureKind,
     cause: String,
 }
 
-/// The class of failures that a retry cannot help.
-const REJECTED: &str = "rejected";
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum FailureKind {
+    /// The handler returned an error.
+    Failed,
+    /// The handler returned [`Reject`], so it is not retried.
+    Rejected,
+    Timeout,
+    Panic,
+}
+
+impl FailureKind {
+    /// The error class in traces.
+    const fn as_str(self) -> &'static str {
+        match self {
+            Self::Failed => "failed",
+            Self::Rejected => "rejected",
+            Self::Timeout => "timeout",
+            Self::Panic => "panic",
+        }
+    }
+}
 
 /// Any handler.
 pub(super) type Run = Arc<dyn Fn(Event) -> BoxFuture<'static, Result<(), Failure>> + Send + Sync>;
@@ -92,8 +110,9 @@ where
         let work = handler(event);
         async move {
             work.await.into_result().map_err(|error| {
-                let class = if error.is::<Reject>() { REJECTED } else { "failed" };
-                Failure { class, cause: shortened(&error.to_string()) }
+                let kind =
+                    if error.is::<Reject>() { FailureKind::Rejected } else { FailureKind::Failed };
+                Failure { kind, cause: shortened(&error.to_string()) }
             })
         }
         .boxed()
@@ -191,12 +210,12 @@ impl Registered {
     ) -> Verdict {
         let mut backoff = self.backoff.clone();
         for attempt in 1.. {
-            let Err(Failure { class, cause }) = self.attempt(event, counts).await else {
+            let Err(Failure { kind, cause }) = self.attempt(event, counts).await else {
                 counts.update(|figures| figures.handled += 1);
                 return Verdict::Done;
             };
             counts.update(|figures| figures.failed_attempts += 1);
-            if class == REJECTED {
+            if kind == FailureKind::Rejected {
                 return Verdict::Rejected(cause);
             }
             if attempt >= self.attempts {
@@ -217,7 +236,8 @@ impl Registered {
         let outcome = self.call_once(event.in_step(span.trace()), counts).await;
         self.seconds.observe(begun.elapsed().as_secs_f64());
         let failed = outcome.as_ref().err();
-        let failed = failed.map(|Failure { class, cause }| StepError { class, cause });
+        let failed =
+            failed.map(|Failure { kind, cause }| StepError { class: kind.as_str(), cause });
         span.end_process(event.delivery(), failed);
         outcome
     }
@@ -228,18 +248,18 @@ impl Registered {
         // panics: of the function, of its future, and of values that are dropped with that. The time
         // begins with the first step of the handler, however busy the machine is.
         let call = tokio::spawn(async move { timeout(limit, run(event)).await });
-        let (class, cause) = match AbortOnDropHandle::new(call).await {
+        let (kind, cause) = match AbortOnDropHandle::new(call).await {
             Ok(Ok(outcome)) => return outcome,
-            Ok(Err(_)) => ("timeout", format!("the handler took longer than {limit:?}")),
+            Ok(Err(_)) => (FailureKind::Timeout, format!("the handler took longer than {limit:?}")),
             Err(error) => match error.try_into_panic() {
                 Ok(panic) => {
                     counts.update(|figures| figures.panics += 1);
-                    ("panic", panicked(&*panic))
+                    (FailureKind::Panic, panicked(&*panic))
                 }
-                Err(_) => ("failed", "the program ended".to_owned()),
+                Err(_) => (FailureKind::Failed, "the program ended".to_owned()),
             },
         };
-        Err(Failure { class, cause: shortened(&cause) })
+        Err(Failure { kind, cause: shortened(&cause) })
     }
 }
 
@@ -299,7 +319,7 @@ mod tests {
         let events = Events::of("a").time_limit(Duration::from_millis(50));
         let handler = Registered::new(events, run).unwrap();
         let failed = handler.attempt(&event().await, &Counts::default()).await.unwrap_err();
-        (failed.class, failed.cause)
+        (failed.kind.as_str(), failed.cause)
     }
 
     #[tokio::test]
