@@ -1,0 +1,85 @@
+use resources_core::bus::Message;
+use resources_core::contract::TraceParent;
+use serde_json::json;
+
+use super::*;
+
+/// Whether a load of 40 on one core raises an alert within 20 minutes.
+fn raises_load(shared_load: bool) -> bool {
+    let mut judge = Judge::open(Rules::default(), &Location::Memory).unwrap();
+    for sequence in 0..120 {
+        let now_ms = 1_800_000_000_000_u64 + sequence * 10_000;
+        let body = json!({
+            "host": "guest", "run": "a", "sequence": sequence, "timestamp_ms": now_ms,
+            "interval_ms": 10_000, "cpu_percentage": 1, "cores_percentage": [1],
+            "load_average": [40, 40, 40], "cpu_result": "LOW", "level": "LOW",
+            "coverage": { "shared_load": shared_load },
+        });
+        let topic = "guest.analysis".parse().unwrap();
+        let message = Message::json(topic, &body, now_ms, TraceParent::begin()).unwrap();
+        judge.judge(&Delivery::from(&message), now_ms);
+    }
+    judge.alerts.iter().any(|(alert, _)| alert.resource.as_deref() == Some("load"))
+}
+
+#[test]
+fn the_lists_in_the_body_of_an_analysis_are_judged() {
+    let rules = Rules::parse("r.toml", "default.states.container.hold = '0s'").unwrap();
+    let mut judge = Judge::open(rules, &Location::Memory).unwrap();
+    let now_ms = 1_800_000_000_000_u64;
+    let body = json!({
+        "host": "web", "timestamp_ms": now_ms, "cpu_percentage": 1, "cpu_result": "LOW", "level": "LOW",
+        "lists": [7, {"kind": "container", "every_ms": 1_000, "items": [{"name": "db", "state": "failed"}]}],
+    });
+    let message =
+        Message::json("web.analysis".parse().unwrap(), &body, now_ms, TraceParent::begin());
+    judge.judge(&Delivery::from(&message.unwrap()), now_ms);
+    assert_eq!(judge.alerts[0].0.resource.as_deref(), Some("container:db"));
+}
+
+#[test]
+fn alerts_carry_the_display_name_of_their_host_or_check() {
+    let rules = "default.states.container.hold = '0s'\nhost.web.display_name = 'Büro'\n\
+                 host.'resources.checks'.display_name = 'Not a host'";
+    let mut judge = Judge::open(Rules::parse("r.toml", rules).unwrap(), &Location::Memory).unwrap();
+    for second in 0..60 {
+        let now_ms = 1_800_000_000_000_u64 + second * 1_000;
+        let item = json!({"name": "db", "state": "failed", "facts": {"display_name": "My Shop"}});
+        let lists = ["container", "check"]
+            .map(|kind| json!({"kind": kind, "every_ms": 1_000, "items": [item]}));
+        let body = json!({
+            "host": "web", "timestamp_ms": now_ms, "cpu_percentage": 1, "cpu_result": "LOW",
+            "level": "LOW", "lists": lists,
+        });
+        let message =
+            Message::json("web.analysis".parse().unwrap(), &body, now_ms, TraceParent::begin());
+        judge.judge(&Delivery::from(&message.unwrap()), now_ms);
+        judge.tick(now_ms);
+    }
+    let titles = judge.alerts.iter().map(|(alert, _)| resources_model::alert_text::title(alert));
+    assert_eq!(titles.collect::<Vec<_>>(), ["Container db failed on Büro", "My Shop is down"]);
+    assert_eq!(judge.alerts[1].0.note.as_deref(), Some("fails from Büro"));
+}
+
+#[test]
+fn earlier_samples_are_judged_and_wrong_ones_are_counted() {
+    let rules = Rules::parse("r.toml", "default.cpu.hold = '2s'").unwrap();
+    let mut judge = Judge::open(rules, &Location::Memory).unwrap();
+    let now_ms = 1_800_000_000_000_u64;
+    let busy = |ago_ms: u64| json!({"timestamp_ms": now_ms - ago_ms, "cpu_percentage": 99});
+    let body = json!({
+        "host": "web", "timestamp_ms": now_ms, "cpu_percentage": 1, "cpu_result": "LOW",
+        "level": "LOW", "earlier": [busy(3_000), 7, busy(1_000), {}],
+    });
+    let message =
+        Message::json("web.analysis".parse().unwrap(), &body, now_ms, TraceParent::begin());
+    judge.judge(&Delivery::from(&message.unwrap()), now_ms);
+    assert_eq!(judge.alerts[0].0.since_ms, now_ms - 3_000);
+    assert_eq!(judge.skipped.unwrap().0.count, 2);
+}
+
+#[test]
+fn a_load_that_may_be_the_outer_machines_raises_no_alert() {
+    assert!(raises_load(false));
+    assert!(!raises_load(true));
+}
