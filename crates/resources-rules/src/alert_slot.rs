@@ -64,10 +64,10 @@ impl Context<'_> {
     pub fn with_details(
         &mut self,
         details: impl FnOnce() -> AlertDetails,
-        judge: impl FnOnce(&mut Self),
+        evaluate: impl FnOnce(&mut Self),
     ) {
         let before = self.alerts.len();
-        judge(self);
+        evaluate(self);
         if self.alerts.len() > before {
             let details =
                 Some(Box::new(details())).filter(|some| **some != AlertDetails::default());

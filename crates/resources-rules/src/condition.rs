@@ -65,7 +65,7 @@ fn seconds(ms: u64) -> f32 {
 impl Condition {
     /// Notes whether it holds at `at_ms`, by the clock that times it: that of the host for what the
     /// host measures, else ours.
-    pub fn judge(
+    pub fn evaluate(
         &mut self,
         holds: bool,
         at_ms: u64,
@@ -82,22 +82,22 @@ impl Condition {
     }
 
     /// Notes that its value is unknown at `at_ms`. Its hold and its clear time stand still.
-    pub const fn judge_unknown(&mut self, at_ms: u64) {
+    pub const fn mark_unknown(&mut self, at_ms: u64) {
         if self.unknown_since_ms == 0 && self.is_active() {
             self.unknown_since_ms = at_ms;
         }
     }
 
-    /// Like [`judge_unknown`](Self::judge_unknown). When the value stays away for the clear time,
+    /// Like [`mark_unknown`](Self::mark_unknown). When the value stays away for the clear time,
     /// the alert ends for the reason `end`.
-    pub fn judge_absent(
+    pub fn evaluate_missing(
         &mut self,
         end: EndReason,
         at_ms: u64,
         rule: &ConditionRule<'_>,
         context: &mut Context<'_>,
     ) {
-        self.judge_unknown(at_ms);
+        self.mark_unknown(at_ms);
         let absent_ms = at_ms.saturating_sub(self.unknown_since_ms);
         if absent_ms >= rule.clear_hold_ms.max(BRIEF_MS) {
             let rule = ConditionRule { end, clear_hold_ms: 0, ..*rule };

@@ -122,7 +122,7 @@ impl Replay<'_> {
                 let holds = self.holds(condition.is_past_limit(), step);
                 outcome.brief_peaks +=
                     u64::from(condition.holds && !holds && !condition.alert.is_raised());
-                condition.judge(
+                condition.evaluate(
                     holds,
                     now_ms,
                     &rule,

@@ -119,7 +119,7 @@ impl Engine {
         alerts: &mut Vec<Alert>,
     ) {
         without_reasons(alerts, |messages| {
-            self.judge_sample(&ReceivedSample::alone(analysis, lists), now_ms, messages);
+            self.evaluate_sample(&ReceivedSample::alone(analysis, lists), now_ms, messages);
         });
     }
 
@@ -130,19 +130,19 @@ impl Engine {
         now_ms: u64,
         alerts: &mut Vec<Alert>,
     ) {
-        without_reasons(alerts, |messages| self.judge_message(message, now_ms, messages));
+        without_reasons(alerts, |messages| self.evaluate_message(message, now_ms, messages));
     }
 
     /// Evaluates everything that changes with time alone. Call it about once a second.
     pub fn tick(&mut self, now_ms: u64, alerts: &mut Vec<Alert>) {
-        without_reasons(alerts, |messages| self.judge_time(now_ms, messages));
+        without_reasons(alerts, |messages| self.evaluate_time(now_ms, messages));
     }
 
     /// Forgets a removed host and clears its alerts. The alerts of a renamed host continue under its
     /// new name. A host that has sent a sample since its removal was added again, and stays.
     pub fn remove(&mut self, removal: &Removal, now_ms: u64, alerts: &mut Vec<Alert>) {
         without_reasons(alerts, |messages| {
-            self.judge_removal(removal, now_ms, messages);
+            self.evaluate_removal(removal, now_ms, messages);
         });
     }
 
@@ -176,7 +176,7 @@ impl Engine {
     // Inputs. Unlike the public methods above, these return whole messages, and also updates.
 
     /// Evaluates all samples of a message, oldest first.
-    pub(super) fn judge_message(
+    pub(super) fn evaluate_message(
         &mut self,
         message: AnalysisMessage,
         now_ms: u64,
@@ -186,11 +186,11 @@ impl Engine {
         for (index, mut sample) in message.into_samples().enumerate() {
             let mut sample = ReceivedSample::from_message(&mut sample, index < earlier, newest_ms);
             sample.was_evaluated = self.fleet.was_evaluated(sample.analysis);
-            self.judge_sample(&sample, now_ms, alerts);
+            self.evaluate_sample(&sample, now_ms, alerts);
         }
     }
 
-    fn judge_sample(
+    fn evaluate_sample(
         &mut self,
         sample: &ReceivedSample<'_>,
         now_ms: u64,
@@ -219,7 +219,7 @@ impl Engine {
     }
 
     /// See [`tick`](Self::tick).
-    pub(super) fn judge_time(&mut self, now_ms: u64, alerts: &mut Vec<AlertMessage>) {
+    pub(super) fn evaluate_time(&mut self, now_ms: u64, alerts: &mut Vec<AlertMessage>) {
         self.advance_clock(now_ms);
         let Self { rules, fleet, hosts, checks, jobs, dependencies, .. } = self;
         let step = &mut Step { rules, fleet, now_ms, alerts };
@@ -251,7 +251,7 @@ impl Engine {
     }
 
     /// See [`remove`](Self::remove). Returns whether the host was removed or renamed.
-    pub(super) fn judge_removal(
+    pub(super) fn evaluate_removal(
         &mut self,
         removal: &Removal,
         now_ms: u64,
@@ -555,9 +555,9 @@ fn tick_hosts(
 
 /// Runs `evaluate`, and appends its messages to `alerts` in the form of the public interface: without
 /// updates, reasons and notes.
-fn without_reasons(alerts: &mut Vec<Alert>, judge: impl FnOnce(&mut Vec<AlertMessage>)) {
+fn without_reasons(alerts: &mut Vec<Alert>, evaluate: impl FnOnce(&mut Vec<AlertMessage>)) {
     let mut messages = Vec::new();
-    judge(&mut messages);
+    evaluate(&mut messages);
     alerts.extend(
         messages.into_iter().filter(|message| !message.is_update).map(|message| message.alert),
     );

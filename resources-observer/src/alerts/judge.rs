@@ -53,8 +53,8 @@ pub(super) struct Judge {
     /// Analyses since the last summary that were dropped: too many hosts.
     dropped: u64,
     /// How long judging a message and storing a batch take, and how late a sample is.
-    judging: metrics::Histogram,
-    storing: metrics::Histogram,
+    evaluation_time: metrics::Histogram,
+    store_time: metrics::Histogram,
     lag: metrics::Histogram,
 }
 
@@ -105,8 +105,8 @@ impl Judge {
             skipped: None,
             has_logged_event: false,
             dropped: 0,
-            judging: metrics::handler("judge"),
-            storing: metrics::handler("store"),
+            evaluation_time: metrics::handler("judge"),
+            store_time: metrics::handler("store"),
             lag: metrics::lag(),
         })
     }
@@ -145,9 +145,9 @@ impl Judge {
         let (begun, span) = (Instant::now(), Span::after(delivery.trace));
         let mut alerts = Vec::new();
         let (topic, body) = (&*delivery.topic, &*delivery.body);
-        let judged = match Kind::of_key(topic) {
+        let decoded = match Kind::of_key(topic) {
             Some(Kind::Removal) => Removal::decode(topic, body).map(|removal| {
-                if self.engine.judge_removal(&removal, now_ms, &mut alerts) {
+                if self.engine.evaluate_removal(&removal, now_ms, &mut alerts) {
                     self.removals
                         .push((self.alerts.len(), ReportMessage::of_removal(removal, now_ms)));
                 }
@@ -158,13 +158,13 @@ impl Judge {
                 if let Some(skipped) = message.skipped.take() {
                     self.note_skipped(skipped, topic);
                 }
-                self.engine.judge_message(message, now_ms, &mut alerts);
+                self.engine.evaluate_message(message, now_ms, &mut alerts);
             }),
         };
         // `resources-web` rejects it, or shows an analysis that is only incomplete.
-        self.invalid += u64::from(judged.is_err());
-        span.end_process(delivery, judged.err().map(|rejection| rejection.kind().into()));
-        self.judging.observe(begun.elapsed().as_secs_f64());
+        self.invalid += u64::from(decoded.is_err());
+        span.end_process(delivery, decoded.err().map(|rejection| rejection.kind().into()));
+        self.evaluation_time.observe(begun.elapsed().as_secs_f64());
         self.add(alerts, Some(span.trace()));
         if let Some(offset) = delivery.offset {
             self.last = Some((offset, delivery.body.clone()));
@@ -194,7 +194,7 @@ impl Judge {
         self.add(alerts, None);
     }
 
-    fn judge_ping(&mut self, delivery: &Delivery, now_ms: u64) {
+    fn evaluate_ping(&mut self, delivery: &Delivery, now_ms: u64) {
         let mut alerts = Vec::new();
         match parse_object(&delivery.body).ok().filter(PingMessage::is_valid) {
             Some(ping) => self.engine.receive_ping(ping, delivery.redelivered, now_ms, &mut alerts),
@@ -206,7 +206,7 @@ impl Judge {
     /// Judges an event that rules may wait for, or a ping.
     pub(super) fn judge_event(&mut self, delivery: &Delivery, now_ms: u64) {
         if &*delivery.topic == PING_KEY {
-            return self.judge_ping(delivery, now_ms);
+            return self.evaluate_ping(delivery, now_ms);
         }
         // It may have waited in its queue. Its own time is in whole seconds.
         let sent_ms =
@@ -242,7 +242,7 @@ impl Judge {
             );
         }
         self.engine.follow_clock(now_ms);
-        self.engine.judge_time(now_ms, &mut alerts);
+        self.engine.evaluate_time(now_ms, &mut alerts);
         for warning in self.engine.take_warnings(now_ms) {
             tracing::warn!("rules: {warning}");
         }
@@ -273,7 +273,7 @@ impl Judge {
             (&self.alerts, &self.removals),
             &self.confirmed,
         )?;
-        self.storing.observe(begun.elapsed().as_secs_f64());
+        self.store_time.observe(begun.elapsed().as_secs_f64());
         UNPUBLISHED.set(as_gauge(self.checkpoint.unconfirmed));
         let [raised, cleared] = &*ALERTS;
         for (alert, _) in self.alerts.drain(..).filter(|(alert, _)| !alert.is_update) {

@@ -24,7 +24,7 @@ fn play(rules: &str, kind: AlertKind, minutes: &[[u64; 2]]) -> Vec<[Stretch; 2]>
         let (began_ms, mut alerts) = (now_ms, Vec::new());
         condition = serde_json::from_value(serde_json::json!(condition)).unwrap();
         while now_ms < began_ms + minutes * MINUTE_MS {
-            condition.judge(
+            condition.evaluate(
                 holds,
                 now_ms,
                 &rule,

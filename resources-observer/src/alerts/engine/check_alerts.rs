@@ -87,7 +87,7 @@ impl CheckAlerts<'_> {
             alert.display_name.clone_from(&check.display_name);
         }
 
-        if !check.needs_judging() {
+        if !check.needs_evaluation() {
             open.remove(name);
             if check.readings.is_empty() {
                 checks.remove(name);
@@ -148,10 +148,10 @@ impl Finding {
             Self::Holds { since_ms, note, severity, is_held } => {
                 let subject = Subject { note: Some(note), severity: *severity, ..rule.subject };
                 let rule = ConditionRule { subject, since_ms: Some(*since_ms), ..rule };
-                condition.judge(true, now_ms, &rule.held(*is_held), context);
+                condition.evaluate(true, now_ms, &rule.held(*is_held), context);
             }
-            Self::Over => condition.judge(false, now_ms, &rule, context),
-            Self::Unknown => condition.judge_unknown(now_ms),
+            Self::Over => condition.evaluate(false, now_ms, &rule, context),
+            Self::Unknown => condition.mark_unknown(now_ms),
             Self::End(reason) => condition.end(rule.subject, *reason, context),
         }
         context.alerts.len() > first || before != (condition.holds, condition.is_idle())

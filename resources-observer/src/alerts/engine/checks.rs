@@ -153,7 +153,7 @@ impl Checks {
             check.update_display_name();
             self.changed |= !is_known && !check.is_idle();
             (known, listed) = (known + usize::from(is_known), listed + 1);
-            if !self.open.contains(&item.name) && check.needs_judging() {
+            if !self.open.contains(&item.name) && check.needs_evaluation() {
                 self.open.insert(item.name.clone());
             }
         }
@@ -311,7 +311,7 @@ impl Checks {
     /// This program was away for `away_ms`. That time counts for no hold.
     pub(super) fn resume(&mut self, away_ms: u64, now_ms: u64) {
         for condition in self.conditions_mut() {
-            condition.judge_unknown(now_ms.saturating_sub(away_ms));
+            condition.mark_unknown(now_ms.saturating_sub(away_ms));
         }
     }
 

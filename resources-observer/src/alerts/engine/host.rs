@@ -218,10 +218,10 @@ impl Host {
         }
         self.end_absence(timing.is_back, timing.taken_ms, context);
         if !self.restarted.is_idle() {
-            self.judge_restarted(None, EndReason::Recovered, context);
+            self.evaluate_restarted(None, EndReason::Recovered, context);
         }
         if !sample.is_earlier {
-            self.judge_clock(fleet, context);
+            self.evaluate_clock(fleet, context);
         }
         self.evaluate_metrics(sample, hours, context);
         self.survey(analysis, context.now_ms);
@@ -236,7 +236,7 @@ impl Host {
     ) {
         let (analysis, first_alert) = (sample.analysis, context.alerts.len());
         let worst = &*twins::worst(analysis, self.twins.as_deref(), self.run, &self.rules);
-        self.judge_resources(worst, context);
+        self.evaluate_resources(worst, context);
 
         self.cores = cores_of(analysis).unwrap_or(self.cores);
         let (twins, rules) = (self.twins.as_deref(), &*self.rules);
@@ -244,8 +244,8 @@ impl Host {
         fields.evaluate(&mut self.problems, context);
 
         let evaluation = Evaluation { sample: Some(worst), at_ms: analysis.timestamp_ms, rules };
-        self.lists.judge(evaluation, &mut self.problems, context);
-        self.judge_trends(worst, sample.lists, hours, context);
+        self.lists.evaluate(evaluation, &mut self.problems, context);
+        self.evaluate_trends(worst, sample.lists, hours, context);
 
         cause::remember_processes(self, worst);
         for alert in &mut context.alerts[first_alert..] {
@@ -275,8 +275,8 @@ impl Host {
             Fields { analysis, twins: None, run: self.run, cores: self.cores, rules: &self.rules };
         fields.evaluate(&mut self.problems, context);
         self.take_lists(analysis, lists, Order::Script, context.now_ms);
-        self.judge_lists_of_scripts(context);
-        self.judge_trends(analysis, lists, hours, context);
+        self.evaluate_script_lists(context);
+        self.evaluate_trends(analysis, lists, hours, context);
         self.survey(analysis, context.now_ms);
     }
 
@@ -291,7 +291,7 @@ impl Host {
         resources.chain(self.problems.conditions_mut()).chain(self.unusual.conditions_mut())
     }
 
-    fn judge_resources(&mut self, analysis: &Analysis, context: &mut Context<'_>) {
+    fn evaluate_resources(&mut self, analysis: &Analysis, context: &mut Context<'_>) {
         let rules = &self.rules;
         for (at, usage) in analysis.resources.iter().enumerate() {
             // The order only changes when a disk comes or goes.
@@ -299,7 +299,7 @@ impl Host {
                 Some(resource) if *resource.name == *usage.name => at,
                 _ => resource_index(&mut self.resources, &usage.name),
             };
-            self.resources[at].judge(Some(usage), analysis, rules, context);
+            self.resources[at].evaluate(Some(usage), analysis, rules, context);
         }
         if self.resources.len() > analysis.resources.len() {
             let mut resources = std::mem::take(&mut self.resources).into_vec();
@@ -307,7 +307,7 @@ impl Host {
                 if analysis.resources.iter().any(|usage| *usage.name == *resource.name) {
                     return true;
                 }
-                resource.judge(None, analysis, rules, context);
+                resource.evaluate(None, analysis, rules, context);
                 resource.conditions_mut().any(|condition| condition.is_active())
             });
             self.resources = resources.into();
@@ -315,7 +315,7 @@ impl Host {
     }
 
     /// Evaluates what changes over hours: disks that fill, and metrics that are unusual.
-    fn judge_trends(
+    fn evaluate_trends(
         &mut self,
         analysis: &Analysis,
         lists: &[List],
@@ -345,7 +345,7 @@ impl Host {
                     .longest_pause_ms()
                     .saturating_add(u64::from(TRENDS_EVERY_S) * 1_000),
             };
-            self.unusual.judge(&values, rules, hours, context);
+            self.unusual.evaluate(&values, rules, hours, context);
             self.is_unusual = self.unusual.conditions_mut().any(|condition| condition.is_active());
         }
     }
@@ -403,10 +403,10 @@ impl Host {
         self.run == 0 && (!self.lists.is_empty() || self.problems.has_listed())
     }
 
-    fn judge_lists_of_scripts(&mut self, context: &mut Context<'_>) {
+    fn evaluate_script_lists(&mut self, context: &mut Context<'_>) {
         if self.has_lists_of_scripts() {
             let evaluation = Evaluation { sample: None, at_ms: context.now_ms, rules: &self.rules };
-            self.lists.judge(evaluation, &mut self.problems, context);
+            self.lists.evaluate(evaluation, &mut self.problems, context);
         }
     }
 

@@ -44,7 +44,7 @@ impl LaterMessages {
         }
         // Removals come first, as a host may have returned since, with new alerts.
         for removal in &self.removals {
-            engine.judge_removal(removal, now_ms, alerts);
+            engine.evaluate_removal(removal, now_ms, alerts);
         }
         active.iter().for_each(|alert| engine.adopt(alert, now_ms));
         self.jobs.values().for_each(|(status, outcome)| engine.jobs.resume(status, *outcome));

@@ -80,7 +80,7 @@ impl Stage {
     }
 
     fn observe(&mut self, analysis: &Analysis, at_ms: u64) {
-        self.engine.judge_sample(
+        self.engine.evaluate_sample(
             &ReceivedSample::alone(analysis, &[]),
             START_MS + at_ms,
             &mut self.alerts,
@@ -92,7 +92,7 @@ impl Stage {
     }
 
     fn tick(&mut self, at_ms: u64) {
-        self.engine.judge_time(START_MS + at_ms, &mut self.alerts);
+        self.engine.evaluate_time(START_MS + at_ms, &mut self.alerts);
     }
 
     /// Ticks each second, not at `from_s`.

@@ -190,7 +190,7 @@ impl Check {
     }
 
     /// Whether it has a problem, or may get one without a further list.
-    pub(crate) fn needs_judging(&self) -> bool {
+    pub(crate) fn needs_evaluation(&self) -> bool {
         let is_bad = |reading: &Reading| {
             reading.vote.or(reading.old_failure).is_some_and(is_failure)
                 || reading.certificate.is_some_and(|it| self.is_expiring(&it))

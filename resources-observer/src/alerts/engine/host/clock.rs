@@ -98,7 +98,7 @@ impl Host {
 
     /// Judges the clock of the host by the shortest delay of its samples, less the delay that those
     /// of all hosts have: a sample that was held up says nothing about a clock.
-    pub(super) fn judge_clock(&mut self, fleet: &mut Fleet, context: &mut Context<'_>) {
+    pub(super) fn evaluate_clock(&mut self, fleet: &mut Fleet, context: &mut Context<'_>) {
         let (clock, now_ms) = (&self.rules.clock, context.now_ms);
         let late_ms = now_ms.saturating_sub(self.timestamp_ms);
         let delay_ms = self.delay_ms.unwrap_or_default();
@@ -119,7 +119,7 @@ impl Host {
             repeat_ms: clock.repeat_ms,
             ..ConditionRule::at_once(AlertKind::Clock, &self.rules)
         };
-        self.clock.judge(is_off, now_ms, &rule, context);
+        self.clock.evaluate(is_off, now_ms, &rule, context);
     }
 
     /// Our clock was set back by `by_ms`, to `now_ms`: nothing that it timed was later.

@@ -174,7 +174,7 @@ impl Events {
 
     /// Raises and clears alerts, and returns when to call it again. An event is only missing if it
     /// `would_have_arrived`.
-    pub(super) fn judge(
+    pub(super) fn evaluate(
         &mut self,
         would_have_arrived: bool,
         rules: &HostRules,

@@ -175,7 +175,7 @@ impl<'a> Fields<'a> {
                 sensor: sensor.map(Into::into),
                 ..details(metric.value, metric.unit)
             },
-            |context| condition.judge(holds, sampled_ms, &rule, context),
+            |context| condition.evaluate(holds, sampled_ms, &rule, context),
         );
     }
 
@@ -194,7 +194,7 @@ impl<'a> Fields<'a> {
         let (subject, condition) = problem.split();
         let rule = ConditionRule::of(AlertKind::Level, subject, &rule, rules);
         if !is_unknown {
-            condition.judge_absent(EndReason::Gone, analysis.timestamp_ms, &rule, context);
+            condition.evaluate_missing(EndReason::Gone, analysis.timestamp_ms, &rule, context);
         }
     }
 }

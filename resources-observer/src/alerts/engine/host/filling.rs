@@ -50,7 +50,7 @@ pub(super) struct DiskSample<'a> {
 
 impl Filling {
     /// Records the disk's usage, and raises an alert if it will be full within the rule's time.
-    pub(super) fn judge(
+    pub(super) fn evaluate(
         &mut self,
         sample: DiskSample<'_>,
         host_rules: &HostRules,
@@ -85,11 +85,11 @@ impl Filling {
             ..ConditionRule::at_once(AlertKind::Filling, host_rules)
         };
         if disk.is_none() {
-            self.condition.judge_absent(EndReason::Gone, sampled_ms, &rule, context);
+            self.condition.evaluate_missing(EndReason::Gone, sampled_ms, &rule, context);
             return;
         }
         if is_used && pace.is_none() {
-            self.condition.judge_unknown(sampled_ms);
+            self.condition.mark_unknown(sampled_ms);
             return;
         }
         context.with_details(
@@ -98,7 +98,7 @@ impl Filling {
                 full_in_ms: full_in_ms.filter(|_| is_growing),
                 ..AlertDetails::default()
             },
-            |context| self.condition.judge(holds, sampled_ms, &rule, context),
+            |context| self.condition.evaluate(holds, sampled_ms, &rule, context),
         );
     }
 

@@ -220,7 +220,7 @@ impl Lists {
     }
 
     /// Evaluates all problems that come from lists, by what the newest lists say.
-    pub(super) fn judge(
+    pub(super) fn evaluate(
         &mut self,
         evaluation: Evaluation<'_>,
         problems: &mut Problems,

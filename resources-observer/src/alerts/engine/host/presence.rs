@@ -62,7 +62,7 @@ impl Host {
         if restarted_ms.is_some() && !sample.was_evaluated && self.rules.restarted.enabled {
             let clear_after_ms = self.rules.restarted.clear_after_ms;
             self.restarted_until_ms = context.now_ms.saturating_add(clear_after_ms);
-            self.judge_restarted(restarted_ms, EndReason::Recovered, context);
+            self.evaluate_restarted(restarted_ms, EndReason::Recovered, context);
         }
         if arrival != Arrival::Next && !has_booted {
             self.problems.doubt_services();
@@ -73,7 +73,7 @@ impl Host {
 
     /// Clears a restart that is no longer of interest, for the reason `end` unless an alert about
     /// the absence of the host replaces it. `since_ms` is the time of a new one.
-    pub(super) fn judge_restarted(
+    pub(super) fn evaluate_restarted(
         &mut self,
         since_ms: Option<u64>,
         end: EndReason,
@@ -93,7 +93,7 @@ impl Host {
         // Our clock may have been set back since it ended.
         let is_recent =
             now_ms < self.restarted_until_ms && (since_ms.is_some() || self.restarted.holds);
-        self.restarted.judge(is_recent, now_ms, &rule, context);
+        self.restarted.evaluate(is_recent, now_ms, &rule, context);
     }
 
     /// Whether the alert of a restart waits: for a sample, as only that shows that the host stayed
@@ -118,14 +118,14 @@ impl Host {
         let ended_ms = Some(taken_ms).filter(|ms| Some(*ms) >= alerted_ms);
         if is_back && !self.silent.is_idle() {
             let ended_ms = ended_ms.filter(|_| self.silent.holds);
-            self.judge_silent(Presence::Back(ended_ms), context);
+            self.evaluate_silent(Presence::Back(ended_ms), context);
         }
         let rule =
             ConditionRule { ended_ms, ..ConditionRule::at_once(AlertKind::Stopped, &self.rules) };
         self.stopped.recover(context.now_ms, false, &rule, context);
     }
 
-    fn judge_silent(&mut self, presence: Presence, context: &mut Context<'_>) {
+    fn evaluate_silent(&mut self, presence: Presence, context: &mut Context<'_>) {
         let silent = &self.rules.silent;
         if !self.may_be_called_silent() {
             // It was kept for the end of this absence, also if our clock has jumped since.
@@ -149,7 +149,7 @@ impl Host {
                 (true, ConditionRule { repeat_ms, ..rule.held(is_held) })
             }
         };
-        self.silent.judge(holds, context.now_ms, &rule, context);
+        self.silent.evaluate(holds, context.now_ms, &rule, context);
     }
 
     pub(in super::super) fn may_be_called_silent(&self) -> bool {
@@ -175,7 +175,7 @@ impl Host {
             .then_some(due_ms)
     }
 
-    fn judge_stopped(&mut self, held: Held, fleet: &Fleet, context: &mut Context<'_>) {
+    fn evaluate_stopped(&mut self, held: Held, fleet: &Fleet, context: &mut Context<'_>) {
         let (subject, rule, now_ms) = (Subject::default(), &self.rules.stopped, context.now_ms);
         if !rule.enabled || self.rules.expected_offline {
             self.stopped.clear(subject, EndReason::RuleRemoved, context);
@@ -225,12 +225,12 @@ impl Host {
         self.events.follow(&self.rules, context);
         self.events.receive(name, sent_ms, &self.rules, context);
         // Only a tick knows whether a parent explains that another event is missing.
-        self.judge_events(!self.rules.depends_on.is_empty(), fleet, context);
+        self.evaluate_events(!self.rules.depends_on.is_empty(), fleet, context);
         self.plan(fleet, context.now_ms);
     }
 
     /// Returns whether it waits for other events than before.
-    fn judge_events(&mut self, is_held: bool, fleet: &Fleet, context: &mut Context<'_>) -> bool {
+    fn evaluate_events(&mut self, is_held: bool, fleet: &Fleet, context: &mut Context<'_>) -> bool {
         if self.is_removed() {
             // It may be added again.
             self.events_due_ms = context.now_ms + LOOK_EVERY_MS;
@@ -238,7 +238,7 @@ impl Host {
         }
         let has_changed = self.events.follow(&self.rules, context);
         let would_have_arrived = fleet.has_all_events(context.now_ms) && !is_held;
-        let due_ms = self.events.judge(would_have_arrived, &self.rules, context);
+        let due_ms = self.events.evaluate(would_have_arrived, &self.rules, context);
         // While it is held, this stays the time at which the event became overdue.
         self.events_due_ms = if is_held { due_ms.min(self.events_due_ms) } else { due_ms };
         has_changed
@@ -271,16 +271,16 @@ impl Host {
     ) -> bool {
         let now_ms = context.now_ms;
         let has_changed =
-            now_ms >= self.events_due_ms && self.judge_events(held.events, fleet, context);
+            now_ms >= self.events_due_ms && self.evaluate_events(held.events, fleet, context);
         self.expire_restart(fleet, context);
         if !self.awaits_labels {
             self.follow_rules(context);
         }
         self.detect_offline(held, fleet, context);
-        self.judge_stopped(held, fleet, context);
+        self.evaluate_stopped(held, fleet, context);
         if fleet.has_all_samples(now_ms) {
             self.problems.tick(&self.rules, context);
-            self.judge_lists_of_scripts(context);
+            self.evaluate_script_lists(context);
         }
         self.plan(fleet, now_ms);
         if held.absence {
@@ -299,7 +299,7 @@ impl Host {
             && !is_dormant
             && !self.is_restart_undecided(fleet, context.now_ms)
         {
-            self.judge_restarted(None, EndReason::Forgotten, context);
+            self.evaluate_restarted(None, EndReason::Forgotten, context);
         }
     }
 
@@ -309,9 +309,9 @@ impl Host {
         let has_only_history = !self.silent.is_idle() && !self.silent.alert.is_open();
         if is_silent {
             let has_link = fleet.link_down_ms.is_none();
-            self.judge_silent(Presence::Silent { is_held: held.absence, has_link }, context);
+            self.evaluate_silent(Presence::Silent { is_held: held.absence, has_link }, context);
         } else if has_only_history || !self.may_be_called_silent() {
-            self.judge_silent(Presence::Back(None), context);
+            self.evaluate_silent(Presence::Back(None), context);
         }
     }
 

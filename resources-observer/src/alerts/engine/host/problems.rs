@@ -271,7 +271,7 @@ impl Problems {
     pub(super) fn tick(&mut self, rules: &HostRules, context: &mut Context<'_>) {
         self.0.retain_mut(|problem| {
             if is_of_script(&problem.name) {
-                problem.judge_last_value(rules, context);
+                problem.evaluate_last_value(rules, context);
             }
             !is_of_script(&problem.name) || !problem.condition.is_idle()
         });
@@ -358,7 +358,7 @@ impl Problem {
         condition.end(subject, reason, context);
     }
 
-    fn judge_last_value(&mut self, rules: &HostRules, context: &mut Context<'_>) {
+    fn evaluate_last_value(&mut self, rules: &HostRules, context: &mut Context<'_>) {
         // An alert that was taken over has no value.
         let received_ms = self.last.as_ref().map_or(self.sampled_ms, |last| last.received_ms);
         let age_ms = context.now_ms.saturating_sub(received_ms);
@@ -367,11 +367,11 @@ impl Problem {
         }
         let Some(LastValue { value, unit, .. }) = self.last.as_deref().cloned() else { return };
         let at_ms = self.sampled_ms + age_ms;
-        self.judge_value(value, &unit.unwrap_or_default(), at_ms, rules, context);
+        self.evaluate_value(value, &unit.unwrap_or_default(), at_ms, rules, context);
     }
 
     /// Judges a value that came earlier and still counts at `at_ms`.
-    pub(super) fn judge_value(
+    pub(super) fn evaluate_value(
         &mut self,
         value: f64,
         unit: &str,
@@ -389,7 +389,7 @@ impl Problem {
         let rule = ConditionRule::of(AlertKind::Level, subject, &rule, rules);
         context.with_details(
             || details(value, unit),
-            |context| condition.judge(holds, at_ms, &rule, context),
+            |context| condition.evaluate(holds, at_ms, &rule, context),
         );
     }
 

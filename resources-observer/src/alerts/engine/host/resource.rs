@@ -28,7 +28,7 @@ impl Resource {
 
     /// Judges its `usage` in `analysis`; `None` when the sample does not name
     /// it, as after a disk was unmounted.
-    pub(super) fn judge(
+    pub(super) fn evaluate(
         &mut self,
         usage: Option<&ResourceLevel>,
         analysis: &Analysis,
@@ -50,7 +50,7 @@ impl Resource {
         };
         let mut rule = ConditionRule::of(AlertKind::Level, subject, &level, host_rules);
         let Some(usage) = usage else {
-            self.too_high.judge_absent(EndReason::Gone, analysis.timestamp_ms, &rule, context);
+            self.too_high.evaluate_missing(EndReason::Gone, analysis.timestamp_ms, &rule, context);
             return;
         };
         let was_too_high = self.too_high.is_past_limit();
@@ -62,7 +62,7 @@ impl Resource {
         if is_too_high {
             rule.subject.severity = severity::of_value(&level, &self.name, usage.percentage, "%");
         }
-        self.too_high.judge(is_too_high, analysis.timestamp_ms, &rule, context);
+        self.too_high.evaluate(is_too_high, analysis.timestamp_ms, &rule, context);
     }
 
     /// Evaluates whether the resource will soon be full, if it is a disk.
@@ -80,7 +80,7 @@ impl Resource {
                 has_level_alert: self.too_high.alert.is_raised(),
                 sampled_ms: analysis.timestamp_ms,
             };
-            self.filling.get_or_insert_default().judge(sample, rules, context);
+            self.filling.get_or_insert_default().evaluate(sample, rules, context);
         }
     }
 

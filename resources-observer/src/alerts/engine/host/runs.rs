@@ -30,7 +30,8 @@ pub(super) struct OtherRun {
     sequence: u64,
     /// When it took its first sample since the last one of the judged run, by its own clock.
     alone_since_ms: Option<u64>,
-    was_judged: bool,
+    #[serde(rename = "was_judged")]
+    was_current: bool,
 }
 
 /// What a sample is, compared with those received before.
@@ -112,7 +113,7 @@ impl Host {
                 return Arrival::Late;
             }
             Some(at) => self.other_runs.remove(at),
-            None => OtherRun { run, sequence, alone_since_ms: None, was_judged: false },
+            None => OtherRun { run, sequence, alone_since_ms: None, was_current: false },
         };
         other.sequence = sequence;
         // A new run may begin with its clock set back; one that was judged before may send what its
@@ -120,7 +121,7 @@ impl Host {
         let is_twin = self.is_twin(run);
         let is_newest = is_twin
             || sampled_ms > self.timestamp_ms
-            || (!other.was_judged && self.is_gone(now_ms));
+            || (!other.was_current && self.is_gone(now_ms));
         if !is_newest {
             if known.is_none() {
                 return Arrival::Late;
@@ -138,12 +139,12 @@ impl Host {
             return Arrival::OtherRun { is_newest };
         }
 
-        let is_restart = !is_twin && !other.was_judged && run != UNNAMED && self.run != UNNAMED;
+        let is_restart = !is_twin && !other.was_current && run != UNNAMED && self.run != UNNAMED;
         self.remember(OtherRun {
             run: self.run,
             sequence: self.sequence,
             alone_since_ms: None,
-            was_judged: true,
+            was_current: true,
         });
         (self.run, self.sequence) = (run, sequence);
         self.is_run_established = known.is_some();

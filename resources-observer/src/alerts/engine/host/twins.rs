@@ -92,10 +92,10 @@ impl Uptime {
 pub(super) fn with_twins<'a>(
     analysis: &'a Analysis,
     twins: Option<&'a Twins>,
-    judged: u64,
+    current_run: u64,
 ) -> impl Iterator<Item = &'a Analysis> + Clone {
     let runs = twins.map_or(&[][..], |twins| &twins.runs).iter();
-    let others = runs.filter(move |run| run.is_twin && run.fingerprint != judged);
+    let others = runs.filter(move |run| run.is_twin && run.fingerprint != current_run);
     std::iter::once(analysis).chain(others.filter_map(|twin| twin.sample.as_deref()))
 }
 
@@ -289,11 +289,11 @@ fn facts(sample: &Analysis) -> String {
 pub(super) fn worst<'a>(
     analysis: &'a Analysis,
     twins: Option<&Twins>,
-    judged: u64,
+    current_run: u64,
     rules: &HostRules,
 ) -> Cow<'a, Analysis> {
     let mut worst = Cow::Borrowed(analysis);
-    for twin in with_twins(analysis, twins, judged).skip(1) {
+    for twin in with_twins(analysis, twins, current_run).skip(1) {
         take_worse(worst.to_mut(), twin, rules);
     }
     worst

@@ -112,7 +112,7 @@ impl Unusual {
     }
 
     /// Judges the `values` that the rules name, and adds each hour that begins to `hours`.
-    pub(super) fn judge<'a>(
+    pub(super) fn evaluate<'a>(
         &mut self,
         values: &Values<'a, impl Iterator<Item = Sample<'a>> + Clone>,
         rules: &HostRules,
@@ -134,7 +134,9 @@ impl Unusual {
                 };
                 let list = list.filter(|list| !list.items.iter().any(is_unknown));
                 let known = self.0.iter_mut().find(|compared| *compared.name == **name);
-                known.into_iter().for_each(|it| it.judge_absent(list, sampled_ms, rules, context));
+                known
+                    .into_iter()
+                    .for_each(|it| it.evaluate_missing(list, sampled_ms, rules, context));
                 continue;
             };
             let compared = self.state(name);
@@ -157,7 +159,7 @@ impl Unusual {
                     held_hours: rules.unusual.hold_ms / HOUR_MS,
                 });
             }
-            compared.judge((metric.value, metric.unit), rules, context);
+            compared.evaluate((metric.value, metric.unit), rules, context);
         }
     }
 
@@ -264,7 +266,12 @@ impl Compared {
     }
 
     #[expect(clippy::cast_possible_truncation, reason = "the bands have seven digits")]
-    fn judge(&mut self, (latest, unit): (f64, &str), rules: &HostRules, context: &mut Context<'_>) {
+    fn evaluate(
+        &mut self,
+        (latest, unit): (f64, &str),
+        rules: &HostRules,
+        context: &mut Context<'_>,
+    ) {
         let Self {
             name, sampled_ms, averages, bands, outside_minute, raised_ms, condition, ..
         } = self;
@@ -276,7 +283,7 @@ impl Compared {
             .zip(*bands)
             .filter_map(|(value, band)| Some((*value as f32, band?)));
         let Some((value, band)) = known.clone().find(is_outside).or_else(|| known.next()) else {
-            condition.judge_absent(EndReason::Forgotten, *sampled_ms, &rule, context);
+            condition.evaluate_missing(EndReason::Forgotten, *sampled_ms, &rule, context);
             return;
         };
         // Of a metric that has never moved, nobody knows which values are small. A script's are rare.
@@ -297,7 +304,7 @@ impl Compared {
         let rounded = |value: f32| number(value.into(), 2).parse().unwrap_or(f64::from(value));
         context.with_details(
             || AlertDetails { usual: Some(band.map(rounded)), ..details(rounded(value), unit) },
-            |context| condition.judge(holds, *sampled_ms, &rule, context),
+            |context| condition.evaluate(holds, *sampled_ms, &rule, context),
         );
         if !was_open && condition.alert.is_open() {
             *raised_ms = *sampled_ms;
@@ -306,7 +313,7 @@ impl Compared {
 
     /// Judges a sample that does not have it, and may have its `list`. An occasional value counts for a
     /// while.
-    fn judge_absent(
+    fn evaluate_missing(
         &mut self,
         list: Option<&List>,
         sampled_ms: u64,
@@ -317,7 +324,7 @@ impl Compared {
         if list.is_some_and(|list| list.ended) {
             condition.end(Subject::of(name), EndReason::Gone, context);
         } else if !is_occasional(name) || list.is_some_and(List::is_whole) {
-            condition.judge_absent(EndReason::Gone, sampled_ms, &rule(name, rules), context);
+            condition.evaluate_missing(EndReason::Gone, sampled_ms, &rule(name, rules), context);
         } else if *received_ms == 0 {
             *received_ms = context.now_ms;
         } else if context.now_ms.saturating_sub(*received_ms) >= FORGET_AFTER_MS {

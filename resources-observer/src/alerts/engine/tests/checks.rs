@@ -127,7 +127,7 @@ fn an_alert_ends_when_no_place_lists_its_check_or_its_rule_is_off() {
     let mut world = down();
     let removal = serde_json::json!({"host": "paris", "timestamp_ms": world.now_ms()});
     let (removal, now_ms) = (serde_json::from_value(removal).unwrap(), world.now_ms());
-    world.stage.engine.judge_removal(&removal, now_ms, &mut world.stage.alerts);
+    world.stage.engine.evaluate_removal(&removal, now_ms, &mut world.stage.alerts);
     world.machines.remove("paris");
     assert_eq!(world.run(1), ["-check:shop Gone"]);
 

@@ -72,7 +72,7 @@ fn an_event_stays_missing_when_our_clock_is_set_back_and_not_with_a_more_patient
     for back_to_ms in [START_MS + 150_000, START_MS + 50_000, START_MS - WEEK_MS, 5_000] {
         let mut stage = missing();
         for now_ms in (back_to_ms..back_to_ms + 20_000).step_by(1_000) {
-            stage.engine.judge_time(now_ms, &mut stage.alerts);
+            stage.engine.evaluate_time(now_ms, &mut stage.alerts);
             stage.engine = properties::restored(&stage.engine, RULES);
         }
         assert_eq!(stage.take_ends(), [], "{back_to_ms}");
@@ -112,7 +112,7 @@ fn a_renamed_host_misses_its_event_on_time_whenever_its_rule_follows() {
         stage.observe(&sample("shop", 0, 80_000, 1.0), 80_000);
         let (host, successor) = ("web".parse().unwrap(), "shop".parse().ok());
         let removal = Removal { host, successor, timestamp_ms: START_MS + 80_000 };
-        stage.engine.judge_removal(&removal, removal.timestamp_ms, &mut stage.alerts);
+        stage.engine.evaluate_removal(&removal, removal.timestamp_ms, &mut stage.alerts);
         stage.wait(80, 85);
         come(&mut stage, 85);
         let after = format!("default.expected_offline = true\n{renamed}");

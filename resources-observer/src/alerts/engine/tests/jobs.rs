@@ -53,7 +53,7 @@ impl Hub {
         while self.now_s < until_s {
             self.now_s += 1;
             self.deliver(ms(self.now_s), None, false);
-            self.engine.judge_time(ms(self.now_s), &mut self.alerts);
+            self.engine.evaluate_time(ms(self.now_s), &mut self.alerts);
         }
     }
 

@@ -37,7 +37,11 @@ fn daily(mut list: List) -> List {
 impl Stage {
     pub(super) fn observe_lists(&mut self, analysis: &Analysis, lists: &[List], second: u64) {
         let now_ms = START_MS + second * SECOND_MS;
-        self.engine.judge_sample(&ReceivedSample::alone(analysis, lists), now_ms, &mut self.alerts);
+        self.engine.evaluate_sample(
+            &ReceivedSample::alone(analysis, lists),
+            now_ms,
+            &mut self.alerts,
+        );
     }
 
     /// A sample in each of these seconds, of which each tenth has the `lists`.

@@ -8,7 +8,7 @@ const AT_ONCE: &str = "default.cpu = { raise = 90, hold = \"0s\" }";
 fn remove(stage: &mut Stage, removed_ms: u64, at_ms: u64) {
     let host = HostName::new("web").unwrap();
     let removal = Removal { host, successor: None, timestamp_ms: START_MS + removed_ms };
-    stage.engine.judge_removal(&removal, START_MS + at_ms, &mut stage.alerts);
+    stage.engine.evaluate_removal(&removal, START_MS + at_ms, &mut stage.alerts);
 }
 
 #[test]
@@ -73,7 +73,7 @@ fn a_renamed_host_keeps_what_is_usual_for_it() {
         successor: "shop".parse().ok(),
         timestamp_ms: START_MS,
     };
-    stage.engine.judge_removal(&removal, START_MS, &mut stage.alerts);
+    stage.engine.evaluate_removal(&removal, START_MS, &mut stage.alerts);
     crate::alerts::hours::exchange(&table, &mut stage.engine).unwrap();
     assert_eq!(
         table.query_one("SELECT host FROM hours", [], |row| row.get(0)),

@@ -22,7 +22,7 @@ struct Week {
 impl Week {
     fn new(keys: &str, at: &str) -> Self {
         let mut engine = Engine::new(Rules::parse("r.toml", &rules(keys)).unwrap());
-        engine.judge_time(ms(at), &mut Vec::new());
+        engine.evaluate_time(ms(at), &mut Vec::new());
         engine.events_link(true, ms(at));
         Self { engine, now_ms: ms(at) }
     }
@@ -40,7 +40,7 @@ impl Week {
             // As if it had ticked each second: after a pause it calls no event missing.
             let fleet = &mut self.engine.fleet;
             fleet.ticked_ms = fleet.ticked_ms.max(self.now_ms - SECOND_MS);
-            self.engine.judge_time(self.now_ms, &mut alerts);
+            self.engine.evaluate_time(self.now_ms, &mut alerts);
         }
         alerts.iter().map(|alert| alert.timestamp_ms).collect()
     }

@@ -44,7 +44,11 @@ fn raised(rules: &str, trackers: &[Tracker], seconds: u64) -> Vec<(u64, AlertKin
     let mut stage = Stage::new(rules);
     for second in 0..seconds {
         for message in trackers.iter().filter_map(|tracker| tracker.message(second)) {
-            stage.engine.judge_message(message, START_MS + second * SECOND_MS, &mut stage.alerts);
+            stage.engine.evaluate_message(
+                message,
+                START_MS + second * SECOND_MS,
+                &mut stage.alerts,
+            );
         }
         stage.tick(second * SECOND_MS);
     }

@@ -66,12 +66,12 @@ fn an_unknown_item_keeps_its_alert_under_the_new_name_of_its_host() {
     let (mut stage, timestamp_ms) = (with_unknown_ups(), START_MS + 700 * SECOND_MS);
     let removal =
         Removal { host: "web".parse().unwrap(), successor: "nas".parse().ok(), timestamp_ms };
-    stage.engine.judge_removal(&removal, timestamp_ms, &mut stage.alerts);
+    stage.engine.evaluate_removal(&removal, timestamp_ms, &mut stage.alerts);
     for second in 701..1_400 {
         let (analysis, now_ms) =
             (sample("nas", second, second * SECOND_MS, 1.0), START_MS + second * SECOND_MS);
         let lists = ups(if second < 1_300 { ItemState::Unknown } else { ItemState::Ok });
-        stage.engine.judge_sample(
+        stage.engine.evaluate_sample(
             &ReceivedSample::alone(&analysis, &lists),
             now_ms,
             &mut stage.alerts,
@@ -110,7 +110,11 @@ fn a_file_system_that_hangs_raises_an_alert_and_recovers_only_if_it_is_read_agai
             }
             let message =
                 AnalysisMessage::decode("web.analysis", body.to_string().as_bytes()).unwrap();
-            stage.engine.judge_message(message, START_MS + second * SECOND_MS, &mut stage.alerts);
+            stage.engine.evaluate_message(
+                message,
+                START_MS + second * SECOND_MS,
+                &mut stage.alerts,
+            );
         }
         let expected = end.into_iter().flat_map(|end| episode(AlertKind::Failed, end));
         assert_eq!(stage.take_ends(), expected.collect::<Vec<_>>());

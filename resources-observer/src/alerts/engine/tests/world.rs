@@ -138,7 +138,7 @@ impl World {
     pub(super) fn receive(&mut self, samples: impl IntoIterator<Item = (Analysis, Vec<List>)>) {
         let (now_ms, Stage { engine, alerts, .. }) = (self.now_ms(), &mut self.stage);
         for (analysis, lists) in samples {
-            engine.judge_sample(&ReceivedSample::alone(&analysis, &lists), now_ms, alerts);
+            engine.evaluate_sample(&ReceivedSample::alone(&analysis, &lists), now_ms, alerts);
         }
     }
 

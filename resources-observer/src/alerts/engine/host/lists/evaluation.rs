@@ -39,13 +39,15 @@ impl Evaluation<'_> {
         };
         let (news, age_ms) = (self.observe(problem, held, status), problem.news_age_ms(at_ms));
         match self.with_failed_services(problem, news, status) {
-            News::Value { value, unit } => problem.judge_value(value, &unit, at_ms, rules, context),
-            News::Unknown => problem.condition.judge_unknown(at_ms),
+            News::Value { value, unit } => {
+                problem.evaluate_value(value, &unit, at_ms, rules, context)
+            }
+            News::Unknown => problem.condition.mark_unknown(at_ms),
             // A list that is too long keeps only its worst items, so a recovered one may never
             // appear again. It counts as gone after a while.
-            News::Omitted if age_ms < FORGET_AFTER_MS => problem.condition.judge_unknown(at_ms),
+            News::Omitted if age_ms < FORGET_AFTER_MS => problem.condition.mark_unknown(at_ms),
             // The time for which it was unknown before does not count towards the clear hold.
-            News::Gone if age_ms < rule.clear_hold_ms => problem.condition.judge_unknown(at_ms),
+            News::Gone if age_ms < rule.clear_hold_ms => problem.condition.mark_unknown(at_ms),
             News::Gone | News::Omitted => {
                 let kind = if problem.about == About::Column {
                     AlertKind::Level
@@ -54,7 +56,7 @@ impl Evaluation<'_> {
                 };
                 let (subject, condition) = problem.split();
                 let rule = ConditionRule::of(kind, subject, &rule, rules);
-                condition.judge_absent(EndReason::Gone, at_ms, &rule, context);
+                condition.evaluate_missing(EndReason::Gone, at_ms, &rule, context);
             }
             state @ News::State { .. } => self.evaluate_state(problem, state, &rule, context),
         }
@@ -150,7 +152,7 @@ impl Evaluation<'_> {
         let end = if is_warning { EndReason::Improved } else { EndReason::Recovered };
         let rule =
             ConditionRule::of(AlertKind::Failed, subject, rule, self.rules).held(is_starting);
-        condition.judge(holds, self.at_ms, &ConditionRule { since_ms, end, ..rule }, context);
+        condition.evaluate(holds, self.at_ms, &ConditionRule { since_ms, end, ..rule }, context);
     }
 
     /// Ends the alert about a warning once its item has failed for the hold time, and the other way
