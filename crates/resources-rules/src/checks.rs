@@ -41,7 +41,7 @@ const KEYS_OF_CHECKER: &str = "url every timeout retry address family authority 
 pub struct CheckRule {
     pub enabled: bool,
     /// How many places must agree; `None` for most of those that are heard.
-    pub places: Option<NonZeroU16>,
+    pub locations: Option<NonZeroU16>,
     pub hold_ms: u64,
     pub clear_hold_ms: u64,
     pub repeat_ms: Option<u64>,
@@ -55,7 +55,7 @@ impl Default for CheckRule {
     fn default() -> Self {
         Self {
             enabled: true,
-            places: None,
+            locations: None,
             hold_ms: defaults::CHECK_HOLD_MS,
             clear_hold_ms: defaults::CHECK_CLEAR_HOLD_MS,
             repeat_ms: None,
@@ -74,7 +74,7 @@ impl CheckRule {
 
     fn apply(&mut self, table: &CheckTable) {
         set(&mut self.enabled, table.enabled);
-        set(&mut self.places, table.places.map(|it| it.0));
+        set(&mut self.locations, table.locations.map(|it| it.0));
         set(&mut self.hold_ms, table.hold.map(|it| it.0));
         set(&mut self.clear_hold_ms, table.clear_hold.map(|it| it.0));
         set(&mut self.repeat_ms, table.repeat.map(|it| it.0));
@@ -84,7 +84,7 @@ impl CheckRule {
     }
 
     pub(super) fn lines(&self) -> Vec<RuleText> {
-        let places = match self.places.map(NonZeroU16::get) {
+        let locations = match self.locations.map(NonZeroU16::get) {
             None => "most of the locations that are reporting".to_owned(),
             Some(1) => "any location".to_owned(),
             Some(count) => format!("{count} locations"),
@@ -92,7 +92,7 @@ impl CheckRule {
         let (hold, clear_hold) = (held(self.hold_ms), held(self.clear_hold_ms));
         let repeated = repeated(self.repeat_ms);
         let down =
-            format!("raised {hold} when it fails from {places}, cleared {clear_hold}{repeated}");
+            format!("raised {hold} when it fails from {locations}, cleared {clear_hold}{repeated}");
         let certificate = self.certificate.map(|percent| {
             format!(
                 "raised when less than {}% of its lifetime is left, cleared {} after its renewal{repeated}",
@@ -113,7 +113,8 @@ impl CheckRule {
 #[serde(default, expecting = "a table, as in [check.NAME]")]
 pub(super) struct CheckTable {
     enabled: Option<bool>,
-    places: Option<Places>,
+    #[serde(rename = "places")]
+    locations: Option<Quorum>,
     hold: Option<Time>,
     clear_hold: Option<Time>,
     repeat: Option<Repeat>,
@@ -124,9 +125,9 @@ pub(super) struct CheckTable {
 
 #[derive(Debug, Clone, Copy, Deserialize)]
 #[serde(try_from = "Value")]
-struct Places(Option<NonZeroU16>);
+struct Quorum(Option<NonZeroU16>);
 
-impl TryFrom<Value> for Places {
+impl TryFrom<Value> for Quorum {
     type Error = String;
 
     fn try_from(value: Value) -> Result<Self, String> {
@@ -137,10 +138,10 @@ impl TryFrom<Value> for Places {
             Value::String(text) => text.trim().parse().ok(),
             other => other.as_integer().and_then(|count| usize::try_from(count).ok()),
         };
-        let count = count.filter(|count| *count <= defaults::MAX_PLACES);
+        let count = count.filter(|count| *count <= defaults::MAX_LOCATIONS);
         let count = count.and_then(|count| NonZeroU16::new(u16::try_from(count).ok()?));
         count.map(|count| Self(Some(count))).ok_or_else(|| {
-            format!("places is \"most\" or a number from 1 to {}", defaults::MAX_PLACES)
+            format!("places is \"most\" or a number from 1 to {}", defaults::MAX_LOCATIONS)
         })
     }
 }
@@ -229,10 +230,10 @@ impl CheckTables {
     /// The quorum and hold time of each table that sets either.
     pub(super) fn quorums(&self) -> Vec<contract::CheckRule> {
         let quorum = |(pattern, table): &(Glob, CheckTable)| {
-            let places = table.places.and_then(|places| places.0);
-            let mut rule = contract::CheckRule::new(pattern.as_str(), places);
-            (rule.hold_ms, rule.only_hold) = (table.hold.map(|it| it.0), table.places.is_none());
-            (table.places.is_some() || table.hold.is_some()).then_some(rule)
+            let locations = table.locations.and_then(|locations| locations.0);
+            let mut rule = contract::CheckRule::new(pattern.as_str(), locations);
+            (rule.hold_ms, rule.only_hold) = (table.hold.map(|it| it.0), table.locations.is_none());
+            (table.locations.is_some() || table.hold.is_some()).then_some(rule)
         };
         self.0.iter().filter_map(quorum).collect()
     }

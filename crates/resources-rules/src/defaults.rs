@@ -229,5 +229,5 @@ pub const MAX_PROBLEMS: usize = 512;
 /// for further ones.
 pub(crate) const MAX_REPORTED_METRICS: usize = 128;
 /// Most places, and most checks of all places together. Further ones raise no alert, which the log says.
-pub const MAX_PLACES: usize = 256;
+pub const MAX_LOCATIONS: usize = 256;
 pub const MAX_CHECKS: usize = 10_000;

@@ -263,7 +263,7 @@ impl Engine {
         self.dependencies.relabel(name, &Labels::default());
         match removed {
             Removed::Forgotten => {
-                self.checks.remove_place(EndReason::HostRemoved, &mut step.context(name));
+                self.checks.remove_location(EndReason::HostRemoved, &mut step.context(name));
             }
             Removed::Renamed { successor } => {
                 self.checks.rename_location(name, &mut step.context(successor));

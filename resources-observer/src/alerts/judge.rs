@@ -18,7 +18,7 @@ use super::checkpoint::Checkpoint;
 use super::engine::Engine;
 use super::events::{host_of, names_of};
 use super::raised::Past;
-use crate::defaults::{MAX_CHECKS, MAX_PLACES};
+use crate::defaults::{MAX_CHECKS, MAX_LOCATIONS};
 use crate::notifications::Channels;
 
 /// How far back a first start reads: trackers send their labels once a minute.
@@ -313,7 +313,7 @@ impl Judge {
         }
         if self.engine.take_crowded() {
             tracing::warn!(
-                "only {MAX_PLACES} locations and {MAX_CHECKS} checks are evaluated, and further \
+                "only {MAX_LOCATIONS} locations and {MAX_CHECKS} checks are evaluated, and further \
                  ones raise no alert; remove those that are not needed"
             );
         }

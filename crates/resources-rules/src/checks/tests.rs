@@ -23,12 +23,15 @@ const RULES: &str = r#"
 fn the_more_exact_table_wins_here_and_at_the_web_server() {
     let rules = Rules::parse("r.toml", RULES).unwrap();
     let quorums = Quorums::new(&rules.quorums());
-    for (name, places, hold_ms, certificate) in
+    for (name, locations, hold_ms, certificate) in
         [("shop", 0, 120_000, None), ("shed", 1, 120_000, Some(25.0)), ("db", 2, 1_000, Some(25.0))]
     {
-        let (rule, places) = (rules.for_check(name), NonZeroU16::new(places));
-        assert_eq!((rule.places, rule.hold_ms, rule.certificate), (places, hold_ms, certificate));
-        assert_eq!((quorums.needed(name), rule.repeat_ms), (places, Some(4 * 3_600_000)));
+        let (rule, locations) = (rules.for_check(name), NonZeroU16::new(locations));
+        assert_eq!(
+            (rule.locations, rule.hold_ms, rule.certificate),
+            (locations, hold_ms, certificate)
+        );
+        assert_eq!((quorums.needed(name), rule.repeat_ms), (locations, Some(4 * 3_600_000)));
         assert_eq!(quorums.hold_ms(name), hold_ms);
     }
 }

@@ -71,10 +71,10 @@ pub(super) fn of_rules(own: &Value, page: &Value) -> Result<(Rules, Vec<Setting>
         [&holds].into_iter().chain(LimitRules::of_metrics().entries()).map(built_in).collect();
     let (file, joined) = (&rules.file, json!(joined));
     let groups = rules.groups.iter().zip(file.group.iter().map(|group| &group.get_ref().rules));
-    for (place, table) in places(&file.default, groups, &file.host, page) {
+    for (position, table) in table_positions(&file.default, groups, &file.host, page) {
         for entry in table.entries.metrics.entries() {
-            let values = place.at(&joined, place.group, &entry.path);
-            all.push(place.setting(entry.clone(), values, page));
+            let values = position.at(&joined, position.group, &entry.path);
+            all.push(position.setting(entry.clone(), values, page));
         }
     }
     Ok((rules, all))
@@ -104,8 +104,8 @@ pub(super) fn of_levels(
         |(entry, values)| Setting::new(Scope::All, Entry { path: Vec::new(), ..entry }, &values);
     let mut all: Vec<_> = entries_of(&defaults).map(built_in).collect();
     let groups = rules.groups.iter().map(|(group, table)| (group, table));
-    for (place, table) in places(&rules.default, groups, &rules.hosts, page) {
-        all.extend(entries_of(table).map(|(entry, values)| place.setting(entry, &values, page)));
+    for (position, table) in table_positions(&rules.default, groups, &rules.hosts, page) {
+        all.extend(entries_of(table).map(|(entry, values)| position.setting(entry, &values, page)));
     }
     Ok((rules, all))
 }
@@ -132,14 +132,14 @@ fn entries_of(table: &levels::Table) -> impl Iterator<Item = (Entry, Value)> {
 }
 
 /// Where a table stands.
-struct Place {
+struct TablePosition {
     scope: Scope,
     /// The number of its group in the joined file, and in the dashboard's.
     group: Option<usize>,
     page_group: Option<usize>,
 }
 
-impl Place {
+impl TablePosition {
     fn at<'a>(&self, file: &'a Value, group: Option<usize>, path: &[String]) -> &'a Value {
         let table = match &self.scope {
             Scope::All => &file["default"],
@@ -159,25 +159,25 @@ impl Place {
     }
 }
 
-fn places<'a, T>(
+fn table_positions<'a, T>(
     default: &'a T,
     groups: impl ExactSizeIterator<Item = (&'a HostGroup, &'a T)>,
     hosts: impl IntoIterator<Item = (&'a HostName, &'a T)>,
     page: &Value,
-) -> impl Iterator<Item = (Place, &'a T)> {
+) -> impl Iterator<Item = (TablePosition, &'a T)> {
     let own_groups = groups.len().saturating_sub(page["group"].as_array().map_or(0, Vec::len));
-    let place = move |scope, group: Option<usize>| Place {
+    let position = move |scope, group: Option<usize>| TablePosition {
         scope,
         group,
         page_group: group.and_then(|number| number.checked_sub(own_groups)),
     };
     let groups = groups.enumerate().map(move |(number, (group, table))| {
-        (place(Scope::Group(group.clone()), Some(number)), table)
+        (position(Scope::Group(group.clone()), Some(number)), table)
     });
     let hosts = hosts
         .into_iter()
-        .map(move |(host, table)| (place(Scope::Host { host: host.clone() }, None), table));
-    [(place(Scope::All, None), default)].into_iter().chain(groups).chain(hosts)
+        .map(move |(host, table)| (position(Scope::Host { host: host.clone() }, None), table));
+    [(position(Scope::All, None), default)].into_iter().chain(groups).chain(hosts)
 }
 
 fn to_toml(table: &Value) -> Result<toml::Table, Refusal> {

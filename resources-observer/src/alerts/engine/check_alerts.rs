@@ -12,7 +12,9 @@ use resources_rules::alert_slot::{Context, Subject};
 use resources_rules::condition::{Condition, ConditionRule};
 use resources_rules::{Rules, severity};
 
-use super::checks::{CUT_OFF, Certificate, Check, Checks, Reading, Standing, Tally, is_failure};
+use super::checks::{
+    CUT_OFF, Certificate, Check, Checks, LocationStatus, Reading, Tally, is_failure,
+};
 use super::dependencies::{Dependencies, Graph, Node};
 use super::hosts::Hosts;
 use super::step::{CHECKS_HOST, Step};
@@ -32,7 +34,7 @@ impl CheckAlerts<'_> {
     /// Each location costs a pass over all checks. So after a sample, `only` limits the work to the
     /// location that sent it, and to that location's checks.
     pub(super) fn evaluate(&mut self, only: Option<&HostName>, step: &mut Step<'_>) {
-        self.checks.review_places(self.hosts, step);
+        self.checks.review_locations(self.hosts, step);
         for name in self.checks_with_a_problem(only) {
             self.evaluate_check(&name, step);
         }
@@ -43,15 +45,15 @@ impl CheckAlerts<'_> {
 
     fn checks_with_a_problem(&self, only: Option<&HostName>) -> Vec<Box<str>> {
         let is_chosen = |name: &str| {
-            only.is_none_or(|place| self.checks.get(name).is_some_and(|it| it.is_made_from(place)))
+            only.is_none_or(|location| self.checks.get(name).is_some_and(|it| it.runs_at(location)))
         };
         self.checks.open.iter().filter(|name| is_chosen(name)).cloned().collect()
     }
 
     fn locations_with_a_problem(&self, only: Option<&HostName>) -> Vec<HostName> {
-        let chosen = self.checks.places.iter().filter(|(name, place)| {
-            let is_failing = place.reach.is_some_and(|reach| reach != Reach::Works);
-            (is_failing || !place.cut_off.is_idle()) && only.is_none_or(|only| only == *name)
+        let chosen = self.checks.locations.iter().filter(|(name, location)| {
+            let is_failing = location.reach.is_some_and(|reach| reach != Reach::Works);
+            (is_failing || !location.cut_off.is_idle()) && only.is_none_or(|only| only == *name)
         });
         chosen.map(|(name, _)| name.clone()).collect()
     }
@@ -98,12 +100,12 @@ impl CheckAlerts<'_> {
     /// Evaluates whether the location `name` is cut off.
     fn evaluate_location(&mut self, name: &HostName, step: &mut Step<'_>) {
         let Some(host) = self.hosts.get(name) else { return };
-        let Some(place) = self.checks.places.get(name) else { return };
+        let Some(location) = self.checks.locations.get(name) else { return };
         let rule = &host.rules.cut_off;
         let finding = if !rule.enabled && !host.awaits_labels {
             Finding::End(EndReason::RuleRemoved)
-        } else if rule.enabled && place.standing == Standing::Heard {
-            cut_off::assess(name, place, self.dependencies.graph(self.hosts, self.checks, step))
+        } else if rule.enabled && location.status == LocationStatus::Reporting {
+            cut_off::assess(name, location, self.dependencies.graph(self.hosts, self.checks, step))
         } else {
             Finding::Unknown
         };
@@ -114,8 +116,8 @@ impl CheckAlerts<'_> {
             repeat_ms: rule.repeat_ms,
             ..ConditionRule::at_once(AlertKind::Failed, &host.rules)
         };
-        let Some(place) = self.checks.places.get_mut(name) else { return };
-        self.checks.changed |= finding.apply(&mut place.cut_off, rule, &mut step.context(name));
+        let Some(location) = self.checks.locations.get_mut(name) else { return };
+        self.checks.changed |= finding.apply(&mut location.cut_off, rule, &mut step.context(name));
     }
 }
 
@@ -215,14 +217,15 @@ fn assess_certificate(tally: &Tally<'_>, rules: &Rules, now_ms: u64) -> Finding 
         return Finding::End(EndReason::RuleRemoved);
     };
     let margin = |it: &Certificate| it.left.margin(threshold);
-    let seen = tally.votes.iter().filter_map(|(place, it, _)| Some((*place, it.certificate?)));
+    let seen =
+        tally.votes.iter().filter_map(|(location, it, _)| Some((*location, it.certificate?)));
     let current = seen.filter(|(_, it)| it.is_current);
     // Also by places without a vote: each may be sent another certificate.
     let recent = check.readings.values().filter(|reading| now_ms < reading.read_ms + DAY_MS);
     let mut last_seen = recent.filter_map(|reading| reading.certificate);
     match current.min_by(|one, other| margin(&one.1).total_cmp(&margin(&other.1))) {
-        Some((place, lowest)) if check.is_expiring(&lowest) => {
-            let note = notes::of_certificate(&lowest, rules.title(place));
+        Some((location, lowest)) if check.is_expiring(&lowest) => {
+            let note = notes::of_certificate(&lowest, rules.title(location));
             // It notifies again with a third of the time left, and when the certificate has expired.
             let severity = if margin(&lowest) <= 0.0 {
                 3.0

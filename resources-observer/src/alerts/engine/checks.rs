@@ -4,7 +4,7 @@
 //! that have a problem, are. Times are by our clock.
 
 mod check;
-mod place;
+mod location;
 mod tally;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -17,13 +17,13 @@ use resources_rules::{HostRules, Rules};
 use serde::{Deserialize, Serialize};
 
 pub(super) use self::check::{Certificate, Check, Reading, is_failure};
-use self::place::Delivery;
-pub(super) use self::place::{Place, Standing};
+use self::location::Delivery;
+pub(super) use self::location::{Location, LocationStatus};
 pub(super) use self::tally::Tally;
 use super::hosts::Hosts;
 use super::sample::ReceivedSample;
 use super::step::{CHECKS_HOST, Step};
-use crate::defaults::{FORGET_AFTER_MS, MAX_CHECKS, MAX_PLACES, PLACE_WAIT_MS};
+use crate::defaults::{FORGET_AFTER_MS, MAX_CHECKS, MAX_LOCATIONS, PLACE_WAIT_MS};
 
 /// The subject of the alert that a location is cut off.
 pub(super) const CUT_OFF: Subject<'static> = Subject::of(AlertMessage::CUT_OFF);
@@ -32,7 +32,8 @@ pub(super) const CUT_OFF: Subject<'static> = Subject::of(AlertMessage::CUT_OFF);
 #[derive(Debug, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub(in crate::alerts) struct Checks {
-    pub(super) places: BTreeMap<HostName, Place>,
+    #[serde(rename = "places")]
+    pub(super) locations: BTreeMap<HostName, Location>,
     #[serde(serialize_with = "only_problems")]
     pub(super) checks: BTreeMap<Box<str>, Check>,
     /// When the first list came. Further places may have been on their way then.
@@ -114,8 +115,8 @@ impl Checks {
     /// Records that the location `host` has sent a list. A new location is added if there is space.
     fn record_arrival(&mut self, host: &HostName, list: &List, delivery: Delivery) {
         let now_ms = delivery.now_ms;
-        if !self.places.contains_key(host) {
-            if list.ended || self.places.len() >= MAX_PLACES {
+        if !self.locations.contains_key(host) {
+            if list.ended || self.locations.len() >= MAX_LOCATIONS {
                 self.is_crowded |= !list.ended;
                 return;
             }
@@ -125,18 +126,18 @@ impl Checks {
             self.changed = true;
         }
         let resumed_ms = self.started_ms.max(delivery.listening_since_ms);
-        let place = self.places.entry(host.clone()).or_default();
-        let (before, last_ms) = (place.stored_times(), place.received_ms);
-        if place.take(list, delivery, resumed_ms) {
+        let location = self.locations.entry(host.clone()).or_default();
+        let (before, last_ms) = (location.stored_times(), location.received_ms);
+        if location.take(list, delivery, resumed_ms) {
             self.last_outage_ms = [last_ms, now_ms];
         }
-        self.changed |= place.stored_times() != before;
+        self.changed |= location.stored_times() != before;
     }
 
     /// Gives each check in `list` the result of the location `host`, and removes that location's
     /// vote from the checks that it no longer lists.
     fn record_results(&mut self, host: &HostName, list: &List, delivery: Delivery, rules: &Rules) {
-        let Some(place) = self.places.get_mut(host) else { return };
+        let Some(location) = self.locations.get_mut(host) else { return };
         let (reach, mut known, mut listed) = (Reach::of(list), 0, 0);
         let items = if list.ended { &[] } else { &*list.items };
         for item in items {
@@ -149,7 +150,7 @@ impl Checks {
                 self.checks.insert(item.name.clone(), new);
             }
             let Some(check) = self.checks.get_mut(&item.name) else { continue };
-            let is_known = check.take(host, Reading::new(list, item, reach, place, delivery));
+            let is_known = check.take(host, Reading::new(list, item, reach, location, delivery));
             check.update_display_name();
             self.changed |= !is_known && !check.is_idle();
             (known, listed) = (known + usize::from(is_known), listed + 1);
@@ -157,16 +158,16 @@ impl Checks {
                 self.open.insert(item.name.clone());
             }
         }
-        let lacks_some = place.listed != Some(known);
-        (place.listed, place.reach) = (list.is_whole().then_some(listed), Some(reach));
+        let lacks_some = location.listed != Some(known);
+        (location.listed, location.reach) = (list.is_whole().then_some(listed), Some(reach));
         if lacks_some && (list.is_whole() || list.ended) {
-            let lists = place.lists;
+            let lists = location.lists;
             self.drop_readings(host, |reading| reading.list != lists);
         }
     }
 
     /// Decides which locations have a vote, and forgets those that no longer run checks.
-    pub(super) fn review_places(&mut self, hosts: &Hosts, step: &mut Step<'_>) {
+    pub(super) fn review_locations(&mut self, hosts: &Hosts, step: &mut Step<'_>) {
         let (fleet, now_ms) = (&*step.fleet, step.now_ms);
         if self.started_ms == 0 {
             self.started_ms = now_ms;
@@ -178,36 +179,44 @@ impl Checks {
             self.started_ms.max(fleet.listening_since_ms)
         };
         let mut gone = Vec::new();
-        for (name, place) in &mut self.places {
+        for (name, location) in &mut self.locations {
             let host = hosts.get(name);
             let absent_ms = host.and_then(|host| host.absent_since_ms());
-            place.review(absent_ms, resumed_ms, self.last_outage_ms, now_ms);
-            let stale_ms = place.received_ms.max(resumed_ms).saturating_add(place.stale_after_ms);
+            location.review(absent_ms, resumed_ms, self.last_outage_ms, now_ms);
+            let stale_ms =
+                location.received_ms.max(resumed_ms).saturating_add(location.stale_after_ms);
             let is_old = fleet.steady.limit(now_ms).saturating_sub(stale_ms) >= FORGET_AFTER_MS;
-            if place.has_ended || host.is_none() || (is_old && absent_ms.is_none()) {
+            if location.has_ended || host.is_none() || (is_old && absent_ms.is_none()) {
                 gone.push(name.clone());
             }
         }
         for host in &gone {
-            self.remove_place(EndReason::Gone, &mut step.context(host));
+            self.remove_location(EndReason::Gone, &mut step.context(host));
         }
     }
 
     pub(super) fn tally<'a>(&self, check: &'a Check, now_ms: u64) -> Tally<'a> {
         let is_new = now_ms < check.new_since_ms + PLACE_WAIT_MS;
         let mut tally = Tally { check, votes: Vec::new(), awaited: 0 };
-        let listing = check.readings.keys().filter_map(|name| self.places.get(name));
-        let heard = listing.filter(|place| place.standing == Standing::Heard);
-        let all_heard_ms = heard.map(|place| place.received_ms).min().unwrap_or(u64::MAX);
-        for (name, place) in &self.places {
-            let is_awaited = match (place.standing, check.readings.get_key_value(name)) {
+        let listing = check.readings.keys().filter_map(|name| self.locations.get(name));
+        let reporting = listing.filter(|location| location.status == LocationStatus::Reporting);
+        let all_reported_ms =
+            reporting.map(|location| location.received_ms).min().unwrap_or(u64::MAX);
+        for (name, location) in &self.locations {
+            let is_awaited = match (location.status, check.readings.get_key_value(name)) {
                 // The others may be lost with it, and only not be missed yet.
-                (Standing::Unheard, reading) => reading.is_some() && place.lost_ms >= all_heard_ms,
+                (LocationStatus::Absent, reading) => {
+                    reading.is_some() && location.lost_ms >= all_reported_ms
+                }
                 // Its file of checks may be changed a moment later.
-                (_, None) => is_new || place.lists == 0,
-                (Standing::Awaited, Some(_)) => true,
-                (Standing::Heard, Some((_, reading))) if reading.list != place.lists => false,
-                (Standing::Heard, Some((name, reading))) => {
+                (_, None) => is_new || location.lists == 0,
+                (LocationStatus::Awaited, Some(_)) => true,
+                (LocationStatus::Reporting, Some((_, reading)))
+                    if reading.list != location.lists =>
+                {
+                    false
+                }
+                (LocationStatus::Reporting, Some((name, reading))) => {
                     let old = reading.old_failure.filter(|_| !reading.is_awaited(now_ms));
                     tally.votes.extend(reading.vote.or(old).map(|vote| (name, reading, vote)));
                     reading.is_awaited(now_ms)
@@ -217,7 +226,7 @@ impl Checks {
         }
         // An engine without a state does not know how many places there are.
         if check.new_since_ms > 0 && now_ms < self.first_list_ms + PLACE_WAIT_MS {
-            tally.awaited = MAX_PLACES;
+            tally.awaited = MAX_LOCATIONS;
         }
         tally
     }
@@ -225,9 +234,9 @@ impl Checks {
     /// Whether an alert says that `check` fails: its own, or that of its only places that they are cut off.
     pub(super) fn has_alert(&self, check: &Check, now_ms: u64) -> bool {
         check.down.alert.is_raised()
-            || check.readings.keys().any(|place| self.is_cut_off(place)) && {
+            || check.readings.keys().any(|location| self.is_cut_off(location)) && {
                 let votes = self.tally(check, now_ms).votes;
-                !votes.is_empty() && votes.iter().all(|(place, ..)| self.is_cut_off(place))
+                !votes.is_empty() && votes.iter().all(|(location, ..)| self.is_cut_off(location))
             }
     }
 
@@ -253,9 +262,9 @@ impl Checks {
     }
 
     /// Forgets the place of `context`, and clears its alert.
-    pub(super) fn remove_place(&mut self, reason: EndReason, context: &mut Context<'_>) {
-        if let Some(mut place) = self.places.remove(context.host) {
-            place.cut_off.end(CUT_OFF, reason, context);
+    pub(super) fn remove_location(&mut self, reason: EndReason, context: &mut Context<'_>) {
+        if let Some(mut location) = self.locations.remove(context.host) {
+            location.cut_off.end(CUT_OFF, reason, context);
             self.drop_readings(context.host, |_| true);
             self.changed = true;
         }
@@ -263,13 +272,13 @@ impl Checks {
 
     /// Gives the votes and the alert of the location `former` to its new name, that of `context`.
     pub(super) fn rename_location(&mut self, former: &HostName, context: &mut Context<'_>) {
-        let Some(location) = self.places.remove(former) else { return };
+        let Some(location) = self.locations.remove(former) else { return };
         self.changed = true;
-        if let Some(own) = self.places.get_mut(context.host) {
+        if let Some(own) = self.locations.get_mut(context.host) {
             own.cut_off.inherit(location.cut_off, CUT_OFF, context);
             return self.drop_readings(former, |_| true);
         }
-        self.places.insert(context.host.clone(), location);
+        self.locations.insert(context.host.clone(), location);
         for check in self.checks.values_mut() {
             let reading = check.readings.remove(former);
             check.readings.extend(reading.map(|reading| (context.host.clone(), reading)));
@@ -284,7 +293,7 @@ impl Checks {
 
     /// Whether `host` has the alert that it is cut off.
     pub(super) fn is_cut_off(&self, host: &HostName) -> bool {
-        self.places.get(host).is_some_and(|place| place.cut_off.alert.is_raised())
+        self.locations.get(host).is_some_and(|location| location.cut_off.alert.is_raised())
     }
 
     /// Takes over `alert` about a check, a certificate or a place, which an earlier engine raised.
@@ -292,7 +301,7 @@ impl Checks {
         let resource = alert.resource.as_deref().unwrap_or_default();
         self.changed = true;
         if resource == AlertMessage::CUT_OFF {
-            return self.places.entry(alert.host.clone()).or_default().cut_off.adopt(raised);
+            return self.locations.entry(alert.host.clone()).or_default().cut_off.adopt(raised);
         }
         let certificate = resource.strip_prefix(AlertMessage::CERTIFICATE);
         let Some(name) = certificate.or(resource.strip_prefix(AlertMessage::CHECK)) else { return };
@@ -305,7 +314,7 @@ impl Checks {
 
     fn conditions_mut(&mut self) -> impl Iterator<Item = &mut Condition> {
         let checks = self.checks.values_mut().flat_map(|it| [&mut it.down, &mut it.certificate]);
-        checks.chain(self.places.values_mut().map(|place| &mut place.cut_off))
+        checks.chain(self.locations.values_mut().map(|location| &mut location.cut_off))
     }
 
     /// This program was away for `away_ms`. That time counts for no hold.
@@ -322,10 +331,10 @@ impl Checks {
             condition.timing_set_back(now_ms);
             condition.alert.clock_set_back(now_ms);
         }
-        self.places.values_mut().for_each(|place| place.clock_set_back(by_ms));
+        self.locations.values_mut().for_each(|location| location.clock_set_back(by_ms));
         self.checks.values_mut().for_each(|check| check.clock_set_back(now_ms));
         self.first_list_ms = self.first_list_ms.min(now_ms);
         (self.started_ms, self.last_outage_ms) = (now_ms, [0; 2]);
-        self.changed |= !self.places.is_empty();
+        self.changed |= !self.locations.is_empty();
     }
 }

@@ -7,7 +7,7 @@ use resources_core::checks::{Reach, Verdict, Vote};
 use resources_core::contract::{EndReason, HostName};
 
 use super::{Finding, notes};
-use crate::alerts::engine::checks::{Check, Place, Reading, Tally, is_failure};
+use crate::alerts::engine::checks::{Check, Location, Reading, Tally, is_failure};
 use crate::alerts::engine::dependencies::{Graph, Node};
 use crate::defaults::{CHECK_RESULT_WAIT_MS, CLOCK_MARGIN_MS};
 
@@ -20,35 +20,35 @@ struct LocalResult<'a> {
 }
 
 /// Assesses whether the location `name` is cut off.
-pub(super) fn assess(name: &HostName, place: &Place, graph: Graph<'_>) -> Finding {
+pub(super) fn assess(name: &HostName, location: &Location, graph: Graph<'_>) -> Finding {
     let results = graph.checks.all().filter_map(|(check_name, check)| {
-        let reading = check.readings.get(name).filter(|reading| reading.list == place.lists)?;
+        let reading = check.readings.get(name).filter(|reading| reading.list == location.lists)?;
         Some(LocalResult { name: check_name, check, reading })
     });
     let readings = results.clone().map(|result| result.reading);
     // This comes first, as checks of the location's local services pass without a network.
-    if place.reach == Some(Reach::Disconnected) {
-        return assess_disconnected(name, place, readings, graph);
+    if location.reach == Some(Reach::Disconnected) {
+        return assess_disconnected(name, location, readings, graph);
     }
     if readings.clone().any(|reading| reading.vote == Some(Vote::Up)) {
         return Finding::Over;
     }
-    if place.reach == Some(Reach::Works) {
+    if location.reach == Some(Reach::Works) {
         // Fewer than two checks are no evidence. With more, those without a result may still fail.
-        let is_gone = place.listed.is_some_and(|count| count < 2);
+        let is_gone = location.listed.is_some_and(|count| count < 2);
         return if is_gone { Finding::End(EndReason::Gone) } else { Finding::Unknown };
     }
     if readings.clone().any(|reading| reading.is_awaited(graph.now_ms)) {
         return Finding::Unknown;
     }
     let failures: Vec<_> = results.filter(|it| it.reading.vote.is_some_and(is_failure)).collect();
-    assess_failures(name, place, &failures, graph)
+    assess_failures(name, location, &failures, graph)
 }
 
 /// Assesses a location at which no check passes, by what other locations say about its `failures`.
 fn assess_failures(
     name: &HostName,
-    place: &Place,
+    location: &Location,
     failures: &[LocalResult<'_>],
     graph: Graph<'_>,
 ) -> Finding {
@@ -75,7 +75,7 @@ fn assess_failures(
         // The location's alert stays until the alerts of the checks are there to replace it.
         return if is_any_pending { Finding::Unknown } else { Finding::End(EndReason::Replaced) };
     }
-    let is_raised = place.cut_off.alert.is_raised();
+    let is_raised = location.cut_off.alert.is_raised();
     if !passes_elsewhere && !is_raised {
         return Finding::Unknown;
     }
@@ -90,7 +90,7 @@ fn assess_failures(
 /// Assesses a location that reports that it has no network connection.
 fn assess_disconnected<'a>(
     name: &HostName,
-    place: &Place,
+    location: &Location,
     readings: impl Iterator<Item = &'a Reading> + Clone,
     graph: Graph<'_>,
 ) -> Finding {
@@ -98,7 +98,7 @@ fn assess_disconnected<'a>(
     let Some(since_ms) = disconnected.clone().map(|reading| reading.since_ms).min() else {
         return Finding::Unknown;
     };
-    let is_held = !place.cut_off.alert.is_raised()
+    let is_held = !location.cut_off.alert.is_raised()
         && (graph.parents_returned_ms(Node::Host(name), since_ms))
             .is_none_or(|returned_ms| disconnected.clone().all(|it| it.read_ms < returned_ms));
     let note = "it has lost its network link or route, so its checks cannot run".to_owned();

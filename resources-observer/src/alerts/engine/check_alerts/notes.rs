@@ -13,28 +13,32 @@ use crate::defaults::CLOCK_MARGIN_MS;
 
 /// Most characters of the causes, and of the places of one.
 const CAUSES_ROOM: usize = 240;
-const PLACES_ROOM: usize = 70;
+const MAX_LOCATIONS_CHARS: usize = 70;
 
 /// `status 503 from hub, paris; passes from tokyo`.
 pub(super) fn of_votes(tally: &Tally<'_>, rules: &Rules) -> String {
     let failures = tally.votes.iter().filter(|(.., vote)| is_failure(*vote));
-    let causes = by_cause(failures.map(|(place, reading, _)| (*reading, rules.title(place))));
-    let causes = causes
-        .iter()
-        .map(|(cause, places)| format!("{cause} from {}", listing(places, ", ", PLACES_ROOM)));
+    let causes = by_cause(failures.map(|(location, reading, _)| (*reading, rules.title(location))));
+    let causes = causes.iter().map(|(cause, locations)| {
+        format!("{cause} from {}", listing(locations, ", ", MAX_LOCATIONS_CHARS))
+    });
     let causes = listing(&causes.collect::<Vec<_>>(), "; ", CAUSES_ROOM);
     // A pass from before the outage would send the reader looking for a network problem.
     let failed_ms = tally.failed_ms().unwrap_or(0) + CLOCK_MARGIN_MS;
     let passing = |is_current: bool| -> Vec<&str> {
         let passing = tally.votes.iter().filter(|(.., vote)| *vote == Vote::Up);
         let chosen = passing.filter(|(_, reading, _)| (reading.read_ms > failed_ms) == is_current);
-        chosen.map(|(place, ..)| rules.title(place)).collect()
+        chosen.map(|(location, ..)| rules.title(location)).collect()
     };
     let (current, stale, mut note) = (passing(true), passing(false), causes);
-    let room = if current.is_empty() || stale.is_empty() { PLACES_ROOM } else { PLACES_ROOM / 3 };
-    for (words, places) in [("passes from", current), ("not yet rechecked from", stale)] {
-        if !places.is_empty() {
-            note += &format!("; {words} {}", listing(&places, ", ", room));
+    let room = if current.is_empty() || stale.is_empty() {
+        MAX_LOCATIONS_CHARS
+    } else {
+        MAX_LOCATIONS_CHARS / 3
+    };
+    for (words, locations) in [("passes from", current), ("not yet rechecked from", stale)] {
+        if !locations.is_empty() {
+            note += &format!("; {words} {}", listing(&locations, ", ", room));
         }
     }
     note
@@ -51,7 +55,7 @@ pub(super) fn of_failures(failures: &[&Reading]) -> String {
 }
 
 /// `6 days left, 7 % of its lifetime, as seen from hub`.
-pub(super) fn of_certificate(certificate: &Certificate, place: &str) -> String {
+pub(super) fn of_certificate(certificate: &Certificate, location: &str) -> String {
     let time = |days: f64| match days * 24.0 {
         48.0.. => format!("{} days", days.floor()),
         hours @ 2.0.. => format!("{} hours", hours.floor()),
@@ -63,7 +67,7 @@ pub(super) fn of_certificate(certificate: &Certificate, place: &str) -> String {
         Some(days) => format!("{} left, {share}% of its lifetime", time(days)),
         None => format!("{share}% of its lifetime left"),
     };
-    format!("{state}, as seen from {place}")
+    format!("{state}, as seen from {location}")
 }
 
 /// The most frequent cause comes first.
@@ -73,7 +77,7 @@ fn by_cause<'a, T>(failures: impl Iterator<Item = (&'a Reading, T)>) -> Vec<(Str
         let cause = reading.cause.as_deref().map(str::trim).filter(|cause| !cause.is_empty());
         causes.entry(cause.unwrap_or("fails")).or_default().push(about);
     }
-    let short = |cause| shortened(&plain_line(cause), CAUSES_ROOM - PLACES_ROOM - 20);
+    let short = |cause| shortened(&plain_line(cause), CAUSES_ROOM - MAX_LOCATIONS_CHARS - 20);
     let mut causes: Vec<_> = causes.into_iter().map(|(cause, all)| (short(cause), all)).collect();
     causes.sort_by_key(|(_, all)| Reverse(all.len()));
     causes

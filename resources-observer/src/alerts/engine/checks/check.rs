@@ -10,7 +10,7 @@ use resources_rules::CheckRule;
 use resources_rules::condition::Condition;
 use serde::{Deserialize, Serialize};
 
-use super::place::{Delivery, Place};
+use super::location::{Delivery, Location};
 use crate::defaults::{CHECK_RESULT_WAIT_MS, SECOND_MS};
 
 #[derive(Debug, Default, Serialize, Deserialize)]
@@ -85,18 +85,24 @@ pub(crate) struct Certificate {
 }
 
 impl Reading {
-    pub(crate) fn new(list: &List, item: &Item, reach: Reach, place: &Place, by: Delivery) -> Self {
+    pub(crate) fn new(
+        list: &List,
+        item: &Item,
+        reach: Reach,
+        location: &Location,
+        by: Delivery,
+    ) -> Self {
         let (vote, read_ms) = (Vote::of(item, reach), item.read_ms.unwrap_or(by.sampled_ms));
         let is_owed = match vote {
             _ if is_disconnected(item) => {
-                read_ms < place.returned_ms || item.since_ms == Some(read_ms)
+                read_ms < location.returned_ms || item.since_ms == Some(read_ms)
             }
             Vote::Unknown => item.read_ms.is_none(),
-            _ => is_failure(vote) && read_ms < place.returned_ms,
+            _ => is_failure(vote) && read_ms < location.returned_ms,
         };
-        let our_time = |its_ms| place.our_time(its_ms).min(by.now_ms);
+        let our_time = |its_ms| location.our_time(its_ms).min(by.now_ms);
         Self {
-            list: place.lists,
+            list: location.lists,
             vote: (!is_owed).then_some(vote),
             old_failure: (is_owed && is_failure(vote)).then_some(vote),
             is_disconnected: is_disconnected(item) && !is_owed,
@@ -127,13 +133,13 @@ impl Check {
     }
 
     /// Takes the `reading` of `place`. Returns whether that place listed the check before.
-    pub(crate) fn take(&mut self, place: &HostName, mut reading: Reading) -> bool {
+    pub(crate) fn take(&mut self, location: &HostName, mut reading: Reading) -> bool {
         self.adopted_ms = None;
         if reading.vote == Some(Vote::Up) && self.is_idle() {
             self.new_since_ms = 0;
         }
-        let Some(known) = self.readings.get_mut(place) else {
-            self.readings.insert(place.clone(), reading);
+        let Some(known) = self.readings.get_mut(location) else {
+            self.readings.insert(location.clone(), reading);
             return false;
         };
         if known.list > 0 && known.vote.is_none() {
@@ -161,8 +167,8 @@ impl Check {
         self.display_name.as_ref().map_or(name, DisplayName::as_str)
     }
 
-    pub(crate) fn is_made_from(&self, place: &HostName) -> bool {
-        self.readings.contains_key(place)
+    pub(crate) fn runs_at(&self, location: &HostName) -> bool {
+        self.readings.contains_key(location)
     }
 
     /// How long it must fail before its alert, by its rule or its `failures`.

@@ -22,7 +22,7 @@ impl Tally<'_> {
     /// The verdict if all awaited places had this vote.
     pub(crate) fn verdict_with(&self, awaited: Vote) -> Verdict {
         let votes = self.votes.iter().map(|(.., vote)| *vote);
-        agree(votes.chain(std::iter::repeat_n(awaited, self.awaited)), self.check.rule.places)
+        agree(votes.chain(std::iter::repeat_n(awaited, self.awaited)), self.check.rule.locations)
     }
 
     /// Whether the check is down; `None` while that is not known.

@@ -42,7 +42,7 @@ fn subjects_of<'a>(graph: Graph<'a>, alert: &'a Alert) -> Vec<Node<'a>> {
         (AlertKind::Silent | AlertKind::Stopped, _) => vec![Node::Host(&alert.host)],
         (_, AlertSubject::CutOff) => {
             let down = graph.checks.all().filter(|(_, check)| {
-                check.is_made_from(&alert.host) && graph.checks.has_alert(check, graph.now_ms)
+                check.runs_at(&alert.host) && graph.checks.has_alert(check, graph.now_ms)
             });
             down.map(|(name, _)| Node::Check(name)).collect()
         }

@@ -253,14 +253,14 @@ fn a_lost_link_is_confirmed_and_raises_its_alert_although_a_local_check_passes()
 #[test]
 fn the_alert_of_a_location_begins_and_ends_only_after_enough_failures() {
     let mut world = World::new("", &THREE[..2]);
-    for (place, expected) in [
+    for (location, expected) in [
         ("hub", &["+hub cut-off"][..]),
         ("paris", &["+check:mail", "+check:shop", "-hub cut-off Replaced"]),
     ] {
-        world.at(place).facts = vec![(resources_core::checks::FAILURES, "1 of 5")];
-        world.fail(place, "*", "timed out");
-        assert_eq!(world.run(60), NONE, "{place}");
-        world.at(place).facts.clear();
+        world.at(location).facts = vec![(resources_core::checks::FAILURES, "1 of 5")];
+        world.fail(location, "*", "timed out");
+        assert_eq!(world.run(60), NONE, "{location}");
+        world.at(location).facts.clear();
         assert_eq!(world.run(20), expected);
     }
 }
@@ -300,7 +300,7 @@ fn a_thousand_checks_are_stored_only_when_they_have_a_problem() {
 
 #[test]
 fn places_beyond_the_limit_are_reported_and_a_note_has_room_for_all_others() {
-    let names = (0..=crate::defaults::MAX_PLACES).map(|it| &*format!("{it:x>150}: shop").leak());
+    let names = (0..=crate::defaults::MAX_LOCATIONS).map(|it| &*format!("{it:x>150}: shop").leak());
     let mut world = World::at_start("", &names.collect::<Vec<_>>());
     for (at, machine) in world.machines.values_mut().enumerate() {
         machine.failing.insert("shop", format!("{}{:é<200}", at % 7, "\n").leak());

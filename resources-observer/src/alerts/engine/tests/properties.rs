@@ -136,8 +136,8 @@ impl Play {
             }
             Input::Again { back } => {
                 let back = if again { usize::from(back) } else { 0 };
-                let place = self.sent.len().saturating_sub(back + 1);
-                if let Some(analysis) = self.sent.get(place) {
+                let index = self.sent.len().saturating_sub(back + 1);
+                if let Some(analysis) = self.sent.get(index) {
                     stages.iter_mut().for_each(|stage| stage.observe(analysis, self.at_ms));
                 }
             }

@@ -120,10 +120,10 @@ impl World {
     }
 
     /// Lets `check` fail at these places; an empty `cause` repairs it.
-    pub(super) fn fail(&mut self, places: &str, check: &'static str, cause: &'static str) {
-        for place in places.split(' ') {
-            self.at(place).failing.insert(check, cause);
-            self.at(place).failing.retain(|_, cause| !cause.is_empty());
+    pub(super) fn fail(&mut self, locations: &str, check: &'static str, cause: &'static str) {
+        for location in locations.split(' ') {
+            self.at(location).failing.insert(check, cause);
+            self.at(location).failing.retain(|_, cause| !cause.is_empty());
         }
     }
 

@@ -31,18 +31,18 @@ pub(crate) struct Delivery {
 
 /// Whether the results of a place count.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub(crate) enum Standing {
-    Heard,
+pub(crate) enum LocationStatus {
+    Reporting,
     /// Its next list is expected soon, and may say anything.
     #[default]
     Awaited,
     /// It has no vote.
-    Unheard,
+    Absent,
 }
 
 #[derive(Debug, Default, Serialize, Deserialize)]
 #[serde(default)]
-pub(crate) struct Place {
+pub(crate) struct Location {
     /// Our clock less that of the place. The delay of its host would not do: after an absence of this
     /// program that begins again with the backlog.
     offset_ms: i64,
@@ -79,7 +79,7 @@ pub(crate) struct Place {
     pub(crate) returned_ms: u64,
     /// As of the last judging.
     #[serde(skip)]
-    pub(crate) standing: Standing,
+    pub(crate) status: LocationStatus,
 }
 
 #[derive(Debug, Clone, Copy)]
@@ -91,7 +91,7 @@ struct Lag {
     since_ms: u64,
 }
 
-impl Place {
+impl Location {
     /// What is worth storing again when it changes.
     pub(crate) const fn stored_times(&self) -> (i64, u64) {
         (self.offset_ms / 1_000, self.stale_after_ms)
@@ -116,7 +116,7 @@ impl Place {
         self.stale_after_ms = list.stale_after_ms().saturating_add(slack_ms);
         (self.has_error, self.has_ended) = (list.error.is_some(), list.ended);
         (self.received_ms, self.lists) = (now_ms, self.lists + 1);
-        std::mem::take(&mut self.standing) == Standing::Unheard && !self.has_error
+        std::mem::take(&mut self.status) == LocationStatus::Absent && !self.has_error
     }
 
     fn follow_delay(&mut self, delay_ms: i64, now_ms: u64) {
@@ -147,11 +147,11 @@ impl Place {
         now_ms: u64,
     ) {
         let awaited_until = |until_ms: u64| match now_ms < until_ms {
-            true => Standing::Awaited,
-            false => Standing::Unheard,
+            true => LocationStatus::Awaited,
+            false => LocationStatus::Absent,
         };
         let is_stale = now_ms.saturating_sub(self.received_ms) > self.stale_after_ms;
-        let standing = match self.lag {
+        let status = match self.lag {
             _ if self.received_ms < resumed_ms && absent_ms.is_none_or(|it| it >= resumed_ms) => {
                 let wait_ms = self.stale_after_ms.clamp(PLACE_RETURN_WAIT_MS, CHECK_RESULT_WAIT_MS);
                 awaited_until(resumed_ms + wait_ms)
@@ -161,14 +161,14 @@ impl Place {
                 let is_same_outage = self.received_ms.abs_diff(began_ms) <= PLACE_RETURN_WAIT_MS;
                 awaited_until(if is_same_outage { ended_ms + PLACE_WAIT_MS } else { 0 })
             }
-            _ if self.has_error || self.received_ms < resumed_ms => Standing::Unheard,
+            _ if self.has_error || self.received_ms < resumed_ms => LocationStatus::Absent,
             Some(lag) => awaited_until(lag.began_ms + CHECK_RESULT_WAIT_MS),
-            None => Standing::Heard,
+            None => LocationStatus::Reporting,
         };
-        if standing != Standing::Heard && !std::mem::replace(&mut self.was_away, true) {
+        if status != LocationStatus::Reporting && !std::mem::replace(&mut self.was_away, true) {
             self.lost_ms = now_ms;
         }
-        self.standing = standing;
+        self.status = status;
     }
 
     pub(crate) fn clock_set_back(&mut self, by_ms: u64) {
