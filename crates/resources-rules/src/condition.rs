@@ -219,7 +219,7 @@ impl Condition {
 
     /// Whether the limit that clears counts: a raised alert is only over once its figure stays
     /// beyond that.
-    pub fn is_past_limit(&self) -> bool {
+    pub fn uses_clear_threshold(&self) -> bool {
         self.holds || self.alert.kind().is_some_and(|kind| kind != AlertKind::Flapping)
     }
 

@@ -14,20 +14,20 @@ pub const DAY_MS: u64 = 24 * HOUR_MS;
 pub struct MetricDefault {
     pub pattern: &'static str,
     /// Raised from the first value on, and cleared below the second.
-    pub limit: Option<[f64; 2]>,
+    pub threshold: Option<[f64; 2]>,
     pub hold_ms: u64,
 }
 
 pub(crate) const METRICS: &[MetricDefault] = &[
-    MetricDefault { pattern: "cpu", limit: Some([90.0, 80.0]), hold_ms: 5 * MINUTE_MS },
-    MetricDefault { pattern: "memory", limit: Some([90.0, 85.0]), hold_ms: 2 * MINUTE_MS },
-    MetricDefault { pattern: "swap", limit: Some([80.0, 70.0]), hold_ms: 5 * MINUTE_MS },
-    MetricDefault { pattern: "disk:*", limit: Some([90.0, 88.0]), hold_ms: MINUTE_MS },
-    MetricDefault { pattern: "load", limit: Some([2.0, 1.5]), hold_ms: 15 * MINUTE_MS },
-    MetricDefault { pattern: "cpu_iowait", limit: Some([50.0, 30.0]), hold_ms: 15 * MINUTE_MS },
-    MetricDefault { pattern: "temperature", limit: Some([90.0, 85.0]), hold_ms: 5 * MINUTE_MS },
+    MetricDefault { pattern: "cpu", threshold: Some([90.0, 80.0]), hold_ms: 5 * MINUTE_MS },
+    MetricDefault { pattern: "memory", threshold: Some([90.0, 85.0]), hold_ms: 2 * MINUTE_MS },
+    MetricDefault { pattern: "swap", threshold: Some([80.0, 70.0]), hold_ms: 5 * MINUTE_MS },
+    MetricDefault { pattern: "disk:*", threshold: Some([90.0, 88.0]), hold_ms: MINUTE_MS },
+    MetricDefault { pattern: "load", threshold: Some([2.0, 1.5]), hold_ms: 15 * MINUTE_MS },
+    MetricDefault { pattern: "cpu_iowait", threshold: Some([50.0, 30.0]), hold_ms: 15 * MINUTE_MS },
+    MetricDefault { pattern: "temperature", threshold: Some([90.0, 85.0]), hold_ms: 5 * MINUTE_MS },
     // Links differ in speed.
-    MetricDefault { pattern: "network:*", limit: None, hold_ms: 5 * MINUTE_MS },
+    MetricDefault { pattern: "network:*", threshold: None, hold_ms: 5 * MINUTE_MS },
 ];
 
 /// The default rule of one column of a list.
@@ -38,7 +38,7 @@ pub struct ColumnDefault {
     /// The rule skips a script's column that has the same name and another unit.
     pub unit: &'static str,
     /// Raised from the first value on, and cleared below the second.
-    pub limit: [f64; 2],
+    pub threshold: [f64; 2],
     pub hold_ms: u64,
     /// The note of its alerts, where the metric's name does not explain them.
     pub note: Option<&'static str>,
@@ -56,7 +56,7 @@ pub const COLUMNS: &[ColumnDefault] = &[
         kind: "container",
         column: "memory_used",
         unit: "%",
-        limit: [90.0, 85.0],
+        threshold: [90.0, 85.0],
         hold_ms: 2 * MINUTE_MS,
         note: Some("100% is its memory limit, at which it is killed"),
     },
@@ -64,7 +64,7 @@ pub const COLUMNS: &[ColumnDefault] = &[
         kind: "gpu",
         column: "temperature",
         unit: "°C",
-        limit: [90.0, 85.0],
+        threshold: [90.0, 85.0],
         hold_ms: 5 * MINUTE_MS,
         note: None,
     },

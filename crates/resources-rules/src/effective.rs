@@ -6,6 +6,7 @@ use std::sync::LazyLock;
 use resources_model::contract::{DisplayName, List};
 use resources_model::metric::MetricName;
 
+use super::entries::{Entries, MetricRules};
 use super::entry::Entry;
 use super::event::EventRule;
 use super::file::Table;
@@ -13,11 +14,10 @@ use super::kinds::{
     ClockRule, CutOffRule, FillingRule, Flapping, RestartedRule, SharedNameRule, SilentRule,
     StoppedRule, UnusualRule, set,
 };
-use super::limit::{Keys, Limit, LimitRule};
-use super::limits::{LimitRules, MetricRules};
 use super::parents::Parents;
 use super::quiet::QuietHours;
 use super::selector::Selector;
+use super::threshold::{Keys, Threshold, ThresholdRule};
 use super::values::{EventName, Repeat, ServicePatterns};
 
 /// The kind of the list of systemd's units, and the first part of the resources of their alerts.
@@ -28,10 +28,10 @@ pub const SERVICE: &str = "service";
 pub struct HostRules {
     pub metrics: MetricRules,
     /// For the states of items, by `<kind>:<item>`.
-    pub(super) states: LimitRules,
+    pub(super) states: Entries,
     pub(super) ignored_services: ServicePatterns,
     /// For lists that are stale or cannot be read, by kind.
-    pub(super) lists: LimitRules,
+    pub(super) lists: Entries,
     /// Whether the report of a host says what these rules match there.
     pub need_survey: bool,
     pub filling: FillingRule,
@@ -62,10 +62,10 @@ impl Default for HostRules {
     fn default() -> Self {
         // Each host that is read from the store begins with them.
         static RULES: LazyLock<HostRules> = LazyLock::new(|| HostRules {
-            metrics: MetricRules::new(LimitRules::of_metrics()),
-            states: LimitRules::of_states(),
+            metrics: MetricRules::new(Entries::of_metrics()),
+            states: Entries::of_states(),
             ignored_services: ServicePatterns::default(),
-            lists: LimitRules::of_lists(),
+            lists: Entries::of_lists(),
             need_survey: false,
             filling: FillingRule::default(),
             unusual: UnusualRule::default(),
@@ -106,13 +106,13 @@ impl HostRules {
             rules.metrics.rules.push(entry);
         }
         let all = [&rules.metrics.rules, &rules.states, &rules.lists];
-        let need_survey = all.into_iter().flat_map(LimitRules::entries).any(|it| it.is_surveyed);
+        let need_survey = all.into_iter().flat_map(Entries::entries).any(|it| it.is_surveyed);
         Self { metrics: MetricRules::new(rules.metrics.rules), need_survey, ..rules }
     }
 
     /// These rules with each one off, so that a raised alert ends as it does when its rule is removed.
     fn turned_off(mut self) -> Self {
-        self.metrics = MetricRules::new(LimitRules::default());
+        self.metrics = MetricRules::new(Entries::default());
         (self.states, self.lists) = Default::default();
         self.events.clear();
         for enabled in [
@@ -130,8 +130,13 @@ impl HostRules {
     }
 
     fn raise_of_swap(&self) -> Option<f64> {
-        match self.metrics.rules.resolve(MetricName::new("swap", None, None), Some("%"))?.limit? {
-            Limit::Values { upper, lower: None } => Some(upper?.raise),
+        match self
+            .metrics
+            .rules
+            .resolve(MetricName::new("swap", None, None), Some("%"))?
+            .threshold?
+        {
+            Threshold::Values { upper, lower: None } => Some(upper?.raise),
             _ => None,
         }
     }
@@ -189,7 +194,7 @@ impl HostRules {
     }
 
     /// The rule for the state of an item, if it can raise an alert.
-    pub fn of_item(&self, kind: &str, item: &str) -> Option<LimitRule> {
+    pub fn of_item(&self, kind: &str, item: &str) -> Option<ThresholdRule> {
         let name = MetricName::new(kind, Some(item), None);
         let names_kind =
             |entry: &Entry| entry.text().split_once(':').is_some_and(|it| it.0 == kind);
@@ -203,15 +208,15 @@ impl HostRules {
     }
 
     /// The rule for a list that is unknown, if it can raise an alert.
-    pub fn of_list(&self, kind: &str) -> Option<LimitRule> {
+    pub fn of_list(&self, kind: &str) -> Option<ThresholdRule> {
         self.lists.of(MetricName::new(kind, None, None), None)
     }
 
     /// The same for a list that has worked before, which needs no rule of its own.
-    pub fn of_watched_list(&self, kind: &str) -> Option<LimitRule> {
+    pub fn of_watched_list(&self, kind: &str) -> Option<ThresholdRule> {
         let inherited = || {
             let mut rule =
-                LimitRule { hold_ms: crate::defaults::UNKNOWN_HOLD_MS, ..LimitRule::FIRST };
+                ThresholdRule { hold_ms: crate::defaults::UNKNOWN_HOLD_MS, ..ThresholdRule::FIRST };
             self.lists
                 .entries()
                 .filter(|it| it.is_inherited)
@@ -219,7 +224,7 @@ impl HostRules {
             rule
         };
         let own = self.lists.resolve(MetricName::new(kind, None, None), None);
-        Some(own.unwrap_or_else(inherited)).filter(LimitRule::is_on)
+        Some(own.unwrap_or_else(inherited)).filter(ThresholdRule::is_on)
     }
 
     /// Whether it matters that an item is unknown.

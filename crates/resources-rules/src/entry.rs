@@ -3,8 +3,8 @@
 use resources_model::limit::{Conversion, Unit};
 use resources_model::metric::{Family, MetricName};
 
-use super::limit::{Keys, Limit, LimitRule};
 use super::selector::Selector;
+use super::threshold::{Keys, Threshold, ThresholdRule};
 
 /// An absent key is as in an earlier entry.
 #[derive(Debug, Clone, Default)]
@@ -21,7 +21,7 @@ pub(super) struct Entry {
     pub(super) is_inherited: bool,
     /// Whether the report of a host says what it matches there.
     pub(super) is_surveyed: bool,
-    pub(super) limit: Option<Limit>,
+    pub(super) threshold: Option<Threshold>,
     /// That of `limit`. Without one the limit is in the unit of each metric.
     pub(super) unit: Option<Unit>,
     pub(super) keys: Keys,
@@ -75,10 +75,10 @@ impl Entry {
     }
 
     /// Its limit for a metric in `unit`; `None` also when the units do not fit.
-    pub(super) fn limit_in(&self, unit: &str) -> Option<Limit> {
-        let limit = self.limit?;
+    pub(super) fn threshold_in(&self, unit: &str) -> Option<Threshold> {
+        let threshold = self.threshold?;
         let by = self.unit.as_ref().map_or(Some(Conversion::NONE), |own| own.to_metric(unit));
-        Some(limit.converted(by?))
+        Some(threshold.converted(by?))
     }
 
     /// The same for each sensor, to be inherited, if it is the entry of the hottest sensor.
@@ -90,9 +90,10 @@ impl Entry {
     }
 
     /// Sets its keys in the `rule` of a metric in `unit`. Without a unit its limit is taken as written.
-    pub(super) fn apply(&self, rule: &mut LimitRule, unit: Option<&str>) {
+    pub(super) fn apply(&self, rule: &mut ThresholdRule, unit: Option<&str>) {
         *rule = self.keys.applied_to(rule);
-        rule.limit = unit.map_or(self.limit, |unit| self.limit_in(unit)).or(rule.limit);
+        rule.threshold =
+            unit.map_or(self.threshold, |unit| self.threshold_in(unit)).or(rule.threshold);
     }
 }
 

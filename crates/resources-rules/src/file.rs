@@ -11,6 +11,7 @@ use serde::de::IgnoredAny;
 use toml::Spanned;
 
 use super::checks::{CheckTable, CheckTables};
+use super::entries::Entries;
 use super::entry::{Entry, key_of};
 use super::event::EventTable;
 use super::job::{self, JobRule, JobTable};
@@ -18,11 +19,10 @@ use super::kinds::{
     ClockTable, CutOffTable, FillingTable, FlappingTable, PipelineTable, RestartedTable,
     SharedNameTable, SilentTable, StoppedTable, UnusualTable,
 };
-use super::limit_table::{LimitTable, ListTable, ServicesTable, StateTable};
-use super::limits::LimitRules;
 use super::parents::Parents;
 use super::quiet::QuietHours;
 use super::selector::Selector;
+use super::threshold_table::{ListTable, ServicesTable, StateTable, ThresholdTable};
 use super::values::{EventName, FigureName, Repeat};
 
 /// The keys that are other names of a pattern of metrics, in the order of the fields of `Table`.
@@ -84,24 +84,24 @@ pub(super) struct Group {
 #[serde(default, deny_unknown_fields, expecting = "rules such as { cpu.raise = 90 }")]
 pub(super) struct Table {
     /// By a pattern of metrics. The keys from `cpu` to `figures` are other names of such patterns.
-    metrics: BTreeMap<Spanned<String>, LimitTable>,
-    cpu: Option<LimitTable>,
-    memory: Option<LimitTable>,
-    swap: Option<LimitTable>,
-    disk: Option<LimitTable>,
+    metrics: BTreeMap<Spanned<String>, ThresholdTable>,
+    cpu: Option<ThresholdTable>,
+    memory: Option<ThresholdTable>,
+    swap: Option<ThresholdTable>,
+    disk: Option<ThresholdTable>,
     /// By mount point.
     #[serde(deserialize_with = "by_mount_point")]
-    disks: BTreeMap<Box<str>, LimitTable>,
-    load: Option<LimitTable>,
-    iowait: Option<LimitTable>,
-    inodes: Option<LimitTable>,
-    temperature: Option<LimitTable>,
+    disks: BTreeMap<Box<str>, ThresholdTable>,
+    load: Option<ThresholdTable>,
+    iowait: Option<ThresholdTable>,
+    inodes: Option<ThresholdTable>,
+    temperature: Option<ThresholdTable>,
     /// By the label of the sensor.
-    temperatures: BTreeMap<Box<str>, LimitTable>,
-    network: Option<LimitTable>,
+    temperatures: BTreeMap<Box<str>, ThresholdTable>,
+    network: Option<ThresholdTable>,
     /// By interface.
-    networks: BTreeMap<Box<str>, LimitTable>,
-    figures: BTreeMap<FigureName, LimitTable>,
+    networks: BTreeMap<Box<str>, ThresholdTable>,
+    figures: BTreeMap<FigureName, ThresholdTable>,
     /// By a pattern of items. `services` is another name of `service:*`.
     states: BTreeMap<Spanned<String>, StateTable>,
     pub(super) services: Option<ServicesTable>,
@@ -109,7 +109,7 @@ pub(super) struct Table {
     lists: BTreeMap<Spanned<String>, ListTable>,
     /// All keys above, once they are checked.
     #[serde(skip)]
-    pub(super) entries: Entries,
+    pub(super) entries: TableEntries,
     pub(super) filling: FillingTable,
     pub(super) unusual: UnusualTable,
     pub(super) events: BTreeMap<EventName, EventTable>,
@@ -133,10 +133,10 @@ pub(super) struct Table {
 
 /// The entries of one table.
 #[derive(Debug, Default)]
-pub(super) struct Entries {
-    pub(super) metrics: LimitRules,
-    pub(super) states: LimitRules,
-    pub(super) lists: LimitRules,
+pub(super) struct TableEntries {
+    pub(super) metrics: Entries,
+    pub(super) states: Entries,
+    pub(super) lists: Entries,
 }
 
 impl Table {
@@ -162,10 +162,10 @@ impl Table {
         let mut checked = |entries: &mut dyn Iterator<Item = Result<Entry, Mistake>>| {
             entries.filter_map(|entry| entry.map_err(|it| mistakes.push(it)).ok()).collect()
         };
-        let entries = Entries {
-            metrics: LimitRules::sorted(checked(&mut self.aliases().chain(metrics)), true),
-            states: LimitRules::sorted(checked(&mut services.chain(states)), false),
-            lists: LimitRules::sorted(checked(&mut { lists }), false),
+        let entries = TableEntries {
+            metrics: Entries::sorted(checked(&mut self.aliases().chain(metrics)), true),
+            states: Entries::sorted(checked(&mut services.chain(states)), false),
+            lists: Entries::sorted(checked(&mut { lists }), false),
         };
         self.entries = entries;
     }
@@ -187,7 +187,7 @@ impl Table {
             METRIC_ALIASES.into_iter().zip(general).filter_map(|((key, pattern), table)| {
                 Some(table.as_ref()?.entry(&[key], Selector::built_in(pattern)))
             });
-        let named = |kind: &str, item: &str, table: &LimitTable| {
+        let named = |kind: &str, item: &str, table: &ThresholdTable| {
             table.entry(&[&format!("{kind}s"), item], Selector::name(&format!("{kind}:{item}")))
         };
         let mut entries: Vec<_> = general.collect();

@@ -41,7 +41,7 @@ impl Findings {
             is_matched = true;
             self.add_match(entry, now_ms);
             let known = self.misfits.get(&entry.key);
-            if entry.limit.is_none() || entry.limit_in(metric.unit).is_some() {
+            if entry.threshold.is_none() || entry.threshold_in(metric.unit).is_some() {
                 if known.is_some_and(|(name, _)| metric.name.is(name)) {
                     self.has_changed |= self.misfits.remove(&entry.key).is_some();
                 }

@@ -7,7 +7,7 @@ use resources_service::editing::{Refusal, overlay};
 use toml::{Table, Value};
 
 use crate::file::{ITEM_ALIASES, METRIC_ALIASES};
-use crate::limit_table::BOUNDS;
+use crate::threshold_table::BOUNDS;
 
 /// Keys that only make sense together, so that one of the page replaces all of the operator's.
 const TOGETHER: [&[&str]; 3] = [

@@ -15,22 +15,23 @@ mod entry;
 mod event;
 mod explain;
 
+mod entries;
 mod file;
 mod findings;
 mod job;
 pub mod join;
 mod kinds;
 pub mod levels;
-mod limit;
-mod limit_table;
-mod limits;
 mod parents;
 mod quiet;
 pub mod replay;
+pub mod resolver;
 pub mod scope;
 mod selector;
 pub mod severity;
-pub mod thresholds;
+mod threshold;
+mod threshold_table;
+
 mod values;
 mod warnings;
 mod week;
@@ -48,14 +49,16 @@ use scope::HostGroup;
 
 pub use checks::CheckRule;
 pub use effective::{HostRules, SERVICE};
+pub use entries::name_of_usage;
 pub use event::{Cron, EventRule, Window};
 use file::{Group, RulesFile};
 pub use findings::Findings;
 pub use job::JobRule;
 pub use kinds::{Flapping, PipelineRule};
-pub use limit::LimitRule;
-pub use limits::name_of_usage;
 pub use parents::{Parent, ParentKind};
+/// The former name of [`resolver`].
+pub use resolver as thresholds;
+pub use threshold::ThresholdRule;
 pub use week::TimeOfDay;
 
 /// All rules of a file, for every host, for groups of hosts and for single ones.

@@ -10,8 +10,8 @@ use crate::alert_slot::{Context, Subject};
 use crate::condition::{Condition, ConditionRule, longest_pause_ms};
 use crate::defaults::ASSUMED_INTERVAL_MS;
 use crate::entry::Entry;
-use crate::thresholds::{Tables, Values};
-use crate::{HostRules, LimitRule, Rules};
+use crate::resolver::{Tables, Values};
+use crate::{HostRules, Rules, ThresholdRule};
 
 /// A threshold that is not saved yet.
 #[derive(Debug)]
@@ -52,10 +52,17 @@ impl Draft {
         rules: &HostRules,
         name: MetricName<'_>,
         unit: &str,
-    ) -> Option<LimitRule> {
-        let limit =
-            if self.entry.limit.is_some() { Some(self.entry.limit_in(unit)?) } else { None };
-        Some(LimitRule { limit, repeat_ms: None, ..rules.metrics.rules.resolve(name, Some(unit))? })
+    ) -> Option<ThresholdRule> {
+        let threshold = if self.entry.threshold.is_some() {
+            Some(self.entry.threshold_in(unit)?)
+        } else {
+            None
+        };
+        Some(ThresholdRule {
+            threshold,
+            repeat_ms: None,
+            ..rules.metrics.rules.resolve(name, Some(unit))?
+        })
     }
 }
 
@@ -86,7 +93,7 @@ pub struct Outcome {
 pub struct Replay<'a> {
     pub host: &'a HostName,
     pub host_rules: &'a HostRules,
-    pub rule: LimitRule,
+    pub rule: ThresholdRule,
     /// For a rule that names a level.
     pub levels: Option<Thresholds>,
     /// The host's memory usage, for a rule with `memory_above`.
@@ -119,7 +126,7 @@ impl Replay<'_> {
                 outcome.covered_ms += counted_ms;
                 outcome.raised_ms += if condition.alert.is_raised() { counted_ms } else { 0 };
 
-                let holds = self.holds(condition.is_past_limit(), step);
+                let holds = self.holds(condition.uses_clear_threshold(), step);
                 outcome.brief_peaks +=
                     u64::from(condition.holds && !holds && !condition.alert.is_raised());
                 condition.evaluate(

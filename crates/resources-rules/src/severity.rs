@@ -2,9 +2,9 @@
 
 use resources_model::metric::MetricName;
 
-use crate::LimitRule;
+use crate::ThresholdRule;
 use crate::defaults::FULL_PERCENTAGE;
-use crate::limit::Limit;
+use crate::threshold::Threshold;
 
 /// The most steps beyond a threshold, which bounds the notifications about one alert.
 const MOST_STEPS: f64 = 3.0;
@@ -34,9 +34,9 @@ fn is_capacity(resource: &str) -> bool {
 }
 
 /// The severity of a `value` that is beyond the threshold of `rule`.
-pub fn of_value(rule: &LimitRule, resource: &str, value: f64, unit: &str) -> f64 {
-    let (upper, lower) = match rule.limit {
-        Some(Limit::Values { upper, lower }) => (upper, lower.filter(|it| value < it.clear)),
+pub fn of_value(rule: &ThresholdRule, resource: &str, value: f64, unit: &str) -> f64 {
+    let (upper, lower) = match rule.threshold {
+        Some(Threshold::Values { upper, lower }) => (upper, lower.filter(|it| value < it.clear)),
         _ => (None, None),
     };
     if lower.is_none() && unit == "%" && is_capacity(resource) {

@@ -2,7 +2,7 @@ use resources_model::contract::Level;
 use resources_model::limit::Bound;
 use resources_model::metric::MetricName;
 
-use super::limit::Limit;
+use super::threshold::Threshold;
 use super::*;
 
 const EXAMPLE: &str = include_str!("../../../resources-observer/rules.example.toml");
@@ -17,14 +17,14 @@ fn rules_of(text: &str, name: &str, labels: &[&str]) -> HostRules {
 }
 
 /// The rule of a metric in its family's unit, or else in bytes.
-fn rule(rules: &HostRules, metric: &str) -> LimitRule {
+fn rule(rules: &HostRules, metric: &str) -> ThresholdRule {
     let name = MetricName::of_resource(metric);
     let unit = name.family().map_or("B", |family| family.unit);
     rules.metrics.rules.resolve(name, Some(unit)).expect(metric)
 }
 
-fn upper(raise: f64, clear: f64) -> Option<Limit> {
-    Some(Limit::Values { upper: Some(Bound { raise, clear }), lower: None })
+fn upper(raise: f64, clear: f64) -> Option<Threshold> {
+    Some(Threshold::Values { upper: Some(Bound { raise, clear }), lower: None })
 }
 
 #[test]
@@ -74,18 +74,18 @@ fn a_later_table_replaces_keys_of_an_earlier_one() {
         cpu = { enabled = false }
         expected_offline = true
     "#;
-    let limit = |name, labels: &[&str]| rule(&rules_of(text, name, labels), "cpu").limit;
-    assert_eq!(limit("web", &[]), upper(50.0, 45.0));
-    assert_eq!(limit("web", &["role=db"]), upper(50.0, 45.0));
-    assert_eq!(limit("cache", &[]), upper(60.0, 55.0));
-    let levels = Limit::Levels { raise: Level::High, clear: Level::Low };
-    assert_eq!(limit("db-2", &["role=db", "zone=eu"]), Some(levels));
+    let threshold = |name, labels: &[&str]| rule(&rules_of(text, name, labels), "cpu").threshold;
+    assert_eq!(threshold("web", &[]), upper(50.0, 45.0));
+    assert_eq!(threshold("web", &["role=db"]), upper(50.0, 45.0));
+    assert_eq!(threshold("cache", &[]), upper(60.0, 55.0));
+    let levels = Threshold::Levels { raise: Level::High, clear: Level::Low };
+    assert_eq!(threshold("db-2", &["role=db", "zone=eu"]), Some(levels));
     let own = rules_of(text, "db-1.eu", &[]);
     let cpu = rule(&own, "cpu");
     assert!(!cpu.enabled && own.expected_offline);
-    assert_eq!((cpu.hold_ms, cpu.limit), (1_000, upper(60.0, 55.0)));
-    assert_eq!(rule(&own, "disk:/data").limit, upper(97.0, 92.0));
-    assert_eq!(rule(&own, "disk:/").limit, upper(90.0, 88.0));
+    assert_eq!((cpu.hold_ms, cpu.threshold), (1_000, upper(60.0, 55.0)));
+    assert_eq!(rule(&own, "disk:/data").threshold, upper(97.0, 92.0));
+    assert_eq!(rule(&own, "disk:/").threshold, upper(90.0, 88.0));
 }
 
 #[test]
@@ -110,7 +110,7 @@ fn a_later_table_wins_and_within_a_table_the_more_exact_pattern() {
         ("big", "container:db:memory", 9e3),
     ] {
         let rule = rule(&rules_of(text, host, &[]), metric);
-        assert_eq!((rule.limit, rule.hold_ms), (upper(raise, raise * 0.95), 7_000), "{metric}");
+        assert_eq!((rule.threshold, rule.hold_ms), (upper(raise, raise * 0.95), 7_000), "{metric}");
         assert_eq!(rule.repeat_ms.is_some(), host == "big");
     }
 }
@@ -146,9 +146,9 @@ fn a_sensor_inherits_from_the_hottest_and_a_lower_limit_replaces_an_upper_one() 
                 [host.web]\ntemperature.raise = 60\nfigures.a = { raise_below = 1, clear = 2 }";
     let rules = rules_of(text, "web", &[]);
     let sensor = rule(&rules, "temperature:a");
-    assert_eq!((sensor.limit, sensor.hold_ms), (upper(60.0, 57.0), 1_000));
+    assert_eq!((sensor.threshold, sensor.hold_ms), (upper(60.0, 57.0), 1_000));
     let lower = Some(Bound { raise: 1.0, clear: 2.0 });
-    assert_eq!(rule(&rules, "figure:a").limit, Some(Limit::Values { upper: None, lower }));
+    assert_eq!(rule(&rules, "figure:a").threshold, Some(Threshold::Values { upper: None, lower }));
 }
 
 #[test]
@@ -259,7 +259,7 @@ fn a_chosen_limit_of_swap_counts_alone_unless_memory_above_is_set() {
 fn an_alert_always_clears_at_a_usage_that_exists() {
     for (raise, clear) in [(90.0, 85.0), (8.0, 4.0), (3.0, 1.5)] {
         let text = format!("default.cpu.raise = {raise}");
-        assert_eq!(rule(&rules_of(&text, "web", &[]), "cpu").limit, upper(raise, clear));
+        assert_eq!(rule(&rules_of(&text, "web", &[]), "cpu").threshold, upper(raise, clear));
     }
 }
 

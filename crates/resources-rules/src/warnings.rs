@@ -6,11 +6,11 @@ use resources_model::contract::{HostName, MAX_INTEGER};
 
 use super::Rules;
 use super::effective::HostRules;
+use super::entries::Entries;
 use super::entry::Entry;
 use super::file::Table;
-use super::limit::Limit;
-use super::limits::LimitRules;
 use super::selector::Selector;
+use super::threshold::Threshold;
 
 /// The values that a measure may have for a temperature, and for a figure of a script.
 const CELSIUS: (f64, f64) = (-273.15, 10_000.0);
@@ -58,13 +58,14 @@ pub(crate) fn without_broker(rules: &Rules) -> Vec<String> {
 /// The rules of `table` that can match nothing, or that lack a key which no other table has either.
 fn without_effect(rules: &Rules, table: &Table) -> Vec<String> {
     let any = |has: &dyn Fn(&Table) -> bool| rules.file.tables().any(has);
-    let built_in = LimitRules::of_metrics();
+    let built_in = Entries::of_metrics();
     let all = rules.file.tables().map(|table| &table.entries.metrics).chain([&built_in]);
-    let limited = all.flat_map(LimitRules::entries).filter(|entry| entry.limit.is_some());
-    let limited: Vec<&Selector> = limited.filter_map(|entry| entry.selector.as_ref()).collect();
+    let with_threshold = all.flat_map(Entries::entries).filter(|entry| entry.threshold.is_some());
+    let with_threshold: Vec<&Selector> =
+        with_threshold.filter_map(|entry| entry.selector.as_ref()).collect();
     let of_metrics = table.entries.metrics.entries().filter(|entry| !entry.is_inherited);
     let mut found: Vec<String> =
-        of_metrics.filter_map(|entry| warning_of(entry, &limited)).collect();
+        of_metrics.filter_map(|entry| warning_of(entry, &with_threshold)).collect();
     let of_lists = table
         .entries
         .lists
@@ -112,7 +113,7 @@ fn never_met(rules: &HostRules, host: Option<&HostName>) -> Vec<String> {
 }
 
 /// Why an entry for metrics raises no alert. `limited` are the selectors of all entries with a limit.
-fn warning_of(entry: &Entry, limited: &[&Selector]) -> Option<String> {
+fn warning_of(entry: &Entry, with_threshold: &[&Selector]) -> Option<String> {
     let (key, selector) = (&entry.key, entry.selector.as_ref()?);
     if selector.is_name() && selector.text.contains(['*', '?']) {
         return Some(format!(
@@ -126,13 +127,13 @@ fn warning_of(entry: &Entry, limited: &[&Selector]) -> Option<String> {
     if entry.keys.enabled == Some(false) {
         return None;
     }
-    if !limited.iter().any(|other| other.overlaps(selector)) {
+    if !with_threshold.iter().any(|other| other.overlaps(selector)) {
         return Some(format!(
             "{key} has no threshold and raises no alert; add raise or raise_below"
         ));
     }
     if let Some((written, unit)) = entry.unit.as_ref().zip(selector.unit_of_column())
-        && entry.limit_in(unit).is_none()
+        && entry.threshold_in(unit).is_none()
     {
         let remedy = if unit.is_empty() {
             "has no unit; write a plain number".to_owned()
@@ -149,7 +150,7 @@ fn warning_of(entry: &Entry, limited: &[&Selector]) -> Option<String> {
         [family] if family.kind == "figure" && entry.unit.is_none() => FIGURE,
         _ => return None,
     };
-    let Some(Limit::Values { upper, lower }) = entry.limit else { return None };
+    let Some(Threshold::Values { upper, lower }) = entry.threshold else { return None };
     (upper.is_some_and(|it| it.raise > most) || lower.is_some_and(|it| it.raise <= least))
         .then(|| format!("{key} never reaches its threshold; write one from {least} to {most}"))
 }

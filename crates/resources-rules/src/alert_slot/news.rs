@@ -134,9 +134,9 @@ impl Published {
     }
 
     fn take_update(&mut self, now_ms: u64) -> bool {
-        let limit_ms = now_ms + UPDATE_BURST * UPDATE_PERIOD_MS;
-        self.rested_ms = self.rested_ms.clamp(now_ms, limit_ms);
-        let is_allowed = self.rested_ms + UPDATE_PERIOD_MS <= limit_ms;
+        let latest_ms = now_ms + UPDATE_BURST * UPDATE_PERIOD_MS;
+        self.rested_ms = self.rested_ms.clamp(now_ms, latest_ms);
+        let is_allowed = self.rested_ms + UPDATE_PERIOD_MS <= latest_ms;
         self.rested_ms += if is_allowed { UPDATE_PERIOD_MS } else { 0 };
         is_allowed
     }

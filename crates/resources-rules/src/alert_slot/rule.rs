@@ -5,7 +5,7 @@ use resources_model::contract::{AlertKind, EndReason};
 
 use super::Subject;
 use crate::defaults::{self, MINUTE_MS, OUTAGE_MS, OUTAGE_NOTICE_MS, URGENT_OUTAGE_MS};
-use crate::{HostRules, LimitRule};
+use crate::{HostRules, ThresholdRule};
 
 /// When a condition is raised, repeated and cleared, and what its alert is about.
 #[derive(Debug, Clone, Copy)]
@@ -53,10 +53,10 @@ impl<'a> ConditionRule<'a> {
     pub fn of(
         kind: AlertKind,
         subject: Subject<'a>,
-        rule: &LimitRule,
+        rule: &ThresholdRule,
         host_rules: &'a HostRules,
     ) -> Self {
-        let LimitRule { hold_ms, clear_hold_ms, repeat_ms, .. } = *rule;
+        let ThresholdRule { hold_ms, clear_hold_ms, repeat_ms, .. } = *rule;
         Self { subject, hold_ms, clear_hold_ms, repeat_ms, ..Self::at_once(kind, host_rules) }
     }
 

@@ -10,10 +10,10 @@ use resources_model::quantity::amount;
 use super::Line;
 use crate::defaults::COLUMNS;
 use crate::effective::{HostRules, SERVICE};
+use crate::entries::Entries;
 use crate::entry::{Entry, key_of};
 use crate::findings::Findings;
-use crate::limit::{Limit, LimitRule};
-use crate::limits::LimitRules;
+use crate::threshold::{Threshold, ThresholdRule};
 use crate::words::{held, repeated};
 
 const SERVICES: &str = "service:*";
@@ -82,7 +82,7 @@ pub(super) fn metric_lines(rules: &HostRules, findings: &Findings) -> Vec<Line> 
 }
 
 /// The line of one metric name or pattern.
-fn metric_line(pattern: &str, rules: &LimitRules, findings: &Findings) -> Line {
+fn metric_line(pattern: &str, rules: &Entries, findings: &Findings) -> Line {
     // A pattern is resolved like a name: it matches its own text, and so do all wider patterns.
     let name = MetricName::of_resource(pattern);
     let resource = name.resource();
@@ -91,12 +91,12 @@ fn metric_line(pattern: &str, rules: &LimitRules, findings: &Findings) -> Line {
     let found_unit = findings.metrics.get(&*resource).map(|(unit, _)| &**unit);
     let family_unit = name.family().filter(|it| it.kind != "figure").map(|it| it.unit);
     let unit = found_unit.or(family_unit).or_else(|| entry?.unit_of_metrics());
-    let last = rules.entries().filter(|it| it.limit.is_some() && it.matches(name)).last();
+    let last = rules.entries().filter(|it| it.threshold.is_some() && it.matches(name)).last();
     let written_unit = last.and_then(|entry| entry.unit.as_ref()).map(|unit| &*unit.text);
     let default_unit = COLUMNS.iter().find(|it| it.pattern() == pattern).map(|it| it.unit);
     let shown_unit = unit.or(written_unit).or(default_unit).unwrap_or_default();
 
-    let rule = rules.resolve(name, unit).unwrap_or(LimitRule::FIRST);
+    let rule = rules.resolve(name, unit).unwrap_or(ThresholdRule::FIRST);
     let text =
         describe_metric_rule(&rule, shown_unit, pattern) + &remarks(findings, rules, pattern);
     if let Some(standard) = StandardMetric::find(pattern) {
@@ -162,7 +162,7 @@ pub(super) fn list_lines(rules: &HostRules, findings: &Findings) -> Vec<Line> {
 /// Describes the rule that `entries` give to a `pattern` of items, `kind:item`, or of lists, `kind`.
 fn describe_pattern(
     pattern: &str,
-    entries: &LimitRules,
+    entries: &Entries,
     rules: &HostRules,
     findings: &Findings,
 ) -> String {
@@ -184,7 +184,7 @@ fn describe_pattern(
 }
 
 /// The sorted patterns that get a line, apart from the `standard` ones.
-fn other_patterns<'a>(rules: &'a LimitRules, standard: &[&str]) -> BTreeSet<&'a str> {
+fn other_patterns<'a>(rules: &'a Entries, standard: &[&str]) -> BTreeSet<&'a str> {
     let patterns = entries_with_a_line(rules).map(Entry::text);
     patterns.filter(|pattern| !standard.contains(pattern)).collect()
 }
@@ -198,19 +198,19 @@ fn title(text: &str) -> String {
 }
 
 /// The entries from the file, and the built-in entries about lists, their items and their columns.
-fn entries_with_a_line(rules: &LimitRules) -> impl Iterator<Item = &Entry> {
+fn entries_with_a_line(rules: &Entries) -> impl Iterator<Item = &Entry> {
     let built_in = rules.entries().filter(|entry| entry.key.is_empty());
     let is_about_lists = |entry: &&Entry| entry.selector.is_some() && entry.families.is_empty();
     written_entries(rules).chain(built_in.filter(is_about_lists))
 }
 
 /// The entries from the file.
-fn written_entries(rules: &LimitRules) -> impl Iterator<Item = &Entry> {
+fn written_entries(rules: &Entries) -> impl Iterator<Item = &Entry> {
     rules.entries().filter(|entry| !entry.key.is_empty() && !entry.is_inherited)
 }
 
 /// What is wrong on this host with the entries for the pattern `text`.
-fn remarks(findings: &Findings, rules: &LimitRules, text: &str) -> String {
+fn remarks(findings: &Findings, rules: &Entries, text: &str) -> String {
     let entries = || written_entries(rules).filter(|entry| entry.text() == text);
     if entries().any(|entry| findings.lacks(entry)) {
         return "; matches nothing on this host so far".to_owned();
@@ -223,24 +223,24 @@ fn remarks(findings: &Findings, rules: &LimitRules, text: &str) -> String {
 }
 
 /// The threshold of `rule`, as the chart of `resource` draws it.
-fn chart_threshold(rule: &LimitRule, resource: &str) -> RuleLimit {
+fn chart_threshold(rule: &ThresholdRule, resource: &str) -> RuleLimit {
     let plain = RuleLimit { resource: resource.into(), ..RuleLimit::default() };
-    match rule.limit.filter(|_| rule.enabled) {
-        Some(Limit::Values { upper, lower }) => {
+    match rule.threshold.filter(|_| rule.enabled) {
+        Some(Threshold::Values { upper, lower }) => {
             RuleLimit { from: upper.map(|it| it.raise), below: lower.map(|it| it.raise), ..plain }
         }
-        Some(Limit::Levels { raise, .. }) => RuleLimit { from_level: Some(raise), ..plain },
+        Some(Threshold::Levels { raise, .. }) => RuleLimit { from_level: Some(raise), ..plain },
         _ => plain,
     }
 }
 
-fn describe_metric_rule(rule: &LimitRule, unit: &str, metric: &str) -> String {
-    let [raise, clear] = match rule.limit {
+fn describe_metric_rule(rule: &ThresholdRule, unit: &str, metric: &str) -> String {
+    let [raise, clear] = match rule.threshold {
         _ if !rule.enabled => return "no alert".to_owned(),
-        Some(Limit::Levels { raise, clear }) => {
+        Some(Threshold::Levels { raise, clear }) => {
             [format!("at {raise}"), format!("at {clear} or lower")]
         }
-        Some(Limit::Values { upper, lower }) => {
+        Some(Threshold::Values { upper, lower }) => {
             let sides = [(upper, "from", "below"), (lower, "below", "from")];
             let words = sides.into_iter().filter_map(|(bound, raised, cleared)| {
                 let [raise, clear] = [bound?.raise, bound?.clear].map(|it| amount(it, unit));
@@ -260,10 +260,10 @@ fn describe_metric_rule(rule: &LimitRule, unit: &str, metric: &str) -> String {
     format!("raised {raise} {hold}{only}, cleared {clear} {clear_hold}{}", repeated(rule.repeat_ms))
 }
 
-fn describe_state_rule(rule: &LimitRule, subject: &str, except: &str) -> String {
-    let state = match rule.limit {
-        Some(Limit::State(ItemState::Unknown)) => "is stale or cannot be read",
-        Some(Limit::State(ItemState::Warning)) => "has a warning or is failed",
+fn describe_state_rule(rule: &ThresholdRule, subject: &str, except: &str) -> String {
+    let state = match rule.threshold {
+        Some(Threshold::State(ItemState::Unknown)) => "is stale or cannot be read",
+        Some(Threshold::State(ItemState::Warning)) => "has a warning or is failed",
         _ => "is failed",
     };
     format!(

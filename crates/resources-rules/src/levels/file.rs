@@ -13,7 +13,7 @@ use super::Table;
 /// The whole file.
 #[derive(Debug, Default, Deserialize)]
 #[serde(default, deny_unknown_fields)]
-pub(super) struct ThresholdFile {
+pub(super) struct LevelsFile {
     pub(super) default: Table,
     pub(super) group: Vec<Spanned<Group>>,
     pub(super) host: BTreeMap<HostName, Table>,
@@ -46,10 +46,10 @@ impl Group {
 }
 
 /// Reads the text of a thresholds file.
-pub(super) fn read(text: &str) -> Result<ThresholdFile, Mistake> {
+pub(super) fn read(text: &str) -> Result<LevelsFile, Mistake> {
     let mut document = DeTable::parse(text)?;
     translate(document.get_mut());
-    let mut file = ThresholdFile::deserialize(Deserializer::from(document))?;
+    let mut file = LevelsFile::deserialize(Deserializer::from(document))?;
     file.group.append(&mut file.old_group);
     file.group.sort_by_key(|group| group.span().start);
     let is_of_none = |group: &Group| group.hosts.is_none() && group.labels.is_empty();

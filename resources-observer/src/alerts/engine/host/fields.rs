@@ -8,7 +8,7 @@ use resources_core::contract::{AlertDetails, AlertKind, Analysis, EndReason};
 use resources_core::metric::{Family, Metric, MetricName, Sample};
 use resources_rules::alert_slot::{Context, Subject};
 use resources_rules::condition::ConditionRule;
-use resources_rules::{HostRules, LimitRule, severity};
+use resources_rules::{HostRules, ThresholdRule, severity};
 
 use super::problems::{
     About, LATE_MS, LastValue, Problem, Problems, details, is_of_script, named_unit,
@@ -41,7 +41,7 @@ struct Reading<'a> {
     metric: Metric<'a>,
     /// For [`HOTTEST`], the label of that sensor.
     sensor: Option<&'a str>,
-    rule: Option<LimitRule>,
+    rule: Option<ThresholdRule>,
     holds: bool,
 }
 
@@ -125,7 +125,7 @@ impl<'a> Fields<'a> {
         readings: &mut Vec<Reading<'a>>,
     ) {
         let known = find(problems, metric.name);
-        let was_exceeded = known.is_some_and(|problem| problem.condition.is_past_limit());
+        let was_exceeded = known.is_some_and(|problem| problem.condition.uses_clear_threshold());
         let rule = self.rules.metrics.rules.of_metric(&metric);
         let holds = rule.is_some_and(|rule| rule.is_exceeded(was_exceeded, metric.value));
         let reading = Reading { metric, sensor, rule, holds };

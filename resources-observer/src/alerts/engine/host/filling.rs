@@ -69,7 +69,7 @@ impl Filling {
         let pace = pace(self.known());
         let full_in_ms = now.zip(pace).and_then(|((_, used), pace)| full_in_ms(used, pace));
         // Twice the time clears it, so that a pace near the limit is one alert.
-        let within_ms = rule.within_ms * if self.condition.is_past_limit() { 2 } else { 1 };
+        let within_ms = rule.within_ms * if self.condition.uses_clear_threshold() { 2 } else { 1 };
         let above = u8::try_from(rule.above_percentage).map(f64::from).ok();
         let is_used = percentage >= above;
         let is_growing = is_used && full_in_ms.is_some_and(|ms| ms <= within_ms);

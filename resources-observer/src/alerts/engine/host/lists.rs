@@ -283,7 +283,7 @@ fn update_problems(problems: &mut Problems, list: &List, origin: Origin<'_>) {
 
 /// Adds the items and metrics of `list` that are beyond their limit.
 fn add_new_problems(problems: &mut Problems, list: &List, origin: Origin<'_>, rules: &HostRules) {
-    let limits = rules.metrics.rules.for_list(&list.kind);
+    let metric_rules = rules.metrics.rules.for_list(&list.kind);
     for item in &list.items {
         let is_exceeded = |state| {
             let rule = || rules.of_item(&list.kind, &item.name);
@@ -293,12 +293,12 @@ fn add_new_problems(problems: &mut Problems, list: &List, origin: Origin<'_>, ru
             let name = MetricName::new(&list.kind, Some(&item.name), None);
             add_problem(problems, About::Item, name, state_of(list, item), origin);
         }
-        if limits.is_empty() {
+        if metric_rules.is_empty() {
             continue;
         }
         list.each_metric_of(item, |metric| {
             let (value, unit) = (metric.value, metric.unit);
-            if limits.of_metric(&metric).is_some_and(|rule| rule.is_exceeded(false, value)) {
+            if metric_rules.of_metric(&metric).is_some_and(|rule| rule.is_exceeded(false, value)) {
                 add_problem(
                     problems,
                     About::Column,

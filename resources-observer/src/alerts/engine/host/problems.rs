@@ -11,7 +11,7 @@ use resources_core::contract::{
 use resources_core::metric::MetricName;
 use resources_rules::alert_slot::{Context, RaisedAlert, Subject};
 use resources_rules::condition::{Condition, ConditionRule, Doubt, is_default};
-use resources_rules::{HostRules, LimitRule, SERVICE, severity};
+use resources_rules::{HostRules, SERVICE, ThresholdRule, severity};
 use serde::{Deserialize, Serialize};
 use thin_vec::ThinVec;
 
@@ -328,7 +328,7 @@ impl Problem {
     }
 
     /// Its rule, if that can raise an alert. The limits of a metric are in `unit`.
-    pub(super) fn rule(&self, unit: Option<&str>, rules: &HostRules) -> Option<LimitRule> {
+    pub(super) fn rule(&self, unit: Option<&str>, rules: &HostRules) -> Option<ThresholdRule> {
         let name = self.parts();
         match self.about {
             About::Field | About::Column => rules.metrics.rules.of(name, unit),
@@ -385,7 +385,7 @@ impl Problem {
         let severity = severity::of_value(&rule, &self.name, value, unit);
         let (subject, condition) = self.split();
         let subject = Subject { severity, ..subject };
-        let holds = rule.is_exceeded(condition.is_past_limit(), value);
+        let holds = rule.is_exceeded(condition.uses_clear_threshold(), value);
         let rule = ConditionRule::of(AlertKind::Level, subject, &rule, rules);
         context.with_details(
             || details(value, unit),

@@ -53,7 +53,7 @@ impl Resource {
             self.too_high.evaluate_missing(EndReason::Gone, analysis.timestamp_ms, &rule, context);
             return;
         };
-        let was_too_high = self.too_high.is_past_limit();
+        let was_too_high = self.too_high.uses_clear_threshold();
         let mut is_too_high = level.is_exceeded_by_usage(was_too_high, usage);
         if is_too_high && level.is_memory_plenty(was_too_high, &analysis.resources) {
             is_too_high = false;

@@ -162,17 +162,21 @@ fn the_report_has_the_limit_of_each_metric_that_a_pattern_matches() {
     let rules = "[default.metrics]\n'container:*:memory' = { raise = '2GiB', raise_below = '1MiB' }\n\
                  'container:db:memory'.raise = '8GiB'";
     let mut stage = Stage::new(rules);
-    let mut limits = |seconds, names: &[&str]| {
+    let mut thresholds = |seconds, names: &[&str]| {
         let memory: Vec<_> = names.iter().map(|name| (*name, Some(5.0))).collect();
         stage.send(seconds, &containers("MiB", &memory));
         let Reported { rules, findings, .. } = stage.engine.take_unreported(1).pop().unwrap();
-        let limits = rules.lines(&findings).into_iter().filter_map(|line| line.limit);
-        json!(limits.filter(|limit| limit.resource.ends_with(":memory")).collect::<Vec<_>>())
+        let thresholds = rules.lines(&findings).into_iter().filter_map(|line| line.limit);
+        json!(
+            thresholds
+                .filter(|threshold| threshold.resource.ends_with(":memory"))
+                .collect::<Vec<_>>()
+        )
     };
     let db = json!({"resource": "container:db:memory", "from": 8192.0});
     let web = json!({"resource": "container:web:memory", "from": 2048.0, "below": 1.0});
-    assert_eq!(limits(0..1, &["db", "web"]), json!([db, web]));
-    assert_eq!(limits(1..100, &["db"]), json!([db]));
+    assert_eq!(thresholds(0..1, &["db", "web"]), json!([db, web]));
+    assert_eq!(thresholds(1..100, &["db"]), json!([db]));
 }
 
 #[test]

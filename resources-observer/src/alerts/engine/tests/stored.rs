@@ -47,7 +47,7 @@ fn alerts_of_a_state_of_version_0_1_are_cleared() {
 }
 
 /// A host in format 3, before there were lists.
-const HOST_WITH_LIMITS: &str = r#"{
+const HOST_WITHOUT_LISTS: &str = r#"{
     "cores": 2, "run": 77, "sequence": 7, "timestamp_ms": 1799999999000, "received_ms": 1799999999000,
     "interval_ms": 1000, "resources": [],
     "limits": [
@@ -63,7 +63,7 @@ const HOST_WITH_LIMITS: &str = r#"{
 
 #[test]
 fn alerts_and_hours_of_a_state_without_lists_go_on() {
-    let mut json = HOST_WITH_LIMITS.replace(')', r#", "since_ms": 5, "told_ms": 5}}"#);
+    let mut json = HOST_WITHOUT_LISTS.replace(')', r#", "since_ms": 5, "told_ms": 5}}"#);
     for id in 1..=5 {
         let raised = format!(
             r#"{{"since_ms": 1799999000000, "holds": true, "raised": {{"id": {id}, "kind": "#

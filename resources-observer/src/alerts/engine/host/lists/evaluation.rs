@@ -4,7 +4,7 @@ use resources_core::contract::{AlertKind, Analysis, EndReason, FailedService, It
 use resources_rules::alert_slot::{Context, Subject};
 use resources_rules::condition::ConditionRule;
 use resources_rules::defaults::OUTAGE_MS;
-use resources_rules::{HostRules, LimitRule};
+use resources_rules::{HostRules, ThresholdRule};
 
 use super::{Held, Status};
 use crate::alerts::engine::host::problems::{About, Explanation, News, Problem};
@@ -128,7 +128,7 @@ impl Evaluation<'_> {
         self,
         problem: &mut Problem,
         news: News,
-        rule: &LimitRule,
+        rule: &ThresholdRule,
         context: &mut Context<'_>,
     ) {
         let News::State { state, text, since_ms, explanation } = news else { return };
@@ -161,7 +161,7 @@ impl Evaluation<'_> {
         self,
         problem: &mut Problem,
         is_warning: bool,
-        rule: &LimitRule,
+        rule: &ThresholdRule,
         context: &mut Context<'_>,
     ) {
         let Self { at_ms, rules, .. } = self;

@@ -7,8 +7,8 @@ use serde::Deserialize;
 use toml::{Spanned, Value};
 
 use super::entry::{Entry, key_of};
-use super::limit::{Keys, Limit};
 use super::selector::Selector;
+use super::threshold::{Keys, Threshold};
 use super::values::{Repeat, ServicePatterns, Time};
 use crate::bounded::NumberWithin;
 
@@ -49,7 +49,7 @@ macro_rules! table {
 
 table! {
     /// The keys for metrics.
-    LimitTable, "thresholds such as { raise = 90, clear = 80 }" {
+    ThresholdTable, "thresholds such as { raise = 90, clear = 80 }" {
         raise: Written,
         clear: Written,
         raise_below: Written,
@@ -99,12 +99,12 @@ impl TryFrom<Value> for LeastState {
 
 impl StateTable {
     pub(super) fn entry(&self, key: &str, selector: Selector) -> Entry {
-        let limit = self.raise.map(|least| Limit::State(least.0));
-        Entry { limit, ..self.plain_entry(key, selector) }
+        let threshold = self.raise.map(|least| Threshold::State(least.0));
+        Entry { threshold, ..self.plain_entry(key, selector) }
     }
 }
 
-impl LimitTable {
+impl ThresholdTable {
     pub(super) fn entry(&self, path: &[&str], selector: Selector) -> Result<Entry, Mistake> {
         let key = if let [table, name] = path { key_of(table, name) } else { path.concat() };
         let mut entry = self.plain_entry(&key, selector);
@@ -125,18 +125,18 @@ impl LimitTable {
             clear.map_or(Ok(()), |clear| check(raise.is_some(), clear, alone))?;
         }
         let mut written = [raise, clear, raise_below, clear_above].into_iter().flatten();
-        if entry.is_of_usage() && written.any(|limit| level_of(limit).is_some()) {
-            entry.limit = Some(self.levels()?);
+        if entry.is_of_usage() && written.any(|threshold| level_of(threshold).is_some()) {
+            entry.threshold = Some(self.levels()?);
             return Ok(entry);
         }
         let mut reader = Reader { entry: &entry, unit: None };
         let lower = raise_below.map(|raise| reader.lower(raise, clear_above)).transpose()?;
         let upper = raise.map(|raise| reader.upper(raise, clear, lower)).transpose()?;
-        let limit = upper.or(lower).map(|_| Limit::Values { upper, lower });
-        Ok(Entry { limit, unit: reader.unit.flatten(), ..entry })
+        let threshold = upper.or(lower).map(|_| Threshold::Values { upper, lower });
+        Ok(Entry { threshold, unit: reader.unit.flatten(), ..entry })
     }
 
-    fn levels(&self) -> Result<Limit, Mistake> {
+    fn levels(&self) -> Result<Threshold, Mistake> {
         const BOTH: &str = "raise and clear are both percentages or both levels";
         let written = match (&self.raise, &self.raise_below) {
             (Some(raise), None) => raise,
@@ -158,7 +158,7 @@ impl LimitTable {
             None => Level::Low,
         };
         check(clear < raise, at, format_args!("clear is a level below raise, {raise}"))?;
-        Ok(Limit::Levels { raise, clear })
+        Ok(Threshold::Levels { raise, clear })
     }
 }
 

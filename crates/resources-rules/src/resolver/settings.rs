@@ -7,12 +7,12 @@ use resources_service::editing::Refusal;
 use serde_json::{Value, json};
 
 use super::types::{SettingSource, ThresholdTarget, Values};
+use crate::entries::Entries;
 use crate::entry::Entry;
 use crate::levels::{self, Resource, ThresholdRules};
-use crate::limit::{Keys, Limit, LimitRule};
-use crate::limits::LimitRules;
 use crate::scope::{HostGroup, Scope};
 use crate::selector::Selector;
+use crate::threshold::{Keys, Threshold, ThresholdRule};
 use crate::{Rules, join};
 
 /// One entry, with its keys as they are written.
@@ -64,11 +64,11 @@ pub(super) fn decides(values: &Values) -> bool {
 pub(super) fn of_rules(own: &Value, page: &Value) -> Result<(Rules, Vec<Setting>), Refusal> {
     let joined = join::rules(to_toml(own)?, to_toml(page)?);
     let rules = Rules::read(&joined.to_string()).map_err(|mistake| wrong(mistake.reason))?;
-    let LimitRule { hold_ms, clear_hold_ms, .. } = LimitRule::FIRST;
+    let ThresholdRule { hold_ms, clear_hold_ms, .. } = ThresholdRule::FIRST;
     let keys = Keys { clear_hold_ms: Some(clear_hold_ms), ..Keys::hold(hold_ms) };
     let holds = Entry { keys, ..Entry::for_all() };
     let mut all: Vec<_> =
-        [&holds].into_iter().chain(LimitRules::of_metrics().entries()).map(built_in).collect();
+        [&holds].into_iter().chain(Entries::of_metrics().entries()).map(built_in).collect();
     let (file, joined) = (&rules.file, json!(joined));
     let groups = rules.groups.iter().zip(file.group.iter().map(|group| &group.get_ref().rules));
     for (position, table) in table_positions(&file.default, groups, &file.host, page) {
@@ -84,7 +84,7 @@ fn built_in(entry: &Entry) -> Setting {
     let time = |ms| humantime::format_duration(Duration::from_millis(ms)).to_string();
     let Keys { hold_ms, clear_hold_ms, .. } = entry.keys;
     let mut values = json!({"hold": hold_ms.map(time), "clear_hold": clear_hold_ms.map(time)});
-    if let Some(Limit::Values { upper: Some(upper), .. }) = entry.limit {
+    if let Some(Threshold::Values { upper: Some(upper), .. }) = entry.threshold {
         (values["raise"], values["clear"]) = (upper.raise.into(), upper.clear.into());
     }
     Setting::new(Scope::All, entry.clone(), &values)

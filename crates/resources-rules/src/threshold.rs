@@ -7,10 +7,10 @@ use crate::defaults;
 
 /// The rule of one metric, item or list.
 #[derive(Debug, Clone, Copy, PartialEq)]
-pub struct LimitRule {
+pub struct ThresholdRule {
     pub enabled: bool,
     /// Without one there is no alert.
-    pub limit: Option<Limit>,
+    pub threshold: Option<Threshold>,
     /// How long the limit must be exceeded before the alert is raised…
     pub hold_ms: u64,
     /// … and how long that must be over before the alert is cleared.
@@ -20,7 +20,7 @@ pub struct LimitRule {
     pub memory_above: u8,
 }
 
-/// The keys of a [`LimitRule`] that an entry sets. Each is inherited separately.
+/// The keys of a [`ThresholdRule`] that an entry sets. Each is inherited separately.
 #[derive(Debug, Clone, Copy, Default)]
 pub(super) struct Keys {
     pub(super) enabled: Option<bool>,
@@ -35,10 +35,10 @@ impl Keys {
         Self { hold_ms: Some(hold_ms), ..Self::default() }
     }
 
-    pub(super) fn applied_to(&self, rule: &LimitRule) -> LimitRule {
-        LimitRule {
+    pub(super) fn applied_to(&self, rule: &ThresholdRule) -> ThresholdRule {
+        ThresholdRule {
             enabled: self.enabled.unwrap_or(rule.enabled),
-            limit: rule.limit,
+            threshold: rule.threshold,
             hold_ms: self.hold_ms.unwrap_or(rule.hold_ms),
             clear_hold_ms: self.clear_hold_ms.unwrap_or(rule.clear_hold_ms),
             repeat_ms: self.repeat_ms.unwrap_or(rule.repeat_ms),
@@ -48,7 +48,7 @@ impl Keys {
 }
 
 #[derive(Debug, Clone, Copy, PartialEq)]
-pub enum Limit {
+pub enum Threshold {
     /// Raised from the `upper` bound on, and below the `lower` one.
     Values { upper: Option<Bound>, lower: Option<Bound> },
     /// By the thresholds of the analyzer.
@@ -57,7 +57,7 @@ pub enum Limit {
     State(ItemState),
 }
 
-impl Limit {
+impl Threshold {
     pub(super) fn converted(self, by: Conversion) -> Self {
         let Self::Values { upper, lower } = self else { return self };
         let convert = |Bound { raise, clear }| Bound { raise: by.of(raise), clear: by.of(clear) };
@@ -65,11 +65,11 @@ impl Limit {
     }
 }
 
-impl LimitRule {
+impl ThresholdRule {
     /// The rule before any entry changes it.
     pub(super) const FIRST: Self = Self {
         enabled: true,
-        limit: None,
+        threshold: None,
         hold_ms: defaults::HOLD_MS,
         clear_hold_ms: defaults::CLEAR_HOLD_MS,
         repeat_ms: None,
@@ -78,19 +78,19 @@ impl LimitRule {
 
     /// Whether it can raise an alert.
     pub(crate) const fn is_on(&self) -> bool {
-        self.enabled && self.limit.is_some()
+        self.enabled && self.threshold.is_some()
     }
 
     /// Whether `value` is beyond a bound: it stays so until the value that clears.
     pub fn is_exceeded(&self, was_exceeded: bool, value: f64) -> bool {
-        let Some(Limit::Values { upper, lower }) = self.limit else { return false };
+        let Some(Threshold::Values { upper, lower }) = self.threshold else { return false };
         is_exceeded(upper, lower, was_exceeded, value)
     }
 
     /// The same for a resource with a level.
     pub fn is_exceeded_by_usage(&self, was_exceeded: bool, usage: &ResourceLevel) -> bool {
-        match self.limit {
-            Some(Limit::Levels { raise, clear }) => {
+        match self.threshold {
+            Some(Threshold::Levels { raise, clear }) => {
                 usage.level >= raise || (was_exceeded && usage.level > clear)
             }
             _ => self.is_exceeded(was_exceeded, usage.percentage),
@@ -98,14 +98,16 @@ impl LimitRule {
     }
 
     pub fn is_exceeded_by_state(&self, state: ItemState) -> bool {
-        matches!(self.limit, Some(Limit::State(least)) if state >= least)
+        matches!(self.threshold, Some(Threshold::State(least)) if state >= least)
     }
 
     /// Whether the usage does no harm, as programs have enough memory: the system keeps what it
     /// once swapped out. Unknown memory is not plenty.
     pub fn is_memory_plenty(&self, was_exceeded: bool, resources: &[ResourceLevel]) -> bool {
         let margin = if was_exceeded { defaults::SWAP_MEMORY_CLEARS_BELOW } else { 0 };
-        let limit = self.memory_above.saturating_sub(margin);
-        resources.iter().any(|usage| usage.percentage < limit.into() && &*usage.name == "memory")
+        let plenty_below = self.memory_above.saturating_sub(margin);
+        resources
+            .iter()
+            .any(|usage| usage.percentage < plenty_below.into() && &*usage.name == "memory")
     }
 }

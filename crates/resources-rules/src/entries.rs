@@ -11,30 +11,30 @@ use resources_model::limit::{Bound, Unit};
 use resources_model::metric::{Family, Metric, MetricName};
 
 use super::entry::Entry;
-use super::limit::{Keys, Limit, LimitRule};
 use super::selector::Selector;
+use super::threshold::{Keys, Threshold, ThresholdRule};
 use crate::defaults::{self, ColumnDefault, MetricDefault, StateDefault};
 
 /// Entries in the order in which they apply.
 #[derive(Debug, Clone, Default)]
-pub struct LimitRules(pub(super) Vec<Arc<Entry>>);
+pub struct Entries(pub(super) Vec<Arc<Entry>>);
 
-impl LimitRules {
+impl Entries {
     /// The built-in entries for metrics.
     pub(super) fn of_metrics() -> Self {
-        static ALL: LazyLock<LimitRules> = LazyLock::new(|| {
-            let upper = |[raise, clear]: [f64; 2]| Limit::Values {
+        static ALL: LazyLock<Entries> = LazyLock::new(|| {
+            let upper = |[raise, clear]: [f64; 2]| Threshold::Values {
                 upper: Some(Bound { raise, clear }),
                 lower: None,
             };
             let of_column = |column: &ColumnDefault| Entry {
-                limit: Some(upper(column.limit)),
+                threshold: Some(upper(column.threshold)),
                 unit: Some(Unit::new(column.unit)),
                 keys: Keys::hold(column.hold_ms),
                 ..Entry::new(Selector::built_in(&column.pattern()))
             };
-            let entry = |MetricDefault { pattern, limit, hold_ms }: &MetricDefault| Entry {
-                limit: limit.map(upper),
+            let entry = |MetricDefault { pattern, threshold, hold_ms }: &MetricDefault| Entry {
+                threshold: threshold.map(upper),
                 keys: Keys {
                     memory_above: (*pattern == "swap").then_some(defaults::SWAP_MEMORY_ABOVE),
                     ..Keys::hold(*hold_ms)
@@ -50,28 +50,28 @@ impl LimitRules {
             };
             let columns = defaults::COLUMNS.iter().map(of_column);
             let entries = defaults::METRICS.iter().map(entry).chain(columns).chain([figures]);
-            LimitRules::sorted(entries.collect(), true)
+            Entries::sorted(entries.collect(), true)
         });
         ALL.clone()
     }
 
     /// The built-in entries for states: every item that failed raises an alert.
     pub(super) fn of_states() -> Self {
-        let limit = Some(Limit::State(ItemState::Failed));
+        let threshold = Some(Threshold::State(ItemState::Failed));
         let of_kinds = defaults::STATES.iter().map(|state: &StateDefault| Entry {
             keys: Keys::hold(state.hold_ms),
             ..Entry::new(Selector::built_in(&state.pattern()))
         });
-        let all = Entry { limit, ..Entry::default() };
+        let all = Entry { threshold, ..Entry::default() };
         Self(std::iter::once(all).chain(of_kinds).map(Arc::new).collect())
     }
 
     /// The built-in entries for lists. Most may well be unreadable for lack of a right, but a dead checker
     /// would hide that a target is down.
     pub(super) fn of_lists() -> Self {
-        let limit = Some(Limit::State(ItemState::Unknown));
+        let threshold = Some(Threshold::State(ItemState::Unknown));
         let of_checks = Entry::new(Selector::name(List::CHECKS));
-        Self([Entry { limit, ..Entry::for_all() }, of_checks].map(Arc::new).into())
+        Self([Entry { threshold, ..Entry::for_all() }, of_checks].map(Arc::new).into())
     }
 
     /// The entries of one table, the most exact one last.
@@ -98,8 +98,8 @@ impl LimitRules {
     /// The entries that can match a metric of a list of this kind; none if they have no limit.
     pub fn for_list(&self, kind: &str) -> Self {
         let entries = self.0.iter().filter(|entry| entry.matches_kind(kind));
-        let has_limit = entries.clone().any(|entry| entry.limit.is_some());
-        Self(entries.filter(|_| has_limit).cloned().collect())
+        let has_threshold = entries.clone().any(|entry| entry.threshold.is_some());
+        Self(entries.filter(|_| has_threshold).cloned().collect())
     }
 
     pub fn is_empty(&self) -> bool {
@@ -107,7 +107,7 @@ impl LimitRules {
     }
 
     /// The rule of `metric`, if it can raise an alert.
-    pub fn of_metric(&self, metric: &Metric<'_>) -> Option<LimitRule> {
+    pub fn of_metric(&self, metric: &Metric<'_>) -> Option<ThresholdRule> {
         // Its traffic is also that of another interface, and one problem is one alert.
         let is_named = |entry: &Entry| entry.is_for_one_name() && entry.matches(metric.name);
         let counts = !metric.is_duplicate || self.entries().any(is_named);
@@ -115,13 +115,13 @@ impl LimitRules {
     }
 
     /// The rule of `name`, if it can raise an alert. Without a `unit` its limits are as written.
-    pub fn of(&self, name: MetricName<'_>, unit: Option<&str>) -> Option<LimitRule> {
-        self.resolve(name, unit).filter(LimitRule::is_on)
+    pub fn of(&self, name: MetricName<'_>, unit: Option<&str>) -> Option<ThresholdRule> {
+        self.resolve(name, unit).filter(ThresholdRule::is_on)
     }
 
     /// The rule of `name`, also one that is off; `None` when no entry is for it.
-    pub fn resolve(&self, name: MetricName<'_>, unit: Option<&str>) -> Option<LimitRule> {
-        let (mut rule, mut has_own) = (LimitRule::FIRST, false);
+    pub fn resolve(&self, name: MetricName<'_>, unit: Option<&str>) -> Option<ThresholdRule> {
+        let (mut rule, mut has_own) = (ThresholdRule::FIRST, false);
         for entry in self.entries().filter(|entry| entry.matches(name)) {
             entry.apply(&mut rule, unit);
             has_own |= !entry.is_inherited;
@@ -136,9 +136,9 @@ impl LimitRules {
             None => self.of(MetricName::new(family.kind, None, None), Some(family.unit)).is_none(),
             Some(_) => entries.clone().all(|entry| entry.is_inherited),
         };
-        let ranges = entries.filter(|entry| entry.limit.is_some() && !is_off).map(|entry| {
-            match entry.limit_in(family.unit) {
-                Some(Limit::Values { upper, lower }) => {
+        let ranges = entries.filter(|entry| entry.threshold.is_some() && !is_off).map(|entry| {
+            match entry.threshold_in(family.unit) {
+                Some(Threshold::Values { upper, lower }) => {
                     lower.map_or(f64::MIN, |it| it.raise)..upper.map_or(f64::MAX, |it| it.raise)
                 }
                 // A level, or the unit of a figure.
@@ -152,7 +152,7 @@ impl LimitRules {
 /// The rules of one host for its metrics.
 #[derive(Debug, Clone)]
 pub struct MetricRules {
-    pub rules: LimitRules,
+    pub rules: Entries,
     /// The families without a level that have a limit, each with the values that raise no alert.
     pub families: Vec<(&'static Family, Range<f64>)>,
     /// Such values for each of [`Family::WITH_LEVEL`].
@@ -160,7 +160,7 @@ pub struct MetricRules {
 }
 
 impl MetricRules {
-    pub(super) fn new(rules: LimitRules) -> Self {
+    pub(super) fn new(rules: Entries) -> Self {
         let (with_level, others) = Family::ALL.split_at(Family::WITH_LEVEL.len());
         let usage = with_level.iter().map(|it| rules.calm(it).unwrap_or(f64::MIN..f64::MAX));
         let families = others.iter().filter_map(|family| Some((family, rules.calm(family)?)));
@@ -178,7 +178,7 @@ impl MetricRules {
     }
 
     /// The rule of a resource of an analysis, if it can raise an alert.
-    pub fn of_usage(&self, resource: &str) -> Option<LimitRule> {
+    pub fn of_usage(&self, resource: &str) -> Option<ThresholdRule> {
         self.rules.of(name_of_usage(resource)?, Some("%"))
     }
 }

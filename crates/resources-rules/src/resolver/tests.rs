@@ -2,7 +2,7 @@ use fastrand::Rng;
 use resources_model::contract::{HostName, Labels};
 
 use super::*;
-use crate::LimitRule;
+use crate::ThresholdRule;
 use crate::levels::Resource;
 
 fn hosts() -> Hosts {
@@ -127,7 +127,7 @@ fn random_file(
 }
 
 /// The observer's rule.
-fn observed(rules: &Rules, host: &HostName, metric: &str) -> Option<LimitRule> {
+fn observed(rules: &Rules, host: &HostName, metric: &str) -> Option<ThresholdRule> {
     let name = MetricName::of_resource(metric);
     rules.for_host(host, &hosts()[host]).metrics.rules.resolve(name, Some(name.family()?.unit))
 }

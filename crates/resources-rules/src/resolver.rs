@@ -18,9 +18,9 @@ pub use self::types::{SettingSource, Threshold, ThresholdDetail, ThresholdTarget
 use crate::Rules;
 use crate::file::METRIC_ALIASES;
 use crate::levels::ThresholdRules;
-use crate::limit_table::BOUNDS;
 use crate::scope::{Hosts, Scope};
 use crate::selector::{Selector, is_pattern};
+use crate::threshold_table::BOUNDS;
 
 /// The tables of the operator's file and of the dashboard's.
 #[derive(Debug, Clone)]
@@ -85,8 +85,8 @@ impl<'a> Resolver<'a> {
             self.candidates(target).into_iter().map(|(_, setting)| setting).filter(applies)
         {
             let mut own = setting.values.clone();
-            if setting.entry.limit.is_some() {
-                let fits = family.is_none_or(|it| setting.entry.limit_in(it.unit).is_some());
+            if setting.entry.threshold.is_some() {
+                let fits = family.is_none_or(|it| setting.entry.threshold_in(it.unit).is_some());
                 let loser = if fits { &mut values } else { &mut own };
                 loser.retain(|key, _| !BOUNDS.contains(&key.as_str()));
             }
