@@ -172,10 +172,10 @@ pub(crate) const PROMPT_WORSENINGS: u8 = 4;
 // Rules for a host as a whole
 
 /// A host is silent after so many of its intervals without a sample…
-pub(crate) const SILENT_INTERVALS: usize = 10;
+pub(crate) const OFFLINE_INTERVALS: usize = 10;
 /// … and never before this time.
-pub(crate) const SILENT_AT_LEAST_MS: u64 = 15 * SECOND_MS;
-pub(crate) const SILENT_CLEAR_HOLD_MS: u64 = 0;
+pub(crate) const OFFLINE_AT_LEAST_MS: u64 = 15 * SECOND_MS;
+pub(crate) const OFFLINE_CLEAR_HOLD_MS: u64 = 0;
 /// The interval of a host that promises none.
 pub const ASSUMED_INTERVAL_MS: u64 = MINUTE_MS;
 

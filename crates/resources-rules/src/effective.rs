@@ -11,7 +11,7 @@ use super::entry::Entry;
 use super::event::EventRule;
 use super::file::Table;
 use super::kinds::{
-    ClockRule, CutOffRule, FillingRule, Flapping, RestartedRule, SharedNameRule, SilentRule,
+    ClockRule, CutOffRule, FillingRule, Flapping, OfflineRule, RestartedRule, SharedNameRule,
     StoppedRule, UnusualRule, set,
 };
 use super::parents::Parents;
@@ -39,7 +39,7 @@ pub struct HostRules {
     /// Events that must come, by name.
     pub events: BTreeMap<Box<str>, EventRule>,
     pub flapping: Flapping,
-    pub silent: SilentRule,
+    pub offline: OfflineRule,
     pub stopped: StoppedRule,
     pub restarted: RestartedRule,
     pub clock: ClockRule,
@@ -71,7 +71,7 @@ impl Default for HostRules {
             unusual: UnusualRule::default(),
             events: BTreeMap::new(),
             flapping: Flapping::default(),
-            silent: SilentRule::default(),
+            offline: OfflineRule::default(),
             stopped: StoppedRule::default(),
             restarted: RestartedRule::default(),
             clock: ClockRule::default(),
@@ -164,7 +164,7 @@ impl HostRules {
         }
         self.dismissed.extend(table.dismissed.clone());
         self.dismissed.retain(|_, is_dismissed| *is_dismissed);
-        self.silent.apply(&table.silent);
+        self.offline.apply(&table.offline);
         self.stopped.apply(&table.stopped);
         self.restarted.apply(&table.restarted);
         self.clock.apply(&table.clock);
@@ -186,7 +186,7 @@ impl HostRules {
         self.filling.repeat_ms = repeat;
         self.unusual.repeat_ms = repeat;
         self.repeat_ms = repeat;
-        self.silent.repeat_ms = repeat;
+        self.offline.repeat_ms = repeat;
         self.stopped.repeat_ms = repeat;
         self.clock.repeat_ms = repeat;
         self.shared_name.repeat_ms = repeat;

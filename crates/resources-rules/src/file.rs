@@ -16,8 +16,8 @@ use super::entry::{Entry, key_of};
 use super::event::EventTable;
 use super::job::{self, JobRule, JobTable};
 use super::kinds::{
-    ClockTable, CutOffTable, FillingTable, FlappingTable, PipelineTable, RestartedTable,
-    SharedNameTable, SilentTable, StoppedTable, UnusualTable,
+    ClockTable, CutOffTable, FillingTable, FlappingTable, OfflineTable, PipelineTable,
+    RestartedTable, SharedNameTable, StoppedTable, UnusualTable,
 };
 use super::parents::Parents;
 use super::quiet::QuietHours;
@@ -113,7 +113,8 @@ pub(super) struct Table {
     pub(super) filling: FillingTable,
     pub(super) unusual: UnusualTable,
     pub(super) events: BTreeMap<EventName, EventTable>,
-    pub(super) silent: SilentTable,
+    #[serde(rename = "silent")]
+    pub(super) offline: OfflineTable,
     pub(super) stopped: StoppedTable,
     pub(super) restarted: RestartedTable,
     pub(super) clock: ClockTable,

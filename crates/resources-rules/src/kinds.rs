@@ -61,12 +61,12 @@ rule! {
 
 rule! {
     /// When a host is silent.
-    SilentRule, SilentTable, enabled = true {
+    OfflineRule, OfflineTable, enabled = true {
         /// After so many intervals without a sample; after three a host is only late.
-        intervals: NumberWithin<4, 10_000> => intervals: usize = defaults::SILENT_INTERVALS,
-        at_least: Time => at_least_ms: u64 = defaults::SILENT_AT_LEAST_MS,
+        intervals: NumberWithin<4, 10_000> => intervals: usize = defaults::OFFLINE_INTERVALS,
+        at_least: Time => at_least_ms: u64 = defaults::OFFLINE_AT_LEAST_MS,
         /// How long it must send again before the alert is cleared.
-        clear_hold: Time => clear_hold_ms: u64 = defaults::SILENT_CLEAR_HOLD_MS,
+        clear_hold: Time => clear_hold_ms: u64 = defaults::OFFLINE_CLEAR_HOLD_MS,
         repeat: Repeat => repeat_ms: Option<u64> = None,
     }
 }
@@ -164,7 +164,7 @@ impl PipelineRule {
     }
 }
 
-impl SilentRule {
+impl OfflineRule {
     /// How long a host that promises a sample each interval may send nothing.
     pub fn after_ms(&self, interval_ms: u64) -> u64 {
         interval_ms.saturating_mul(self.intervals as u64).max(self.at_least_ms)

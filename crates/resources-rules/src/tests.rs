@@ -30,9 +30,9 @@ fn upper(raise: f64, clear: f64) -> Option<Threshold> {
 #[test]
 fn without_a_file_every_host_has_good_rules() {
     let rules = Rules::default().for_host(&host("web"), &Labels::default());
-    assert!(rule(&rules, "cpu").is_on() && rules.silent.enabled && rules.clock.enabled);
-    assert_eq!(rules.silent.after_ms(1_000), 15_000);
-    assert_eq!(rules.silent.after_ms(60_000), 600_000);
+    assert!(rule(&rules, "cpu").is_on() && rules.offline.enabled && rules.clock.enabled);
+    assert_eq!(rules.offline.after_ms(1_000), 15_000);
+    assert_eq!(rules.offline.after_ms(60_000), 600_000);
     assert!(rules.metrics.of_usage("disk:/").is_some());
     assert!(rules.metrics.of_usage("gpu").is_none());
 }

@@ -420,8 +420,7 @@ impl Engine {
 
     /// The data for a summary notification.
     pub(super) fn outlook(&self) -> Outlook {
-        let watched =
-            self.hosts.values().filter(|it| it.has_tracker() && it.may_be_called_silent());
+        let watched = self.hosts.values().filter(|it| it.has_tracker() && it.has_offline_rule());
         let disks = self.hosts.iter().flat_map(|(name, host)| {
             host.disks().map(move |(disk, used)| (name.clone(), disk.into(), used))
         });

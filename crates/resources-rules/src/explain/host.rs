@@ -52,7 +52,7 @@ impl HostRules {
             ("states", Failed, "container:example", self.of_item("*", "*").is_some()),
             ("lists", Failed, "list:example", thresholds::has_rule_for_lists(self)),
             ("flapping", Flapping, "cpu", self.flapping.enabled),
-            ("silent", Silent, "", self.silent.enabled && !expected_offline),
+            ("silent", Silent, "", self.offline.enabled && !expected_offline),
             ("stopped", Stopped, "", self.stopped.enabled && !expected_offline),
             ("restarted", Restarted, "", self.restarted.enabled),
             ("clock", Clock, "", self.clock.enabled),
@@ -127,7 +127,7 @@ fn cut_off_line(rules: &HostRules) -> Line {
 }
 
 fn presence_lines(rules: &HostRules) -> [Line; 6] {
-    let HostRules { flapping, silent, stopped, restarted, clock, shared_name, .. } = rules;
+    let HostRules { flapping, offline, stopped, restarted, clock, shared_name, .. } = rules;
     let recurring = match flapping.memory_ms {
         0 => String::new(),
         memory_ms => format!(
@@ -151,10 +151,10 @@ fn presence_lines(rules: &HostRules) -> [Line; 6] {
     };
     let offline_text = format!(
         "raised after {} intervals without a sample, and at least {}, cleared by samples {}{}",
-        silent.intervals,
-        time(silent.at_least_ms),
-        held(silent.clear_hold_ms),
-        repeated(silent.repeat_ms)
+        offline.intervals,
+        time(offline.at_least_ms),
+        held(offline.clear_hold_ms),
+        repeated(offline.repeat_ms)
     );
     let stopped_text = format!(
         "raised when its tracker was stopped and is not back within {}{}",
@@ -176,7 +176,7 @@ fn presence_lines(rules: &HostRules) -> [Line; 6] {
         format!("raised when several hosts send under its name{}", repeated(shared_name.repeat_ms));
     [
         Line::new("flapping", flapping_text),
-        absent("silent", silent.enabled, offline_text),
+        absent("silent", offline.enabled, offline_text),
         absent("stopped", stopped.enabled, stopped_text),
         switchable("restarted", restarted.enabled, restarted_text),
         switchable("clock", clock.enabled, clock_text),

@@ -139,8 +139,8 @@ pub(in crate::alerts) struct Host {
     unusual: Unusual,
     #[serde(skip_serializing_if = "Events::is_empty")]
     events: Events,
-    #[serde(skip_serializing_if = "Condition::is_idle")]
-    silent: Condition,
+    #[serde(rename = "silent", skip_serializing_if = "Condition::is_idle")]
+    offline: Condition,
     stopped: AlertSlot,
     #[serde(skip_serializing_if = "Condition::is_idle")]
     restarted: Condition,
@@ -444,7 +444,7 @@ impl Host {
     #[cfg(test)]
     pub(super) fn heap_bytes(&self) -> usize {
         let resources: usize = self.resources.iter().map(Resource::heap_bytes).sum();
-        let own = [&self.silent, &self.restarted, &self.clock].map(Condition::heap_bytes);
+        let own = [&self.offline, &self.restarted, &self.clock].map(Condition::heap_bytes);
         own.iter().sum::<usize>()
             + self.labels.len()
             + self.other_runs.capacity() * size_of::<OtherRun>()

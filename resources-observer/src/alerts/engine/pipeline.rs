@@ -92,7 +92,7 @@ fn end_without_samples(hosts: &Hosts, fleet: &Fleet, now_ms: u64) -> Option<EndR
     let mut expected = hosts.values().filter(|host| host.is_live() && !host.rules.expected_offline);
     if let Some(host) = expected.clone().find(|host| !host.rules.is_quiet(now_ms)) {
         // One host alone may be silent itself. Its alert follows in the same tick.
-        let is_replaced = host.may_be_called_silent();
+        let is_replaced = host.has_offline_rule();
         let reason = if is_replaced { EndReason::Replaced } else { EndReason::RuleRemoved };
         return host.is_overdue(fleet, now_ms).then_some(reason);
     }

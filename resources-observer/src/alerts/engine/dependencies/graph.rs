@@ -61,7 +61,7 @@ impl<'a> Graph<'a> {
     pub(in super::super) fn suppressed_alerts(&self, name: &HostName) -> Held {
         let Some(host) = self.hosts.get(name) else { return Held::default() };
         let is_held = |failed_ms: u64| {
-            let wait_ms = RECONNECT_WAIT_MS.max(host.silent_after_ms(0));
+            let wait_ms = RECONNECT_WAIT_MS.max(host.offline_after_ms(0));
             self.parents_returned_ms(Node::Host(name), failed_ms).is_none_or(|returned_ms| {
                 returned_ms > 0 && self.now_ms < returned_ms.saturating_add(wait_ms)
             })

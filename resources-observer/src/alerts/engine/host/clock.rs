@@ -65,11 +65,11 @@ impl Host {
         self.clock.shift((waited_ms - passed_ms).cast_signed());
         let known_ms = self.delay_ms.filter(|_| !may_clock_differ);
         let usual_ms = known_ms.unwrap_or(delay_ms);
-        let is_back = sampled_ms.saturating_add_signed(usual_ms) > self.silent.since_ms;
-        if known_ms.is_none() || (self.silent.holds && is_back) {
+        let is_back = sampled_ms.saturating_add_signed(usual_ms) > self.offline.since_ms;
+        if known_ms.is_none() || (self.offline.holds && is_back) {
             self.delay_since_ms = now_ms;
         }
-        if self.silent.holds {
+        if self.offline.holds {
             self.delay_ms = Some(if is_back { delay_ms } else { usual_ms });
             return is_back;
         }
@@ -133,7 +133,7 @@ impl Host {
         }
         self.stopped_ms = self.stopped_ms.map(|since_ms| since_ms.min(non_zero(now_ms)));
         self.restarted_until_ms = self.restarted_until_ms.saturating_sub(by_ms);
-        for condition in [&mut self.silent, &mut self.restarted, &mut self.clock] {
+        for condition in [&mut self.offline, &mut self.restarted, &mut self.clock] {
             condition.timing_set_back(now_ms);
             condition.alert.clock_set_back(now_ms);
         }
@@ -185,10 +185,10 @@ impl Host {
         self.problems.resume(away_ms, now_ms);
         self.shift_lists_of_scripts(away_ms.cast_signed());
         // While the host is silent its delay stays: both are by the clock as it was.
-        if !self.silent.holds {
+        if !self.offline.holds {
             self.delay_ms = None;
-            self.silent.shift(away_ms.cast_signed());
-            self.silent.timing_set_back(now_ms);
+            self.offline.shift(away_ms.cast_signed());
+            self.offline.timing_set_back(now_ms);
         }
     }
 }

@@ -38,7 +38,7 @@ impl Host {
                 self.events.adopt(name, raised.message_ms, raised);
             }
             (AlertKind::Missing, Some(name)) => self.events.adopt(name, alert.since_ms, raised),
-            (AlertKind::Silent, None) => self.silent.adopt(raised),
+            (AlertKind::Silent, None) => self.offline.adopt(raised),
             (AlertKind::Stopped, None) => {
                 self.stopped_ms = (!raised.is_dormant()).then(|| non_zero(alert.since_ms));
                 self.stopped.adopt(raised);
@@ -88,7 +88,7 @@ impl Host {
             self.unusual = former.unusual;
         }
         let subject = Subject::default();
-        self.silent.inherit(former.silent, subject, context);
+        self.offline.inherit(former.offline, subject, context);
         self.clock.inherit(former.clock, subject, context);
         self.restarted.inherit(former.restarted, subject, context);
         self.restarted_until_ms = self.restarted_until_ms.max(former.restarted_until_ms);
@@ -128,7 +128,7 @@ impl Host {
     /// See [`Condition::forget_outdated`].
     pub(in super::super) fn forget_outdated(&mut self, has_changed: &dyn Fn(&str) -> bool) {
         let resources = self.resources.iter_mut().flat_map(Resource::conditions_mut);
-        let own = [&mut self.silent, &mut self.restarted, &mut self.clock];
+        let own = [&mut self.offline, &mut self.restarted, &mut self.clock];
         for condition in resources.chain(own).chain(self.unusual.conditions_mut()) {
             condition.forget_outdated(has_changed);
         }
@@ -148,7 +148,7 @@ impl Host {
 
     /// Clears all its alerts.
     pub(in super::super) fn end(&mut self, reason: EndReason, context: &mut Context<'_>) {
-        for condition in [&mut self.silent, &mut self.restarted, &mut self.clock] {
+        for condition in [&mut self.offline, &mut self.restarted, &mut self.clock] {
             condition.end(Subject::default(), reason, context);
         }
         self.stopped.clear(Subject::default(), reason, context);
@@ -183,7 +183,7 @@ impl Host {
 
     /// Whether any of its alerts is open.
     pub(super) fn has_alert(&mut self) -> bool {
-        [&self.silent.alert, &self.stopped, &self.restarted.alert, &self.clock.alert]
+        [&self.offline.alert, &self.stopped, &self.restarted.alert, &self.clock.alert]
             .into_iter()
             .any(AlertSlot::is_open)
             || self.events.has_alert()

@@ -30,7 +30,7 @@ pub(in super::super) struct Held {
 enum Presence {
     /// It sends, since this time if that is known.
     Back(Option<u64>),
-    Silent {
+    Offline {
         /// Whether a parent may be the cause.
         is_held: bool,
         /// Whether samples could be received.
@@ -99,7 +99,7 @@ impl Host {
     /// Whether the alert of a restart waits: for a sample, as only that shows that the host stayed
     /// up, or for the alert about its absence.
     fn is_restart_undecided(&self, fleet: &Fleet, now_ms: u64) -> bool {
-        let gets_alert = (self.may_be_called_silent() && (self.is_live() || self.silent.holds))
+        let gets_alert = (self.has_offline_rule() && (self.is_live() || self.offline.holds))
             || self.stopped_due_ms(fleet).is_some();
         let is_lost = !gets_alert && self.is_gone(now_ms) && fleet.has_all_samples(now_ms);
         self.rules.restarted.enabled
@@ -110,38 +110,38 @@ impl Host {
 
     /// Ends the alerts about its absence by a sample that was taken at `taken_ms`, by our clock.
     pub(super) fn end_absence(&mut self, is_back: bool, taken_ms: u64, context: &mut Context<'_>) {
-        if self.silent.is_idle() && self.stopped.is_empty() {
+        if self.offline.is_idle() && self.stopped.is_empty() {
             return;
         }
         // A clock that is wrong after a boot does not say when it returned.
-        let alerted_ms = self.silent.alert.message_ms().or(self.stopped.message_ms());
+        let alerted_ms = self.offline.alert.message_ms().or(self.stopped.message_ms());
         let ended_ms = Some(taken_ms).filter(|ms| Some(*ms) >= alerted_ms);
-        if is_back && !self.silent.is_idle() {
-            let ended_ms = ended_ms.filter(|_| self.silent.holds);
-            self.evaluate_silent(Presence::Back(ended_ms), context);
+        if is_back && !self.offline.is_idle() {
+            let ended_ms = ended_ms.filter(|_| self.offline.holds);
+            self.evaluate_offline(Presence::Back(ended_ms), context);
         }
         let rule =
             ConditionRule { ended_ms, ..ConditionRule::at_once(AlertKind::Stopped, &self.rules) };
         self.stopped.recover(context.now_ms, false, &rule, context);
     }
 
-    fn evaluate_silent(&mut self, presence: Presence, context: &mut Context<'_>) {
-        let silent = &self.rules.silent;
-        if !self.may_be_called_silent() {
+    fn evaluate_offline(&mut self, presence: Presence, context: &mut Context<'_>) {
+        let offline = &self.rules.offline;
+        if !self.has_offline_rule() {
             // It was kept for the end of this absence, also if our clock has jumped since.
-            self.delay_ms.take_if(|_| self.silent.holds);
-            self.silent.end(Subject::default(), EndReason::RuleRemoved, context);
+            self.delay_ms.take_if(|_| self.offline.holds);
+            self.offline.end(Subject::default(), EndReason::RuleRemoved, context);
             return;
         }
         let rule = ConditionRule {
-            clear_hold_ms: silent.clear_hold_ms,
-            repeat_ms: silent.repeat_ms,
+            clear_hold_ms: offline.clear_hold_ms,
+            repeat_ms: offline.repeat_ms,
             since_ms: Some(self.received_ms),
             ..ConditionRule::at_once(AlertKind::Silent, &self.rules)
         };
         let (holds, rule) = match presence {
             Presence::Back(ended_ms) => (false, ConditionRule { ended_ms, ..rule }),
-            Presence::Silent { is_held, has_link } => {
+            Presence::Offline { is_held, has_link } => {
                 if !is_held && self.stopped.is_open() && !self.rules.is_quiet(context.now_ms) {
                     self.stopped.close(Subject::default(), EndReason::Replaced, context);
                 }
@@ -149,23 +149,23 @@ impl Host {
                 (true, ConditionRule { repeat_ms, ..rule.held(is_held) })
             }
         };
-        self.silent.evaluate(holds, context.now_ms, &rule, context);
+        self.offline.evaluate(holds, context.now_ms, &rule, context);
     }
 
-    pub(in super::super) fn may_be_called_silent(&self) -> bool {
-        self.rules.silent.enabled && !self.rules.expected_offline
+    pub(in super::super) fn has_offline_rule(&self) -> bool {
+        self.rules.offline.enabled && !self.rules.expected_offline
     }
 
     /// Whether an alert says that it is silent or stopped.
     pub(in super::super) const fn has_absence_alert(&self) -> bool {
-        self.silent.alert.is_raised() || self.stopped.is_raised()
+        self.offline.alert.is_raised() || self.stopped.is_raised()
     }
 
     /// When its stopped tracker raises an alert. It may have started again while nobody listened.
     fn stopped_due_ms(&self, fleet: &Fleet) -> Option<u64> {
         let (since_ms, rule) = (self.stopped_ms?.get(), &self.rules.stopped);
         // A host that was silent has been away for long enough.
-        let hold_ms = if self.silent.holds { 0 } else { rule.hold_ms };
+        let hold_ms = if self.offline.holds { 0 } else { rule.hold_ms };
         let due_ms = if since_ms < fleet.listening_since_ms {
             fleet.listening_since_ms.saturating_add(hold_ms.max(BACKLOG_READ_MS))
         } else {
@@ -180,7 +180,7 @@ impl Host {
         if !rule.enabled || self.rules.expected_offline {
             self.stopped.clear(subject, EndReason::RuleRemoved, context);
             if self.stopped_ms.is_some() {
-                self.silent.end(subject, EndReason::RuleRemoved, context);
+                self.offline.end(subject, EndReason::RuleRemoved, context);
             }
             return;
         }
@@ -192,7 +192,7 @@ impl Host {
             && fleet.is_listening()
             && !held.absence
         {
-            self.silent.end(subject, EndReason::Replaced, context);
+            self.offline.end(subject, EndReason::Replaced, context);
         } else if !self.stopped.is_raised() {
             return;
         }
@@ -252,7 +252,7 @@ impl Host {
         if quiet_ms < FORGET_AFTER_MS || self.needs_no_tracker() || self.has_lists_of_scripts() {
             return false;
         }
-        let gets_alert = (self.is_live() && self.may_be_called_silent())
+        let gets_alert = (self.is_live() && self.has_offline_rule())
             || (self.stopped_due_ms(fleet).is_some() && !self.rules.is_quiet(now_ms));
         self.is_removed() || (fleet.has_all_samples(now_ms) && !gets_alert && !self.has_alert())
     }
@@ -305,13 +305,13 @@ impl Host {
 
     /// Raises or repeats the offline alert. Only a sample or a changed rule ends it.
     fn detect_offline(&mut self, held: Held, fleet: &Fleet, context: &mut Context<'_>) {
-        let is_silent = self.silent.holds || self.is_silent(fleet, context.now_ms);
-        let has_only_history = !self.silent.is_idle() && !self.silent.alert.is_open();
-        if is_silent {
+        let is_offline = self.offline.holds || self.is_offline(fleet, context.now_ms);
+        let has_only_history = !self.offline.is_idle() && !self.offline.alert.is_open();
+        if is_offline {
             let has_link = fleet.link_down_ms.is_none();
-            self.evaluate_silent(Presence::Silent { is_held: held.absence, has_link }, context);
-        } else if has_only_history || !self.may_be_called_silent() {
-            self.evaluate_silent(Presence::Back(None), context);
+            self.evaluate_offline(Presence::Offline { is_held: held.absence, has_link }, context);
+        } else if has_only_history || !self.has_offline_rule() {
+            self.evaluate_offline(Presence::Back(None), context);
         }
     }
 
@@ -328,10 +328,10 @@ impl Host {
         if let Some(stopped_ms) = self.stopped_due_ms(fleet) {
             at(stopped_ms);
         }
-        if self.is_live() && self.may_be_called_silent() {
-            at(self.quiet_since_ms(fleet).saturating_add(self.silent_after_ms(0)));
+        if self.is_live() && self.has_offline_rule() {
+            at(self.quiet_since_ms(fleet).saturating_add(self.offline_after_ms(0)));
         }
-        if self.silent.is_active()
+        if self.offline.is_active()
             || self.restarted.is_active()
             || self.stopped.is_raised()
             || self.problems.has_last_values()
@@ -343,20 +343,20 @@ impl Host {
     }
 
     /// How long it may send nothing; `assumed_interval_ms` counts where it promises none.
-    pub(in super::super) fn silent_after_ms(&self, assumed_interval_ms: u64) -> u64 {
-        let after_ms = self.rules.silent.after_ms(self.interval_or(assumed_interval_ms));
+    pub(in super::super) fn offline_after_ms(&self, assumed_interval_ms: u64) -> u64 {
+        let after_ms = self.rules.offline.after_ms(self.interval_or(assumed_interval_ms));
         after_ms.saturating_add(self.wait_ms())
     }
 
     /// Whether it has sent nothing for so long that the sender of its newest sample is gone.
     pub(super) fn is_gone(&self, now_ms: u64) -> bool {
         let quiet_ms = now_ms.saturating_sub(self.received_ms);
-        quiet_ms >= self.silent_after_ms(ASSUMED_INTERVAL_MS)
+        quiet_ms >= self.offline_after_ms(ASSUMED_INTERVAL_MS)
     }
 
     /// Whether it should be sending.
     pub(in super::super) const fn is_live(&self) -> bool {
-        self.interval_ms.is_some() && self.stopped_ms.is_none() && !self.silent.holds
+        self.interval_ms.is_some() && self.stopped_ms.is_none() && !self.offline.holds
     }
 
     /// Since when it sends nothing, without the time in which nothing could be received.
@@ -366,8 +366,8 @@ impl Host {
 
     pub(super) fn late_after_ms(&self) -> u64 {
         let late_ms = self.interval_or(0).saturating_mul(3).max(LATE_AT_LEAST_MS);
-        let silent_ms = self.rules.silent.after_ms(self.interval_or(0));
-        late_ms.min(silent_ms / 2).saturating_add(self.wait_ms())
+        let offline_ms = self.rules.offline.after_ms(self.interval_or(0));
+        late_ms.min(offline_ms / 2).saturating_add(self.wait_ms())
     }
 
     /// Whether its next sample should have arrived by now.
@@ -377,12 +377,12 @@ impl Host {
 
     /// Whether it has sent nothing for as long as its rule allows.
     pub(in super::super) fn is_overdue(&self, fleet: &Fleet, now_ms: u64) -> bool {
-        now_ms.saturating_sub(self.quiet_since_ms(fleet)) >= self.silent_after_ms(0)
+        now_ms.saturating_sub(self.quiet_since_ms(fleet)) >= self.offline_after_ms(0)
     }
 
     /// Whether it is silent, and nothing else explains it: samples of others arrived that were taken
     /// long enough after its last one, or there is no other host and the broker works.
-    fn is_silent(&self, fleet: &Fleet, now_ms: u64) -> bool {
+    fn is_offline(&self, fleet: &Fleet, now_ms: u64) -> bool {
         let is_only_cause = fleet.live <= 1 && !fleet.is_broker_failing;
         let known_until_ms = if is_only_cause { now_ms } else { fleet.known_until_ms };
         fleet.is_listening() && self.is_live() && self.is_overdue(fleet, known_until_ms)
@@ -396,7 +396,7 @@ impl Host {
     /// Since when it is known to be silent or stopped, with or without an alert.
     pub(in super::super) fn absent_since_ms(&self) -> Option<u64> {
         let stopped_ms = self.stopped_ms.map(std::num::NonZeroU64::get);
-        self.silent.holds.then_some(self.silent.since_ms).or(stopped_ms)
+        self.offline.holds.then_some(self.offline.since_ms).or(stopped_ms)
     }
 
     /// By when it failed at the latest, if it sends nothing and has no alert for that.
@@ -420,8 +420,8 @@ impl Host {
             stopped if is_stopped && stopped.enabled && !self.rules.expected_offline => {
                 stopped.hold_ms
             }
-            _ if !is_stopped && self.may_be_called_silent() => {
-                self.silent_after_ms(ASSUMED_INTERVAL_MS)
+            _ if !is_stopped && self.has_offline_rule() => {
+                self.offline_after_ms(ASSUMED_INTERVAL_MS)
             }
             _ => return 0,
         };

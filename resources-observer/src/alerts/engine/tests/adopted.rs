@@ -100,7 +100,7 @@ fn the_week_of_an_adopted_alert_begins_with_the_start() {
         stage.tick(at_ms);
     }
     assert_eq!(stage.take(), []);
-    let silent = sample("silent", 0, started_ms + 2 * SECOND_MS, 1.0);
-    stage.observe(&silent, started_ms + 2 * SECOND_MS);
+    let offline = sample("silent", 0, started_ms + 2 * SECOND_MS, 1.0);
+    stage.observe(&offline, started_ms + 2 * SECOND_MS);
     assert_eq!(stage.take(), [("silent".to_owned(), AlertKind::Silent, false)]);
 }

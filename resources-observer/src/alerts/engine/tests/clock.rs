@@ -18,7 +18,7 @@ fn play(stage: &mut Stage, from_s: u64, to_s: u64, ahead_ms: i64, is_off: impl F
     }
 }
 
-fn silent(stage: &mut Stage) -> Vec<(String, AlertKind, bool)> {
+fn offline(stage: &mut Stage) -> Vec<(String, AlertKind, bool)> {
     let mut alerts = stage.take();
     alerts.retain(|(_, kind, _)| *kind == AlertKind::Silent);
     alerts
@@ -33,12 +33,12 @@ fn setting_our_clock_forward_hides_no_return() {
     // From here on by a clock that is right.
     let off = |second: u64| (hour_s + 200..hour_s + 230).contains(&second);
     play(&mut stage, hour_s + 100, hour_s + 230, 0, off);
-    assert_eq!(silent(&mut stage), one(AlertKind::Silent, true));
+    assert_eq!(offline(&mut stage), one(AlertKind::Silent, true));
     play(&mut stage, hour_s + 230, hour_s + 232, 0, off);
-    assert_eq!(silent(&mut stage), one(AlertKind::Silent, false));
+    assert_eq!(offline(&mut stage), one(AlertKind::Silent, false));
     // And it is missed again.
     play(&mut stage, hour_s + 232, hour_s + 250, 0, |_| true);
-    assert_eq!(silent(&mut stage), one(AlertKind::Silent, true));
+    assert_eq!(offline(&mut stage), one(AlertKind::Silent, true));
 }
 
 #[test]
@@ -46,11 +46,11 @@ fn setting_our_clock_forward_during_a_silence_hides_no_return() {
     let mut stage = Stage::new("default.clock.enabled = false");
     let hour_s = HOUR_MS / SECOND_MS;
     play(&mut stage, 0, 130, HOUR_MS.cast_signed(), |second| second >= 100);
-    assert_eq!(silent(&mut stage), one(AlertKind::Silent, true));
+    assert_eq!(offline(&mut stage), one(AlertKind::Silent, true));
     play(&mut stage, hour_s + 130, hour_s + 160, 0, |_| true);
-    assert_eq!(silent(&mut stage), []);
+    assert_eq!(offline(&mut stage), []);
     play(&mut stage, hour_s + 160, hour_s + 162, 0, |_| false);
-    assert_eq!(silent(&mut stage), one(AlertKind::Silent, false));
+    assert_eq!(offline(&mut stage), one(AlertKind::Silent, false));
 }
 
 #[test]

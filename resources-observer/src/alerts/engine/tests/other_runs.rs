@@ -36,16 +36,16 @@ fn play(strays: &[(u64, Analysis)]) -> Vec<(u64, AlertKind, bool)> {
 
 #[test]
 fn a_stray_sample_neither_hides_a_silence_nor_raises_an_alert() {
-    let silence = [(115, AlertKind::Silent, true)];
-    assert_eq!(play(&[]), silence);
+    let offline = [(115, AlertKind::Silent, true)];
+    assert_eq!(play(&[]), offline);
     for at_ms in [0_u64, 1, 50_000, 50_999, 99_500, 100_000, 100_500, 104_000, 107_500, 114_000] {
         for ahead_ms in [0, 60_000, -10_000_i64] {
             let sampled_ms = at_ms.saturating_add_signed(ahead_ms);
-            assert_eq!(play(&[(at_ms, plain(sampled_ms, 99.0))]), silence, "{at_ms} {ahead_ms}");
+            assert_eq!(play(&[(at_ms, plain(sampled_ms, 99.0))]), offline, "{at_ms} {ahead_ms}");
         }
     }
     // Nor does one end it.
-    assert_eq!(play(&[(50_500, plain(50_500, 1.0)), (150_000, plain(150_000, 1.0))]), silence);
+    assert_eq!(play(&[(50_500, plain(50_500, 1.0)), (150_000, plain(150_000, 1.0))]), offline);
 }
 
 #[test]

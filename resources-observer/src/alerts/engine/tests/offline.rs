@@ -85,14 +85,14 @@ fn a_sample_taken_before_a_silence_does_not_end_it() {
             }
             stage.tick(at_ms + 50);
         }
-        let silent = |stage: &mut Stage| {
+        let offline = |stage: &mut Stage| {
             let mut alerts = stage.take();
             alerts.retain(|(_, kind, _)| *kind == AlertKind::Silent);
             alerts
         };
-        assert_eq!(silent(&mut stage), one(AlertKind::Silent, true), "{skew_ms}");
+        assert_eq!(offline(&mut stage), one(AlertKind::Silent, true), "{skew_ms}");
         stage.observe(&web(at + 100), (at + 100) * SECOND_MS + 20);
-        assert_eq!(silent(&mut stage), one(AlertKind::Silent, false), "{skew_ms}");
+        assert_eq!(offline(&mut stage), one(AlertKind::Silent, false), "{skew_ms}");
     }
 }
 
@@ -267,10 +267,10 @@ fn the_only_host_is_not_silent_while_the_broker_blocks() {
 
 #[test]
 fn the_only_host_is_silent_when_it_sends_nothing_to_a_broker_that_works_again() {
-    let silent = (AlertKind::Silent, None);
+    let offline = (AlertKind::Silent, None);
     let replaced = episode(AlertKind::Pipeline, EndReason::Replaced);
-    assert_eq!(alone("", |second| second < 100, u64::MAX), [replaced, vec![silent]].concat());
-    assert_eq!(alone("", |second| second % 7 == 0, u64::MAX), [silent], "short failures");
+    assert_eq!(alone("", |second| second < 100, u64::MAX), [replaced, vec![offline]].concat());
+    assert_eq!(alone("", |second| second % 7 == 0, u64::MAX), [offline], "short failures");
 }
 
 #[test]
