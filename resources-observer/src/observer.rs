@@ -57,7 +57,7 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use tokio_util::sync::CancellationToken;
 
-pub use counts::{Counts, Figures};
+pub use counts::{Counts, CountsSnapshot, Figures};
 pub use event::{Event, SendError, Sender};
 pub use events::Events;
 pub use handler::{Outcome, Reject, TypedHandler};

@@ -110,7 +110,7 @@ pub const SOURCE_KINDS: [&str; 2] = ["exporter", "inspector"];
 /// From this percentage on a disk or memory is full. File systems refuse writes before the last byte.
 pub const FULL_PERCENTAGE: f64 = 99.0;
 /// Both times for a figure. Its script may run once a day, so one value suffices.
-pub(crate) const FIGURE_HOLD_MS: u64 = 0;
+pub(crate) const CUSTOM_METRIC_HOLD_MS: u64 = 0;
 
 /// A full swap counts while memory is used to this percentage…
 pub(crate) const SWAP_MEMORY_ABOVE: u8 = 80;

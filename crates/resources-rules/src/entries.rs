@@ -41,15 +41,16 @@ impl Entries {
                 },
                 ..Entry::new(Selector::built_in(pattern))
             };
-            let figures = Entry {
+            let custom_metrics = Entry {
                 keys: Keys {
-                    clear_hold_ms: Some(defaults::FIGURE_HOLD_MS),
-                    ..Keys::hold(defaults::FIGURE_HOLD_MS)
+                    clear_hold_ms: Some(defaults::CUSTOM_METRIC_HOLD_MS),
+                    ..Keys::hold(defaults::CUSTOM_METRIC_HOLD_MS)
                 },
                 ..Entry::new(Selector::built_in("figure:*"))
             };
             let columns = defaults::COLUMNS.iter().map(of_column);
-            let entries = defaults::METRICS.iter().map(entry).chain(columns).chain([figures]);
+            let entries =
+                defaults::METRICS.iter().map(entry).chain(columns).chain([custom_metrics]);
             Entries::sorted(entries.collect(), true)
         });
         ALL.clone()

@@ -23,7 +23,7 @@ use super::parents::Parents;
 use super::quiet::QuietHours;
 use super::selector::Selector;
 use super::threshold_table::{ListTable, ServicesTable, StateTable, ThresholdTable};
-use super::values::{EventName, FigureName, Repeat};
+use super::values::{CustomMetricName, EventName, Repeat};
 
 /// The keys that are other names of a pattern of metrics, in the order of the fields of `Table`.
 pub(crate) const METRIC_ALIASES: [(&str, &str); 9] = [
@@ -101,7 +101,7 @@ pub(super) struct Table {
     network: Option<ThresholdTable>,
     /// By interface.
     networks: BTreeMap<Box<str>, ThresholdTable>,
-    figures: BTreeMap<FigureName, ThresholdTable>,
+    figures: BTreeMap<CustomMetricName, ThresholdTable>,
     /// By a pattern of items. `services` is another name of `service:*`.
     states: BTreeMap<Spanned<String>, StateTable>,
     pub(super) services: Option<ServicesTable>,

@@ -135,9 +135,9 @@ pub(super) fn check_name(text: &str, is_pattern: bool) -> Result<(), String> {
 /// The name of a figure of a script.
 #[derive(Debug, PartialEq, Eq, PartialOrd, Ord, Deserialize)]
 #[serde(try_from = "String")]
-pub(super) struct FigureName(pub(super) Box<str>);
+pub(super) struct CustomMetricName(pub(super) Box<str>);
 
-impl TryFrom<String> for FigureName {
+impl TryFrom<String> for CustomMetricName {
     type Error = String;
 
     fn try_from(name: String) -> Result<Self, String> {

@@ -14,7 +14,7 @@ use super::threshold::Threshold;
 
 /// The values that a measure may have for a temperature, and for a figure of a script.
 const CELSIUS: (f64, f64) = (-273.15, 10_000.0);
-const FIGURE: (f64, f64) = (-(MAX_INTEGER as f64), MAX_INTEGER as f64);
+const CUSTOM_METRIC: (f64, f64) = (-(MAX_INTEGER as f64), MAX_INTEGER as f64);
 
 /// One line for each rule that cannot work as it is written, with the remedy.
 pub(crate) fn all(rules: &Rules) -> Vec<String> {
@@ -48,11 +48,12 @@ pub(crate) fn without_broker(rules: &Rules) -> Vec<String> {
             format!("the event {name} cannot arrive without a broker, and will be reported as missing; {REMEDY}")
         });
     let entries = rules.file.tables().flat_map(|table| table.entries.metrics.entries());
-    let figures: BTreeSet<_> = entries.filter_map(|it| it.text().strip_prefix("figure:")).collect();
-    let figures = figures
+    let custom_metrics: BTreeSet<_> =
+        entries.filter_map(|it| it.text().strip_prefix("figure:")).collect();
+    let custom_metrics = custom_metrics
         .into_iter()
         .map(|name| format!("no script can send the metric {name} without a broker; {REMEDY}"));
-    events.chain(figures).collect()
+    events.chain(custom_metrics).collect()
 }
 
 /// The rules of `table` that can match nothing, or that lack a key which no other table has either.
@@ -147,7 +148,7 @@ fn warning_of(entry: &Entry, with_threshold: &[&Selector]) -> Option<String> {
     }
     let (least, most) = match &*entry.families {
         [family] if family.kind == "temperature" => CELSIUS,
-        [family] if family.kind == "figure" && entry.unit.is_none() => FIGURE,
+        [family] if family.kind == "figure" && entry.unit.is_none() => CUSTOM_METRIC,
         _ => return None,
     };
     let Some(Threshold::Values { upper, lower }) = entry.threshold else { return None };

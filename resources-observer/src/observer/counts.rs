@@ -4,11 +4,11 @@ use std::sync::{Mutex, PoisonError};
 
 /// Counts of one observer since it was made.
 #[derive(Debug, Default)]
-pub struct Counts(Mutex<Figures>);
+pub struct Counts(Mutex<CountsSnapshot>);
 
 /// [`Counts`] at one moment.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub struct Figures {
+pub struct CountsSnapshot {
     /// Events that were received, also those that match no filter. Without a name an event is
     /// received once for each handler whose pattern it matches.
     pub received: u64,
@@ -24,14 +24,23 @@ pub struct Figures {
     pub rejected: u64,
 }
 
+/// The former name of [`CountsSnapshot`].
+pub type Figures = CountsSnapshot;
+
 impl Counts {
     /// The counts now.
     #[must_use]
-    pub fn figures(&self) -> Figures {
+    pub fn snapshot(&self) -> CountsSnapshot {
         *self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    pub(super) fn update(&self, count: impl FnOnce(&mut Figures)) {
+    /// The former name of [`snapshot`](Self::snapshot).
+    #[must_use]
+    pub fn figures(&self) -> CountsSnapshot {
+        self.snapshot()
+    }
+
+    pub(super) fn update(&self, count: impl FnOnce(&mut CountsSnapshot)) {
         count(&mut self.0.lock().unwrap_or_else(PoisonError::into_inner));
     }
 }

@@ -102,9 +102,9 @@ impl Dispatcher {
     /// Calls every handler that an event is for, and rejects it when one fails. Returns the receipt
     /// to acknowledge, or none when the event comes again.
     async fn process(&self, mut delivery: Delivery, resent: CancellationToken) -> Option<Receipt> {
-        self.counts.update(|figures| {
-            figures.received += 1;
-            figures.redelivered += u64::from(delivery.redelivered);
+        self.counts.update(|counts| {
+            counts.received += 1;
+            counts.redelivered += u64::from(delivery.redelivered);
         });
         let verdict = match self.decode(&delivery) {
             Ok(event) => self.call_handlers(&event, &resent).await,
@@ -182,7 +182,7 @@ impl Dispatcher {
             let rejecting = reject_until_confirmed(&self.publisher, delivery, &reason);
             resent.run_until_cancelled(rejecting).await.unwrap_or(false)
         };
-        self.counts.update(|figures| figures.rejected += u64::from(is_settled));
+        self.counts.update(|counts| counts.rejected += u64::from(is_settled));
         is_settled
     }
 

@@ -211,10 +211,10 @@ impl Registered {
         let mut backoff = self.backoff.clone();
         for attempt in 1.. {
             let Err(Failure { kind, cause }) = self.attempt(event, counts).await else {
-                counts.update(|figures| figures.handled += 1);
+                counts.update(|counts| counts.handled += 1);
                 return Verdict::Done;
             };
-            counts.update(|figures| figures.failed_attempts += 1);
+            counts.update(|counts| counts.failed_attempts += 1);
             if kind == FailureKind::Rejected {
                 return Verdict::Rejected(cause);
             }
@@ -253,7 +253,7 @@ impl Registered {
             Ok(Err(_)) => (FailureKind::Timeout, format!("the handler took longer than {limit:?}")),
             Err(error) => match error.try_into_panic() {
                 Ok(panic) => {
-                    counts.update(|figures| figures.panics += 1);
+                    counts.update(|counts| counts.panics += 1);
                     (FailureKind::Panic, panicked(&*panic))
                 }
                 Err(_) => (FailureKind::Failed, "the program ended".to_owned()),

@@ -6,7 +6,7 @@ mod clock;
 mod dependencies;
 mod ends;
 mod events;
-mod figures;
+mod fields;
 mod flapping;
 mod gaps;
 mod jobs;
@@ -140,9 +140,9 @@ fn a_high_level_is_raised_after_its_hold_and_cleared_after_the_clear_hold() {
     let rules = "[default]\nflapping.enabled = false\n\
                  cpu = { raise = 90, clear = 80, hold = \"3s\", clear_hold = \"2s\" }";
     let mut stage = Stage::new(rules);
-    let figures = [95.0, 95.0, 95.0, 95.0, 85.0, 79.0, 81.0, 79.0, 79.0, 79.0, 89.0];
+    let values = [95.0, 95.0, 95.0, 95.0, 85.0, 79.0, 81.0, 79.0, 79.0, 79.0, 89.0];
     let mut alerts = BTreeMap::new();
-    for (second, cpu) in (0..).zip(figures) {
+    for (second, cpu) in (0..).zip(values) {
         stage.observe(&sample("web", second, second * SECOND_MS, cpu), second * SECOND_MS);
         for alert in stage.alerts.drain(..) {
             alerts.insert(second, alert);

@@ -11,7 +11,7 @@ use resources_rules::condition::ConditionRule;
 use resources_rules::{HostRules, ThresholdRule, severity};
 
 use super::problems::{
-    About, LATE_MS, LastValue, Problem, Problems, details, is_of_script, named_unit,
+    About, LATE_MS, LastValue, Problem, Problems, details, is_custom_metric, named_unit,
 };
 use super::twins::{Twins, with_twins};
 
@@ -145,7 +145,7 @@ impl<'a> Fields<'a> {
         let Reading { metric, sensor, rule, holds } = *reading;
         let sampled_ms = self.analysis.timestamp_ms;
         let Some(rule) = rule else { return problem.end(EndReason::RuleRemoved, context) };
-        if is_of_script(&problem.name) {
+        if is_custom_metric(&problem.name) {
             if (1..LATE_MS).contains(&problem.sampled_ms.saturating_sub(sampled_ms)) {
                 return;
             }
@@ -186,7 +186,7 @@ impl<'a> Fields<'a> {
             return problem.end(EndReason::RuleRemoved, context);
         };
         // The last value of a script counts until its next one, and a script knows no others.
-        if is_of_script(&problem.name) || analysis.has_only_figures() {
+        if is_custom_metric(&problem.name) || analysis.has_only_figures() {
             return;
         }
         // Most samples list no process, which says nothing about any.

@@ -237,7 +237,7 @@ impl Problems {
 
     /// See [`Condition::shift`]. Scripts have clocks of their own.
     pub(super) fn shift(&mut self, by_ms: i64) {
-        for problem in self.0.iter_mut().filter(|problem| !is_of_script(&problem.name)) {
+        for problem in self.0.iter_mut().filter(|problem| !is_custom_metric(&problem.name)) {
             problem.condition.shift(by_ms);
             let changed_ms = problem.listed.as_mut().map(|listed| &mut listed.changed_ms);
             for time_ms in changed_ms.into_iter().chain([&mut problem.sampled_ms]) {
@@ -270,16 +270,16 @@ impl Problems {
     /// Judges the last values of scripts again: holds and quiet hours end between two of them.
     pub(super) fn tick(&mut self, rules: &HostRules, context: &mut Context<'_>) {
         self.0.retain_mut(|problem| {
-            if is_of_script(&problem.name) {
+            if is_custom_metric(&problem.name) {
                 problem.evaluate_last_value(rules, context);
             }
-            !is_of_script(&problem.name) || !problem.condition.is_idle()
+            !is_custom_metric(&problem.name) || !problem.condition.is_idle()
         });
     }
 
     /// Whether [`tick`](Self::tick) has something to judge.
     pub(super) fn has_last_values(&self) -> bool {
-        self.0.iter().any(|problem| is_of_script(&problem.name))
+        self.0.iter().any(|problem| is_custom_metric(&problem.name))
     }
 
     /// The last values of scripts do not age in the `away_ms` before `now_ms`.
@@ -407,7 +407,7 @@ impl Problem {
     }
 }
 
-pub(super) fn is_of_script(name: &str) -> bool {
+pub(super) fn is_custom_metric(name: &str) -> bool {
     name.starts_with("figure:")
 }
 

@@ -19,7 +19,7 @@ use resources_rules::defaults::UNUSUAL_PAUSE_MS;
 use serde::{Deserialize, Serialize};
 use thin_vec::ThinVec;
 
-use super::problems::{details, is_of_script};
+use super::problems::{details, is_custom_metric};
 use crate::defaults::{FORGET_AFTER_MS, MINUTE_MS, UNUSUAL_CONSTANT_HOLD_MS, UNUSUAL_ECHO_MS};
 
 const TIMESCALES: [Timescale; 2] = [Timescale::Minutes, Timescale::Hour];
@@ -287,7 +287,7 @@ impl Compared {
             return;
         };
         // Of a metric that has never moved, nobody knows which values are small. A script's are rare.
-        if band[0] >= band[1] && !is_of_script(name) {
+        if band[0] >= band[1] && !is_custom_metric(name) {
             rule.hold_ms = rule.hold_ms.max(UNUSUAL_CONSTANT_HOLD_MS);
         }
         let was_open = condition.alert.is_open();
@@ -360,7 +360,7 @@ pub(super) fn compares_occasional(rules: &HostRules) -> bool {
 
 /// Whether only some samples have it: a figure, a process, or a metric of a list.
 fn is_occasional(name: &str) -> bool {
-    is_of_script(name)
+    is_custom_metric(name)
         || name.starts_with("process:")
         || (name.contains(':') && metric_of(name).family().is_none())
 }

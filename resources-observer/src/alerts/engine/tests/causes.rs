@@ -3,7 +3,7 @@
 use resources_core::contract::{Column, Item};
 use serde_json::json;
 
-use super::figures::sample_with;
+use super::fields::sample_with;
 use super::lists::list;
 use super::*;
 

@@ -94,7 +94,7 @@ fn a_new_tracker_that_lists_no_service_shows_no_recovery_unless_the_host_booted(
 #[test]
 fn the_value_of_a_script_is_gone_after_a_week() {
     let mut stage = Stage::new("default.figures.queue.raise = 10");
-    stage.observe(&figures::of_script(0, 50.0), 0);
+    stage.observe(&fields::script_sample(0, 50.0), 0);
     (0..=WEEK_MS + MINUTE_MS).step_by(2_000).for_each(|at_ms| stage.tick(at_ms));
     assert_eq!(stage.take_ends(), episode(AlertKind::Level, EndReason::Gone));
 }
@@ -110,7 +110,7 @@ fn alerts_of_a_dead_host_end_with_their_rules_at_a_restart() {
         fields.as_object_mut().unwrap().extend(problem.as_object().unwrap().clone());
     }
     for second in 0..100 {
-        let ahead = figures::sample_with(second + 100, &fields);
+        let ahead = fields::sample_with(second + 100, &fields);
         stage.observe(&ahead, second * SECOND_MS);
         stage.tick(second * SECOND_MS);
     }
@@ -221,7 +221,7 @@ fn a_full_swap_is_an_alert_only_while_memory_is_short_or_unknown() {
     assert_eq!(stage.take_ends(), []);
     stage.observe_all(400..800, &swap(85.0));
     stage.observe_all(800..900, &swap(75.0));
-    assert_eq!(stage.take_resources(), figures::about("swap", true));
+    assert_eq!(stage.take_resources(), fields::about("swap", true));
     stage.observe_all(900..1_000, &swap(30.0));
     assert_eq!(stage.alerts[0].note.as_deref(), Some("memory is plenty again"));
 
@@ -230,7 +230,7 @@ fn a_full_swap_is_an_alert_only_while_memory_is_short_or_unknown() {
     {
         let mut stage = Stage::new(rules);
         stage.observe_all(0..400, &fields);
-        assert_eq!(stage.take_resources(), figures::about("swap", true), "{rules}");
+        assert_eq!(stage.take_resources(), fields::about("swap", true), "{rules}");
     }
 }
 

@@ -1,6 +1,6 @@
 //! Events that must come.
 
-use super::figures::about;
+use super::fields::about;
 use super::*;
 
 const RULES: &str = "[host.web.events.\"backup.done\"]\nevery = \"100s\"";

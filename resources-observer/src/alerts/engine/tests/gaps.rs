@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 
 use super::ends::{problems, usage};
-use super::figures::{of_script, sample_with};
+use super::fields::{sample_with, script_sample};
 use super::*;
 
 const HOUR_MS: u64 = 60 * MINUTE_MS;
@@ -72,8 +72,8 @@ fn a_client_without_an_interval_may_send_seldom() {
 #[test]
 fn a_step_of_the_clock_of_a_script_is_no_hold_time() {
     let mut stage = Stage::new("default.figures.queue = { raise = 10, hold = '5m' }");
-    stage.observe(&of_script(0, 50.0), 0);
-    stage.observe(&of_script(3_601, 50.0), 1_000);
+    stage.observe(&script_sample(0, 50.0), 0);
+    stage.observe(&script_sample(3_601, 50.0), 1_000);
     stage.wait(1, 290);
     assert_eq!(stage.take(), []);
     stage.wait(290, 320);

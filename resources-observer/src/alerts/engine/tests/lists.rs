@@ -6,7 +6,7 @@ use resources_core::contract::EndReason::{Gone, Recovered, Replaced, RuleRemoved
 use resources_core::contract::{Item, ItemState};
 use serde_json::{Value, json};
 
-use super::figures::{about, of_script, sample_with};
+use super::fields::{about, sample_with, script_sample};
 use super::*;
 use crate::defaults::{DAY_MS, HOUR_MS, MAX_PROBLEMS};
 
@@ -415,7 +415,7 @@ fn lists_of_a_host_without_a_tracker_are_judged_by_time() {
     let mut stage = Stage::new("default.lists.machine.hold = '0s'");
     let mut failed = db(ItemState::Failed);
     failed.every_ms = MINUTE_MS;
-    stage.observe_lists(&of_script(0, 1.0), &[failed], 0);
+    stage.observe_lists(&script_sample(0, 1.0), &[failed], 0);
     stage.wait(0, 100);
     assert_eq!(stage.take_resources(), about("machine:db", true));
     stage.wait(100, 400);
@@ -425,7 +425,7 @@ fn lists_of_a_host_without_a_tracker_are_judged_by_time() {
 #[test]
 fn a_host_without_a_tracker_is_kept_until_its_list_is_forgotten() {
     let mut stage = Stage::new("default.lists.backup = {}");
-    stage.observe_lists(&of_script(0, 1.0), &[List::new("backup", 3 * DAY_MS)], 0);
+    stage.observe_lists(&script_sample(0, 1.0), &[List::new("backup", 3 * DAY_MS)], 0);
     for at_ms in (0..9 * DAY_MS + WEEK_MS + 27 * HOUR_MS).step_by(10_000) {
         stage.tick(at_ms);
     }

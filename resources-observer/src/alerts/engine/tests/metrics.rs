@@ -4,7 +4,7 @@ use resources_core::contract::{Column, Item, ItemState};
 use resources_core::metric::{Family, Sample};
 use serde_json::{Value, json};
 
-use super::figures::{about, of_script};
+use super::fields::{about, script_sample};
 use super::lists::list;
 use super::*;
 
@@ -107,7 +107,7 @@ fn one_metric_has_an_upper_and_a_lower_limit() {
     let mut stage = Stage::new("default.figures.queue = { raise = 240, raise_below = 230 }");
     let mut raised = Vec::new();
     for (step, value) in (0..).zip([235.0, 240.0, 236.0, 234.0, 229.0, 230.0]) {
-        stage.observe(&of_script(step * 600, value), step * 600 * SECOND_MS);
+        stage.observe(&script_sample(step * 600, value), step * 600 * SECOND_MS);
         raised.push(stage.take().pop().map(|(.., is_raised)| is_raised));
     }
     assert_eq!(raised, [None, Some(true), None, Some(false), Some(true), Some(false)]);

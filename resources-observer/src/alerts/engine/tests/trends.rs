@@ -4,7 +4,7 @@ use resources_core::usual::HOUR_MS;
 use rusqlite::Connection;
 use serde_json::json;
 
-use super::figures::{about, sample_with};
+use super::fields::{about, sample_with};
 use super::*;
 use crate::alerts::hours;
 

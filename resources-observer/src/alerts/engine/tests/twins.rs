@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 
 use super::ends::{problems, usage};
-use super::figures::sample_with;
+use super::fields::sample_with;
 use super::*;
 
 const QUICK: &str = "[default]\nclock.enabled = false\nnetwork.raise = '1kB/s'\ncpu.hold = '30s'\n\
@@ -120,7 +120,8 @@ fn a_replayed_spool_and_figures_of_a_script_are_no_twin() {
             let number = second - 9_000;
             let live =
                 Analysis { sequence: Some(number), ..of_run("new", second, 0, 900, &json!({})) };
-            let script = Analysis { run: Some("script".into()), ..figures::of_script(second, 1.0) };
+            let script =
+                Analysis { run: Some("script".into()), ..fields::script_sample(second, 1.0) };
             let stored = (number * per_second..(number + 1) * per_second)
                 .map(|number| of_run("old", 10 + number, 0, 900, &json!({})));
             [live, script].into_iter().chain(stored).collect()

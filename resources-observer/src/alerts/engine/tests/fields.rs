@@ -11,7 +11,7 @@ pub(super) fn sample_with(second: u64, fields: &Value) -> Analysis {
     serde_json::from_value(value).unwrap()
 }
 
-pub(super) fn of_script(second: u64, value: f64) -> Analysis {
+pub(super) fn script_sample(second: u64, value: f64) -> Analysis {
     let analysis = json!({
         "host": "web", "timestamp_ms": START_MS + second * SECOND_MS, "cpu_result": "LOW",
         "level": "LOW", "figures": [{"name": "queue", "value": value, "unit": "jobs"}],
@@ -80,16 +80,16 @@ fn each_figure_has_a_rule() {
 fn the_last_value_of_a_script_counts_and_hides_no_dead_tracker() {
     let mut stage = Stage::new("default.figures.queue.raise_below = 10");
     stage.observe_all(0..5, &json!({}));
-    stage.observe(&of_script(5, 3.0), 5_000);
+    stage.observe(&script_sample(5, 3.0), 5_000);
     assert_eq!(stage.alerts[0].details.as_ref().unwrap().unit.as_deref(), Some("jobs"));
     assert_eq!(stage.take_resources(), about("figure:queue", true));
     stage.observe_all(6..100, &json!({}));
-    stage.observe(&of_script(4, 50.0), 100_000);
+    stage.observe(&script_sample(4, 50.0), 100_000);
     assert_eq!(stage.take(), [], "neither the tracker nor a late value clears it");
-    stage.observe(&of_script(100, 10.0), 100_000);
+    stage.observe(&script_sample(100, 10.0), 100_000);
     assert_eq!(stage.take_resources(), about("figure:queue", false));
     for second in 100..140 {
-        stage.observe(&of_script(second, 50.0), second * SECOND_MS);
+        stage.observe(&script_sample(second, 50.0), second * SECOND_MS);
         stage.tick(second * SECOND_MS);
     }
     assert!(stage.take().contains(&one(AlertKind::Silent, true)[0]));
@@ -180,7 +180,7 @@ fn rules_are_reported_for_a_new_host_and_when_its_labels_change() {
 fn holds_of_a_script_end_between_its_values() {
     let mut stage =
         Stage::new("default.figures.queue = { raise = 100, hold = '1m', repeat = '5m' }");
-    stage.observe(&of_script(0, 120.0), 0);
+    stage.observe(&script_sample(0, 120.0), 0);
     stage.wait(0, 59);
     assert_eq!(stage.take(), []);
     stage.wait(59, 70);
@@ -189,8 +189,8 @@ fn holds_of_a_script_end_between_its_values() {
     assert_eq!(stage.alerts.iter().map(|alert| alert.repeat).collect::<Vec<_>>(), [None, Some(1)]);
 
     let mut stage = Stage::new("default.figures.queue.raise = 100");
-    stage.observe(&of_script(0, 120.0), 0);
-    stage.observe(&of_script(3, 5.0), 3_000);
+    stage.observe(&script_sample(0, 120.0), 0);
+    stage.observe(&script_sample(3, 5.0), 3_000);
     stage.wait(3, 15);
     let brief = [true, false].map(|is_raised| about("figure:queue", is_raised));
     assert_eq!(stage.take_resources(), brief.concat());
@@ -211,11 +211,11 @@ fn an_alert_about_load_names_processes_of_an_earlier_sample() {
 #[test]
 fn the_last_value_of_a_script_is_not_judged_before_the_backlog_is_read() {
     let mut stage = Stage::new("default.figures.queue = { raise = 100, hold = '10m' }");
-    stage.observe(&of_script(0, 120.0), 0);
+    stage.observe(&script_sample(0, 120.0), 0);
     stage.wait(0, 60);
     // The observer was away for half an hour.
     stage.wait(1_800, 1_802);
-    stage.observe(&of_script(120, 5.0), 1_802 * SECOND_MS);
+    stage.observe(&script_sample(120, 5.0), 1_802 * SECOND_MS);
     stage.wait(1_802, 1_900);
     assert!(stage.alerts.iter().all(|alert| alert.resource.is_none()), "{:?}", stage.alerts);
 }
