@@ -1,9 +1,9 @@
 //! The alert of one condition: raised, repeated, cleared, and never raised twice.
 //!
-//! `episodes` keeps the alert of a recurring problem open, and `news` follows its text and its severity.
+//! `episodes` keeps the alert of a recurring problem open, and `published` follows its text and its severity.
 
 mod episodes;
-mod news;
+mod published;
 mod raised;
 mod rule;
 

@@ -211,7 +211,7 @@ impl Engine {
         }
         checks.record_sample(sample, hosts, step);
         // Checks wait for the last sample of the message, which may say that a failure is over.
-        if !sample.is_earlier && std::mem::take(&mut checks.has_news) {
+        if !sample.is_earlier && std::mem::take(&mut checks.has_unevaluated_list) {
             let first_alert = step.alerts.len();
             CheckAlerts { checks, hosts, dependencies }.evaluate(Some(name), step);
             dependencies.add_dependents_to_notes(hosts, checks, first_alert, step);

@@ -7,7 +7,7 @@ use resources_model::fingerprint;
 use serde::{Deserialize, Serialize};
 
 use super::episodes::Episodes;
-use super::news::{Change, Published};
+use super::published::{Change, Published};
 use super::rule::ConditionRule;
 use super::{Context, Subject, is_default};
 use crate::defaults::BROKEN_OUTAGE_MS;
@@ -185,12 +185,12 @@ impl RaisedAlert {
         let lasted_ms = if is_broken_outage { whole_ms.max(lasted_ms) } else { lasted_ms };
         let may_be_overlooked =
             self.progress.recurrence.is_some() || (episodes.has_paused && rule.is_outage());
-        let is_news =
+        let is_newly_long =
             may_be_overlooked && !episodes.stands_out && lasted_ms >= episodes.long_ms(rule);
-        if is_news {
+        if is_newly_long {
             (episodes.stands_out, self.progress.lasted_ms) = (true, Some(lasted_ms));
         }
-        is_news
+        is_newly_long
     }
 
     /// Publishes that a further episode has begun, without notifying.

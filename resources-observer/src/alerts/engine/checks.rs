@@ -55,7 +55,7 @@ pub(in crate::alerts) struct Checks {
     pub(super) is_crowded: bool,
     /// Whether a list came that is not judged yet.
     #[serde(skip)]
-    pub(super) has_news: bool,
+    pub(super) has_unevaluated_list: bool,
     /// The rules of the reserved host of checks, for quiet hours and flapping.
     #[serde(skip)]
     pub(super) host_rules: HostRules,
@@ -108,7 +108,7 @@ impl Checks {
             if list.error.is_none() || list.ended {
                 self.record_results(name, list, delivery, step.rules);
             }
-            self.has_news = true;
+            self.has_unevaluated_list = true;
         }
     }
 

@@ -18,7 +18,7 @@ use thin_vec::ThinVec;
 
 pub(super) use self::evaluation::Evaluation;
 use self::watched::Watched;
-use super::problems::{About, Explanation, LATE_MS, Listed, News, Problem, Problems};
+use super::problems::{About, Explanation, LATE_MS, Listed, Observation, Problem, Problems};
 use super::shares::{self, Share};
 use crate::alerts::engine::unreadable;
 use crate::defaults::FORGET_AFTER_MS;
@@ -275,8 +275,8 @@ fn update_problems(problems: &mut Problems, list: &List, origin: Origin<'_>) {
         let name = problem.parts();
         let is_of_twin = problem.listed.as_ref().is_some_and(|it| origin.twins.contains(&it.run));
         if name.kind == &*list.kind && !is_of_twin {
-            let news = news_of(name, list);
-            record(problem, news, origin);
+            let observation = observe(name, list);
+            record(problem, observation, origin);
         }
     }
 }
@@ -303,7 +303,7 @@ fn add_new_problems(problems: &mut Problems, list: &List, origin: Origin<'_>, ru
                     problems,
                     About::Column,
                     metric.name,
-                    News::Value { value, unit: unit.into() },
+                    Observation::Value { value, unit: unit.into() },
                     origin,
                 );
             }
@@ -315,14 +315,14 @@ fn add_problem(
     problems: &mut Problems,
     about: About,
     name: MetricName<'_>,
-    news: News,
+    observation: Observation,
     origin: Origin<'_>,
 ) {
     let Some(problem) = problems.state(about, name) else { return };
     let is_new = problem.listed.is_none();
     let is_of_twin = |listed: &Listed| listed.is_exceeded && origin.twins.contains(&listed.run);
     if !problem.listed.as_deref().is_some_and(is_of_twin) {
-        let listed = record(problem, news, origin);
+        let listed = record(problem, observation, origin);
         listed.is_exceeded = true;
         listed.is_only_listed |= is_new;
     }
@@ -330,44 +330,52 @@ fn add_problem(
 
 /// Stores in `problem` what the newest list says about it.
 
-fn record<'a>(problem: &'a mut Problem, news: News, origin: Origin<'_>) -> &'a mut Listed {
+fn record<'a>(
+    problem: &'a mut Problem,
+    observation: Observation,
+    origin: Origin<'_>,
+) -> &'a mut Listed {
     problem.sampled_ms = origin.at_ms;
     let listed = problem.listed.get_or_insert_default();
-    if !listed.news.is_like(&news) {
+    if !listed.observation.is_like(&observation) {
         listed.changed_ms = origin.at_ms;
     }
-    (listed.news, listed.run, listed.is_exceeded) = (news, origin.run, false);
+    (listed.observation, listed.run, listed.is_exceeded) = (observation, origin.run, false);
     listed.is_only_listed |= origin.order == Order::Script;
     listed
 }
 
 /// What `list` says of the metric or item `name`, or of itself.
-fn news_of(name: MetricName<'_>, list: &List) -> News {
+fn observe(name: MetricName<'_>, list: &List) -> Observation {
     let item = list.items.iter().find(|item| Some(&*item.name) == name.item);
     match item {
-        _ if list.ended => News::Gone,
-        _ if list.error.is_some() || name.item.is_none() => News::Unknown,
-        None if list.is_whole() => News::Gone,
-        None => News::Omitted,
+        _ if list.ended => Observation::Gone,
+        _ if list.error.is_some() || name.item.is_none() => Observation::Unknown,
+        None if list.is_whole() => Observation::Gone,
+        None => Observation::Omitted,
         Some(item) if name.column.is_none() => state_of(list, item),
         Some(item) => {
             // A stopped container has no memory, but an unknown one may have any.
-            let mut news =
-                if item.state == Some(ItemState::Unknown) { News::Unknown } else { News::Gone };
+            let mut observation = if item.state == Some(ItemState::Unknown) {
+                Observation::Unknown
+            } else {
+                Observation::Gone
+            };
             list.each_metric_of(item, |metric| {
                 if metric.name.column == name.column {
-                    news = News::Value { value: metric.value, unit: metric.unit.into() };
+                    observation =
+                        Observation::Value { value: metric.value, unit: metric.unit.into() };
                 }
             });
-            news
+            observation
         }
     }
 }
 
-fn state_of(list: &List, item: &Item) -> News {
+fn state_of(list: &List, item: &Item) -> Observation {
     match item.state {
-        None => News::Gone,
-        Some(ItemState::Unknown) => News::Unknown,
+        None => Observation::Gone,
+        Some(ItemState::Unknown) => Observation::Unknown,
         Some(state) => {
             let text = item.text.clone().filter(|text| !text.trim().is_empty());
             let explanation = Explanation {
@@ -375,7 +383,7 @@ fn state_of(list: &List, item: &Item) -> News {
                 log_lines: item.log_lines.clone(),
                 severity: item.severity,
             };
-            News::State { state, text, since_ms: item.since_ms, explanation }
+            Observation::State { state, text, since_ms: item.since_ms, explanation }
         }
     }
 }

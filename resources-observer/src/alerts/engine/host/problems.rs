@@ -80,7 +80,8 @@ pub(super) struct LastValue {
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub(super) struct Listed {
-    pub(super) news: News,
+    #[serde(rename = "news")]
+    pub(super) observation: Observation,
     /// Since when the news is the same, values aside, by the clock that times the condition.
     pub(super) changed_ms: u64,
     /// The run that sent it, and whether that was beyond the limit. A healthy twin must not outvote it.
@@ -93,7 +94,7 @@ pub(super) struct Listed {
 
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub(super) enum News {
+pub(super) enum Observation {
     Value {
         value: f64,
         unit: Box<str>,
@@ -112,7 +113,7 @@ pub(super) enum News {
     Gone,
 }
 
-impl News {
+impl Observation {
     pub(super) fn ok() -> Self {
         Self::State {
             state: ItemState::Ok,
@@ -298,7 +299,7 @@ impl Problems {
     /// Nothing is known any more of the problems of lists for which `is_gone`.
     pub(super) fn mark_gone(&mut self, is_gone: impl Fn(&Problem) -> bool) {
         for problem in self.0.iter_mut().filter(|it| it.about != About::Field && is_gone(it)) {
-            problem.listed.get_or_insert_default().news = News::Gone;
+            problem.listed.get_or_insert_default().observation = Observation::Gone;
         }
     }
 }
@@ -395,14 +396,14 @@ impl Problem {
 
     /// What its list says of its state.
     pub(super) fn text(&self) -> Option<&str> {
-        match &self.listed.as_ref()?.news {
-            News::State { text, .. } => text.as_deref(),
+        match &self.listed.as_ref()?.observation {
+            Observation::State { text, .. } => text.as_deref(),
             _ => None,
         }
     }
 
     /// For how long its list has said the same of it.
-    pub(super) fn news_age_ms(&self, at_ms: u64) -> u64 {
+    pub(super) fn observation_age_ms(&self, at_ms: u64) -> u64 {
         at_ms.saturating_sub(self.listed.as_ref().map_or(0, |listed| listed.changed_ms))
     }
 }

@@ -7,7 +7,7 @@ use resources_rules::defaults::OUTAGE_MS;
 use resources_rules::{HostRules, ThresholdRule};
 
 use super::{Held, Status};
-use crate::alerts::engine::host::problems::{About, Explanation, News, Problem};
+use crate::alerts::engine::host::problems::{About, Explanation, Observation, Problem};
 use crate::defaults::{BOOT_WAIT_MS, FORGET_AFTER_MS, is_urgent};
 
 const STALE: &str = "no data has arrived for three intervals";
@@ -37,18 +37,23 @@ impl Evaluation<'_> {
         let Some(rule) = problem.rule(None, rules).filter(|_| has_rule) else {
             return problem.end(EndReason::RuleRemoved, context);
         };
-        let (news, age_ms) = (self.observe(problem, held, status), problem.news_age_ms(at_ms));
-        match self.with_failed_services(problem, news, status) {
-            News::Value { value, unit } => {
+        let (observation, age_ms) =
+            (self.observe(problem, held, status), problem.observation_age_ms(at_ms));
+        match self.with_failed_services(problem, observation, status) {
+            Observation::Value { value, unit } => {
                 problem.evaluate_value(value, &unit, at_ms, rules, context)
             }
-            News::Unknown => problem.condition.mark_unknown(at_ms),
+            Observation::Unknown => problem.condition.mark_unknown(at_ms),
             // A list that is too long keeps only its worst items, so a recovered one may never
             // appear again. It counts as gone after a while.
-            News::Omitted if age_ms < FORGET_AFTER_MS => problem.condition.mark_unknown(at_ms),
+            Observation::Omitted if age_ms < FORGET_AFTER_MS => {
+                problem.condition.mark_unknown(at_ms)
+            }
             // The time for which it was unknown before does not count towards the clear hold.
-            News::Gone if age_ms < rule.clear_hold_ms => problem.condition.mark_unknown(at_ms),
-            News::Gone | News::Omitted => {
+            Observation::Gone if age_ms < rule.clear_hold_ms => {
+                problem.condition.mark_unknown(at_ms)
+            }
+            Observation::Gone | Observation::Omitted => {
                 let kind = if problem.about == About::Column {
                     AlertKind::Level
                 } else {
@@ -58,43 +63,52 @@ impl Evaluation<'_> {
                 let rule = ConditionRule::of(kind, subject, &rule, rules);
                 condition.evaluate_missing(EndReason::Gone, at_ms, &rule, context);
             }
-            state @ News::State { .. } => self.evaluate_state(problem, state, &rule, context),
+            state @ Observation::State { .. } => {
+                self.evaluate_state(problem, state, &rule, context)
+            }
         }
     }
 
     /// What the list `held` currently says about `problem`.
-    fn observe(self, problem: &Problem, held: Option<&Held>, status: Status<'_>) -> News {
+    fn observe(self, problem: &Problem, held: Option<&Held>, status: Status<'_>) -> Observation {
         let unseen_ms = self.at_ms.saturating_sub(problem.sampled_ms);
-        match (problem.about, status, problem.listed.as_ref().map(|listed| &listed.news)) {
+        match (problem.about, status, problem.listed.as_ref().map(|listed| &listed.observation)) {
             (About::List, Status::Known, _) => {
-                held.map_or(News::Unknown, |held| held.watched.news())
+                held.map_or(Observation::Unknown, |held| held.watched.observation())
             }
             (About::List, Status::Error(error), _) => unknown_list(error),
             (About::List, Status::Stale, _) => unknown_list(STALE),
-            (_, _, Some(News::Gone)) => News::Gone,
-            (_, Status::Known, Some(news)) => news.clone(),
+            (_, _, Some(Observation::Gone)) => Observation::Gone,
+            (_, Status::Known, Some(observation)) => observation.clone(),
             // The alert was adopted, and no list of its kind has arrived since.
-            (_, Status::Absent, _) if unseen_ms >= FORGET_AFTER_MS => News::Gone,
-            _ => News::Unknown,
+            (_, Status::Absent, _) if unseen_ms >= FORGET_AFTER_MS => Observation::Gone,
+            _ => Observation::Unknown,
         }
     }
 
     /// Merges the two sources of a systemd unit's state: its list, and the field `failed_services` of
     /// each sample. For any other problem it returns `news` unchanged.
-    fn with_failed_services(self, problem: &mut Problem, news: News, status: Status<'_>) -> News {
+    fn with_failed_services(
+        self,
+        problem: &mut Problem,
+        observation: Observation,
+        status: Status<'_>,
+    ) -> Observation {
         let (failed, at_ms) = (self.sample.map(|sample| &*sample.failed_services), self.at_ms);
-        let Some((unit, failed)) = problem.unit_of_systemd().zip(failed) else { return news };
+        let Some((unit, failed)) = problem.unit_of_systemd().zip(failed) else {
+            return observation;
+        };
         let is_beyond = FailedService::is_beyond(failed, unit);
         if let Some(found) = failed.iter().find(|one| *one.name == *unit) {
             problem.sampled_ms = at_ms;
             problem.listed.iter_mut().for_each(|listed| listed.is_only_listed = false);
-            let (text, since_ms, explanation) = match news {
-                News::State { state: ItemState::Failed, text, since_ms, explanation } => {
+            let (text, since_ms, explanation) = match observation {
+                Observation::State { state: ItemState::Failed, text, since_ms, explanation } => {
                     (text, since_ms, explanation)
                 }
                 _ => Default::default(),
             };
-            return News::State {
+            return Observation::State {
                 state: ItemState::Failed,
                 text,
                 since_ms: found.since_ms.or(since_ms),
@@ -104,7 +118,7 @@ impl Evaluation<'_> {
         let is_in_list = status == Status::Known && problem.listed.is_some();
         // A wanted unit stays failed in the list after `systemctl reset-failed`.
         if problem.sampled_ms == at_ms
-            && matches!(news, News::State { state: ItemState::Failed, .. })
+            && matches!(observation, Observation::State { state: ItemState::Failed, .. })
         {
             problem.listed.iter_mut().for_each(|listed| listed.is_only_listed |= !is_beyond);
         }
@@ -112,14 +126,14 @@ impl Evaluation<'_> {
         if is_in_list || !failed.is_empty() {
             problem.condition.trust_tracker();
         }
-        match news {
-            _ if is_only_listed => news,
+        match observation {
+            _ if is_only_listed => observation,
             // Both sources drop a unit that works again.
-            News::Gone if is_in_list => News::ok(),
-            News::Omitted if !is_beyond => News::ok(),
-            _ if is_in_list => news,
-            _ if is_beyond || matches!(status, Status::Error(_)) => News::Unknown,
-            _ => News::ok(),
+            Observation::Gone if is_in_list => Observation::ok(),
+            Observation::Omitted if !is_beyond => Observation::ok(),
+            _ if is_in_list => observation,
+            _ if is_beyond || matches!(status, Status::Error(_)) => Observation::Unknown,
+            _ => Observation::ok(),
         }
     }
 
@@ -127,11 +141,11 @@ impl Evaluation<'_> {
     fn evaluate_state(
         self,
         problem: &mut Problem,
-        news: News,
+        observation: Observation,
         rule: &ThresholdRule,
         context: &mut Context<'_>,
     ) {
-        let News::State { state, text, since_ms, explanation } = news else { return };
+        let Observation::State { state, text, since_ms, explanation } = observation else { return };
         let Explanation { item, log_lines, severity } = explanation;
         if problem.is_dismissed(item.as_deref(), self.rules) {
             return problem.end(EndReason::RuleRemoved, context);
@@ -165,7 +179,7 @@ impl Evaluation<'_> {
         context: &mut Context<'_>,
     ) {
         let Self { at_ms, rules, .. } = self;
-        let lasted_ms = problem.news_age_ms(at_ms);
+        let lasted_ms = problem.observation_age_ms(at_ms);
         let hold_ms = if is_warning { rule.clear_hold_ms } else { rule.hold_ms };
         // An item that keeps changing between the two stays under the alert of its failure.
         let is_covered =
@@ -185,7 +199,12 @@ impl Evaluation<'_> {
 }
 
 /// This is worse than any number of unknown items.
-fn unknown_list(cause: &str) -> News {
+fn unknown_list(cause: &str) -> Observation {
     let explanation = Explanation { severity: u32::MAX, ..Explanation::default() };
-    News::State { state: ItemState::Failed, text: Some(cause.into()), since_ms: None, explanation }
+    Observation::State {
+        state: ItemState::Failed,
+        text: Some(cause.into()),
+        since_ms: None,
+        explanation,
+    }
 }

@@ -11,7 +11,7 @@ use resources_rules::HostRules;
 use serde::{Deserialize, Serialize};
 use thin_vec::ThinVec;
 
-use crate::alerts::engine::host::problems::{Explanation, News};
+use crate::alerts::engine::host::problems::{Explanation, Observation};
 use crate::alerts::engine::name_list::listing;
 use crate::alerts::engine::unreadable;
 
@@ -28,7 +28,8 @@ pub(super) struct Watched {
     /// Those that have been unknown since the list was last whole, in that order. Each further one is worse.
     unknown: ThinVec<u32>,
     /// What the list's alert says about them.
-    news: Option<Box<News>>,
+    #[serde(rename = "news")]
+    observation: Option<Box<Observation>>,
     /// Their text, if all have the same.
     cause: Option<Box<str>>,
 }
@@ -46,7 +47,7 @@ impl Watched {
     }
 
     pub(super) fn has_unknown_items(&self) -> bool {
-        matches!(self.news.as_deref(), Some(News::State { .. }))
+        matches!(self.observation.as_deref(), Some(Observation::State { .. }))
     }
 
     /// The list of unreadable sources of this `kind` has ended. A file system that `sample` lacks was
@@ -54,15 +55,15 @@ impl Watched {
     pub(super) fn end_unreadable(&mut self, kind: &str, sample: &Analysis) {
         let is_read = |key: &u32| sample.disks.iter().any(|disk| key_of(&disk.mount_point) == *key);
         let is_gone = kind == unreadable::DISKS && !self.items.iter().all(is_read);
-        self.news = is_gone.then(|| News::Gone.into());
+        self.observation = is_gone.then(|| Observation::Gone.into());
     }
 
     pub(super) fn cause(&self) -> Option<&str> {
         self.cause.as_deref()
     }
 
-    pub(super) fn news(&self) -> News {
-        self.news.as_deref().cloned().unwrap_or_else(News::ok)
+    pub(super) fn observation(&self) -> Observation {
+        self.observation.as_deref().cloned().unwrap_or_else(Observation::ok)
     }
 
     pub(super) fn follow(&mut self, list: &List, rules: &HostRules) {
@@ -111,11 +112,11 @@ impl Watched {
         self.cause =
             text.filter(|_| unknown.iter().all(|item| item.text.as_ref() == text)).cloned();
         if let Some((newest, others)) = unknown.split_last() {
-            self.news = Some(describe(list, newest, others, rank(newest)).into());
+            self.observation = Some(describe(list, newest, others, rank(newest)).into());
         } else {
             // An unknown item that disappears has not recovered.
             self.unknown.retain(|key| !self.items.contains(key));
-            self.news = (!self.unknown.is_empty()).then(|| News::Gone.into());
+            self.observation = (!self.unknown.is_empty()).then(|| Observation::Gone.into());
         }
     }
 }
@@ -129,7 +130,7 @@ fn key_of(name: &str) -> u32 {
     fingerprint(name.as_bytes()) as u32
 }
 
-fn describe(list: &List, first: &Item, others: &[&Item], severity: u32) -> News {
+fn describe(list: &List, first: &Item, others: &[&Item], severity: u32) -> Observation {
     let title = list.item_title.as_ref().map(|title| format!("{title} {}", first.name));
     let mut item = AlertItem::titled(&title.unwrap_or_else(|| item_name(&list.kind, &first.name)));
     item.problem = (&*list.kind == List::CHECKS).then(|| "cannot run".into());
@@ -140,5 +141,10 @@ fn describe(list: &List, first: &Item, others: &[&Item], severity: u32) -> News 
     }
 
     let explanation = Explanation { item: Some(item.into()), severity, ..Explanation::default() };
-    News::State { state: ItemState::Failed, text: Some(text.into()), since_ms: None, explanation }
+    Observation::State {
+        state: ItemState::Failed,
+        text: Some(text.into()),
+        since_ms: None,
+        explanation,
+    }
 }
