@@ -33,8 +33,8 @@ pub struct Condition {
     pub holds: bool,
     flapping: bool,
     /// Why its next end is no recovery, unless it is seen to hold before.
-    #[serde(skip_serializing_if = "is_default")]
-    doubt: Option<Doubt>,
+    #[serde(rename = "doubt", skip_serializing_if = "is_default")]
+    unconfirmed: Option<Unconfirmed>,
     /// Since when its value is unknown; 0 while it is known.
     #[serde(skip_serializing_if = "is_default")]
     unknown_since_ms: u64,
@@ -50,12 +50,13 @@ pub struct Condition {
 
 /// Why the next values may say nothing about a raised alert. The later one outweighs the earlier.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
-pub enum Doubt {
+pub enum Unconfirmed {
     /// A new tracker may be unable to read them.
-    Tracker,
+    #[serde(rename = "tracker")]
+    NewTracker,
     /// They may be of another machine with the same name.
-    Machine,
+    #[serde(rename = "machine")]
+    OtherHost,
 }
 
 fn seconds(ms: u64) -> f32 {
@@ -77,7 +78,7 @@ impl Condition {
             self.shift(at_ms.saturating_sub(unknown_since_ms).cast_signed());
             self.timing_set_back(at_ms);
         }
-        self.doubt.take_if(|_| holds);
+        self.unconfirmed.take_if(|_| holds);
         self.decide(holds, at_ms, rule, context);
     }
 
@@ -106,15 +107,15 @@ impl Condition {
     }
 
     /// The next values may be of another source, which says nothing about the raised alert.
-    pub fn doubt_recovery(&mut self, doubt: Doubt) {
+    pub fn mark_recovery_unconfirmed(&mut self, unconfirmed: Unconfirmed) {
         if self.holds && self.alert.is_raised() {
-            self.doubt = self.doubt.max(Some(doubt));
+            self.unconfirmed = self.unconfirmed.max(Some(unconfirmed));
         }
     }
 
     /// The tracker is known to read its values.
     pub fn trust_tracker(&mut self) {
-        self.doubt.take_if(|doubt| *doubt == Doubt::Tracker);
+        self.unconfirmed.take_if(|unconfirmed| *unconfirmed == Unconfirmed::NewTracker);
     }
 
     fn decide(
@@ -163,11 +164,11 @@ impl Condition {
             self.alert.pause();
             self.alert.repeat(rule.subject, rule.repeat_ms.filter(|_| !is_quiet(context)), context);
         } else if !holds && !self.alert.is_empty() {
-            let end = if self.doubt.is_some() { EndReason::Gone } else { rule.end };
+            let end = if self.unconfirmed.is_some() { EndReason::Gone } else { rule.end };
             let ended_ms = rule.ended_ms.or(Some(self.since_ms));
             let rule = ConditionRule { end, ended_ms, ..*rule };
             self.alert.recover(at_ms, self.flapping, &rule, context);
-            self.doubt.take_if(|_| !self.alert.is_open());
+            self.unconfirmed.take_if(|_| !self.alert.is_open());
         }
     }
 

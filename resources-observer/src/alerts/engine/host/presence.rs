@@ -65,7 +65,7 @@ impl Host {
             self.evaluate_restarted(restarted_ms, EndReason::Recovered, context);
         }
         if arrival != Arrival::Next && !has_booted {
-            self.problems.doubt_services();
+            self.problems.mark_services_unconfirmed();
         }
         self.uptime_seconds = analysis.uptime_seconds.or(self.uptime_seconds);
         has_booted

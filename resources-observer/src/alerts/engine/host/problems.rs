@@ -10,7 +10,7 @@ use resources_core::contract::{
 };
 use resources_core::metric::MetricName;
 use resources_rules::alert_slot::{Context, RaisedAlert, Subject};
-use resources_rules::condition::{Condition, ConditionRule, Doubt, is_default};
+use resources_rules::condition::{Condition, ConditionRule, Unconfirmed, is_default};
 use resources_rules::{HostRules, SERVICE, ThresholdRule, severity};
 use serde::{Deserialize, Serialize};
 use thin_vec::ThinVec;
@@ -248,9 +248,9 @@ impl Problems {
     }
 
     /// A new tracker runs on the same boot. It lists no service if it cannot read the list.
-    pub(super) fn doubt_services(&mut self) {
+    pub(super) fn mark_services_unconfirmed(&mut self) {
         for problem in self.0.iter_mut().filter(|problem| problem.unit_of_systemd().is_some()) {
-            problem.condition.doubt_recovery(Doubt::Tracker);
+            problem.condition.mark_recovery_unconfirmed(Unconfirmed::NewTracker);
         }
     }
 

@@ -7,7 +7,7 @@
 use resources_core::bus::fingerprint;
 use resources_core::contract::Analysis;
 use resources_rules::alert_slot::Context;
-use resources_rules::condition::Doubt;
+use resources_rules::condition::Unconfirmed;
 use serde::{Deserialize, Serialize};
 
 use super::Host;
@@ -223,7 +223,8 @@ impl Host {
         }
         if !ended_twins.is_empty() {
             // The host that remains says nothing about the problems of the one that left.
-            self.measured_mut().for_each(|condition| condition.doubt_recovery(Doubt::Machine));
+            self.measured_mut()
+                .for_each(|condition| condition.mark_recovery_unconfirmed(Unconfirmed::OtherHost));
             self.problems.mark_gone(|problem| {
                 problem.listed.as_ref().is_some_and(|listed| ended_twins.contains(&listed.run))
             });
