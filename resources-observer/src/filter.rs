@@ -83,7 +83,7 @@ impl Filter {
     /// Whether the event with routing key `key` and this body matches.
     #[must_use]
     pub fn matches(&self, key: &str, body: &Value) -> bool {
-        self.0.iter().all(|term| term.holds(key, body))
+        self.0.iter().all(|term| term.matches(key, body))
     }
 
     /// Whether every event matches, because there is no condition.
@@ -111,7 +111,7 @@ impl Filter {
 }
 
 impl Term {
-    fn holds(&self, key: &str, body: &Value) -> bool {
+    fn matches(&self, key: &str, body: &Value) -> bool {
         let any = |test: &dyn Fn(&Value) -> bool| {
             if &*self.field == "key" {
                 test(&Value::from(key))
@@ -128,7 +128,7 @@ impl Term {
         match &self.condition {
             Condition::Is(texts) => is_one_of(texts),
             Condition::IsNot(texts) => !is_one_of(texts),
-            Condition::Ordered(order, operand) => any(&|value| operand.holds(*order, value)),
+            Condition::Ordered(order, operand) => any(&|value| operand.matches(*order, value)),
         }
     }
 }

@@ -327,11 +327,11 @@ fn prefetch(handlers: &[Registered]) -> Result<NonZeroU16, ObserverError> {
     for Registered { pattern, concurrency, longest, .. } in handlers {
         // All of them may be for this handler, and each may take its longest time.
         let rounds = u32::from(prefetch.get().div_ceil(*concurrency));
-        let held = longest.saturating_mul(rounds);
-        if held >= CONSUMER_TIMEOUT {
+        let unacknowledged = longest.saturating_mul(rounds);
+        if unacknowledged >= CONSUMER_TIMEOUT {
             return Err(ObserverError::Settings(format!(
                 "events of \"{pattern}\": one may take {longest:?}, and the last of the {prefetch} \
-                 that are sent ahead {held:?}; the limit is {CONSUMER_TIMEOUT:?}: lower `time_limit`, \
+                 that are sent ahead {unacknowledged:?}; the limit is {CONSUMER_TIMEOUT:?}: lower `time_limit`, \
                  `attempts` or `pause`, or raise `concurrency`"
             )));
         }

@@ -15,7 +15,7 @@ use super::kinds::set;
 use super::parents::Parents;
 use super::selector::Selector;
 use super::values::{Repeat, Time, check_name};
-use super::words::{held, repeated, time};
+use super::words::{hold_text, repeat_text, time};
 use crate::defaults::{self, MAX_CHECK_RULES};
 
 /// The keys of a rule.
@@ -89,13 +89,14 @@ impl CheckRule {
             Some(1) => "any location".to_owned(),
             Some(count) => format!("{count} locations"),
         };
-        let (hold, clear_hold) = (held(self.hold_ms), held(self.clear_hold_ms));
-        let repeated = repeated(self.repeat_ms);
-        let down =
-            format!("raised {hold} when it fails from {locations}, cleared {clear_hold}{repeated}");
+        let (hold, clear_hold) = (hold_text(self.hold_ms), hold_text(self.clear_hold_ms));
+        let repeat_text = repeat_text(self.repeat_ms);
+        let down = format!(
+            "raised {hold} when it fails from {locations}, cleared {clear_hold}{repeat_text}"
+        );
         let certificate = self.certificate.map(|percent| {
             format!(
-                "raised when less than {}% of its lifetime is left, cleared {} after its renewal{repeated}",
+                "raised when less than {}% of its lifetime is left, cleared {} after its renewal{repeat_text}",
                 number(percent, 0),
                 time(self.certificate_clear_hold_ms)
             )

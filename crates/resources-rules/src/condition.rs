@@ -30,7 +30,8 @@ pub fn longest_pause_ms(pace_ms: u64) -> u64 {
 pub struct Condition {
     /// Since when it holds or does not, by the clock that times it.
     pub since_ms: u64,
-    pub holds: bool,
+    #[serde(rename = "holds")]
+    pub is_met: bool,
     flapping: bool,
     /// Why its next end is no recovery, unless it is seen to hold before.
     #[serde(rename = "doubt", skip_serializing_if = "is_default")]
@@ -39,8 +40,8 @@ pub struct Condition {
     #[serde(skip_serializing_if = "is_default")]
     unknown_since_ms: u64,
     /// For how many seconds it held lately, at `since_ms`. Older times count less.
-    #[serde(skip_serializing_if = "is_default")]
-    held_s: f32,
+    #[serde(rename = "held_s", skip_serializing_if = "is_default")]
+    met_s: f32,
     /// Its recent changes, by the same clock. Thin, as a host has a dozen of these, mostly empty.
     #[serde(skip_serializing_if = "ThinVec::is_empty")]
     changes: ThinVec<u64>,
@@ -68,7 +69,7 @@ impl Condition {
     /// host measures, else ours.
     pub fn evaluate(
         &mut self,
-        holds: bool,
+        is_met: bool,
         at_ms: u64,
         rule: &ConditionRule<'_>,
         context: &mut Context<'_>,
@@ -78,8 +79,8 @@ impl Condition {
             self.shift(at_ms.saturating_sub(unknown_since_ms).cast_signed());
             self.timing_set_back(at_ms);
         }
-        self.unconfirmed.take_if(|_| holds);
-        self.decide(holds, at_ms, rule, context);
+        self.unconfirmed.take_if(|_| is_met);
+        self.decide(is_met, at_ms, rule, context);
     }
 
     /// Notes that its value is unknown at `at_ms`. Its hold and its clear time stand still.
@@ -108,7 +109,7 @@ impl Condition {
 
     /// The next values may be of another source, which says nothing about the raised alert.
     pub fn mark_recovery_unconfirmed(&mut self, unconfirmed: Unconfirmed) {
-        if self.holds && self.alert.is_raised() {
+        if self.is_met && self.alert.is_raised() {
             self.unconfirmed = self.unconfirmed.max(Some(unconfirmed));
         }
     }
@@ -120,17 +121,17 @@ impl Condition {
 
     fn decide(
         &mut self,
-        holds: bool,
+        is_met: bool,
         at_ms: u64,
         rule: &ConditionRule<'_>,
         context: &mut Context<'_>,
     ) {
-        if self.holds != holds {
-            self.held_s = self.held_at(at_ms, rule);
+        if self.is_met != is_met {
+            self.met_s = self.seconds_met_at(at_ms, rule);
         }
-        self.note(holds, &rule.host_rules.flapping, at_ms);
+        self.note(is_met, &rule.host_rules.flapping, at_ms);
         let lasted_ms = at_ms.saturating_sub(self.since_ms);
-        let has_lasted = holds && lasted_ms >= rule.hold_ms;
+        let has_lasted = is_met && lasted_ms >= rule.hold_ms;
         let is_quiet = |context: &Context<'_>| rule.host_rules.is_quiet(context.now_ms);
         if self.alert.kind() == Some(AlertKind::Flapping)
             && !self.flapping
@@ -141,8 +142,10 @@ impl Condition {
             self.alert.close(rule.subject, EndReason::Replaced, context);
         }
         // Short peaks are no problem, however many there are, unless they add up to the hold.
-        let adds_up =
-            || self.flapping && (has_lasted || self.held_at(at_ms, rule) >= seconds(rule.hold_ms));
+        let adds_up = || {
+            self.flapping
+                && (has_lasted || self.seconds_met_at(at_ms, rule) >= seconds(rule.hold_ms))
+        };
         // A metric that swings around its threshold has one episode for all of that time.
         let swings = self.flapping && rule.kind == AlertKind::Level;
         let is_raised = self.alert.is_raised();
@@ -153,7 +156,7 @@ impl Condition {
                 ..*rule
             };
             self.alert.fail(at_ms, 0, &rule, context);
-        } else if holds && (is_raised || has_lasted || adds_up()) {
+        } else if is_met && (is_raised || has_lasted || adds_up()) {
             // A slow host has been offline for long when that is noticed.
             let offline_ms = rule
                 .since_ms
@@ -163,7 +166,7 @@ impl Condition {
         } else if is_raised && (swings || lasted_ms < self.clear_after_ms(rule.clear_hold_ms)) {
             self.alert.pause();
             self.alert.repeat(rule.subject, rule.repeat_ms.filter(|_| !is_quiet(context)), context);
-        } else if !holds && !self.alert.is_empty() {
+        } else if !is_met && !self.alert.is_empty() {
             let end = if self.unconfirmed.is_some() { EndReason::Gone } else { rule.end };
             let ended_ms = rule.ended_ms.or(Some(self.since_ms));
             let rule = ConditionRule { end, ended_ms, ..*rule };
@@ -174,11 +177,11 @@ impl Condition {
 
     /// For how many seconds it held in about the last window. That is at least twice the hold, so
     /// that what holds most of the time reaches any hold.
-    fn held_at(&self, at_ms: u64, rule: &ConditionRule<'_>) -> f32 {
+    fn seconds_met_at(&self, at_ms: u64, rule: &ConditionRule<'_>) -> f32 {
         let window_ms = rule.host_rules.flapping.window_ms.max(rule.hold_ms.saturating_mul(2));
         let window_s = seconds(window_ms.max(1));
         let weight = (-seconds(at_ms.saturating_sub(self.since_ms)) / window_s).exp();
-        self.held_s * weight + if self.holds { window_s * (1.0 - weight) } else { 0.0 }
+        self.met_s * weight + if self.is_met { window_s * (1.0 - weight) } else { 0.0 }
     }
 
     /// How long it must be over before it is cleared.
@@ -192,10 +195,10 @@ impl Condition {
     }
 
     /// Counts changes: from too many of them on it flaps, until there was none for a while.
-    fn note(&mut self, holds: bool, rule: &Flapping, at_ms: u64) {
-        let changed = self.holds != holds;
+    fn note(&mut self, is_met: bool, rule: &Flapping, at_ms: u64) {
+        let changed = self.is_met != is_met;
         if changed {
-            (self.holds, self.since_ms) = (holds, at_ms);
+            (self.is_met, self.since_ms) = (is_met, at_ms);
         }
         if !rule.enabled {
             self.flapping = false;
@@ -221,12 +224,12 @@ impl Condition {
     /// Whether the limit that clears counts: a raised alert is only over once its figure stays
     /// beyond that.
     pub fn uses_clear_threshold(&self) -> bool {
-        self.holds || self.alert.kind().is_some_and(|kind| kind != AlertKind::Flapping)
+        self.is_met || self.alert.kind().is_some_and(|kind| kind != AlertKind::Flapping)
     }
 
     /// Whether it holds, flaps or has an open alert.
     pub const fn is_active(&self) -> bool {
-        self.holds || self.flapping || self.alert.is_open()
+        self.is_met || self.flapping || self.alert.is_open()
     }
 
     /// Whether it is over for so long that there is nothing to store.
@@ -253,7 +256,7 @@ impl Condition {
     /// alert whose id `has_changed` since. Returns whether it did.
     pub fn forget_outdated(&mut self, has_changed: &dyn Fn(&str) -> bool) -> bool {
         let is_outdated =
-            self.alert.forget_outdated(has_changed) || (self.holds && !self.alert.is_raised());
+            self.alert.forget_outdated(has_changed) || (self.is_met && !self.alert.is_raised());
         if is_outdated {
             *self = Self { alert: std::mem::take(&mut self.alert), ..Self::default() };
         }
@@ -292,8 +295,8 @@ impl Condition {
             return;
         }
         self.since_ms = raised.message_ms;
-        self.holds = !raised.is_dormant();
-        self.flapping = self.holds && raised.kind == AlertKind::Flapping;
+        self.is_met = !raised.is_dormant();
+        self.flapping = self.is_met && raised.kind == AlertKind::Flapping;
         self.changes = if self.flapping { thin_vec![raised.message_ms] } else { ThinVec::new() };
         self.alert.adopt(raised);
     }

@@ -242,6 +242,6 @@ impl HostRules {
 
     /// Whether quiet hours keep alerts from being raised.
     pub fn is_quiet(&self, now_ms: u64) -> bool {
-        self.quiet.iter().any(|quiet| quiet.holds(now_ms))
+        self.quiet.iter().any(|quiet| quiet.contains(now_ms))
     }
 }

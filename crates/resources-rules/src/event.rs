@@ -13,7 +13,7 @@ pub use self::cron::Cron;
 use super::kinds::set;
 use super::values::{Repeat, Time};
 use super::week::{Days, TimeOfDay};
-use super::words::{repeated, time};
+use super::words::{repeat_text, time};
 use crate::bounded::{DurationWithin, NumberWithin};
 use crate::defaults::{self, DAY_MS, LONGEST_TIME_MS, SECOND_MS};
 
@@ -276,7 +276,7 @@ impl EventRule {
 
     /// The rule in words.
     pub(super) fn explain(&self) -> String {
-        let (grace, repeated) = (time(self.grace_ms()), repeated(self.repeat_ms));
+        let (grace, repeat_text) = (time(self.grace_ms()), repeat_text(self.repeat_ms));
         let when = match &self.when {
             When::Every(every_ms) => format!("within {} and {grace} more", time(*every_ms)),
             When::At(schedule) => {
@@ -284,7 +284,7 @@ impl EventRule {
             }
             When::Cron(..) => format!("{}, at most {grace} late", self.times()),
         };
-        format!("raised when it does not arrive {when}{repeated}")
+        format!("raised when it does not arrive {when}{repeat_text}")
     }
 }
 

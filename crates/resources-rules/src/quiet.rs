@@ -78,7 +78,7 @@ impl QuietHours {
     }
 
     /// Whether they include this moment.
-    pub fn holds(&self, now_ms: u64) -> bool {
+    pub fn contains(&self, now_ms: u64) -> bool {
         let local = self.zone.at(now_ms);
         let begins =
             |day: Weekday| self.days[usize::from(day.to_monday_zero_offset().unsigned_abs())];
@@ -97,7 +97,7 @@ impl fmt::Display for QuietHours {
         let to = if to == "00:00" { "24:00" } else { &to };
         write!(f, "{from}–{to} ({}", self.zone.name)?;
         if self.days != [true; 7] {
-            for (day, _) in DAYS.iter().zip(self.days).filter(|(_, holds)| *holds) {
+            for (day, _) in DAYS.iter().zip(self.days).filter(|(_, is_named)| *is_named) {
                 write!(f, " {day}")?;
             }
         }

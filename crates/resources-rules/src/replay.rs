@@ -126,11 +126,11 @@ impl Replay<'_> {
                 outcome.covered_ms += counted_ms;
                 outcome.raised_ms += if condition.alert.is_raised() { counted_ms } else { 0 };
 
-                let holds = self.holds(condition.uses_clear_threshold(), step);
+                let is_met = self.is_met(condition.uses_clear_threshold(), step);
                 outcome.brief_peaks +=
-                    u64::from(condition.holds && !holds && !condition.alert.is_raised());
+                    u64::from(condition.is_met && !is_met && !condition.alert.is_raised());
                 condition.evaluate(
-                    holds,
+                    is_met,
                     now_ms,
                     &rule,
                     &mut Context { host: self.host, now_ms, alerts: &mut alerts },
@@ -147,7 +147,7 @@ impl Replay<'_> {
     }
 
     /// A step with samples on both sides of the threshold counts by its average.
-    fn holds(&self, was_exceeded: bool, step: &Step) -> bool {
+    fn is_met(&self, was_exceeded: bool, step: &Step) -> bool {
         let extremes = [step.lowest, step.highest];
         // One sample beyond `raise` is enough while none returns to `clear`.
         let stays = || extremes.iter().all(|value| self.exceeds(true, *value));

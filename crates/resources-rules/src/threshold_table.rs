@@ -168,8 +168,8 @@ fn level_of(written: &Written) -> Option<Level> {
     levels.find(|level| word.eq_ignore_ascii_case(&level.to_string()))
 }
 
-fn check<T>(holds: bool, at: &Spanned<T>, reason: impl ToString) -> Result<(), Mistake> {
-    if holds { Ok(()) } else { Err(Mistake::of(at, reason)) }
+fn check<T>(is_valid: bool, at: &Spanned<T>, reason: impl ToString) -> Result<(), Mistake> {
+    if is_valid { Ok(()) } else { Err(Mistake::of(at, reason)) }
 }
 
 /// Reads the limits of one entry, all in one unit.

@@ -148,7 +148,7 @@ mod tests {
         // 1970 began on a Thursday.
         let hours_in = |text| {
             let quiet: super::super::quiet::QuietHours = read(text).unwrap();
-            (0..168).filter(|hour| quiet.holds(hour * HOUR_MS)).collect::<Vec<_>>()
+            (0..168).filter(|hour| quiet.contains(hour * HOUR_MS)).collect::<Vec<_>>()
         };
         let saturday = hours_in("{ from = '00:00', to = '24:00', days = ['sat'] }");
         assert_eq!(saturday, (48..72).collect::<Vec<_>>());

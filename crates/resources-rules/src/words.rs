@@ -2,11 +2,11 @@
 
 use std::time::Duration;
 
-pub(super) fn repeated(repeat_ms: Option<u64>) -> String {
+pub(super) fn repeat_text(repeat_ms: Option<u64>) -> String {
     repeat_ms.map_or_else(String::new, |ms| format!(", repeated every {}", time(ms)))
 }
 
-pub(super) fn held(hold_ms: u64) -> String {
+pub(super) fn hold_text(hold_ms: u64) -> String {
     if hold_ms == 0 { "at once".to_owned() } else { format!("for {}", time(hold_ms)) }
 }
 

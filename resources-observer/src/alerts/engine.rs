@@ -50,7 +50,7 @@ use self::checks::Checks;
 use self::dependencies::Dependencies;
 use self::fleet::Fleet;
 pub(super) use self::host::{Bands, NewHour};
-use self::host::{Held, Host};
+use self::host::{Host, Suppressed};
 pub(super) use self::hosts::Reported;
 use self::hosts::{Hosts, Removed, Source};
 use self::jobs::Jobs;
@@ -541,12 +541,12 @@ fn tick_hosts(
 ) {
     let first_alert = step.alerts.len();
     for (name, has_parents) in hosts.due(step.now_ms) {
-        let held = if has_parents {
+        let suppressed = if has_parents {
             dependencies.graph(hosts, checks, step).suppressed_alerts(&name)
         } else {
-            Held::default()
+            Suppressed::default()
         };
-        hosts.tick(name, held, step);
+        hosts.tick(name, suppressed, step);
     }
     // A hash table has no order, but the same input must give the same output.
     step.alerts[first_alert..].sort_by(|one, other| one.host.cmp(&other.host));

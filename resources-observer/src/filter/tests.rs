@@ -3,7 +3,7 @@ use serde_json::json;
 
 use super::*;
 
-fn holds(filter: &str, body: &Value) -> bool {
+fn matches(filter: &str, body: &Value) -> bool {
     filter.parse::<Filter>().unwrap().matches("web-1.eu.alert", body)
 }
 
@@ -81,7 +81,7 @@ fn an_event_matches_when_all_terms_hold() {
         (r#"host="web-1.eu""#, true),
         (r#"host="""#, false),
     ] {
-        assert_eq!(holds(filter, &alert), expected, "{filter}");
+        assert_eq!(matches(filter, &alert), expected, "{filter}");
     }
     assert!(Filter::default().matches("any", &json!(null)));
     assert!(Filter::default().takes_everything());
@@ -90,10 +90,10 @@ fn an_event_matches_when_all_terms_hold() {
 #[test]
 fn a_body_that_is_no_object_has_no_fields() {
     for body in [json!(null), json!("text"), json!(5)] {
-        assert!(!holds("level=*", &body), "{body}");
-        assert!(holds("key=web-1.*", &body), "{body}");
+        assert!(!matches("level=*", &body), "{body}");
+        assert!(matches("key=web-1.*", &body), "{body}");
     }
-    assert!(holds("level=HIGH", &json!([{"level": "LOW"}, {"level": "HIGH"}])));
+    assert!(matches("level=HIGH", &json!([{"level": "LOW"}, {"level": "HIGH"}])));
 }
 
 #[test]

@@ -187,7 +187,7 @@ impl Order {
         }
     }
 
-    const fn holds(self, found: Ordering) -> bool {
+    const fn matches(self, found: Ordering) -> bool {
         match self {
             Self::Below => found.is_lt(),
             Self::AtMost => found.is_le(),
@@ -210,7 +210,7 @@ impl Operand {
         number(text).map(Self::Number).or_else(|| level().map(Self::Level))
     }
 
-    pub(super) fn holds(&self, order: Order, value: &Value) -> bool {
+    pub(super) fn matches(&self, order: Order, value: &Value) -> bool {
         let found = match (self, value) {
             (Self::Number(number), Value::Number(found)) => compare(found, number),
             (Self::Level(level), Value::String(_)) => {
@@ -218,7 +218,7 @@ impl Operand {
             }
             _ => None,
         };
-        found.is_some_and(|found| order.holds(found))
+        found.is_some_and(|found| order.matches(found))
     }
 }
 

@@ -44,9 +44,9 @@ impl<'a> ConditionRule<'a> {
         }
     }
 
-    /// The same, but one that `is_held` raises no alert for now.
-    pub const fn held(self, is_held: bool) -> Self {
-        Self { hold_ms: if is_held { u64::MAX } else { self.hold_ms }, ..self }
+    /// The same, but one that `is_suppressed` raises no alert for now.
+    pub const fn suppressed(self, is_suppressed: bool) -> Self {
+        Self { hold_ms: if is_suppressed { u64::MAX } else { self.hold_ms }, ..self }
     }
 
     /// With the times of the `rule` of a metric, an item or a list.

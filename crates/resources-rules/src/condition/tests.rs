@@ -20,12 +20,12 @@ fn play(rules: &str, kind: AlertKind, minutes: &[[u64; 2]]) -> Vec<[Stretch; 2]>
         ..ConditionRule::at_once(kind, &host_rules)
     };
     let (mut condition, mut now_ms) = (Condition::default(), 1_800_000_000_000);
-    let mut stretch = |holds, minutes| {
+    let mut stretch = |is_met, minutes| {
         let (began_ms, mut alerts) = (now_ms, Vec::new());
         condition = serde_json::from_value(serde_json::json!(condition)).unwrap();
         while now_ms < began_ms + minutes * MINUTE_MS {
             condition.evaluate(
-                holds,
+                is_met,
                 now_ms,
                 &rule,
                 &mut Context { host: &host, now_ms, alerts: &mut alerts },

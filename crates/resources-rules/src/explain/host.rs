@@ -7,7 +7,7 @@ use crate::defaults::STATES;
 use crate::effective::HostRules;
 use crate::entry::key_of;
 use crate::findings::Findings;
-use crate::words::{held, repeated, time};
+use crate::words::{hold_text, repeat_text, time};
 
 impl HostRules {
     /// One line for each rule, with remarks from the `findings` on one host.
@@ -95,14 +95,14 @@ fn trend_lines(rules: &HostRules) -> [Line; 2] {
         "raised when a disk from {}% on would be full within {}, {}{}",
         filling.above_percentage,
         time(filling.within_ms),
-        held(filling.hold_ms),
-        repeated(filling.repeat_ms)
+        hold_text(filling.hold_ms),
+        repeat_text(filling.repeat_ms)
     );
     let unusual_text = format!(
         "raised when {} leaves the range of the last four weeks {}{}",
         unusual.metrics.join(" or "),
-        held(unusual.hold_ms),
-        repeated(unusual.repeat_ms)
+        hold_text(unusual.hold_ms),
+        repeat_text(unusual.repeat_ms)
     );
     [
         switchable("filling", filling.enabled, filling_text),
@@ -120,8 +120,8 @@ fn cut_off_line(rules: &HostRules) -> Line {
     let rule = &rules.cut_off;
     let text = format!(
         "raised when it loses its network connection, or alone fails all of its checks, {}{}",
-        held(rule.hold_ms),
-        repeated(rule.repeat_ms)
+        hold_text(rule.hold_ms),
+        repeat_text(rule.repeat_ms)
     );
     switchable("cut_off", rule.enabled, text)
 }
@@ -153,13 +153,13 @@ fn presence_lines(rules: &HostRules) -> [Line; 6] {
         "raised after {} intervals without a sample, and at least {}, cleared by samples {}{}",
         offline.intervals,
         time(offline.at_least_ms),
-        held(offline.clear_hold_ms),
-        repeated(offline.repeat_ms)
+        hold_text(offline.clear_hold_ms),
+        repeat_text(offline.repeat_ms)
     );
     let stopped_text = format!(
         "raised when its tracker was stopped and is not back within {}{}",
         time(stopped.hold_ms),
-        repeated(stopped.repeat_ms)
+        repeat_text(stopped.repeat_ms)
     );
     let restarted_text = format!(
         "raised when the host or its tracker restarted, cleared after {}",
@@ -170,10 +170,12 @@ fn presence_lines(rules: &HostRules) -> [Line; 6] {
         time(clock.tolerance_ms),
         time(clock.hold_ms),
         time(clock.clear_hold_ms),
-        repeated(clock.repeat_ms)
+        repeat_text(clock.repeat_ms)
     );
-    let shared_name_text =
-        format!("raised when several hosts send under its name{}", repeated(shared_name.repeat_ms));
+    let shared_name_text = format!(
+        "raised when several hosts send under its name{}",
+        repeat_text(shared_name.repeat_ms)
+    );
     [
         Line::new("flapping", flapping_text),
         absent("silent", offline.enabled, offline_text),

@@ -14,7 +14,7 @@ use crate::entries::Entries;
 use crate::entry::{Entry, key_of};
 use crate::findings::Findings;
 use crate::threshold::{Threshold, ThresholdRule};
-use crate::words::{held, repeated};
+use crate::words::{hold_text, repeat_text};
 
 const SERVICES: &str = "service:*";
 const ALL_LISTS: &str = "*";
@@ -256,8 +256,11 @@ fn describe_metric_rule(rule: &ThresholdRule, unit: &str, metric: &str) -> Strin
         0 => String::new(),
         above => format!(" while memory is at {above}% or more"),
     };
-    let (hold, clear_hold) = (held(rule.hold_ms), held(rule.clear_hold_ms));
-    format!("raised {raise} {hold}{only}, cleared {clear} {clear_hold}{}", repeated(rule.repeat_ms))
+    let (hold, clear_hold) = (hold_text(rule.hold_ms), hold_text(rule.clear_hold_ms));
+    format!(
+        "raised {raise} {hold}{only}, cleared {clear} {clear_hold}{}",
+        repeat_text(rule.repeat_ms)
+    )
 }
 
 fn describe_state_rule(rule: &ThresholdRule, subject: &str, except: &str) -> String {
@@ -268,7 +271,7 @@ fn describe_state_rule(rule: &ThresholdRule, subject: &str, except: &str) -> Str
     };
     format!(
         "raised when {subject} {state} {}{except}{}",
-        held(rule.hold_ms),
-        repeated(rule.repeat_ms)
+        hold_text(rule.hold_ms),
+        repeat_text(rule.repeat_ms)
     )
 }

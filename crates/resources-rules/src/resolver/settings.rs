@@ -66,9 +66,9 @@ pub(super) fn of_rules(own: &Value, page: &Value) -> Result<(Rules, Vec<Setting>
     let rules = Rules::read(&joined.to_string()).map_err(|mistake| wrong(mistake.reason))?;
     let ThresholdRule { hold_ms, clear_hold_ms, .. } = ThresholdRule::FIRST;
     let keys = Keys { clear_hold_ms: Some(clear_hold_ms), ..Keys::hold(hold_ms) };
-    let holds = Entry { keys, ..Entry::for_all() };
+    let is_met = Entry { keys, ..Entry::for_all() };
     let mut all: Vec<_> =
-        [&holds].into_iter().chain(Entries::of_metrics().entries()).map(built_in).collect();
+        [&is_met].into_iter().chain(Entries::of_metrics().entries()).map(built_in).collect();
     let (file, joined) = (&rules.file, json!(joined));
     let groups = rules.groups.iter().zip(file.group.iter().map(|group| &group.get_ref().rules));
     for (position, table) in table_positions(&file.default, groups, &file.host, page) {

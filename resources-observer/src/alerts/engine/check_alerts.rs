@@ -124,12 +124,12 @@ impl CheckAlerts<'_> {
 /// What the places say of one condition.
 #[derive(Debug)]
 enum Finding {
-    Holds {
+    Met {
         since_ms: u64,
         note: String,
         severity: f64,
         /// Whether its alert waits, for further failures or as a parent may be the cause.
-        is_held: bool,
+        is_suppressed: bool,
     },
     Over,
     Unknown,
@@ -144,19 +144,19 @@ impl Finding {
         rule: ConditionRule<'_>,
         context: &mut Context<'_>,
     ) -> bool {
-        let (now_ms, before) = (context.now_ms, (condition.holds, condition.is_idle()));
+        let (now_ms, before) = (context.now_ms, (condition.is_met, condition.is_idle()));
         let first = context.alerts.len();
         match self {
-            Self::Holds { since_ms, note, severity, is_held } => {
+            Self::Met { since_ms, note, severity, is_suppressed } => {
                 let subject = Subject { note: Some(note), severity: *severity, ..rule.subject };
                 let rule = ConditionRule { subject, since_ms: Some(*since_ms), ..rule };
-                condition.evaluate(true, now_ms, &rule.held(*is_held), context);
+                condition.evaluate(true, now_ms, &rule.suppressed(*is_suppressed), context);
             }
             Self::Over => condition.evaluate(false, now_ms, &rule, context),
             Self::Unknown => condition.mark_unknown(now_ms),
             Self::End(reason) => condition.end(rule.subject, *reason, context),
         }
-        context.alerts.len() > first || before != (condition.holds, condition.is_idle())
+        context.alerts.len() > first || before != (condition.is_met, condition.is_idle())
     }
 }
 
@@ -206,8 +206,8 @@ fn assess_votes(name: &str, tally: Tally<'_>, graph: Graph<'_>) -> Finding {
             tally.without(is_old).is_down() != Some(true)
         })
     };
-    let is_held = !is_raised && (needs_more_failures || parent_may_explain());
-    Finding::Holds { since_ms, note, severity: 0.0, is_held }
+    let is_suppressed = !is_raised && (needs_more_failures || parent_may_explain());
+    Finding::Met { since_ms, note, severity: 0.0, is_suppressed }
 }
 
 /// What follows from the certificate that is closest to its threshold.
@@ -232,7 +232,7 @@ fn assess_certificate(tally: &Tally<'_>, rules: &Rules, now_ms: u64) -> Finding 
             } else {
                 severity::of_ratio(margin(&lowest).recip()).floor().min(1.0)
             };
-            Finding::Holds { since_ms: now_ms, note, severity, is_held: false }
+            Finding::Met { since_ms: now_ms, note, severity, is_suppressed: false }
         }
         _ if tally.awaited > 0 || last_seen.any(|it| check.is_expiring(&it)) => Finding::Unknown,
         Some(_) => Finding::Over,

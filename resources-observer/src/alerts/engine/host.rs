@@ -42,7 +42,7 @@ use thin_vec::ThinVec;
 use self::events::Events;
 use self::fields::{Fields, cores_of};
 use self::lists::{Evaluation, Lists, Order, Origin};
-pub(super) use self::presence::Held;
+pub(super) use self::presence::Suppressed;
 use self::problems::Problems;
 use self::resource::Resource;
 pub(super) use self::runs::Arrival;

@@ -10,7 +10,7 @@ use resources_model::alert_subject::AlertOwner;
 use resources_rules::{Findings, HostRules, Membership, Rules};
 
 use super::fleet::Fleet;
-use super::host::{Arrival, Held, Host, NewHour};
+use super::host::{Arrival, Host, NewHour, Suppressed};
 use super::sample::ReceivedSample;
 use super::step::Step;
 use crate::defaults::{MAX_HOSTS, RENAMED_RULES_MS};
@@ -198,12 +198,12 @@ impl Hosts {
     }
 
     /// Gives the time to a host that is [`due`](Self::due), or forgets it after a long absence.
-    pub(super) fn tick(&mut self, name: HostName, held: Held, step: &mut Step<'_>) {
+    pub(super) fn tick(&mut self, name: HostName, suppressed: Suppressed, step: &mut Step<'_>) {
         let Some(host) = self.by_name.get_mut(&name) else { return };
         let first_alert = step.alerts.len();
-        let has_changed = if held.absence || !host.is_forgotten(step.fleet, step.now_ms) {
+        let has_changed = if suppressed.absence || !host.is_forgotten(step.fleet, step.now_ms) {
             let (fleet, context) = &mut step.fleet_and_context(&name);
-            host.tick(held, fleet, context)
+            host.tick(suppressed, fleet, context)
         } else if !host.rules.paused && step.rules.hosts_with_events().any(|named| *named == name) {
             host.forget_tracker();
             true

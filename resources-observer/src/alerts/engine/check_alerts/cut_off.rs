@@ -79,12 +79,12 @@ fn assess_failures(
     if !passes_elsewhere && !is_raised {
         return Finding::Unknown;
     }
-    let is_held = !is_raised
+    let is_suppressed = !is_raised
         && (parents_explain_all
             || readings.iter().all(|it| it.is_pending)
             || (graph.parents_returned_ms(Node::Host(name), since_ms))
                 .is_none_or(|returned_ms| readings.iter().all(|it| it.read_ms < returned_ms)));
-    Finding::Holds { since_ms, note: notes::of_failures(&readings), severity: 0.0, is_held }
+    Finding::Met { since_ms, note: notes::of_failures(&readings), severity: 0.0, is_suppressed }
 }
 
 /// Assesses a location that reports that it has no network connection.
@@ -98,11 +98,11 @@ fn assess_disconnected<'a>(
     let Some(since_ms) = disconnected.clone().map(|reading| reading.since_ms).min() else {
         return Finding::Unknown;
     };
-    let is_held = !location.cut_off.alert.is_raised()
+    let is_suppressed = !location.cut_off.alert.is_raised()
         && (graph.parents_returned_ms(Node::Host(name), since_ms))
             .is_none_or(|returned_ms| disconnected.clone().all(|it| it.read_ms < returned_ms));
     let note = "it has lost its network link or route, so its checks cannot run".to_owned();
-    Finding::Holds { since_ms, note, severity: 0.0, is_held }
+    Finding::Met { since_ms, note, severity: 0.0, is_suppressed }
 }
 
 /// `tally` with those passing places awaited that may have seen another state of the target than `failure`:

@@ -8,7 +8,7 @@ use resources_rules::{Parent, ParentKind, Rules};
 use super::Dependencies;
 use crate::alerts::engine::checks::Checks;
 use crate::alerts::engine::fleet::{Fleet, Outage};
-use crate::alerts::engine::host::Held;
+use crate::alerts::engine::host::Suppressed;
 use crate::alerts::engine::hosts::Hosts;
 use crate::defaults::{
     CHAIN_RETURN_WAIT_MS, CHECK_RESULT_WAIT_MS, CLOCK_MARGIN_MS, DAY_MS, RECONNECT_WAIT_MS,
@@ -58,17 +58,17 @@ impl<'a> Graph<'a> {
 
     /// Which alerts of the host `name` its parents suppress. After they return, the host has some
     /// time to reconnect.
-    pub(in super::super) fn suppressed_alerts(&self, name: &HostName) -> Held {
-        let Some(host) = self.hosts.get(name) else { return Held::default() };
-        let is_held = |failed_ms: u64| {
+    pub(in super::super) fn suppressed_alerts(&self, name: &HostName) -> Suppressed {
+        let Some(host) = self.hosts.get(name) else { return Suppressed::default() };
+        let is_suppressed = |failed_ms: u64| {
             let wait_ms = RECONNECT_WAIT_MS.max(host.offline_after_ms(0));
             self.parents_returned_ms(Node::Host(name), failed_ms).is_none_or(|returned_ms| {
                 returned_ms > 0 && self.now_ms < returned_ms.saturating_add(wait_ms)
             })
         };
-        Held {
-            absence: host.failed_ms(self.fleet, self.now_ms).is_some_and(is_held),
-            events: self.now_ms >= host.events_due_ms && is_held(host.events_due_ms),
+        Suppressed {
+            absence: host.failed_ms(self.fleet, self.now_ms).is_some_and(is_suppressed),
+            events: self.now_ms >= host.events_due_ms && is_suppressed(host.events_due_ms),
         }
     }
 
@@ -147,7 +147,7 @@ impl<'a> Graph<'a> {
         let Self { hosts, checks, .. } = *self;
         match node {
             Node::Host(name) => hosts.get(name).is_some_and(|it| it.absent_since_ms().is_some()),
-            Node::Check(name) => checks.get(name).is_some_and(|check| check.down.holds),
+            Node::Check(name) => checks.get(name).is_some_and(|check| check.down.is_met),
         }
     }
 

@@ -66,10 +66,10 @@ impl Host {
         let known_ms = self.delay_ms.filter(|_| !may_clock_differ);
         let usual_ms = known_ms.unwrap_or(delay_ms);
         let is_back = sampled_ms.saturating_add_signed(usual_ms) > self.offline.since_ms;
-        if known_ms.is_none() || (self.offline.holds && is_back) {
+        if known_ms.is_none() || (self.offline.is_met && is_back) {
             self.delay_since_ms = now_ms;
         }
-        if self.offline.holds {
+        if self.offline.is_met {
             self.delay_ms = Some(if is_back { delay_ms } else { usual_ms });
             return is_back;
         }
@@ -185,7 +185,7 @@ impl Host {
         self.problems.resume(away_ms, now_ms);
         self.shift_lists_of_scripts(away_ms.cast_signed());
         // While the host is silent its delay stays: both are by the clock as it was.
-        if !self.offline.holds {
+        if !self.offline.is_met {
             self.delay_ms = None;
             self.offline.shift(away_ms.cast_signed());
             self.offline.timing_set_back(now_ms);

@@ -42,7 +42,7 @@ struct Reading<'a> {
     /// For [`HOTTEST`], the label of that sensor.
     sensor: Option<&'a str>,
     rule: Option<ThresholdRule>,
-    holds: bool,
+    is_met: bool,
 }
 
 impl<'a> Fields<'a> {
@@ -127,11 +127,11 @@ impl<'a> Fields<'a> {
         let known = find(problems, metric.name);
         let was_exceeded = known.is_some_and(|problem| problem.condition.uses_clear_threshold());
         let rule = self.rules.metrics.rules.of_metric(&metric);
-        let holds = rule.is_some_and(|rule| rule.is_exceeded(was_exceeded, metric.value));
-        let reading = Reading { metric, sensor, rule, holds };
+        let is_met = rule.is_some_and(|rule| rule.is_exceeded(was_exceeded, metric.value));
+        let reading = Reading { metric, sensor, rule, is_met };
         match readings.iter_mut().find(|other| other.metric.name == metric.name) {
-            Some(other) if holds && !other.holds => *other = reading,
-            None if holds || known.is_some() => readings.push(reading),
+            Some(other) if is_met && !other.is_met => *other = reading,
+            None if is_met || known.is_some() => readings.push(reading),
             _ => {}
         }
     }
@@ -142,7 +142,7 @@ impl<'a> Fields<'a> {
         reading: &Reading<'_>,
         context: &mut Context<'_>,
     ) {
-        let Reading { metric, sensor, rule, holds } = *reading;
+        let Reading { metric, sensor, rule, is_met } = *reading;
         let sampled_ms = self.analysis.timestamp_ms;
         let Some(rule) = rule else { return problem.end(EndReason::RuleRemoved, context) };
         if is_custom_metric(&problem.name) {
@@ -156,7 +156,7 @@ impl<'a> Fields<'a> {
                 problem.condition.skip_step([problem.sampled_ms, sampled_ms], waited_ms);
             }
         }
-        if holds && problem.sensor.as_deref() != sensor {
+        if is_met && problem.sensor.as_deref() != sensor {
             problem.sensor = sensor.map(Into::into);
         }
         // Other sensors that are cool say nothing about the hot one.
@@ -175,7 +175,7 @@ impl<'a> Fields<'a> {
                 sensor: sensor.map(Into::into),
                 ..details(metric.value, metric.unit)
             },
-            |context| condition.evaluate(holds, sampled_ms, &rule, context),
+            |context| condition.evaluate(is_met, sampled_ms, &rule, context),
         );
     }
 

@@ -75,7 +75,7 @@ impl Filling {
         let is_growing = is_used && full_in_ms.is_some_and(|ms| ms <= within_ms);
         // A disk that has filled up no longer grows. Its alert stays, unless a worse one replaces it.
         let is_full = percentage >= Some(FULL_PERCENTAGE) && self.condition.alert.is_raised();
-        let holds = is_growing || (is_full && !has_level_alert);
+        let is_met = is_growing || (is_full && !has_level_alert);
         let rule = ConditionRule {
             subject: Subject { severity: f64::from(is_full && !has_level_alert), ..subject },
             hold_ms: rule.hold_ms,
@@ -98,7 +98,7 @@ impl Filling {
                 full_in_ms: full_in_ms.filter(|_| is_growing),
                 ..AlertDetails::default()
             },
-            |context| self.condition.evaluate(holds, sampled_ms, &rule, context),
+            |context| self.condition.evaluate(is_met, sampled_ms, &rule, context),
         );
     }
 

@@ -26,10 +26,10 @@ use crate::defaults::FORGET_AFTER_MS;
 /// The newest list of each kind, without its items.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[serde(transparent)]
-pub(super) struct Lists(ThinVec<Held>);
+pub(super) struct Lists(ThinVec<LatestList>);
 
 #[derive(Debug, Clone, Serialize, Deserialize)]
-struct Held {
+struct LatestList {
     kind: Box<str>,
     /// When its sample was taken.
     sampled_ms: u64,
@@ -82,7 +82,7 @@ enum Status<'a> {
     Absent,
 }
 
-impl Held {
+impl LatestList {
     /// A list that has never worked may well lack a permission, and raises an alert only on request.
     fn has_rule(&self, rules: &HostRules) -> bool {
         if self.watched.has_worked {
@@ -142,18 +142,24 @@ impl Lists {
 
     /// The kinds that have not ended.
     pub(super) fn kinds(&self) -> impl Iterator<Item = &str> {
-        self.0.iter().filter(|held| !held.ended).map(|held| &*held.kind)
+        self.0.iter().filter(|latest| !latest.ended).map(|latest| &*latest.kind)
     }
 
     /// The largest shares in the lists that are known at `at_ms`, each with the kind of its list.
     pub(super) fn shares(&self, at_ms: u64) -> impl Iterator<Item = (&str, &Share)> {
-        let known = self.0.iter().filter(move |held| held.status(at_ms) == Status::Known);
-        known.flat_map(|held| held.shares.iter().map(|share| (&*held.kind, share)))
+        let known = self.0.iter().filter(move |latest| latest.status(at_ms) == Status::Known);
+        known.flat_map(|latest| latest.shares.iter().map(|share| (&*latest.kind, share)))
     }
 
     /// Those that are unknown, or have unknown items.
     pub(super) fn unknown(&self, problems: &Problems) -> Self {
-        Self(self.0.iter().filter(|held| problems.has_unknown_list(&held.kind)).cloned().collect())
+        Self(
+            self.0
+                .iter()
+                .filter(|latest| problems.has_unknown_list(&latest.kind))
+                .cloned()
+                .collect(),
+        )
     }
 
     /// Goes on monitoring the [`unknown`](Self::unknown) lists of the host's `former` name.
@@ -176,7 +182,7 @@ impl Lists {
         rules: &HostRules,
     ) -> bool {
         let Origin { order, sampled_ms, at_ms, slack_ms, .. } = origin;
-        let mut new = Held {
+        let mut new = LatestList {
             kind: list.kind.clone(),
             sampled_ms,
             stale_ms: at_ms.saturating_add(list.stale_after_ms()).saturating_add(slack_ms),
@@ -185,17 +191,19 @@ impl Lists {
             watched: Watched::default(),
             shares: shares::largest(list),
         };
-        if let Some(held) = self.0.iter_mut().find(|held| held.kind == list.kind) {
+        if let Some(latest) = self.0.iter_mut().find(|latest| latest.kind == list.kind) {
             let is_old = match order {
                 Order::Newest => false,
-                Order::Late => sampled_ms <= held.sampled_ms,
-                Order::Script => (1..LATE_MS).contains(&held.sampled_ms.saturating_sub(sampled_ms)),
+                Order::Late => sampled_ms <= latest.sampled_ms,
+                Order::Script => {
+                    (1..LATE_MS).contains(&latest.sampled_ms.saturating_sub(sampled_ms))
+                }
             };
             if is_old {
                 return true;
             }
-            new.watched = std::mem::take(&mut held.watched);
-            *held = new;
+            new.watched = std::mem::take(&mut latest.watched);
+            *latest = new;
         } else if self.0.len() < List::MOST {
             if problems.has_unknown_list(&list.kind) {
                 new.watched = Watched::of_adopted(list);
@@ -203,14 +211,14 @@ impl Lists {
             self.0.reserve_exact(1);
             self.0.push(new);
         } else {
-            let unused = self.0.iter_mut().filter(|held| held.ended || at_ms > held.stale_ms);
-            let Some(held) = unused.min_by_key(|held| (!held.ended, held.stale_ms)) else {
+            let unused = self.0.iter_mut().filter(|latest| latest.ended || at_ms > latest.stale_ms);
+            let Some(latest) = unused.min_by_key(|latest| (!latest.ended, latest.stale_ms)) else {
                 return list.ended;
             };
-            *held = new;
+            *latest = new;
         }
-        if let Some(held) = self.0.iter_mut().find(|held| held.kind == list.kind) {
-            held.watched.follow(list, rules);
+        if let Some(latest) = self.0.iter_mut().find(|latest| latest.kind == list.kind) {
+            latest.watched.follow(list, rules);
         }
         update_problems(problems, list, origin);
         if list.error.is_none() && !list.ended {
@@ -226,7 +234,7 @@ impl Lists {
         problems: &mut Problems,
         context: &mut Context<'_>,
     ) {
-        self.0.retain_mut(|held| held.review(evaluation, problems));
+        self.0.retain_mut(|latest| latest.review(evaluation, problems));
         let failed = evaluation.sample.map(|sample| &*sample.failed_services);
         for unit in failed.unwrap_or_default().iter().take(FailedService::MOST) {
             if evaluation.rules.of_item(SERVICE, &unit.name).is_some() {
@@ -238,8 +246,8 @@ impl Lists {
                 return true;
             }
             let kind = problem.parts().kind;
-            let held = self.0.iter().find(|held| *held.kind == *kind);
-            evaluation.evaluate(problem, held, context);
+            let latest = self.0.iter().find(|latest| *latest.kind == *kind);
+            evaluation.evaluate(problem, latest, context);
             !problem.condition.is_idle()
         });
     }
@@ -248,7 +256,7 @@ impl Lists {
     pub(super) fn shift(&mut self, by_ms: i64) {
         self.0
             .iter_mut()
-            .for_each(|held| held.stale_ms = held.stale_ms.saturating_add_signed(by_ms));
+            .for_each(|latest| latest.stale_ms = latest.stale_ms.saturating_add_signed(by_ms));
     }
 }
 
@@ -257,15 +265,15 @@ impl Lists {
 ///
 /// Exporters and the inspector's jobs are items that are named after their list. Any other cause, such as
 /// an engine that is down, gives its own text to all that it makes unknown.
-fn is_cause_alerted(problems: &Problems, held: &Held) -> bool {
-    let cause = held.error.as_deref().or_else(|| held.watched.cause());
+fn is_cause_alerted(problems: &Problems, latest: &LatestList) -> bool {
+    let cause = latest.error.as_deref().or_else(|| latest.watched.cause());
     let raised =
         problems.0.iter().filter(|it| it.about == About::Item && it.condition.alert.is_raised());
     raised.map(|it| (it.parts(), it.text())).any(|(name, text)| {
         let is_source = SOURCE_KINDS.contains(&name.kind);
         let is_cause = cause.is_some() && text == cause;
-        (is_source && name.item == Some(&held.kind))
-            || (is_cause && (is_source || name.kind == &*held.kind))
+        (is_source && name.item == Some(&latest.kind))
+            || (is_cause && (is_source || name.kind == &*latest.kind))
     })
 }
 

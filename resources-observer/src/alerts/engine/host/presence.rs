@@ -18,7 +18,7 @@ const LOOK_EVERY_MS: u64 = 10_000;
 
 /// Which alerts of a host wait, as a parent may be the cause.
 #[derive(Debug, Clone, Copy, Default)]
-pub(in super::super) struct Held {
+pub(in super::super) struct Suppressed {
     /// That it is silent or stopped.
     pub(in super::super) absence: bool,
     /// That an event is missing.
@@ -32,7 +32,7 @@ enum Presence {
     Back(Option<u64>),
     Offline {
         /// Whether a parent may be the cause.
-        is_held: bool,
+        is_suppressed: bool,
         /// Whether samples could be received.
         has_link: bool,
     },
@@ -92,14 +92,14 @@ impl Host {
         };
         // Our clock may have been set back since it ended.
         let is_recent =
-            now_ms < self.restarted_until_ms && (since_ms.is_some() || self.restarted.holds);
+            now_ms < self.restarted_until_ms && (since_ms.is_some() || self.restarted.is_met);
         self.restarted.evaluate(is_recent, now_ms, &rule, context);
     }
 
     /// Whether the alert of a restart waits: for a sample, as only that shows that the host stayed
     /// up, or for the alert about its absence.
     fn is_restart_undecided(&self, fleet: &Fleet, now_ms: u64) -> bool {
-        let gets_alert = (self.has_offline_rule() && (self.is_live() || self.offline.holds))
+        let gets_alert = (self.has_offline_rule() && (self.is_live() || self.offline.is_met))
             || self.stopped_due_ms(fleet).is_some();
         let is_lost = !gets_alert && self.is_gone(now_ms) && fleet.has_all_samples(now_ms);
         self.rules.restarted.enabled
@@ -117,7 +117,7 @@ impl Host {
         let alerted_ms = self.offline.alert.message_ms().or(self.stopped.message_ms());
         let ended_ms = Some(taken_ms).filter(|ms| Some(*ms) >= alerted_ms);
         if is_back && !self.offline.is_idle() {
-            let ended_ms = ended_ms.filter(|_| self.offline.holds);
+            let ended_ms = ended_ms.filter(|_| self.offline.is_met);
             self.evaluate_offline(Presence::Back(ended_ms), context);
         }
         let rule =
@@ -129,7 +129,7 @@ impl Host {
         let offline = &self.rules.offline;
         if !self.has_offline_rule() {
             // It was kept for the end of this absence, also if our clock has jumped since.
-            self.delay_ms.take_if(|_| self.offline.holds);
+            self.delay_ms.take_if(|_| self.offline.is_met);
             self.offline.end(Subject::default(), EndReason::RuleRemoved, context);
             return;
         }
@@ -139,17 +139,18 @@ impl Host {
             since_ms: Some(self.received_ms),
             ..ConditionRule::at_once(AlertKind::Silent, &self.rules)
         };
-        let (holds, rule) = match presence {
+        let (is_met, rule) = match presence {
             Presence::Back(ended_ms) => (false, ConditionRule { ended_ms, ..rule }),
-            Presence::Offline { is_held, has_link } => {
-                if !is_held && self.stopped.is_open() && !self.rules.is_quiet(context.now_ms) {
+            Presence::Offline { is_suppressed, has_link } => {
+                if !is_suppressed && self.stopped.is_open() && !self.rules.is_quiet(context.now_ms)
+                {
                     self.stopped.close(Subject::default(), EndReason::Replaced, context);
                 }
                 let repeat_ms = rule.repeat_ms.filter(|_| has_link);
-                (true, ConditionRule { repeat_ms, ..rule.held(is_held) })
+                (true, ConditionRule { repeat_ms, ..rule.suppressed(is_suppressed) })
             }
         };
-        self.offline.evaluate(holds, context.now_ms, &rule, context);
+        self.offline.evaluate(is_met, context.now_ms, &rule, context);
     }
 
     pub(in super::super) fn has_offline_rule(&self) -> bool {
@@ -165,7 +166,7 @@ impl Host {
     fn stopped_due_ms(&self, fleet: &Fleet) -> Option<u64> {
         let (since_ms, rule) = (self.stopped_ms?.get(), &self.rules.stopped);
         // A host that was silent has been away for long enough.
-        let hold_ms = if self.offline.holds { 0 } else { rule.hold_ms };
+        let hold_ms = if self.offline.is_met { 0 } else { rule.hold_ms };
         let due_ms = if since_ms < fleet.listening_since_ms {
             fleet.listening_since_ms.saturating_add(hold_ms.max(BACKLOG_READ_MS))
         } else {
@@ -175,7 +176,12 @@ impl Host {
             .then_some(due_ms)
     }
 
-    fn evaluate_stopped(&mut self, held: Held, fleet: &Fleet, context: &mut Context<'_>) {
+    fn evaluate_stopped(
+        &mut self,
+        suppressed: Suppressed,
+        fleet: &Fleet,
+        context: &mut Context<'_>,
+    ) {
         let (subject, rule, now_ms) = (Subject::default(), &self.rules.stopped, context.now_ms);
         if !rule.enabled || self.rules.expected_offline {
             self.stopped.clear(subject, EndReason::RuleRemoved, context);
@@ -190,7 +196,7 @@ impl Host {
         }
         if self.stopped_due_ms(fleet).is_some_and(|due_ms| now_ms >= due_ms)
             && fleet.is_listening()
-            && !held.absence
+            && !suppressed.absence
         {
             self.offline.end(subject, EndReason::Replaced, context);
         } else if !self.stopped.is_raised() {
@@ -230,17 +236,22 @@ impl Host {
     }
 
     /// Returns whether it waits for other events than before.
-    fn evaluate_events(&mut self, is_held: bool, fleet: &Fleet, context: &mut Context<'_>) -> bool {
+    fn evaluate_events(
+        &mut self,
+        is_suppressed: bool,
+        fleet: &Fleet,
+        context: &mut Context<'_>,
+    ) -> bool {
         if self.is_removed() {
             // It may be added again.
             self.events_due_ms = context.now_ms + LOOK_EVERY_MS;
             return false;
         }
         let has_changed = self.events.follow(&self.rules, context);
-        let would_have_arrived = fleet.has_all_events(context.now_ms) && !is_held;
+        let would_have_arrived = fleet.has_all_events(context.now_ms) && !is_suppressed;
         let due_ms = self.events.evaluate(would_have_arrived, &self.rules, context);
         // While it is held, this stays the time at which the event became overdue.
-        self.events_due_ms = if is_held { due_ms.min(self.events_due_ms) } else { due_ms };
+        self.events_due_ms = if is_suppressed { due_ms.min(self.events_due_ms) } else { due_ms };
         has_changed
     }
 
@@ -265,25 +276,25 @@ impl Host {
     /// that no alert shows.
     pub(in super::super) fn tick(
         &mut self,
-        held: Held,
+        suppressed: Suppressed,
         fleet: &Fleet,
         context: &mut Context<'_>,
     ) -> bool {
         let now_ms = context.now_ms;
         let has_changed =
-            now_ms >= self.events_due_ms && self.evaluate_events(held.events, fleet, context);
+            now_ms >= self.events_due_ms && self.evaluate_events(suppressed.events, fleet, context);
         self.expire_restart(fleet, context);
         if !self.awaits_labels {
             self.follow_rules(context);
         }
-        self.detect_offline(held, fleet, context);
-        self.evaluate_stopped(held, fleet, context);
+        self.detect_offline(suppressed, fleet, context);
+        self.evaluate_stopped(suppressed, fleet, context);
         if fleet.has_all_samples(now_ms) {
             self.problems.tick(&self.rules, context);
             self.evaluate_script_lists(context);
         }
         self.plan(fleet, now_ms);
-        if held.absence {
+        if suppressed.absence {
             self.due_ms = now_ms;
         }
         has_changed
@@ -304,12 +315,15 @@ impl Host {
     }
 
     /// Raises or repeats the offline alert. Only a sample or a changed rule ends it.
-    fn detect_offline(&mut self, held: Held, fleet: &Fleet, context: &mut Context<'_>) {
-        let is_offline = self.offline.holds || self.is_offline(fleet, context.now_ms);
+    fn detect_offline(&mut self, suppressed: Suppressed, fleet: &Fleet, context: &mut Context<'_>) {
+        let is_offline = self.offline.is_met || self.is_offline(fleet, context.now_ms);
         let has_only_history = !self.offline.is_idle() && !self.offline.alert.is_open();
         if is_offline {
             let has_link = fleet.link_down_ms.is_none();
-            self.evaluate_offline(Presence::Offline { is_held: held.absence, has_link }, context);
+            self.evaluate_offline(
+                Presence::Offline { is_suppressed: suppressed.absence, has_link },
+                context,
+            );
         } else if has_only_history || !self.has_offline_rule() {
             self.evaluate_offline(Presence::Back(None), context);
         }
@@ -322,7 +336,7 @@ impl Host {
         if !self.needs_no_tracker() {
             at(self.received_ms.saturating_add(FORGET_AFTER_MS).max(now_ms + LOOK_EVERY_MS));
         }
-        if self.restarted.holds {
+        if self.restarted.is_met {
             at(self.restarted_until_ms);
         }
         if let Some(stopped_ms) = self.stopped_due_ms(fleet) {
@@ -356,7 +370,7 @@ impl Host {
 
     /// Whether it should be sending.
     pub(in super::super) const fn is_live(&self) -> bool {
-        self.interval_ms.is_some() && self.stopped_ms.is_none() && !self.offline.holds
+        self.interval_ms.is_some() && self.stopped_ms.is_none() && !self.offline.is_met
     }
 
     /// Since when it sends nothing, without the time in which nothing could be received.
@@ -396,7 +410,7 @@ impl Host {
     /// Since when it is known to be silent or stopped, with or without an alert.
     pub(in super::super) fn absent_since_ms(&self) -> Option<u64> {
         let stopped_ms = self.stopped_ms.map(std::num::NonZeroU64::get);
-        self.offline.holds.then_some(self.offline.since_ms).or(stopped_ms)
+        self.offline.is_met.then_some(self.offline.since_ms).or(stopped_ms)
     }
 
     /// By when it failed at the latest, if it sends nothing and has no alert for that.

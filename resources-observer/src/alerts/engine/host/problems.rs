@@ -293,7 +293,7 @@ impl Problems {
     pub(super) fn has_unknown_list(&self, kind: &str) -> bool {
         self.0
             .iter()
-            .any(|it| it.about == About::List && it.parts().kind == kind && it.condition.holds)
+            .any(|it| it.about == About::List && it.parts().kind == kind && it.condition.is_met)
     }
 
     /// Nothing is known any more of the problems of lists for which `is_gone`.
@@ -386,11 +386,11 @@ impl Problem {
         let severity = severity::of_value(&rule, &self.name, value, unit);
         let (subject, condition) = self.split();
         let subject = Subject { severity, ..subject };
-        let holds = rule.is_exceeded(condition.uses_clear_threshold(), value);
+        let is_met = rule.is_exceeded(condition.uses_clear_threshold(), value);
         let rule = ConditionRule::of(AlertKind::Level, subject, &rule, rules);
         context.with_details(
             || details(value, unit),
-            |context| condition.evaluate(holds, at_ms, &rule, context),
+            |context| condition.evaluate(is_met, at_ms, &rule, context),
         );
     }
 

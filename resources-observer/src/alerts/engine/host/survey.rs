@@ -89,14 +89,14 @@ impl Survey {
     }
 
     /// Once a minute, concludes which rules match nothing. `held` are the lists of the host.
-    pub(super) fn settle(&mut self, held: &Lists, rules: &HostRules, now_ms: u64) {
+    pub(super) fn settle(&mut self, lists: &Lists, rules: &HostRules, now_ms: u64) {
         if !is_due(&mut self.settled_ms, now_ms) {
             return;
         }
-        self.lists.retain(|kind, _| held.kinds().any(|other| *other == **kind));
-        held.kinds().for_each(|kind| self.findings.add_list(rules, kind, now_ms));
+        self.lists.retain(|kind, _| lists.kinds().any(|other| *other == **kind));
+        lists.kinds().for_each(|kind| self.findings.add_list(rules, kind, now_ms));
         let awaited =
-            held.kinds().filter(|kind| rules.need_survey && !self.lists.contains_key(*kind));
+            lists.kinds().filter(|kind| rules.need_survey && !self.lists.contains_key(*kind));
         self.findings.settle(awaited.map(Into::into).collect(), now_ms);
         if now_ms.abs_diff(self.crowded_ms) >= CROWDED_FOR_MS {
             self.findings.has_changed |= std::mem::take(&mut self.findings.is_crowded);

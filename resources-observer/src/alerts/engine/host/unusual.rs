@@ -300,11 +300,11 @@ impl Compared {
         // An average returns to a narrow band only hours after the values have.
         let echo_ms =
             if was_open || rule.hold_ms == 0 { UNUSUAL_ECHO_MS } else { rule.hold_ms / 2 };
-        let holds = is_outside(&(value, band)) && inside_ms <= echo_ms && !is_paused;
+        let is_met = is_outside(&(value, band)) && inside_ms <= echo_ms && !is_paused;
         let rounded = |value: f32| number(value.into(), 2).parse().unwrap_or(f64::from(value));
         context.with_details(
             || AlertDetails { usual: Some(band.map(rounded)), ..details(rounded(value), unit) },
-            |context| condition.evaluate(holds, *sampled_ms, &rule, context),
+            |context| condition.evaluate(is_met, *sampled_ms, &rule, context),
         );
         if !was_open && condition.alert.is_open() {
             *raised_ms = *sampled_ms;

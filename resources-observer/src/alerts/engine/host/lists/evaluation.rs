@@ -6,7 +6,7 @@ use resources_rules::condition::ConditionRule;
 use resources_rules::defaults::OUTAGE_MS;
 use resources_rules::{HostRules, ThresholdRule};
 
-use super::{Held, Status};
+use super::{LatestList, Status};
 use crate::alerts::engine::host::problems::{About, Explanation, Observation, Problem};
 use crate::defaults::{BOOT_WAIT_MS, FORGET_AFTER_MS, is_urgent};
 
@@ -27,18 +27,18 @@ impl Evaluation<'_> {
     pub(super) fn evaluate(
         self,
         problem: &mut Problem,
-        held: Option<&Held>,
+        latest: Option<&LatestList>,
         context: &mut Context<'_>,
     ) {
         let Self { at_ms, rules, .. } = self;
-        let status = held.map_or(Status::Absent, |held| held.status(at_ms));
+        let status = latest.map_or(Status::Absent, |latest| latest.status(at_ms));
         let has_rule = problem.about != About::List
-            || held.is_none_or(|held| held.ended || held.has_rule(rules));
+            || latest.is_none_or(|latest| latest.ended || latest.has_rule(rules));
         let Some(rule) = problem.rule(None, rules).filter(|_| has_rule) else {
             return problem.end(EndReason::RuleRemoved, context);
         };
         let (observation, age_ms) =
-            (self.observe(problem, held, status), problem.observation_age_ms(at_ms));
+            (self.observe(problem, latest, status), problem.observation_age_ms(at_ms));
         match self.with_failed_services(problem, observation, status) {
             Observation::Value { value, unit } => {
                 problem.evaluate_value(value, &unit, at_ms, rules, context)
@@ -70,11 +70,16 @@ impl Evaluation<'_> {
     }
 
     /// What the list `held` currently says about `problem`.
-    fn observe(self, problem: &Problem, held: Option<&Held>, status: Status<'_>) -> Observation {
+    fn observe(
+        self,
+        problem: &Problem,
+        latest: Option<&LatestList>,
+        status: Status<'_>,
+    ) -> Observation {
         let unseen_ms = self.at_ms.saturating_sub(problem.sampled_ms);
         match (problem.about, status, problem.listed.as_ref().map(|listed| &listed.observation)) {
             (About::List, Status::Known, _) => {
-                held.map_or(Observation::Unknown, |held| held.watched.observation())
+                latest.map_or(Observation::Unknown, |latest| latest.watched.observation())
             }
             (About::List, Status::Error(error), _) => unknown_list(error),
             (About::List, Status::Stale, _) => unknown_list(STALE),
@@ -150,8 +155,8 @@ impl Evaluation<'_> {
         if problem.is_dismissed(item.as_deref(), self.rules) {
             return problem.end(EndReason::RuleRemoved, context);
         }
-        let (holds, is_warning) = (rule.is_exceeded_by_state(state), state == ItemState::Warning);
-        if holds {
+        let (is_met, is_warning) = (rule.is_exceeded_by_state(state), state == ItemState::Warning);
+        if is_met {
             self.switch_warning_and_failure(problem, is_warning, rule, context);
             problem.item = item;
         }
@@ -161,12 +166,13 @@ impl Evaluation<'_> {
         let is_starting = uptime_s.is_some_and(|uptime_s| uptime_s < BOOT_WAIT_MS / 1_000)
             && !is_urgent(problem.parts().kind);
         let (subject, condition) = problem.split();
-        let note = text.as_deref().filter(|_| holds || is_warning);
-        let subject = Subject { note, log_lines: holds.then_some(&log_lines), severity, ..subject };
+        let note = text.as_deref().filter(|_| is_met || is_warning);
+        let subject =
+            Subject { note, log_lines: is_met.then_some(&log_lines), severity, ..subject };
         let end = if is_warning { EndReason::Improved } else { EndReason::Recovered };
         let rule =
-            ConditionRule::of(AlertKind::Failed, subject, rule, self.rules).held(is_starting);
-        condition.evaluate(holds, self.at_ms, &ConditionRule { since_ms, end, ..rule }, context);
+            ConditionRule::of(AlertKind::Failed, subject, rule, self.rules).suppressed(is_starting);
+        condition.evaluate(is_met, self.at_ms, &ConditionRule { since_ms, end, ..rule }, context);
     }
 
     /// Ends the alert about a warning once its item has failed for the hold time, and the other way
