@@ -53,9 +53,9 @@ impl Findings {
         // Processes come and go, and no chart shows them or single cores.
         if is_matched && !metric.is_duplicate && !["process", "core"].contains(&metric.name.kind) {
             let resource = metric.name.resource();
-            let has_room =
+            let has_space =
                 self.metrics.len() < MAX_REPORTED_METRICS && resource.len() <= MAX_NAME_BYTES;
-            if has_room || self.metrics.contains_key(&*resource) {
+            if has_space || self.metrics.contains_key(&*resource) {
                 let before = self.metrics.insert(resource.into(), (metric.unit.into(), now_ms));
                 self.has_changed |= before.is_none_or(|(unit, _)| *unit != *metric.unit);
             }

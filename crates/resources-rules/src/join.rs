@@ -22,10 +22,13 @@ const WHOLE: [&str; 2] = ["depends_on", "quiet"];
 
 /// Joins two rules files.
 pub fn rules(mut own: Table, mut page: Table) -> Table {
-    make_room(own.get_mut("default"), page.get("default"));
+    remove_replaced_keys(own.get_mut("default"), page.get("default"));
     for key in ["host", "check"] {
         for (name, table) in page.get(key).and_then(Value::as_table).into_iter().flatten() {
-            make_room(own.get_mut(key).and_then(|tables| tables.get_mut(name)), Some(table));
+            remove_replaced_keys(
+                own.get_mut(key).and_then(|tables| tables.get_mut(name)),
+                Some(table),
+            );
         }
     }
     let groups = [take_list(&mut own, "group"), take_list(&mut page, "group")].concat();
@@ -45,7 +48,7 @@ fn take_list(table: &mut Table, key: &str) -> Vec<Value> {
 }
 
 /// Removes the keys from a table of rules that the page's table of the same scope replaces.
-fn make_room(own: Option<&mut Value>, page: Option<&Value>) {
+fn remove_replaced_keys(own: Option<&mut Value>, page: Option<&Value>) {
     let own = own.and_then(Value::as_table_mut);
     let (Some(own), Some(mut page)) = (own, page.and_then(Value::as_table).cloned()) else {
         return;

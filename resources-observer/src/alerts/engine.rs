@@ -448,8 +448,8 @@ impl Engine {
     }
 
     /// Whether a location or a check was ignored since the last call, because there were too many.
-    pub(super) fn take_crowded(&mut self) -> bool {
-        std::mem::take(&mut self.checks.is_crowded)
+    pub(super) fn take_capacity_warning(&mut self) -> bool {
+        std::mem::take(&mut self.checks.is_over_capacity)
     }
 
     // Stored state, which `checkpoint` and `hours` write and read

@@ -311,7 +311,7 @@ impl Judge {
                 "skipped {count} wrong earlier samples, first in {topic}: {reason:?}"
             );
         }
-        if self.engine.take_crowded() {
+        if self.engine.take_capacity_warning() {
             tracing::warn!(
                 "only {MAX_LOCATIONS} locations and {MAX_CHECKS} checks are evaluated, and further \
                  ones raise no alert; remove those that are not needed"

@@ -57,7 +57,7 @@ impl Dispatcher {
     pub(super) async fn run(
         self,
         mut subscription: Subscription,
-        room: usize,
+        capacity: usize,
         stop: &CancellationToken,
         grace: Duration,
     ) -> Result<(), ObserverError> {
@@ -73,7 +73,7 @@ impl Dispatcher {
                 biased;
                 () = stop.cancelled() => break,
                 Some(receipt) = events.next() => acknowledge(&mut subscription, receipt).await,
-                delivery = subscription.next(), if events.len() < room => {
+                delivery = subscription.next(), if events.len() < capacity => {
                     let delivery = delivery.ok_or(ObserverError::Closed)?;
                     if link.is_some_and(|link| !link.is_same_session(&delivery.receipt)) {
                         // Without a name the queue went with the link, and nothing comes again.

@@ -52,7 +52,7 @@ pub(in crate::alerts) struct Checks {
     pub(super) changed: bool,
     /// Whether a place or a check found no room.
     #[serde(skip)]
-    pub(super) is_crowded: bool,
+    pub(super) is_over_capacity: bool,
     /// Whether a list came that is not judged yet.
     #[serde(skip)]
     pub(super) has_unevaluated_list: bool,
@@ -117,7 +117,7 @@ impl Checks {
         let now_ms = delivery.now_ms;
         if !self.locations.contains_key(host) {
             if list.ended || self.locations.len() >= MAX_LOCATIONS {
-                self.is_crowded |= !list.ended;
+                self.is_over_capacity |= !list.ended;
                 return;
             }
             if self.first_list_ms == 0 {
@@ -143,7 +143,7 @@ impl Checks {
         for item in items {
             if !self.checks.contains_key(&item.name) {
                 if self.checks.len() >= MAX_CHECKS {
-                    self.is_crowded = true;
+                    self.is_over_capacity = true;
                     continue;
                 }
                 let new = Check::new(rules.for_check(&item.name), delivery.now_ms);

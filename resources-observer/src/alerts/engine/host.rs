@@ -390,7 +390,7 @@ impl Host {
         let origin = Origin { order, sampled_ms, at_ms, slack_ms, run, twins: &twins };
         for list in lists {
             if !self.lists.take(list, origin, &mut self.problems, &self.rules) {
-                survey_of(&mut self.survey, now_ms).note_crowded(now_ms);
+                survey_of(&mut self.survey, now_ms).mark_over_capacity(now_ms);
             } else if self.rules.need_survey {
                 survey_of(&mut self.survey, now_ms).add_list(list, &self.rules, now_ms);
             }
@@ -421,7 +421,7 @@ impl Host {
     /// Notes what its report has to say after a sample that was judged.
     fn survey(&mut self, analysis: &Analysis, now_ms: u64) {
         if self.problems.is_full() {
-            survey_of(&mut self.survey, now_ms).note_crowded(now_ms);
+            survey_of(&mut self.survey, now_ms).mark_over_capacity(now_ms);
         }
         if self.rules.need_survey || self.survey.is_some() {
             let survey = survey_of(&mut self.survey, now_ms);

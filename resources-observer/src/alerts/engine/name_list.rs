@@ -1,13 +1,13 @@
 //! Lists names in the note of an alert, whose length is limited.
 
 /// `a, b and 7 more`, in at most `room` characters.
-pub(super) fn listing(names: &[impl AsRef<str>], between: &str, room: usize) -> String {
+pub(super) fn listing(names: &[impl AsRef<str>], between: &str, max_chars: usize) -> String {
     let more = |count: usize| if count == 0 { String::new() } else { format!(" and {count} more") };
     let Some((first, others)) = names.split_first() else { return String::new() };
-    let mut text = shortened(first.as_ref(), room.saturating_sub(more(others.len()).len()));
+    let mut text = shortened(first.as_ref(), max_chars.saturating_sub(more(others.len()).len()));
     for (at, name) in others.iter().enumerate() {
         let longer = [&text, between, name.as_ref()].concat();
-        if longer.chars().count() + more(others.len() - at - 1).len() > room {
+        if longer.chars().count() + more(others.len() - at - 1).len() > max_chars {
             return text + &more(others.len() - at);
         }
         text = longer;
@@ -15,9 +15,9 @@ pub(super) fn listing(names: &[impl AsRef<str>], between: &str, room: usize) -> 
     text
 }
 
-pub(super) fn shortened(text: &str, room: usize) -> String {
-    if text.chars().count() <= room {
+pub(super) fn shortened(text: &str, max_chars: usize) -> String {
+    if text.chars().count() <= max_chars {
         return text.to_owned();
     }
-    text.chars().take(room.saturating_sub(1)).chain(['…']).collect()
+    text.chars().take(max_chars.saturating_sub(1)).chain(['…']).collect()
 }

@@ -12,7 +12,7 @@ use crate::alerts::engine::name_list::{listing, shortened};
 use crate::defaults::CLOCK_MARGIN_MS;
 
 /// Most characters of the causes, and of the places of one.
-const CAUSES_ROOM: usize = 240;
+const MAX_CAUSES_CHARS: usize = 240;
 const MAX_LOCATIONS_CHARS: usize = 70;
 
 /// `status 503 from hub, paris; passes from tokyo`.
@@ -22,7 +22,7 @@ pub(super) fn of_votes(tally: &Tally<'_>, rules: &Rules) -> String {
     let causes = causes.iter().map(|(cause, locations)| {
         format!("{cause} from {}", listing(locations, ", ", MAX_LOCATIONS_CHARS))
     });
-    let causes = listing(&causes.collect::<Vec<_>>(), "; ", CAUSES_ROOM);
+    let causes = listing(&causes.collect::<Vec<_>>(), "; ", MAX_CAUSES_CHARS);
     // A pass from before the outage would send the reader looking for a network problem.
     let failed_ms = tally.failed_ms().unwrap_or(0) + CLOCK_MARGIN_MS;
     let passing = |is_current: bool| -> Vec<&str> {
@@ -31,14 +31,14 @@ pub(super) fn of_votes(tally: &Tally<'_>, rules: &Rules) -> String {
         chosen.map(|(location, ..)| rules.title(location)).collect()
     };
     let (current, stale, mut note) = (passing(true), passing(false), causes);
-    let room = if current.is_empty() || stale.is_empty() {
+    let max_chars = if current.is_empty() || stale.is_empty() {
         MAX_LOCATIONS_CHARS
     } else {
         MAX_LOCATIONS_CHARS / 3
     };
     for (words, locations) in [("passes from", current), ("not yet rechecked from", stale)] {
         if !locations.is_empty() {
-            note += &format!("; {words} {}", listing(&locations, ", ", room));
+            note += &format!("; {words} {}", listing(&locations, ", ", max_chars));
         }
     }
     note
@@ -51,7 +51,7 @@ pub(super) fn of_failures(failures: &[&Reading]) -> String {
         [(only, _)] => vec![only.clone()],
         _ => causes.iter().map(|(cause, all)| format!("{cause} ({})", all.len())).collect(),
     };
-    format!("all {} checks fail: {}", failures.len(), listing(&causes, ", ", CAUSES_ROOM))
+    format!("all {} checks fail: {}", failures.len(), listing(&causes, ", ", MAX_CAUSES_CHARS))
 }
 
 /// `6 days left, 7 % of its lifetime, as seen from hub`.
@@ -77,7 +77,7 @@ fn by_cause<'a, T>(failures: impl Iterator<Item = (&'a Reading, T)>) -> Vec<(Str
         let cause = reading.cause.as_deref().map(str::trim).filter(|cause| !cause.is_empty());
         causes.entry(cause.unwrap_or("fails")).or_default().push(about);
     }
-    let short = |cause| shortened(&plain_line(cause), CAUSES_ROOM - MAX_LOCATIONS_CHARS - 20);
+    let short = |cause| shortened(&plain_line(cause), MAX_CAUSES_CHARS - MAX_LOCATIONS_CHARS - 20);
     let mut causes: Vec<_> = causes.into_iter().map(|(cause, all)| (short(cause), all)).collect();
     causes.sort_by_key(|(_, all)| Reverse(all.len()));
     causes

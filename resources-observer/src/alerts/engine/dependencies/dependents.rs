@@ -105,6 +105,6 @@ fn with_dependents(graph: Graph<'_>, note: Option<&str>, found: &BTreeSet<Node<'
             format!("check {}", graph.checks.get(name).map_or(*name, |check| check.title(name)))
         }
     });
-    let room = AlertMessage::MAX_NOTE.saturating_sub(start.chars().count());
-    start + &listing(&names.collect::<Vec<_>>(), ", ", room)
+    let max_chars = AlertMessage::MAX_NOTE.saturating_sub(start.chars().count());
+    start + &listing(&names.collect::<Vec<_>>(), ", ", max_chars)
 }

@@ -13,7 +13,7 @@ use crate::defaults::{HOUR_MS, MINUTE_MS};
 const EVERY_MS: u64 = MINUTE_MS;
 
 /// For how long the report says that a problem or a list found no room.
-const CROWDED_FOR_MS: u64 = HOUR_MS;
+const OVER_CAPACITY_FOR_MS: u64 = HOUR_MS;
 
 /// What the report of a host says beside its rules. It is not stored. Times are by our clock.
 #[derive(Debug, Clone)]
@@ -24,7 +24,7 @@ pub(super) struct Survey {
     walked_ms: [u64; 2],
     /// When each list was.
     lists: BTreeMap<Box<str>, u64>,
-    crowded_ms: u64,
+    over_capacity_ms: u64,
 }
 
 /// Whether the last time, `done_ms`, is long enough ago. Then it is now.
@@ -43,12 +43,12 @@ impl Survey {
             settled_ms: now_ms,
             walked_ms: [0; 2],
             lists: BTreeMap::new(),
-            crowded_ms: 0,
+            over_capacity_ms: 0,
         }
     }
 
-    pub(super) const fn note_crowded(&mut self, now_ms: u64) {
-        self.crowded_ms = now_ms;
+    pub(super) const fn mark_over_capacity(&mut self, now_ms: u64) {
+        self.over_capacity_ms = now_ms;
         self.findings.has_changed |= !std::mem::replace(&mut self.findings.is_crowded, true);
     }
 
@@ -98,7 +98,7 @@ impl Survey {
         let awaited =
             lists.kinds().filter(|kind| rules.need_survey && !self.lists.contains_key(*kind));
         self.findings.settle(awaited.map(Into::into).collect(), now_ms);
-        if now_ms.abs_diff(self.crowded_ms) >= CROWDED_FOR_MS {
+        if now_ms.abs_diff(self.over_capacity_ms) >= OVER_CAPACITY_FOR_MS {
             self.findings.has_changed |= std::mem::take(&mut self.findings.is_crowded);
         }
     }

@@ -306,6 +306,6 @@ fn places_beyond_the_limit_are_reported_and_a_note_has_room_for_all_others() {
         machine.failing.insert("shop", format!("{}{:é<200}", at % 7, "\n").leak());
     }
     assert_eq!(world.run(41), ["+check:shop"]);
-    assert!(world.stage.engine.take_crowded());
+    assert!(world.stage.engine.take_capacity_warning());
     assert!(world.note().chars().count() < 330 && !world.note().contains('\n'), "{}", world.note());
 }

@@ -16,7 +16,7 @@ use crate::alerts::engine::name_list::listing;
 use crate::alerts::engine::unreadable;
 
 /// Most characters of the names of further items in a note.
-const NAMES_ROOM: usize = 200;
+const MAX_NAMES_CHARS: usize = 200;
 
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[serde(default)]
@@ -137,7 +137,7 @@ fn describe(list: &List, first: &Item, others: &[&Item], severity: u32) -> Obser
     let mut text = first.text.as_deref().unwrap_or("its state is unknown").to_owned();
     if !others.is_empty() {
         let names: Vec<&str> = others.iter().map(|other| &*other.name).collect();
-        text = format!("{text}; also unknown: {}", listing(&names, ", ", NAMES_ROOM));
+        text = format!("{text}; also unknown: {}", listing(&names, ", ", MAX_NAMES_CHARS));
     }
 
     let explanation = Explanation { item: Some(item.into()), severity, ..Explanation::default() };
