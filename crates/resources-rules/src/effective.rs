@@ -223,8 +223,8 @@ impl HostRules {
                 .for_each(|it| it.apply(&mut rule, None));
             rule
         };
-        let own = self.lists.resolve(MetricName::new(kind, None, None), None);
-        Some(own.unwrap_or_else(inherited)).filter(ThresholdRule::is_on)
+        let specific = self.lists.resolve(MetricName::new(kind, None, None), None);
+        Some(specific.unwrap_or_else(inherited)).filter(ThresholdRule::is_on)
     }
 
     /// Whether it matters that an item is unknown.

@@ -122,12 +122,12 @@ impl Entries {
 
     /// The rule of `name`, also one that is off; `None` when no entry is for it.
     pub fn resolve(&self, name: MetricName<'_>, unit: Option<&str>) -> Option<ThresholdRule> {
-        let (mut rule, mut has_own) = (ThresholdRule::FIRST, false);
+        let (mut rule, mut has_rule) = (ThresholdRule::FIRST, false);
         for entry in self.entries().filter(|entry| entry.matches(name)) {
             entry.apply(&mut rule, unit);
-            has_own |= !entry.is_inherited;
+            has_rule |= !entry.is_inherited;
         }
-        has_own.then_some(rule)
+        has_rule.then_some(rule)
     }
 
     /// The values of `family` that raise no alert, whichever entries match; `None` when all are such.
@@ -190,6 +190,7 @@ pub fn name_of_usage(resource: &str) -> Option<MetricName<'_>> {
         return Some(MetricName::new("disk", Some(mount_point), None));
     }
     let name = MetricName::of_resource(resource);
-    let has_level = |own: &Family| Family::WITH_LEVEL.iter().any(|family| family.kind == own.kind);
+    let has_level =
+        |known: &Family| Family::WITH_LEVEL.iter().any(|family| family.kind == known.kind);
     name.family().map_or(name.column.is_none(), has_level).then_some(name)
 }

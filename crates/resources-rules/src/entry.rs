@@ -57,7 +57,7 @@ impl Entry {
     pub(super) fn covers(&self, family: &Family) -> bool {
         // `Family::ALL` is a constant, so its entries have no single address.
         let name = |family: &Family| (family.kind, family.item, family.column);
-        self.families.iter().any(|own| name(own) == name(family))
+        self.families.iter().any(|covered| name(covered) == name(family))
     }
 
     /// The unit of all metrics that it can match, if they have the same.
@@ -77,7 +77,8 @@ impl Entry {
     /// Its limit for a metric in `unit`; `None` also when the units do not fit.
     pub(super) fn threshold_in(&self, unit: &str) -> Option<Threshold> {
         let threshold = self.threshold?;
-        let by = self.unit.as_ref().map_or(Some(Conversion::NONE), |own| own.to_metric(unit));
+        let by =
+            self.unit.as_ref().map_or(Some(Conversion::NONE), |written| written.to_metric(unit));
         Some(threshold.converted(by?))
     }
 

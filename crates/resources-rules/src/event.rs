@@ -141,8 +141,9 @@ impl TryFrom<EventText> for EventTable {
 impl EventTable {
     /// Takes the zone of the file, unless the schedule names one.
     pub(super) fn follow(&mut self, zone: &Zone) {
-        if let Some(When::At(Schedule { zone: own, .. }) | When::Cron(_, own)) = &mut self.when {
-            own.get_or_insert_with(|| zone.clone());
+        if let Some(When::At(Schedule { zone: named, .. }) | When::Cron(_, named)) = &mut self.when
+        {
+            named.get_or_insert_with(|| zone.clone());
         }
     }
 }

@@ -67,7 +67,7 @@ pub(crate) fn one_host(rules: &Rules, host: &HostName, labels: &Labels) -> Strin
     let labels_text = join(labels.iter().map(Labels::written), ", ");
     let membership = rules.membership(host, labels);
     let groups = membership.groups.iter().map(|number| format!("group {}", number + 1));
-    let host_table = membership.own.then(|| format!("host.{host}"));
+    let host_table = membership.has_host_table.then(|| format!("host.{host}"));
     let tables = join(["default".to_owned()].into_iter().chain(groups).chain(host_table), ", ");
     let host_rules = rules.for_host(host, labels);
     let text = host_text(&host_rules) + &footer(rules, !host_rules.events.is_empty());
@@ -111,8 +111,9 @@ fn checks_section(rules: &Rules) -> String {
     for (pattern, _) in rules.file.checks.0.iter().filter(|(it, _)| it.as_str() != "*") {
         let (name, many) = (pattern.as_str(), if pattern.is_literal() { "" } else { "s" });
         write!(text, "\nCheck{many} {name}, where it differs:\n").ok();
-        let own = lines(rules.check_rule(|other| other.as_str() == name || other.matches(name)));
-        text.extend(own.into_iter().filter(|line| !usual.contains(line)));
+        let specific =
+            lines(rules.check_rule(|other| other.as_str() == name || other.matches(name)));
+        text.extend(specific.into_iter().filter(|line| !usual.contains(line)));
     }
     text
 }

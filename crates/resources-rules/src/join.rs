@@ -21,23 +21,23 @@ const TOGETHER: [&[&str]; 3] = [
 const WHOLE: [&str; 2] = ["depends_on", "quiet"];
 
 /// Joins two rules files.
-pub fn rules(mut own: Table, mut page: Table) -> Table {
-    remove_replaced_keys(own.get_mut("default"), page.get("default"));
+pub fn rules(mut operator: Table, mut dashboard: Table) -> Table {
+    remove_replaced_keys(operator.get_mut("default"), dashboard.get("default"));
     for key in ["host", "check"] {
-        for (name, table) in page.get(key).and_then(Value::as_table).into_iter().flatten() {
+        for (name, table) in dashboard.get(key).and_then(Value::as_table).into_iter().flatten() {
             remove_replaced_keys(
-                own.get_mut(key).and_then(|tables| tables.get_mut(name)),
+                operator.get_mut(key).and_then(|tables| tables.get_mut(name)),
                 Some(table),
             );
         }
     }
-    let groups = [take_list(&mut own, "group"), take_list(&mut page, "group")].concat();
+    let groups = [take_list(&mut operator, "group"), take_list(&mut dashboard, "group")].concat();
     // The page's routes never stop, so in front they cut off no route, and none cuts them off.
-    let routes = [take_list(&mut page, "route"), take_list(&mut own, "route")].concat();
-    own.insert("group".to_owned(), Value::Array(groups));
-    own.insert("route".to_owned(), Value::Array(routes));
-    overlay(&mut own, page);
-    own
+    let routes = [take_list(&mut dashboard, "route"), take_list(&mut operator, "route")].concat();
+    operator.insert("group".to_owned(), Value::Array(groups));
+    operator.insert("route".to_owned(), Value::Array(routes));
+    overlay(&mut operator, dashboard);
+    operator
 }
 
 fn take_list(table: &mut Table, key: &str) -> Vec<Value> {
@@ -48,15 +48,17 @@ fn take_list(table: &mut Table, key: &str) -> Vec<Value> {
 }
 
 /// Removes the keys from a table of rules that the page's table of the same scope replaces.
-fn remove_replaced_keys(own: Option<&mut Value>, page: Option<&Value>) {
-    let own = own.and_then(Value::as_table_mut);
-    let (Some(own), Some(mut page)) = (own, page.and_then(Value::as_table).cloned()) else {
+fn remove_replaced_keys(operator: Option<&mut Value>, dashboard: Option<&Value>) {
+    let operator = operator.and_then(Value::as_table_mut);
+    let (Some(operator), Some(mut dashboard)) =
+        (operator, dashboard.and_then(Value::as_table).cloned())
+    else {
         return;
     };
-    own.retain(|key, _| !(WHOLE.contains(&key) && page.contains_key(key)));
-    let of_page = rules_in(&mut page);
-    for (subject, rule) in rules_in(own) {
-        for (_, replacing) in of_page.iter().filter(|(other, _)| *other == subject) {
+    operator.retain(|key, _| !(WHOLE.contains(&key) && dashboard.contains_key(key)));
+    let dashboard_rules = rules_in(&mut dashboard);
+    for (subject, rule) in rules_in(operator) {
+        for (_, replacing) in dashboard_rules.iter().filter(|(other, _)| *other == subject) {
             rule.retain(|key, _| !replaces(replacing, key));
         }
     }
@@ -100,38 +102,40 @@ fn subject_of(key: &str) -> String {
 }
 
 /// Joins two files of levels.
-pub fn levels(mut own: Table, page: Table) -> Result<Table, Refusal> {
-    if page.is_empty() {
-        return Ok(own);
+pub fn levels(mut operator: Table, dashboard: Table) -> Result<Table, Refusal> {
+    if dashboard.is_empty() {
+        return Ok(operator);
     }
-    if page.get("host").is_some_and(Value::is_array) {
+    if dashboard.get("host").is_some_and(Value::is_array) {
         return Err(Refusal::at(&["host"], "write a table for each host, as in [host.web-1]"));
     }
     // In 0.1 `[[host]]` was a group.
-    if own.get("host").is_some_and(Value::is_array)
-        && let Some(groups) = own.remove("host")
+    if operator.get("host").is_some_and(Value::is_array)
+        && let Some(groups) = operator.remove("host")
     {
         // A table has lost the order between the two, which decides where they overlap.
-        if own.contains_key("group") {
+        if operator.contains_key("group") {
             let reason =
                 "the thresholds file has both [[host]] and [[group]]; write [[group]] for all";
             return Err(Refusal::at(&[""; 0], reason));
         }
-        overlay(&mut own, Table::from_iter([("group".to_owned(), groups)]));
+        overlay(&mut operator, Table::from_iter([("group".to_owned(), groups)]));
     }
-    drop_replaced_disks(&mut own, &page);
-    overlay(&mut own, page);
-    Ok(own)
+    drop_replaced_disks(&mut operator, &dashboard);
+    overlay(&mut operator, dashboard);
+    Ok(operator)
 }
 
 /// Removes each `"disk:/var"` of 0.1 for which the page has `disks."/var"`, as the older key would win.
-fn drop_replaced_disks(own: &mut Table, page: &Table) {
-    for (key, value) in page {
+fn drop_replaced_disks(operator: &mut Table, dashboard: &Table) {
+    for (key, value) in dashboard {
         let Value::Table(table) = value else { continue };
         if key == "disks" {
-            table.keys().for_each(|mount_point| drop(own.remove(&format!("disk:{mount_point}"))));
-        } else if let Some(Value::Table(own)) = own.get_mut(key) {
-            drop_replaced_disks(own, table);
+            table
+                .keys()
+                .for_each(|mount_point| drop(operator.remove(&format!("disk:{mount_point}"))));
+        } else if let Some(Value::Table(operator)) = operator.get_mut(key) {
+            drop_replaced_disks(operator, table);
         }
     }
 }

@@ -132,14 +132,14 @@ impl ThresholdRules {
     ) -> HostThresholds<'_> {
         let groups = self.groups.iter().rev().filter(|(group, _)| group.has(host, &has_label));
         let groups = groups.map(|(_, table)| table).collect();
-        HostThresholds { own: self.hosts.get(host), groups, default: &self.default }
+        HostThresholds { host_table: self.hosts.get(host), groups, default: &self.default }
     }
 }
 
 /// The thresholds of one host.
 #[derive(Debug)]
 pub struct HostThresholds<'a> {
-    own: Option<&'a Table>,
+    host_table: Option<&'a Table>,
     /// Those of its groups, the last first.
     groups: Vec<&'a Table>,
     default: &'a Table,
@@ -148,7 +148,7 @@ pub struct HostThresholds<'a> {
 impl HostThresholds<'_> {
     /// The thresholds of one resource of this host.
     pub fn of(&self, resource: Resource<'_>) -> Thresholds {
-        self.own
+        self.host_table
             .into_iter()
             .chain(self.groups.iter().copied())
             .chain([self.default])

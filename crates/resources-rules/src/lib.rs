@@ -176,7 +176,7 @@ impl Rules {
             });
         Membership {
             groups: groups.map(|(number, _)| number).collect(),
-            own: self.file.host.contains_key(host.as_str()),
+            has_host_table: self.file.host.contains_key(host.as_str()),
         }
     }
 
@@ -234,7 +234,7 @@ impl Rules {
 pub struct Membership {
     groups: Vec<usize>,
     /// Whether there is a table for this host alone.
-    pub own: bool,
+    pub has_host_table: bool,
 }
 
 #[cfg(test)]

@@ -84,23 +84,23 @@ impl<'a> Resolver<'a> {
         for setting in
             self.candidates(target).into_iter().map(|(_, setting)| setting).filter(applies)
         {
-            let mut own = setting.values.clone();
+            let mut written = setting.values.clone();
             if setting.entry.threshold.is_some() {
                 let fits = family.is_none_or(|it| setting.entry.threshold_in(it.unit).is_some());
-                let loser = if fits { &mut values } else { &mut own };
+                let loser = if fits { &mut values } else { &mut written };
                 loser.retain(|key, _| !BOUNDS.contains(&key.as_str()));
             }
-            if decides(&own) {
+            if decides(&written) {
                 (origin, source) = (&setting.target, setting.source());
             }
-            values.extend(own);
+            values.extend(written);
         }
         Threshold {
             target: target.clone(),
             values,
             origin: origin.clone(),
             source,
-            is_removable: self.page_entry(target).is_some(),
+            is_removable: self.dashboard_entry(target).is_some(),
         }
     }
 
@@ -114,9 +114,9 @@ impl<'a> Resolver<'a> {
             json!({"enabled": true})
         };
         let tried = self.with_entry(target, any)?;
-        let (own, later) =
-            tried.settings.split_at(tried.page_entry(target).map_or(0, |(at, _)| at + 1));
-        let selector = own.last().and_then(|own| own.entry.selector.as_ref());
+        let (up_to_target, later) =
+            tried.settings.split_at(tried.dashboard_entry(target).map_or(0, |(at, _)| at + 1));
+        let selector = up_to_target.last().and_then(|setting| setting.entry.selector.as_ref());
         let meets = |other: &Scope| {
             scope.includes(other, hosts)
                 || other.includes(scope, hosts)
@@ -160,9 +160,11 @@ impl<'a> Resolver<'a> {
     }
 
     /// The dashboard's entry for exactly `target`, with its position.
-    fn page_entry(&self, target: &ThresholdTarget) -> Option<(usize, &Setting)> {
+    fn dashboard_entry(&self, target: &ThresholdTarget) -> Option<(usize, &Setting)> {
         let is_exact = |setting: &Setting| {
-            setting.of_page.is_some() && !setting.entry.is_inherited && setting.target == *target
+            setting.dashboard_values.is_some()
+                && !setting.entry.is_inherited
+                && setting.target == *target
         };
         self.candidates(target).into_iter().rfind(|(_, setting)| is_exact(setting))
     }
@@ -180,7 +182,7 @@ impl<'a> Resolver<'a> {
         target: &ThresholdTarget,
         changed: Option<Values>,
     ) -> Result<Option<Edit>, Refusal> {
-        let before = self.page_entry(target).and_then(|(_, it)| it.of_page.clone());
+        let before = self.dashboard_entry(target).and_then(|(_, it)| it.dashboard_values.clone());
         let after =
             changed.map(|changed| self.merged(target, before.clone().unwrap_or_default(), changed));
         let after = after.filter(|values| !values.is_empty());
@@ -211,8 +213,9 @@ impl<'a> Resolver<'a> {
     }
 
     fn edit_of(&self, target: &ThresholdTarget, values: Value) -> Result<Edit, Refusal> {
-        let own = self.page_entry(target).map(|(_, setting)| setting);
-        let key = own.map_or_else(|| shortest_key(&target.metric), |own| own.entry.path.clone());
+        let existing = self.dashboard_entry(target).map(|(_, setting)| setting);
+        let key = existing
+            .map_or_else(|| shortest_key(&target.metric), |existing| existing.entry.path.clone());
         let below = |table: &[&str]| Edit {
             path: table.iter().map(ToString::to_string).chain(key).collect(),
             entry: None,
@@ -224,8 +227,9 @@ impl<'a> Resolver<'a> {
             Scope::Group(group) => group,
         };
         let sibling =
-            own.or_else(|| self.settings.iter().rfind(|it| it.target.scope == target.scope));
-        let stored = sibling.and_then(|it| self.tables.page["group"].get(it.page_group?)).cloned();
+            existing.or_else(|| self.settings.iter().rfind(|it| it.target.scope == target.scope));
+        let stored =
+            sibling.and_then(|it| self.tables.page["group"].get(it.dashboard_group?)).cloned();
         let mut table = stored.clone().unwrap_or_else(|| {
             let keys = [("hosts", json!(group.hosts)), ("labels", json!(group.labels))];
             keys.into_iter().filter(|(_, it)| *it != json!([]) && *it != json!({})).collect()

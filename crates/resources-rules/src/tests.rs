@@ -80,12 +80,12 @@ fn a_later_table_replaces_keys_of_an_earlier_one() {
     assert_eq!(threshold("cache", &[]), upper(60.0, 55.0));
     let levels = Threshold::Levels { raise: Level::High, clear: Level::Low };
     assert_eq!(threshold("db-2", &["role=db", "zone=eu"]), Some(levels));
-    let own = rules_of(text, "db-1.eu", &[]);
-    let cpu = rule(&own, "cpu");
-    assert!(!cpu.enabled && own.expected_offline);
+    let specific = rules_of(text, "db-1.eu", &[]);
+    let cpu = rule(&specific, "cpu");
+    assert!(!cpu.enabled && specific.expected_offline);
     assert_eq!((cpu.hold_ms, cpu.threshold), (1_000, upper(60.0, 55.0)));
-    assert_eq!(rule(&own, "disk:/data").threshold, upper(97.0, 92.0));
-    assert_eq!(rule(&own, "disk:/").threshold, upper(90.0, 88.0));
+    assert_eq!(rule(&specific, "disk:/data").threshold, upper(97.0, 92.0));
+    assert_eq!(rule(&specific, "disk:/").threshold, upper(90.0, 88.0));
 }
 
 #[test]
@@ -290,7 +290,7 @@ fn quiet_hours_follow_their_zone_over_midnight() {
 fn quiet_hours_without_a_zone_follow_time_zone_with_a_warning() {
     // 2026-01-01, 00:30 UTC.
     let now_ms = 1_767_227_400_000;
-    for (top, own, is_quiet, warnings) in [
+    for (top, specific, is_quiet, warnings) in [
         ("", "", false, 0),
         ("time_zone = 'UTC'", "", false, 0),
         ("time_zone = 'Europe/Berlin'", "", true, 1),
@@ -298,7 +298,8 @@ fn quiet_hours_without_a_zone_follow_time_zone_with_a_warning() {
         ("time_zone = 'Europe/Berlin'", ", zone = 'UTC'", false, 0),
     ] {
         for table in ["[default]\n", "[host.web]\n", "[[group]]\nhosts = 'w*'\nrules."] {
-            let text = format!("{top}\n{table}quiet = [{{ from = '01:00', to = '02:00'{own} }}]");
+            let text =
+                format!("{top}\n{table}quiet = [{{ from = '01:00', to = '02:00'{specific} }}]");
             assert_eq!(rules_of(&text, "web", &[]).is_quiet(now_ms), is_quiet, "{text}");
             assert_eq!(Rules::parse("r", &text).unwrap().warnings().len(), warnings, "{text}");
         }

@@ -223,10 +223,12 @@ impl Reader<'_> {
             .ok_or_else(|| Mistake::of(written, self.advice(written.get_ref())))?;
         let is_percent = |unit: &Unit| &*unit.text == "%";
         let converted = match (&unit, self.unit.get_or_insert_with(|| unit.clone())) {
-            (Some(own), Some(first)) => own.to_limit(first).map(|by| by.of(value)),
+            (Some(written_unit), Some(first)) => {
+                written_unit.to_limit(first).map(|by| by.of(value))
+            }
             (None, None) => Some(value),
             (None, Some(first)) => is_percent(first).then_some(value),
-            (Some(own), first) => is_percent(own).then(|| {
+            (Some(written_unit), first) => is_percent(written_unit).then(|| {
                 *first = unit.clone();
                 value
             }),

@@ -216,9 +216,9 @@ fn remarks(findings: &Findings, rules: &Entries, text: &str) -> String {
         return "; matches nothing on this host so far".to_owned();
     }
     let misfit = entries().find_map(|it| Some((it.unit.as_ref()?, findings.misfits.get(&it.key)?)));
-    misfit.map_or_else(String::new, |(own, (metric, unit))| {
+    misfit.map_or_else(String::new, |(written_unit, (metric, unit))| {
         let has = if unit.is_empty() { "has no unit".into() } else { format!("is in {unit}") };
-        format!("; its threshold in {} does not apply to {metric}, which {has}", own.text)
+        format!("; its threshold in {} does not apply to {metric}, which {has}", written_unit.text)
     })
 }
 

@@ -22,9 +22,9 @@ pub(super) struct Setting {
     pub(super) entry: Entry,
     pub(super) values: Values,
     /// Those that the dashboard's file has.
-    pub(super) of_page: Option<Values>,
+    pub(super) dashboard_values: Option<Values>,
     /// The number of its group in that file.
-    pub(super) page_group: Option<usize>,
+    pub(super) dashboard_group: Option<usize>,
 }
 
 impl Setting {
@@ -42,13 +42,13 @@ impl Setting {
             target: ThresholdTarget { metric, scope },
             entry,
             values,
-            of_page: None,
-            page_group: None,
+            dashboard_values: None,
+            dashboard_group: None,
         }
     }
 
     pub(super) fn source(&self) -> SettingSource {
-        match &self.of_page {
+        match &self.dashboard_values {
             Some(values) if decides(values) => SettingSource::Page,
             _ if self.entry.path.is_empty() => SettingSource::Default,
             _ => SettingSource::File,
@@ -61,8 +61,11 @@ pub(super) fn decides(values: &Values) -> bool {
     ["raise", "raise_below", "enabled", "high"].iter().any(|key| values.contains_key(*key))
 }
 
-pub(super) fn of_rules(own: &Value, page: &Value) -> Result<(Rules, Vec<Setting>), Refusal> {
-    let joined = join::rules(to_toml(own)?, to_toml(page)?);
+pub(super) fn of_rules(
+    operator: &Value,
+    dashboard: &Value,
+) -> Result<(Rules, Vec<Setting>), Refusal> {
+    let joined = join::rules(to_toml(operator)?, to_toml(dashboard)?);
     let rules = Rules::read(&joined.to_string()).map_err(|mistake| wrong(mistake.reason))?;
     let ThresholdRule { hold_ms, clear_hold_ms, .. } = ThresholdRule::FIRST;
     let keys = Keys { clear_hold_ms: Some(clear_hold_ms), ..Keys::hold(hold_ms) };
@@ -71,10 +74,10 @@ pub(super) fn of_rules(own: &Value, page: &Value) -> Result<(Rules, Vec<Setting>
         [&is_met].into_iter().chain(Entries::of_metrics().entries()).map(built_in).collect();
     let (file, joined) = (&rules.file, json!(joined));
     let groups = rules.groups.iter().zip(file.group.iter().map(|group| &group.get_ref().rules));
-    for (position, table) in table_positions(&file.default, groups, &file.host, page) {
+    for (position, table) in table_positions(&file.default, groups, &file.host, dashboard) {
         for entry in table.entries.metrics.entries() {
             let values = position.at(&joined, position.group, &entry.path);
-            all.push(position.setting(entry.clone(), values, page));
+            all.push(position.setting(entry.clone(), values, dashboard));
         }
     }
     Ok((rules, all))
@@ -91,10 +94,10 @@ fn built_in(entry: &Entry) -> Setting {
 }
 
 pub(super) fn of_levels(
-    own: &Value,
-    page: &Value,
+    operator: &Value,
+    dashboard: &Value,
 ) -> Result<(ThresholdRules, Vec<Setting>), Refusal> {
-    let joined = join::levels(to_toml(own)?, to_toml(page)?)?;
+    let joined = join::levels(to_toml(operator)?, to_toml(dashboard)?)?;
     let rules = ThresholdRules::parse("levels", &joined.to_string()).map_err(wrong)?;
     let [cpu, memory, swap, disk] =
         [Resource::Cpu, Resource::Memory, Resource::Swap, Resource::Disk("")]
@@ -104,8 +107,10 @@ pub(super) fn of_levels(
         |(entry, values)| Setting::new(Scope::All, Entry { path: Vec::new(), ..entry }, &values);
     let mut all: Vec<_> = entries_of(&defaults).map(built_in).collect();
     let groups = rules.groups.iter().map(|(group, table)| (group, table));
-    for (position, table) in table_positions(&rules.default, groups, &rules.hosts, page) {
-        all.extend(entries_of(table).map(|(entry, values)| position.setting(entry, &values, page)));
+    for (position, table) in table_positions(&rules.default, groups, &rules.hosts, dashboard) {
+        all.extend(
+            entries_of(table).map(|(entry, values)| position.setting(entry, &values, dashboard)),
+        );
     }
     Ok((rules, all))
 }
@@ -136,7 +141,7 @@ struct TablePosition {
     scope: Scope,
     /// The number of its group in the joined file, and in the dashboard's.
     group: Option<usize>,
-    page_group: Option<usize>,
+    dashboard_group: Option<usize>,
 }
 
 impl TablePosition {
@@ -149,11 +154,12 @@ impl TablePosition {
         path.iter().fold(table.get("rules").unwrap_or(table), |table, key| &table[key])
     }
 
-    fn setting(&self, entry: Entry, values: &Value, page: &Value) -> Setting {
-        let of_page = self.at(page, self.page_group, &entry.path).as_object().cloned();
+    fn setting(&self, entry: Entry, values: &Value, dashboard: &Value) -> Setting {
+        let dashboard_values =
+            self.at(dashboard, self.dashboard_group, &entry.path).as_object().cloned();
         Setting {
-            of_page,
-            page_group: self.page_group,
+            dashboard_values,
+            dashboard_group: self.dashboard_group,
             ..Setting::new(self.scope.clone(), entry, values)
         }
     }
@@ -163,13 +169,14 @@ fn table_positions<'a, T>(
     default: &'a T,
     groups: impl ExactSizeIterator<Item = (&'a HostGroup, &'a T)>,
     hosts: impl IntoIterator<Item = (&'a HostName, &'a T)>,
-    page: &Value,
+    dashboard: &Value,
 ) -> impl Iterator<Item = (TablePosition, &'a T)> {
-    let own_groups = groups.len().saturating_sub(page["group"].as_array().map_or(0, Vec::len));
+    let operator_groups =
+        groups.len().saturating_sub(dashboard["group"].as_array().map_or(0, Vec::len));
     let position = move |scope, group: Option<usize>| TablePosition {
         scope,
         group,
-        page_group: group.and_then(|number| number.checked_sub(own_groups)),
+        dashboard_group: group.and_then(|number| number.checked_sub(operator_groups)),
     };
     let groups = groups.enumerate().map(move |(number, (group, table))| {
         (position(Scope::Group(group.clone()), Some(number)), table)

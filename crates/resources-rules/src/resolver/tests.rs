@@ -10,8 +10,8 @@ fn hosts() -> Hosts {
     [("web-1", "role=web"), ("db-1", "role=db"), ("db-2", "role=web")].map(host).into()
 }
 
-fn tables(own: &str, page: &str) -> Tables {
-    Tables { own: toml::from_str(own).unwrap(), page: toml::from_str(page).unwrap() }
+fn tables(operator: &str, dashboard: &str) -> Tables {
+    Tables { own: toml::from_str(operator).unwrap(), page: toml::from_str(dashboard).unwrap() }
 }
 
 fn target(metric: &str, scope: Scope) -> ThresholdTarget {
@@ -28,11 +28,11 @@ fn saved(resolver: &Resolver<'_>, target: &ThresholdTarget, changed: &Value) -> 
 
 #[test]
 fn a_pattern_of_sensors_wins_over_the_hottest_sensor() {
-    let (own, hosts) = (
+    let (operator, hosts) = (
         "[default]\ntemperature.raise = 80\nmetrics.'temperature:nvme*'.raise = 60\nmetrics.'temperature:nvme?'.raise = 70",
         hosts(),
     );
-    let resolver = Resolver::new(Part::Rules, tables(own, ""), &hosts).unwrap();
+    let resolver = Resolver::new(Part::Rules, tables(operator, ""), &hosts).unwrap();
     for (metric, raise, origin) in
         [("temperature:nvme*", 60, "temperature:nvme*"), ("temperature:a", 80, "temperature")]
     {
@@ -46,10 +46,10 @@ fn a_pattern_of_sensors_wins_over_the_hottest_sensor() {
 
 #[test]
 fn a_detail_names_what_is_inherited_and_what_still_wins() {
-    let own = "default.disk.raise = 70\ndefault.disks.'/var'.raise = 60\nhost.db-1.disk.raise = 50\nhost.db-2.disk.hold = '1h'";
+    let operator = "default.disk.raise = 70\ndefault.disks.'/var'.raise = 60\nhost.db-1.disk.raise = 50\nhost.db-2.disk.hold = '1h'";
     let hosts = hosts();
     let resolver =
-        Resolver::new(Part::Rules, tables(own, "default.disk.raise = 95"), &hosts).unwrap();
+        Resolver::new(Part::Rules, tables(operator, "default.disk.raise = 95"), &hosts).unwrap();
     let detail = resolver.detail(&target("disk:*", Scope::All)).unwrap();
     assert_eq!(
         (detail.effective.source, &detail.inherited["raise"]),
@@ -144,8 +144,9 @@ fn random_rules_resolve_as_in_the_observer_and_saving_them_unchanged_changes_not
     };
     let (mut random, hosts, mut compared) = (Rng::with_seed(1), hosts(), 0);
     for _ in 0..100 {
-        let [own, page] = [(); 2].map(|()| random_file(&mut random, KEYS, "rules.", values));
-        let resolver = Resolver::new(Part::Rules, tables(&own, &page), &hosts).unwrap();
+        let [operator, dashboard] =
+            [(); 2].map(|()| random_file(&mut random, KEYS, "rules.", values));
+        let resolver = Resolver::new(Part::Rules, tables(&operator, &dashboard), &hosts).unwrap();
         let (rules, host) =
             (resolver.tables.rules().unwrap(), random.choice(hosts.keys()).unwrap());
         for metric in
@@ -160,7 +161,7 @@ fn random_rules_resolve_as_in_the_observer_and_saving_them_unchanged_changes_not
                 assert_eq!(
                     observed(&tables.rules().unwrap(), host, metric),
                     Some(expected),
-                    "{target:?}\n{own}\n{page}"
+                    "{target:?}\n{operator}\n{dashboard}"
                 );
             }
             compared += 1;
@@ -177,16 +178,20 @@ fn random_levels_resolve_as_in_the_analyzer() {
     let values = |random: &mut Rng| format!("medium = 1, high = {}", random.u8(2..99));
     let (mut random, hosts) = (Rng::with_seed(1), hosts());
     for _ in 0..100 {
-        let [own, page] =
+        let [operator, dashboard] =
             [(); 2].map(|()| random_file(&mut random, "cpu disk disks.'/var'", "", values));
-        let resolver = Resolver::new(Part::Levels, tables(&own, &page), &hosts).unwrap();
+        let resolver = Resolver::new(Part::Levels, tables(&operator, &dashboard), &hosts).unwrap();
         let (levels, (host, labels)) =
             (resolver.tables.levels().unwrap(), random.choice(&hosts).unwrap());
         let of_host = levels.for_labelled(host, |name, value| labels.get(name) == Some(value));
         for resource in [Resource::Cpu, Resource::Disk("/"), Resource::Disk("/var")] {
             let shown =
                 resolver.effective(&target(&resource.name(), Scope::Host { host: host.clone() }));
-            assert_eq!(shown.values["high"], of_host.of(resource).high(), "{own}\n{page}");
+            assert_eq!(
+                shown.values["high"],
+                of_host.of(resource).high(),
+                "{operator}\n{dashboard}"
+            );
         }
     }
 }

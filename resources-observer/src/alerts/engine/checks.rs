@@ -274,8 +274,8 @@ impl Checks {
     pub(super) fn rename_location(&mut self, former: &HostName, context: &mut Context<'_>) {
         let Some(location) = self.locations.remove(former) else { return };
         self.changed = true;
-        if let Some(own) = self.locations.get_mut(context.host) {
-            own.cut_off.inherit(location.cut_off, CUT_OFF, context);
+        if let Some(current) = self.locations.get_mut(context.host) {
+            current.cut_off.inherit(location.cut_off, CUT_OFF, context);
             return self.drop_readings(former, |_| true);
         }
         self.locations.insert(context.host.clone(), location);

@@ -130,7 +130,7 @@ impl Fleet {
     /// The name by which `rules` know `host`. Its table follows a rename only a little later, and its
     /// alerts must not end meanwhile.
     pub(super) fn name_in_rules<'a>(&'a self, host: &'a HostName, rules: &Rules) -> &'a HostName {
-        let has_table = |name| rules.membership(name, &Labels::default()).own;
+        let has_table = |name| rules.membership(name, &Labels::default()).has_host_table;
         let former = self.former_names.get(host).map(|(former, _)| former);
         former.filter(|former| has_table(former) && !has_table(host)).unwrap_or(host)
     }

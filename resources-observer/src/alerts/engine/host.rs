@@ -444,8 +444,8 @@ impl Host {
     #[cfg(test)]
     pub(super) fn heap_bytes(&self) -> usize {
         let resources: usize = self.resources.iter().map(Resource::heap_bytes).sum();
-        let own = [&self.offline, &self.restarted, &self.clock].map(Condition::heap_bytes);
-        own.iter().sum::<usize>()
+        let presence = [&self.offline, &self.restarted, &self.clock].map(Condition::heap_bytes);
+        presence.iter().sum::<usize>()
             + self.labels.len()
             + self.other_runs.capacity() * size_of::<OtherRun>()
             + self.resources.len() * size_of::<Resource>()

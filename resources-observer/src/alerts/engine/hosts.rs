@@ -330,7 +330,7 @@ impl SharedRules {
     fn get(&mut self, rules: &Rules, host: &HostName, labels: &Labels) -> Arc<HostRules> {
         let membership = rules.membership(host, labels);
         let resolve = || Arc::new(rules.for_host(host, labels));
-        if membership.own {
+        if membership.has_host_table {
             return resolve();
         }
         Arc::clone(self.0.entry(membership).or_insert_with(resolve))

@@ -123,10 +123,10 @@ impl<'a> Graph<'a> {
             Node::Check(name) => checks.get(name).map(|check| &check.rule.depends_on),
         };
         let is_itself = |parent: &Parent| match (&parent.kind, node) {
-            (ParentKind::Host(name), Node::Host(own)) => name == own,
-            (ParentKind::Check(name), Node::Check(own)) => **name == *own,
-            (ParentKind::Labels(_), Node::Host(own)) => {
-                dependencies.members.get(&parent.key).is_some_and(|all| all.contains(own))
+            (ParentKind::Host(name), Node::Host(itself)) => name == itself,
+            (ParentKind::Check(name), Node::Check(itself)) => **name == *itself,
+            (ParentKind::Labels(_), Node::Host(itself)) => {
+                dependencies.members.get(&parent.key).is_some_and(|all| all.contains(itself))
             }
             _ => false,
         };

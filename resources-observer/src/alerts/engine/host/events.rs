@@ -233,14 +233,14 @@ impl Events {
         let mut all = std::mem::take(&mut self.0).into_vec();
         for mut former in former.0 {
             let subject = Subject::of(&former.resource);
-            match all.iter_mut().find(|own| own.resource == former.resource) {
-                Some(own) if own.has_come => {
+            match all.iter_mut().find(|current| current.resource == former.resource) {
+                Some(current) if current.has_come => {
                     former.missing.clear(subject, EndReason::Recovered, context);
                 }
-                Some(own) if own.missing.is_raised() => {
+                Some(current) if current.missing.is_raised() => {
                     former.missing.clear(subject, EndReason::Replaced, context);
                 }
-                Some(own) => *own = Awaited { has_come: false, ..former },
+                Some(current) => *current = Awaited { has_come: false, ..former },
                 None => all
                     .push(Awaited { kept_until_ms: Some(renamed_ms + RENAME_GRACE_MS), ..former }),
             }

@@ -128,8 +128,8 @@ impl Host {
     /// See [`Condition::forget_outdated`].
     pub(in super::super) fn forget_outdated(&mut self, has_changed: &dyn Fn(&str) -> bool) {
         let resources = self.resources.iter_mut().flat_map(Resource::conditions_mut);
-        let own = [&mut self.offline, &mut self.restarted, &mut self.clock];
-        for condition in resources.chain(own).chain(self.unusual.conditions_mut()) {
+        let presence = [&mut self.offline, &mut self.restarted, &mut self.clock];
+        for condition in resources.chain(presence).chain(self.unusual.conditions_mut()) {
             condition.forget_outdated(has_changed);
         }
         // Their last values are outdated, too.

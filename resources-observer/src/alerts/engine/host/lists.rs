@@ -165,8 +165,8 @@ impl Lists {
     /// Goes on monitoring the [`unknown`](Self::unknown) lists of the host's `former` name.
     pub(super) fn inherit(&mut self, former: Self) {
         for former in former.0 {
-            if let Some(own) = self.0.iter_mut().find(|own| own.kind == former.kind) {
-                own.watched.inherit(&former.watched);
+            if let Some(current) = self.0.iter_mut().find(|current| current.kind == former.kind) {
+                current.watched.inherit(&former.watched);
             } else if self.0.len() < List::MOST {
                 self.0.push(former);
             }

@@ -212,12 +212,14 @@ impl Problems {
     /// See [`Condition::inherit`].
     pub(super) fn inherit(&mut self, former: Self, context: &mut Context<'_>) {
         for former in former.0 {
-            let is_same = |own: &&mut Problem| own.about == former.about && own.name == former.name;
-            if let Some(own) = self.0.iter_mut().find(is_same) {
+            let is_same = |current: &&mut Problem| {
+                current.about == former.about && current.name == former.name
+            };
+            if let Some(current) = self.0.iter_mut().find(is_same) {
                 if former.condition.alert.is_open() {
-                    (own.is_warning, own.item) = (former.is_warning, former.item);
+                    (current.is_warning, current.item) = (former.is_warning, former.item);
                 }
-                let (subject, condition) = own.split();
+                let (subject, condition) = current.split();
                 condition.inherit(former.condition, subject, context);
             } else {
                 self.0.push(former);

@@ -108,8 +108,9 @@ impl Resource {
     pub(super) fn inherit(&mut self, former: Self, context: &mut Context<'_>) {
         let subject = Subject::of(&self.name);
         self.too_high.inherit(former.too_high, subject, context);
-        if let Some(mut own) = former.filling.and_then(|filling| self.filling.replace(filling)) {
-            own.condition.end(subject, EndReason::Replaced, context);
+        if let Some(mut replaced) = former.filling.and_then(|filling| self.filling.replace(filling))
+        {
+            replaced.condition.end(subject, EndReason::Replaced, context);
         }
     }
 

@@ -299,37 +299,38 @@ pub(super) fn worst<'a>(
     worst
 }
 
-fn take_worse(own: &mut Analysis, twin: &Analysis, rules: &HostRules) {
+fn take_worse(merged: &mut Analysis, twin: &Analysis, rules: &HostRules) {
     let gravity = |usage: &ResourceLevel| {
         let rule = rules.metrics.of_usage(&usage.name);
         let exceeds = |was| rule.is_some_and(|rule| rule.is_exceeded_by_usage(was, usage));
         (exceeds(false), exceeds(true), usage.percentage)
     };
-    merge(&mut own.resources, &twin.resources, |it| &it.name, |a, b| gravity(a) > gravity(b));
+    merge(&mut merged.resources, &twin.resources, |it| &it.name, |a, b| gravity(a) > gravity(b));
     merge(
-        &mut own.disks,
+        &mut merged.disks,
         &twin.disks,
         |it| &it.mount_point,
         |a, b| a.percentage() > b.percentage(),
     );
-    merge(&mut own.failed_services, &twin.failed_services, |it| &it.name, |_, _| false);
-    own.failed_services
+    merge(&mut merged.failed_services, &twin.failed_services, |it| &it.name, |_, _| false);
+    merged
+        .failed_services
         .sort_by(|a, b| FailedService::order(&a.name).cmp(&FailedService::order(&b.name)));
-    own.processes.extend_from_slice(&twin.processes);
+    merged.processes.extend_from_slice(&twin.processes);
 }
 
 /// Adds the entries of `twin` that `own` lacks, and those that are worse than its own.
 fn merge<T: Clone>(
-    own: &mut Vec<T>,
+    merged: &mut Vec<T>,
     twin: &[T],
     name: impl Fn(&T) -> &str,
     is_worse: impl Fn(&T, &T) -> bool,
 ) {
     for theirs in twin {
-        match own.iter_mut().find(|ours| name(ours) == name(theirs)) {
+        match merged.iter_mut().find(|ours| name(ours) == name(theirs)) {
             Some(ours) if is_worse(theirs, ours) => ours.clone_from(theirs),
             Some(_) => {}
-            None => own.push(theirs.clone()),
+            None => merged.push(theirs.clone()),
         }
     }
 }

@@ -104,8 +104,8 @@ impl Watched {
             }
         }
         let rank = |item: &Item| {
-            let own = key(item);
-            (0..).zip(&self.unknown).find(|(_, key)| **key == own).map_or(0, |(rank, _)| rank)
+            let item_key = key(item);
+            (0..).zip(&self.unknown).find(|(_, key)| **key == item_key).map_or(0, |(rank, _)| rank)
         };
         unknown.sort_by_cached_key(|item| rank(item));
         let text = unknown.first().and_then(|item| item.text.as_ref());
