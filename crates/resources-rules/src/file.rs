@@ -142,7 +142,7 @@ pub(super) struct TableEntries {
 
 impl Table {
     /// Checks its limits and patterns, and makes its entries. Adds each mistake to `mistakes`.
-    fn make_entries(&mut self, mistakes: &mut Vec<Mistake>) {
+    fn make_entries(&mut self, errors: &mut Vec<Mistake>) {
         let metrics = self.metrics.iter().map(|(pattern, table)| {
             let name = MetricName::of_resource(pattern.get_ref()).to_string();
             surveyed("metrics", pattern, &name, |_, selector| {
@@ -161,7 +161,7 @@ impl Table {
             surveyed("lists", pattern, pattern.get_ref(), |key, it| Ok(table.plain_entry(key, it)))
         });
         let mut checked = |entries: &mut dyn Iterator<Item = Result<Entry, Mistake>>| {
-            entries.filter_map(|entry| entry.map_err(|it| mistakes.push(it)).ok()).collect()
+            entries.filter_map(|entry| entry.map_err(|it| errors.push(it)).ok()).collect()
         };
         let entries = TableEntries {
             metrics: Entries::sorted(checked(&mut self.aliases().chain(metrics)), true),
@@ -231,10 +231,10 @@ impl RulesFile {
         let shared = self.group.iter().map(|group| &group.get_ref().rules).chain([&self.default]);
         let misplaced = shared.filter_map(|table| table.display_name.as_ref());
         let reason = "a display name belongs to one host; move it below [host.NAME]";
-        let mut mistakes: Vec<_> = misplaced.map(|name| Mistake::of(name, reason)).collect();
+        let mut errors: Vec<_> = misplaced.map(|name| Mistake::of(name, reason)).collect();
         let groups = self.group.iter_mut().map(|group| &mut group.get_mut().rules);
         for table in groups.chain(self.host.values_mut()).chain([&mut self.default]) {
-            table.make_entries(&mut mistakes);
+            table.make_entries(&mut errors);
             if let Some(zone) = &self.time_zone {
                 table.quiet.iter_mut().flatten().for_each(|quiet| quiet.follow(zone));
                 table.events.values_mut().for_each(|event| event.follow(zone));
@@ -242,13 +242,13 @@ impl RulesFile {
         }
         match CheckTables::new(std::mem::take(&mut self.check)) {
             Ok(checks) => self.checks = checks,
-            Err(mistake) => mistakes.push(mistake),
+            Err(error) => errors.push(error),
         }
         let repeat_ms = self.default.repeat.and_then(|repeat| repeat.0);
         match job::rules(std::mem::take(&mut self.job), self.time_zone.as_ref(), repeat_ms) {
             Ok(jobs) => self.jobs = jobs,
-            Err(mistake) => mistakes.push(mistake),
+            Err(error) => errors.push(error),
         }
-        mistakes.into_iter().min_by_key(|mistake| mistake.at).map_or(Ok(()), Err)
+        errors.into_iter().min_by_key(|error| error.at).map_or(Ok(()), Err)
     }
 }

@@ -71,16 +71,16 @@ pub(super) fn split_outside_quotes(
 
 fn term(text: &str) -> Result<Term, FilterError> {
     let because = |reason: &str| FilterError(format!("`{text}`: {reason}"));
-    let refuse = |reason: &str| Err(because(reason));
+    let invalid = |reason: &str| Err(because(reason));
     let Some(at) = text.find(['=', '!', '<', '>']) else {
-        return refuse(
+        return invalid(
             "no operator; write `field=value` without spaces, with one of = != < <= > >=, or \
              `labels.NAME=*` for a tag",
         );
     };
     let (field, rest) = text.split_at(at);
     if field.split('.').any(str::is_empty) || field.contains(['"', '|', '*']) {
-        return refuse(
+        return invalid(
             "a field comes before the operator: a name such as `level`, `labels.role` or `key`",
         );
     }
@@ -88,17 +88,17 @@ fn term(text: &str) -> Result<Term, FilterError> {
     let Some((operator, values)) =
         operators.iter().find_map(|known| Some((*known, rest.strip_prefix(known)?)))
     else {
-        return refuse("an operator is one of = != < <= > >=");
+        return invalid("an operator is one of = != < <= > >=");
     };
     if values.is_empty() {
-        return refuse("a value follows the operator; an empty one is written \"\"");
+        return invalid("a value follows the operator; an empty one is written \"\"");
     }
     if values.starts_with(['=', '<', '>', '!']) {
-        return refuse("an operator is one of = != < <= > >=; a value like this stands in quotes");
+        return invalid("an operator is one of = != < <= > >=; a value like this stands in quotes");
     }
     let condition = if let Some(order) = Order::named(operator) {
         let Some(operand) = Operand::read(values) else {
-            return refuse("< <= > >= compare with one number, or with LOW, MEDIUM or HIGH");
+            return invalid("< <= > >= compare with one number, or with LOW, MEDIUM or HIGH");
         };
         Condition::Ordered(order, operand)
     } else {
@@ -107,7 +107,7 @@ fn term(text: &str) -> Result<Term, FilterError> {
             texts.extend(read_texts(value).map_err(because)?);
         }
         if texts.len() > MOST_TEXTS {
-            return refuse("too many values");
+            return invalid("too many values");
         }
         if operator == "=" { Condition::Is(texts) } else { Condition::IsNot(texts) }
     };

@@ -66,7 +66,7 @@ pub(super) fn of_rules(
     dashboard: &Value,
 ) -> Result<(Rules, Vec<Setting>), Refusal> {
     let joined = join::rules(to_toml(operator)?, to_toml(dashboard)?);
-    let rules = Rules::read(&joined.to_string()).map_err(|mistake| wrong(mistake.reason))?;
+    let rules = Rules::read(&joined.to_string()).map_err(|error| wrong(error.reason))?;
     let ThresholdRule { hold_ms, clear_hold_ms, .. } = ThresholdRule::FIRST;
     let keys = Keys { clear_hold_ms: Some(clear_hold_ms), ..Keys::hold(hold_ms) };
     let is_met = Entry { keys, ..Entry::for_all() };
