@@ -24,7 +24,7 @@ pub struct Program {
     path: PathBuf,
     arguments: Vec<OsString>,
     time_limit: Duration,
-    folder: Option<PathBuf>,
+    dir: Option<PathBuf>,
     /// The variables that it inherits from this process; `None` is all.
     inherited: Option<&'static [&'static str]>,
 }
@@ -77,10 +77,10 @@ impl Program {
         path: &Path,
         arguments: Vec<OsString>,
         time_limit: Duration,
-        folder: Option<PathBuf>,
+        dir: Option<PathBuf>,
     ) -> Result<Self, ProgramError> {
-        match find(path, folder.as_deref()) {
-            Ok(path) => Ok(Self { path, arguments, time_limit, folder, inherited: None }),
+        match find(path, dir.as_deref()) {
+            Ok(path) => Ok(Self { path, arguments, time_limit, dir, inherited: None }),
             Err(source) => Err(ProgramError::Start { path: path.to_owned(), source }),
         }
     }
@@ -110,8 +110,8 @@ impl Program {
             let kept = names.iter().filter_map(|name| Some((name, std::env::var_os(name)?)));
             command.env_clear().envs(kept);
         }
-        if let Some(folder) = &self.folder {
-            command.current_dir(folder);
+        if let Some(dir) = &self.dir {
+            command.current_dir(dir);
         }
         command
             .args(&self.arguments)
@@ -198,15 +198,15 @@ impl Drop for Group {
 }
 
 /// Finds the program before it is needed, so that a wrong name is an error at the start.
-fn find(path: &Path, folder: Option<&Path>) -> std::io::Result<PathBuf> {
+fn find(path: &Path, dir: Option<&Path>) -> std::io::Result<PathBuf> {
     if path.components().count() != 1 || path.as_os_str().to_string_lossy().contains('/') {
         // Absolute: the system would look from one folder or the other.
-        let path = std::path::absolute(folder.unwrap_or(Path::new("")).join(path))?;
+        let path = std::path::absolute(dir.unwrap_or(Path::new("")).join(path))?;
         return runnable(&path).map(|()| path);
     }
-    let folders = std::env::var_os("PATH").unwrap_or_default();
-    std::env::split_paths(&folders)
-        .map(|folder| folder.join(path))
+    let dirs = std::env::var_os("PATH").unwrap_or_default();
+    std::env::split_paths(&dirs)
+        .map(|dir| dir.join(path))
         .find(|path| runnable(path).is_ok())
         .ok_or_else(|| std::io::Error::new(std::io::ErrorKind::NotFound, "not found in PATH"))
 }

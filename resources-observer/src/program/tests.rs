@@ -35,26 +35,26 @@ async fn a_failure_names_the_program_and_the_cause() {
 
 #[tokio::test]
 async fn a_relative_path_starts_from_the_folder() {
-    let folder = tempfile::tempdir().unwrap();
-    let bin = folder.path().join("bin");
+    let dir = tempfile::tempdir().unwrap();
+    let bin = dir.path().join("bin");
     std::fs::create_dir(&bin).unwrap();
     std::os::unix::fs::symlink("/bin/pwd", bin.join("page")).unwrap();
     let relative = Path::new("bin/page");
     let here = Program::new(relative, Vec::new(), LONG, None).unwrap_err().to_string();
     assert!(here.contains("cannot start bin/page"), "{here}");
-    let inside = Some(folder.path().to_owned());
+    let inside = Some(dir.path().to_owned());
     let program = Program::new(relative, vec!["-P".into()], LONG, inside).unwrap();
     assert_eq!(program.path(), bin.join("page"));
     let (printed, outcome) = program.run(b"", []).await;
     outcome.unwrap();
     let shown = String::from_utf8(printed.output).unwrap();
-    assert_eq!(Path::new(shown.trim_end()), folder.path().canonicalize().unwrap());
+    assert_eq!(Path::new(shown.trim_end()), dir.path().canonicalize().unwrap());
 }
 
 #[tokio::test]
 async fn a_program_that_hangs_is_killed_with_its_children() {
-    let folder = tempfile::tempdir().unwrap();
-    let file = folder.path().join("child");
+    let dir = tempfile::tempdir().unwrap();
+    let file = dir.path().join("child");
     let script = format!("sleep 300 & echo $! > {}; wait", file.display());
     // Long enough for the shell to write the file on a machine that stalls.
     let (begun, limit) = (Instant::now(), Duration::from_secs(10));
