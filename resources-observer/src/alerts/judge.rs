@@ -188,9 +188,9 @@ impl Judge {
     }
 
     /// Takes the jobs of the rules, whose tokens are among the secrets of `reactions`, and reports them.
-    pub(super) fn follow_jobs(&mut self, reactions: Option<&Channels>, now_ms: u64) {
+    pub(super) fn follow_jobs(&mut self, channels: Option<&Channels>, now_ms: u64) {
         let mut alerts = Vec::new();
-        self.engine.follow_jobs(|job| reactions?.job_token(job), now_ms, &mut alerts);
+        self.engine.follow_jobs(|job| channels?.job_token(job), now_ms, &mut alerts);
         self.add(alerts, None);
     }
 

@@ -22,7 +22,7 @@ fn without_absences(mut alerts: Vec<String>) -> Vec<String> {
 fn the_first_place_after_an_outage_is_not_most() {
     for outage in ["observer", "state", "broker", "network"] {
         let mut world = with_a_broken_path();
-        world.machines.insert("other", Default::default());
+        world.hosts.insert("other", Default::default());
         world.set_away(ALL, true);
         world.at("other").is_away = outage != "network";
         world.stage.engine.link(outage != "broker", world.now_ms());
@@ -55,7 +55,7 @@ fn places_that_do_not_return_are_not_awaited_without_end() {
 #[test]
 fn the_place_that_is_missed_last_is_not_most() {
     let mut world = with_a_broken_path();
-    world.machines.insert("other", Default::default());
+    world.hosts.insert("other", Default::default());
     world.set_away("paris tokyo", true);
     world.run(3);
     world.set_away("hub", true);
@@ -84,14 +84,14 @@ fn a_new_check_waits_for_the_other_places() {
 fn an_outage_that_ended_while_the_observer_was_away_raises_nothing() {
     for (per_second, clock_ms) in [(9, 0), (10_000, 0), (30, 200_000), (30, -200_000)] {
         let mut world = World::at_start("", THREE);
-        world.machines.values_mut().for_each(|machine| machine.clock_ms = clock_ms);
+        world.hosts.values_mut().for_each(|host| host.clock_ms = clock_ms);
         world.run(60);
         world.stream = Some(Vec::new());
         world.fail(ALL, "shop", "refused");
         world.run(300);
         world.fail("paris", "*", "timed out");
         world.run(290);
-        world.machines.values_mut().for_each(|machine| machine.failing.clear());
+        world.hosts.values_mut().for_each(|host| host.failing.clear());
         world.restart();
         assert_eq!(without_absences(world.catch_up(per_second)), NONE, "{per_second}");
         assert_eq!(without_absences(world.run(60)), NONE);
@@ -153,7 +153,7 @@ fn raised_alerts_survive_a_restart_and_a_lost_state() {
             world.lose_state();
         }
         assert_eq!(world.run(400), NONE, "the hub, where the shop passes, is heard first");
-        world.machines.values_mut().for_each(|machine| machine.failing.clear());
+        world.hosts.values_mut().for_each(|host| host.failing.clear());
         world.at("hub").certificate = None;
         assert_eq!(world.run(20).len(), 4);
         let ids: std::collections::HashSet<_> = world.published.iter().map(|it| &it.id).collect();
@@ -176,7 +176,7 @@ fn a_restart_does_not_clear_the_alert_of_a_rare_check() {
     let mut world = World::new("", THREE);
     world.fail("hub paris", "shop", "refused");
     assert_eq!(world.run(20), ["+check:shop"]);
-    world.machines.values_mut().for_each(|machine| machine.is_stuck = true);
+    world.hosts.values_mut().for_each(|host| host.is_stuck = true);
     world.run(20);
     world.restart();
     assert_eq!(world.run(900), NONE);

@@ -128,7 +128,7 @@ fn an_alert_ends_when_no_place_lists_its_check_or_its_rule_is_off() {
     let removal = serde_json::json!({"host": "paris", "timestamp_ms": world.now_ms()});
     let (removal, now_ms) = (serde_json::from_value(removal).unwrap(), world.now_ms());
     world.stage.engine.evaluate_removal(&removal, now_ms, &mut world.stage.alerts);
-    world.machines.remove("paris");
+    world.hosts.remove("paris");
     assert_eq!(world.run(1), ["-check:shop Gone"]);
 
     let mut world = down();
@@ -285,8 +285,8 @@ fn a_place_waits_for_the_results_of_others_for_five_minutes() {
 #[test]
 fn a_thousand_checks_are_stored_only_when_they_have_a_problem() {
     let mut world = World::at_start("", THREE);
-    for machine in world.machines.values_mut() {
-        machine.checks.extend((2..1_000).map(|number| (format!("site-{number}"), None)));
+    for host in world.hosts.values_mut() {
+        host.checks.extend((2..1_000).map(|number| (format!("site-{number}"), None)));
     }
     world.run(10);
     assert!(serde_json::to_vec(world.stage.engine.stored_checks().unwrap()).unwrap().len() < 300);
@@ -302,8 +302,8 @@ fn a_thousand_checks_are_stored_only_when_they_have_a_problem() {
 fn places_beyond_the_limit_are_reported_and_a_note_has_room_for_all_others() {
     let names = (0..=crate::defaults::MAX_LOCATIONS).map(|it| &*format!("{it:x>150}: shop").leak());
     let mut world = World::at_start("", &names.collect::<Vec<_>>());
-    for (at, machine) in world.machines.values_mut().enumerate() {
-        machine.failing.insert("shop", format!("{}{:é<200}", at % 7, "\n").leak());
+    for (at, host) in world.hosts.values_mut().enumerate() {
+        host.failing.insert("shop", format!("{}{:é<200}", at % 7, "\n").leak());
     }
     assert_eq!(world.run(41), ["+check:shop"]);
     assert!(world.stage.engine.take_capacity_warning());

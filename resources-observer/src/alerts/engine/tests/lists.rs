@@ -349,9 +349,8 @@ fn a_failure_in_quiet_hours_is_raised_after_them() {
 fn a_healthy_twin_neither_hides_nor_clears_a_failed_item() {
     for sick in [0, 1] {
         let mut stage = Stage::new("default.shared_name.enabled = false");
-        let play = |stage: &mut Stage, seconds: Range<u64>, machines: &[usize]| {
-            for (second, at) in
-                seconds.flat_map(|second| machines.iter().map(move |at| (second, *at)))
+        let play = |stage: &mut Stage, seconds: Range<u64>, hosts: &[usize]| {
+            for (second, at) in seconds.flat_map(|second| hosts.iter().map(move |at| (second, *at)))
             {
                 let fields = json!({"run": (["a", "b"][at]), "uptime_seconds": ([90_000, 300][at] + second)});
                 let lists = [db(if at == sick && second >= 40 {
@@ -379,9 +378,9 @@ fn a_healthy_twin_neither_hides_nor_clears_a_failed_item() {
 fn adopted_alerts_of_lists_wait_for_their_list() {
     let rules = "[default]\nstates.machine.raise = 'warning'\nlists.backup = {}\nmetrics.'machine:*:cpu'.raise = 50";
     let lists = |state, cpu, backup: List| {
-        let mut machines = list("machine", [Item::new("a:b").with_state(state).with_value(cpu)]);
-        machines.columns.push(resources_core::contract::Column::new("cpu", "%"));
-        [machines, backup]
+        let mut hosts = list("machine", [Item::new("a:b").with_state(state).with_value(cpu)]);
+        hosts.columns.push(resources_core::contract::Column::new("cpu", "%"));
+        [hosts, backup]
     };
     let sick = lists(ItemState::Warning, 99.0, list("backup", []).with_error("no file"));
     let mut lost = Stage::new(rules);

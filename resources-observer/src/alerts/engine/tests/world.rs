@@ -10,7 +10,7 @@ use super::*;
 const EVERY_S: u64 = 10;
 
 #[derive(Debug, Default)]
-pub(super) struct Machine {
+pub(super) struct SimulatedHost {
     pub(super) checks: BTreeMap<String, Option<Item>>,
     /// The causes of the checks that fail here; `*` stands for all.
     pub(super) failing: BTreeMap<&'static str, &'static str>,
@@ -32,7 +32,7 @@ pub(super) struct Machine {
 
 pub(super) struct World {
     pub(super) stage: Stage,
-    pub(super) machines: BTreeMap<&'static str, Machine>,
+    pub(super) hosts: BTreeMap<&'static str, SimulatedHost>,
     pub(super) now_s: u64,
     /// While the observer is away, what waits in the stream.
     pub(super) stream: Option<Vec<(Analysis, Vec<List>)>>,
@@ -41,7 +41,7 @@ pub(super) struct World {
     rules: String,
 }
 
-impl Machine {
+impl SimulatedHost {
     fn attempt(&mut self, time_ms: u64) {
         for (name, item) in &mut self.checks {
             let cause = self.failing.get(&**name).or(self.failing.get("*"));
@@ -98,25 +98,32 @@ impl Machine {
 
 impl World {
     /// `machines` are names with their checks, such as `hub: shop mail`. All has worked for a minute.
-    pub(super) fn new(rules: &str, machines: &[&'static str]) -> Self {
-        let mut world = Self::at_start(rules, machines);
+    pub(super) fn new(rules: &str, hosts: &[&'static str]) -> Self {
+        let mut world = Self::at_start(rules, hosts);
         assert_eq!(world.run(60), [""; 0]);
         world
     }
 
-    pub(super) fn at_start(rules: &str, machines: &[&'static str]) -> Self {
-        let machine = |(at, text): (u64, &&'static str)| {
+    pub(super) fn at_start(rules: &str, hosts: &[&'static str]) -> Self {
+        let host = |(at, text): (u64, &&'static str)| {
             let (name, checks) = text.split_once(':').unwrap_or((text, ""));
             let checks = checks.split_whitespace().map(|name| (name.to_owned(), None)).collect();
-            (name, Machine { checks, phase_s: (1 + 3 * at) % EVERY_S, ..Machine::default() })
+            (
+                name,
+                SimulatedHost {
+                    checks,
+                    phase_s: (1 + 3 * at) % EVERY_S,
+                    ..SimulatedHost::default()
+                },
+            )
         };
         let rules = format!("default.clock.enabled = false\n{rules}");
-        let (stage, machines) = (Stage::new(&rules), (0..).zip(machines).map(machine).collect());
-        Self { stage, machines, now_s: 0, stream: None, published: Vec::new(), rules }
+        let (stage, hosts) = (Stage::new(&rules), (0..).zip(hosts).map(host).collect());
+        Self { stage, hosts, now_s: 0, stream: None, published: Vec::new(), rules }
     }
 
-    pub(super) fn at(&mut self, name: &str) -> &mut Machine {
-        self.machines.get_mut(name).unwrap()
+    pub(super) fn at(&mut self, name: &str) -> &mut SimulatedHost {
+        self.hosts.get_mut(name).unwrap()
     }
 
     /// Lets `check` fail at these places; an empty `cause` repairs it.
@@ -146,15 +153,15 @@ impl World {
     pub(super) fn step(&mut self) -> Vec<(Analysis, Vec<List>)> {
         self.now_s += 1;
         let mut sent = Vec::new();
-        for (name, machine) in &mut self.machines {
-            let sample = machine.sample(name, self.now_s);
-            if machine.is_away {
-                machine.kept.push(sample);
+        for (name, host) in &mut self.hosts {
+            let sample = host.sample(name, self.now_s);
+            if host.is_away {
+                host.kept.push(sample);
             } else {
                 sent.push(sample);
-                sent.append(&mut machine.kept);
+                sent.append(&mut host.kept);
             }
-            machine.is_away |= std::mem::take(&mut machine.is_stopping);
+            host.is_away |= std::mem::take(&mut host.is_stopping);
         }
         sent
     }
