@@ -129,7 +129,7 @@ impl Condition {
         if self.is_met != is_met {
             self.met_s = self.seconds_met_at(at_ms, rule);
         }
-        self.note(is_met, &rule.host_rules.flapping, at_ms);
+        self.record_state(is_met, &rule.host_rules.flapping, at_ms);
         let lasted_ms = at_ms.saturating_sub(self.since_ms);
         let has_lasted = is_met && lasted_ms >= rule.hold_ms;
         let is_quiet = |context: &Context<'_>| rule.host_rules.is_quiet(context.now_ms);
@@ -195,7 +195,7 @@ impl Condition {
     }
 
     /// Counts changes: from too many of them on it flaps, until there was none for a while.
-    fn note(&mut self, is_met: bool, rule: &Flapping, at_ms: u64) {
+    fn record_state(&mut self, is_met: bool, rule: &Flapping, at_ms: u64) {
         let changed = self.is_met != is_met;
         if changed {
             (self.is_met, self.since_ms) = (is_met, at_ms);

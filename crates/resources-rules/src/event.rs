@@ -140,7 +140,7 @@ impl TryFrom<EventText> for EventTable {
 
 impl EventTable {
     /// Takes the zone of the file, unless the schedule names one.
-    pub(super) fn follow(&mut self, zone: &Zone) {
+    pub(super) fn set_default_zone(&mut self, zone: &Zone) {
         if let Some(When::At(Schedule { zone: named, .. }) | When::Cron(_, named)) = &mut self.when
         {
             named.get_or_insert_with(|| zone.clone());

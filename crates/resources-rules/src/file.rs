@@ -236,8 +236,8 @@ impl RulesFile {
         for table in groups.chain(self.host.values_mut()).chain([&mut self.default]) {
             table.make_entries(&mut errors);
             if let Some(zone) = &self.time_zone {
-                table.quiet.iter_mut().flatten().for_each(|quiet| quiet.follow(zone));
-                table.events.values_mut().for_each(|event| event.follow(zone));
+                table.quiet.iter_mut().flatten().for_each(|quiet| quiet.set_default_zone(zone));
+                table.events.values_mut().for_each(|event| event.set_default_zone(zone));
             }
         }
         match CheckTables::new(std::mem::take(&mut self.check)) {

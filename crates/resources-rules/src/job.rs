@@ -75,7 +75,7 @@ impl JobTable {
         let text = EventText { enabled, every, cron, zone, grace, repeat, ..EventText::default() };
         let mut table = EventTable::try_from(text)?;
         if let Some(zone) = file_zone {
-            table.follow(zone);
+            table.set_default_zone(zone);
         }
         let mut runs = EventRule::new(repeat_ms);
         runs.apply(&table);

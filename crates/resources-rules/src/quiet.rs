@@ -48,7 +48,7 @@ impl From<QuietHoursText> for QuietHours {
 
 impl QuietHours {
     /// Takes the zone of the file, unless they name one.
-    pub(super) fn follow(&mut self, zone: &Zone) {
+    pub(super) fn set_default_zone(&mut self, zone: &Zone) {
         if !self.has_own_zone {
             self.zone = zone.clone();
         }

@@ -312,7 +312,7 @@ impl Engine {
     }
 
     /// See [`Jobs::reload`].
-    pub(super) fn follow_jobs(
+    pub(super) fn reload_jobs(
         &mut self,
         token_of: impl Fn(&str) -> Option<TokenDigest>,
         now_ms: u64,
@@ -334,7 +334,7 @@ impl Engine {
 
     /// Records a reading of the system clock. Once this is called, a jump of that clock no longer
     /// makes the engine forget hosts as old.
-    pub(super) fn follow_clock(&mut self, now_ms: u64) {
+    pub(super) fn record_system_time(&mut self, now_ms: u64) {
         self.fleet.steady.follow(now_ms);
     }
 

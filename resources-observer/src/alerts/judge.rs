@@ -156,7 +156,7 @@ impl Judge {
                 let sampled_ms = message.newest.analysis.timestamp_ms;
                 self.lag.observe(metrics::seconds_between(sampled_ms, now_ms));
                 if let Some(skipped) = message.skipped.take() {
-                    self.note_skipped(skipped, topic);
+                    self.count_skipped(skipped, topic);
                 }
                 self.engine.evaluate_message(message, now_ms, &mut alerts);
             }),
@@ -180,7 +180,7 @@ impl Judge {
         }
     }
 
-    fn note_skipped(&mut self, skipped: Skipped, topic: &str) {
+    fn count_skipped(&mut self, skipped: Skipped, topic: &str) {
         match &mut self.skipped {
             Some((all, _)) => all.count += skipped.count,
             None => self.skipped = Some((skipped, topic.into())),
@@ -190,7 +190,7 @@ impl Judge {
     /// Takes the jobs of the rules, whose tokens are among the secrets of `reactions`, and reports them.
     pub(super) fn follow_jobs(&mut self, channels: Option<&Channels>, now_ms: u64) {
         let mut alerts = Vec::new();
-        self.engine.follow_jobs(|job| channels?.job_token(job), now_ms, &mut alerts);
+        self.engine.reload_jobs(|job| channels?.job_token(job), now_ms, &mut alerts);
         self.add(alerts, None);
     }
 
@@ -241,7 +241,7 @@ impl Judge {
                  evaluating the samples of that time"
             );
         }
-        self.engine.follow_clock(now_ms);
+        self.engine.record_system_time(now_ms);
         self.engine.evaluate_time(now_ms, &mut alerts);
         for warning in self.engine.take_warnings(now_ms) {
             tracing::warn!("rules: {warning}");

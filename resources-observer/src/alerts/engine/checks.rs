@@ -128,7 +128,7 @@ impl Checks {
         let resumed_ms = self.started_ms.max(delivery.listening_since_ms);
         let location = self.locations.entry(host.clone()).or_default();
         let (before, last_ms) = (location.stored_times(), location.received_ms);
-        if location.take(list, delivery, resumed_ms) {
+        if location.record(list, delivery, resumed_ms) {
             self.last_outage_ms = [last_ms, now_ms];
         }
         self.changed |= location.stored_times() != before;
@@ -150,7 +150,7 @@ impl Checks {
                 self.checks.insert(item.name.clone(), new);
             }
             let Some(check) = self.checks.get_mut(&item.name) else { continue };
-            let is_known = check.take(host, Reading::new(list, item, reach, location, delivery));
+            let is_known = check.record(host, Reading::new(list, item, reach, location, delivery));
             check.update_display_name();
             self.changed |= !is_known && !check.is_idle();
             (known, listed) = (known + usize::from(is_known), listed + 1);

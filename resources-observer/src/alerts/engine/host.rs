@@ -210,7 +210,7 @@ impl Host {
         let has_booted = self.detect_restart(sample, arrival, context);
         let was_stopped = arrival != Arrival::Next && self.stopped_ms.is_some();
         let timing = self.record_times(sample, has_booted || was_stopped, fleet, context.now_ms);
-        self.take_lists(analysis, lists, Order::Newest, context.now_ms);
+        self.record_lists(analysis, lists, Order::Newest, context.now_ms);
 
         // The last sample of a run only repeats the one before it, to say that the tracker stops.
         if analysis.stopping || sample.was_evaluated {
@@ -269,12 +269,12 @@ impl Host {
             (self.timestamp_ms, self.received_ms) = (0, context.now_ms);
         }
         if sample.was_evaluated {
-            return self.take_lists(analysis, lists, Order::Script, context.now_ms);
+            return self.record_lists(analysis, lists, Order::Script, context.now_ms);
         }
         let fields =
             Fields { analysis, twins: None, run: self.run, cores: self.cores, rules: &self.rules };
         fields.evaluate(&mut self.problems, context);
-        self.take_lists(analysis, lists, Order::Script, context.now_ms);
+        self.record_lists(analysis, lists, Order::Script, context.now_ms);
         self.evaluate_script_lists(context);
         self.evaluate_trends(analysis, lists, hours, context);
         self.survey(analysis, context.now_ms);
@@ -358,7 +358,7 @@ impl Host {
     }
 
     /// Takes the lists of a sample that is not judged: a late one, or one of another run.
-    pub(super) fn take_other_lists(
+    pub(super) fn record_other_lists(
         &mut self,
         analysis: &Analysis,
         lists: &[List],
@@ -367,15 +367,15 @@ impl Host {
     ) {
         match arrival {
             Arrival::OtherRun { is_newest: true } => {
-                self.take_lists(analysis, lists, Order::Newest, now_ms);
+                self.record_lists(analysis, lists, Order::Newest, now_ms);
             }
             // A later time is from before the clock was set back.
             _ if self.is_removed() || analysis.timestamp_ms > self.timestamp_ms => {}
-            _ => self.take_lists(analysis, lists, Order::Late, now_ms),
+            _ => self.record_lists(analysis, lists, Order::Late, now_ms),
         }
     }
 
-    fn take_lists(&mut self, analysis: &Analysis, lists: &[List], order: Order, now_ms: u64) {
+    fn record_lists(&mut self, analysis: &Analysis, lists: &[List], order: Order, now_ms: u64) {
         if lists.is_empty() {
             return;
         }
@@ -389,7 +389,7 @@ impl Host {
         let slack_ms = self.longest_pause_ms();
         let origin = Origin { order, sampled_ms, at_ms, slack_ms, run, twins: &twins };
         for list in lists {
-            if !self.lists.take(list, origin, &mut self.problems, &self.rules) {
+            if !self.lists.record(list, origin, &mut self.problems, &self.rules) {
                 survey_of(&mut self.survey, now_ms).mark_over_capacity(now_ms);
             } else if self.rules.need_survey {
                 survey_of(&mut self.survey, now_ms).add_list(list, &self.rules, now_ms);

@@ -146,7 +146,7 @@ impl Hosts {
             }
             mark_changed(&mut self.changed, name, host);
             if matches!(arrival, Arrival::Late | Arrival::OtherRun { .. }) {
-                host.take_other_lists(analysis, lists, arrival, step.now_ms);
+                host.record_other_lists(analysis, lists, arrival, step.now_ms);
                 // A backlog says nothing about the present: newer samples may be waiting behind it.
                 return (arrival == Arrival::OtherRun { is_newest: true })
                     .then_some(Source::OtherRun);

@@ -55,7 +55,7 @@ impl Jobs {
         }
         for (name, rule) in rules {
             let (job, first) = (self.all.entry(name.clone()).or_default(), context.alerts.len());
-            if job.follow(rule, token_of(name), now_ms) {
+            if job.apply_rule(rule, token_of(name), now_ms) {
                 job.alert.clear(Subject::of(&resource(name)), EndReason::RuleRemoved, context);
             }
             for end in context.alerts[first..].iter_mut().filter(|_| !rule.runs.enabled) {
@@ -118,7 +118,7 @@ impl Jobs {
         for (name, rule) in rules {
             let Some(job) = self.all.get_mut(name) else { continue };
             let (was_set_back, first) =
-                (job.follow_clock(&rule.runs, now_ms), context.alerts.len());
+                (job.handle_clock_set_back(&rule.runs, now_ms), context.alerts.len());
             if has_all_pings {
                 update_alert(job, (name, rule), &self.host_rules, context);
             }

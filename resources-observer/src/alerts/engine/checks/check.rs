@@ -133,7 +133,7 @@ impl Check {
     }
 
     /// Takes the `reading` of `place`. Returns whether that place listed the check before.
-    pub(crate) fn take(&mut self, location: &HostName, mut reading: Reading) -> bool {
+    pub(crate) fn record(&mut self, location: &HostName, mut reading: Reading) -> bool {
         self.adopted_ms = None;
         if reading.vote == Some(Vote::Up) && self.is_idle() {
             self.new_since_ms = 0;

@@ -103,7 +103,7 @@ impl Location {
     }
 
     /// Notes that `list` came. Returns whether the place had no vote until then.
-    pub(crate) fn take(&mut self, list: &List, delivery: Delivery, resumed_ms: u64) -> bool {
+    pub(crate) fn record(&mut self, list: &List, delivery: Delivery, resumed_ms: u64) -> bool {
         let Delivery { sampled_ms, waited_ms, slack_ms, now_ms, .. } = delivery;
         let passed_ms = now_ms.saturating_sub(self.received_ms);
         let is_first = self.stale_after_ms == 0 && !self.cut_off.alert.is_raised();
@@ -112,14 +112,17 @@ impl Location {
             self.returned_ms = if is_first { 0 } else { sampled_ms };
         }
         let sent_ms = sampled_ms.saturating_add(waited_ms);
-        self.follow_delay(now_ms.cast_signed().saturating_sub(sent_ms.cast_signed()), now_ms);
+        self.update_clock_offset(
+            now_ms.cast_signed().saturating_sub(sent_ms.cast_signed()),
+            now_ms,
+        );
         self.stale_after_ms = list.stale_after_ms().saturating_add(slack_ms);
         (self.has_error, self.has_ended) = (list.error.is_some(), list.ended);
         (self.received_ms, self.lists) = (now_ms, self.lists + 1);
         std::mem::take(&mut self.status) == LocationStatus::Absent && !self.has_error
     }
 
-    fn follow_delay(&mut self, delay_ms: i64, now_ms: u64) {
+    fn update_clock_offset(&mut self, delay_ms: i64, now_ms: u64) {
         let is_near = |other_ms: i64| delay_ms.abs_diff(other_ms) <= DELAY_TOLERANCE_MS;
         match self.lag.take() {
             _ if is_near(self.offset_ms) => {

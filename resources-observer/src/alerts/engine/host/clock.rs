@@ -41,7 +41,7 @@ impl Host {
         let may_clock_differ = has_restarted || sampled_ms < self.timestamp_ms;
         self.skip_gap(sampled_ms);
         let taken_ms = sampled_ms.saturating_add_signed(self.delay_ms.unwrap_or(0)).min(now_ms);
-        let is_back = self.note_delay(sampled_ms, may_clock_differ, now_ms);
+        let is_back = self.record_delay(sampled_ms, may_clock_differ, now_ms);
         (self.timestamp_ms, self.received_ms) = (sampled_ms, now_ms);
         self.interval_ms = analysis.interval_ms.and_then(NonZeroU64::new);
         self.wait_s = sample.wait_ms.div_ceil(1_000).try_into().unwrap_or(u8::MAX);
@@ -55,7 +55,7 @@ impl Host {
 
     /// Notes what a sample took to arrive, and whether it was taken after the host fell silent, if it
     /// did: an older one that was held up does not end the silence.
-    fn note_delay(&mut self, sampled_ms: u64, may_clock_differ: bool, now_ms: u64) -> bool {
+    fn record_delay(&mut self, sampled_ms: u64, may_clock_differ: bool, now_ms: u64) -> bool {
         let delay_ms = now_ms.cast_signed().saturating_sub(sampled_ms.cast_signed());
         let waited_ms = now_ms.saturating_sub(self.received_ms);
         let period_ms = self.interval_or(ASSUMED_INTERVAL_MS).saturating_add(self.wait_ms());

@@ -36,7 +36,7 @@ struct Awaited {
     has_come: bool,
     missing: AlertSlot,
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    schedule: Option<Box<Followed>>,
+    schedule: Option<Box<StoredSchedule>>,
     /// Until when it is kept without a rule, after a rename.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     kept_until_ms: Option<u64>,
@@ -45,7 +45,7 @@ struct Awaited {
 /// The schedule of a rule. Its times before `since_ms` are not awaited, so a new or changed schedule
 /// raises no alert about the past.
 #[derive(Debug, Clone, Serialize, Deserialize)]
-struct Followed {
+struct StoredSchedule {
     /// The timing key of the rule, followed by its grace time.
     #[serde(rename = "text")]
     key: String,
@@ -58,7 +58,7 @@ impl Awaited {
     }
 
     /// Takes the schedule of `rule`. Returns whether it is another one than before.
-    fn follow(&mut self, rule: &EventRule, context: &mut Context<'_>) -> bool {
+    fn apply_schedule(&mut self, rule: &EventRule, context: &mut Context<'_>) -> bool {
         if let Some(stored) = &mut self.schedule {
             rule.upgrade_timing_key(&mut stored.key);
         }
@@ -76,7 +76,7 @@ impl Awaited {
             // The schedule may have had days off, which the period must not count.
             self.last_ms = context.now_ms;
         }
-        self.schedule = key.map(|key| Box::new(Followed { key, since_ms }));
+        self.schedule = key.map(|key| Box::new(StoredSchedule { key, since_ms }));
         if context.now_ms < rule.due_ms(self.last_ms, since_ms) {
             self.missing.clear(Subject::of(&self.resource), EndReason::RuleRemoved, context);
         }
@@ -110,7 +110,7 @@ impl Events {
 
     /// Begins to wait for the events that `rules` name, and stops for others. Returns whether that
     /// or a schedule changed.
-    pub(super) fn follow(&mut self, rules: &HostRules, context: &mut Context<'_>) -> bool {
+    pub(super) fn apply_rules(&mut self, rules: &HostRules, context: &mut Context<'_>) -> bool {
         let before = self.0.len();
         let mut all = std::mem::take(&mut self.0).into_vec();
         all.retain_mut(|awaited| {
@@ -135,7 +135,7 @@ impl Events {
         let mut has_changed = kept < before || kept < self.0.len();
         for awaited in &mut self.0 {
             if let Some(rule) = rules.events.get(awaited.name()) {
-                has_changed |= awaited.follow(rule, context);
+                has_changed |= awaited.apply_schedule(rule, context);
             }
         }
         has_changed

@@ -162,11 +162,11 @@ impl Host {
     }
 
     /// Clears the alerts about its samples whose rule is off. A dead host sends no sample that would.
-    pub(super) fn follow_rules(&mut self, context: &mut Context<'_>) {
+    pub(super) fn end_disabled_alerts(&mut self, context: &mut Context<'_>) {
         let rules = &self.rules;
-        self.resources.iter_mut().for_each(|resource| resource.follow(rules, context));
-        self.problems.follow(rules, context);
-        self.unusual.follow(rules, context);
+        self.resources.iter_mut().for_each(|resource| resource.end_disabled(rules, context));
+        self.problems.end_disabled(rules, context);
+        self.unusual.end_disabled(rules, context);
         if !rules.clock.enabled {
             self.clock.end(Subject::default(), EndReason::RuleRemoved, context);
         }

@@ -174,7 +174,7 @@ impl Lists {
     }
 
     /// Takes `list`, unless a newer one of its kind is known. Returns whether its kind found room.
-    pub(super) fn take(
+    pub(super) fn record(
         &mut self,
         list: &List,
         origin: Origin<'_>,
@@ -218,7 +218,7 @@ impl Lists {
             *latest = new;
         }
         if let Some(latest) = self.0.iter_mut().find(|latest| latest.kind == list.kind) {
-            latest.watched.follow(list, rules);
+            latest.watched.record(list, rules);
         }
         update_problems(problems, list, origin);
         if list.error.is_none() && !list.ended {

@@ -228,7 +228,7 @@ impl Host {
         fleet: &Fleet,
         context: &mut Context<'_>,
     ) {
-        self.events.follow(&self.rules, context);
+        self.events.apply_rules(&self.rules, context);
         self.events.receive(name, sent_ms, &self.rules, context);
         // Only a tick knows whether a parent explains that another event is missing.
         self.evaluate_events(!self.rules.depends_on.is_empty(), fleet, context);
@@ -247,7 +247,7 @@ impl Host {
             self.events_due_ms = context.now_ms + LOOK_EVERY_MS;
             return false;
         }
-        let has_changed = self.events.follow(&self.rules, context);
+        let has_changed = self.events.apply_rules(&self.rules, context);
         let would_have_arrived = fleet.has_all_events(context.now_ms) && !is_suppressed;
         let due_ms = self.events.evaluate(would_have_arrived, &self.rules, context);
         // While it is held, this stays the time at which the event became overdue.
@@ -285,7 +285,7 @@ impl Host {
             now_ms >= self.events_due_ms && self.evaluate_events(suppressed.events, fleet, context);
         self.expire_restart(fleet, context);
         if !self.awaits_labels {
-            self.follow_rules(context);
+            self.end_disabled_alerts(context);
         }
         self.detect_offline(suppressed, fleet, context);
         self.evaluate_stopped(suppressed, fleet, context);

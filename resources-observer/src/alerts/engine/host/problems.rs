@@ -228,7 +228,7 @@ impl Problems {
     }
 
     /// Drops what has no rule any more, and clears its alert.
-    pub(super) fn follow(&mut self, rules: &HostRules, context: &mut Context<'_>) {
+    pub(super) fn end_disabled(&mut self, rules: &HostRules, context: &mut Context<'_>) {
         self.0.retain_mut(|problem| {
             let has_rule = problem.rule(None, rules).is_some();
             if !has_rule {

@@ -85,7 +85,7 @@ impl Resource {
     }
 
     /// Clears the alerts whose rule is off.
-    pub(super) fn follow(&mut self, rules: &HostRules, context: &mut Context<'_>) {
+    pub(super) fn end_disabled(&mut self, rules: &HostRules, context: &mut Context<'_>) {
         let subject = Subject::of(&self.name);
         if !self.too_high.is_idle() && rules.metrics.of_usage(&self.name).is_none() {
             self.too_high.end(subject, EndReason::RuleRemoved, context);

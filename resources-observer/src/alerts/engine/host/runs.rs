@@ -76,12 +76,12 @@ impl Host {
             (self.run, self.sequence) = (run, sequence);
             return Arrival::Next;
         }
-        let is_followed = run != UNNAMED && (run != self.run || self.twins.is_some());
-        if is_followed && !sample.is_earlier && self.is_new(run, sequence) {
+        let may_be_twin = run != UNNAMED && (run != self.run || self.twins.is_some());
+        if may_be_twin && !sample.is_earlier && self.is_new(run, sequence) {
             self.detect_twins(run, sequence, sample, &mut step.context(&analysis.host));
         }
         if run == self.run {
-            if !self.follows(self.sequence, run, sequence, now_ms) {
+            if !self.is_after(self.sequence, run, sequence, now_ms) {
                 return Arrival::Late;
             }
             (self.sequence, self.is_run_established) = (sequence, true);
@@ -109,7 +109,7 @@ impl Host {
         let sampled_ms = analysis.timestamp_ms;
         let known = self.other_runs.iter().position(|other| other.run == run);
         let mut other = match known {
-            Some(at) if !self.follows(self.other_runs[at].sequence, run, sequence, now_ms) => {
+            Some(at) if !self.is_after(self.other_runs[at].sequence, run, sequence, now_ms) => {
                 return Arrival::Late;
             }
             Some(at) => self.other_runs.remove(at),
@@ -182,7 +182,7 @@ impl Host {
 
     /// Whether a sample comes after the one numbered `newest` of its run. Those of no run are
     /// numbered by a clock, which may have been set back while nothing came.
-    fn follows(&self, newest: u64, run: u64, sequence: u64, now_ms: u64) -> bool {
+    fn is_after(&self, newest: u64, run: u64, sequence: u64, now_ms: u64) -> bool {
         sequence > newest || (run == UNNAMED && self.is_gone(now_ms))
     }
 

@@ -119,7 +119,7 @@ impl Unusual {
         hours: &mut Vec<NewHour>,
         context: &mut Context<'_>,
     ) {
-        self.follow(rules, context);
+        self.end_disabled(rules, context);
         let sampled_ms = values.sampled_ms;
         for name in names(rules) {
             let (parts, is_occasional) = (metric_of(name), is_occasional(name));
@@ -164,7 +164,7 @@ impl Unusual {
     }
 
     /// Drops the metrics that have no rule any more, and clears their alerts.
-    pub(super) fn follow(&mut self, rules: &HostRules, context: &mut Context<'_>) {
+    pub(super) fn end_disabled(&mut self, rules: &HostRules, context: &mut Context<'_>) {
         self.0.retain_mut(|Compared { name, condition, .. }| {
             let has_rule = names(rules).iter().any(|wanted| **wanted == **name);
             if !has_rule {

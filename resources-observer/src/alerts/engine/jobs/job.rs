@@ -127,7 +127,7 @@ impl Job {
     }
 
     /// Takes its `rule`. Returns whether that ends its alert.
-    pub(super) fn follow(
+    pub(super) fn apply_rule(
         &mut self,
         rule: &JobRule,
         token: Option<TokenDigest>,
@@ -170,7 +170,7 @@ impl Job {
     }
 
     /// Begins to wait again if the clock was set back. Returns whether it was.
-    pub(super) fn follow_clock(&mut self, rule: &EventRule, now_ms: u64) -> bool {
+    pub(super) fn handle_clock_set_back(&mut self, rule: &EventRule, now_ms: u64) -> bool {
         let was_set_back = self.planned_ms > now_ms + JOB_CLOCK_ERROR_MS;
         if was_set_back {
             self.wait_from(now_ms, rule);

@@ -35,7 +35,7 @@ impl Hub {
 
     fn reload(&mut self, rules: Rules) {
         self.engine.set_rules(rules);
-        self.engine.follow_jobs(|_| Some([1; 32]), ms(self.now_s), &mut self.alerts);
+        self.engine.reload_jobs(|_| Some([1; 32]), ms(self.now_s), &mut self.alerts);
     }
 
     fn deliver(&mut self, at_ms: u64, ping: Option<Ping>, may_repeat: bool) {

@@ -66,7 +66,7 @@ impl Watched {
         self.observation.as_deref().cloned().unwrap_or_else(Observation::ok)
     }
 
-    pub(super) fn follow(&mut self, list: &List, rules: &HostRules) {
+    pub(super) fn record(&mut self, list: &List, rules: &HostRules) {
         if list.ended {
             *self = Self::default();
             return;
