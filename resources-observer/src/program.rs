@@ -16,7 +16,7 @@ pub const MAX_OUTPUT_BYTES: usize = 64 * 1024;
 
 /// How long to read on once the program ended: a process that it left behind may keep its outputs
 /// open.
-const LEFT_OPEN_LIMIT: Duration = Duration::from_millis(500);
+const OUTPUT_DRAIN_TIMEOUT: Duration = Duration::from_millis(500);
 
 /// A program with its arguments, as they are.
 #[derive(Debug, Clone)]
@@ -166,7 +166,7 @@ impl Program {
         // Processes that it left running on purpose go on.
         group.leader = None;
         if open {
-            timeout(LEFT_OPEN_LIMIT, pipes).await.ok();
+            timeout(OUTPUT_DRAIN_TIMEOUT, pipes).await.ok();
         }
         if status.success() { Ok(()) } else { Err(ProgramError::Ended { path, status }) }
     }

@@ -31,7 +31,7 @@ const KEYS: [&str; 8] = [
 ];
 
 /// The keys of the checker's file, whose tables have the same name.
-const KEYS_OF_CHECKER: &str = "url every timeout retry address family authority verify server_name \
+const CHECKER_KEYS: &str = "url every timeout retry address family authority verify server_name \
     method headers body user password status redirects max_body contains lacks matches send json \
     count type answers rcode display_name group secret_path slow failures certificate_days proxy source \
     starttls client_certificate client_key";
@@ -190,7 +190,7 @@ impl CheckTables {
             return Ok(());
         };
         let key = at.get_ref();
-        let reason = if KEYS_OF_CHECKER.split(' ').any(|known| known == key) {
+        let reason = if CHECKER_KEYS.split(' ').any(|known| known == key) {
             format!(
                 "`{key}` belongs in the checks file, such as /etc/resources/checks.toml, on the \
                  host that runs the check; a rule has only {}",

@@ -17,11 +17,11 @@ use crate::Flapping;
 const BRIEF_MS: u64 = 5_000;
 
 /// A shorter time between two values is never taken for a gap, in milliseconds.
-pub const SHORTEST_GAP_MS: u64 = 10_000;
+pub const MIN_GAP_MS: u64 = 10_000;
 
 /// The longest time between two values at this pace that is no gap.
 pub fn longest_pause_ms(pace_ms: u64) -> u64 {
-    pace_ms.saturating_mul(3).max(SHORTEST_GAP_MS)
+    pace_ms.saturating_mul(3).max(MIN_GAP_MS)
 }
 
 /// Whether something holds, and its alert.
@@ -277,7 +277,7 @@ impl Condition {
     /// first, and received `waited_ms` apart.
     pub fn skip_step(&mut self, [before_ms, sampled_ms]: [u64; 2], waited_ms: u64) {
         let expected_ms = before_ms.saturating_add(waited_ms);
-        if sampled_ms < before_ms || sampled_ms > expected_ms.saturating_add(SHORTEST_GAP_MS) {
+        if sampled_ms < before_ms || sampled_ms > expected_ms.saturating_add(MIN_GAP_MS) {
             self.shift(sampled_ms.cast_signed().saturating_sub(expected_ms.cast_signed()));
         }
     }

@@ -120,7 +120,7 @@ pub(crate) const SWAP_MEMORY_CLEARS_BELOW: u8 = 10;
 /// An alert about CPU or memory names at most so many items…
 pub const CAUSE_ITEMS: usize = 3;
 /// … that each use at least this percentage of what the host has.
-pub const CAUSE_LEAST_PERCENTAGE: f64 = 10.0;
+pub const CAUSE_MIN_PERCENTAGE: f64 = 10.0;
 
 // Rules for trends
 
@@ -150,7 +150,7 @@ pub(crate) const RECURRING_METRIC_MEMORIES: u64 = 7;
 /// The alert ends after so many times the longest gap between its episodes…
 pub(crate) const RECURRING_CALM_GAPS: u64 = 4;
 /// … and not before this time.
-pub(crate) const RECURRING_LEAST_CALM_MS: u64 = 2 * HOUR_MS;
+pub(crate) const RECURRING_MIN_CALM_MS: u64 = 2 * HOUR_MS;
 /// The usual length of a metric's episodes follows from so many of the longest in this time…
 pub(crate) const USUAL_EPISODES: usize = 4;
 pub(crate) const USUAL_EPISODE_MEMORY_MS: u64 = 28 * DAY_MS;
@@ -188,17 +188,17 @@ pub(crate) const CLOCK_CLEAR_HOLD_MS: u64 = MINUTE_MS;
 
 pub(crate) const EVENT_EVERY_MS: u64 = DAY_MS;
 /// An event may be late by a tenth of its period, and at most by this time.
-pub(crate) const EVENT_LONGEST_GRACE_MS: u64 = HOUR_MS;
+pub(crate) const MAX_DEFAULT_GRACE_MS: u64 = HOUR_MS;
 /// An event counts for a time of its schedule when it is at most this early.
-pub(crate) const EVENT_EARLIEST_MS: u64 = HOUR_MS;
+pub(crate) const EVENT_MAX_EARLY_MS: u64 = HOUR_MS;
 /// Most times of day in a schedule: one for each quarter of an hour.
-pub(crate) const EVENT_MOST_TIMES: usize = 96;
+pub(crate) const MAX_SCHEDULE_TIMES: usize = 96;
 /// Most tables `[job.NAME]`. Their names have room in one message.
 pub(crate) const MAX_JOBS: usize = 1_000;
 
 /// No sample from any host for this long is one alert. A shorter time in a file counts as the least.
 pub(crate) const PIPELINE_AFTER_MS: u64 = 15 * SECOND_MS;
-pub(crate) const PIPELINE_LEAST_MS: u64 = 5 * SECOND_MS;
+pub(crate) const PIPELINE_MIN_MS: u64 = 5 * SECOND_MS;
 
 // Rules for checks and dependencies
 
@@ -211,7 +211,7 @@ pub(crate) const CERTIFICATE_CLEAR_HOLD_MS: u64 = HOUR_MS;
 // Limits
 
 /// Longest time in a rule.
-pub(crate) const LONGEST_TIME_MS: u64 = 366 * DAY_MS;
+pub(crate) const MAX_DURATION_MS: u64 = 366 * DAY_MS;
 
 /// A host without an alert, the value of a script and a stale list are forgotten after this time.
 pub const FORGET_AFTER_MS: u64 = 7 * DAY_MS;

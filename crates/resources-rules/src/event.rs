@@ -15,7 +15,7 @@ use super::values::{Repeat, Time};
 use super::week::{Days, TimeOfDay};
 use super::words::{repeat_text, time};
 use crate::bounded::{DurationWithin, NumberWithin};
-use crate::defaults::{self, DAY_MS, LONGEST_TIME_MS, SECOND_MS};
+use crate::defaults::{self, DAY_MS, MAX_DURATION_MS, SECOND_MS};
 
 /// When an event is missing.
 #[derive(Debug, Clone)]
@@ -43,7 +43,7 @@ pub struct Window {
     pub expected_ms: u64,
 }
 
-pub(super) type Period = DurationWithin<SECOND_MS, LONGEST_TIME_MS>;
+pub(super) type Period = DurationWithin<SECOND_MS, MAX_DURATION_MS>;
 
 /// The keys of a file. `every`, `cron` or `at` replaces the whole period or schedule of an earlier table.
 #[derive(Debug, Deserialize)]
@@ -79,8 +79,8 @@ impl<'de, T: Deserialize<'de>> Deserialize<'de> for OneOrMore<T> {
             toml::Value::Array(values) => values,
             value => vec![value],
         };
-        if !(1..=defaults::EVENT_MOST_TIMES).contains(&values.len()) {
-            let most = defaults::EVENT_MOST_TIMES;
+        if !(1..=defaults::MAX_SCHEDULE_TIMES).contains(&values.len()) {
+            let most = defaults::MAX_SCHEDULE_TIMES;
             return Err(D::Error::custom(format!("write 1 to {most} values in this list")));
         }
         let read = |value| match value {
@@ -172,8 +172,8 @@ impl EventRule {
 
     fn grace_or_share_ms(&self, parts: u64) -> u64 {
         let usual_ms = match self.when {
-            When::Every(every_ms) => (every_ms / parts).min(defaults::EVENT_LONGEST_GRACE_MS),
-            When::At(_) | When::Cron(..) => defaults::EVENT_LONGEST_GRACE_MS,
+            When::Every(every_ms) => (every_ms / parts).min(defaults::MAX_DEFAULT_GRACE_MS),
+            When::At(_) | When::Cron(..) => defaults::MAX_DEFAULT_GRACE_MS,
         };
         self.grace.map_or(usual_ms, |grace| grace.0)
     }
@@ -209,7 +209,7 @@ impl EventRule {
             When::Cron(..) => {
                 // As with `at`, the last quarter of the time between two times belongs to the second.
                 let early_ms = next_ms - last_ms;
-                let was_early = early_ms <= defaults::EVENT_EARLIEST_MS
+                let was_early = early_ms <= defaults::EVENT_MAX_EARLY_MS
                     && self.next_after(next_ms.saturating_sub(4 * early_ms)) == next_ms;
                 (if was_early { self.next_after(next_ms) } else { next_ms }, 0)
             }
@@ -329,7 +329,7 @@ impl Schedule {
         let next_day = self.times_ms.first().map(|first_ms| first_ms + DAY_MS);
         let later = self.times_ms.iter().copied().skip(1).chain(next_day);
         let gaps = self.times_ms.iter().zip(later).map(|(time_ms, next_ms)| next_ms - time_ms);
-        gaps.map(|gap_ms| gap_ms / 4).fold(defaults::EVENT_EARLIEST_MS, u64::min)
+        gaps.map(|gap_ms| gap_ms / 4).fold(defaults::EVENT_MAX_EARLY_MS, u64::min)
     }
 }
 

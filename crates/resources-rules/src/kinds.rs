@@ -160,7 +160,7 @@ impl PipelineRule {
     pub(super) fn of(table: &PipelineTable) -> Self {
         let mut rule = Self::default();
         rule.apply(table);
-        Self { after_ms: rule.after_ms.max(defaults::PIPELINE_LEAST_MS), ..rule }
+        Self { after_ms: rule.after_ms.max(defaults::PIPELINE_MIN_MS), ..rule }
     }
 }
 

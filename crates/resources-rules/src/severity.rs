@@ -7,13 +7,13 @@ use crate::defaults::FULL_PERCENTAGE;
 use crate::threshold::Threshold;
 
 /// The most steps beyond a threshold, which bounds the notifications about one alert.
-const MOST_STEPS: f64 = 3.0;
+const MAX_STEPS: f64 = 3.0;
 pub(crate) const FULL: f64 = 6.0;
 const DEGREES_PER_STEP: f64 = 10.0;
 
 /// One step for each factor of three by which a value is beyond its threshold.
 pub fn of_ratio(ratio: f64) -> f64 {
-    ratio.max(1.0).log(3.0).min(MOST_STEPS)
+    ratio.max(1.0).log(3.0).min(MAX_STEPS)
 }
 
 /// One step each time the remaining room shrinks to 40 %, and one when it is full: 90, 96, 99 %.
@@ -45,7 +45,7 @@ pub fn of_value(rule: &ThresholdRule, resource: &str, value: f64, unit: &str) ->
     let Some(raise) = lower.or(upper).map(|bound| bound.raise) else { return 0.0 };
     let excess = if lower.is_some() { raise - value } else { value - raise };
     match unit {
-        "°C" => (excess / DEGREES_PER_STEP).clamp(0.0, MOST_STEPS),
+        "°C" => (excess / DEGREES_PER_STEP).clamp(0.0, MAX_STEPS),
         _ if lower.is_some() && raise > 0.0 => of_ratio(raise / value.max(0.0)),
         _ => of_ratio(1.0 + excess / raise.abs()),
     }

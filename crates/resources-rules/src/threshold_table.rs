@@ -63,7 +63,7 @@ table! {
 table! {
     /// The keys for the states of items.
     StateTable, "settings such as { raise = \"warning\" }" {
-        raise: LeastState,
+        raise: MinState,
     }
 }
 
@@ -81,9 +81,9 @@ table! {
 
 #[derive(Debug, Clone, Copy, Deserialize)]
 #[serde(try_from = "Value")]
-struct LeastState(ItemState);
+struct MinState(ItemState);
 
-impl TryFrom<Value> for LeastState {
+impl TryFrom<Value> for MinState {
     type Error = &'static str;
 
     fn try_from(value: Value) -> Result<Self, Self::Error> {

@@ -9,10 +9,10 @@ use resources_model::text::Word;
 use serde::Deserialize;
 
 use crate::bounded::{DurationText, DurationWithin};
-use crate::defaults::{LONGEST_TIME_MS, MAX_CHECK_PATTERN};
+use crate::defaults::{MAX_CHECK_PATTERN, MAX_DURATION_MS};
 
 /// A duration of a rule, in milliseconds.
-pub(super) type Time = DurationWithin<0, LONGEST_TIME_MS>;
+pub(super) type Time = DurationWithin<0, MAX_DURATION_MS>;
 
 /// How often a raised alert is repeated: a duration of at least a minute, or `"off"`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
@@ -27,7 +27,7 @@ impl TryFrom<DurationText> for Repeat {
         if Word::of(&text) == Some(Word::Off) {
             return Ok(Self(None));
         }
-        DurationWithin::<60_000, LONGEST_TIME_MS>::try_from(DurationText::Text(text.clone()))
+        DurationWithin::<60_000, MAX_DURATION_MS>::try_from(DurationText::Text(text.clone()))
             .map(|repeat| Self(Some(repeat.0)))
             .map_err(|_| format!("repeat is \"off\" or at least \"1m\", not {text:?}"))
     }

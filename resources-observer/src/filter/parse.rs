@@ -6,10 +6,10 @@ use super::value::{Mark, Operand, Order, Text};
 use super::{Condition, Filter, Term};
 
 /// Longest text of a filter, in bytes.
-const LONGEST_BYTES: usize = 4096;
+const MAX_BYTES: usize = 4096;
 
 /// Most values that one field is compared with.
-const MOST_TEXTS: usize = LONGEST_BYTES;
+const MAX_VALUES: usize = MAX_BYTES;
 
 /// Why a text is not a filter.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -37,8 +37,8 @@ impl FromStr for Filter {
 
 pub(super) fn check_length(text: &str) -> Result<(), FilterError> {
     match text.len() {
-        ..=LONGEST_BYTES => Ok(()),
-        bytes => Err(FilterError(format!("{bytes} bytes, at most {LONGEST_BYTES} are allowed"))),
+        ..=MAX_BYTES => Ok(()),
+        bytes => Err(FilterError(format!("{bytes} bytes, at most {MAX_BYTES} are allowed"))),
     }
 }
 
@@ -106,7 +106,7 @@ fn term(text: &str) -> Result<Term, FilterError> {
         for value in split_outside_quotes(values, |c| c == '|')? {
             texts.extend(read_texts(value).map_err(because)?);
         }
-        if texts.len() > MOST_TEXTS {
+        if texts.len() > MAX_VALUES {
             return invalid("too many values");
         }
         if operator == "=" { Condition::Is(texts) } else { Condition::IsNot(texts) }
@@ -159,7 +159,7 @@ fn expanded(text: &str) -> Result<Vec<String>, &'static str> {
         match group.filter(|(inner, _)| inner.contains(',') && !inner.contains('{')) {
             Some((inner, behind)) => {
                 let choices: Vec<&str> = inner.split(',').collect();
-                if texts.len() * choices.len() > MOST_TEXTS {
+                if texts.len() * choices.len() > MAX_VALUES {
                     return Err("its braces stand for too many values");
                 }
                 let with_each = |text: &String| {
@@ -228,7 +228,7 @@ mod tests {
             let error = text.parse::<Filter>().unwrap_err().to_string();
             assert!(error.contains(expected), "{text}: {error}");
         }
-        let long = format!("note={}", "x".repeat(LONGEST_BYTES));
+        let long = format!("note={}", "x".repeat(MAX_BYTES));
         assert!(long.parse::<Filter>().unwrap_err().to_string().contains("at most 4096"));
     }
 }

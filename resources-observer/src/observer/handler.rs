@@ -25,7 +25,7 @@ use super::events::Events;
 use crate::filter::Filter;
 
 /// Most characters of a cause that are kept.
-const LONGEST_CAUSE: usize = 500;
+const MAX_CAUSE_CHARS: usize = 500;
 
 /// What a handler may return: nothing, or a `Result` with any error.
 pub trait Outcome: Send {
@@ -285,7 +285,7 @@ fn panicked(panic: &(dyn Any + Send)) -> String {
 
 /// One line, short enough for a header.
 fn shortened(cause: &str) -> String {
-    cause.chars().map(|c| if c.is_control() { ' ' } else { c }).take(LONGEST_CAUSE).collect()
+    cause.chars().map(|c| if c.is_control() { ' ' } else { c }).take(MAX_CAUSE_CHARS).collect()
 }
 
 #[cfg(test)]

@@ -7,8 +7,8 @@ use serde::{Deserialize, Serialize};
 
 use super::rule::ConditionRule;
 use crate::defaults::{
-    OUTAGE_MS, OUTLIER_FACTOR, RECURRING_CALM_GAPS, RECURRING_EPISODES, RECURRING_LEAST_CALM_MS,
-    RECURRING_METRIC_MEMORIES, USUAL_EPISODE_MEMORY_MS, USUAL_EPISODES,
+    OUTAGE_MS, OUTLIER_FACTOR, RECURRING_CALM_GAPS, RECURRING_EPISODES, RECURRING_METRIC_MEMORIES,
+    RECURRING_MIN_CALM_MS, USUAL_EPISODE_MEMORY_MS, USUAL_EPISODES,
 };
 
 /// What is remembered of a problem from one alert to the next.
@@ -53,7 +53,7 @@ impl Episodes {
 
     pub(super) fn is_calm(&self, at_ms: u64, rule: &ConditionRule<'_>) -> bool {
         let calm_ms =
-            self.longest_gap_ms.saturating_mul(RECURRING_CALM_GAPS).max(RECURRING_LEAST_CALM_MS);
+            self.longest_gap_ms.saturating_mul(RECURRING_CALM_GAPS).max(RECURRING_MIN_CALM_MS);
         !self.is_recurring(rule)
             || at_ms.saturating_sub(self.seen_ms) >= calm_ms.min(rule.memory_ms())
     }

@@ -17,7 +17,7 @@ use crate::defaults::COLUMNS;
 const NAMED: usize = 3;
 
 /// A process with less than this part of the used memory explains nothing.
-const LEAST_PART_OF_MEMORY: u64 = 50;
+const MIN_MEMORY_DIVISOR: u64 = 50;
 /// Longest name of one, in bytes. Linux has 15; other senders have no limit.
 const NAME_BYTES: usize = 64;
 
@@ -58,7 +58,7 @@ pub(super) fn add_to(host: &Host, message: &mut AlertMessage, analysis: &Analysi
             let used_bytes = analysis.memory.map_or(0, |memory| memory.used_bytes);
             details
                 .processes
-                .retain(|process| process.memory_bytes >= used_bytes / LEAST_PART_OF_MEMORY);
+                .retain(|process| process.memory_bytes >= used_bytes / MIN_MEMORY_DIVISOR);
             largest_items(host, Whole::Memory, analysis)
         }
         _ => {

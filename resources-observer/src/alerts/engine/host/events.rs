@@ -12,7 +12,7 @@ const PREFIX: &str = "event:";
 
 /// How often an event is looked at that is overdue: to repeat its alert, or to raise it after quiet
 /// hours.
-const LOOK_EVERY_MS: u64 = 1_000;
+const RECHECK_EVERY_MS: u64 = 1_000;
 
 /// Of an event that has come more often while a state was out of date, the exact times do not matter.
 const MAX_SKIPPED: usize = 100;
@@ -197,7 +197,7 @@ impl Events {
                 }
                 None => rule.due_ms(*last_ms, 0),
             };
-            next_ms = next_ms.min(due_ms.max(now_ms + LOOK_EVERY_MS));
+            next_ms = next_ms.min(due_ms.max(now_ms + RECHECK_EVERY_MS));
             let subject = Subject::of(resource);
             // A clock that was set back to 1970 has no time that is early enough.
             if now_ms < due_ms && *last_ms > 0 {

@@ -16,13 +16,13 @@ const STEP_S: u32 = 20 * 60;
 const POINTS: usize = 10;
 
 /// After a longer time without a sample the points before say nothing about the present pace.
-const LONGEST_GAP_S: u32 = 3 * 3_600;
+const MAX_GAP_S: u32 = 3 * 3_600;
 
 /// The growth in an alert is that of at least this time, unless the disk is known for less…
 const GROWTH_OVER_S: u32 = 10 * 60;
 
 /// … and it has none in this time.
-const LEAST_GROWTH_OVER_S: u32 = 10;
+const MIN_GROWTH_OVER_S: u32 = 10;
 
 /// A time in seconds since the Unix epoch, and the share of the disk that was used then.
 type Point = (u32, f32);
@@ -106,7 +106,7 @@ impl Filling {
     pub(super) fn shift(&mut self, by_ms: i64) {
         self.condition.shift(by_ms);
         let Ok(by_s) = i32::try_from(by_ms / 1_000) else { return };
-        if i64::from(by_s) <= LONGEST_GAP_S.into() {
+        if i64::from(by_s) <= MAX_GAP_S.into() {
             for (time_s, _) in self.points.iter_mut().filter(|(time_s, _)| *time_s > 0) {
                 *time_s = time_s.saturating_add_signed(by_s);
             }
@@ -119,7 +119,7 @@ impl Filling {
         let is_older = |by_s: u32| move |point: &&Point| point.0.saturating_add(by_s) <= now.0;
         let known = self.known();
         let before = known.iter().rfind(is_older(GROWTH_OVER_S));
-        let before = before.or_else(|| known.iter().find(is_older(LEAST_GROWTH_OVER_S)))?;
+        let before = before.or_else(|| known.iter().find(is_older(MIN_GROWTH_OVER_S)))?;
         Some(bytes(disk, pace_between(*before, now)))
     }
 
@@ -131,7 +131,7 @@ impl Filling {
         let (last_s, _) = self.points[POINTS - 1];
         match now.0.checked_sub(last_s) {
             Some(..STEP_S) => return,
-            Some(STEP_S..=LONGEST_GAP_S) => self.points.rotate_left(1),
+            Some(STEP_S..=MAX_GAP_S) => self.points.rotate_left(1),
             _ => self.points = Default::default(),
         }
         self.points[POINTS - 1] = now;

@@ -14,7 +14,7 @@ const LATE_AT_LEAST_MS: u64 = 5_000;
 
 /// How often a host with an active alert is looked at: to repeat it, to notice that it no longer
 /// flaps, or that the rules changed.
-const LOOK_EVERY_MS: u64 = 10_000;
+const RECHECK_EVERY_MS: u64 = 10_000;
 
 /// Which alerts of a host wait, as a parent may be the cause.
 #[derive(Debug, Clone, Copy, Default)]
@@ -244,7 +244,7 @@ impl Host {
     ) -> bool {
         if self.is_removed() {
             // It may be added again.
-            self.events_due_ms = context.now_ms + LOOK_EVERY_MS;
+            self.events_due_ms = context.now_ms + RECHECK_EVERY_MS;
             return false;
         }
         let has_changed = self.events.apply_rules(&self.rules, context);
@@ -334,7 +334,7 @@ impl Host {
         let mut due_ms = self.events_due_ms;
         let mut at = |ms: u64| due_ms = due_ms.min(ms);
         if !self.needs_no_tracker() {
-            at(self.received_ms.saturating_add(FORGET_AFTER_MS).max(now_ms + LOOK_EVERY_MS));
+            at(self.received_ms.saturating_add(FORGET_AFTER_MS).max(now_ms + RECHECK_EVERY_MS));
         }
         if self.restarted.is_met {
             at(self.restarted_until_ms);
@@ -351,7 +351,7 @@ impl Host {
             || self.problems.has_last_values()
             || self.has_lists_of_scripts()
         {
-            at(now_ms.saturating_add(LOOK_EVERY_MS));
+            at(now_ms.saturating_add(RECHECK_EVERY_MS));
         }
         self.due_ms = due_ms;
     }

@@ -6,7 +6,7 @@ use resources_core::contract::{Analysis, List};
 use resources_model::quantity::amount;
 use thin_vec::ThinVec;
 
-use crate::defaults::{CAUSE_ITEMS, CAUSE_LEAST_PERCENTAGE};
+use crate::defaults::{CAUSE_ITEMS, CAUSE_MIN_PERCENTAGE};
 
 /// Longer names are cut, so that all have room in a note.
 const NAME_BYTES: usize = 64;
@@ -68,7 +68,7 @@ pub(super) fn in_words<'a>(
         Whole::Cpu => (100.0, "of the CPU"),
         Whole::Memory => (analysis.memory?.total_bytes as f64, "of memory"),
     };
-    let least = total * CAUSE_LEAST_PERCENTAGE / 100.0;
+    let least = total * CAUSE_MIN_PERCENTAGE / 100.0;
     let mut named: Vec<_> =
         shares.filter(|(_, it)| it.whole == whole && it.value >= least).collect();
     named.sort_by(|one, other| other.1.value.total_cmp(&one.1.value));
