@@ -39,8 +39,9 @@ use resources_model::alert_subject::AlertSubject;
 use serde::{Deserialize, Deserializer, de};
 use serde_json::Value;
 
+pub(crate) use fields::ALERT;
 #[cfg(test)]
-pub(crate) use fields::{ALERT, Values};
+pub(crate) use fields::Values;
 pub use parse::FilterError;
 #[doc(hidden)]
 pub use reflection::field_names;
@@ -98,7 +99,7 @@ impl Filter {
     /// Names a term that never holds, or always, and what is allowed.
     pub fn check_for(&self, kind: Kind) -> Result<(), String> {
         if kind == Kind::Alert {
-            fields::check_all(self, "an alert", &fields::ALERT)?;
+            fields::check_all(self, "an alert", &ALERT)?;
         }
         self.check_known_fields(kind)
     }

@@ -80,7 +80,7 @@ pub struct Observer {
     when_ready: Option<Box<dyn FnOnce() + Send>>,
     counts: Arc<Counts>,
     /// The first setting that cannot be used.
-    problem: Option<String>,
+    settings_error: Option<String>,
 }
 
 /// Why an observer ended by itself.
@@ -132,7 +132,7 @@ impl Observer {
             grace: GRACE,
             when_ready: None,
             counts: Arc::default(),
-            problem: None,
+            settings_error: None,
         }
     }
 
@@ -144,7 +144,7 @@ impl Observer {
     pub fn named(mut self, name: &str) -> Self {
         match name.parse() {
             Ok(name) => self.name = Some(name),
-            Err(error) => self.keep_problem(&error),
+            Err(error) => self.record_settings_error(&error),
         }
         self
     }
@@ -275,8 +275,8 @@ impl Observer {
     /// Checks the settings, and subscribes to the queue of each group of handlers. Returns each
     /// queue's dispatcher, subscription and prefetch count.
     fn subscribe(&mut self) -> Result<Vec<(Dispatcher, Subscription, NonZeroU16)>, ObserverError> {
-        if let Some(problem) = self.problem.take() {
-            return Err(ObserverError::Settings(problem));
+        if let Some(settings_error) = self.settings_error.take() {
+            return Err(ObserverError::Settings(settings_error));
         }
         if self.handlers.is_empty() {
             return Err(ObserverError::Settings("an observer needs a handler: `on(…)`".to_owned()));
@@ -284,14 +284,14 @@ impl Observer {
         // The handlers of a name share its queue. Without one each has its own, so that a slow
         // handler delays no other.
         let handlers = std::mem::take(&mut self.handlers);
-        let shares: Vec<Vec<Registered>> = match self.name {
+        let groups: Vec<Vec<Registered>> = match self.name {
             Some(_) => vec![handlers],
             None => handlers.into_iter().map(|handler| vec![handler]).collect(),
         };
         let prefetches: Vec<_> =
-            shares.iter().map(|handlers| prefetch(handlers)).collect::<Result<_, _>>()?;
+            groups.iter().map(|handlers| prefetch(handlers)).collect::<Result<_, _>>()?;
         let mut queues = Vec::new();
-        for (handlers, prefetch) in shares.into_iter().zip(prefetches) {
+        for (handlers, prefetch) in groups.into_iter().zip(prefetches) {
             let patterns = handlers.iter().map(|handler| handler.pattern.clone()).collect();
             let source = match &self.name {
                 Some(name) => Source::Named { name: name.clone(), patterns },
@@ -309,21 +309,21 @@ impl Observer {
     fn add(mut self, events: Events, run: Run) -> Self {
         match Registered::new(events, run) {
             Ok(handler) => self.handlers.push(handler),
-            Err(problem) => self.keep_problem(&problem),
+            Err(settings_error) => self.record_settings_error(&settings_error),
         }
         self
     }
 
-    fn keep_problem(&mut self, problem: &dyn std::fmt::Display) {
-        self.problem.get_or_insert_with(|| problem.to_string());
+    fn record_settings_error(&mut self, settings_error: &dyn std::fmt::Display) {
+        self.settings_error.get_or_insert_with(|| settings_error.to_string());
     }
 }
 
 /// How many events the broker may send ahead to `handlers` together: those that they work on, and
 /// one more, so that the next is here when one is done.
 fn prefetch(handlers: &[Registered]) -> Result<NonZeroU16, ObserverError> {
-    let at_work = handlers.iter().map(|handler| handler.concurrency);
-    let prefetch = NonZeroU16::MIN.saturating_add(at_work.fold(0, u16::saturating_add));
+    let concurrencies = handlers.iter().map(|handler| handler.concurrency);
+    let prefetch = NonZeroU16::MIN.saturating_add(concurrencies.fold(0, u16::saturating_add));
     for Registered { pattern, concurrency, longest, .. } in handlers {
         // All of them may be for this handler, and each may take its longest time.
         let rounds = u32::from(prefetch.get().div_ceil(*concurrency));
@@ -345,7 +345,7 @@ impl std::fmt::Debug for Observer {
         f.debug_struct("Observer")
             .field("name", &self.name)
             .field("handlers", &handlers.collect::<Vec<_>>())
-            .field("problem", &self.problem)
+            .field("problem", &self.settings_error)
             .finish_non_exhaustive()
     }
 }

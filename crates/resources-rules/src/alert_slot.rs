@@ -20,7 +20,7 @@ pub use self::rule::ConditionRule;
 
 /// The host that is judged, the time by our clock, and where its alerts go.
 #[derive(Debug)]
-pub struct Context<'a> {
+pub struct AlertContext<'a> {
     pub host: &'a HostName,
     pub now_ms: u64,
     pub alerts: &'a mut Vec<AlertMessage>,
@@ -58,7 +58,7 @@ impl<'a> Subject<'a> {
 #[serde(transparent)]
 pub struct AlertSlot(Option<Box<RaisedAlert>>);
 
-impl Context<'_> {
+impl AlertContext<'_> {
     /// Runs `judge`, and adds `details` to the alerts that follow from it. Mostly none does, so they
     /// are only made then.
     pub fn with_details(
@@ -108,7 +108,7 @@ impl AlertSlot {
         kind: AlertKind,
         subject: Subject<'_>,
         since_ms: u64,
-        context: &mut Context<'_>,
+        context: &mut AlertContext<'_>,
     ) {
         if self.is_open() {
             return;
@@ -119,7 +119,12 @@ impl AlertSlot {
     }
 
     /// Clears the open alert, if there is one, and forgets its episodes.
-    pub fn clear(&mut self, subject: Subject<'_>, reason: EndReason, context: &mut Context<'_>) {
+    pub fn clear(
+        &mut self,
+        subject: Subject<'_>,
+        reason: EndReason,
+        context: &mut AlertContext<'_>,
+    ) {
         if let Some(raised) = self.0.take().filter(|alert| alert.phase != Phase::Cleared) {
             raised.publish(Some(reason), subject, context);
         }
@@ -130,7 +135,7 @@ impl AlertSlot {
         &mut self,
         subject: Subject<'_>,
         repeat_ms: Option<u64>,
-        context: &mut Context<'_>,
+        context: &mut AlertContext<'_>,
     ) {
         let (Some(raised), Some(repeat_ms)) = (&mut self.0, repeat_ms) else { return };
         if raised.phase == Phase::Failing
@@ -153,7 +158,7 @@ impl AlertSlot {
     }
 
     /// Our clock was set back to `now_ms`: no message was made later.
-    pub fn clock_set_back(&mut self, now_ms: u64) {
+    pub fn handle_clock_set_back(&mut self, now_ms: u64) {
         if let Some(raised) = &mut self.0 {
             raised.message_ms = raised.message_ms.min(now_ms);
         }
@@ -170,7 +175,7 @@ impl AlertSlot {
         at_ms: u64,
         lasted_ms: u64,
         rule: &ConditionRule<'_>,
-        context: &mut Context<'_>,
+        context: &mut AlertContext<'_>,
     ) {
         let may_notify = !rule.host_rules.is_quiet(context.now_ms);
         if !self.is_raised() && may_notify {
@@ -193,7 +198,7 @@ impl AlertSlot {
         at_ms: u64,
         lasted_ms: u64,
         rule: &ConditionRule<'_>,
-        context: &mut Context<'_>,
+        context: &mut AlertContext<'_>,
     ) {
         let since_ms = rule.since_ms.unwrap_or(at_ms.saturating_sub(lasted_ms));
         // Readers would reject the time of a host whose clock began at 1970.
@@ -241,7 +246,7 @@ impl AlertSlot {
         at_ms: u64,
         flaps: bool,
         rule: &ConditionRule<'_>,
-        context: &mut Context<'_>,
+        context: &mut AlertContext<'_>,
     ) {
         let Some(alert) = &mut self.0 else { return };
         if alert.episodes.count == 0 {
@@ -274,7 +279,12 @@ impl AlertSlot {
     }
 
     /// Clears the open alert, and remembers its episodes.
-    pub fn close(&mut self, subject: Subject<'_>, reason: EndReason, context: &mut Context<'_>) {
+    pub fn close(
+        &mut self,
+        subject: Subject<'_>,
+        reason: EndReason,
+        context: &mut AlertContext<'_>,
+    ) {
         if let Some(alert) = self.0.as_mut().filter(|alert| alert.phase != Phase::Cleared) {
             alert.phase = Phase::Cleared;
             alert.publish(Some(reason), subject, context);

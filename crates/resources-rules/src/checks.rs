@@ -14,8 +14,8 @@ use toml::{Spanned, Value};
 use super::kinds::set;
 use super::parents::Parents;
 use super::selector::Selector;
+use super::time_text::{duration_text, hold_text, repeat_text};
 use super::values::{Repeat, Time, check_name};
-use super::words::{hold_text, repeat_text, time};
 use crate::defaults::{self, MAX_CHECK_RULES};
 
 /// The keys of a rule.
@@ -98,7 +98,7 @@ impl CheckRule {
             format!(
                 "raised when less than {}% of its lifetime is left, cleared {} after its renewal{repeat_text}",
                 number(percent, 0),
-                time(self.certificate_clear_hold_ms)
+                duration_text(self.certificate_clear_hold_ms)
             )
         });
         let line = |name, text: Option<String>| {

@@ -7,7 +7,7 @@ use resources_model::contract::{AlertKind, EndReason};
 use serde::{Deserialize, Serialize};
 use thin_vec::{ThinVec, thin_vec};
 
-use super::alert_slot::{AlertSlot, Context, RaisedAlert, Subject};
+use super::alert_slot::{AlertContext, AlertSlot, RaisedAlert, Subject};
 pub use super::alert_slot::{ConditionRule, is_default};
 use crate::Flapping;
 
@@ -72,12 +72,12 @@ impl Condition {
         is_met: bool,
         at_ms: u64,
         rule: &ConditionRule<'_>,
-        context: &mut Context<'_>,
+        context: &mut AlertContext<'_>,
     ) {
         let unknown_since_ms = std::mem::take(&mut self.unknown_since_ms);
         if unknown_since_ms > 0 {
             self.shift(at_ms.saturating_sub(unknown_since_ms).cast_signed());
-            self.timing_set_back(at_ms);
+            self.clamp_times(at_ms);
         }
         self.unconfirmed.take_if(|_| is_met);
         self.decide(is_met, at_ms, rule, context);
@@ -97,7 +97,7 @@ impl Condition {
         end: EndReason,
         at_ms: u64,
         rule: &ConditionRule<'_>,
-        context: &mut Context<'_>,
+        context: &mut AlertContext<'_>,
     ) {
         self.mark_unknown(at_ms);
         let absent_ms = at_ms.saturating_sub(self.unknown_since_ms);
@@ -124,7 +124,7 @@ impl Condition {
         is_met: bool,
         at_ms: u64,
         rule: &ConditionRule<'_>,
-        context: &mut Context<'_>,
+        context: &mut AlertContext<'_>,
     ) {
         if self.is_met != is_met {
             self.met_s = self.seconds_met_at(at_ms, rule);
@@ -132,7 +132,7 @@ impl Condition {
         self.record_state(is_met, &rule.host_rules.flapping, at_ms);
         let lasted_ms = at_ms.saturating_sub(self.since_ms);
         let has_lasted = is_met && lasted_ms >= rule.hold_ms;
-        let is_quiet = |context: &Context<'_>| rule.host_rules.is_quiet(context.now_ms);
+        let is_quiet = |context: &AlertContext<'_>| rule.host_rules.is_quiet(context.now_ms);
         if self.alert.kind() == Some(AlertKind::Flapping)
             && !self.flapping
             && has_lasted
@@ -238,14 +238,14 @@ impl Condition {
     }
 
     /// Clears its alert and forgets it.
-    pub fn end(&mut self, subject: Subject<'_>, reason: EndReason, context: &mut Context<'_>) {
+    pub fn end(&mut self, subject: Subject<'_>, reason: EndReason, context: &mut AlertContext<'_>) {
         self.alert.clear(subject, reason, context);
         *self = Self::default();
     }
 
     /// Continues as `former`, which is the same condition under the host's former name. If both have an
     /// alert, the older one stays.
-    pub fn inherit(&mut self, former: Self, subject: Subject<'_>, context: &mut Context<'_>) {
+    pub fn inherit(&mut self, former: Self, subject: Subject<'_>, context: &mut AlertContext<'_>) {
         if former.alert.is_open() || !(former.is_idle() || self.alert.is_open()) {
             self.end(subject, EndReason::Replaced, context);
             *self = former;
@@ -283,7 +283,7 @@ impl Condition {
     }
 
     /// The clock that times it was set back to `at_ms`: what lasts, lasts from then on.
-    pub fn timing_set_back(&mut self, at_ms: u64) {
+    pub fn clamp_times(&mut self, at_ms: u64) {
         for time_ms in self.changes.iter_mut().chain([&mut self.since_ms]) {
             *time_ms = at_ms.min(*time_ms);
         }

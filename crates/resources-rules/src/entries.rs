@@ -21,13 +21,13 @@ pub struct Entries(pub(super) Vec<Arc<Entry>>);
 
 impl Entries {
     /// The built-in entries for metrics.
-    pub(super) fn of_metrics() -> Self {
+    pub(super) fn built_in_metrics() -> Self {
         static ALL: LazyLock<Entries> = LazyLock::new(|| {
             let upper = |[raise, clear]: [f64; 2]| Threshold::Values {
                 upper: Some(Bound { raise, clear }),
                 lower: None,
             };
-            let of_column = |column: &ColumnDefault| Entry {
+            let column_entry = |column: &ColumnDefault| Entry {
                 threshold: Some(upper(column.threshold)),
                 unit: Some(Unit::new(column.unit)),
                 keys: Keys::hold(column.hold_ms),
@@ -48,7 +48,7 @@ impl Entries {
                 },
                 ..Entry::new(Selector::built_in("figure:*"))
             };
-            let columns = defaults::COLUMNS.iter().map(of_column);
+            let columns = defaults::COLUMNS.iter().map(column_entry);
             let entries =
                 defaults::METRICS.iter().map(entry).chain(columns).chain([custom_metrics]);
             Entries::sorted(entries.collect(), true)
@@ -57,31 +57,31 @@ impl Entries {
     }
 
     /// The built-in entries for states: every item that failed raises an alert.
-    pub(super) fn of_states() -> Self {
+    pub(super) fn built_in_states() -> Self {
         let threshold = Some(Threshold::State(ItemState::Failed));
-        let of_kinds = defaults::STATES.iter().map(|state: &StateDefault| Entry {
+        let kind_entries = defaults::STATES.iter().map(|state: &StateDefault| Entry {
             keys: Keys::hold(state.hold_ms),
             ..Entry::new(Selector::built_in(&state.pattern()))
         });
         let all = Entry { threshold, ..Entry::default() };
-        Self(std::iter::once(all).chain(of_kinds).map(Arc::new).collect())
+        Self(std::iter::once(all).chain(kind_entries).map(Arc::new).collect())
     }
 
     /// The built-in entries for lists. Most may well be unreadable for lack of a right, but a dead checker
     /// would hide that a target is down.
-    pub(super) fn of_lists() -> Self {
+    pub(super) fn built_in_lists() -> Self {
         let threshold = Some(Threshold::State(ItemState::Unknown));
-        let of_checks = Entry::new(Selector::name(List::CHECKS));
-        Self([Entry { threshold, ..Entry::for_all() }, of_checks].map(Arc::new).into())
+        let checks_entry = Entry::new(Selector::name(List::CHECKS));
+        Self([Entry { threshold, ..Entry::for_all() }, checks_entry].map(Arc::new).into())
     }
 
     /// The entries of one table, the most exact one last.
-    pub(super) fn sorted(mut entries: Vec<Entry>, are_of_metrics: bool) -> Self {
+    pub(super) fn sorted(mut entries: Vec<Entry>, are_metrics: bool) -> Self {
         let rank = |entry: &Entry| entry.selector.as_ref().map(Selector::rank);
         entries.sort_by_key(rank);
-        let of_sensors = entries.iter().filter(|_| are_of_metrics).filter_map(Entry::for_sensors);
-        let of_sensors: Vec<Entry> = of_sensors.collect();
-        Self(of_sensors.into_iter().chain(entries).map(Arc::new).collect())
+        let sensor_entries = entries.iter().filter(|_| are_metrics).filter_map(Entry::for_sensors);
+        let sensor_entries: Vec<Entry> = sensor_entries.collect();
+        Self(sensor_entries.into_iter().chain(entries).map(Arc::new).collect())
     }
 
     pub(super) fn entries(&self) -> impl Iterator<Item = &Entry> + Clone {
@@ -108,21 +108,21 @@ impl Entries {
     }
 
     /// The rule of `metric`, if it can raise an alert.
-    pub fn of_metric(&self, metric: &Metric<'_>) -> Option<ThresholdRule> {
+    pub fn metric_rule(&self, metric: &Metric<'_>) -> Option<ThresholdRule> {
         // Its traffic is also that of another interface, and one problem is one alert.
         let is_named = |entry: &Entry| entry.is_for_one_name() && entry.matches(metric.name);
         let counts = !metric.is_duplicate || self.entries().any(is_named);
-        self.of(metric.name, Some(metric.unit)).filter(|_| counts)
+        self.enabled_rule(metric.name, Some(metric.unit)).filter(|_| counts)
     }
 
     /// The rule of `name`, if it can raise an alert. Without a `unit` its limits are as written.
-    pub fn of(&self, name: MetricName<'_>, unit: Option<&str>) -> Option<ThresholdRule> {
+    pub fn enabled_rule(&self, name: MetricName<'_>, unit: Option<&str>) -> Option<ThresholdRule> {
         self.resolve(name, unit).filter(ThresholdRule::is_on)
     }
 
     /// The rule of `name`, also one that is off; `None` when no entry is for it.
     pub fn resolve(&self, name: MetricName<'_>, unit: Option<&str>) -> Option<ThresholdRule> {
-        let (mut rule, mut has_rule) = (ThresholdRule::FIRST, false);
+        let (mut rule, mut has_rule) = (ThresholdRule::BASE, false);
         for entry in self.entries().filter(|entry| entry.matches(name)) {
             entry.apply(&mut rule, unit);
             has_rule |= !entry.is_inherited;
@@ -131,10 +131,12 @@ impl Entries {
     }
 
     /// The values of `family` that raise no alert, whichever entries match; `None` when all are such.
-    fn calm(&self, family: &'static Family) -> Option<Range<f64>> {
+    fn safe_range(&self, family: &'static Family) -> Option<Range<f64>> {
         let entries = self.entries().filter(|entry| entry.covers(family));
         let is_off = match family.item {
-            None => self.of(MetricName::new(family.kind, None, None), Some(family.unit)).is_none(),
+            None => self
+                .enabled_rule(MetricName::new(family.kind, None, None), Some(family.unit))
+                .is_none(),
             Some(_) => entries.clone().all(|entry| entry.is_inherited),
         };
         let ranges = entries.filter(|entry| entry.threshold.is_some() && !is_off).map(|entry| {
@@ -163,13 +165,13 @@ pub struct MetricRules {
 impl MetricRules {
     pub(super) fn new(rules: Entries) -> Self {
         let (with_level, others) = Family::ALL.split_at(Family::WITH_LEVEL.len());
-        let usage = with_level.iter().map(|it| rules.calm(it).unwrap_or(f64::MIN..f64::MAX));
-        let families = others.iter().filter_map(|family| Some((family, rules.calm(family)?)));
+        let usage = with_level.iter().map(|it| rules.safe_range(it).unwrap_or(f64::MIN..f64::MAX));
+        let families = others.iter().filter_map(|family| Some((family, rules.safe_range(family)?)));
         Self { usage: usage.collect(), families: families.collect(), rules }
     }
 
     /// Whether `usage` is known to raise no alert.
-    pub fn is_calm(&self, usage: &ResourceLevel) -> bool {
+    pub fn is_in_safe_range(&self, usage: &ResourceLevel) -> bool {
         let is_its = |family: &Family| match usage.name.strip_prefix(family.kind) {
             Some(rest) if family.item.is_some() => rest.starts_with(':'),
             rest => rest == Some(""),
@@ -179,13 +181,13 @@ impl MetricRules {
     }
 
     /// The rule of a resource of an analysis, if it can raise an alert.
-    pub fn of_usage(&self, resource: &str) -> Option<ThresholdRule> {
-        self.rules.of(name_of_usage(resource)?, Some("%"))
+    pub fn usage_rule(&self, resource: &str) -> Option<ThresholdRule> {
+        self.rules.enabled_rule(usage_metric(resource)?, Some("%"))
     }
 }
 
 /// The metric of a resource of an analysis; `None` when its name is that of a metric without a level.
-pub fn name_of_usage(resource: &str) -> Option<MetricName<'_>> {
+pub fn usage_metric(resource: &str) -> Option<MetricName<'_>> {
     if let Some(mount_point) = resource.strip_prefix("disk:") {
         return Some(MetricName::new("disk", Some(mount_point), None));
     }

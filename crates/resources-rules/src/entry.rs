@@ -69,7 +69,7 @@ impl Entry {
     }
 
     /// Whether all metrics that it can match have a level.
-    pub(super) fn is_of_usage(&self) -> bool {
+    pub(super) fn has_only_levels(&self) -> bool {
         let covered = Family::WITH_LEVEL.iter().filter(|family| self.covers(family));
         self.unit_of_metrics().is_some() && covered.count() == self.families.len()
     }

@@ -11,9 +11,9 @@ use serde::{Deserialize, Serialize};
 
 pub use self::cron::Cron;
 use super::kinds::set;
+use super::time_text::{duration_text, repeat_text};
 use super::values::{Repeat, Time};
 use super::week::{Days, TimeOfDay};
-use super::words::{repeat_text, time};
 use crate::bounded::{DurationWithin, NumberWithin};
 use crate::defaults::{self, DAY_MS, MAX_DURATION_MS, SECOND_MS};
 
@@ -254,7 +254,7 @@ impl EventRule {
     /// The period or the schedule in words.
     fn times(&self) -> String {
         match &self.when {
-            When::Every(every_ms) => format!("every {}", time(*every_ms)),
+            When::Every(every_ms) => format!("every {}", duration_text(*every_ms)),
             When::At(schedule) => schedule.to_string(),
             When::Cron(cron, zone) => {
                 format!("at {} ({})", cron.text, zone.as_ref().map_or("UTC", |zone| &zone.name))
@@ -272,16 +272,21 @@ impl EventRule {
 
     /// The same with the grace time.
     pub fn times_and_grace(&self) -> String {
-        format!("{}, grace time {}", self.times(), time(self.grace_ms()))
+        format!("{}, grace time {}", self.times(), duration_text(self.grace_ms()))
     }
 
     /// The rule in words.
     pub(super) fn explain(&self) -> String {
-        let (grace, repeat_text) = (time(self.grace_ms()), repeat_text(self.repeat_ms));
+        let (grace, repeat_text) = (duration_text(self.grace_ms()), repeat_text(self.repeat_ms));
         let when = match &self.when {
-            When::Every(every_ms) => format!("within {} and {grace} more", time(*every_ms)),
+            When::Every(every_ms) => {
+                format!("within {} and {grace} more", duration_text(*every_ms))
+            }
             When::At(schedule) => {
-                format!("{schedule}, at most {} early and {grace} late", time(schedule.early_ms()))
+                format!(
+                    "{schedule}, at most {} early and {grace} late",
+                    duration_text(schedule.early_ms())
+                )
             }
             When::Cron(..) => format!("{}, at most {grace} late", self.times()),
         };

@@ -11,11 +11,11 @@ use resources_model::contract::{HostName, Labels, RuleLimit, RuleText};
 
 use super::Rules;
 use super::checks::CheckRule;
-use super::effective::HostRules;
 use super::file::Table;
 use super::findings::Findings;
+use super::host_rules::HostRules;
 use super::kinds::PipelineRule;
-use super::words::time;
+use super::time_text::duration_text;
 
 /// The description of one rule.
 struct Line {
@@ -138,7 +138,7 @@ fn footer(rules: &Rules, has_events: bool) -> String {
 
 fn describe_pipeline(rule: &PipelineRule) -> String {
     let alert = if rule.enabled { "one alert" } else { "no alert, and no host is called offline" };
-    format!("nothing from any host for {}: {alert}", time(rule.after_ms))
+    format!("nothing from any host for {}: {alert}", duration_text(rule.after_ms))
 }
 
 fn host_text(rules: &HostRules) -> String {

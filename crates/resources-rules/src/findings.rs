@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use resources_model::contract::{List, RuleText};
 use resources_model::metric::{Metric, MetricName};
 
-use super::effective::HostRules;
 use super::entry::Entry;
+use super::host_rules::HostRules;
 use crate::defaults::{FORGET_AFTER_MS, MAX_PROBLEMS, MAX_REPORTED_METRICS};
 
 /// Longer names are not reported, so that a report has room in a message.
@@ -20,7 +20,7 @@ pub struct Findings {
     /// The units of the metrics that they matched, by resource.
     pub(super) metrics: BTreeMap<Box<str>, (Box<str>, u64)>,
     /// By the key of an entry, a metric whose unit does not fit its limit, and that unit.
-    pub(super) misfits: BTreeMap<Box<str>, (Box<str>, Box<str>)>,
+    pub(super) unit_mismatches: BTreeMap<Box<str>, (Box<str>, Box<str>)>,
     /// The kinds of the host's lists whose items are not known; `None` until the host had time to send.
     pub(super) awaited: Option<Vec<Box<str>>>,
     /// Whether a problem or a list found no room in the state of the host.
@@ -40,14 +40,15 @@ impl Findings {
         for entry in rules.metrics.rules.entries().filter(|entry| is_for(entry, metric.name)) {
             is_matched = true;
             self.add_match(entry, now_ms);
-            let known = self.misfits.get(&entry.key);
+            let known = self.unit_mismatches.get(&entry.key);
             if entry.threshold.is_none() || entry.threshold_in(metric.unit).is_some() {
                 if known.is_some_and(|(name, _)| metric.name.is(name)) {
-                    self.has_changed |= self.misfits.remove(&entry.key).is_some();
+                    self.has_changed |= self.unit_mismatches.remove(&entry.key).is_some();
                 }
             } else if known.is_none() {
-                let misfit = (metric.name.to_string().into(), metric.unit.into());
-                self.has_changed |= self.misfits.insert(entry.key.clone(), misfit).is_none();
+                let unit_mismatch = (metric.name.to_string().into(), metric.unit.into());
+                self.has_changed |=
+                    self.unit_mismatches.insert(entry.key.clone(), unit_mismatch).is_none();
             }
         }
         // Processes come and go, and no chart shows them or single cores.
@@ -85,16 +86,16 @@ impl Findings {
     }
 
     /// Drops the metrics of the list `kind` that were not added at `now_ms`.
-    pub fn drop_others_of(&mut self, kind: &str, now_ms: u64) {
-        let is_of_list = |name: MetricName<'_>| name.kind == kind && name.column.is_some();
+    pub fn drop_missing_metrics(&mut self, kind: &str, now_ms: u64) {
+        let is_in_list = |name: MetricName<'_>| name.kind == kind && name.column.is_some();
         self.drop_metrics(|name, seen_ms| {
-            seen_ms != now_ms && is_of_list(MetricName::of_resource(name))
+            seen_ms != now_ms && is_in_list(MetricName::of_resource(name))
         });
     }
 
     fn drop_metrics(&mut self, is_gone: impl Fn(&str, u64) -> bool) {
         for (name, _) in self.metrics.extract_if(.., |name, (_, seen_ms)| is_gone(name, *seen_ms)) {
-            self.misfits.retain(|_, (misfit, _)| *misfit != name);
+            self.unit_mismatches.retain(|_, (unit_mismatch, _)| *unit_mismatch != name);
             self.has_changed = true;
         }
     }

@@ -10,10 +10,10 @@ mod checks;
 mod column_units;
 pub mod condition;
 pub mod defaults;
-mod effective;
 mod entry;
 mod event;
 mod explain;
+mod host_rules;
 
 mod entries;
 mod file;
@@ -32,10 +32,10 @@ pub mod severity;
 mod threshold;
 mod threshold_table;
 
+mod time_text;
 mod values;
 mod warnings;
 mod week;
-mod words;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -48,11 +48,11 @@ use resources_service::settings_file::{self, Mistake};
 use scope::HostGroup;
 
 pub use checks::CheckRule;
-pub use effective::{HostRules, SERVICE};
-pub use entries::name_of_usage;
+pub use entries::usage_metric;
 pub use event::{Cron, EventRule, Window};
 use file::{Group, RulesFile};
 pub use findings::Findings;
+pub use host_rules::{HostRules, SERVICE};
 pub use job::JobRule;
 pub use kinds::{Flapping, PipelineRule};
 pub use parents::{Parent, ParentKind};
@@ -207,9 +207,9 @@ impl Rules {
     /// Each parent that any table names, once.
     #[doc(hidden)]
     pub fn parents(&self) -> Vec<Parent> {
-        let of_hosts = self.file.tables().map(|table| &table.depends_on);
-        let of_checks = self.file.checks.0.iter().map(|(_, table)| &table.depends_on);
-        let named = of_hosts.chain(of_checks).flatten();
+        let from_hosts = self.file.tables().map(|table| &table.depends_on);
+        let from_checks = self.file.checks.0.iter().map(|(_, table)| &table.depends_on);
+        let named = from_hosts.chain(from_checks).flatten();
         let mut parents: Vec<Parent> = named.flat_map(|it| it.0.iter().cloned()).collect();
         parents.sort_by(|one, other| one.key.cmp(&other.key));
         parents.dedup();

@@ -6,7 +6,7 @@ use resources_model::contract::{
 use resources_model::metric::MetricName;
 use serde_json::json;
 
-use crate::alert_slot::{Context, Subject};
+use crate::alert_slot::{AlertContext, Subject};
 use crate::condition::{Condition, ConditionRule, longest_pause_ms};
 use crate::defaults::ASSUMED_INTERVAL_MS;
 use crate::entry::Entry;
@@ -133,7 +133,7 @@ impl Replay<'_> {
                     is_met,
                     now_ms,
                     &rule,
-                    &mut Context { host: self.host, now_ms, alerts: &mut alerts },
+                    &mut AlertContext { host: self.host, now_ms, alerts: &mut alerts },
                 );
                 if alerts
                     .drain(..)

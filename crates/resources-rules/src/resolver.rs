@@ -13,7 +13,7 @@ use resources_service::editing::{Edit, Part, Refusal};
 use serde_json::{Value, json};
 
 use self::index::Index;
-use self::settings::{Setting, decides};
+use self::settings::{Setting, sets_threshold};
 pub use self::types::{SettingSource, Threshold, ThresholdDetail, ThresholdTarget, Values};
 use crate::Rules;
 use crate::file::METRIC_ALIASES;
@@ -32,12 +32,12 @@ pub struct Tables {
 impl Tables {
     /// What the observer makes of them.
     pub fn rules(&self) -> Result<Rules, Refusal> {
-        Ok(settings::of_rules(&self.own, &self.page)?.0)
+        Ok(settings::read_rules(&self.own, &self.page)?.0)
     }
 
     /// What the analyzer makes of them.
     pub fn levels(&self) -> Result<ThresholdRules, Refusal> {
-        Ok(settings::of_levels(&self.own, &self.page)?.0)
+        Ok(settings::read_levels(&self.own, &self.page)?.0)
     }
 }
 
@@ -55,18 +55,19 @@ pub struct Resolver<'a> {
 impl<'a> Resolver<'a> {
     pub fn new(part: Part, tables: Tables, hosts: &'a Hosts) -> Result<Self, Refusal> {
         let settings = match part {
-            Part::Levels => settings::of_levels(&tables.own, &tables.page)?.1,
-            _ => settings::of_rules(&tables.own, &tables.page)?.1,
+            Part::Levels => settings::read_levels(&tables.own, &tables.page)?.1,
+            _ => settings::read_rules(&tables.own, &tables.page)?.1,
         };
         Ok(Self { part, tables, hosts, index: Index::new(&settings), settings })
     }
 
     /// That of each target with an entry: by scope, and the most usual metrics first.
     pub fn all(&self) -> Vec<Threshold> {
-        let is_shown = |it: &&Setting| decides(&it.values) || it.source() != SettingSource::Default;
-        let mut all = self.each_once(self.settings.iter().filter(is_shown));
-        for of_scope in all.chunk_by_mut(|one, next| one.target.scope == next.target.scope) {
-            of_scope.sort_by_cached_key(|Threshold { target, .. }| {
+        let is_shown =
+            |it: &&Setting| sets_threshold(&it.values) || it.source() != SettingSource::Default;
+        let mut all = self.distinct_thresholds(self.settings.iter().filter(is_shown));
+        for same_scope in all.chunk_by_mut(|one, next| one.target.scope == next.target.scope) {
+            same_scope.sort_by_cached_key(|Threshold { target, .. }| {
                 (!matches!(&*target.metric, "cpu" | "memory" | "swap"), target.metric.clone())
             });
         }
@@ -90,7 +91,7 @@ impl<'a> Resolver<'a> {
                 let loser = if fits { &mut values } else { &mut written };
                 loser.retain(|key, _| !BOUNDS.contains(&key.as_str()));
             }
-            if decides(&written) {
+            if sets_threshold(&written) {
                 (origin, source) = (&setting.target, setting.source());
             }
             values.extend(written);
@@ -124,7 +125,7 @@ impl<'a> Resolver<'a> {
         };
         let is_whole = |it: &Setting| covers(it.entry.selector.as_ref(), metric);
         let later = later.iter().filter(|it| {
-            decides(&it.values)
+            sets_threshold(&it.values)
                 && (is_whole(it) || covers(selector, it.entry.text()))
                 && meets(&it.target.scope)
         });
@@ -138,12 +139,15 @@ impl<'a> Resolver<'a> {
             hosts: members.len(),
             overridden_hosts: overridden.copied().cloned().collect(),
             has_overridden_items: !later.iter().all(|it| is_whole(it)),
-            overrides: self.each_once(later.into_iter()),
+            overrides: self.distinct_thresholds(later.into_iter()),
         })
     }
 
     /// The effective threshold of each distinct target among `settings`, in their order.
-    fn each_once<'s>(&self, settings: impl Iterator<Item = &'s Setting>) -> Vec<Threshold> {
+    fn distinct_thresholds<'s>(
+        &self,
+        settings: impl Iterator<Item = &'s Setting>,
+    ) -> Vec<Threshold> {
         // A scope cannot be hashed, but equal scopes have equal JSON.
         let mut seen = HashSet::new();
         settings

@@ -67,18 +67,18 @@ impl Selector {
             return MetricName::of_resource(&self.text).family().into_iter().collect();
         }
         let [kind, item, column] = self.parts();
-        let of_kind = Family::ALL.iter().filter(|family| {
+        let same_kind = Family::ALL.iter().filter(|family| {
             self.matches_kind(family.kind) && family.item.is_some() == item.is_some()
         });
         let has_column = |family: &&Family| match (column, family.column) {
             (Some(pattern), Some(column)) => part_matches(pattern, column),
             (pattern, column) => pattern.is_none() && column.is_none(),
         };
-        let families: Vec<_> = of_kind.clone().filter(has_column).collect();
+        let families: Vec<_> = same_kind.clone().filter(has_column).collect();
         // The colon may be in the name of an item, as in `network:eth0:*`, but hardly in `disk:*:free`.
         let is_in_item = families.is_empty() && item != Some("*") && !kind.is_some_and(is_pattern);
         if is_in_item {
-            of_kind.filter(|family| family.column.is_none()).collect()
+            same_kind.filter(|family| family.column.is_none()).collect()
         } else {
             families
         }
@@ -105,16 +105,16 @@ impl Selector {
     /// Why no metric can match it, and what to write instead.
     pub(super) fn why_no_metric_matches(&self) -> Option<String> {
         let ([kind, item, _], families) = (self.parts(), self.families());
-        let is_of_disks = families.iter().any(|family| family.item == Some("mount_point"));
+        let is_about_disks = families.iter().any(|family| family.item == Some("mount_point"));
         let whole_item = self.text.split_once(':').map_or("", |(_, item)| item);
-        if is_of_disks && self.is_name() && !is_mount_point(whole_item) {
+        if is_about_disks && self.is_name() && !is_mount_point(whole_item) {
             return Some("write the mount point as `df` shows it, such as /var".to_owned());
         }
         if item != Some("") && (!families.is_empty() || self.can_match_columns()) {
             return None;
         }
-        let of_kind = Family::ALL.iter().filter(|family| Some(family.kind) == kind);
-        let examples: Vec<String> = of_kind.map(Family::example).collect();
+        let same_kind = Family::ALL.iter().filter(|family| Some(family.kind) == kind);
+        let examples: Vec<String> = same_kind.map(Family::example).collect();
         Some(match (examples.is_empty(), item) {
             (false, _) => format!("write {}", examples.join(" or ")),
             (true, None) => "write a metric such as cpu_steal, or KIND:ITEM:COLUMN".to_owned(),

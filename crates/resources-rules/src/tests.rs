@@ -33,8 +33,8 @@ fn without_a_file_every_host_has_good_rules() {
     assert!(rule(&rules, "cpu").is_on() && rules.offline.enabled && rules.clock.enabled);
     assert_eq!(rules.offline.after_ms(1_000), 15_000);
     assert_eq!(rules.offline.after_ms(60_000), 600_000);
-    assert!(rules.metrics.of_usage("disk:/").is_some());
-    assert!(rules.metrics.of_usage("gpu").is_none());
+    assert!(rules.metrics.usage_rule("disk:/").is_some());
+    assert!(rules.metrics.usage_rule("gpu").is_none());
 }
 
 #[test]
@@ -250,8 +250,12 @@ fn a_chosen_limit_of_swap_counts_alone_unless_memory_above_is_set() {
     ] {
         assert_eq!(rule(&rules_of(text, "web", &[]), "swap").memory_above, memory_above, "{text}");
         let rules = Rules::parse("r.toml", text).unwrap();
-        let words = rules.explain_host(&host("web"), &Labels::default());
-        assert_eq!(words.contains("however much memory is free"), memory_above == 0, "{words}");
+        let expected_text = rules.explain_host(&host("web"), &Labels::default());
+        assert_eq!(
+            expected_text.contains("however much memory is free"),
+            memory_above == 0,
+            "{expected_text}"
+        );
     }
 }
 

@@ -67,7 +67,7 @@ impl Threshold {
 
 impl ThresholdRule {
     /// The rule before any entry changes it.
-    pub(super) const FIRST: Self = Self {
+    pub(super) const BASE: Self = Self {
         enabled: true,
         threshold: None,
         hold_ms: defaults::HOLD_MS,

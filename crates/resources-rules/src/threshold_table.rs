@@ -125,7 +125,7 @@ impl ThresholdTable {
             clear.map_or(Ok(()), |clear| check(raise.is_some(), clear, alone))?;
         }
         let mut written = [raise, clear, raise_below, clear_above].into_iter().flatten();
-        if entry.is_of_usage() && written.any(|threshold| level_of(threshold).is_some()) {
+        if entry.has_only_levels() && written.any(|threshold| level_of(threshold).is_some()) {
             entry.threshold = Some(self.levels()?);
             return Ok(entry);
         }
@@ -198,7 +198,7 @@ impl Reader<'_> {
         lower: Option<Bound>,
     ) -> Result<Bound, Mistake> {
         let (at, raise) = (clear.unwrap_or(raise), self.value(raise)?);
-        let usual = default_clear(raise, self.entry.is_of_usage(), lower);
+        let usual = default_clear(raise, self.entry.has_only_levels(), lower);
         let least = lower.map_or(f64::MIN, |lower| lower.clear);
         let clear = clear.map_or(Ok(usual), |clear| self.value(clear))?;
         let none = "no value would clear the alert: write the upper thresholds above the lower \
@@ -270,12 +270,12 @@ impl Reader<'_> {
             return "this has a comma; write decimals with a point, and thousands without"
                 .to_owned();
         }
-        let of_disk = self.entry.text().strip_prefix("disk:");
-        match (self.entry.unit_of_metrics(), of_disk) {
-            (_, Some(disk)) if self.entry.is_of_usage() => format!(
+        let mount_point = self.entry.text().strip_prefix("disk:");
+        match (self.entry.unit_of_metrics(), mount_point) {
+            (_, Some(disk)) if self.entry.has_only_levels() => format!(
                 "{USAGE}; for free bytes write metrics.\"disk_free:{disk}\".raise_below = \"10GiB\""
             ),
-            _ if self.entry.is_of_usage() => USAGE.to_owned(),
+            _ if self.entry.has_only_levels() => USAGE.to_owned(),
             _ if self.is_share() => "write a percentage from 0 to 100".to_owned(),
             (Some("B/s"), _) => {
                 "write bytes as in \"100MB/s\", or bits as in \"800Mbit/s\"".to_owned()

@@ -5,10 +5,10 @@ use std::collections::BTreeSet;
 use resources_model::contract::{HostName, MAX_INTEGER};
 
 use super::Rules;
-use super::effective::HostRules;
 use super::entries::Entries;
 use super::entry::Entry;
 use super::file::Table;
+use super::host_rules::HostRules;
 use super::selector::Selector;
 use super::threshold::Threshold;
 
@@ -27,15 +27,15 @@ pub(crate) fn all(rules: &Rules) -> Vec<String> {
     let hosts = file.host.iter().map(|(host, table)| (format!("[host.{host}]"), table, Some(host)));
     let tables =
         [("[default]".to_owned(), &file.default, None)].into_iter().chain(groups).chain(hosts);
-    let (mut warnings, mut of_default) = (Vec::new(), Vec::new());
+    let (mut warnings, mut default_warnings) = (Vec::new(), Vec::new());
     for (number, (name, table, host)) in tables.enumerate() {
         let mut found = never_met(&HostRules::of([&file.default, table].into_iter()), host);
         found.extend(without_effect(rules, table));
         found.extend(table.quiet.iter().flatten().filter_map(|quiet| quiet.warning()));
-        found.retain(|warning| !of_default.contains(warning));
+        found.retain(|warning| !default_warnings.contains(warning));
         warnings.extend(found.iter().map(|warning| format!("{name}: {warning}")));
         if number == 0 {
-            of_default = found;
+            default_warnings = found;
         }
     }
     warnings
@@ -59,21 +59,22 @@ pub(crate) fn without_broker(rules: &Rules) -> Vec<String> {
 /// The rules of `table` that can match nothing, or that lack a key which no other table has either.
 fn without_effect(rules: &Rules, table: &Table) -> Vec<String> {
     let any = |has: &dyn Fn(&Table) -> bool| rules.file.tables().any(has);
-    let built_in = Entries::of_metrics();
+    let built_in = Entries::built_in_metrics();
     let all = rules.file.tables().map(|table| &table.entries.metrics).chain([&built_in]);
     let with_threshold = all.flat_map(Entries::entries).filter(|entry| entry.threshold.is_some());
     let with_threshold: Vec<&Selector> =
         with_threshold.filter_map(|entry| entry.selector.as_ref()).collect();
-    let of_metrics = table.entries.metrics.entries().filter(|entry| !entry.is_inherited);
+    let metric_entries = table.entries.metrics.entries().filter(|entry| !entry.is_inherited);
     let mut found: Vec<String> =
-        of_metrics.filter_map(|entry| warning_of(entry, &with_threshold)).collect();
-    let of_lists = table
+        metric_entries.filter_map(|entry| entry_warning(entry, &with_threshold)).collect();
+    let list_entries = table
         .entries
         .lists
         .entries()
         .filter(|entry| !crate::defaults::UNREADABLE_KINDS.contains(&entry.text()))
         .map(|entry| (entry, !entry.text().contains(':')));
-    for (entry, is_whole) in table.entries.states.entries().map(|it| (it, true)).chain(of_lists) {
+    for (entry, is_whole) in table.entries.states.entries().map(|it| (it, true)).chain(list_entries)
+    {
         if !is_whole || !entry.selector.as_ref().is_some_and(Selector::has_kind_of_list) {
             found.push(format!(
                 "{} can never match, as no collector has this kind; write one such as container",
@@ -114,7 +115,7 @@ fn never_met(rules: &HostRules, host: Option<&HostName>) -> Vec<String> {
 }
 
 /// Why an entry for metrics raises no alert. `limited` are the selectors of all entries with a limit.
-fn warning_of(entry: &Entry, with_threshold: &[&Selector]) -> Option<String> {
+fn entry_warning(entry: &Entry, with_threshold: &[&Selector]) -> Option<String> {
     let (key, selector) = (&entry.key, entry.selector.as_ref()?);
     if selector.is_name() && selector.text.contains(['*', '?']) {
         return Some(format!(

@@ -239,13 +239,13 @@ impl Engine {
     fn advance_clock(&mut self, now_ms: u64) {
         if now_ms < self.fleet.ticked_ms {
             let by_ms = self.fleet.ticked_ms - now_ms;
-            self.fleet.clock_set_back(now_ms);
-            self.checks.clock_set_back(by_ms, now_ms);
-            self.hosts.update_all(|host| host.clock_set_back(by_ms, now_ms));
+            self.fleet.handle_clock_set_back(now_ms);
+            self.checks.handle_clock_set_back(by_ms, now_ms);
+            self.hosts.update_all(|host| host.handle_clock_set_back(by_ms, now_ms));
         }
-        if let Some(away_ms) = self.fleet.absence_ms(now_ms) {
-            self.hosts.update_all(|host| host.resume(away_ms, now_ms));
-            self.checks.resume(away_ms, now_ms);
+        if let Some(downtime_ms) = self.fleet.absence_ms(now_ms) {
+            self.hosts.update_all(|host| host.resume(downtime_ms, now_ms));
+            self.checks.resume(downtime_ms, now_ms);
         }
         self.fleet.tick(now_ms);
     }

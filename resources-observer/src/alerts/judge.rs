@@ -234,7 +234,8 @@ impl Judge {
 
     pub(super) fn tick(&mut self, now_ms: u64) {
         let mut alerts = Vec::new();
-        if let Some(away_s) = self.engine.absence_ms(now_ms).map(|away_ms| away_ms / 1_000) {
+        if let Some(away_s) = self.engine.absence_ms(now_ms).map(|downtime_ms| downtime_ms / 1_000)
+        {
             tracing::warn!(
                 away_s,
                 "no alerts were raised for up to {away_s} s while the observer was down; \

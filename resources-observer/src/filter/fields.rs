@@ -115,13 +115,13 @@ fn unknown_fields(filter: &Filter, kind: Kind) -> Result<Vec<&str>, String> {
         } else if kind == Kind::Alert && is_about_label(term) {
             check_values(term, Values::Text)?;
         } else if is_sample && name == "lists" {
-            let of_list = field.strip_prefix("lists.");
-            unknown.extend(of_list.filter(|path| !has_field::<List>(path)).map(|_| field));
+            let list_path = field.strip_prefix("lists.");
+            unknown.extend(list_path.filter(|path| !has_field::<List>(path)).map(|_| field));
         } else if is_sample && matches!(name, "earlier" | "sample_interval_ms") {
-            let of_sample = field.strip_prefix("earlier.").filter(|it| !it.starts_with("lists"));
+            let sample_path = field.strip_prefix("earlier.").filter(|it| !it.starts_with("lists"));
             let is_unknown =
                 |path: &&str| !has_field::<Measure>(path) || Levels::FIELDS.contains(path);
-            unknown.extend(of_sample.filter(is_unknown).map(|_| field));
+            unknown.extend(sample_path.filter(is_unknown).map(|_| field));
         } else if !is_known(field) {
             unknown.push(field);
         } else if let Some((_, values)) = fields.iter().find(|(known, _)| *known == field) {
@@ -228,7 +228,7 @@ fn check_equality(field: &str, values: Values, texts: &[Text]) -> (bool, String)
         ),
         Values::Key(end) => (
             all(&|text| {
-                let last = text.end();
+                let last = text.suffix();
                 last.ends_with(end) || (text.literal().is_none() && end.ends_with(&last))
             }),
             format!("{field} is a routing key, which ends in {end}"),
@@ -259,11 +259,11 @@ fn other_prefixes(have_name: bool) -> String {
 
 /// Whether `text` can match a resource of this form.
 fn can_be(text: &Text, form: &AlertResource) -> bool {
-    let beginning = text.beginning();
-    let name = beginning.strip_prefix(form.prefix);
+    let prefix = text.prefix();
+    let name = prefix.strip_prefix(form.prefix);
     let has_name = form.has_name() && name.is_some_and(|name| !name.is_empty());
     match text.literal() {
-        None => has_name || form.prefix.starts_with(&beginning),
+        None => has_name || form.prefix.starts_with(&prefix),
         Some(_) if form.prefix == "disk:" => name.is_some_and(is_mount_point),
         Some(literal) => has_name || (!form.has_name() && *literal == *form.prefix),
     }
@@ -273,17 +273,17 @@ fn can_be(text: &Text, form: &AlertResource) -> bool {
 fn can_be_metric_or_item(text: &Text) -> bool {
     if let Some(literal) = text.literal() {
         let name = MetricName::of_resource(&literal);
-        let is_of_disk = name.family().is_some_and(|family| family.item == Some("mount_point"));
+        let is_about_disk = name.family().is_some_and(|family| family.item == Some("mount_point"));
         return !AlertResource::kinds_of_metric_or_item(&literal).is_empty()
-            && (!is_of_disk || name.item.is_some_and(is_mount_point));
+            && (!is_about_disk || name.item.is_some_and(is_mount_point));
     }
-    let beginning = text.beginning();
-    match beginning.split_once(':') {
+    let prefix = text.prefix();
+    match prefix.split_once(':') {
         Some((kind, _)) => {
             List::validate_kind(kind).is_ok() || Family::ALL.iter().any(|it| it.kind == kind)
         }
         // A list of any kind may come.
-        None => Figure::is_name(&beginning),
+        None => Figure::is_name(&prefix),
     }
 }
 

@@ -2,7 +2,7 @@
 
 use std::str::FromStr;
 
-use super::value::{Mark, Operand, Order, Text};
+use super::value::{Operand, Order, Text, Token};
 use super::{Condition, Filter, Term};
 
 /// Longest text of a filter, in bytes.
@@ -124,28 +124,28 @@ fn read_texts(value: &str) -> Result<Vec<Text>, &'static str> {
             return Err("quotes stand around the whole value: \"disk full*\"");
         }
         let texts = expanded(value)?;
-        return Ok(texts.iter().map(|text| Text::new(text.chars().map(mark).collect())).collect());
+        return Ok(texts.iter().map(|text| Text::new(text.chars().map(token).collect())).collect());
     };
-    let mut marks = Vec::new();
+    let mut tokens = Vec::new();
     let mut characters = inner.chars();
     loop {
         match characters.next() {
-            Some('\\') => marks.extend(characters.next().map(Mark::Char)),
+            Some('\\') => tokens.extend(characters.next().map(Token::Char)),
             Some('"') | None => break,
-            Some(other) => marks.push(mark(other)),
+            Some(other) => tokens.push(token(other)),
         }
     }
     if characters.next().is_some() {
         return Err("quotes stand around the whole value: \"disk full*\"");
     }
-    Ok(vec![Text::new(marks)])
+    Ok(vec![Text::new(tokens)])
 }
 
-const fn mark(character: char) -> Mark {
+const fn token(character: char) -> Token {
     match character {
-        '*' => Mark::AnyText,
-        '?' => Mark::AnyChar,
-        other => Mark::Char(other),
+        '*' => Token::AnyText,
+        '?' => Token::AnyChar,
+        other => Token::Char(other),
     }
 }
 
@@ -157,7 +157,7 @@ fn expanded(text: &str) -> Result<Vec<String>, &'static str> {
     while let Some(c) = rest.chars().next() {
         let group = rest.strip_prefix('{').and_then(|rest| rest.split_once('}'));
         match group.filter(|(inner, _)| inner.contains(',') && !inner.contains('{')) {
-            Some((inner, behind)) => {
+            Some((inner, remaining)) => {
                 let choices: Vec<&str> = inner.split(',').collect();
                 if texts.len() * choices.len() > MAX_VALUES {
                     return Err("its braces stand for too many values");
@@ -166,7 +166,7 @@ fn expanded(text: &str) -> Result<Vec<String>, &'static str> {
                     choices.iter().map(|choice| format!("{text}{choice}")).collect::<Vec<_>>()
                 };
                 texts = texts.iter().flat_map(with_each).collect();
-                rest = behind;
+                rest = remaining;
             }
             None => {
                 texts.iter_mut().for_each(|text| text.push(c));

@@ -9,7 +9,7 @@ use serde_json::{Number, Value};
 
 /// One character of a pattern.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Mark {
+pub(super) enum Token {
     /// This character.
     Char(char),
     /// `?`: any character.
@@ -18,7 +18,7 @@ pub(super) enum Mark {
     AnyText,
 }
 
-impl Mark {
+impl Token {
     const fn character(&self) -> Option<char> {
         match self {
             Self::Char(character) => Some(*character),
@@ -30,37 +30,37 @@ impl Mark {
 /// A text or a pattern; equal to a number when it is the same one.
 #[derive(Debug, Clone, PartialEq)]
 pub(super) struct Text {
-    marks: Box<[Mark]>,
+    tokens: Box<[Token]>,
     /// The number it is, when it is one.
     number: Option<Number>,
 }
 
 impl Text {
-    pub(super) fn new(marks: Vec<Mark>) -> Self {
-        let mut this = Self { marks: marks.into(), number: None };
+    pub(super) fn new(tokens: Vec<Token>) -> Self {
+        let mut this = Self { tokens: tokens.into(), number: None };
         this.number = this.literal().and_then(|text| number(&text));
         this
     }
 
     /// The text, when it is no pattern.
     pub(super) fn literal(&self) -> Option<String> {
-        self.marks.iter().map(Mark::character).collect()
+        self.tokens.iter().map(Token::character).collect()
     }
 
     /// The characters before the first `*` or `?`.
-    pub(super) fn beginning(&self) -> String {
-        self.marks.iter().map_while(Mark::character).collect()
+    pub(super) fn prefix(&self) -> String {
+        self.tokens.iter().map_while(Token::character).collect()
     }
 
     /// The characters behind the last `*` or `?`.
-    pub(super) fn end(&self) -> String {
-        let end: Vec<char> = self.marks.iter().rev().map_while(Mark::character).collect();
+    pub(super) fn suffix(&self) -> String {
+        let end: Vec<char> = self.tokens.iter().rev().map_while(Token::character).collect();
         end.into_iter().rev().collect()
     }
 
     /// Whether each character that it names is one of those.
     pub(super) fn has_only(&self, is_allowed: impl Fn(char) -> bool) -> bool {
-        self.marks.iter().filter_map(Mark::character).all(is_allowed)
+        self.tokens.iter().filter_map(Token::character).all(is_allowed)
     }
 
     pub(super) fn can_be_number(&self) -> bool {
@@ -75,73 +75,73 @@ impl Text {
     /// Whether `value` is equal to it. Objects are equal only to a lone star.
     pub(super) fn is(&self, value: &Value) -> bool {
         match value {
-            Value::String(text) => self.takes(text),
-            Value::Bool(true) => self.takes("true"),
-            Value::Bool(false) => self.takes("false"),
-            Value::Null => self.takes("null"),
+            Value::String(text) => self.matches_text(text),
+            Value::Bool(true) => self.matches_text("true"),
+            Value::Bool(false) => self.matches_text("false"),
+            Value::Null => self.matches_text("null"),
             Value::Number(found) => match &self.number {
                 Some(number) => compare(found, number) == Some(Ordering::Equal),
-                None => self.takes(&found.to_string()),
+                None => self.matches_text(&found.to_string()),
             },
             Value::Array(_) | Value::Object(_) => {
-                !self.marks.is_empty() && self.marks.iter().all(|mark| *mark == Mark::AnyText)
+                !self.tokens.is_empty() && self.tokens.iter().all(|token| *token == Token::AnyText)
             }
         }
     }
 
     /// Greedy: only how many characters the last star took can still change. So the time is at most
     /// that of both lengths multiplied, without recursion.
-    fn takes(&self, text: &str) -> bool {
-        let (mut marks, mut rest) = (&*self.marks, text);
+    fn matches_text(&self, text: &str) -> bool {
+        let (mut tokens, mut rest) = (&*self.tokens, text);
         // Where to go on when a later mark does not match: behind the star, one character further.
-        let mut retry: Option<(&[Mark], &str)> = None;
+        let mut retry: Option<(&[Token], &str)> = None;
         loop {
             let mut characters = rest.chars();
             let next = characters.next();
-            let (is_match, behind) = match marks.split_first() {
-                Some((Mark::AnyText, [])) => return true,
-                Some((Mark::AnyText, behind)) => {
-                    retry = Some((behind, rest));
-                    marks = behind;
+            let (is_match, remaining) = match tokens.split_first() {
+                Some((Token::AnyText, [])) => return true,
+                Some((Token::AnyText, remaining)) => {
+                    retry = Some((remaining, rest));
+                    tokens = remaining;
                     continue;
                 }
-                Some((Mark::AnyChar, behind)) => (next.is_some(), behind),
-                Some((Mark::Char(wanted), behind)) => (next == Some(*wanted), behind),
+                Some((Token::AnyChar, remaining)) => (next.is_some(), remaining),
+                Some((Token::Char(wanted), remaining)) => (next == Some(*wanted), remaining),
                 None if next.is_none() => return true,
-                None => (false, marks),
+                None => (false, tokens),
             };
             if is_match {
-                (marks, rest) = (behind, characters.as_str());
+                (tokens, rest) = (remaining, characters.as_str());
                 continue;
             }
-            let Some((behind, taken)) = retry else { return false };
+            let Some((remaining, taken)) = retry else { return false };
             let mut characters = taken.chars();
             if characters.next().is_none() {
                 return false;
             }
-            (marks, rest) = (behind, characters.as_str());
-            retry = Some((marks, rest));
+            (tokens, rest) = (remaining, characters.as_str());
+            retry = Some((tokens, rest));
         }
     }
 }
 
 impl fmt::Display for Text {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let needs_quotes = |mark: &Mark| match mark {
-            Mark::Char(character) => character.is_whitespace() || "\"|*?{".contains(*character),
-            Mark::AnyChar | Mark::AnyText => false,
+        let needs_quotes = |token: &Token| match token {
+            Token::Char(character) => character.is_whitespace() || "\"|*?{".contains(*character),
+            Token::AnyChar | Token::AnyText => false,
         };
-        let is_plain = match self.marks.first() {
-            None | Some(Mark::Char('=' | '<' | '>' | '!')) => false,
-            _ => !self.marks.iter().any(needs_quotes),
+        let is_plain = match self.tokens.first() {
+            None | Some(Token::Char('=' | '<' | '>' | '!')) => false,
+            _ => !self.tokens.iter().any(needs_quotes),
         };
         let quote = if is_plain { "" } else { "\"" };
         f.write_str(quote)?;
-        for mark in self.marks.iter() {
-            match mark {
-                Mark::AnyText => f.write_char('*')?,
-                Mark::AnyChar => f.write_char('?')?,
-                Mark::Char(character) => {
+        for token in self.tokens.iter() {
+            match token {
+                Token::AnyText => f.write_char('*')?,
+                Token::AnyChar => f.write_char('?')?,
+                Token::Char(character) => {
                     if !is_plain && matches!(character, '\\' | '"' | '*' | '?') {
                         f.write_char('\\')?;
                     }

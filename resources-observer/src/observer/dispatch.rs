@@ -19,7 +19,7 @@ use tokio_util::sync::CancellationToken;
 use super::ObserverError;
 use super::counts::Counts;
 use super::event::Event;
-use super::handler::{Registered, Verdict};
+use super::handler::{Disposition, Registered};
 
 /// How often the log sums up which events were rejected.
 const SUMMARY_EVERY: Duration = Duration::from_secs(10);
@@ -66,7 +66,7 @@ impl Dispatcher {
         // The link of the last event, and what is cancelled when the events of that link come
         // again.
         let mut link: Option<Receipt> = None;
-        let mut resent = stop.child_token();
+        let mut redelivery = stop.child_token();
         loop {
             tokio::select! {
                 // Nothing more is begun after the stop.
@@ -78,12 +78,12 @@ impl Dispatcher {
                     if link.is_some_and(|link| !link.is_same_session(&delivery.receipt)) {
                         // Without a name the queue went with the link, and nothing comes again.
                         if self.name.is_some() {
-                            resent.cancel();
+                            redelivery.cancel();
                         }
-                        resent = stop.child_token();
+                        redelivery = stop.child_token();
                     }
                     link = Some(delivery.receipt);
-                    events.push(self.process(delivery, resent.clone()).boxed());
+                    events.push(self.process(delivery, redelivery.clone()).boxed());
                 }
                 _ = summary.tick() => self.rejections().log_counts(Instant::now()),
             }
@@ -101,19 +101,23 @@ impl Dispatcher {
 
     /// Calls every handler that an event is for, and rejects it when one fails. Returns the receipt
     /// to acknowledge, or none when the event comes again.
-    async fn process(&self, mut delivery: Delivery, resent: CancellationToken) -> Option<Receipt> {
-        self.counts.update(|counts| {
-            counts.received += 1;
-            counts.redelivered += u64::from(delivery.redelivered);
+    async fn process(
+        &self,
+        mut delivery: Delivery,
+        redelivery: CancellationToken,
+    ) -> Option<Receipt> {
+        self.counts.update(|totals| {
+            totals.received += 1;
+            totals.redelivered += u64::from(delivery.redelivered);
         });
-        let verdict = match self.decode(&delivery) {
-            Ok(event) => self.call_handlers(&event, &resent).await,
-            Err(cause) => Verdict::Rejected(cause),
+        let disposition = match self.decode(&delivery) {
+            Ok(event) => self.call_handlers(&event, &redelivery).await,
+            Err(cause) => Disposition::Rejected(cause),
         };
-        let is_settled = match verdict {
-            Verdict::Done => true,
-            Verdict::Rejected(cause) => self.reject(&mut delivery, cause, &resent).await,
-            Verdict::Resent => false,
+        let is_settled = match disposition {
+            Disposition::Done => true,
+            Disposition::Rejected(cause) => self.reject(&mut delivery, cause, &redelivery).await,
+            Disposition::Redelivered => false,
         };
         is_settled.then_some(delivery.receipt)
     }
@@ -128,26 +132,28 @@ impl Dispatcher {
         Ok(Event::new(delivery, body, self.publisher.clone()))
     }
 
-    async fn call_handlers(&self, event: &Event, resent: &CancellationToken) -> Verdict {
+    async fn call_handlers(&self, event: &Event, redelivery: &CancellationToken) -> Disposition {
         let (mut is_known, mut calls) = (false, Vec::new());
         for handler in &self.handlers {
             if handler.pattern.matches(event.key()) {
                 is_known = true;
                 if handler.filter.matches(event.key(), event.body()) {
-                    calls.push(self.call_in_turn(handler, event, resent));
+                    calls.push(self.call_in_turn(handler, event, redelivery));
                 }
             }
         }
         if let (false, Some(name)) = (is_known, &self.name) {
             // The queue keeps every pattern it ever had, and senders can have messages copied there.
-            return Verdict::Rejected(format!("no handler of `{name}` is for this key"));
+            return Disposition::Rejected(format!("no handler of `{name}` is for this key"));
         }
-        let verdicts = join_all(calls).await;
-        if verdicts.iter().any(|verdict| matches!(verdict, Verdict::Resent)) {
-            return Verdict::Resent;
+        let dispositions = join_all(calls).await;
+        if dispositions.iter().any(|disposition| matches!(disposition, Disposition::Redelivered)) {
+            return Disposition::Redelivered;
         }
-        let mut verdicts = verdicts.into_iter();
-        verdicts.find(|verdict| matches!(verdict, Verdict::Rejected(_))).unwrap_or(Verdict::Done)
+        let mut dispositions = dispositions.into_iter();
+        dispositions
+            .find(|disposition| matches!(disposition, Disposition::Rejected(_)))
+            .unwrap_or(Disposition::Done)
     }
 
     /// Calls a handler once it has ended with the events before. One with a name does not begin
@@ -156,12 +162,12 @@ impl Dispatcher {
         &self,
         handler: &Registered,
         event: &Event,
-        resent: &CancellationToken,
-    ) -> Verdict {
+        redelivery: &CancellationToken,
+    ) -> Disposition {
         tokio::select! {
             biased;
-            () = resent.cancelled(), if self.name.is_some() => Verdict::Resent,
-            _turn = handler.turns.acquire() => handler.call(event, resent, &self.counts).await,
+            () = redelivery.cancelled(), if self.name.is_some() => Disposition::Redelivered,
+            _turn = handler.turns.acquire() => handler.call(event, redelivery, &self.counts).await,
         }
     }
 
@@ -171,7 +177,7 @@ impl Dispatcher {
         &self,
         delivery: &mut Delivery,
         cause: String,
-        resent: &CancellationToken,
+        redelivery: &CancellationToken,
     ) -> bool {
         let reason = Rejection::Unhandled(cause);
         self.rejections().note(delivery, &reason, Instant::now());
@@ -180,9 +186,9 @@ impl Dispatcher {
             true
         } else {
             let rejecting = reject_until_confirmed(&self.publisher, delivery, &reason);
-            resent.run_until_cancelled(rejecting).await.unwrap_or(false)
+            redelivery.run_until_cancelled(rejecting).await.unwrap_or(false)
         };
-        self.counts.update(|counts| counts.rejected += u64::from(is_settled));
+        self.counts.update(|totals| totals.rejected += u64::from(is_settled));
         is_settled
     }
 
@@ -210,7 +216,7 @@ async fn reject_until_confirmed(
         let error = match publisher.reject(delivery, reason).await {
             Ok(()) => return true,
             Err(PublishError::Unroutable(_)) => "the rejected queue does not exist".to_owned(),
-            Err(PublishError::Refused(words)) => format!("the broker refuses it ({words})"),
+            Err(PublishError::Refused(message)) => format!("the broker refuses it ({message})"),
             Err(error) => {
                 tracing::warn!(
                     topic = ?delivery.topic,

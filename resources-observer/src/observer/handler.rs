@@ -157,13 +157,13 @@ pub(super) struct Registered {
 
 /// What became of one event in one handler.
 #[derive(Debug)]
-pub(super) enum Verdict {
+pub(super) enum Disposition {
     /// The handler succeeded.
     Done,
     /// The handler failed, with this cause.
     Rejected(String),
     /// The handler did not end with it, as the event comes again.
-    Resent,
+    Redelivered,
 }
 
 impl Registered {
@@ -171,20 +171,22 @@ impl Registered {
     pub(super) fn new(events: Events, run: Run) -> Result<Self, String> {
         let longest = events.longest();
         let Events { pattern, filter, concurrency, attempts, pause, time_limit } = events;
-        let of = |problem: &dyn fmt::Display| format!("events of {pattern:?}: {problem}");
+        let with_pattern = |problem: &dyn fmt::Display| format!("events of {pattern:?}: {problem}");
         let parsed = Pattern::new(&pattern).map_err(|error| error.to_string())?;
         let filter = filter.map(|text| text.parse::<Filter>()).transpose();
-        let filter = filter.map_err(|error| of(&error))?.unwrap_or_default();
+        let filter = filter.map_err(|error| with_pattern(&error))?.unwrap_or_default();
         if let Some(kind) = Kind::of_key(&pattern) {
             // To the broker, these are characters like others.
             if pattern.contains(['?', '{', ',']) {
-                return Err(of(&"no host has such a name; write a filter such as `host=web-?`"));
+                return Err(with_pattern(
+                    &"no host has such a name; write a filter such as `host=web-?`",
+                ));
             }
-            filter.check_known_fields(kind).map_err(|error| of(&error))?;
+            filter.check_known_fields(kind).map_err(|error| with_pattern(&error))?;
         }
-        let backoff = Backoff::new(pause.0, pause.1).map_err(|error| of(&error))?;
+        let backoff = Backoff::new(pause.0, pause.1).map_err(|error| with_pattern(&error))?;
         if concurrency == 0 || attempts == 0 {
-            return Err(of(&"concurrency and attempts are at least 1"));
+            return Err(with_pattern(&"concurrency and attempts are at least 1"));
         }
         Ok(Self {
             seconds: metrics::handler(parsed.as_str()),
@@ -205,29 +207,29 @@ impl Registered {
     pub(super) async fn call(
         &self,
         event: &Event,
-        resent: &CancellationToken,
+        redelivery: &CancellationToken,
         counts: &Counts,
-    ) -> Verdict {
+    ) -> Disposition {
         let mut backoff = self.backoff.clone();
         for attempt in 1.. {
             let Err(Failure { kind, cause }) = self.attempt(event, counts).await else {
-                counts.update(|counts| counts.handled += 1);
-                return Verdict::Done;
+                counts.update(|totals| totals.handled += 1);
+                return Disposition::Done;
             };
-            counts.update(|counts| counts.failed_attempts += 1);
+            counts.update(|totals| totals.failed_attempts += 1);
             if kind == FailureKind::Rejected {
-                return Verdict::Rejected(cause);
+                return Disposition::Rejected(cause);
             }
             if attempt >= self.attempts {
                 let times = if attempt == 1 { "once" } else { &format!("{attempt} times") };
-                return Verdict::Rejected(format!("tried {times}: {cause}"));
+                return Disposition::Rejected(format!("tried {times}: {cause}"));
             }
             log_failure(event, attempt, &cause);
-            if resent.run_until_cancelled(sleep(backoff.next_wait())).await.is_none() {
+            if redelivery.run_until_cancelled(sleep(backoff.next_wait())).await.is_none() {
                 break;
             }
         }
-        Verdict::Resent
+        Disposition::Redelivered
     }
 
     /// Calls the handler once, as a step of the event's trace.
@@ -253,7 +255,7 @@ impl Registered {
             Ok(Err(_)) => (FailureKind::Timeout, format!("the handler took longer than {limit:?}")),
             Err(error) => match error.try_into_panic() {
                 Ok(panic) => {
-                    counts.update(|counts| counts.panics += 1);
+                    counts.update(|totals| totals.panics += 1);
                     (FailureKind::Panic, panicked(&*panic))
                 }
                 Err(_) => (FailureKind::Failed, "the program ended".to_owned()),
@@ -275,12 +277,12 @@ fn log_failure(event: &Event, attempt: u32, cause: &str) {
 }
 
 fn panicked(panic: &(dyn Any + Send)) -> String {
-    let words: &str = match (panic.downcast_ref::<&str>(), panic.downcast_ref::<String>()) {
-        (Some(words), _) => words,
-        (None, Some(words)) => words,
+    let message: &str = match (panic.downcast_ref::<&str>(), panic.downcast_ref::<String>()) {
+        (Some(message), _) => message,
+        (None, Some(message)) => message,
         (None, None) => "without a message",
     };
-    format!("the handler panicked: {words}")
+    format!("the handler panicked: {message}")
 }
 
 /// One line, short enough for a header.

@@ -25,11 +25,11 @@ async fn a_failure_names_the_program_and_the_cause() {
     let (printed, outcome) = shell("echo so far; exit 3", LONG).run(b"", []).await;
     assert_eq!(printed.output, b"so far\n");
     assert!(outcome.unwrap_err().to_string().ends_with("/sh ended with exit status: 3"));
-    for (path, words) in
+    for (path, expected_text) in
         [("/nowhere/x", "No such file"), ("no-such-program", "PATH"), ("/etc/passwd", "not exec")]
     {
         let error = Program::new(Path::new(path), Vec::new(), LONG, None).unwrap_err().to_string();
-        assert!(error.contains(words) && error.contains(path), "{error}");
+        assert!(error.contains(expected_text) && error.contains(path), "{error}");
     }
 }
 

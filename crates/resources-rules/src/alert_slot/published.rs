@@ -149,7 +149,7 @@ mod tests {
 
     use super::*;
     use crate::HostRules;
-    use crate::alert_slot::{AlertSlot, Context};
+    use crate::alert_slot::{AlertContext, AlertSlot};
 
     const START_MS: u64 = 1_800_000_000_000;
 
@@ -161,7 +161,7 @@ mod tests {
             subject: Subject { note: Some(note), ..Subject::of("container:db") },
             ..ConditionRule::at_once(AlertKind::Failed, &rules)
         };
-        let context = &mut Context { host: &host, now_ms, alerts: &mut alerts };
+        let context = &mut AlertContext { host: &host, now_ms, alerts: &mut alerts };
         slot.fail(now_ms, seconds * 1_000, &rule, context);
         alerts
     }

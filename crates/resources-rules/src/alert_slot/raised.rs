@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use super::episodes::Episodes;
 use super::published::{Change, Published};
 use super::rule::ConditionRule;
-use super::{Context, Subject, is_default};
+use super::{AlertContext, Subject, is_default};
 use crate::defaults::BROKEN_OUTAGE_MS;
 
 /// An alert that was raised.
@@ -67,7 +67,7 @@ impl RaisedAlert {
         kind: AlertKind,
         subject: Subject<'_>,
         since_ms: u64,
-        context: &Context<'_>,
+        context: &AlertContext<'_>,
     ) -> Self {
         Self {
             id: new_id(kind, subject, since_ms, context),
@@ -91,7 +91,7 @@ impl RaisedAlert {
     pub(super) fn update<'a>(
         &mut self,
         subject: Subject<'_>,
-        context: &'a mut Context<'_>,
+        context: &'a mut AlertContext<'_>,
     ) -> &'a mut AlertMessage {
         self.revise(context.now_ms);
         let update = self.publish(None, subject, context);
@@ -104,7 +104,7 @@ impl RaisedAlert {
         &mut self,
         is_worse: bool,
         subject: Subject<'_>,
-        context: &mut Context<'_>,
+        context: &mut AlertContext<'_>,
     ) {
         (self.message_ms, self.repeats) = (context.now_ms, self.repeats + 1);
         if is_worse || !is_default(&self.progress) {
@@ -121,7 +121,7 @@ impl RaisedAlert {
         &self,
         end: Option<EndReason>,
         subject: Subject<'_>,
-        context: &'a mut Context<'_>,
+        context: &'a mut AlertContext<'_>,
     ) -> &'a mut AlertMessage {
         let is_repeat = end.is_none() && self.repeats > 0;
         let mut message = AlertMessage::from(Alert {
@@ -194,7 +194,7 @@ impl RaisedAlert {
     }
 
     /// Publishes that a further episode has begun, without notifying.
-    pub(super) fn resume(&mut self, rule: &ConditionRule<'_>, context: &mut Context<'_>) {
+    pub(super) fn resume(&mut self, rule: &ConditionRule<'_>, context: &mut AlertContext<'_>) {
         if let Some(published) = &mut self.published {
             published.begin_episode(rule.subject);
         }
@@ -202,7 +202,11 @@ impl RaisedAlert {
     }
 
     /// Notifies that an episode has lasted long. Its current severity then counts as notified.
-    pub(super) fn notify_of_length(&mut self, rule: &ConditionRule<'_>, context: &mut Context<'_>) {
+    pub(super) fn notify_of_length(
+        &mut self,
+        rule: &ConditionRule<'_>,
+        context: &mut AlertContext<'_>,
+    ) {
         self.published.get_or_insert_default().reset(rule.subject);
         self.notify(true, rule.subject, context);
     }
@@ -214,7 +218,7 @@ impl RaisedAlert {
         at_ms: u64,
         may_notify: bool,
         rule: &ConditionRule<'_>,
-        context: &mut Context<'_>,
+        context: &mut AlertContext<'_>,
     ) {
         let published = self.published.get_or_insert_with(|| Published::adopted(rule.subject));
         match published.take_change(at_ms, may_notify, rule, context.now_ms) {
@@ -237,7 +241,7 @@ pub(super) fn id_text(id: u64) -> String {
 }
 
 /// The time is in it, so that an engine that lost its state gives no id a second time.
-fn new_id(kind: AlertKind, subject: Subject<'_>, since_ms: u64, context: &Context<'_>) -> u64 {
+fn new_id(kind: AlertKind, subject: Subject<'_>, since_ms: u64, context: &AlertContext<'_>) -> u64 {
     let parts = [
         context.host.as_str().as_bytes(),
         b"\0",

@@ -39,14 +39,14 @@ fn the_more_exact_table_wins_here_and_at_the_web_server() {
 #[test]
 fn the_rules_of_checks_are_explained() {
     let text = Rules::parse("r.toml", RULES).unwrap().explain();
-    for words in [
+    for expected_text in [
         "Every check, unless its table says otherwise:\n  check      raised at once when it fails from 2 locations",
         "less than 25% of its lifetime",
         "Checks sh*, where it differs:\n  check      raised for 2 min when it fails from any location",
         "while the host gw, the check uplink or every host with role=gateway is down",
         "certificate no alert",
     ] {
-        assert!(text.contains(words), "{words}\n{text}");
+        assert!(text.contains(expected_text), "{expected_text}\n{text}");
     }
 }
 

@@ -28,7 +28,7 @@ fn play(rules: &str, kind: AlertKind, minutes: &[[u64; 2]]) -> Vec<[Stretch; 2]>
                 is_met,
                 now_ms,
                 &rule,
-                &mut Context { host: &host, now_ms, alerts: &mut alerts },
+                &mut AlertContext { host: &host, now_ms, alerts: &mut alerts },
             );
             now_ms += STEP_MS;
         }

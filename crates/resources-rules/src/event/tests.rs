@@ -9,7 +9,7 @@ fn explained(text: &str) -> Result<String, String> {
 
 #[test]
 fn a_schedule_is_explained_in_words() {
-    for (keys, words) in [
+    for (keys, expected_text) in [
         (
             "at = '3am'\ndays = 'mon-fri'",
             "on mon, tue, wed, thu, fri at 03:00 (Asia/Tokyo), at most 1 h early and 1 h late",
@@ -22,7 +22,7 @@ fn a_schedule_is_explained_in_words() {
     ] {
         let text = format!("time_zone = 'Asia/Tokyo'\n[host.db.events.done]\n{keys}");
         let found = explained(&text).unwrap();
-        assert!(found.contains(words), "{found}");
+        assert!(found.contains(expected_text), "{found}");
     }
 }
 
@@ -59,7 +59,7 @@ fn a_stored_description_of_the_same_times_becomes_their_key() {
 
 #[test]
 fn a_wrong_schedule_is_refused_with_its_line_and_a_remedy() {
-    for (keys, line, words) in [
+    for (keys, line, expected_text) in [
         ("at = '03:00'\nevery = '1h'", 2, "both `at` and `every`"),
         ("every = '1h'\ndays = 'mon'", 2, "write at = "),
         ("at = '03:00'\ndays = 'mon'\nday_of_month = 1", 2, "keep one"),
@@ -73,7 +73,7 @@ fn a_wrong_schedule_is_refused_with_its_line_and_a_remedy() {
         let error = explained(&format!("\n[host.db.events.done]\n{keys}")).unwrap_err();
         let has_line =
             error.contains(&format!("r.toml:{line}")) || error.contains(&format!("line {line}"));
-        assert!(has_line && error.contains(words), "{error}");
+        assert!(has_line && error.contains(expected_text), "{error}");
     }
 }
 

@@ -4,10 +4,10 @@ use resources_model::contract::{AlertKind, AlertMessage, RuleText};
 
 use super::{Line, thresholds};
 use crate::defaults::STATES;
-use crate::effective::HostRules;
 use crate::entry::key_of;
 use crate::findings::Findings;
-use crate::words::{hold_text, repeat_text, time};
+use crate::host_rules::HostRules;
+use crate::time_text::{duration_text, hold_text, repeat_text};
 
 impl HostRules {
     /// One line for each rule, with remarks from the `findings` on one host.
@@ -49,7 +49,7 @@ impl HostRules {
                 "service:example.service",
                 thresholds::has_rule_for_services(self),
             ),
-            ("states", Failed, "container:example", self.of_item("*", "*").is_some()),
+            ("states", Failed, "container:example", self.item_rule("*", "*").is_some()),
             ("lists", Failed, "list:example", thresholds::has_rule_for_lists(self)),
             ("flapping", Flapping, "cpu", self.flapping.enabled),
             ("silent", Silent, "", self.offline.enabled && !expected_offline),
@@ -68,7 +68,7 @@ impl HostRules {
         let mut examples = thresholds::metric_examples(self);
         // Their notifications differ from those of other states.
         let urgent =
-            STATES.iter().filter(|it| it.is_urgent && self.of_item(it.kind, "*").is_some());
+            STATES.iter().filter(|it| it.is_urgent && self.item_rule(it.kind, "*").is_some());
         let urgent = urgent.map(|it| {
             (format!("state {}", it.pattern()), Failed, Some(format!("{}:example", it.kind)))
         });
@@ -94,7 +94,7 @@ fn trend_lines(rules: &HostRules) -> [Line; 2] {
     let filling_text = format!(
         "raised when a disk from {}% on would be full within {}, {}{}",
         filling.above_percentage,
-        time(filling.within_ms),
+        duration_text(filling.within_ms),
         hold_text(filling.hold_ms),
         repeat_text(filling.repeat_ms)
     );
@@ -132,15 +132,15 @@ fn presence_lines(rules: &HostRules) -> [Line; 6] {
         0 => String::new(),
         memory_ms => format!(
             "; so are all episodes from the third on, while they are less than {} apart",
-            time(memory_ms)
+            duration_text(memory_ms)
         ),
     };
     let flapping_text = if flapping.enabled {
         format!(
             "{} changes within {} are one alert, until there is none for {}{recurring}",
             flapping.changes,
-            time(flapping.window_ms),
-            time(flapping.calm_ms)
+            duration_text(flapping.window_ms),
+            duration_text(flapping.calm_ms)
         )
     } else {
         "every change is an alert".to_owned()
@@ -152,24 +152,24 @@ fn presence_lines(rules: &HostRules) -> [Line; 6] {
     let offline_text = format!(
         "raised after {} intervals without a sample, and at least {}, cleared by samples {}{}",
         offline.intervals,
-        time(offline.at_least_ms),
+        duration_text(offline.at_least_ms),
         hold_text(offline.clear_hold_ms),
         repeat_text(offline.repeat_ms)
     );
     let stopped_text = format!(
         "raised when its tracker was stopped and is not back within {}{}",
-        time(stopped.hold_ms),
+        duration_text(stopped.hold_ms),
         repeat_text(stopped.repeat_ms)
     );
     let restarted_text = format!(
         "raised when the host or its tracker restarted, cleared after {}",
-        time(restarted.clear_after_ms)
+        duration_text(restarted.clear_after_ms)
     );
     let clock_text = format!(
         "raised when its clock is off by more than {} for {}, cleared after {}{}",
-        time(clock.tolerance_ms),
-        time(clock.hold_ms),
-        time(clock.clear_hold_ms),
+        duration_text(clock.tolerance_ms),
+        duration_text(clock.hold_ms),
+        duration_text(clock.clear_hold_ms),
         repeat_text(clock.repeat_ms)
     );
     let shared_name_text = format!(

@@ -9,12 +9,12 @@ use resources_model::quantity::amount;
 
 use super::Line;
 use crate::defaults::COLUMNS;
-use crate::effective::{HostRules, SERVICE};
 use crate::entries::Entries;
 use crate::entry::{Entry, key_of};
 use crate::findings::Findings;
+use crate::host_rules::{HostRules, SERVICE};
 use crate::threshold::{Threshold, ThresholdRule};
-use crate::words::{hold_text, repeat_text};
+use crate::time_text::{hold_text, repeat_text};
 
 const SERVICES: &str = "service:*";
 const ALL_LISTS: &str = "*";
@@ -96,7 +96,7 @@ fn metric_line(pattern: &str, rules: &Entries, findings: &Findings) -> Line {
     let default_unit = COLUMNS.iter().find(|it| it.pattern() == pattern).map(|it| it.unit);
     let shown_unit = unit.or(written_unit).or(default_unit).unwrap_or_default();
 
-    let rule = rules.resolve(name, unit).unwrap_or(ThresholdRule::FIRST);
+    let rule = rules.resolve(name, unit).unwrap_or(ThresholdRule::BASE);
     let text =
         describe_metric_rule(&rule, shown_unit, pattern) + &remarks(findings, rules, pattern);
     if let Some(standard) = StandardMetric::find(pattern) {
@@ -116,7 +116,7 @@ fn metric_line(pattern: &str, rules: &Entries, findings: &Findings) -> Line {
 pub(super) fn metric_examples(rules: &HostRules) -> Vec<(String, AlertKind, Option<String>)> {
     let example = |pattern: &str| {
         let name = MetricName::of_resource(pattern);
-        rules.metrics.rules.of(name, None)?;
+        rules.metrics.rules.enabled_rule(name, None)?;
         let (title, item) = match StandardMetric::find(pattern) {
             Some(standard) => (standard.notification_title.to_owned(), standard.example_item),
             None => (title(pattern), "example"),
@@ -127,12 +127,12 @@ pub(super) fn metric_examples(rules: &HostRules) -> Vec<(String, AlertKind, Opti
 }
 
 pub(super) fn has_rule_for_services(rules: &HostRules) -> bool {
-    rules.states.of(MetricName::new(SERVICE, Some("*"), None), None).is_some()
+    rules.states.enabled_rule(MetricName::new(SERVICE, Some("*"), None), None).is_some()
 }
 
 pub(super) fn has_rule_for_lists(rules: &HostRules) -> bool {
-    rules.of_watched_list("*").is_some()
-        || written_entries(&rules.lists).any(|entry| rules.of_list(entry.text()).is_some())
+    rules.watched_list_rule("*").is_some()
+        || written_entries(&rules.lists).any(|entry| rules.list_rule(entry.text()).is_some())
 }
 
 /// The lines for the states of items: systemd units, all other items, and then each pattern.
@@ -167,9 +167,9 @@ fn describe_pattern(
     findings: &Findings,
 ) -> String {
     let (kind, item) = pattern.split_once(':').map_or((pattern, None), |(a, b)| (a, Some(b)));
-    let (rule, subject) = match entries.of(MetricName::new(kind, item, None), None) {
+    let (rule, subject) = match entries.enabled_rule(MetricName::new(kind, item, None), None) {
         None if pattern == ALL_LISTS => {
-            (rules.of_watched_list(kind), "a collector or item that used to work")
+            (rules.watched_list_rule(kind), "a collector or item that used to work")
         }
         rule if pattern == SERVICES => (rule, "a systemd unit"),
         rule if item.is_none() => (rule, "its collector"),
@@ -215,8 +215,9 @@ fn remarks(findings: &Findings, rules: &Entries, text: &str) -> String {
     if entries().any(|entry| findings.lacks(entry)) {
         return "; matches nothing on this host so far".to_owned();
     }
-    let misfit = entries().find_map(|it| Some((it.unit.as_ref()?, findings.misfits.get(&it.key)?)));
-    misfit.map_or_else(String::new, |(written_unit, (metric, unit))| {
+    let unit_mismatch =
+        entries().find_map(|it| Some((it.unit.as_ref()?, findings.unit_mismatches.get(&it.key)?)));
+    unit_mismatch.map_or_else(String::new, |(written_unit, (metric, unit))| {
         let has = if unit.is_empty() { "has no unit".into() } else { format!("is in {unit}") };
         format!("; its threshold in {} does not apply to {metric}, which {has}", written_unit.text)
     })
@@ -242,11 +243,11 @@ fn describe_metric_rule(rule: &ThresholdRule, unit: &str, metric: &str) -> Strin
         }
         Some(Threshold::Values { upper, lower }) => {
             let sides = [(upper, "from", "below"), (lower, "below", "from")];
-            let words = sides.into_iter().filter_map(|(bound, raised, cleared)| {
+            let phrases = sides.into_iter().filter_map(|(bound, raised, cleared)| {
                 let [raise, clear] = [bound?.raise, bound?.clear].map(|it| amount(it, unit));
                 Some((format!("{raised} {raise}"), format!("{cleared} {clear}")))
             });
-            let (raise, clear): (Vec<_>, Vec<_>) = words.unzip();
+            let (raise, clear): (Vec<_>, Vec<_>) = phrases.unzip();
             [raise.join(" or "), clear.join(" and ")]
         }
         _ => return "no alert: it has no threshold".to_owned(),

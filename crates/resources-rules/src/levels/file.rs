@@ -52,8 +52,8 @@ pub(super) fn read(text: &str) -> Result<LevelsFile, Mistake> {
     let mut file = LevelsFile::deserialize(Deserializer::from(document))?;
     file.group.append(&mut file.old_group);
     file.group.sort_by_key(|group| group.span().start);
-    let is_of_none = |group: &Group| group.hosts.is_none() && group.labels.is_empty();
-    match file.group.iter().find(|group| is_of_none(group.get_ref())) {
+    let selects_no_host = |group: &Group| group.hosts.is_none() && group.labels.is_empty();
+    match file.group.iter().find(|group| selects_no_host(group.get_ref())) {
         Some(group) => {
             Err(Mistake::of(group, "a [[group]] needs hosts, such as \"db-*\", or labels"))
         }

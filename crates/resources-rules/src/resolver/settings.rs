@@ -49,7 +49,7 @@ impl Setting {
 
     pub(super) fn source(&self) -> SettingSource {
         match &self.dashboard_values {
-            Some(values) if decides(values) => SettingSource::Page,
+            Some(values) if sets_threshold(values) => SettingSource::Page,
             _ if self.entry.path.is_empty() => SettingSource::Default,
             _ => SettingSource::File,
         }
@@ -57,21 +57,21 @@ impl Setting {
 }
 
 /// Whether these keys set a value, or turn a threshold on or off.
-pub(super) fn decides(values: &Values) -> bool {
+pub(super) fn sets_threshold(values: &Values) -> bool {
     ["raise", "raise_below", "enabled", "high"].iter().any(|key| values.contains_key(*key))
 }
 
-pub(super) fn of_rules(
+pub(super) fn read_rules(
     operator: &Value,
     dashboard: &Value,
 ) -> Result<(Rules, Vec<Setting>), Refusal> {
     let joined = join::rules(to_toml(operator)?, to_toml(dashboard)?);
     let rules = Rules::read(&joined.to_string()).map_err(|error| wrong(error.reason))?;
-    let ThresholdRule { hold_ms, clear_hold_ms, .. } = ThresholdRule::FIRST;
+    let ThresholdRule { hold_ms, clear_hold_ms, .. } = ThresholdRule::BASE;
     let keys = Keys { clear_hold_ms: Some(clear_hold_ms), ..Keys::hold(hold_ms) };
     let is_met = Entry { keys, ..Entry::for_all() };
     let mut all: Vec<_> =
-        [&is_met].into_iter().chain(Entries::of_metrics().entries()).map(built_in).collect();
+        [&is_met].into_iter().chain(Entries::built_in_metrics().entries()).map(built_in).collect();
     let (file, joined) = (&rules.file, json!(joined));
     let groups = rules.groups.iter().zip(file.group.iter().map(|group| &group.get_ref().rules));
     for (position, table) in table_positions(&file.default, groups, &file.host, dashboard) {
@@ -93,7 +93,7 @@ fn built_in(entry: &Entry) -> Setting {
     Setting::new(Scope::All, entry.clone(), &values)
 }
 
-pub(super) fn of_levels(
+pub(super) fn read_levels(
     operator: &Value,
     dashboard: &Value,
 ) -> Result<(ThresholdRules, Vec<Setting>), Refusal> {

@@ -1,14 +1,14 @@
 //! Raises and clears the alerts of checks, of their certificates, and of locations that are cut off.
 //!
 //! Each alert takes two steps. A function reads the votes and the dependencies and returns a
-//! [`Finding`], which is then applied to the alert's condition.
+//! [`Assessment`], which is then applied to the alert's condition.
 
 mod cut_off;
 mod notes;
 
 use resources_core::checks::{Reach, Vote};
 use resources_core::contract::{AlertKind, AlertMessage, EndReason, HostName, Level};
-use resources_rules::alert_slot::{Context, Subject};
+use resources_rules::alert_slot::{AlertContext, Subject};
 use resources_rules::condition::{Condition, ConditionRule};
 use resources_rules::{Rules, severity};
 
@@ -102,12 +102,12 @@ impl CheckAlerts<'_> {
         let Some(host) = self.hosts.get(name) else { return };
         let Some(location) = self.checks.locations.get(name) else { return };
         let rule = &host.rules.cut_off;
-        let finding = if !rule.enabled && !host.awaits_labels {
-            Finding::End(EndReason::RuleRemoved)
+        let assessment = if !rule.enabled && !host.awaits_labels {
+            Assessment::End(EndReason::RuleRemoved)
         } else if rule.enabled && location.status == LocationStatus::Reporting {
             cut_off::assess(name, location, self.dependencies.graph(self.hosts, self.checks, step))
         } else {
-            Finding::Unknown
+            Assessment::Unknown
         };
         let rule = ConditionRule {
             subject: CUT_OFF,
@@ -117,13 +117,14 @@ impl CheckAlerts<'_> {
             ..ConditionRule::at_once(AlertKind::Failed, &host.rules)
         };
         let Some(location) = self.checks.locations.get_mut(name) else { return };
-        self.checks.changed |= finding.apply(&mut location.cut_off, rule, &mut step.context(name));
+        self.checks.changed |=
+            assessment.apply(&mut location.cut_off, rule, &mut step.context(name));
     }
 }
 
 /// What the places say of one condition.
 #[derive(Debug)]
-enum Finding {
+enum Assessment {
     Met {
         since_ms: u64,
         note: String,
@@ -136,13 +137,13 @@ enum Finding {
     End(EndReason),
 }
 
-impl Finding {
+impl Assessment {
     /// Judges `condition` by it. Returns whether there is something new to store.
     fn apply(
         &self,
         condition: &mut Condition,
         rule: ConditionRule<'_>,
-        context: &mut Context<'_>,
+        context: &mut AlertContext<'_>,
     ) -> bool {
         let (now_ms, before) = (context.now_ms, (condition.is_met, condition.is_idle()));
         let first = context.alerts.len();
@@ -161,10 +162,10 @@ impl Finding {
 }
 
 /// Assesses whether the check `name` is down, and then its certificate.
-fn assess_check(name: &str, graph: Graph<'_>) -> Option<[Finding; 2]> {
+fn assess_check(name: &str, graph: Graph<'_>) -> Option<[Assessment; 2]> {
     let check = graph.checks.get(name)?;
     if let Some(reason) = end_reason(check, graph) {
-        return Some([Finding::End(reason), Finding::End(reason)]);
+        return Some([Assessment::End(reason), Assessment::End(reason)]);
     }
     let tally = graph.checks.tally(check, graph.now_ms);
     let certificate = assess_certificate(&tally, graph.rules, graph.now_ms);
@@ -189,14 +190,14 @@ fn end_reason(check: &Check, graph: Graph<'_>) -> Option<EndReason> {
 }
 
 /// Assesses whether the check `name` is down.
-fn assess_votes(name: &str, tally: Tally<'_>, graph: Graph<'_>) -> Finding {
+fn assess_votes(name: &str, tally: Tally<'_>, graph: Graph<'_>) -> Assessment {
     match tally.is_down() {
-        None => return Finding::Unknown,
-        Some(false) => return Finding::Over,
+        None => return Assessment::Unknown,
+        Some(false) => return Assessment::Over,
         Some(true) => {}
     }
     let since_ms = tally.failed_ms().unwrap_or(graph.now_ms);
-    let note = notes::of_votes(&tally, graph.rules);
+    let note = notes::describe_votes(&tally, graph.rules);
     let is_raised = tally.check.down.alert.is_raised();
     let needs_more_failures = tally.clone().without(|it, _| it.is_pending).is_down() != Some(true);
     // Failures from before a parent returned do not count against the check.
@@ -207,14 +208,14 @@ fn assess_votes(name: &str, tally: Tally<'_>, graph: Graph<'_>) -> Finding {
         })
     };
     let is_suppressed = !is_raised && (needs_more_failures || parent_may_explain());
-    Finding::Met { since_ms, note, severity: 0.0, is_suppressed }
+    Assessment::Met { since_ms, note, severity: 0.0, is_suppressed }
 }
 
 /// What follows from the certificate that is closest to its threshold.
-fn assess_certificate(tally: &Tally<'_>, rules: &Rules, now_ms: u64) -> Finding {
+fn assess_certificate(tally: &Tally<'_>, rules: &Rules, now_ms: u64) -> Assessment {
     let check = tally.check;
     let Some(threshold) = check.rule.certificate else {
-        return Finding::End(EndReason::RuleRemoved);
+        return Assessment::End(EndReason::RuleRemoved);
     };
     let margin = |it: &Certificate| it.left.margin(threshold);
     let seen =
@@ -225,23 +226,23 @@ fn assess_certificate(tally: &Tally<'_>, rules: &Rules, now_ms: u64) -> Finding 
     let mut last_seen = recent.filter_map(|reading| reading.certificate);
     match current.min_by(|one, other| margin(&one.1).total_cmp(&margin(&other.1))) {
         Some((location, lowest)) if check.is_expiring(&lowest) => {
-            let note = notes::of_certificate(&lowest, rules.title(location));
+            let note = notes::describe_certificate(&lowest, rules.title(location));
             // It notifies again with a third of the time left, and when the certificate has expired.
             let severity = if margin(&lowest) <= 0.0 {
                 3.0
             } else {
                 severity::of_ratio(margin(&lowest).recip()).floor().min(1.0)
             };
-            Finding::Met { since_ms: now_ms, note, severity, is_suppressed: false }
+            Assessment::Met { since_ms: now_ms, note, severity, is_suppressed: false }
         }
-        _ if tally.awaited > 0 || last_seen.any(|it| check.is_expiring(&it)) => Finding::Unknown,
-        Some(_) => Finding::Over,
+        _ if tally.awaited > 0 || last_seen.any(|it| check.is_expiring(&it)) => Assessment::Unknown,
+        Some(_) => Assessment::Over,
         // It passes everywhere without a certificate, as after a change to `tcp://`.
         None if !tally.votes.is_empty()
             && tally.votes.iter().all(|(.., vote)| *vote == Vote::Up) =>
         {
-            Finding::End(EndReason::Gone)
+            Assessment::End(EndReason::Gone)
         }
-        None => Finding::Unknown,
+        None => Assessment::Unknown,
     }
 }

@@ -11,7 +11,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use resources_core::checks::{Reach, Verdict, Vote};
 use resources_core::contract::{Alert, AlertMessage, EndReason, HostName, Labels, List};
-use resources_rules::alert_slot::{Context, RaisedAlert, Subject};
+use resources_rules::alert_slot::{AlertContext, RaisedAlert, Subject};
 use resources_rules::condition::Condition;
 use resources_rules::{HostRules, Rules};
 use serde::{Deserialize, Serialize};
@@ -262,7 +262,7 @@ impl Checks {
     }
 
     /// Forgets the place of `context`, and clears its alert.
-    pub(super) fn remove_location(&mut self, reason: EndReason, context: &mut Context<'_>) {
+    pub(super) fn remove_location(&mut self, reason: EndReason, context: &mut AlertContext<'_>) {
         if let Some(mut location) = self.locations.remove(context.host) {
             location.cut_off.end(CUT_OFF, reason, context);
             self.drop_readings(context.host, |_| true);
@@ -271,7 +271,7 @@ impl Checks {
     }
 
     /// Gives the votes and the alert of the location `former` to its new name, that of `context`.
-    pub(super) fn rename_location(&mut self, former: &HostName, context: &mut Context<'_>) {
+    pub(super) fn rename_location(&mut self, former: &HostName, context: &mut AlertContext<'_>) {
         let Some(location) = self.locations.remove(former) else { return };
         self.changed = true;
         if let Some(current) = self.locations.get_mut(context.host) {
@@ -317,22 +317,22 @@ impl Checks {
         checks.chain(self.locations.values_mut().map(|location| &mut location.cut_off))
     }
 
-    /// This program was away for `away_ms`. That time counts for no hold.
-    pub(super) fn resume(&mut self, away_ms: u64, now_ms: u64) {
+    /// This program was away for `downtime_ms`. That time counts for no hold.
+    pub(super) fn resume(&mut self, downtime_ms: u64, now_ms: u64) {
         for condition in self.conditions_mut() {
-            condition.mark_unknown(now_ms.saturating_sub(away_ms));
+            condition.mark_unknown(now_ms.saturating_sub(downtime_ms));
         }
     }
 
     /// Our clock was set back by `by_ms`, to `now_ms`. All places are heard again, as after a start.
-    pub(super) fn clock_set_back(&mut self, by_ms: u64, now_ms: u64) {
+    pub(super) fn handle_clock_set_back(&mut self, by_ms: u64, now_ms: u64) {
         for condition in self.conditions_mut() {
             condition.shift(-by_ms.cast_signed());
-            condition.timing_set_back(now_ms);
-            condition.alert.clock_set_back(now_ms);
+            condition.clamp_times(now_ms);
+            condition.alert.handle_clock_set_back(now_ms);
         }
-        self.locations.values_mut().for_each(|location| location.clock_set_back(by_ms));
-        self.checks.values_mut().for_each(|check| check.clock_set_back(now_ms));
+        self.locations.values_mut().for_each(|location| location.handle_clock_set_back(by_ms));
+        self.checks.values_mut().for_each(|check| check.handle_clock_set_back(now_ms));
         self.first_list_ms = self.first_list_ms.min(now_ms);
         (self.started_ms, self.last_outage_ms) = (now_ms, [0; 2]);
         self.changed |= !self.locations.is_empty();

@@ -119,7 +119,7 @@ pub(super) struct Outage {
 }
 
 impl Outage {
-    fn clock_set_back(&mut self, now_ms: u64) {
+    fn handle_clock_set_back(&mut self, now_ms: u64) {
         self.alerted_ms = self.alerted_ms.min(now_ms);
         self.earlier_end_ms = self.earlier_end_ms.min(now_ms);
         self.ended_ms = self.ended_ms.map(|ended_ms| ended_ms.min(now_ms));
@@ -158,8 +158,8 @@ impl Fleet {
 
     /// For how long this program was away, if it was until `now_ms`.
     pub(super) fn absence_ms(&self, now_ms: u64) -> Option<u64> {
-        let away_ms = now_ms.saturating_sub(self.ticked_ms);
-        (self.ticked_ms > 0 && away_ms > ABSENT_MS).then_some(away_ms)
+        let downtime_ms = now_ms.saturating_sub(self.ticked_ms);
+        (self.ticked_ms > 0 && downtime_ms > ABSENT_MS).then_some(downtime_ms)
     }
 
     pub(super) fn tick(&mut self, now_ms: u64) {
@@ -173,7 +173,7 @@ impl Fleet {
     }
 
     /// Our clock was set back to `now_ms`.
-    pub(super) fn clock_set_back(&mut self, now_ms: u64) {
+    pub(super) fn handle_clock_set_back(&mut self, now_ms: u64) {
         let Self { ticked_ms, received_ms, known_until_ms, listening_since_ms, .. } = self;
         for time_ms in [ticked_ms, received_ms, known_until_ms, listening_since_ms] {
             *time_ms = now_ms.min(*time_ms);
@@ -181,7 +181,7 @@ impl Fleet {
         self.evaluated.end = self.evaluated.end.min(now_ms);
         self.link_down_ms = self.link_down_ms.map(|since_ms| since_ms.min(now_ms));
         self.events_up_ms = self.events_up_ms.map(|since_ms| since_ms.min(now_ms));
-        self.outages.values_mut().for_each(|outage| outage.clock_set_back(now_ms));
+        self.outages.values_mut().for_each(|outage| outage.handle_clock_set_back(now_ms));
     }
 
     /// The delay that all samples have at the moment, such as after an absence of the analyzers.

@@ -33,7 +33,7 @@ use std::sync::Arc;
 use resources_core::bus::fingerprint;
 use resources_core::contract::{Analysis, EndReason, Labels, List, Process};
 use resources_core::metric::Sample;
-use resources_rules::alert_slot::{AlertSlot, Context};
+use resources_rules::alert_slot::{AlertContext, AlertSlot};
 use resources_rules::condition::{Condition, is_default};
 use resources_rules::{Findings, HostRules};
 use serde::{Deserialize, Serialize};
@@ -232,7 +232,7 @@ impl Host {
         &mut self,
         sample: &ReceivedSample<'_>,
         hours: &mut Vec<NewHour>,
-        context: &mut Context<'_>,
+        context: &mut AlertContext<'_>,
     ) {
         let (analysis, first_alert) = (sample.analysis, context.alerts.len());
         let worst = &*twins::worst(analysis, self.twins.as_deref(), self.run, &self.rules);
@@ -258,7 +258,7 @@ impl Host {
         &mut self,
         sample: &ReceivedSample<'_>,
         hours: &mut Vec<NewHour>,
-        context: &mut Context<'_>,
+        context: &mut AlertContext<'_>,
     ) {
         let ReceivedSample { analysis, lists, .. } = *sample;
         if self.run == 0 {
@@ -286,12 +286,12 @@ impl Host {
     }
 
     /// The conditions that the clock of the host times.
-    fn measured_mut(&mut self) -> impl Iterator<Item = &mut Condition> {
+    fn metric_conditions_mut(&mut self) -> impl Iterator<Item = &mut Condition> {
         let resources = self.resources.iter_mut().flat_map(Resource::conditions_mut);
         resources.chain(self.problems.conditions_mut()).chain(self.unusual.conditions_mut())
     }
 
-    fn evaluate_resources(&mut self, analysis: &Analysis, context: &mut Context<'_>) {
+    fn evaluate_resources(&mut self, analysis: &Analysis, context: &mut AlertContext<'_>) {
         let rules = &self.rules;
         for (at, usage) in analysis.resources.iter().enumerate() {
             // The order only changes when a disk comes or goes.
@@ -320,7 +320,7 @@ impl Host {
         analysis: &Analysis,
         lists: &[List],
         hours: &mut Vec<NewHour>,
-        context: &mut Context<'_>,
+        context: &mut AlertContext<'_>,
     ) {
         let (rules, sampled_ms) = (&self.rules, analysis.timestamp_ms);
         let sampled_s = u32::try_from(sampled_ms / 1_000).unwrap_or(u32::MAX);
@@ -391,7 +391,7 @@ impl Host {
         for list in lists {
             if !self.lists.record(list, origin, &mut self.problems, &self.rules) {
                 survey_of(&mut self.survey, now_ms).mark_over_capacity(now_ms);
-            } else if self.rules.need_survey {
+            } else if self.rules.needs_survey {
                 survey_of(&mut self.survey, now_ms).add_list(list, &self.rules, now_ms);
             }
         }
@@ -399,20 +399,20 @@ impl Host {
 
     /// Whether time alone changes what its lists say, as no tracker sends samples. The alerts of
     /// a forgotten list outlive it by their clear hold.
-    fn has_lists_of_scripts(&self) -> bool {
+    fn has_script_lists(&self) -> bool {
         self.run == 0 && (!self.lists.is_empty() || self.problems.has_listed())
     }
 
-    fn evaluate_script_lists(&mut self, context: &mut Context<'_>) {
-        if self.has_lists_of_scripts() {
+    fn evaluate_script_lists(&mut self, context: &mut AlertContext<'_>) {
+        if self.has_script_lists() {
             let evaluation = Evaluation { sample: None, at_ms: context.now_ms, rules: &self.rules };
             self.lists.evaluate(evaluation, &mut self.problems, context);
         }
     }
 
     /// Our clock jumped by `by_ms`, or this program was away for as long.
-    fn shift_lists_of_scripts(&mut self, by_ms: i64) {
-        if self.has_lists_of_scripts() {
+    fn shift_script_lists(&mut self, by_ms: i64) {
+        if self.has_script_lists() {
             self.lists.shift(by_ms);
             self.problems.shift(by_ms);
         }
@@ -423,7 +423,7 @@ impl Host {
         if self.problems.is_full() {
             survey_of(&mut self.survey, now_ms).mark_over_capacity(now_ms);
         }
-        if self.rules.need_survey || self.survey.is_some() {
+        if self.rules.needs_survey || self.survey.is_some() {
             let survey = survey_of(&mut self.survey, now_ms);
             survey.add_fields(analysis, self.cores, &self.rules, now_ms);
             survey.settle(&self.lists, &self.rules, now_ms);

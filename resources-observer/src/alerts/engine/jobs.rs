@@ -11,7 +11,7 @@ use resources_model::jobs::{
     HEARTBEAT_MS, JobNews, JobRun, JobStatus, JobsMessage, PREFIX, PingMessage, RunOutcome, Signal,
     TokenDigest,
 };
-use resources_rules::alert_slot::{ConditionRule, Context, RaisedAlert, Subject};
+use resources_rules::alert_slot::{AlertContext, ConditionRule, RaisedAlert, Subject};
 use resources_rules::{HostRules, JobRule, Rules};
 
 pub(in crate::alerts) use self::job::Job;
@@ -209,7 +209,7 @@ fn update_alert(
     job: &mut Job,
     (name, rule): (&str, &JobRule),
     host_rules: &HostRules,
-    context: &mut Context<'_>,
+    context: &mut AlertContext<'_>,
 ) {
     let is_unconfirmed = job.stays_unconfirmed();
     let Job { state, alert, log_lines, .. } = job;

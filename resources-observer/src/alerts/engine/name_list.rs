@@ -1,7 +1,7 @@
 //! Lists names in the note of an alert, whose length is limited.
 
 /// `a, b and 7 more`, in at most `room` characters.
-pub(super) fn listing(names: &[impl AsRef<str>], between: &str, max_chars: usize) -> String {
+pub(super) fn join_names(names: &[impl AsRef<str>], between: &str, max_chars: usize) -> String {
     let more = |count: usize| if count == 0 { String::new() } else { format!(" and {count} more") };
     let Some((first, others)) = names.split_first() else { return String::new() };
     let mut text = shortened(first.as_ref(), max_chars.saturating_sub(more(others.len()).len()));

@@ -3,7 +3,7 @@
 //! Its state is part of the [`Fleet`]. While it is raised, no host is reported as offline.
 
 use resources_core::contract::{AlertKind, EndReason};
-use resources_rules::alert_slot::{AlertSlot, Context, Subject};
+use resources_rules::alert_slot::{AlertContext, AlertSlot, Subject};
 
 use super::fleet::Fleet;
 use super::hosts::{Hosts, Source};
@@ -154,8 +154,11 @@ fn clear(reason: EndReason, step: &mut Step<'_>) {
 }
 
 /// Applies `change` to the alert. Its messages are discarded if the alert is not published.
-fn change_alert(step: &mut Step<'_>, change: impl FnOnce(&mut AlertSlot, &mut Context<'_>)) {
+fn change_alert(step: &mut Step<'_>, change: impl FnOnce(&mut AlertSlot, &mut AlertContext<'_>)) {
     let mut discarded = Vec::new();
     let alerts = if step.fleet.is_pipeline_published { &mut *step.alerts } else { &mut discarded };
-    change(&mut step.fleet.pipeline, &mut Context { host: &HUB_HOST, now_ms: step.now_ms, alerts });
+    change(
+        &mut step.fleet.pipeline,
+        &mut AlertContext { host: &HUB_HOST, now_ms: step.now_ms, alerts },
+    );
 }

@@ -5,7 +5,7 @@ use std::sync::LazyLock;
 use resources_core::contract::{AlertMessage, HostName};
 use resources_model::alert_subject::{checks_host, hub_host};
 use resources_rules::Rules;
-use resources_rules::alert_slot::Context;
+use resources_rules::alert_slot::AlertContext;
 
 use super::fleet::Fleet;
 
@@ -28,7 +28,7 @@ pub(super) struct Step<'a> {
 
 impl Step<'_> {
     /// The context in which conditions publish the alerts of `host`.
-    pub(super) fn context<'b>(&'b mut self, host: &'b HostName) -> Context<'b> {
+    pub(super) fn context<'b>(&'b mut self, host: &'b HostName) -> AlertContext<'b> {
         self.fleet_and_context(host).1
     }
 
@@ -36,7 +36,7 @@ impl Step<'_> {
     pub(super) fn fleet_and_context<'b>(
         &'b mut self,
         host: &'b HostName,
-    ) -> (&'b mut Fleet, Context<'b>) {
-        (self.fleet, Context { host, now_ms: self.now_ms, alerts: self.alerts })
+    ) -> (&'b mut Fleet, AlertContext<'b>) {
+        (self.fleet, AlertContext { host, now_ms: self.now_ms, alerts: self.alerts })
     }
 }

@@ -6,7 +6,7 @@
 use resources_core::checks::{Reach, Verdict, Vote};
 use resources_core::contract::{EndReason, HostName};
 
-use super::{Finding, notes};
+use super::{Assessment, notes};
 use crate::alerts::engine::checks::{Check, Location, Reading, Tally, is_failure};
 use crate::alerts::engine::dependencies::{Graph, Node};
 use crate::defaults::{CHECK_RESULT_WAIT_MS, CLOCK_MARGIN_MS};
@@ -20,7 +20,7 @@ struct LocalResult<'a> {
 }
 
 /// Assesses whether the location `name` is cut off.
-pub(super) fn assess(name: &HostName, location: &Location, graph: Graph<'_>) -> Finding {
+pub(super) fn assess(name: &HostName, location: &Location, graph: Graph<'_>) -> Assessment {
     let results = graph.checks.all().filter_map(|(check_name, check)| {
         let reading = check.readings.get(name).filter(|reading| reading.list == location.lists)?;
         Some(LocalResult { name: check_name, check, reading })
@@ -31,15 +31,15 @@ pub(super) fn assess(name: &HostName, location: &Location, graph: Graph<'_>) -> 
         return assess_disconnected(name, location, readings, graph);
     }
     if readings.clone().any(|reading| reading.vote == Some(Vote::Up)) {
-        return Finding::Over;
+        return Assessment::Over;
     }
     if location.reach == Some(Reach::Works) {
         // Fewer than two checks are no evidence. With more, those without a result may still fail.
         let is_gone = location.listed.is_some_and(|count| count < 2);
-        return if is_gone { Finding::End(EndReason::Gone) } else { Finding::Unknown };
+        return if is_gone { Assessment::End(EndReason::Gone) } else { Assessment::Unknown };
     }
     if readings.clone().any(|reading| reading.is_awaited(graph.now_ms)) {
-        return Finding::Unknown;
+        return Assessment::Unknown;
     }
     let failures: Vec<_> = results.filter(|it| it.reading.vote.is_some_and(is_failure)).collect();
     assess_failures(name, location, &failures, graph)
@@ -51,10 +51,10 @@ fn assess_failures(
     location: &Location,
     failures: &[LocalResult<'_>],
     graph: Graph<'_>,
-) -> Finding {
+) -> Assessment {
     let readings: Vec<&Reading> = failures.iter().map(|failure| failure.reading).collect();
     let Some(since_ms) = readings.iter().map(|reading| reading.since_ms).max() else {
-        return Finding::Unknown;
+        return Assessment::Unknown;
     };
     let (mut passes_elsewhere, mut are_all_down) = (false, true);
     let (mut parents_explain_all, mut is_any_pending) = (true, false);
@@ -73,18 +73,27 @@ fn assess_failures(
     }
     if are_all_down {
         // The location's alert stays until the alerts of the checks are there to replace it.
-        return if is_any_pending { Finding::Unknown } else { Finding::End(EndReason::Replaced) };
+        return if is_any_pending {
+            Assessment::Unknown
+        } else {
+            Assessment::End(EndReason::Replaced)
+        };
     }
     let is_raised = location.cut_off.alert.is_raised();
     if !passes_elsewhere && !is_raised {
-        return Finding::Unknown;
+        return Assessment::Unknown;
     }
     let is_suppressed = !is_raised
         && (parents_explain_all
             || readings.iter().all(|it| it.is_pending)
             || (graph.parents_returned_ms(Node::Host(name), since_ms))
                 .is_none_or(|returned_ms| readings.iter().all(|it| it.read_ms < returned_ms)));
-    Finding::Met { since_ms, note: notes::of_failures(&readings), severity: 0.0, is_suppressed }
+    Assessment::Met {
+        since_ms,
+        note: notes::describe_failures(&readings),
+        severity: 0.0,
+        is_suppressed,
+    }
 }
 
 /// Assesses a location that reports that it has no network connection.
@@ -93,16 +102,16 @@ fn assess_disconnected<'a>(
     location: &Location,
     readings: impl Iterator<Item = &'a Reading> + Clone,
     graph: Graph<'_>,
-) -> Finding {
+) -> Assessment {
     let disconnected = readings.filter(|reading| reading.is_disconnected);
     let Some(since_ms) = disconnected.clone().map(|reading| reading.since_ms).min() else {
-        return Finding::Unknown;
+        return Assessment::Unknown;
     };
     let is_suppressed = !location.cut_off.alert.is_raised()
         && (graph.parents_returned_ms(Node::Host(name), since_ms))
             .is_none_or(|returned_ms| disconnected.clone().all(|it| it.read_ms < returned_ms));
     let note = "it has lost its network link or route, so its checks cannot run".to_owned();
-    Finding::Met { since_ms, note, severity: 0.0, is_suppressed }
+    Assessment::Met { since_ms, note, severity: 0.0, is_suppressed }
 }
 
 /// `tally` with those passing places awaited that may have seen another state of the target than `failure`:

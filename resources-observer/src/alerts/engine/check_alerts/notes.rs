@@ -8,7 +8,7 @@ use resources_core::text::{number, plain_line};
 use resources_rules::Rules;
 
 use crate::alerts::engine::checks::{Certificate, Reading, Tally, is_failure};
-use crate::alerts::engine::name_list::{listing, shortened};
+use crate::alerts::engine::name_list::{join_names, shortened};
 use crate::defaults::CLOCK_MARGIN_MS;
 
 /// Most characters of the causes, and of the places of one.
@@ -16,13 +16,13 @@ const MAX_CAUSES_CHARS: usize = 240;
 const MAX_LOCATIONS_CHARS: usize = 70;
 
 /// `status 503 from hub, paris; passes from tokyo`.
-pub(super) fn of_votes(tally: &Tally<'_>, rules: &Rules) -> String {
+pub(super) fn describe_votes(tally: &Tally<'_>, rules: &Rules) -> String {
     let failures = tally.votes.iter().filter(|(.., vote)| is_failure(*vote));
     let causes = by_cause(failures.map(|(location, reading, _)| (*reading, rules.title(location))));
     let causes = causes.iter().map(|(cause, locations)| {
-        format!("{cause} from {}", listing(locations, ", ", MAX_LOCATIONS_CHARS))
+        format!("{cause} from {}", join_names(locations, ", ", MAX_LOCATIONS_CHARS))
     });
-    let causes = listing(&causes.collect::<Vec<_>>(), "; ", MAX_CAUSES_CHARS);
+    let causes = join_names(&causes.collect::<Vec<_>>(), "; ", MAX_CAUSES_CHARS);
     // A pass from before the outage would send the reader looking for a network problem.
     let failed_ms = tally.failed_ms().unwrap_or(0) + CLOCK_MARGIN_MS;
     let passing = |is_current: bool| -> Vec<&str> {
@@ -36,26 +36,26 @@ pub(super) fn of_votes(tally: &Tally<'_>, rules: &Rules) -> String {
     } else {
         MAX_LOCATIONS_CHARS / 3
     };
-    for (words, locations) in [("passes from", current), ("not yet rechecked from", stale)] {
+    for (prefix, locations) in [("passes from", current), ("not yet rechecked from", stale)] {
         if !locations.is_empty() {
-            note += &format!("; {words} {}", listing(&locations, ", ", max_chars));
+            note += &format!("; {prefix} {}", join_names(&locations, ", ", max_chars));
         }
     }
     note
 }
 
 /// `all 12 checks fail: timed out (10), name not found (2)`.
-pub(super) fn of_failures(failures: &[&Reading]) -> String {
+pub(super) fn describe_failures(failures: &[&Reading]) -> String {
     let causes = by_cause(failures.iter().map(|reading| (*reading, ())));
     let causes: Vec<String> = match &*causes {
         [(only, _)] => vec![only.clone()],
         _ => causes.iter().map(|(cause, all)| format!("{cause} ({})", all.len())).collect(),
     };
-    format!("all {} checks fail: {}", failures.len(), listing(&causes, ", ", MAX_CAUSES_CHARS))
+    format!("all {} checks fail: {}", failures.len(), join_names(&causes, ", ", MAX_CAUSES_CHARS))
 }
 
 /// `6 days left, 7 % of its lifetime, as seen from hub`.
-pub(super) fn of_certificate(certificate: &Certificate, location: &str) -> String {
+pub(super) fn describe_certificate(certificate: &Certificate, location: &str) -> String {
     let time = |days: f64| match days * 24.0 {
         48.0.. => format!("{} days", days.floor()),
         hours @ 2.0.. => format!("{} hours", hours.floor()),

@@ -204,7 +204,7 @@ impl Check {
         !self.is_idle() || self.readings.values().any(is_bad)
     }
 
-    pub(crate) fn clock_set_back(&mut self, now_ms: u64) {
+    pub(crate) fn handle_clock_set_back(&mut self, now_ms: u64) {
         self.new_since_ms = self.new_since_ms.min(now_ms);
         self.adopted_ms = self.adopted_ms.map(|it| it.min(now_ms));
         self.readings.values_mut().for_each(|reading| *reading = Reading::default());

@@ -70,7 +70,7 @@ pub(crate) struct Location {
     lag: Option<Lag>,
     /// Whether it was not heard at some time since its last list.
     #[serde(skip)]
-    was_away: bool,
+    was_absent: bool,
     /// When it lost its vote.
     #[serde(skip)]
     pub(crate) lost_ms: u64,
@@ -108,7 +108,7 @@ impl Location {
         let passed_ms = now_ms.saturating_sub(self.received_ms);
         let is_first = self.stale_after_ms == 0 && !self.cut_off.alert.is_raised();
         let has_gap = self.received_ms < resumed_ms || passed_ms > self.stale_after_ms;
-        if std::mem::take(&mut self.was_away) || self.lag.is_some() || has_gap {
+        if std::mem::take(&mut self.was_absent) || self.lag.is_some() || has_gap {
             self.returned_ms = if is_first { 0 } else { sampled_ms };
         }
         let sent_ms = sampled_ms.saturating_add(waited_ms);
@@ -168,13 +168,13 @@ impl Location {
             Some(lag) => awaited_until(lag.began_ms + CHECK_RESULT_WAIT_MS),
             None => LocationStatus::Reporting,
         };
-        if status != LocationStatus::Reporting && !std::mem::replace(&mut self.was_away, true) {
+        if status != LocationStatus::Reporting && !std::mem::replace(&mut self.was_absent, true) {
             self.lost_ms = now_ms;
         }
         self.status = status;
     }
 
-    pub(crate) fn clock_set_back(&mut self, by_ms: u64) {
+    pub(crate) fn handle_clock_set_back(&mut self, by_ms: u64) {
         self.offset_ms = self.offset_ms.saturating_sub_unsigned(by_ms);
         (self.received_ms, self.lost_ms, self.lag) = (0, 0, None);
     }

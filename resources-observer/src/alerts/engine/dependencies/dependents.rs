@@ -6,7 +6,7 @@ use resources_core::contract::{Alert, AlertKind, AlertMessage, AlertState};
 use resources_model::alert_subject::AlertSubject;
 
 use super::graph::{Graph, Node, Walk};
-use crate::alerts::engine::name_list::listing;
+use crate::alerts::engine::name_list::join_names;
 
 /// The hosts and checks that depend directly on each parent, by the parent's key.
 type Dependents<'a> = BTreeMap<&'a str, Vec<Node<'a>>>;
@@ -106,5 +106,5 @@ fn with_dependents(graph: Graph<'_>, note: Option<&str>, found: &BTreeSet<Node<'
         }
     });
     let max_chars = AlertMessage::MAX_NOTE.saturating_sub(start.chars().count());
-    start + &listing(&names.collect::<Vec<_>>(), ", ", max_chars)
+    start + &join_names(&names.collect::<Vec<_>>(), ", ", max_chars)
 }

@@ -10,7 +10,7 @@ use thin_vec::ThinVec;
 
 use super::Host;
 use super::resource::disk_of;
-use super::shares::{self, Whole};
+use super::shares::{self, SharedResource};
 use crate::defaults::COLUMNS;
 
 /// Processes that an alert names.
@@ -51,7 +51,7 @@ pub(super) fn add_to(host: &Host, message: &mut AlertMessage, analysis: &Analysi
     let cause = match resource {
         "cpu" | "load" => {
             details.processes = by_cpu(listed);
-            largest_items(host, Whole::Cpu, analysis)
+            largest_items(host, SharedResource::Cpu, analysis)
         }
         "memory" | "swap" => {
             details.processes = by_memory(listed);
@@ -59,7 +59,7 @@ pub(super) fn add_to(host: &Host, message: &mut AlertMessage, analysis: &Analysi
             details
                 .processes
                 .retain(|process| process.memory_bytes >= used_bytes / MIN_MEMORY_DIVISOR);
-            largest_items(host, Whole::Memory, analysis)
+            largest_items(host, SharedResource::Memory, analysis)
         }
         _ => {
             if details.growth_bytes_per_hour.is_none() {
@@ -72,12 +72,12 @@ pub(super) fn add_to(host: &Host, message: &mut AlertMessage, analysis: &Analysi
     alert.details = Some(details).filter(|details| **details != AlertDetails::default());
 }
 
-fn largest_items(host: &Host, whole: Whole, analysis: &Analysis) -> Option<Box<str>> {
+fn largest_items(host: &Host, shared: SharedResource, analysis: &Analysis) -> Option<Box<str>> {
     // The newest list may be that of the other machine with this name.
     if host.runs_of_twins().next().is_some() {
         return None;
     }
-    shares::in_words(host.lists.shares(host.timestamp_ms), whole, analysis)
+    shares::describe(host.lists.shares(host.timestamp_ms), shared, analysis)
 }
 
 fn add_cause_of_disk(host: &Host, name: &str, analysis: &Analysis, details: &mut AlertDetails) {

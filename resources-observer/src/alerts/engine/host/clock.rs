@@ -3,7 +3,7 @@
 use std::num::NonZeroU64;
 
 use resources_core::contract::{AlertKind, EndReason};
-use resources_rules::alert_slot::{Context, Subject};
+use resources_rules::alert_slot::{AlertContext, Subject};
 use resources_rules::condition::{ConditionRule, longest_pause_ms};
 
 use super::{Host, non_zero};
@@ -98,7 +98,7 @@ impl Host {
 
     /// Judges the clock of the host by the shortest delay of its samples, less the delay that those
     /// of all hosts have: a sample that was held up says nothing about a clock.
-    pub(super) fn evaluate_clock(&mut self, fleet: &mut Fleet, context: &mut Context<'_>) {
+    pub(super) fn evaluate_clock(&mut self, fleet: &mut Fleet, context: &mut AlertContext<'_>) {
         let (clock, now_ms) = (&self.rules.clock, context.now_ms);
         let late_ms = now_ms.saturating_sub(self.timestamp_ms);
         let delay_ms = self.delay_ms.unwrap_or_default();
@@ -123,8 +123,8 @@ impl Host {
     }
 
     /// Our clock was set back by `by_ms`, to `now_ms`: nothing that it timed was later.
-    pub(in super::super) fn clock_set_back(&mut self, by_ms: u64, now_ms: u64) {
-        self.shift_lists_of_scripts(-by_ms.cast_signed());
+    pub(in super::super) fn handle_clock_set_back(&mut self, by_ms: u64, now_ms: u64) {
+        self.shift_script_lists(-by_ms.cast_signed());
         self.received_ms = self.received_ms.min(now_ms);
         self.delay_since_ms = self.delay_since_ms.min(now_ms);
         self.due_ms = 0;
@@ -134,13 +134,14 @@ impl Host {
         self.stopped_ms = self.stopped_ms.map(|since_ms| since_ms.min(non_zero(now_ms)));
         self.restarted_until_ms = self.restarted_until_ms.saturating_sub(by_ms);
         for condition in [&mut self.offline, &mut self.restarted, &mut self.clock] {
-            condition.timing_set_back(now_ms);
-            condition.alert.clock_set_back(now_ms);
+            condition.clamp_times(now_ms);
+            condition.alert.handle_clock_set_back(now_ms);
         }
-        self.stopped.clock_set_back(now_ms);
-        self.twins.iter_mut().for_each(|twins| twins.alert.clock_set_back(now_ms));
+        self.stopped.handle_clock_set_back(now_ms);
+        self.twins.iter_mut().for_each(|twins| twins.alert.handle_clock_set_back(now_ms));
         self.events_due_ms = 0;
-        self.measured_mut().for_each(|condition| condition.alert.clock_set_back(now_ms));
+        self.metric_conditions_mut()
+            .for_each(|condition| condition.alert.handle_clock_set_back(now_ms));
     }
 
     /// The usual time between its samples: the promised one, or else the recent one.
@@ -180,15 +181,15 @@ impl Host {
         self.unusual.shift(by_ms);
     }
 
-    /// This program was away for `away_ms`, or our clock was set forward by as much.
-    pub(in super::super) fn resume(&mut self, away_ms: u64, now_ms: u64) {
-        self.problems.resume(away_ms, now_ms);
-        self.shift_lists_of_scripts(away_ms.cast_signed());
+    /// This program was away for `downtime_ms`, or our clock was set forward by as much.
+    pub(in super::super) fn resume(&mut self, downtime_ms: u64, now_ms: u64) {
+        self.problems.resume(downtime_ms, now_ms);
+        self.shift_script_lists(downtime_ms.cast_signed());
         // While the host is silent its delay stays: both are by the clock as it was.
         if !self.offline.is_met {
             self.delay_ms = None;
-            self.offline.shift(away_ms.cast_signed());
-            self.offline.timing_set_back(now_ms);
+            self.offline.shift(downtime_ms.cast_signed());
+            self.offline.clamp_times(now_ms);
         }
     }
 }

@@ -2,7 +2,7 @@
 
 use compact_str::CompactString;
 use resources_core::contract::{AlertKind, EndReason};
-use resources_rules::alert_slot::{AlertSlot, Context, RaisedAlert, Subject};
+use resources_rules::alert_slot::{AlertContext, AlertSlot, RaisedAlert, Subject};
 use resources_rules::condition::ConditionRule;
 use resources_rules::{EventRule, HostRules};
 use serde::{Deserialize, Serialize};
@@ -23,10 +23,10 @@ const RENAME_GRACE_MS: u64 = 86_400_000;
 /// The events that one host must send.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[serde(transparent)]
-pub(super) struct Events(Box<[Awaited]>);
+pub(super) struct Events(Box<[ExpectedEvent]>);
 
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
-struct Awaited {
+struct ExpectedEvent {
     /// The `resource` of its alerts.
     resource: CompactString,
     /// When it came last, or when its rule began.
@@ -52,13 +52,13 @@ struct StoredSchedule {
     since_ms: u64,
 }
 
-impl Awaited {
+impl ExpectedEvent {
     fn since_ms(&self) -> u64 {
         self.schedule.as_ref().map_or(0, |schedule| schedule.since_ms)
     }
 
     /// Takes the schedule of `rule`. Returns whether it is another one than before.
-    fn apply_schedule(&mut self, rule: &EventRule, context: &mut Context<'_>) -> bool {
+    fn apply_schedule(&mut self, rule: &EventRule, context: &mut AlertContext<'_>) -> bool {
         if let Some(stored) = &mut self.schedule {
             rule.upgrade_timing_key(&mut stored.key);
         }
@@ -101,48 +101,48 @@ impl Events {
     }
 
     pub(super) fn is_inherited(&self, name: &str) -> bool {
-        self.0.iter().any(|awaited| awaited.name() == name && awaited.kept_until_ms.is_some())
+        self.0.iter().any(|event| event.name() == name && event.kept_until_ms.is_some())
     }
 
     pub(super) fn has_alert(&self) -> bool {
-        self.0.iter().any(|awaited| awaited.missing.is_open())
+        self.0.iter().any(|event| event.missing.is_open())
     }
 
     /// Begins to wait for the events that `rules` name, and stops for others. Returns whether that
     /// or a schedule changed.
-    pub(super) fn apply_rules(&mut self, rules: &HostRules, context: &mut Context<'_>) -> bool {
+    pub(super) fn apply_rules(
+        &mut self,
+        rules: &HostRules,
+        context: &mut AlertContext<'_>,
+    ) -> bool {
         let before = self.0.len();
         let mut all = std::mem::take(&mut self.0).into_vec();
-        all.retain_mut(|awaited| {
-            let has_rule = rules.events.contains_key(awaited.name());
+        all.retain_mut(|event| {
+            let has_rule = rules.events.contains_key(event.name());
             if !has_rule {
-                awaited.missing.clear(
-                    Subject::of(&awaited.resource),
-                    EndReason::RuleRemoved,
-                    context,
-                );
+                event.missing.clear(Subject::of(&event.resource), EndReason::RuleRemoved, context);
             }
-            awaited.kept_until_ms.take_if(|until_ms| has_rule || *until_ms <= context.now_ms);
-            has_rule || awaited.kept_until_ms.is_some()
+            event.kept_until_ms.take_if(|until_ms| has_rule || *until_ms <= context.now_ms);
+            has_rule || event.kept_until_ms.is_some()
         });
         self.0 = all.into();
         let kept = self.0.len();
         for name in rules.events.keys() {
-            if self.0.iter().all(|awaited| awaited.name() != &**name) {
+            if self.0.iter().all(|event| event.name() != &**name) {
                 self.add(&format!("{PREFIX}{name}"), context.now_ms);
             }
         }
         let mut has_changed = kept < before || kept < self.0.len();
-        for awaited in &mut self.0 {
-            if let Some(rule) = rules.events.get(awaited.name()) {
-                has_changed |= awaited.apply_schedule(rule, context);
+        for event in &mut self.0 {
+            if let Some(rule) = rules.events.get(event.name()) {
+                has_changed |= event.apply_schedule(rule, context);
             }
         }
         has_changed
     }
 
     fn add(&mut self, resource: &str, last_ms: u64) {
-        let new = Awaited { resource: resource.into(), last_ms, ..Awaited::default() };
+        let new = ExpectedEvent { resource: resource.into(), last_ms, ..ExpectedEvent::default() };
         self.0 = std::mem::take(&mut self.0).into_iter().chain([new]).collect();
     }
 
@@ -152,23 +152,23 @@ impl Events {
         name: &str,
         sent_ms: u64,
         rules: &HostRules,
-        context: &mut Context<'_>,
+        context: &mut AlertContext<'_>,
     ) {
-        let awaited = self.0.iter_mut().find(|awaited| awaited.name() == name);
-        let Some(awaited) = awaited else { return };
-        awaited.has_come = true;
+        let event = self.0.iter_mut().find(|event| event.name() == name);
+        let Some(event) = event else { return };
+        event.has_come = true;
         if let Some(rule) = rules.events.get(name)
-            && context.now_ms < rule.due_ms(sent_ms, awaited.since_ms())
+            && context.now_ms < rule.due_ms(sent_ms, event.since_ms())
         {
-            awaited.missing.recover(
+            event.missing.recover(
                 context.now_ms,
                 false,
-                &alert_rule(&awaited.resource, rules),
+                &alert_rule(&event.resource, rules),
                 context,
             );
         }
-        if !awaited.missing.is_raised() {
-            awaited.last_ms = awaited.last_ms.max(sent_ms);
+        if !event.missing.is_raised() {
+            event.last_ms = event.last_ms.max(sent_ms);
         }
     }
 
@@ -178,16 +178,16 @@ impl Events {
         &mut self,
         would_have_arrived: bool,
         rules: &HostRules,
-        context: &mut Context<'_>,
+        context: &mut AlertContext<'_>,
     ) -> u64 {
         let (now_ms, mut next_ms) = (context.now_ms, u64::MAX);
-        for awaited in &mut self.0 {
-            let Some(rule) = rules.events.get(awaited.name()) else { continue };
-            let Awaited { resource, last_ms, missing, schedule, .. } = awaited;
+        for event in &mut self.0 {
+            let Some(rule) = rules.events.get(event.name()) else { continue };
+            let ExpectedEvent { resource, last_ms, missing, schedule, .. } = event;
             // Our clock may have been set back. What was missing stays as overdue as it was.
             let back_ms = missing.message_ms().map_or(0, |ms| ms.saturating_sub(now_ms));
             *last_ms = last_ms.saturating_sub(back_ms).min(now_ms);
-            missing.clock_set_back(now_ms);
+            missing.handle_clock_set_back(now_ms);
             let due_ms = match schedule {
                 // Only an event or another schedule clears it, wherever the clock was set.
                 Some(_) if missing.is_raised() => 0,
@@ -219,17 +219,22 @@ impl Events {
 
     /// Takes over the alert of an earlier engine about an event that came last at `last_ms`.
     pub(super) fn adopt(&mut self, resource: &str, last_ms: u64, raised: RaisedAlert) {
-        if self.0.iter().all(|awaited| awaited.resource != resource) {
+        if self.0.iter().all(|event| event.resource != resource) {
             self.add(resource, last_ms);
         }
-        if let Some(awaited) = self.0.iter_mut().find(|awaited| awaited.resource == resource) {
-            awaited.last_ms = last_ms;
-            awaited.missing.adopt(raised);
+        if let Some(event) = self.0.iter_mut().find(|event| event.resource == resource) {
+            event.last_ms = last_ms;
+            event.missing.adopt(raised);
         }
     }
 
     /// Continues the periods and alerts of the host's `former` name, so that a rename hides no overdue event.
-    pub(super) fn inherit(&mut self, former: Self, renamed_ms: u64, context: &mut Context<'_>) {
+    pub(super) fn inherit(
+        &mut self,
+        former: Self,
+        renamed_ms: u64,
+        context: &mut AlertContext<'_>,
+    ) {
         let mut all = std::mem::take(&mut self.0).into_vec();
         for mut former in former.0 {
             let subject = Subject::of(&former.resource);
@@ -240,9 +245,11 @@ impl Events {
                 Some(current) if current.missing.is_raised() => {
                     former.missing.clear(subject, EndReason::Replaced, context);
                 }
-                Some(current) => *current = Awaited { has_come: false, ..former },
-                None => all
-                    .push(Awaited { kept_until_ms: Some(renamed_ms + RENAME_GRACE_MS), ..former }),
+                Some(current) => *current = ExpectedEvent { has_come: false, ..former },
+                None => all.push(ExpectedEvent {
+                    kept_until_ms: Some(renamed_ms + RENAME_GRACE_MS),
+                    ..former
+                }),
             }
         }
         self.0 = all.into();
@@ -250,22 +257,22 @@ impl Events {
 
     /// Drops the alerts whose id `has_changed` since this state was stored.
     pub(super) fn forget_outdated(&mut self, has_changed: &dyn Fn(&str) -> bool) {
-        self.0.iter_mut().for_each(|awaited| _ = awaited.missing.forget_outdated(has_changed));
+        self.0.iter_mut().for_each(|event| _ = event.missing.forget_outdated(has_changed));
     }
 
     /// Another process has received the events until `until_ms`. One that was due by then, and has no
     /// alert, has come in time, unless quiet hours held the alert back.
     pub(super) fn skip_until(&mut self, until_ms: u64, rules: &HostRules) {
-        for awaited in self.0.iter_mut().filter(|awaited| !awaited.missing.is_raised()) {
-            let Some(rule) = rules.events.get(awaited.name()) else { continue };
+        for event in self.0.iter_mut().filter(|event| !event.missing.is_raised()) {
+            let Some(rule) = rules.events.get(event.name()) else { continue };
             for skipped in 0.. {
-                let due_ms = rule.due_ms(awaited.last_ms, awaited.since_ms());
+                let due_ms = rule.due_ms(event.last_ms, event.since_ms());
                 if due_ms >= until_ms || (rules.is_quiet(due_ms) && rules.is_quiet(until_ms)) {
                     break;
                 }
                 let expected_ms = due_ms.saturating_sub(rule.grace_ms());
-                let is_exact = skipped < MAX_SKIPPED && expected_ms > awaited.last_ms;
-                awaited.last_ms = if is_exact { expected_ms } else { until_ms };
+                let is_exact = skipped < MAX_SKIPPED && expected_ms > event.last_ms;
+                event.last_ms = if is_exact { expected_ms } else { until_ms };
                 if !is_exact {
                     break;
                 }
@@ -274,8 +281,8 @@ impl Events {
     }
 
     /// Clears all alerts.
-    pub(super) fn end(&mut self, reason: EndReason, context: &mut Context<'_>) {
-        for Awaited { resource, mut missing, .. } in std::mem::take(&mut self.0) {
+    pub(super) fn end(&mut self, reason: EndReason, context: &mut AlertContext<'_>) {
+        for ExpectedEvent { resource, mut missing, .. } in std::mem::take(&mut self.0) {
             missing.clear(Subject::of(&resource), reason, context);
         }
     }

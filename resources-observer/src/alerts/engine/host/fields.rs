@@ -6,7 +6,7 @@ use std::sync::LazyLock;
 
 use resources_core::contract::{AlertDetails, AlertKind, Analysis, EndReason};
 use resources_core::metric::{Family, Metric, MetricName, Sample};
-use resources_rules::alert_slot::{Context, Subject};
+use resources_rules::alert_slot::{AlertContext, Subject};
 use resources_rules::condition::ConditionRule;
 use resources_rules::{HostRules, ThresholdRule, severity};
 
@@ -47,13 +47,13 @@ struct Reading<'a> {
 
 impl<'a> Fields<'a> {
     /// Updates the host's `problems` with the values of this sample.
-    pub(super) fn evaluate(&self, problems: &mut Problems, context: &mut Context<'_>) {
+    pub(super) fn evaluate(&self, problems: &mut Problems, context: &mut AlertContext<'_>) {
         let mut readings = Vec::new();
         for analysis in self.analyses() {
             self.read(&sample_of(analysis, self.cores), problems, &mut readings);
         }
         for reading in readings {
-            if let Some(problem) = problems.state(About::Field, reading.metric.name) {
+            if let Some(problem) = problems.get_or_add(About::Field, reading.metric.name) {
                 self.evaluate_reading(problem, &reading, context);
             }
         }
@@ -126,7 +126,7 @@ impl<'a> Fields<'a> {
     ) {
         let known = find(problems, metric.name);
         let was_exceeded = known.is_some_and(|problem| problem.condition.uses_clear_threshold());
-        let rule = self.rules.metrics.rules.of_metric(&metric);
+        let rule = self.rules.metrics.rules.metric_rule(&metric);
         let is_met = rule.is_some_and(|rule| rule.is_exceeded(was_exceeded, metric.value));
         let reading = Reading { metric, sensor, rule, is_met };
         match readings.iter_mut().find(|other| other.metric.name == metric.name) {
@@ -140,7 +140,7 @@ impl<'a> Fields<'a> {
         &self,
         problem: &mut Problem,
         reading: &Reading<'_>,
-        context: &mut Context<'_>,
+        context: &mut AlertContext<'_>,
     ) {
         let Reading { metric, sensor, rule, is_met } = *reading;
         let sampled_ms = self.analysis.timestamp_ms;
@@ -167,7 +167,7 @@ impl<'a> Fields<'a> {
         }
         problem.sampled_ms = sampled_ms;
         let severity = severity::of_value(&rule, &problem.name, metric.value, metric.unit);
-        let (subject, condition) = problem.split();
+        let (subject, condition) = problem.subject_and_condition();
         let subject = Subject { severity, ..subject };
         let rule = ConditionRule::of(AlertKind::Level, subject, &rule, self.rules);
         context.with_details(
@@ -180,7 +180,7 @@ impl<'a> Fields<'a> {
     }
 
     /// Evaluates a problem whose metric the sample lacks.
-    fn evaluate_missing(&self, problem: &mut Problem, context: &mut Context<'_>) {
+    fn evaluate_missing(&self, problem: &mut Problem, context: &mut AlertContext<'_>) {
         let Self { analysis, rules, .. } = *self;
         let Some(rule) = problem.rule(None, rules) else {
             return problem.end(EndReason::RuleRemoved, context);
@@ -191,7 +191,7 @@ impl<'a> Fields<'a> {
         }
         // Most samples list no process, which says nothing about any.
         let is_unknown = analysis.processes.is_empty() && problem.name.starts_with("process:");
-        let (subject, condition) = problem.split();
+        let (subject, condition) = problem.subject_and_condition();
         let rule = ConditionRule::of(AlertKind::Level, subject, &rule, rules);
         if !is_unknown {
             condition.evaluate_missing(EndReason::Gone, analysis.timestamp_ms, &rule, context);

@@ -2,7 +2,7 @@
 
 use resources_core::contract::{AlertDetails, AlertKind, Disk, EndReason};
 use resources_rules::HostRules;
-use resources_rules::alert_slot::{Context, Subject};
+use resources_rules::alert_slot::{AlertContext, Subject};
 use resources_rules::condition::{Condition, ConditionRule};
 use resources_rules::defaults::FULL_PERCENTAGE;
 use serde::{Deserialize, Serialize};
@@ -54,7 +54,7 @@ impl Filling {
         &mut self,
         sample: DiskSample<'_>,
         host_rules: &HostRules,
-        context: &mut Context<'_>,
+        context: &mut AlertContext<'_>,
     ) {
         let DiskSample { resource, disk, has_level_alert, sampled_ms } = sample;
         let now = disk.map(|disk| point(disk, sampled_ms));
@@ -66,8 +66,9 @@ impl Filling {
             self.condition.end(subject, EndReason::RuleRemoved, context);
             return;
         }
-        let pace = pace(self.known());
-        let full_in_ms = now.zip(pace).and_then(|((_, used), pace)| full_in_ms(used, pace));
+        let growth_rate = growth_rate(self.known());
+        let full_in_ms =
+            now.zip(growth_rate).and_then(|((_, used), growth_rate)| full_in_ms(used, growth_rate));
         // Twice the time clears it, so that a pace near the limit is one alert.
         let within_ms = rule.within_ms * if self.condition.uses_clear_threshold() { 2 } else { 1 };
         let above = u8::try_from(rule.above_percentage).map(f64::from).ok();
@@ -88,13 +89,15 @@ impl Filling {
             self.condition.evaluate_missing(EndReason::Gone, sampled_ms, &rule, context);
             return;
         }
-        if is_used && pace.is_none() {
+        if is_used && growth_rate.is_none() {
             self.condition.mark_unknown(sampled_ms);
             return;
         }
         context.with_details(
             || AlertDetails {
-                growth_bytes_per_hour: disk.zip(pace).map(|(disk, pace)| bytes(disk, pace)),
+                growth_bytes_per_hour: disk
+                    .zip(growth_rate)
+                    .map(|(disk, growth_rate)| bytes(disk, growth_rate)),
                 full_in_ms: full_in_ms.filter(|_| is_growing),
                 ..AlertDetails::default()
             },
@@ -120,7 +123,7 @@ impl Filling {
         let known = self.known();
         let before = known.iter().rfind(is_older(GROWTH_OVER_S));
         let before = before.or_else(|| known.iter().find(is_older(MIN_GROWTH_OVER_S)))?;
-        Some(bytes(disk, pace_between(*before, now)))
+        Some(bytes(disk, rate_between(*before, now)))
     }
 
     pub(super) fn used_percentage(&self) -> Option<f64> {
@@ -146,23 +149,23 @@ impl Filling {
 ///
 /// It is the median of the paces in three equal spans. So one clean-up, or one large file, changes
 /// nothing, and a job that writes once in each span counts.
-fn pace(points: &[Point]) -> Option<f64> {
+fn growth_rate(points: &[Point]) -> Option<f64> {
     let last = points.len().checked_sub(1)?;
     let span = Some(last / 3).filter(|span| *span > 0)?;
-    let mut paces = [0, 1, 2]
+    let mut rates = [0, 1, 2]
         .map(|back| last - back * span)
-        .map(|end| pace_between(points[end - span], points[end]));
-    paces.sort_unstable_by(f64::total_cmp);
-    Some(paces[1])
+        .map(|end| rate_between(points[end - span], points[end]));
+    rates.sort_unstable_by(f64::total_cmp);
+    Some(rates[1])
 }
 
-fn pace_between((from_s, from): Point, (to_s, to): Point) -> f64 {
+fn rate_between((from_s, from): Point, (to_s, to): Point) -> f64 {
     f64::from(to - from) * HOUR_S / f64::from(to_s.saturating_sub(from_s).max(1))
 }
 
 #[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "the cast saturates")]
-fn full_in_ms(used: f32, pace: f64) -> Option<u64> {
-    (pace > 0.0).then(|| (f64::from(1.0 - used) / pace * HOUR_S * 1_000.0) as u64)
+fn full_in_ms(used: f32, growth_rate: f64) -> Option<u64> {
+    (growth_rate > 0.0).then(|| (f64::from(1.0 - used) / growth_rate * HOUR_S * 1_000.0) as u64)
 }
 
 #[expect(clippy::cast_precision_loss, reason = "seven digits suffice")]
@@ -181,16 +184,17 @@ mod tests {
     use super::*;
 
     /// The pace in percent per hour, of these percentages at 20 minutes each.
-    fn pace_of(percentages: &[f32]) -> Option<f64> {
+    fn rate_of(percentages: &[f32]) -> Option<f64> {
         let points = (1..).zip(percentages).map(|(step, used)| (step * STEP_S, used / 100.0));
-        pace(&points.collect::<Vec<_>>()).map(|pace| (pace * 1_000.0).round() / 10.0)
+        growth_rate(&points.collect::<Vec<_>>())
+            .map(|growth_rate| (growth_rate * 1_000.0).round() / 10.0)
     }
 
     #[test]
     fn a_pace_needs_an_hour() {
-        assert_eq!(pace_of(&[]), None);
-        assert_eq!(pace_of(&[70.0, 71.0, 72.0]), None);
-        assert_eq!(pace_of(&[70.0, 71.0, 72.0, 73.0]), Some(3.0));
+        assert_eq!(rate_of(&[]), None);
+        assert_eq!(rate_of(&[70.0, 71.0, 72.0]), None);
+        assert_eq!(rate_of(&[70.0, 71.0, 72.0, 73.0]), Some(3.0));
     }
 
     #[test]
@@ -201,7 +205,7 @@ mod tests {
                 for i in 1..POINTS {
                     used[i] = used[i - 1] + step + if i == at { jump } else { 0.0 };
                 }
-                assert_eq!(pace_of(&used), Some(f64::from(step * 3.0)), "{used:?}");
+                assert_eq!(rate_of(&used), Some(f64::from(step * 3.0)), "{used:?}");
             }
         }
     }
@@ -209,8 +213,8 @@ mod tests {
     #[test]
     fn an_hourly_job_counts_unless_it_deletes_what_it_wrote() {
         let adds = [70.0, 70.0, 72.0, 72.0, 72.0, 74.0, 74.0, 74.0, 76.0, 76.0];
-        assert_eq!(pace_of(&adds), Some(2.0));
+        assert_eq!(rate_of(&adds), Some(2.0));
         let deletes = [70.0, 75.0, 80.0, 70.0, 75.0, 80.0, 70.0, 75.0, 80.0, 70.0];
-        assert_eq!(pace_of(&deletes), Some(0.0));
+        assert_eq!(rate_of(&deletes), Some(0.0));
     }
 }

@@ -4,8 +4,8 @@
 use std::sync::Arc;
 
 use resources_core::contract::{Alert, AlertKind, AlertMessage, EndReason};
-use resources_rules::alert_slot::{AlertSlot, Context, RaisedAlert, Subject};
-use resources_rules::{HostRules, name_of_usage};
+use resources_rules::alert_slot::{AlertContext, AlertSlot, RaisedAlert, Subject};
+use resources_rules::{HostRules, usage_metric};
 
 use super::resource::Resource;
 use super::{Host, non_zero, resource_index};
@@ -21,7 +21,7 @@ impl Host {
                 self.twins.get_or_insert_default().adopt(raised);
             }
             (AlertKind::Level | AlertKind::Flapping, Some(name))
-                if name_of_usage(name).is_some() =>
+                if usage_metric(name).is_some() =>
             {
                 let at = resource_index(&mut self.resources, name);
                 self.resources[at].too_high.adopt(raised);
@@ -61,7 +61,7 @@ impl Host {
         &mut self,
         mut former: Self,
         renamed_ms: u64,
-        context: &mut Context<'_>,
+        context: &mut AlertContext<'_>,
     ) {
         if self.run == 0 {
             self.received_ms = context.now_ms;
@@ -147,7 +147,7 @@ impl Host {
     }
 
     /// Clears all its alerts.
-    pub(in super::super) fn end(&mut self, reason: EndReason, context: &mut Context<'_>) {
+    pub(in super::super) fn end(&mut self, reason: EndReason, context: &mut AlertContext<'_>) {
         for condition in [&mut self.offline, &mut self.restarted, &mut self.clock] {
             condition.end(Subject::default(), reason, context);
         }
@@ -162,7 +162,7 @@ impl Host {
     }
 
     /// Clears the alerts about its samples whose rule is off. A dead host sends no sample that would.
-    pub(super) fn end_disabled_alerts(&mut self, context: &mut Context<'_>) {
+    pub(super) fn end_disabled_alerts(&mut self, context: &mut AlertContext<'_>) {
         let rules = &self.rules;
         self.resources.iter_mut().for_each(|resource| resource.end_disabled(rules, context));
         self.problems.end_disabled(rules, context);
@@ -175,7 +175,7 @@ impl Host {
         }
     }
 
-    fn end_shared_name(&mut self, reason: EndReason, context: &mut Context<'_>) {
+    fn end_shared_name(&mut self, reason: EndReason, context: &mut AlertContext<'_>) {
         if let Some(twins) = &mut self.twins {
             twins.alert.clear(Subject::of(AlertMessage::SHARED_NAME), reason, context);
         }
@@ -188,6 +188,6 @@ impl Host {
             .any(AlertSlot::is_open)
             || self.events.has_alert()
             || self.twins.as_ref().is_some_and(|twins| twins.alert.is_raised())
-            || self.measured_mut().any(|condition| condition.alert.is_open())
+            || self.metric_conditions_mut().any(|condition| condition.alert.is_open())
     }
 }

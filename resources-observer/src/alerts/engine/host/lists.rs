@@ -9,7 +9,7 @@ mod watched;
 
 use resources_core::contract::{AlertItem, AlertMessage, FailedService, Item, ItemState, List};
 use resources_core::metric::MetricName;
-use resources_rules::alert_slot::Context;
+use resources_rules::alert_slot::AlertContext;
 use resources_rules::condition::is_default;
 use resources_rules::defaults::SOURCE_KINDS;
 use resources_rules::{HostRules, SERVICE};
@@ -86,9 +86,9 @@ impl LatestList {
     /// A list that has never worked may well lack a permission, and raises an alert only on request.
     fn has_rule(&self, rules: &HostRules) -> bool {
         if self.watched.has_worked {
-            rules.of_watched_list(&self.kind)
+            rules.watched_list_rule(&self.kind)
         } else {
-            rules.of_list(&self.kind)
+            rules.list_rule(&self.kind)
         }
         .is_some()
     }
@@ -120,10 +120,10 @@ impl LatestList {
         let is_unknown = matches!(self.status(at_ms), Status::Error(_) | Status::Stale);
         if (is_unknown || self.watched.has_unknown_items()) && self.has_rule(rules) {
             let is_explained =
-                rules.of_list(&self.kind).is_none() && is_cause_alerted(problems, self);
+                rules.list_rule(&self.kind).is_none() && is_cause_alerted(problems, self);
             let prefix = AlertMessage::UNKNOWN_LIST.trim_end_matches(':');
             let problem =
-                problems.state(About::List, MetricName::new(prefix, Some(&self.kind), None));
+                problems.get_or_add(About::List, MetricName::new(prefix, Some(&self.kind), None));
             if let Some(problem) =
                 problem.filter(|it| is_explained && !it.condition.alert.is_raised())
             {
@@ -206,7 +206,7 @@ impl Lists {
             *latest = new;
         } else if self.0.len() < List::MOST {
             if problems.has_unknown_list(&list.kind) {
-                new.watched = Watched::of_adopted(list);
+                new.watched = Watched::for_adopted_alert(list);
             }
             self.0.reserve_exact(1);
             self.0.push(new);
@@ -232,13 +232,13 @@ impl Lists {
         &mut self,
         evaluation: Evaluation<'_>,
         problems: &mut Problems,
-        context: &mut Context<'_>,
+        context: &mut AlertContext<'_>,
     ) {
         self.0.retain_mut(|latest| latest.review(evaluation, problems));
         let failed = evaluation.sample.map(|sample| &*sample.failed_services);
         for unit in failed.unwrap_or_default().iter().take(FailedService::MOST) {
-            if evaluation.rules.of_item(SERVICE, &unit.name).is_some() {
-                problems.state(About::Item, MetricName::new(SERVICE, Some(&unit.name), None));
+            if evaluation.rules.item_rule(SERVICE, &unit.name).is_some() {
+                problems.get_or_add(About::Item, MetricName::new(SERVICE, Some(&unit.name), None));
             }
         }
         problems.0.retain_mut(|problem| {
@@ -281,8 +281,8 @@ fn is_cause_alerted(problems: &Problems, latest: &LatestList) -> bool {
 fn update_problems(problems: &mut Problems, list: &List, origin: Origin<'_>) {
     for problem in problems.0.iter_mut().filter(|problem| problem.about != About::Field) {
         let name = problem.parts();
-        let is_of_twin = problem.listed.as_ref().is_some_and(|it| origin.twins.contains(&it.run));
-        if name.kind == &*list.kind && !is_of_twin {
+        let is_from_twin = problem.listed.as_ref().is_some_and(|it| origin.twins.contains(&it.run));
+        if name.kind == &*list.kind && !is_from_twin {
             let observation = observe(name, list);
             record(problem, observation, origin);
         }
@@ -294,7 +294,7 @@ fn add_new_problems(problems: &mut Problems, list: &List, origin: Origin<'_>, ru
     let metric_rules = rules.metrics.rules.for_list(&list.kind);
     for item in &list.items {
         let is_exceeded = |state| {
-            let rule = || rules.of_item(&list.kind, &item.name);
+            let rule = || rules.item_rule(&list.kind, &item.name);
             state >= ItemState::Warning && rule().is_some_and(|it| it.is_exceeded_by_state(state))
         };
         if item.state.is_some_and(is_exceeded) {
@@ -306,7 +306,8 @@ fn add_new_problems(problems: &mut Problems, list: &List, origin: Origin<'_>, ru
         }
         list.each_metric_of(item, |metric| {
             let (value, unit) = (metric.value, metric.unit);
-            if metric_rules.of_metric(&metric).is_some_and(|rule| rule.is_exceeded(false, value)) {
+            if metric_rules.metric_rule(&metric).is_some_and(|rule| rule.is_exceeded(false, value))
+            {
                 add_problem(
                     problems,
                     About::Column,
@@ -326,10 +327,10 @@ fn add_problem(
     observation: Observation,
     origin: Origin<'_>,
 ) {
-    let Some(problem) = problems.state(about, name) else { return };
+    let Some(problem) = problems.get_or_add(about, name) else { return };
     let is_new = problem.listed.is_none();
-    let is_of_twin = |listed: &Listed| listed.is_exceeded && origin.twins.contains(&listed.run);
-    if !problem.listed.as_deref().is_some_and(is_of_twin) {
+    let is_from_twin = |listed: &Listed| listed.is_exceeded && origin.twins.contains(&listed.run);
+    if !problem.listed.as_deref().is_some_and(is_from_twin) {
         let listed = record(problem, observation, origin);
         listed.is_exceeded = true;
         listed.is_only_listed |= is_new;

@@ -1,7 +1,7 @@
 //! Whether a host is there: silent, stopped or restarted, and what time alone changes.
 
 use resources_core::contract::{AlertKind, EndReason};
-use resources_rules::alert_slot::{Context, Subject};
+use resources_rules::alert_slot::{AlertContext, Subject};
 use resources_rules::condition::ConditionRule;
 
 use super::{Arrival, Host};
@@ -45,7 +45,7 @@ impl Host {
         &mut self,
         sample: &ReceivedSample<'_>,
         arrival: Arrival,
-        context: &mut Context<'_>,
+        context: &mut AlertContext<'_>,
     ) -> bool {
         let analysis = sample.analysis;
         let uptimes = self.uptime_seconds.zip(analysis.uptime_seconds);
@@ -77,7 +77,7 @@ impl Host {
         &mut self,
         since_ms: Option<u64>,
         end: EndReason,
-        context: &mut Context<'_>,
+        context: &mut AlertContext<'_>,
     ) {
         if !self.rules.restarted.enabled {
             self.restarted.end(Subject::default(), EndReason::RuleRemoved, context);
@@ -109,7 +109,12 @@ impl Host {
     }
 
     /// Ends the alerts about its absence by a sample that was taken at `taken_ms`, by our clock.
-    pub(super) fn end_absence(&mut self, is_back: bool, taken_ms: u64, context: &mut Context<'_>) {
+    pub(super) fn end_absence(
+        &mut self,
+        is_back: bool,
+        taken_ms: u64,
+        context: &mut AlertContext<'_>,
+    ) {
         if self.offline.is_idle() && self.stopped.is_empty() {
             return;
         }
@@ -125,7 +130,7 @@ impl Host {
         self.stopped.recover(context.now_ms, false, &rule, context);
     }
 
-    fn evaluate_offline(&mut self, presence: Presence, context: &mut Context<'_>) {
+    fn evaluate_offline(&mut self, presence: Presence, context: &mut AlertContext<'_>) {
         let offline = &self.rules.offline;
         if !self.has_offline_rule() {
             // It was kept for the end of this absence, also if our clock has jumped since.
@@ -180,7 +185,7 @@ impl Host {
         &mut self,
         suppressed: Suppressed,
         fleet: &Fleet,
-        context: &mut Context<'_>,
+        context: &mut AlertContext<'_>,
     ) {
         let (subject, rule, now_ms) = (Subject::default(), &self.rules.stopped, context.now_ms);
         if !rule.enabled || self.rules.expected_offline {
@@ -226,7 +231,7 @@ impl Host {
         name: &str,
         sent_ms: u64,
         fleet: &Fleet,
-        context: &mut Context<'_>,
+        context: &mut AlertContext<'_>,
     ) {
         self.events.apply_rules(&self.rules, context);
         self.events.receive(name, sent_ms, &self.rules, context);
@@ -240,7 +245,7 @@ impl Host {
         &mut self,
         is_suppressed: bool,
         fleet: &Fleet,
-        context: &mut Context<'_>,
+        context: &mut AlertContext<'_>,
     ) -> bool {
         if self.is_removed() {
             // It may be added again.
@@ -260,7 +265,7 @@ impl Host {
     /// list: that may come once a month.
     pub(in super::super) fn is_forgotten(&mut self, fleet: &Fleet, now_ms: u64) -> bool {
         let quiet_ms = fleet.steady.limit(now_ms).saturating_sub(self.received_ms);
-        if quiet_ms < FORGET_AFTER_MS || self.needs_no_tracker() || self.has_lists_of_scripts() {
+        if quiet_ms < FORGET_AFTER_MS || self.needs_no_tracker() || self.has_script_lists() {
             return false;
         }
         let gets_alert = (self.is_live() && self.has_offline_rule())
@@ -278,7 +283,7 @@ impl Host {
         &mut self,
         suppressed: Suppressed,
         fleet: &Fleet,
-        context: &mut Context<'_>,
+        context: &mut AlertContext<'_>,
     ) -> bool {
         let now_ms = context.now_ms;
         let has_changed =
@@ -301,7 +306,7 @@ impl Host {
     }
 
     /// Ends the alert `restarted` without a sample, if no sample or other alert will end it.
-    fn expire_restart(&mut self, fleet: &Fleet, context: &mut Context<'_>) {
+    fn expire_restart(&mut self, fleet: &Fleet, context: &mut AlertContext<'_>) {
         // Only a sample shows that recurring restarts have ended.
         let is_dormant = self.restarted.alert.is_open()
             && !self.restarted.alert.is_raised()
@@ -315,7 +320,12 @@ impl Host {
     }
 
     /// Raises or repeats the offline alert. Only a sample or a changed rule ends it.
-    fn detect_offline(&mut self, suppressed: Suppressed, fleet: &Fleet, context: &mut Context<'_>) {
+    fn detect_offline(
+        &mut self,
+        suppressed: Suppressed,
+        fleet: &Fleet,
+        context: &mut AlertContext<'_>,
+    ) {
         let is_offline = self.offline.is_met || self.is_offline(fleet, context.now_ms);
         let has_only_history = !self.offline.is_idle() && !self.offline.alert.is_open();
         if is_offline {
@@ -349,7 +359,7 @@ impl Host {
             || self.restarted.is_active()
             || self.stopped.is_raised()
             || self.problems.has_last_values()
-            || self.has_lists_of_scripts()
+            || self.has_script_lists()
         {
             at(now_ms.saturating_add(RECHECK_EVERY_MS));
         }

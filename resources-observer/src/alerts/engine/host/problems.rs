@@ -9,7 +9,7 @@ use resources_core::contract::{
     Alert, AlertDetails, AlertItem, AlertKind, AlertMessage, EndReason, ItemState, Level, LogLines,
 };
 use resources_core::metric::MetricName;
-use resources_rules::alert_slot::{Context, RaisedAlert, Subject};
+use resources_rules::alert_slot::{AlertContext, RaisedAlert, Subject};
 use resources_rules::condition::{Condition, ConditionRule, Unconfirmed, is_default};
 use resources_rules::{HostRules, SERVICE, ThresholdRule, severity};
 use serde::{Deserialize, Serialize};
@@ -173,7 +173,11 @@ impl Problems {
     }
 
     /// The state of `name`; a new one if there is room.
-    pub(super) fn state(&mut self, about: About, name: MetricName<'_>) -> Option<&mut Problem> {
+    pub(super) fn get_or_add(
+        &mut self,
+        about: About,
+        name: MetricName<'_>,
+    ) -> Option<&mut Problem> {
         if let Some(at) = self.position(about, name) {
             return Some(&mut self.0[at]);
         }
@@ -201,7 +205,7 @@ impl Problems {
             _ if name.family().is_some() => About::Field,
             _ => About::Column,
         };
-        if let Some(problem) = self.state(about, name) {
+        if let Some(problem) = self.get_or_add(about, name) {
             // However old the alert is, its list has a week from now on to come.
             problem.sampled_ms = if about == About::Field { raised.message_ms } else { now_ms };
             problem.is_warning = about == About::Item && alert.level == Some(Level::Medium);
@@ -210,7 +214,7 @@ impl Problems {
     }
 
     /// See [`Condition::inherit`].
-    pub(super) fn inherit(&mut self, former: Self, context: &mut Context<'_>) {
+    pub(super) fn inherit(&mut self, former: Self, context: &mut AlertContext<'_>) {
         for former in former.0 {
             let is_same = |current: &&mut Problem| {
                 current.about == former.about && current.name == former.name
@@ -219,7 +223,7 @@ impl Problems {
                 if former.condition.alert.is_open() {
                     (current.is_warning, current.item) = (former.is_warning, former.item);
                 }
-                let (subject, condition) = current.split();
+                let (subject, condition) = current.subject_and_condition();
                 condition.inherit(former.condition, subject, context);
             } else {
                 self.0.push(former);
@@ -228,7 +232,7 @@ impl Problems {
     }
 
     /// Drops what has no rule any more, and clears its alert.
-    pub(super) fn end_disabled(&mut self, rules: &HostRules, context: &mut Context<'_>) {
+    pub(super) fn end_disabled(&mut self, rules: &HostRules, context: &mut AlertContext<'_>) {
         self.0.retain_mut(|problem| {
             let has_rule = problem.rule(None, rules).is_some();
             if !has_rule {
@@ -251,7 +255,7 @@ impl Problems {
 
     /// A new tracker runs on the same boot. It lists no service if it cannot read the list.
     pub(super) fn mark_services_unconfirmed(&mut self) {
-        for problem in self.0.iter_mut().filter(|problem| problem.unit_of_systemd().is_some()) {
+        for problem in self.0.iter_mut().filter(|problem| problem.systemd_unit().is_some()) {
             problem.condition.mark_recovery_unconfirmed(Unconfirmed::NewTracker);
         }
     }
@@ -266,12 +270,12 @@ impl Problems {
     }
 
     /// Clears all alerts.
-    pub(super) fn end(&mut self, reason: EndReason, context: &mut Context<'_>) {
+    pub(super) fn end(&mut self, reason: EndReason, context: &mut AlertContext<'_>) {
         self.0.drain(..).for_each(|mut problem| problem.end(reason, context));
     }
 
     /// Judges the last values of scripts again: holds and quiet hours end between two of them.
-    pub(super) fn tick(&mut self, rules: &HostRules, context: &mut Context<'_>) {
+    pub(super) fn tick(&mut self, rules: &HostRules, context: &mut AlertContext<'_>) {
         self.0.retain_mut(|problem| {
             if is_custom_metric(&problem.name) {
                 problem.evaluate_last_value(rules, context);
@@ -285,10 +289,10 @@ impl Problems {
         self.0.iter().any(|problem| is_custom_metric(&problem.name))
     }
 
-    /// The last values of scripts do not age in the `away_ms` before `now_ms`.
-    pub(super) fn resume(&mut self, away_ms: u64, now_ms: u64) {
+    /// The last values of scripts do not age in the `downtime_ms` before `now_ms`.
+    pub(super) fn resume(&mut self, downtime_ms: u64, now_ms: u64) {
         for last in self.0.iter_mut().filter_map(|problem| problem.last.as_mut()) {
-            last.received_ms = last.received_ms.saturating_add(away_ms).min(now_ms);
+            last.received_ms = last.received_ms.saturating_add(downtime_ms).min(now_ms);
         }
     }
 
@@ -325,7 +329,7 @@ impl Problem {
         }
     }
 
-    pub(super) fn unit_of_systemd(&self) -> Option<&str> {
+    pub(super) fn systemd_unit(&self) -> Option<&str> {
         let name = (self.about == About::Item).then(|| self.parts())?;
         name.item.filter(|_| name.kind == SERVICE)
     }
@@ -334,10 +338,10 @@ impl Problem {
     pub(super) fn rule(&self, unit: Option<&str>, rules: &HostRules) -> Option<ThresholdRule> {
         let name = self.parts();
         match self.about {
-            About::Field | About::Column => rules.metrics.rules.of(name, unit),
+            About::Field | About::Column => rules.metrics.rules.enabled_rule(name, unit),
             About::Item if self.is_dismissed(self.item.as_deref(), rules) => None,
-            About::Item => rules.of_item(name.kind, name.item?),
-            About::List => rules.of_watched_list(name.kind),
+            About::Item => rules.item_rule(name.kind, name.item?),
+            About::List => rules.watched_list_rule(name.kind),
         }
     }
 
@@ -347,7 +351,7 @@ impl Problem {
     }
 
     /// The subject of its alerts, and its condition.
-    pub(super) fn split(&mut self) -> (Subject<'_>, &mut Condition) {
+    pub(super) fn subject_and_condition(&mut self) -> (Subject<'_>, &mut Condition) {
         let level = self.is_warning.then_some(Level::Medium);
         (
             Subject { level, item: self.item.as_deref(), ..Subject::of(&self.name) },
@@ -356,12 +360,12 @@ impl Problem {
     }
 
     /// Clears its alert. It is idle afterwards.
-    pub(super) fn end(&mut self, reason: EndReason, context: &mut Context<'_>) {
-        let (subject, condition) = self.split();
+    pub(super) fn end(&mut self, reason: EndReason, context: &mut AlertContext<'_>) {
+        let (subject, condition) = self.subject_and_condition();
         condition.end(subject, reason, context);
     }
 
-    fn evaluate_last_value(&mut self, rules: &HostRules, context: &mut Context<'_>) {
+    fn evaluate_last_value(&mut self, rules: &HostRules, context: &mut AlertContext<'_>) {
         // An alert that was taken over has no value.
         let received_ms = self.last.as_ref().map_or(self.sampled_ms, |last| last.received_ms);
         let age_ms = context.now_ms.saturating_sub(received_ms);
@@ -380,13 +384,13 @@ impl Problem {
         unit: &str,
         at_ms: u64,
         rules: &HostRules,
-        context: &mut Context<'_>,
+        context: &mut AlertContext<'_>,
     ) {
         let Some(rule) = self.rule(Some(unit), rules) else {
             return self.end(EndReason::RuleRemoved, context);
         };
         let severity = severity::of_value(&rule, &self.name, value, unit);
-        let (subject, condition) = self.split();
+        let (subject, condition) = self.subject_and_condition();
         let subject = Subject { severity, ..subject };
         let is_met = rule.is_exceeded(condition.uses_clear_threshold(), value);
         let rule = ConditionRule::of(AlertKind::Level, subject, &rule, rules);

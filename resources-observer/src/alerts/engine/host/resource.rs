@@ -2,7 +2,7 @@
 
 use compact_str::CompactString;
 use resources_core::contract::{AlertKind, Analysis, Disk, EndReason, ResourceLevel};
-use resources_rules::alert_slot::{Context, Subject};
+use resources_rules::alert_slot::{AlertContext, Subject};
 use resources_rules::condition::{Condition, ConditionRule};
 use resources_rules::{HostRules, severity};
 use serde::{Deserialize, Serialize};
@@ -33,9 +33,11 @@ impl Resource {
         usage: Option<&ResourceLevel>,
         analysis: &Analysis,
         host_rules: &HostRules,
-        context: &mut Context<'_>,
+        context: &mut AlertContext<'_>,
     ) {
-        if self.too_high.is_idle() && usage.is_some_and(|usage| host_rules.metrics.is_calm(usage)) {
+        if self.too_high.is_idle()
+            && usage.is_some_and(|usage| host_rules.metrics.is_in_safe_range(usage))
+        {
             return;
         }
         let subject = Subject {
@@ -44,23 +46,24 @@ impl Resource {
             percentage: usage.map(|usage| usage.percentage),
             ..Subject::default()
         };
-        let Some(level) = host_rules.metrics.of_usage(&self.name) else {
+        let Some(threshold_rule) = host_rules.metrics.usage_rule(&self.name) else {
             self.too_high.end(subject, EndReason::RuleRemoved, context);
             return;
         };
-        let mut rule = ConditionRule::of(AlertKind::Level, subject, &level, host_rules);
+        let mut rule = ConditionRule::of(AlertKind::Level, subject, &threshold_rule, host_rules);
         let Some(usage) = usage else {
             self.too_high.evaluate_missing(EndReason::Gone, analysis.timestamp_ms, &rule, context);
             return;
         };
         let was_too_high = self.too_high.uses_clear_threshold();
-        let mut is_too_high = level.is_exceeded_by_usage(was_too_high, usage);
-        if is_too_high && level.is_memory_plenty(was_too_high, &analysis.resources) {
+        let mut is_too_high = threshold_rule.is_exceeded_by_usage(was_too_high, usage);
+        if is_too_high && threshold_rule.is_memory_plenty(was_too_high, &analysis.resources) {
             is_too_high = false;
             rule.subject.note = self.too_high.alert.is_raised().then_some("memory is plenty again");
         }
         if is_too_high {
-            rule.subject.severity = severity::of_value(&level, &self.name, usage.percentage, "%");
+            rule.subject.severity =
+                severity::of_value(&threshold_rule, &self.name, usage.percentage, "%");
         }
         self.too_high.evaluate(is_too_high, analysis.timestamp_ms, &rule, context);
     }
@@ -70,7 +73,7 @@ impl Resource {
         &mut self,
         analysis: &Analysis,
         rules: &HostRules,
-        context: &mut Context<'_>,
+        context: &mut AlertContext<'_>,
     ) {
         let disk = disk_of(analysis, &self.name);
         if disk.is_some() || self.filling.is_some() {
@@ -85,9 +88,9 @@ impl Resource {
     }
 
     /// Clears the alerts whose rule is off.
-    pub(super) fn end_disabled(&mut self, rules: &HostRules, context: &mut Context<'_>) {
+    pub(super) fn end_disabled(&mut self, rules: &HostRules, context: &mut AlertContext<'_>) {
         let subject = Subject::of(&self.name);
-        if !self.too_high.is_idle() && rules.metrics.of_usage(&self.name).is_none() {
+        if !self.too_high.is_idle() && rules.metrics.usage_rule(&self.name).is_none() {
             self.too_high.end(subject, EndReason::RuleRemoved, context);
         }
         if let Some(filling) = self.filling.as_mut().filter(|_| !rules.filling.enabled) {
@@ -96,7 +99,7 @@ impl Resource {
     }
 
     /// Clears its alerts.
-    pub(super) fn end(&mut self, reason: EndReason, context: &mut Context<'_>) {
+    pub(super) fn end(&mut self, reason: EndReason, context: &mut AlertContext<'_>) {
         let subject = Subject::of(&self.name);
         self.too_high.end(subject, reason, context);
         if let Some(filling) = &mut self.filling {
@@ -105,7 +108,7 @@ impl Resource {
     }
 
     /// See [`Condition::inherit`].
-    pub(super) fn inherit(&mut self, former: Self, context: &mut Context<'_>) {
+    pub(super) fn inherit(&mut self, former: Self, context: &mut AlertContext<'_>) {
         let subject = Subject::of(&self.name);
         self.too_high.inherit(former.too_high, subject, context);
         if let Some(mut replaced) = former.filling.and_then(|filling| self.filling.replace(filling))

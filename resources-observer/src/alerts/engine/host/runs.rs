@@ -6,7 +6,7 @@
 
 use resources_core::bus::fingerprint;
 use resources_core::contract::Analysis;
-use resources_rules::alert_slot::Context;
+use resources_rules::alert_slot::AlertContext;
 use resources_rules::condition::Unconfirmed;
 use serde::{Deserialize, Serialize};
 
@@ -210,7 +210,7 @@ impl Host {
         run: u64,
         sequence: u64,
         sample: &ReceivedSample<'_>,
-        context: &mut Context<'_>,
+        context: &mut AlertContext<'_>,
     ) {
         let twins = self.twins.get_or_insert_default();
         if twins.has_sample(run, sequence) {
@@ -223,7 +223,7 @@ impl Host {
         }
         if !ended_twins.is_empty() {
             // The host that remains says nothing about the problems of the one that left.
-            self.measured_mut()
+            self.metric_conditions_mut()
                 .for_each(|condition| condition.mark_recovery_unconfirmed(Unconfirmed::OtherHost));
             self.problems.mark_gone(|problem| {
                 problem.listed.as_ref().is_some_and(|listed| ended_twins.contains(&listed.run))

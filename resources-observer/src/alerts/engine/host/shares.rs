@@ -13,12 +13,12 @@ const NAME_BYTES: usize = 64;
 
 /// A resource of the host that items share.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Whole {
+pub(super) enum SharedResource {
     Cpu,
     Memory,
 }
 
-impl Whole {
+impl SharedResource {
     /// The `part_of` and the unit of a column that measures its use.
     const fn column(self) -> (Option<&'static str>, Option<&'static str>) {
         match self {
@@ -31,7 +31,7 @@ impl Whole {
 /// What one item uses: percent of all cores, or bytes.
 #[derive(Debug, Clone)]
 pub(super) struct Share {
-    whole: Whole,
+    shared: SharedResource,
     item: Box<str>,
     value: f64,
 }
@@ -39,17 +39,17 @@ pub(super) struct Share {
 /// The largest shares in `list`; none unless a column is part of something.
 pub(super) fn largest(list: &List) -> ThinVec<Share> {
     let mut shares = ThinVec::new();
-    for whole in [Whole::Cpu, Whole::Memory] {
+    for shared in [SharedResource::Cpu, SharedResource::Memory] {
         let mut columns = list.columns.iter();
         let at =
-            columns.position(|it| (it.part_of.as_deref(), it.unit.as_deref()) == whole.column());
+            columns.position(|it| (it.part_of.as_deref(), it.unit.as_deref()) == shared.column());
         let Some(at) = at else { continue };
         let values =
             list.items.iter().filter_map(|item| Some(((*item.values.get(at)?)?, &item.name)));
         let mut values: Vec<_> = values.collect();
         values.sort_by(|one, other| other.0.total_cmp(&one.0));
         shares.extend(values.into_iter().take(CAUSE_ITEMS).map(|(value, name)| Share {
-            whole,
+            shared,
             item: name[..name.floor_char_boundary(NAME_BYTES)].into(),
             value,
         }));
@@ -58,29 +58,29 @@ pub(super) fn largest(list: &List) -> ThinVec<Share> {
 }
 
 /// `container db uses 62 % of the CPU, container web 20 %`, from `shares` with the kinds of their lists.
-pub(super) fn in_words<'a>(
+pub(super) fn describe<'a>(
     shares: impl Iterator<Item = (&'a str, &'a Share)>,
-    whole: Whole,
+    shared: SharedResource,
     analysis: &Analysis,
 ) -> Option<Box<str>> {
     #[expect(clippy::cast_precision_loss, reason = "sizes are below 2^53")]
-    let (total, of_whole) = match whole {
-        Whole::Cpu => (100.0, "of the CPU"),
-        Whole::Memory => (analysis.memory?.total_bytes as f64, "of memory"),
+    let (total, suffix) = match shared {
+        SharedResource::Cpu => (100.0, "of the CPU"),
+        SharedResource::Memory => (analysis.memory?.total_bytes as f64, "of memory"),
     };
     let least = total * CAUSE_MIN_PERCENTAGE / 100.0;
     let mut named: Vec<_> =
-        shares.filter(|(_, it)| it.whole == whole && it.value >= least).collect();
+        shares.filter(|(_, it)| it.shared == shared && it.value >= least).collect();
     named.sort_by(|one, other| other.1.value.total_cmp(&one.1.value));
-    let words = named.into_iter().take(CAUSE_ITEMS).enumerate().map(|(at, (kind, share))| {
-        let used = match whole {
-            Whole::Cpu => amount(share.value.round(), "%"),
-            Whole::Memory => amount(share.value, "B"),
+    let phrases = named.into_iter().take(CAUSE_ITEMS).enumerate().map(|(at, (kind, share))| {
+        let used = match shared {
+            SharedResource::Cpu => amount(share.value.round(), "%"),
+            SharedResource::Memory => amount(share.value, "B"),
         };
         match at {
-            0 => format!("{kind} {} uses {used} {of_whole}", share.item),
+            0 => format!("{kind} {} uses {used} {suffix}", share.item),
             _ => format!(", {kind} {} {used}", share.item),
         }
     });
-    Some(words.collect::<String>().into_boxed_str()).filter(|words| !words.is_empty())
+    Some(phrases.collect::<String>().into_boxed_str()).filter(|phrases| !phrases.is_empty())
 }

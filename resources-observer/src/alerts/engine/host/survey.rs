@@ -61,7 +61,7 @@ impl Survey {
     ) {
         let walked_ms = &mut self.walked_ms[usize::from(!analysis.processes.is_empty())];
         // Each script has other figures.
-        if rules.need_survey && (analysis.has_only_figures() || is_due(walked_ms, now_ms)) {
+        if rules.needs_survey && (analysis.has_only_figures() || is_due(walked_ms, now_ms)) {
             let findings = &mut self.findings;
             sample_of(analysis, cores)
                 .each_metric(|metric| findings.add_metric(rules, &metric, now_ms));
@@ -72,7 +72,7 @@ impl Survey {
     }
 
     pub(super) fn add_list(&mut self, list: &List, rules: &HostRules, now_ms: u64) {
-        if !rules.need_survey || list.error.is_some() {
+        if !rules.needs_survey || list.error.is_some() {
             return;
         }
         if is_due(self.lists.entry(list.kind.clone()).or_default(), now_ms) || list.ended {
@@ -84,7 +84,7 @@ impl Survey {
                     self.findings.add_metric(rules, &metric, now_ms);
                 });
             }
-            self.findings.drop_others_of(&list.kind, now_ms);
+            self.findings.drop_missing_metrics(&list.kind, now_ms);
         }
     }
 
@@ -96,7 +96,7 @@ impl Survey {
         self.lists.retain(|kind, _| lists.kinds().any(|other| *other == **kind));
         lists.kinds().for_each(|kind| self.findings.add_list(rules, kind, now_ms));
         let awaited =
-            lists.kinds().filter(|kind| rules.need_survey && !self.lists.contains_key(*kind));
+            lists.kinds().filter(|kind| rules.needs_survey && !self.lists.contains_key(*kind));
         self.findings.settle(awaited.map(Into::into).collect(), now_ms);
         if now_ms.abs_diff(self.over_capacity_ms) >= OVER_CAPACITY_FOR_MS {
             self.findings.has_changed |= std::mem::take(&mut self.findings.is_crowded);

@@ -11,7 +11,7 @@ use resources_core::contract::{
 };
 use resources_model::quantity::amount;
 use resources_rules::HostRules;
-use resources_rules::alert_slot::{AlertSlot, Context, RaisedAlert, Subject};
+use resources_rules::alert_slot::{AlertContext, AlertSlot, RaisedAlert, Subject};
 
 use serde::{Deserialize, Serialize};
 
@@ -130,7 +130,7 @@ impl Twins {
     }
 
     /// Raises the alert while at least two twins send, and clears it some time after that.
-    pub(super) fn evaluate(&mut self, rules: &HostRules, context: &mut Context<'_>) {
+    pub(super) fn evaluate(&mut self, rules: &HostRules, context: &mut AlertContext<'_>) {
         let (subject, rule) = (Subject::of(AlertMessage::SHARED_NAME), &rules.shared_name);
         if !rule.enabled {
             self.alert.clear(subject, EndReason::RuleRemoved, context);
@@ -300,12 +300,12 @@ pub(super) fn worst<'a>(
 }
 
 fn take_worse(merged: &mut Analysis, twin: &Analysis, rules: &HostRules) {
-    let gravity = |usage: &ResourceLevel| {
-        let rule = rules.metrics.of_usage(&usage.name);
+    let badness = |usage: &ResourceLevel| {
+        let rule = rules.metrics.usage_rule(&usage.name);
         let exceeds = |was| rule.is_some_and(|rule| rule.is_exceeded_by_usage(was, usage));
         (exceeds(false), exceeds(true), usage.percentage)
     };
-    merge(&mut merged.resources, &twin.resources, |it| &it.name, |a, b| gravity(a) > gravity(b));
+    merge(&mut merged.resources, &twin.resources, |it| &it.name, |a, b| badness(a) > badness(b));
     merge(
         &mut merged.disks,
         &twin.disks,

@@ -13,7 +13,7 @@ use resources_core::metric::{Metric, MetricName, Sample};
 use resources_core::text::number;
 use resources_core::usual::{HOUR_MS, Timescale};
 use resources_rules::HostRules;
-use resources_rules::alert_slot::{Context, Subject};
+use resources_rules::alert_slot::{AlertContext, Subject};
 use resources_rules::condition::{Condition, ConditionRule, is_default};
 use resources_rules::defaults::UNUSUAL_PAUSE_MS;
 use serde::{Deserialize, Serialize};
@@ -43,11 +43,11 @@ pub(in crate::alerts) struct NewHour {
 /// The metrics of one host that are compared with earlier weeks.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[serde(transparent)]
-pub(super) struct Unusual(ThinVec<Compared>);
+pub(super) struct Unusual(ThinVec<ComparedMetric>);
 
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[serde(default)]
-struct Compared {
+struct ComparedMetric {
     name: CompactString,
     /// When its last value was taken; 0 before the first.
     sampled_ms: u64,
@@ -117,7 +117,7 @@ impl Unusual {
         values: &Values<'a, impl Iterator<Item = Sample<'a>> + Clone>,
         rules: &HostRules,
         hours: &mut Vec<NewHour>,
-        context: &mut Context<'_>,
+        context: &mut AlertContext<'_>,
     ) {
         self.end_disabled(rules, context);
         let sampled_ms = values.sampled_ms;
@@ -139,7 +139,7 @@ impl Unusual {
                     .for_each(|it| it.evaluate_missing(list, sampled_ms, rules, context));
                 continue;
             };
-            let compared = self.state(name);
+            let compared = self.get_or_add(name);
             let longest_ms = match list {
                 Some(list) => list.stale_after_ms().saturating_add(values.longest_ms),
                 None if is_occasional => u64::MAX,
@@ -164,8 +164,8 @@ impl Unusual {
     }
 
     /// Drops the metrics that have no rule any more, and clears their alerts.
-    pub(super) fn end_disabled(&mut self, rules: &HostRules, context: &mut Context<'_>) {
-        self.0.retain_mut(|Compared { name, condition, .. }| {
+    pub(super) fn end_disabled(&mut self, rules: &HostRules, context: &mut AlertContext<'_>) {
+        self.0.retain_mut(|ComparedMetric { name, condition, .. }| {
             let has_rule = names(rules).iter().any(|wanted| **wanted == **name);
             if !has_rule {
                 condition.end(Subject::of(name), EndReason::RuleRemoved, context);
@@ -181,10 +181,10 @@ impl Unusual {
         }
     }
 
-    fn state(&mut self, name: &str) -> &mut Compared {
+    fn get_or_add(&mut self, name: &str) -> &mut ComparedMetric {
         let at = self.0.iter().position(|compared| *compared.name == *name).unwrap_or_else(|| {
             self.0.reserve_exact(1);
-            self.0.push(Compared { name: name.into(), ..Compared::default() });
+            self.0.push(ComparedMetric { name: name.into(), ..ComparedMetric::default() });
             self.0.len() - 1
         });
         &mut self.0[at]
@@ -200,7 +200,7 @@ impl Unusual {
     }
 
     pub(super) fn condition_of(&mut self, name: &str) -> &mut Condition {
-        &mut self.state(name).condition
+        &mut self.get_or_add(name).condition
     }
 
     pub(super) fn conditions_mut(&mut self) -> impl Iterator<Item = &mut Condition> {
@@ -208,14 +208,14 @@ impl Unusual {
     }
 
     /// Clears all alerts.
-    pub(super) fn end(&mut self, reason: EndReason, context: &mut Context<'_>) {
-        for Compared { name, mut condition, .. } in self.0.drain(..) {
+    pub(super) fn end(&mut self, reason: EndReason, context: &mut AlertContext<'_>) {
+        for ComparedMetric { name, mut condition, .. } in self.0.drain(..) {
             condition.end(Subject::of(&name), reason, context);
         }
     }
 }
 
-impl Compared {
+impl ComparedMetric {
     /// Notes an occasional value. A longer time than `longest_ms` since the last one is a gap. Returns
     /// whether it is newer than that one.
     fn receive(&mut self, sampled_ms: u64, longest_ms: u64, now_ms: u64) -> bool {
@@ -270,7 +270,7 @@ impl Compared {
         &mut self,
         (latest, unit): (f64, &str),
         rules: &HostRules,
-        context: &mut Context<'_>,
+        context: &mut AlertContext<'_>,
     ) {
         let Self {
             name, sampled_ms, averages, bands, outside_minute, raised_ms, condition, ..
@@ -318,7 +318,7 @@ impl Compared {
         list: Option<&List>,
         sampled_ms: u64,
         rules: &HostRules,
-        context: &mut Context<'_>,
+        context: &mut AlertContext<'_>,
     ) {
         let Self { name, received_ms, condition, .. } = self;
         if list.is_some_and(|list| list.ended) {

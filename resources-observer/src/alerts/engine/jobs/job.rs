@@ -175,7 +175,7 @@ impl Job {
         if was_set_back {
             self.wait_from(now_ms, rule);
             (self.pings_ms, self.succeeded_ms, self.open) = Default::default();
-            self.alert.clock_set_back(now_ms);
+            self.alert.handle_clock_set_back(now_ms);
         }
         was_set_back
     }

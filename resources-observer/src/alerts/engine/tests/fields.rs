@@ -169,7 +169,7 @@ fn rules_are_reported_for_a_new_host_and_when_its_labels_change() {
     let mut stage = Stage::new("[[group]]\nlabels.role = 'db'\nrules.cpu.enabled = false");
     let mut reported = |second, fields: &Value| {
         stage.observe_all(second..second + 1, fields);
-        stage.engine.take_unreported(9).pop().map(|it| it.rules.metrics.of_usage("cpu").is_some())
+        stage.engine.take_unreported(9).pop().map(|it| it.rules.metrics.usage_rule("cpu").is_some())
     };
     assert_eq!(reported(0, &json!({})), Some(true));
     assert_eq!(reported(1, &json!({})), None);

@@ -65,14 +65,14 @@ impl Hub {
     }
 
     /// The notifications since the last call: the note of each alert, or why it ended.
-    fn told(&mut self) -> Vec<String> {
+    fn notified(&mut self) -> Vec<String> {
         let alerts = self.alerts.drain(..).filter(|alert| !alert.is_update);
-        let words = |it: AlertMessage| match it.reason {
+        let describe = |it: AlertMessage| match it.reason {
             Some(reason) => format!("{reason:?}"),
             // Without the time, which a test of its own checks.
             None => it.note.unwrap().split(", 08:").next().unwrap().into(),
         };
-        alerts.map(words).collect()
+        alerts.map(describe).collect()
     }
 
     fn status(&self) -> JobStatus {
@@ -113,13 +113,13 @@ fn a_job_is_unknown_until_its_first_run_and_late_after_its_grace_time() {
     assert_eq!(hub.status().verdict, Verdict::Unknown);
     hub.ping(Signal::Success, "", "");
     hub.until(121);
-    assert_eq!((hub.status().verdict, hub.told().len()), (Verdict::Up, 0));
+    assert_eq!((hub.status().verdict, hub.notified().len()), (Verdict::Up, 0));
     hub.until(250);
     assert_eq!(hub.alerts[0].resource.as_deref(), Some("check:job:a"));
     hub.ping(Signal::Start, "", "");
-    assert_eq!(hub.told(), [LATE], "a start clears nothing");
+    assert_eq!(hub.notified(), [LATE], "a start clears nothing");
     hub.ping(Signal::Success, "", "");
-    assert_eq!(hub.told(), ["Recovered"]);
+    assert_eq!(hub.notified(), ["Recovered"]);
     assert_eq!(hub.runs(), "1 Success, 101 Missed, 251 Success 1s");
 }
 
@@ -131,7 +131,7 @@ fn a_failure_alerts_at_once_with_its_exit_status_and_the_logged_output() {
     hub.ping(Signal::Failure(Some(2)), "", "");
     assert_eq!(hub.alerts[0].log_lines.lines(), ["disk full".into()]);
     hub.until(500);
-    assert_eq!(hub.told(), ["failed with exit status 2"]);
+    assert_eq!(hub.notified(), ["failed with exit status 2"]);
 }
 
 #[test]
@@ -141,7 +141,7 @@ fn a_run_that_hangs_alerts_although_another_one_succeeds() {
     hub.ping(Signal::Start, "two", "");
     hub.ping(Signal::Success, "two", "");
     hub.until(30);
-    assert_eq!(hub.told(), ["started, but not finished after 20 s"]);
+    assert_eq!(hub.notified(), ["started, but not finished after 20 s"]);
     assert_eq!(hub.runs(), "1 Unfinished, 2 Success 1s");
     hub.ping(Signal::Success, "one", "");
     assert_eq!(hub.runs(), "1 Success 30s, 2 Success 1s");
@@ -154,23 +154,23 @@ fn a_run_that_was_due_during_an_outage_of_the_hub_is_unknown_and_the_next_one_co
         hub.ping(Signal::Success, "", "");
         hub.web_is_down(90, 250);
         hub.until(late_s - 70);
-        assert_eq!((hub.status().verdict, hub.told().len()), (Verdict::Unknown, 0), "{keys}");
+        assert_eq!((hub.status().verdict, hub.notified().len()), (Verdict::Unknown, 0), "{keys}");
         assert!(hub.runs().ends_with("Unknown"), "{}", hub.runs());
         hub.until(late_s + 60);
-        assert_eq!(hub.told(), [LATE], "{keys}");
+        assert_eq!(hub.notified(), [LATE], "{keys}");
     }
 }
 
 #[test]
 fn an_outage_of_the_hub_hides_a_missed_run_only_if_the_job_usually_runs_then() {
-    for (usual_s, told) in [(100, &[LATE][..]), (60, &[])] {
+    for (usual_s, notified) in [(100, &[LATE][..]), (60, &[])] {
         let mut hub = Hub::new(EVERY);
         hub.ping(Signal::Success, "", "");
         hub.until(usual_s);
         hub.ping(Signal::Success, "", "");
         hub.web_is_down(usual_s + 50, usual_s + 70);
         hub.until(usual_s + 130);
-        assert_eq!(hub.told(), told, "every {usual_s} s");
+        assert_eq!(hub.notified(), notified, "every {usual_s} s");
     }
 }
 
@@ -188,7 +188,7 @@ fn an_unconfirmed_run_notifies_once_if_the_next_one_is_far_off() {
     hub.until(1_000);
     assert_eq!(hub.alerts.iter().map(|it| it.level).collect::<Vec<_>>(), [Some(Level::Medium)]);
     hub.ping(Signal::Success, "", "");
-    assert_eq!(hub.told()[1], "Recovered");
+    assert_eq!(hub.notified()[1], "Recovered");
 }
 
 #[test]
@@ -197,7 +197,7 @@ fn one_outage_of_the_hub_counts_once_however_many_runs_it_hides() {
     ["a", "b", "c"].into_iter().for_each(|id| hub.ping(Signal::Start, id, ""));
     hub.web_is_down(5, 10);
     hub.until(60);
-    assert_eq!((hub.status().verdict, hub.told().len()), (Verdict::Unknown, 0));
+    assert_eq!((hub.status().verdict, hub.notified().len()), (Verdict::Unknown, 0));
     hub.ping(Signal::Success, "", "");
     assert_eq!(hub.runs(), "1 Unknown, 2 Unknown, 3 Unknown, 61 Success");
 }
@@ -207,13 +207,13 @@ fn a_run_that_starts_in_time_may_finish_but_a_job_that_only_starts_is_late() {
     let mut hub = Hub::new(EVERY);
     for at_s in [115, 130] {
         hub.until(at_s);
-        assert!(hub.told().is_empty());
+        assert!(hub.notified().is_empty());
         hub.ping(Signal::Start, "", "");
     }
     hub.until(133);
-    assert_eq!(hub.told(), [LATE]);
+    assert_eq!(hub.notified(), [LATE]);
     hub.ping(Signal::Failure(Some(9)), "", "");
-    assert_eq!(hub.told(), ["failed with exit status 9"], "that is worse");
+    assert_eq!(hub.notified(), ["failed with exit status 9"], "that is worse");
 }
 
 #[test]
@@ -221,7 +221,7 @@ fn a_hub_that_restarts_during_every_run_does_not_hide_a_dead_job_for_ever() {
     let mut hub = Hub::new(EVERY);
     (1..=3).for_each(|run| hub.web_is_down(run * 100 - 2, run * 100));
     hub.until(330);
-    assert_eq!(hub.told(), ["no ping for 3 runs, though the hub was down during each"]);
+    assert_eq!(hub.notified(), ["no ping for 3 runs, though the hub was down during each"]);
 }
 
 #[test]
@@ -234,7 +234,7 @@ fn a_backlog_notifies_of_its_failure_but_not_of_a_lateness_that_is_over() {
             hub.deliver(ms(at_s), Some(ping(signal, "", "")), may_repeat);
         }
     }
-    assert_eq!(hub.told(), ["the run failed", "Recovered"]);
+    assert_eq!(hub.notified(), ["the run failed", "Recovered"]);
     assert_eq!(hub.runs(), "100 Missed, 200 Success, 201 Failure, 202 Success");
 }
 
@@ -247,7 +247,7 @@ fn a_longer_period_a_pause_or_a_removal_ends_the_alert_without_a_recovery() {
         hub.until(130);
         hub.reload(changed);
         hub.until(400);
-        assert_eq!(hub.told(), [LATE, "RuleRemoved"]);
+        assert_eq!(hub.notified(), [LATE, "RuleRemoved"]);
     }
 }
 
@@ -260,7 +260,7 @@ fn a_job_whose_schedule_an_earlier_version_stored_is_late_on_time() {
     hub.engine.jobs.restore([("a".into(), serde_json::from_value(stored).unwrap())].into());
     hub.reload(rules(EVERY));
     hub.until(125);
-    assert_eq!(hub.told(), [LATE]);
+    assert_eq!(hub.notified(), [LATE]);
 }
 
 #[test]
@@ -282,5 +282,5 @@ fn a_web_server_that_stays_away_has_an_alert_of_its_own() {
     hub.web_is_down(10, 400);
     assert_eq!(hub.alerts[0].resource.as_deref(), Some(AlertMessage::HUB_PINGS));
     hub.until(402);
-    assert_eq!(hub.told()[1..], ["Recovered"]);
+    assert_eq!(hub.notified()[1..], ["Recovered"]);
 }

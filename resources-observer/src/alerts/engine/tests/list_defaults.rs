@@ -72,7 +72,7 @@ fn defaults_that_match_nothing_are_no_finding() {
     let mut stage = Stage::new("");
     stage.send(0..200, &[]);
     let Reported { rules, findings, .. } = stage.engine.take_unreported(1).pop().unwrap();
-    assert!(findings.is_empty() && !rules.need_survey);
+    assert!(findings.is_empty() && !rules.needs_survey);
     let lines = rules.lines(&findings);
     let gpu = lines.iter().find(|line| &*line.name == "gpu:*:temperature").unwrap();
     assert_eq!(&*gpu.text, "raised from 90 °C for 5 min, cleared below 85 °C for 1 min");

@@ -185,7 +185,7 @@ fn only_families_with_a_limit_are_walked() {
         let rules =
             Rules::parse("r", text).unwrap().for_host(&"web".parse().unwrap(), &Labels::default());
         let families = rules.metrics.families.iter().map(|(family, _)| family.example());
-        (families.collect::<Vec<_>>().join(" "), rules.need_survey)
+        (families.collect::<Vec<_>>().join(" "), rules.needs_survey)
     };
     assert_eq!(walked(""), ("load cpu_iowait temperature".to_owned(), false));
     let text = "[default]\nload.enabled = false\nmetrics.'*:*:cpu'.raise = 5";

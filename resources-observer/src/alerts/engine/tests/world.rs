@@ -182,7 +182,7 @@ impl World {
 
     /// `+check:shop`, `-paris silent`, or `-paris cut-off Replaced`.
     pub(super) fn take(&mut self) -> Vec<String> {
-        let word = |alert: &AlertMessage| {
+        let describe = |alert: &AlertMessage| {
             let sign = if alert.state == AlertState::Raised { '+' } else { '-' };
             let kind = format!("{:?}", alert.kind).to_lowercase();
             let what = alert.resource.as_deref().unwrap_or(&kind);
@@ -191,9 +191,10 @@ impl World {
             let end = alert.reason.filter(|it| !it.is_recovery()).map(|it| format!(" {it:?}"));
             format!("{sign}{host}{what}{}", end.unwrap_or_default())
         };
-        let words = self.stage.alerts.iter().filter(|alert| !alert.is_update).map(word).collect();
+        let descriptions =
+            self.stage.alerts.iter().filter(|alert| !alert.is_update).map(describe).collect();
         self.published.append(&mut self.stage.alerts);
-        words
+        descriptions
     }
 
     /// The note of the last alert.

@@ -1,7 +1,7 @@
 //! Evaluates the problem of one item, metric or list, by what the newest list says about it.
 
 use resources_core::contract::{AlertKind, Analysis, EndReason, FailedService, ItemState};
-use resources_rules::alert_slot::{Context, Subject};
+use resources_rules::alert_slot::{AlertContext, Subject};
 use resources_rules::condition::ConditionRule;
 use resources_rules::defaults::OUTAGE_MS;
 use resources_rules::{HostRules, ThresholdRule};
@@ -28,7 +28,7 @@ impl Evaluation<'_> {
         self,
         problem: &mut Problem,
         latest: Option<&LatestList>,
-        context: &mut Context<'_>,
+        context: &mut AlertContext<'_>,
     ) {
         let Self { at_ms, rules, .. } = self;
         let status = latest.map_or(Status::Absent, |latest| latest.status(at_ms));
@@ -59,7 +59,7 @@ impl Evaluation<'_> {
                 } else {
                     AlertKind::Failed
                 };
-                let (subject, condition) = problem.split();
+                let (subject, condition) = problem.subject_and_condition();
                 let rule = ConditionRule::of(kind, subject, &rule, rules);
                 condition.evaluate_missing(EndReason::Gone, at_ms, &rule, context);
             }
@@ -100,7 +100,7 @@ impl Evaluation<'_> {
         status: Status<'_>,
     ) -> Observation {
         let (failed, at_ms) = (self.sample.map(|sample| &*sample.failed_services), self.at_ms);
-        let Some((unit, failed)) = problem.unit_of_systemd().zip(failed) else {
+        let Some((unit, failed)) = problem.systemd_unit().zip(failed) else {
             return observation;
         };
         let is_beyond = FailedService::is_beyond(failed, unit);
@@ -148,7 +148,7 @@ impl Evaluation<'_> {
         problem: &mut Problem,
         observation: Observation,
         rule: &ThresholdRule,
-        context: &mut Context<'_>,
+        context: &mut AlertContext<'_>,
     ) {
         let Observation::State { state, text, since_ms, explanation } = observation else { return };
         let Explanation { item, log_lines, severity } = explanation;
@@ -165,7 +165,7 @@ impl Evaluation<'_> {
         let uptime_s = self.sample.and_then(|sample| sample.uptime_seconds);
         let is_starting = uptime_s.is_some_and(|uptime_s| uptime_s < BOOT_WAIT_MS / 1_000)
             && !is_urgent(problem.parts().kind);
-        let (subject, condition) = problem.split();
+        let (subject, condition) = problem.subject_and_condition();
         let note = text.as_deref().filter(|_| is_met || is_warning);
         let subject =
             Subject { note, log_lines: is_met.then_some(&log_lines), severity, ..subject };
@@ -182,7 +182,7 @@ impl Evaluation<'_> {
         problem: &mut Problem,
         is_warning: bool,
         rule: &ThresholdRule,
-        context: &mut Context<'_>,
+        context: &mut AlertContext<'_>,
     ) {
         let Self { at_ms, rules, .. } = self;
         let lasted_ms = problem.observation_age_ms(at_ms);
@@ -195,7 +195,7 @@ impl Evaluation<'_> {
             && lasted_ms >= hold_ms
             && !rules.is_quiet(context.now_ms)
         {
-            let (subject, condition) = problem.split();
+            let (subject, condition) = problem.subject_and_condition();
             condition.alert.close(subject, EndReason::Replaced, context);
         }
         if !problem.condition.alert.is_open() {

@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 use thin_vec::ThinVec;
 
 use crate::alerts::engine::host::problems::{Explanation, Observation};
-use crate::alerts::engine::name_list::listing;
+use crate::alerts::engine::name_list::join_names;
 use crate::alerts::engine::unreadable;
 
 /// Most characters of the names of further items in a note.
@@ -36,7 +36,7 @@ pub(super) struct Watched {
 
 impl Watched {
     /// For a `list` whose alert an earlier engine raised. Any of its items may have worked.
-    pub(super) fn of_adopted(list: &List) -> Self {
+    pub(super) fn for_adopted_alert(list: &List) -> Self {
         Self { has_worked: true, items: list.items.iter().map(key).collect(), ..Self::default() }
     }
 
@@ -137,7 +137,7 @@ fn describe(list: &List, first: &Item, others: &[&Item], severity: u32) -> Obser
     let mut text = first.text.as_deref().unwrap_or("its state is unknown").to_owned();
     if !others.is_empty() {
         let names: Vec<&str> = others.iter().map(|other| &*other.name).collect();
-        text = format!("{text}; also unknown: {}", listing(&names, ", ", MAX_NAMES_CHARS));
+        text = format!("{text}; also unknown: {}", join_names(&names, ", ", MAX_NAMES_CHARS));
     }
 
     let explanation = Explanation { item: Some(item.into()), severity, ..Explanation::default() };

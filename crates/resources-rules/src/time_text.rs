@@ -3,14 +3,14 @@
 use std::time::Duration;
 
 pub(super) fn repeat_text(repeat_ms: Option<u64>) -> String {
-    repeat_ms.map_or_else(String::new, |ms| format!(", repeated every {}", time(ms)))
+    repeat_ms.map_or_else(String::new, |ms| format!(", repeated every {}", duration_text(ms)))
 }
 
 pub(super) fn hold_text(hold_ms: u64) -> String {
-    if hold_ms == 0 { "at once".to_owned() } else { format!("for {}", time(hold_ms)) }
+    if hold_ms == 0 { "at once".to_owned() } else { format!("for {}", duration_text(hold_ms)) }
 }
 
-pub(super) fn time(ms: u64) -> String {
+pub(super) fn duration_text(ms: u64) -> String {
     let (number, unit) = match ms {
         0 => (0, "s"),
         _ if ms.is_multiple_of(3_600_000) => (ms / 3_600_000, "h"),

@@ -33,7 +33,7 @@ pub struct HostRules {
     /// For lists that are stale or cannot be read, by kind.
     pub(super) lists: Entries,
     /// Whether the report of a host says what these rules match there.
-    pub need_survey: bool,
+    pub needs_survey: bool,
     pub filling: FillingRule,
     pub unusual: UnusualRule,
     /// Events that must come, by name.
@@ -62,11 +62,11 @@ impl Default for HostRules {
     fn default() -> Self {
         // Each host that is read from the store begins with them.
         static RULES: LazyLock<HostRules> = LazyLock::new(|| HostRules {
-            metrics: MetricRules::new(Entries::of_metrics()),
-            states: Entries::of_states(),
+            metrics: MetricRules::new(Entries::built_in_metrics()),
+            states: Entries::built_in_states(),
             ignored_services: ServicePatterns::default(),
-            lists: Entries::of_lists(),
-            need_survey: false,
+            lists: Entries::built_in_lists(),
+            needs_survey: false,
             filling: FillingRule::default(),
             unusual: UnusualRule::default(),
             events: BTreeMap::new(),
@@ -106,8 +106,8 @@ impl HostRules {
             rules.metrics.rules.push(entry);
         }
         let all = [&rules.metrics.rules, &rules.states, &rules.lists];
-        let need_survey = all.into_iter().flat_map(Entries::entries).any(|it| it.is_surveyed);
-        Self { metrics: MetricRules::new(rules.metrics.rules), need_survey, ..rules }
+        let needs_survey = all.into_iter().flat_map(Entries::entries).any(|it| it.is_surveyed);
+        Self { metrics: MetricRules::new(rules.metrics.rules), needs_survey, ..rules }
     }
 
     /// These rules with each one off, so that a raised alert ends as it does when its rule is removed.
@@ -194,7 +194,7 @@ impl HostRules {
     }
 
     /// The rule for the state of an item, if it can raise an alert.
-    pub fn of_item(&self, kind: &str, item: &str) -> Option<ThresholdRule> {
+    pub fn item_rule(&self, kind: &str, item: &str) -> Option<ThresholdRule> {
         let name = MetricName::new(kind, Some(item), None);
         let names_kind =
             |entry: &Entry| entry.text().split_once(':').is_some_and(|it| it.0 == kind);
@@ -204,19 +204,19 @@ impl HostRules {
             List::CHECKS => !self.states.entries().any(|it| names_kind(it) && it.matches(name)),
             _ => false,
         };
-        self.states.of(name, None).filter(|_| !is_ignored)
+        self.states.enabled_rule(name, None).filter(|_| !is_ignored)
     }
 
     /// The rule for a list that is unknown, if it can raise an alert.
-    pub fn of_list(&self, kind: &str) -> Option<ThresholdRule> {
-        self.lists.of(MetricName::new(kind, None, None), None)
+    pub fn list_rule(&self, kind: &str) -> Option<ThresholdRule> {
+        self.lists.enabled_rule(MetricName::new(kind, None, None), None)
     }
 
     /// The same for a list that has worked before, which needs no rule of its own.
-    pub fn of_watched_list(&self, kind: &str) -> Option<ThresholdRule> {
+    pub fn watched_list_rule(&self, kind: &str) -> Option<ThresholdRule> {
         let inherited = || {
             let mut rule =
-                ThresholdRule { hold_ms: crate::defaults::UNKNOWN_HOLD_MS, ..ThresholdRule::FIRST };
+                ThresholdRule { hold_ms: crate::defaults::UNKNOWN_HOLD_MS, ..ThresholdRule::BASE };
             self.lists
                 .entries()
                 .filter(|it| it.is_inherited)
@@ -230,8 +230,10 @@ impl HostRules {
     /// Whether it matters that an item is unknown.
     pub fn watches_item(&self, kind: &str, item: &str) -> bool {
         match kind {
-            List::CHECKS => self.states.of(MetricName::new(kind, Some(item), None), None).is_some(),
-            _ => self.of_item(kind, item).is_some(),
+            List::CHECKS => {
+                self.states.enabled_rule(MetricName::new(kind, Some(item), None), None).is_some()
+            }
+            _ => self.item_rule(kind, item).is_some(),
         }
     }
 
