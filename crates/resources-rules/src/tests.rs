@@ -28,7 +28,7 @@ fn upper(raise: f64, clear: f64) -> Option<Threshold> {
 }
 
 #[test]
-fn without_a_file_every_host_has_good_rules() {
+fn without_a_file_every_host_has_the_default_rules() {
     let rules = Rules::default().for_host(&host("web"), &Labels::default());
     assert!(rule(&rules, "cpu").is_on() && rules.offline.enabled && rules.clock.enabled);
     assert_eq!(rules.offline.after_ms(1_000), 15_000);
@@ -141,7 +141,7 @@ fn a_short_key_is_another_name_of_its_pattern() {
 }
 
 #[test]
-fn a_sensor_inherits_from_the_hottest_and_a_lower_limit_replaces_an_upper_one() {
+fn a_sensor_inherits_from_the_hottest_and_a_lower_threshold_replaces_an_upper_one() {
     let text = "default.temperatures.a.hold = '1s'\ndefault.figures.a.raise = 5\n\
                 [host.web]\ntemperature.raise = 60\nfigures.a = { raise_below = 1, clear = 2 }";
     let rules = rules_of(text, "web", &[]);
@@ -239,7 +239,7 @@ fn an_error_names_file_line_and_remedy() {
 }
 
 #[test]
-fn a_chosen_limit_of_swap_counts_alone_unless_memory_above_is_set() {
+fn a_changed_swap_threshold_ignores_memory_unless_memory_above_is_set() {
     for (text, memory_above) in [
         ("default.swap = { raise = 80, clear = 70, hold = '1m' }", 80),
         ("default.swap.raise = 20", 0),
@@ -354,7 +354,7 @@ fn a_rule_that_can_never_be_met_is_one_warning() {
 }
 
 #[test]
-fn events_and_figures_need_a_broker() {
+fn events_and_custom_metrics_need_a_broker() {
     let text = "host.a.events.done.every = '1h'\ndefault.figures.queue.raise = 1";
     let warnings = Rules::parse("r.toml", text).unwrap().warnings_without_broker();
     assert!(warnings[0].contains("event done") && warnings[1].contains("metric queue"));
@@ -362,7 +362,7 @@ fn events_and_figures_need_a_broker() {
 }
 
 #[test]
-fn rules_are_explained_in_words() {
+fn rules_are_explained() {
     let rules = Rules::parse(
         "r.toml",
         "[[group]]\nhosts = \"db-*\"\nrules.memory = { raise = 97, hold = \"0s\" }\n\
@@ -378,7 +378,7 @@ fn rules_are_explained_in_words() {
 }
 
 #[test]
-fn the_line_of_a_figure_has_the_limit_that_raises_its_alert() {
+fn the_line_of_a_metric_has_the_threshold_that_raises_its_alert() {
     let text = r#"[default]
         memory = { raise = "HIGH", clear = "MEDIUM" }
         disks."/boot".enabled = false

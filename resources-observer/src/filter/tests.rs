@@ -8,7 +8,7 @@ fn matches(filter: &str, body: &Value) -> bool {
 }
 
 #[test]
-fn an_event_matches_when_all_terms_hold() {
+fn an_event_matches_when_all_terms_match() {
     let alert = json!({
         "host": "web-1.eu", "state": "raised", "kind": "level", "level": "HIGH",
         "percentage": 93.5, "since_ms": u64::MAX, "note": "disk full | \"really\"",
@@ -97,7 +97,7 @@ fn a_body_that_is_no_object_has_no_fields() {
 }
 
 #[test]
-fn a_filter_in_a_rules_file_reports_its_mistake_with_the_line() {
+fn a_filter_in_a_rules_file_reports_its_error_with_the_line() {
     #[derive(Debug, Deserialize)]
     struct Route {
         #[serde(rename = "where")]

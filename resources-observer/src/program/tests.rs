@@ -34,7 +34,7 @@ async fn a_failure_names_the_program_and_the_cause() {
 }
 
 #[tokio::test]
-async fn a_relative_path_starts_from_the_folder() {
+async fn a_relative_path_starts_from_the_directory() {
     let dir = tempfile::tempdir().unwrap();
     let bin = dir.path().join("bin");
     std::fs::create_dir(&bin).unwrap();

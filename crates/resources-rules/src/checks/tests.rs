@@ -58,7 +58,7 @@ fn parents_keep_the_keys_that_stored_states_have() {
 }
 
 #[test]
-fn a_mistake_has_its_line_and_a_remedy() {
+fn an_error_has_its_line_and_a_remedy() {
     for (text, remedy) in [
         ("[check.a]\nurl = 'https://u:hunter22@localhost'", "belongs in the checks file"),
         ("[check.a]\nplace = 2", "expected one of `enabled`, `places`"),

@@ -45,7 +45,7 @@ proptest! {
     #![proptest_config(ProptestConfig { rng_seed: proptest::test_runner::RngSeed::Fixed(1), ..ProptestConfig::default() })]
 
     #[test]
-    fn quiet_never_hides_an_outage(
+    fn grouping_episodes_never_hides_an_outage(
         rules in prop::sample::select(&["", "default.flapping = { window = '1h', calm = '3h' }"][..]),
         kind in prop::sample::select(&[AlertKind::Silent, AlertKind::Failed][..]),
         minutes in prop::collection::vec((1..14_u64, prop_oneof![9 => 1..20_u64, 1 => 1..2_000_u64]), 1..30),

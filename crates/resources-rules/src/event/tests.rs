@@ -8,7 +8,7 @@ fn explained(text: &str) -> Result<String, String> {
 }
 
 #[test]
-fn a_schedule_is_explained_in_words() {
+fn a_schedule_is_explained() {
     for (keys, expected_text) in [
         (
             "at = '3am'\ndays = 'mon-fri'",
@@ -58,7 +58,7 @@ fn a_stored_description_of_the_same_times_becomes_their_key() {
 }
 
 #[test]
-fn a_wrong_schedule_is_refused_with_its_line_and_a_remedy() {
+fn a_wrong_schedule_is_rejected_with_its_line_and_a_remedy() {
     for (keys, line, expected_text) in [
         ("at = '03:00'\nevery = '1h'", 2, "both `at` and `every`"),
         ("every = '1h'\ndays = 'mon'", 2, "write at = "),
@@ -112,7 +112,7 @@ fn a_daily_time_is_expected_once_when_daylight_saving_time_begins_or_ends() {
 }
 
 #[test]
-fn a_wrong_schedule_of_a_job_is_refused_with_a_remedy() {
+fn a_wrong_schedule_of_a_job_is_rejected_with_a_remedy() {
     for (keys, remedy) in [
         ("", "add every = "),
         ("cron = '0 3 * * * backup.sh'", "without the command"),

@@ -79,7 +79,7 @@ fn resolving_one_target_reads_no_override_of_another_host_or_metric() {
 }
 
 #[test]
-fn a_group_gets_only_the_changed_keys_and_goes_with_its_last_entry() {
+fn a_group_gets_only_the_changed_keys_and_is_removed_with_its_last_entry() {
     let scope = json!({"kind": "group", "hosts": [], "labels": {"role": "db"}});
     let (target, hosts) = (target("cpu", serde_json::from_value(scope).unwrap()), hosts());
     let mut now = tables("", "");

@@ -230,7 +230,7 @@ fn a_problem_in_quiet_hours_is_raised_after_them() {
 }
 
 #[test]
-fn a_host_is_silent_after_ten_intervals_and_never_before_15_s() {
+fn a_host_is_offline_after_ten_intervals_and_never_before_15_s() {
     let mut stage = Stage::new("");
     for second in 0..=200 {
         stage.observe(&sample("other", second, second * SECOND_MS, 1.0), second * SECOND_MS);
@@ -246,7 +246,7 @@ fn a_host_is_silent_after_ten_intervals_and_never_before_15_s() {
 }
 
 #[test]
-fn the_only_host_may_be_silent_too() {
+fn the_only_host_may_be_offline_too() {
     let mut stage = Stage::new("");
     stage.observe(&sample("web", 0, 0, 1.0), 0);
     stage.wait(0, 60);
@@ -254,7 +254,7 @@ fn the_only_host_may_be_silent_too() {
 }
 
 #[test]
-fn setting_our_clock_back_hides_no_silence() {
+fn setting_our_clock_back_hides_no_offline_host() {
     let mut stage = Stage::new("");
     stage.wait(0, 5);
     stage.observe(&sample("web", 0, 3_600_000, 1.0), 3_600_000);
@@ -264,7 +264,7 @@ fn setting_our_clock_back_hides_no_silence() {
 }
 
 #[test]
-fn a_host_that_is_expected_to_be_off_is_never_silent() {
+fn a_host_that_is_expected_to_be_off_is_never_offline() {
     let mut stage = Stage::new("[host.web]\nexpected_offline = true");
     stage.observe(&sample("web", 0, 0, 1.0), 0);
     stage.wait(0, 100);
@@ -272,7 +272,7 @@ fn a_host_that_is_expected_to_be_off_is_never_silent() {
 }
 
 #[test]
-fn a_host_that_was_stopped_in_order_is_stopped_and_not_silent() {
+fn a_host_that_was_stopped_in_order_is_stopped_and_not_offline() {
     let mut stage = Stage::new("");
     stage.observe(&sample("web", 0, 0, 1.0), 0);
     stage.observe(&Analysis { stopping: true, ..sample("web", 1, 500, 1.0) }, 500);
@@ -375,7 +375,7 @@ fn one_alert_stands_for_all_hosts_when_none_sends() {
 }
 
 #[test]
-fn no_host_is_silent_while_only_a_backlog_arrives() {
+fn no_host_is_offline_while_only_a_backlog_arrives() {
     let mut stage = Stage::new("");
     for second in 0..=60 {
         for host in ["a", "b", "c"] {
@@ -409,7 +409,7 @@ fn an_outage_of_the_broker_is_one_alert() {
 }
 
 #[test]
-fn a_large_fleet_is_silent_and_returns() {
+fn a_large_fleet_is_offline_and_returns() {
     const HOSTS: usize = 40_000;
     let mut stage = Stage::new("");
     let names: Vec<String> = (0..HOSTS).map(|number| format!("host-{number}")).collect();

@@ -23,7 +23,7 @@ fn raises_load(shared_load: bool) -> bool {
 }
 
 #[test]
-fn the_lists_in_the_body_of_an_analysis_are_judged() {
+fn the_lists_in_the_body_of_an_analysis_are_evaluated() {
     let rules = Rules::parse("r.toml", "default.states.container.hold = '0s'").unwrap();
     let mut judge = Judge::open(rules, &Location::Memory).unwrap();
     let now_ms = 1_800_000_000_000_u64;
@@ -62,7 +62,7 @@ fn alerts_carry_the_display_name_of_their_host_or_check() {
 }
 
 #[test]
-fn earlier_samples_are_judged_and_wrong_ones_are_counted() {
+fn earlier_samples_are_evaluated_and_wrong_ones_are_counted() {
     let rules = Rules::parse("r.toml", "default.cpu.hold = '2s'").unwrap();
     let mut judge = Judge::open(rules, &Location::Memory).unwrap();
     let now_ms = 1_800_000_000_000_u64;
@@ -79,7 +79,7 @@ fn earlier_samples_are_judged_and_wrong_ones_are_counted() {
 }
 
 #[test]
-fn a_load_that_may_be_the_outer_machines_raises_no_alert() {
+fn a_load_that_a_container_shares_with_its_host_raises_no_alert() {
     assert!(raises_load(false));
     assert!(!raises_load(true));
 }

@@ -84,7 +84,7 @@ fn messages_may_have_fields_of_other_senders() {
 }
 
 #[test]
-fn a_term_that_can_never_hold_is_named_with_what_is_allowed() {
+fn a_term_that_can_never_match_is_named_with_what_is_allowed() {
     for text in [
         "host=web-*|db",
         "state=raised level!=LOW|MEDIUM",
@@ -125,7 +125,7 @@ fn every_resource_of_the_contract_can_be_selected() {
 }
 
 #[test]
-fn alerts_about_a_shared_name_and_a_failing_reaction_can_be_selected() {
+fn alerts_about_a_shared_name_and_a_failing_channel_can_be_selected() {
     let filter: Filter = "resource=host-name|notification:*|notification:chat".parse().unwrap();
     assert_eq!(filter.check_for(Kind::Alert), Ok(()));
 }

@@ -6,7 +6,7 @@ use serde_json::Value;
 use super::*;
 
 #[test]
-fn the_cases_of_the_search_hold() {
+fn the_cases_of_the_dashboard_search_match_alike() {
     let cases: Value =
         serde_json::from_str(include_str!("../../../../static/src/lib/cases/filters.json"))
             .unwrap();
@@ -32,7 +32,7 @@ fn a_tag_is_matched_by_its_name() {
 }
 
 #[test]
-fn a_misspelt_field_or_a_term_about_metrics_is_refused() {
+fn a_misspelt_field_or_a_term_about_metrics_is_rejected() {
     for text in [
         "levle=HIGH",
         "hosts=a",

@@ -191,14 +191,14 @@ mod tests {
     }
 
     #[test]
-    fn a_pace_needs_an_hour() {
+    fn a_growth_rate_needs_an_hour_of_points() {
         assert_eq!(rate_of(&[]), None);
         assert_eq!(rate_of(&[70.0, 71.0, 72.0]), None);
         assert_eq!(rate_of(&[70.0, 71.0, 72.0, 73.0]), Some(3.0));
     }
 
     #[test]
-    fn one_clean_up_or_one_large_file_changes_no_pace() {
+    fn one_clean_up_or_one_large_file_changes_no_growth_rate() {
         for at in 1..POINTS {
             for (jump, step) in [(-40.0, 1.0), (20.0, 1.0), (20.0, 0.0)] {
                 let mut used = [60.0; POINTS];

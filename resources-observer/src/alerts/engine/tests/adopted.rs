@@ -86,7 +86,7 @@ fn an_adopted_alert_of_a_host_that_never_returns_stays() {
 }
 
 #[test]
-fn the_week_of_an_adopted_alert_begins_with_the_start() {
+fn an_old_adopted_alert_is_not_forgotten_at_the_start() {
     let (raised, at_ms) = lost();
     let raised: Vec<Alert> =
         raised.into_iter().filter(|alert| alert.kind != AlertKind::Pipeline).collect();

@@ -19,7 +19,7 @@ fn without_absences(mut alerts: Vec<String>) -> Vec<String> {
 }
 
 #[test]
-fn the_first_place_after_an_outage_is_not_most() {
+fn the_first_location_after_an_outage_is_no_majority() {
     for outage in ["observer", "state", "broker", "network"] {
         let mut world = with_a_broken_path();
         world.hosts.insert("other", Default::default());
@@ -44,7 +44,7 @@ fn the_first_place_after_an_outage_is_not_most() {
 }
 
 #[test]
-fn places_that_do_not_return_are_not_awaited_without_end() {
+fn locations_that_do_not_return_are_not_awaited_without_end() {
     let mut world = with_a_broken_path();
     world.set_away("paris tokyo", true);
     world.restart();
@@ -53,7 +53,7 @@ fn places_that_do_not_return_are_not_awaited_without_end() {
 }
 
 #[test]
-fn the_place_that_is_missed_last_is_not_most() {
+fn the_location_that_is_lost_last_is_no_majority() {
     let mut world = with_a_broken_path();
     world.hosts.insert("other", Default::default());
     world.set_away("paris tokyo", true);
@@ -63,7 +63,7 @@ fn the_place_that_is_missed_last_is_not_most() {
 }
 
 #[test]
-fn a_new_check_waits_for_the_other_places() {
+fn a_new_check_waits_for_the_other_locations() {
     for is_everywhere in [true, false] {
         let mut world = World::new("", THREE);
         world.fail("hub", "new", "refused");
@@ -81,7 +81,7 @@ fn a_new_check_waits_for_the_other_places() {
 }
 
 #[test]
-fn an_outage_that_ended_while_the_observer_was_away_raises_nothing() {
+fn an_outage_that_ended_while_the_observer_was_down_raises_nothing() {
     for (per_second, clock_ms) in [(9, 0), (10_000, 0), (30, 200_000), (30, -200_000)] {
         let mut world = World::at_start("", THREE);
         world.hosts.values_mut().for_each(|host| host.clock_ms = clock_ms);
@@ -113,7 +113,7 @@ fn an_outage_that_goes_on_is_raised_after_the_backlog_with_its_true_beginning() 
 }
 
 #[test]
-fn a_place_that_was_silent_is_cut_off_only_by_results_after_its_return() {
+fn a_location_that_was_offline_is_cut_off_only_by_results_after_its_return() {
     for (stays_cut_off, cause) in [(false, "timed out"), (true, "timed out"), (false, DISCONNECTED)]
     {
         let mut world = World::new("", THREE);
@@ -130,7 +130,7 @@ fn a_place_that_was_silent_is_cut_off_only_by_results_after_its_return() {
 }
 
 #[test]
-fn a_place_whose_clock_jumps_votes_again() {
+fn a_location_whose_clock_jumps_votes_again() {
     for clock_ms in [-3_600_000, 3_600_000] {
         let mut world = World::new("", &["hub: shop"]);
         world.at("hub").clock_ms = clock_ms;
@@ -183,7 +183,7 @@ fn a_restart_does_not_clear_the_alert_of_a_rare_check() {
 }
 
 #[test]
-fn a_certificate_is_not_renewed_when_its_only_witness_falls_silent() {
+fn a_certificate_alert_stays_when_the_only_location_that_sees_it_goes_offline() {
     let mut world = World::new("check.shop.certificate_clear_hold = '1m'", THREE);
     world.at("hub").certificate = Some(80.0);
     world.at("paris").certificate = Some(5.0);

@@ -33,7 +33,7 @@ fn a_note_says_that_a_location_passes_once_it_has_checked_again() {
 }
 
 #[test]
-fn one_failing_place_raises_an_alert_only_if_a_rule_asks_for_it() {
+fn one_failing_location_raises_an_alert_only_if_a_rule_asks_for_it() {
     for (rules, expected) in [
         ("", &NONE[..]),
         ("default.states.'*:*'.hold = '0s'", &[]),
@@ -50,7 +50,7 @@ fn one_failing_place_raises_an_alert_only_if_a_rule_asks_for_it() {
 }
 
 #[test]
-fn a_rule_sets_places_holds_and_repeats() {
+fn a_rule_sets_locations_holds_and_repeats() {
     let rules = "check.shop = { places = 3, hold = '30s', clear_hold = '30s', repeat = '1m' }";
     let mut world = World::new(rules, THREE);
     world.fail("hub paris", "shop", "refused");
@@ -64,13 +64,13 @@ fn a_rule_sets_places_holds_and_repeats() {
 }
 
 #[test]
-fn a_limit_on_a_duration_is_judged_for_each_place() {
+fn a_threshold_on_a_duration_is_evaluated_for_each_location() {
     let mut world = World::at_start("host.paris.metrics.'check:*:duration'.raise = '50ms'", THREE);
     assert_eq!(world.run(90), ["+paris check:mail:duration", "+paris check:shop:duration"]);
 }
 
 #[test]
-fn a_silent_place_and_a_stale_list_have_no_vote() {
+fn an_offline_location_and_a_stale_list_have_no_vote() {
     let mut world = World::new("", THREE);
     world.fail("hub", "shop", "refused");
     world.set_away("paris", true);
@@ -103,7 +103,7 @@ fn an_unknown_check_is_neither_down_nor_up() {
 }
 
 #[test]
-fn an_alert_ends_when_no_place_lists_its_check_or_its_rule_is_off() {
+fn an_alert_ends_when_no_location_lists_its_check_or_its_rule_is_off() {
     let down = || {
         let mut world = World::new("", &["hub: shop mail", "paris: shop mail"]);
         world.fail("hub paris", "shop", "refused");
@@ -164,7 +164,7 @@ fn a_certificate_is_one_alert_that_survives_missing_values_and_a_roll_out() {
 }
 
 #[test]
-fn days_of_a_check_replace_the_share_of_the_rule() {
+fn certificate_days_of_a_check_override_the_percentage_of_the_rule() {
     for (days, percent, expected) in [("30", 30.0, &["+certificate:shop"][..]), ("3", 5.0, &[])] {
         let mut world = World::new("check.mail.certificate = 'off'", &["hub: shop mail"]);
         world.at("hub").facts = vec![(resources_core::checks::RENEW_DAYS, days)];
@@ -200,7 +200,7 @@ fn a_check_that_passes_without_a_certificate_has_no_alert_about_one() {
 }
 
 #[test]
-fn a_place_that_is_cut_off_gets_one_alert_whatever_the_clocks_say() {
+fn a_location_that_is_cut_off_gets_one_alert_whatever_the_clocks_say() {
     for clock_ms in [0, -300_000, 300_000, 4_000] {
         let mut world = World::at_start("", THREE);
         (world.at("hub").clock_ms, world.at("tokyo").clock_ms) = (-clock_ms, clock_ms);
@@ -266,7 +266,7 @@ fn the_alert_of_a_location_begins_and_ends_only_after_enough_failures() {
 }
 
 #[test]
-fn the_alerts_of_checks_replace_that_of_a_place() {
+fn the_alerts_of_checks_replace_that_of_a_location() {
     let mut world = World::new("", THREE);
     world.fail("hub", "*", "timed out");
     assert_eq!(world.run(10), ["+hub cut-off"]);
@@ -275,7 +275,7 @@ fn the_alerts_of_checks_replace_that_of_a_place() {
 }
 
 #[test]
-fn a_place_waits_for_the_results_of_others_for_five_minutes() {
+fn a_location_waits_for_the_results_of_others_for_five_minutes() {
     let mut world = World::new("", &THREE[..2]);
     world.at("paris").is_stuck = true;
     world.fail("hub", "*", "timed out");
@@ -299,7 +299,7 @@ fn a_thousand_checks_are_stored_only_when_they_have_a_problem() {
 }
 
 #[test]
-fn places_beyond_the_limit_are_reported_and_a_note_has_room_for_all_others() {
+fn too_many_locations_are_reported_and_the_note_stays_short() {
     let names = (0..=crate::defaults::MAX_LOCATIONS).map(|it| &*format!("{it:x>150}: shop").leak());
     let mut world = World::at_start("", &names.collect::<Vec<_>>());
     for (at, host) in world.hosts.values_mut().enumerate() {

@@ -42,7 +42,7 @@ fn setting_our_clock_forward_hides_no_return() {
 }
 
 #[test]
-fn setting_our_clock_forward_during_a_silence_hides_no_return() {
+fn setting_our_clock_forward_while_a_host_is_offline_hides_no_return() {
     let mut stage = Stage::new("default.clock.enabled = false");
     let hour_s = HOUR_MS / SECOND_MS;
     play(&mut stage, 0, 130, HOUR_MS.cast_signed(), |second| second >= 100);

@@ -43,7 +43,7 @@ fn a_check_needs_a_result_from_after_its_parent_returned() {
 }
 
 #[test]
-fn a_dependent_of_a_parent_that_works_loses_no_time() {
+fn a_working_parent_does_not_delay_the_alerts_of_its_dependents() {
     let mut world = World::new(BEHIND_GW, SITE);
     world.set_away("db", true);
     world.fail("hub", "shop", "refused");
@@ -77,7 +77,7 @@ fn a_dependent_that_fails_first_waits_for_a_slow_parent_with_a_bound() {
 }
 
 #[test]
-fn a_parent_check_counts_as_down_while_its_only_place_is_cut_off() {
+fn a_parent_check_counts_as_down_while_its_only_location_is_cut_off() {
     let mut world = World::new("host.db.depends_on = { check = 'uplink' }", SITE);
     world.set_away("db", true);
     world.fail("hub", "*", DISCONNECTED);
@@ -86,7 +86,7 @@ fn a_parent_check_counts_as_down_while_its_only_place_is_cut_off() {
 }
 
 #[test]
-fn stopped_missing_and_cut_off_are_held_back_too() {
+fn stopped_missing_and_cut_off_alerts_are_suppressed_too() {
     let rules = "[host.db]\ndepends_on = { host = 'gw' }\nevents.done.every = '100s'\n\
                  [host.hub]\ndepends_on = [{ host = 'web' }, { host = 'gw' }]";
     let mut world = World::new(rules, SITE);
@@ -140,7 +140,7 @@ fn a_chain_has_one_alert_and_returns_link_by_link() {
 }
 
 #[test]
-fn a_circle_raises_one_alert() {
+fn a_dependency_cycle_raises_one_alert() {
     let rules = "host.db.depends_on.host = 'web'\nhost.web.depends_on.host = 'db'";
     let mut world = World::new(rules, SITE);
     world.set_away("db web", true);
@@ -151,7 +151,7 @@ fn a_circle_raises_one_alert() {
 }
 
 #[test]
-fn a_parent_that_is_unknown_or_raises_no_alert_holds_nothing_back() {
+fn a_parent_that_is_unknown_or_raises_no_alert_suppresses_nothing() {
     let rules = "host.db.depends_on = [{ host = 'typo' }, { check = 'nope' }, { host = 'gw' }]\n\
                  host.gw.expected_offline = true";
     let mut world = World::new(rules, SITE);
@@ -165,7 +165,7 @@ fn a_parent_that_is_unknown_or_raises_no_alert_holds_nothing_back() {
 }
 
 #[test]
-fn the_note_of_a_parent_counts_the_dependents_that_find_no_room() {
+fn the_note_of_a_parent_counts_the_dependents_that_do_not_fit() {
     let names = (0..100).map(|number| &*format!("server-{number:03}").leak()).chain(["gw"]);
     let mut world = World::at_start("default.depends_on.host = 'gw'", &names.collect::<Vec<_>>());
     world.run(31);
@@ -191,7 +191,7 @@ fn dependents_get_time_to_reconnect_after_a_reboot_without_an_alert() {
 }
 
 #[test]
-fn a_place_is_not_cut_off_when_a_parent_explains_all_its_failures() {
+fn a_location_is_not_cut_off_when_a_parent_explains_all_its_failures() {
     let mut world = World::new("check.'*'.depends_on = { host = 'gw' }", SITE);
     world.set_away("gw", true);
     world.fail("hub", "*", "timed out");

@@ -36,7 +36,7 @@ fn without_them() -> Value {
 }
 
 #[test]
-fn a_value_that_stays_away_is_gone_and_raised_again_when_it_returns_bad() {
+fn a_value_that_stays_missing_is_gone_and_raised_again_when_it_returns_bad() {
     for problem in problems() {
         let mut stage = Stage::new(QUICK);
         stage.observe_all(0..20, &problem);
@@ -192,7 +192,7 @@ fn a_restart_has_not_recovered_when_its_host_died_without_an_alert() {
 }
 
 #[test]
-fn a_restart_stays_while_quiet_hours_hold_back_the_silence_of_its_host() {
+fn a_restart_alert_stays_while_quiet_hours_suppress_the_offline_alert() {
     let mut stage = Stage::new("default.quiet = [{ from = '08:01', to = '08:10' }]");
     stage.observe_all(0..5, &json!({"uptime_seconds": 900}));
     stage.observe_all(5..70, &json!({"uptime_seconds": 9}));
@@ -204,7 +204,7 @@ fn a_restart_stays_while_quiet_hours_hold_back_the_silence_of_its_host() {
 }
 
 #[test]
-fn the_clear_hold_of_a_silence_does_not_end_without_samples() {
+fn the_clear_hold_of_an_offline_alert_does_not_end_without_samples() {
     let mut stage = Stage::new("default.silent.clear_hold = '5s'");
     stage.observe_all(0..1, &json!({}));
     stage.wait(0, 30);

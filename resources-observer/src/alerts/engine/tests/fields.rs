@@ -41,7 +41,7 @@ pub(super) fn about(resource: &str, is_raised: bool) -> Vec<(String, bool)> {
 }
 
 #[test]
-fn each_figure_has_a_rule() {
+fn each_built_in_metric_has_a_rule() {
     let network = |rate: f64| {
         let interface = |name: &str, duplicate: bool| {
             json!({"interface": name, "received_bytes_per_second": 1,
@@ -118,7 +118,7 @@ fn a_failed_service_is_an_alert_since_it_failed() {
 }
 
 #[test]
-fn alerts_of_all_new_kinds_are_taken_over_and_cleared() {
+fn alerts_about_metrics_services_trends_and_events_are_adopted_and_cleared() {
     let rules = "[default]\nunusual = { enabled = true, figures = ['cpu', 'network:gone'] }\nevents.done.every = '1h'";
     let mut stage = Stage::new(rules);
     let raised = [
@@ -209,7 +209,7 @@ fn an_alert_about_load_names_processes_of_an_earlier_sample() {
 }
 
 #[test]
-fn the_last_value_of_a_script_is_not_judged_before_the_backlog_is_read() {
+fn the_last_value_of_a_script_is_not_evaluated_before_the_backlog_is_read() {
     let mut stage = Stage::new("default.figures.queue = { raise = 100, hold = '10m' }");
     stage.observe(&script_sample(0, 120.0), 0);
     stage.wait(0, 60);

@@ -63,7 +63,7 @@ fn an_alert_without_clear_hold_is_cleared_at_once() {
 }
 
 #[test]
-fn silences_of_a_host_on_a_bad_line_are_alerts_until_there_are_too_many() {
+fn outages_of_a_host_on_a_bad_link_are_alerts_until_there_are_too_many() {
     let comes = |second: u64, flaps: bool| {
         let is_off = flaps && second % 30 >= 10;
         (!is_off).then(|| sample("web", second, second * SECOND_MS, 1.0))

@@ -119,7 +119,7 @@ fn an_absence_of_the_observer_raises_no_alert() {
 }
 
 #[test]
-fn a_tracker_that_started_again_while_the_observer_was_away_is_not_stopped() {
+fn a_tracker_that_started_again_while_the_observer_was_down_is_not_stopped() {
     let mut stage = Stage::new("");
     stage.observe(&Analysis { stopping: true, ..sample("web", 0, 0, 1.0) }, 0);
     stage.wait(0, 5);
@@ -132,7 +132,7 @@ fn a_tracker_that_started_again_while_the_observer_was_away_is_not_stopped() {
 }
 
 #[test]
-fn a_lost_link_is_named_and_the_only_host_then_replaces_it() {
+fn the_alert_about_a_lost_link_is_replaced_by_that_of_the_only_host() {
     let mut stage = Stage::new("");
     stage.observe(&sample("web", 0, 0, 1.0), 0);
     stage.engine.link(false, START_MS + 500);

@@ -277,7 +277,7 @@ fn an_observer_that_lost_its_state_clears_the_alert_of_a_job() {
 }
 
 #[test]
-fn a_web_server_that_stays_away_has_an_alert_of_its_own() {
+fn a_web_server_that_stays_down_has_an_alert_of_its_own() {
     let mut hub = Hub::new(EVERY);
     hub.web_is_down(10, 400);
     assert_eq!(hub.alerts[0].resource.as_deref(), Some(AlertMessage::HUB_PINGS));

@@ -28,7 +28,7 @@ fn raised_after(rules: &str, list: &List) -> Option<u64> {
 }
 
 #[test]
-fn each_kind_has_its_hold_and_limit() {
+fn each_kind_has_its_hold_and_threshold() {
     for (list, second) in [
         (failed("ups"), Some(0)),
         (failed("container"), Some(15)),

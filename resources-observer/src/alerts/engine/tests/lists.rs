@@ -94,7 +94,7 @@ fn a_failed_item_raises_an_alert_with_its_text_and_time() {
 }
 
 #[test]
-fn what_is_unknown_clears_nothing() {
+fn an_unknown_item_or_list_clears_no_alert() {
     let with_error = list("machine", []).with_error("no socket");
     for unknown in
         [vec![], vec![db(ItemState::Unknown)], vec![with_error], vec![shortened("machine")]]
@@ -145,7 +145,7 @@ fn an_item_that_is_gone_after_an_error_has_its_whole_clear_hold() {
 }
 
 #[test]
-fn an_item_that_a_list_has_no_room_for_is_gone_after_a_week() {
+fn an_item_that_a_shortened_list_omits_is_gone_after_a_week() {
     let mut stage = Stage::new("");
     stage.send(0..100, &[daily(db(ItemState::Failed))]);
     let lists = [daily(shortened("machine"))];
@@ -300,7 +300,7 @@ fn a_wanted_unit_that_was_reset_does_not_recover_when_its_list_is_stale() {
 }
 
 #[test]
-fn failed_services_clear_a_unit_that_its_list_has_no_room_for() {
+fn failed_services_clear_a_unit_that_its_shortened_list_omits() {
     let mut stage = Stage::new("");
     let lists = [shortened("service")];
     stage.send_with(0..100, &json!({"failed_services": [{"name": "cron.service"}]}), &lists);
@@ -410,7 +410,7 @@ fn an_adopted_alert_that_is_older_than_a_week_waits_for_its_list() {
 }
 
 #[test]
-fn lists_of_a_host_without_a_tracker_are_judged_by_time() {
+fn lists_of_a_host_without_a_tracker_are_evaluated_by_time() {
     let mut stage = Stage::new("default.lists.machine.hold = '0s'");
     let mut failed = db(ItemState::Failed);
     failed.every_ms = MINUTE_MS;
@@ -433,7 +433,7 @@ fn a_host_without_a_tracker_is_kept_until_its_list_is_forgotten() {
 }
 
 #[test]
-fn the_report_says_when_problems_or_lists_find_no_room() {
+fn the_report_says_when_there_are_too_many_problems_or_lists() {
     let failed = |kind: usize, count: usize| {
         let items =
             (0..count).map(|item| Item::new(&item.to_string()).with_state(ItemState::Failed));

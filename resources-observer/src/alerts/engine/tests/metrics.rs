@@ -75,7 +75,7 @@ fn any_metric_can_be_compared_with_its_usual_range() {
 }
 
 #[test]
-fn a_pattern_gives_each_item_a_limit_in_the_unit_of_its_column() {
+fn a_pattern_gives_each_item_a_threshold_in_the_unit_of_its_column() {
     for (unit, gib) in [("B", GIB), ("MiB", 1_024.0)] {
         let mut stage = Stage::new("[default.metrics.'container:*:*']\nraise = '2GiB'");
         stage
@@ -103,7 +103,7 @@ fn a_value_that_a_list_no_longer_has_is_gone() {
 }
 
 #[test]
-fn one_metric_has_an_upper_and_a_lower_limit() {
+fn one_metric_has_an_upper_and_a_lower_threshold() {
     let mut stage = Stage::new("default.figures.queue = { raise = 240, raise_below = 230 }");
     let mut raised = Vec::new();
     for (step, value) in (0..).zip([235.0, 240.0, 236.0, 234.0, 229.0, 230.0]) {
@@ -114,7 +114,7 @@ fn one_metric_has_an_upper_and_a_lower_limit() {
 }
 
 #[test]
-fn a_disk_has_a_limit_in_free_bytes() {
+fn a_disk_has_a_threshold_in_free_bytes() {
     let mut stage = Stage::new("host.web.metrics.'disk_free:/var'.raise_below = '10GB'");
     let disk = |name| json!({"mount_point": name, "total_bytes": 20_000_000_000_u64, "used_bytes": 11_000_000_000_u64});
     stage.observe_all(0..100, &json!({"disks": [disk("/"), disk("/var")]}));
@@ -122,7 +122,7 @@ fn a_disk_has_a_limit_in_free_bytes() {
 }
 
 #[test]
-fn a_limit_in_another_unit_raises_nothing_and_is_named_in_the_report() {
+fn a_threshold_in_another_unit_raises_nothing_and_is_named_in_the_report() {
     let mut stage = Stage::new("default.metrics.'container:*:memory'.raise = '2B'");
     stage.send(0..100, &containers("%", &[("db", Some(60.0))]));
     assert_eq!(stage.take(), []);
@@ -158,7 +158,7 @@ fn a_pattern_that_matches_nothing_is_named_in_the_report() {
 }
 
 #[test]
-fn the_report_has_the_limit_of_each_metric_that_a_pattern_matches() {
+fn the_report_has_the_threshold_of_each_metric_that_a_pattern_matches() {
     let rules = "[default.metrics]\n'container:*:memory' = { raise = '2GiB', raise_below = '1MiB' }\n\
                  'container:db:memory'.raise = '8GiB'";
     let mut stage = Stage::new(rules);
@@ -180,7 +180,7 @@ fn the_report_has_the_limit_of_each_metric_that_a_pattern_matches() {
 }
 
 #[test]
-fn only_families_with_a_limit_are_walked() {
+fn only_families_with_a_threshold_are_walked() {
     let walked = |text: &str| {
         let rules =
             Rules::parse("r", text).unwrap().for_host(&"web".parse().unwrap(), &Labels::default());

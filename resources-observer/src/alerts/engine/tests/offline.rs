@@ -32,7 +32,7 @@ fn a_client_without_runs_may_replace_a_tracker() {
 }
 
 #[test]
-fn a_second_tracker_with_the_same_name_leaves_the_first_one_judged() {
+fn a_second_tracker_with_the_same_name_leaves_the_first_one_evaluated() {
     for stops_in_order in [true, false] {
         let mut stage = Stage::new(AT_ONCE);
         for second in 0..400 {
@@ -51,7 +51,7 @@ fn a_second_tracker_with_the_same_name_leaves_the_first_one_judged() {
 }
 
 #[test]
-fn a_duplicate_does_not_end_a_silence() {
+fn a_duplicate_does_not_end_an_offline_alert() {
     let mut stage = Stage::new("");
     stage.observe(&sent("first", 0, 1.0), 0);
     stage.observe(&sent("second", 1, 1.0), 1_000);
@@ -65,7 +65,7 @@ fn a_duplicate_does_not_end_a_silence() {
 }
 
 #[test]
-fn a_sample_taken_before_a_silence_does_not_end_it() {
+fn a_sample_taken_before_a_host_went_offline_does_not_end_the_alert() {
     for skew_ms in [0, -3_600_000, 3_600_000] {
         let mut stage = Stage::new("");
         let web = |second: u64| {
@@ -97,7 +97,7 @@ fn a_sample_taken_before_a_silence_does_not_end_it() {
 }
 
 #[test]
-fn a_clock_set_back_during_a_silence_hides_no_return() {
+fn a_clock_set_back_while_a_host_is_offline_hides_no_return() {
     let mut stage = Stage::new("");
     stage.observe(&sample("web", 0, 7_200_000, 1.0), 0);
     stage.wait(0, 60);
@@ -107,7 +107,7 @@ fn a_clock_set_back_during_a_silence_hides_no_return() {
 }
 
 #[test]
-fn a_late_stop_message_replaces_silent_by_stopped() {
+fn a_late_stop_message_replaces_offline_by_stopped() {
     let mut stage = Stage::new("");
     stage.observe(&sample("web", 0, 0, 1.0), 0);
     stage.wait(0, 60);
@@ -167,12 +167,12 @@ fn of_number(number: usize, second: u64) -> Analysis {
 }
 
 #[test]
-fn a_host_whose_samples_wait_behind_others_is_not_silent() {
+fn a_host_whose_samples_wait_behind_others_is_not_offline() {
     slow_line(|number, second| Some(of_number(number, second)));
 }
 
 #[test]
-fn a_host_that_starts_while_samples_are_delayed_makes_no_other_silent() {
+fn a_host_that_starts_while_samples_are_delayed_makes_no_other_offline() {
     let starts = |number: usize, second: u64| number == 0 && second >= 102;
     slow_line(|number, second| {
         let run = if starts(number, second) { "s" } else { "r" };
@@ -186,7 +186,7 @@ fn a_host_that_starts_while_samples_are_delayed_makes_no_other_silent() {
 }
 
 #[test]
-fn one_other_host_that_keeps_crashing_is_enough_to_notice_a_silence() {
+fn one_other_host_that_keeps_crashing_is_enough_to_notice_an_offline_host() {
     let mut stage = Stage::new("");
     for second in 0..200 {
         let at_ms = second * SECOND_MS;
@@ -220,7 +220,7 @@ fn other_hosts_without_interval_may_set_their_clocks_back() {
 }
 
 #[test]
-fn the_only_host_is_silent_however_old_its_last_samples_were() {
+fn the_only_host_is_offline_however_old_its_last_samples_were() {
     let mut stage = Stage::new("");
     (0..100).for_each(|second| stage.observe(&sent("r", second, 1.0), second * SECOND_MS));
     stage.engine.link(false, START_MS + 100_000);
@@ -255,7 +255,7 @@ fn alone(
 }
 
 #[test]
-fn the_only_host_is_not_silent_while_the_broker_blocks() {
+fn the_only_host_is_not_offline_while_the_broker_blocks() {
     for rules in
         ["", "pipeline.after = '1m'", "default.silent = { intervals = 4, at_least = '5s' }"]
     {
@@ -266,7 +266,7 @@ fn the_only_host_is_not_silent_while_the_broker_blocks() {
 }
 
 #[test]
-fn the_only_host_is_silent_when_it_sends_nothing_to_a_broker_that_works_again() {
+fn the_only_host_is_offline_when_it_sends_nothing_to_a_broker_that_works_again() {
     let offline = (AlertKind::Silent, None);
     let replaced = episode(AlertKind::Pipeline, EndReason::Replaced);
     assert_eq!(alone("", |second| second < 100, u64::MAX), [replaced, vec![offline]].concat());

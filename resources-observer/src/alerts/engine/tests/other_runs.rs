@@ -35,7 +35,7 @@ fn play(strays: &[(u64, Analysis)]) -> Vec<(u64, AlertKind, bool)> {
 }
 
 #[test]
-fn a_stray_sample_neither_hides_a_silence_nor_raises_an_alert() {
+fn a_stray_sample_neither_hides_an_offline_host_nor_raises_an_alert() {
     let offline = [(115, AlertKind::Silent, true)];
     assert_eq!(play(&[]), offline);
     for at_ms in [0_u64, 1, 50_000, 50_999, 99_500, 100_000, 100_500, 104_000, 107_500, 114_000] {
@@ -111,7 +111,7 @@ fn a_new_run_is_a_restart_once_the_old_one_is_late() {
 }
 
 #[test]
-fn what_an_ended_run_had_stored_is_not_judged_after_an_outage() {
+fn the_spool_of_an_ended_run_is_not_evaluated_after_an_outage() {
     let mut stage = Stage::new("default.cpu = { raise = 90, hold = \"0s\", clear_hold = \"0s\" }");
     let both = |stage: &mut Stage, run: &str, second: u64| {
         stage.observe(&sample("witness", second, second * SECOND_MS, 1.0), second * SECOND_MS);

@@ -34,7 +34,7 @@ fn a_pause_ends_the_alert_about_a_metric_and_it_is_raised_again_afterwards() {
 }
 
 #[test]
-fn a_paused_host_is_neither_silent_nor_restarted_and_misses_no_event() {
+fn a_paused_host_is_neither_offline_nor_restarted_and_misses_no_event() {
     let rules = "default.events.done.every = '20s'";
     let mut stage = Stage::new(rules);
     stage.engine.events_link(true, START_MS);

@@ -50,7 +50,7 @@ fn a_host_that_sent_something_since_its_removal_stays() {
 }
 
 #[test]
-fn without_other_hosts_than_removed_ones_no_outage_is_raised() {
+fn no_pipeline_alert_is_raised_when_all_hosts_are_removed() {
     let mut stage = Stage::new("");
     stage.observe(&sample("web", 0, 0, 1.0), 0);
     remove(&mut stage, 0, 500);
@@ -62,7 +62,7 @@ fn without_other_hosts_than_removed_ones_no_outage_is_raised() {
 }
 
 #[test]
-fn a_renamed_host_keeps_what_is_usual_for_it() {
+fn a_renamed_host_keeps_its_usual_ranges() {
     let (mut stage, table) = (Stage::new(""), trends::hours_table());
     table
         .execute("INSERT INTO hours (host, figure, hour, mean) VALUES ('web', 'cpu', 1, 50)", [])

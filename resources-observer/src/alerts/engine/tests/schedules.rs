@@ -114,7 +114,7 @@ fn day_31_is_awaited_on_the_last_day_of_february() {
 }
 
 #[test]
-fn an_event_waits_in_its_queue_while_observer_or_broker_is_away() {
+fn an_event_waits_in_its_queue_while_observer_or_broker_is_down() {
     for has_come in [true, false] {
         let mut week = Week::new(WEEKDAYS, "01-15T00:00");
         week.restart(WEEKDAYS);

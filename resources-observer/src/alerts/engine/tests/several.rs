@@ -57,7 +57,7 @@ fn raised(rules: &str, trackers: &[Tracker], seconds: u64) -> Vec<(u64, AlertKin
 }
 
 #[test]
-fn hosts_that_send_each_minute_are_not_silent_and_have_no_wrong_clock() {
+fn hosts_that_send_each_minute_are_not_offline_and_have_no_wrong_clock() {
     let web = Tracker { period_s: 60, ..WEB };
     let rules = "default.clock = { tolerance = '5s', hold = '0s' }";
     assert_eq!(raised(rules, &[web, Tracker { host: "db", ..web }], 400), []);
@@ -65,7 +65,7 @@ fn hosts_that_send_each_minute_are_not_silent_and_have_no_wrong_clock() {
 }
 
 #[test]
-fn silence_counts_from_when_the_next_message_is_due() {
+fn the_time_until_offline_counts_from_when_the_next_message_is_due() {
     for (period_s, after_s) in [(1, 15), (10, 24), (60, 74)] {
         let web = Tracker { period_s, until_s: 120, ..WEB };
         let db = Tracker { host: "db", period_s: 1, ..WEB };
@@ -74,7 +74,7 @@ fn silence_counts_from_when_the_next_message_is_due() {
 }
 
 #[test]
-fn two_machines_with_one_name_are_twins_and_no_restart() {
+fn two_hosts_with_one_name_are_twins_and_no_restart() {
     for (period_s, other_s) in [(10, 10), (60, 60), (10, 1), (1, 60)] {
         let one = Tracker { period_s, ..WEB };
         let other = Tracker { run: "b", period_s: other_s, from_s: 123, ..WEB };

@@ -63,7 +63,7 @@ fn a_disk_that_has_filled_up_has_not_stopped_filling() {
 }
 
 #[test]
-fn a_disk_whose_pace_is_unknown_after_a_gap_has_not_stopped_filling() {
+fn a_disk_whose_growth_rate_is_unknown_after_a_gap_has_not_stopped_filling() {
     let mut stage = Stage::new("");
     fill(&mut stage, 0..120, |hours| 72.0 + 3.0 * hours);
     fill(&mut stage, 600..720, |hours| 48.0 + 3.0 * hours);
@@ -71,7 +71,7 @@ fn a_disk_whose_pace_is_unknown_after_a_gap_has_not_stopped_filling() {
 }
 
 #[test]
-fn a_step_of_the_clock_changes_no_pace() {
+fn a_step_of_the_clock_changes_no_growth_rate() {
     for step_minutes in [-100, 100] {
         let mut stage = Stage::new("default = { filling.hold = '0s', clock.enabled = false }");
         fill(&mut stage, 200..230, |hours| 62.0 + 4.0 * hours);

@@ -102,7 +102,7 @@ fn the_failed_service_of_a_twin_that_left_is_gone_although_the_other_lists_one()
 }
 
 #[test]
-fn a_twin_that_gets_well_has_recovered() {
+fn a_twin_that_becomes_healthy_has_recovered() {
     let mut stage = Stage::new(QUICK);
     play(&mut stage, 0..120, |second| {
         let cpu = usage(&[("cpu", if second < 100 { 99.0 } else { 1.0 })]);
@@ -112,7 +112,7 @@ fn a_twin_that_gets_well_has_recovered() {
 }
 
 #[test]
-fn a_replayed_spool_and_figures_of_a_script_are_no_twin() {
+fn a_replayed_spool_and_custom_metrics_are_no_twin() {
     for per_second in [1, 2, 20] {
         let mut stage = Stage::new(QUICK);
         play(&mut stage, 0..10, |second| vec![of_run("old", second, 0, 900, &json!({}))]);

@@ -12,7 +12,7 @@ fn ups(state: ItemState) -> Vec<List> {
 }
 
 #[test]
-fn what_has_worked_alerts_after_ten_unknown_minutes_also_across_a_restart() {
+fn an_item_that_has_worked_alerts_after_ten_unknown_minutes_also_across_a_restart() {
     let error = vec![list("ups", []).with_error("refused")];
     for (unknown, thing) in [
         (ups(ItemState::Unknown), "UPS rack"),
