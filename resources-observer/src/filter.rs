@@ -10,21 +10,21 @@
 //! # Ok::<(), resources_observer::filter::FilterError>(())
 //! ```
 //!
-//! - A filter is terms with spaces between them; all must hold.
-//! - A term is a field, an operator and a value: `=` and `!=` compare text, numbers and `true` or
-//!   `false`; `<`, `<=`, `>` and `>=` compare numbers, and the levels `LOW`, `MEDIUM` and `HIGH`.
-//! - `|` separates values of which one must be equal: `kind=silent|stopped`.
-//! - `*` stands for any characters, `?` for one: `host=web-*`. So `resource=*` holds where there is
-//!   such a field, and `resource!=*` where there is none.
-//! - Braces stand for several values: `host={db,web}-*`.
-//! - Dots go down into objects: `labels.role=db`. A list is equal to what one of its elements is
-//!   equal to: `resources.level=HIGH`.
-//! - `kind=down` holds for alerts that say that a host or a check is down.
+//! - A filter is a list of terms, separated by spaces. All of them must match.
+//! - A term is a field, an operator and a value. `=` and `!=` compare text, numbers, and `true` or
+//!   `false`. `<`, `<=`, `>` and `>=` compare numbers, and the levels `LOW`, `MEDIUM` and `HIGH`.
+//! - `|` separates alternatives: `kind=silent|stopped`.
+//! - `*` matches any characters, and `?` one character: `host=web-*`. So `resource=*` matches if
+//!   the field exists, and `resource!=*` if it does not.
+//! - Braces expand to several values: `host={db,web}-*`.
+//! - Dots select nested fields: `labels.role=db`. A list matches if any of its elements does:
+//!   `resources.level=HIGH`.
+//! - `kind=down` matches the alerts that say that a host or a check is down.
 //! - `key` is the routing key, not a field.
-//! - A value with spaces or any of `|"` stands in quotes: `note="disk full"`. Inside them a
-//!   backslash takes the next character as it is, so that `"\*"` is a star.
-//! - `!=` is the opposite of `=`, so it holds where there is no such field; the other operators
-//!   do not.
+//! - A value that contains a space, `|` or `"` needs quotes: `note="disk full"`. Inside quotes, a
+//!   backslash escapes the next character, so `"\*"` is a literal star.
+//! - `!=` is the exact opposite of `=`, so it also matches if the field is missing. The other
+//!   operators do not.
 
 mod fields;
 mod parse;
@@ -47,35 +47,37 @@ pub use parse::FilterError;
 pub use reflection::field_names;
 use value::{Operand, Order, Text};
 
-/// Conditions on an event, all of which must hold; see the [module](self) for how they are
-/// written. The default has none and matches every event.
+/// A set of terms that an event must all match. The [module](self) describes their syntax. The
+/// default filter has no terms, and matches every event.
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct Filter(Vec<Term>);
 
-/// One condition.
+/// One condition on one field, such as `level=HIGH`.
 #[derive(Debug, Clone, PartialEq)]
 struct Term {
     field: Box<str>,
     condition: Condition,
 }
 
-/// What must hold of a field.
+/// The operator and the values of a term.
 #[derive(Debug, Clone, PartialEq)]
 enum Condition {
-    /// It is one of these.
+    /// The field equals one of these values.
     Is(Vec<Text>),
-    /// It is none of these.
+    /// The field equals none of these values.
     IsNot(Vec<Text>),
-    /// It is on this side of a number or a level.
+    /// The field is less or greater than a number or a level.
     Ordered(Order, Operand),
 }
 
 impl Filter {
-    /// Reads a filter for alerts, which may also have `role=db`, `role:db,web`, `-role:db`, `level:high`,
-    /// and `label:prod` for a label with any value, such as a tag.
+    /// Parses a filter for alerts. It also accepts the syntax of the dashboard's search: `role=db`,
+    /// `role:db,web`, `-role:db`, `level:high`, and `label:prod` for a label with any value, such
+    /// as a tag.
     ///
     /// # Errors
-    /// Names a term that cannot be read or never holds, and what is allowed.
+    ///
+    /// Names a term that cannot be parsed or can never match, and says what is allowed.
     pub fn for_alerts(text: &str) -> Result<Self, String> {
         let filter = search::parse(text).map_err(|error| error.to_string())?;
         filter.check_for(Kind::Alert).map(|()| filter)
@@ -96,7 +98,8 @@ impl Filter {
     /// Checks that messages of `kind` can match.
     ///
     /// # Errors
-    /// Names a term that never holds, or always, and what is allowed.
+    ///
+    /// Names a term that matches never or always, and says what is allowed.
     pub fn check_for(&self, kind: Kind) -> Result<(), String> {
         if kind == Kind::Alert {
             fields::check_all(self, "an alert", &ALERT)?;
@@ -134,7 +137,8 @@ impl Term {
     }
 }
 
-/// Stands for several kinds of alerts. No filter could select them otherwise, as terms have no "or".
+/// The value of `kind` that stands for every alert that a host or check is down. No filter could
+/// select those otherwise, as terms cannot be joined with "or".
 const DOWN: &str = "down";
 
 fn is_down(key: &str, body: &Value) -> bool {
@@ -144,7 +148,8 @@ fn is_down(key: &str, body: &Value) -> bool {
     })
 }
 
-/// Whether `test` holds for the value at `path`; of a list on the way, for one of its elements.
+/// Whether `test` is true for the value at `path`. In a list on the way, one matching element is
+/// enough.
 fn any_at(value: &Value, path: &str, test: &dyn Fn(&Value) -> bool) -> bool {
     if let Value::Array(elements) = value {
         return elements.iter().any(|element| any_at(element, path, test));

@@ -1,4 +1,4 @@
-//! The HTTP client of web hooks and of the tools of `resources`.
+//! The HTTP client that webhooks and the commands of `resources` use.
 
 use std::error::Error;
 use std::time::Duration;
@@ -6,8 +6,9 @@ use std::time::Duration;
 use reqwest::{Client, ClientBuilder, redirect};
 use resources_core::trust::Trust;
 
-/// A client whose requests end after `timeout`. It trusts the system's authorities or those in the
-/// file `SSL_CERT_FILE`, follows no redirect, and ignores proxies in the environment.
+/// A client whose requests end after `timeout`. It trusts the system's certificate authorities, or
+/// those in the file that `SSL_CERT_FILE` names. It follows no redirects, and ignores proxy
+/// environment variables.
 pub fn client(timeout: Duration) -> ClientBuilder {
     Client::builder()
         .tls_backend_preconfigured(Trust::of_system().into_client_config())
@@ -16,8 +17,8 @@ pub fn client(timeout: Duration) -> ClientBuilder {
         .no_proxy()
 }
 
-/// Why a request failed, without its URL, which may hold a secret: the last cause says what
-/// happened, those before it what was attempted.
+/// The innermost cause of a failed request; the outer ones only say what was attempted. It never
+/// contains the URL, which may hold a secret.
 pub fn cause(error: reqwest::Error) -> String {
     let error = error.without_url();
     let causes = std::iter::successors(Some(&error as &dyn Error), |&error| error.source());

@@ -1,4 +1,5 @@
-//! Functions that are called with events.
+//! The event library: an [`Observer`] subscribes to events on the exchange, and calls your async
+//! functions, the *handlers*, with them.
 //!
 //! ```no_run
 //! use resources_observer::{Event, Observer, ObserverError};
@@ -19,24 +20,24 @@
 //! Guarantees:
 //!
 //! - **At least once.** An observer with a [name](Observer::named) has a durable queue at the
-//!   broker. An event leaves it only once every handler it is for has succeeded, or once the event
-//!   is rejected. So when the observer or the broker dies, the event comes again, and a handler may
-//!   see it twice. Without a name an observer gets the events that are published while it runs, and
-//!   loses those that are not handled when it ends or its link breaks.
-//! - **Slow handlers.** With a name all handlers share a queue, and a slow one delays the others
-//!   once all events sent ahead wait for it. Without a name each handler has a queue.
-//! - **Order.** A handler gets events one at a time, in the order of the queue; an event at which
-//!   it fails delays those behind it until it succeeds or is rejected. With [`Events::concurrency`]
-//!   events begin in that order and end in any. Events that come again, and several observers of
-//!   one name, keep no order.
-//! - **Failures.** A handler that returns an error, panics or takes too long is called again after
-//!   a pause; see [`Events::attempts`]. After the last attempt the event is rejected; so it is at
-//!   once when the handler returns [`Reject`] or the body has the wrong type. `resources rejected`
-//!   shows rejected events with their cause and publishes them again. Without a name the event is
-//!   dropped and logged, as every listener had a copy of it.
-//! - **Bounds.** An observer holds no more events than its handlers work on at the same time, and
-//!   one. RabbitMQ closes a consumer that holds an event for half an hour; settings by which one
-//!   might take longer are an error.
+//!   broker. An event leaves that queue only when all its handlers have succeeded, or when it is
+//!   rejected. So if the observer or the broker dies, the event is delivered again, and a handler
+//!   may see it twice. An observer without a name gets the events that are published while it runs,
+//!   and loses the unhandled ones when it ends or its connection breaks.
+//! - **Slow handlers.** With a name, all handlers share one queue, so a slow one delays the others
+//!   once all prefetched events wait for it. Without a name, each handler has its own queue.
+//! - **Order.** A handler gets events one at a time, in the order of the queue. An event on which
+//!   it fails delays the later ones until it succeeds or is rejected. With [`Events::concurrency`],
+//!   events start in that order and finish in any order. Redelivered events, and several observers
+//!   with one name, keep no order.
+//! - **Failures.** A handler that returns an error, panics or times out is called again after a
+//!   pause; see [`Events::attempts`]. After the last attempt the event is rejected. It is rejected
+//!   at once if the handler returns [`Reject`] or the body has the wrong type. `resources rejected`
+//!   shows rejected events with their cause, and publishes them again. An observer without a name
+//!   drops and logs the event instead, as every listener has its own copy.
+//! - **Bounds.** An observer holds only as many events as its handlers process at a time, and one
+//!   more. RabbitMQ closes a consumer that holds an event for half an hour, so settings that would
+//!   allow that are an error.
 
 mod counts;
 mod dispatch;
@@ -65,54 +66,57 @@ pub use handler::{Outcome, Reject, TypedHandler};
 use dispatch::Dispatcher;
 use handler::{Registered, Run, typed, untyped};
 
-/// RabbitMQ closes a consumer that has not acknowledged an event this long after it was sent.
+/// RabbitMQ closes a consumer that has not acknowledged an event within this time of its delivery.
 const CONSUMER_TIMEOUT: Duration = Duration::from_secs(30 * 60);
 
-/// Calls functions with the events they are for; see the [module](self) for its guarantees.
+/// Calls handlers with the events that they subscribe to. The [module](self) lists its guarantees.
 #[must_use = "an observer does nothing until it is run"]
 pub struct Observer {
     bus: Bus,
-    /// Whether the bus is closed in the end: only when no other part uses it.
+    /// Whether the observer closes the bus when it ends. It does so only if it opened the bus
+    /// itself.
     owns_bus: bool,
     name: Option<ListenerName>,
     handlers: Vec<Registered>,
     grace: Duration,
     when_ready: Option<Box<dyn FnOnce() + Send>>,
     counts: Arc<Counts>,
-    /// The first setting that cannot be used.
+    /// The error of the first invalid setting. Running the observer returns it.
     settings_error: Option<String>,
 }
 
-/// Why an observer ended by itself.
+/// Why an observer could not start, or ended without being asked to.
 #[derive(Debug, thiserror::Error)]
 #[non_exhaustive]
 pub enum ObserverError {
-    /// A setting cannot be used: names it and what is allowed.
+    /// A setting is invalid. The message names it and says what is allowed.
     #[error("{0}")]
     Settings(String),
-    /// The broker refused the connection: wrong credentials, no such virtual host.
+    /// The broker refused the connection, for example because of wrong credentials or an unknown
+    /// virtual host.
     #[error("the broker refused: {0}")]
     Refused(String),
     /// Another part of the program closed the bus.
     #[error("the bus was closed")]
     Closed,
-    /// The system does not deliver signals.
+    /// The signal handlers could not be installed.
     #[error("cannot wait for signals: {0}")]
     Signals(#[source] std::io::Error),
 }
 
 impl Observer {
-    /// An observer with a bus of its own.
+    /// An observer with its own connection to the broker.
     pub fn connect(config: BusConfig) -> Self {
         Self { owns_bus: true, ..Self::over(Bus::open(config)) }
     }
 
-    /// An observer with a bus of its own, to the broker that the environment names as for every
-    /// part of Resources: `RESOURCES_BROKER_URL`, `RESOURCES_EXCHANGE` and so on, RabbitMQ on this
-    /// machine when it says nothing. Shows at the broker as `application`.
+    /// An observer with its own connection to the broker. Like every service of Resources, it reads
+    /// `RESOURCES_BROKER_URL`, `RESOURCES_EXCHANGE` and the related environment variables. The
+    /// default is RabbitMQ on this host. The broker shows the connection as `application`.
     ///
     /// # Errors
-    /// Names the variable that cannot be used.
+    ///
+    /// Names the environment variable that is invalid.
     pub fn from_environment(application: &str) -> Result<Self, ObserverError> {
         let settings = |error: &dyn std::fmt::Display| ObserverError::Settings(error.to_string());
         let command = BusArgs::augment_args(clap::Command::new("observer"));
@@ -122,7 +126,7 @@ impl Observer {
         arguments.config(application).map(Self::connect).map_err(|e| settings(&e))
     }
 
-    /// An observer over a bus that others may use, too. The bus stays open when it ends.
+    /// An observer on a bus that other code may use too. The bus stays open when the observer ends.
     pub fn over(bus: Bus) -> Self {
         Self {
             bus,
@@ -137,10 +141,10 @@ impl Observer {
     }
 
     /// Shares a durable queue with every observer of this name: each event goes to one of them, and
-    /// waits while none is running. The name is 1–50 letters, digits, `-`, `_` or `.`.
+    /// waits while none is running. The name has 1–50 letters, digits, `-`, `_` or `.`.
     ///
-    /// All of one name should be the same program: an event that reaches one without a handler for
-    /// its key is rejected.
+    /// All observers of one name should be the same program, as an event is rejected if it reaches
+    /// one that has no handler for its key.
     pub fn named(mut self, name: &str) -> Self {
         match name.parse() {
             Ok(name) => self.name = Some(name),
@@ -149,11 +153,11 @@ impl Observer {
         self
     }
 
-    /// Calls `handler` with the events that match: a pattern such as `"#.alert"`, or [`Events`] for
-    /// more than that. Several handlers may be for one event.
+    /// Calls `handler` with each matching event. `events` is a pattern such as `"#.alert"`, or an
+    /// [`Events`] with further options. Several handlers may match one event.
     ///
-    /// Handlers of one name share its queue, so a slow one delays the others. Where that matters,
-    /// give each an observer with a name of its own, or with none.
+    /// The handlers of a named observer share its queue, so a slow one delays the others. Where
+    /// that matters, give each handler an observer with its own name, or without a name.
     pub fn on<H, F>(self, events: impl Into<Events>, handler: H) -> Self
     where
         H: Fn(Event) -> F + Send + Sync + 'static,
@@ -183,25 +187,27 @@ impl Observer {
         self.add(events.into(), typed(handler))
     }
 
-    /// How long handlers may take to end once the observer is asked to stop; 8 s by default.
+    /// Sets how long handlers may take to finish once the observer is asked to stop. The default is
+    /// 8 s.
     pub const fn grace(mut self, grace: Duration) -> Self {
         self.grace = grace;
         self
     }
 
-    /// Calls `ready` once every queue is there: no event that is published later is missed.
+    /// Calls `ready` once all queues exist. No event that is published after that is missed.
     pub fn when_ready(mut self, ready: impl FnOnce() + Send + 'static) -> Self {
         self.when_ready = Some(Box::new(ready));
         self
     }
 
-    /// Its counts, which go on while it runs.
+    /// The observer's counters, which keep counting while it runs.
     #[must_use]
     pub fn counts(&self) -> Arc<Counts> {
         Arc::clone(&self.counts)
     }
 
-    /// Publishes events from outside of handlers, also while it runs.
+    /// A sender that publishes events from outside of handlers. It can be used while the observer
+    /// runs.
     #[must_use]
     pub fn sender(&self) -> Sender {
         Sender::new(self.bus.isolated_publisher())
@@ -228,11 +234,12 @@ impl Observer {
         self.run_until(stop.cancelled_owned()).await
     }
 
-    /// Runs until `stop` resolves. Then it receives no more events, lets the handlers that are at
-    /// work end, within a bound, and returns the other events to the queue. Without a name there is
-    /// no such queue, so handlers still get them.
+    /// Runs until `stop` resolves. The observer then receives no more events, gives running
+    /// handlers the [grace time](Self::grace) to finish, and returns the other events to the queue.
+    /// An observer without a name has no durable queue, so its handlers still get those events.
     ///
     /// # Errors
+    ///
     /// See [`ObserverError`].
     pub async fn run_until(mut self, stop: impl Future<Output = ()>) -> Result<(), ObserverError> {
         let mut queues = self.subscribe()?;
@@ -260,7 +267,7 @@ impl Observer {
                 reason = self.bus.refused() => Err(ObserverError::Refused(reason)),
                 () = stop => {
                     stopping.cancel();
-                    // A link that is silent may delay even an acknowledgement.
+                    // On a link that has stopped responding, even an acknowledgement may hang.
                     let bound = self.grace.saturating_add(Duration::from_secs(1));
                     tokio::time::timeout(bound, work).await.unwrap_or(Ok(()))
                 }
@@ -281,8 +288,8 @@ impl Observer {
         if self.handlers.is_empty() {
             return Err(ObserverError::Settings("an observer needs a handler: `on(…)`".to_owned()));
         }
-        // The handlers of a name share its queue. Without one each has its own, so that a slow
-        // handler delays no other.
+        // The handlers of a named observer share its queue. Otherwise each has its own queue, so
+        // that a slow handler delays no other.
         let handlers = std::mem::take(&mut self.handlers);
         let groups: Vec<Vec<Registered>> = match self.name {
             Some(_) => vec![handlers],
@@ -297,7 +304,8 @@ impl Observer {
                 Some(name) => Source::Named { name: name.clone(), patterns },
                 None => Source::Patterns(patterns),
             };
-            // Isolated, as handlers choose the keys they publish to and the broker may refuse one.
+            // The publisher is isolated, as handlers choose their own keys and the broker may
+            // refuse one.
             let publisher = self.bus.isolated_publisher();
             let counts = Arc::clone(&self.counts);
             let dispatcher = Dispatcher::new(handlers, publisher, counts, self.name.clone());
@@ -319,13 +327,15 @@ impl Observer {
     }
 }
 
-/// How many events the broker may send ahead to `handlers` together: those that they work on, and
-/// one more, so that the next is here when one is done.
+/// How many events the broker may send ahead for all `handlers` together: as many as they handle at
+/// a time, and one more, so that the next is ready. Fails if an event could stay unacknowledged for
+/// too long.
 fn prefetch(handlers: &[Registered]) -> Result<NonZeroU16, ObserverError> {
     let concurrencies = handlers.iter().map(|handler| handler.concurrency);
     let prefetch = NonZeroU16::MIN.saturating_add(concurrencies.fold(0, u16::saturating_add));
     for Registered { pattern, concurrency, longest, .. } in handlers {
-        // All of them may be for this handler, and each may take its longest time.
+        // In the worst case all prefetched events are for this handler, and each takes its longest
+        // time.
         let rounds = u32::from(prefetch.get().div_ceil(*concurrency));
         let unacknowledged = longest.saturating_mul(rounds);
         if unacknowledged >= CONSUMER_TIMEOUT {

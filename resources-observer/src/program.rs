@@ -1,4 +1,4 @@
-//! Runs a program for an event: without a shell, and with bounds on its time and output.
+//! Runs a program for an event, without a shell, and with limits on its time and its output.
 
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
@@ -11,45 +11,45 @@ use tokio::io::{AsyncRead, AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::process::{Child, Command};
 use tokio::time::timeout;
 
-/// Most bytes kept of each output of a program; the rest is read and dropped.
+/// The most bytes that are kept of each output stream. The rest is read and discarded.
 pub const MAX_OUTPUT_BYTES: usize = 64 * 1024;
 
-/// How long to read on once the program ended: a process that it left behind may keep its outputs
-/// open.
+/// How long to keep reading after the program has ended. A process that it left behind may keep the
+/// pipes open.
 const OUTPUT_DRAIN_TIMEOUT: Duration = Duration::from_millis(500);
 
-/// A program with its arguments, as they are.
+/// A program with its arguments, which are passed on unchanged.
 #[derive(Debug, Clone)]
 pub struct Program {
     path: PathBuf,
     arguments: Vec<OsString>,
     time_limit: Duration,
     dir: Option<PathBuf>,
-    /// The variables that it inherits from this process; `None` is all.
+    /// The environment variables that it inherits from this process. `None` stands for all.
     inherited: Option<&'static [&'static str]>,
 }
 
-/// The first [`MAX_OUTPUT_BYTES`] of each output of a program.
+/// The first [`MAX_OUTPUT_BYTES`] of each output stream of a program.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Printed {
-    /// On standard output.
+    /// What it wrote to standard output.
     pub output: Vec<u8>,
-    /// On standard error.
+    /// What it wrote to standard error.
     pub errors: Vec<u8>,
 }
 
 /// Why a program did not succeed.
 #[derive(Debug, thiserror::Error)]
 pub enum ProgramError {
-    /// There is no such program, or it may not be run.
+    /// The program does not exist, or may not be run.
     #[error("cannot start {}: {source}", path.display())]
     Start {
         /// The program.
         path: PathBuf,
-        /// The error of the system.
+        /// The operating system's error.
         source: std::io::Error,
     },
-    /// It ended with an exit code that is not 0, or by a signal.
+    /// The program ended with a non-zero exit code, or by a signal.
     #[error("{} ended with {status}", path.display())]
     Ended {
         /// The program.
@@ -57,7 +57,7 @@ pub enum ProgramError {
         /// Its exit status.
         status: ExitStatus,
     },
-    /// It was killed because its time was over, with all processes of its process group.
+    /// The program exceeded its time limit, and its whole process group was killed.
     #[error("{} took longer than {limit:?} and was ended", path.display())]
     TookTooLong {
         /// The program.
@@ -68,11 +68,13 @@ pub enum ProgramError {
 }
 
 impl Program {
-    /// A program that may run for `time_limit`, in `folder` or else in the folder of this process.
-    /// It is looked up in `PATH` when it has no slash, and from that folder when it is relative.
+    /// A program that may run for `time_limit`, in the directory `dir` or else in that of this
+    /// process. A `path` without a slash is looked up in `PATH`, and a relative one starts from
+    /// that directory.
     ///
     /// # Errors
-    /// When there is no such program, or it is not executable.
+    ///
+    /// If the program does not exist, or is not executable.
     pub fn new(
         path: &Path,
         arguments: Vec<OsString>,
@@ -85,7 +87,7 @@ impl Program {
         }
     }
 
-    /// Lets it inherit only these variables: others may be secrets.
+    /// Passes on only these environment variables, as others may be secrets.
     #[must_use]
     pub fn inheriting(self, names: &'static [&'static str]) -> Self {
         Self { inherited: Some(names), ..self }
@@ -98,7 +100,7 @@ impl Program {
     }
 
     /// Runs the program once, with `input` on its standard input and `variables` added to its
-    /// environment. Returns what it printed, also when it failed. Dropping the future kills the
+    /// environment. Returns what it printed, even if it failed. Dropping the future kills the
     /// program.
     pub async fn run<'a>(
         &self,
@@ -163,7 +165,7 @@ impl Program {
             Ok(Err(source)) => return Err(ProgramError::Start { path, source }),
             Err(_) => return Err(ProgramError::TookTooLong { path, limit: self.time_limit }),
         };
-        // Processes that it left running on purpose go on.
+        // The program has ended in time, so processes that it left running are not killed.
         group.leader = None;
         if open {
             timeout(OUTPUT_DRAIN_TIMEOUT, pipes).await.ok();
@@ -172,8 +174,7 @@ impl Program {
     }
 }
 
-/// Keeps the first [`MAX_OUTPUT_BYTES`] and reads on to the end, so that the program can go on
-/// printing.
+/// Keeps the first [`MAX_OUTPUT_BYTES`], and reads the rest so that the program does not block.
 async fn keep(from: Option<impl AsyncRead + Unpin>, kept: &mut Vec<u8>) {
     let Some(mut from) = from else { return };
     let mut beginning = (&mut from).take(MAX_OUTPUT_BYTES as u64);
@@ -182,7 +183,7 @@ async fn keep(from: Option<impl AsyncRead + Unpin>, kept: &mut Vec<u8>) {
     }
 }
 
-/// The process group of a program that runs; dropping it kills all its processes.
+/// The process group of a running program. Dropping it kills all its processes.
 struct Group {
     leader: Option<u32>,
 }
@@ -191,16 +192,17 @@ impl Drop for Group {
     fn drop(&mut self) {
         #[cfg(unix)]
         if let Some(leader) = self.leader.and_then(|id| Pid::from_raw(id.cast_signed())) {
-            // It may have ended this very moment.
+            // This fails if the group has just ended, which is fine.
             kill_process_group(leader, Signal::KILL).ok();
         }
     }
 }
 
-/// Finds the program before it is needed, so that a wrong name is an error at the start.
+/// Resolves the program's path in advance, so that a wrong name is an error at the start.
 fn find(path: &Path, dir: Option<&Path>) -> std::io::Result<PathBuf> {
     if path.components().count() != 1 || path.as_os_str().to_string_lossy().contains('/') {
-        // Absolute: the system would look from one folder or the other.
+        // The path is made absolute, as systems differ in which directory they resolve a relative
+        // one from.
         let path = std::path::absolute(dir.unwrap_or(Path::new("")).join(path))?;
         return runnable(&path).map(|()| path);
     }

@@ -1,6 +1,12 @@
-//! The alert of one condition: raised, repeated, cleared, and never raised twice.
+//! The life of one alert: an [`AlertSlot`] raises, repeats and clears it, and never raises it
+//! twice.
 //!
-//! `episodes` keeps the alert of a recurring problem open, and `published` follows its text and its severity.
+//! This module alone decides whether a change notifies people or only updates the dashboard.
+//! `episodes` keeps the alert of a recurring problem open, and `published` notices a changed text
+//! or a higher severity.
+//!
+//! A time called `at_ms` is by the clock that times the condition, which may be the host's.
+//! `now_ms` is always by the observer's clock.
 
 mod episodes;
 mod published;
@@ -18,7 +24,7 @@ pub use self::raised::RaisedAlert;
 use self::raised::{Phase, id_text};
 pub use self::rule::ConditionRule;
 
-/// The host that is judged, the time by our clock, and where its alerts go.
+/// The host that is being evaluated, the observer's time, and the list that receives the alerts.
 #[derive(Debug)]
 pub struct AlertContext<'a> {
     pub host: &'a HostName,
@@ -26,7 +32,7 @@ pub struct AlertContext<'a> {
     pub alerts: &'a mut Vec<AlertMessage>,
 }
 
-/// What an alert is about beside its host; the default is the host as a whole.
+/// What an alert says about its problem. The default stands for the host as a whole.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct Subject<'a> {
     pub resource: Option<&'a str>,
@@ -53,14 +59,15 @@ impl<'a> Subject<'a> {
     }
 }
 
-/// Holds at most one open alert, or the memory of the last one. Boxed, as it is mostly empty.
+/// Holds at most one open alert, or the episodes of the last one. The alert is boxed, as most slots
+/// are empty.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct AlertSlot(Option<Box<RaisedAlert>>);
 
 impl AlertContext<'_> {
-    /// Runs `judge`, and adds `details` to the alerts that follow from it. Mostly none does, so they
-    /// are only made then.
+    /// Runs `evaluate`, and adds `details` to the alerts that it publishes. Usually there are none,
+    /// so the details are only computed on demand.
     pub fn with_details(
         &mut self,
         details: impl FnOnce() -> AlertDetails,
@@ -82,17 +89,17 @@ impl AlertSlot {
         self.0.as_ref().filter(|_| self.is_raised()).map(|raised| raised.kind)
     }
 
-    /// When the newest message of the raised alert was made.
+    /// When the raised alert last notified.
     pub fn message_ms(&self) -> Option<u64> {
         self.0.as_ref().filter(|_| self.is_raised()).map(|raised| raised.message_ms)
     }
 
-    /// Whether it has an alert whose problem is present.
+    /// Whether an alert is open and its problem is present.
     pub const fn is_raised(&self) -> bool {
         matches!(&self.0, Some(alert) if matches!(alert.phase, Phase::Failing))
     }
 
-    /// Whether it has an alert, perhaps between two episodes.
+    /// Whether an alert is open. It may be dormant, between two episodes.
     pub const fn is_open(&self) -> bool {
         matches!(&self.0, Some(alert) if !matches!(alert.phase, Phase::Cleared))
     }
@@ -102,7 +109,7 @@ impl AlertSlot {
         self.0.is_none()
     }
 
-    /// Raises an alert that has no episodes, unless one is open already.
+    /// Raises an alert without counting episodes, unless one is already open.
     pub fn raise(
         &mut self,
         kind: AlertKind,
@@ -145,31 +152,34 @@ impl AlertSlot {
         }
     }
 
-    /// Takes over an alert of an earlier engine, unless one is raised already.
+    /// Takes over an alert of an earlier engine, unless one is already open.
     pub fn adopt(&mut self, raised: RaisedAlert) {
         if !self.is_open() {
             self.0 = Some(Box::new(raised));
         }
     }
 
-    /// Drops the alert without a message if its id `has_changed`. Returns whether it did.
+    /// Drops the alert without a message if `has_changed` is true for its id. Returns whether it
+    /// did.
     pub fn forget_outdated(&mut self, has_changed: &dyn Fn(&str) -> bool) -> bool {
         self.0.take_if(|alert| has_changed(&id_text(alert.id))).is_some()
     }
 
-    /// Our clock was set back to `now_ms`: no message was made later.
+    /// The observer's clock was set back to `now_ms`, so the last message cannot be later than
+    /// that.
     pub fn handle_clock_set_back(&mut self, now_ms: u64) {
         if let Some(raised) = &mut self.0 {
             raised.message_ms = raised.message_ms.min(now_ms);
         }
     }
 
-    /// Whether its open alert stands for several episodes.
+    /// Whether the open alert stands for several episodes.
     pub fn is_recurring(&self) -> bool {
         self.is_open() && self.0.as_ref().is_some_and(|alert| alert.progress.recurrence.is_some())
     }
 
-    /// The problem is present at `at_ms`, has passed its hold, and has had no break for `lasted_ms`.
+    /// Records that the problem is present at `at_ms`, has passed its hold time, and has lasted for
+    /// `lasted_ms` without a break. Raises, updates or repeats the alert as needed.
     pub fn fail(
         &mut self,
         at_ms: u64,
@@ -193,6 +203,7 @@ impl AlertSlot {
         self.repeat(rule.subject, rule.repeat_ms.filter(|_| may_notify), context);
     }
 
+    /// Begins an episode: wakes a dormant alert, or raises a new one.
     fn begin(
         &mut self,
         at_ms: u64,
@@ -201,7 +212,7 @@ impl AlertSlot {
         context: &mut AlertContext<'_>,
     ) {
         let since_ms = rule.since_ms.unwrap_or(at_ms.saturating_sub(lasted_ms));
-        // Readers would reject the time of a host whose clock began at 1970.
+        // Readers would reject the time of a host whose clock started at 1970.
         let since_ms = if is_in_seconds(since_ms) { context.now_ms } else { since_ms };
         if let Some(alert) = self.0.as_mut().filter(|alert| alert.phase == Phase::Dormant) {
             (alert.phase, alert.episodes.follows_outage) = (Phase::Failing, false);
@@ -225,14 +236,15 @@ impl AlertSlot {
         alert.publish(None, rule.subject, context);
     }
 
-    /// Time in which nobody looked does not show that the problem has calmed down.
+    /// Skips a gap of `by_ms` without data, which is no evidence that a recurring problem has
+    /// calmed down.
     pub fn shift(&mut self, by_ms: i64) {
         if let Some(alert) = self.0.as_mut().filter(|alert| alert.is_dormant()) {
             alert.episodes.seen_ms = alert.episodes.seen_ms.saturating_add_signed(by_ms);
         }
     }
 
-    /// The problem is absent, but not yet for its clear time.
+    /// Records that the problem is absent, but not yet for its clear hold.
     pub fn pause(&mut self) {
         if let Some(alert) = &mut self.0 {
             alert.episodes.has_paused = true;
@@ -240,7 +252,8 @@ impl AlertSlot {
         }
     }
 
-    /// The problem has been absent for its clear time. The alert of one that `flaps` stays open.
+    /// Records that the problem has been absent for its clear hold, and clears the alert. If the
+    /// problem `flaps` or is recurring, the alert stays open and becomes dormant instead.
     pub fn recover(
         &mut self,
         at_ms: u64,
@@ -261,7 +274,7 @@ impl AlertSlot {
             && (flaps || !episodes.is_calm(at_ms, rule));
         let is_forgotten = episodes.is_forgotten(at_ms, rule);
         let ended_ms = rule.ended_ms.unwrap_or(at_ms);
-        // Readers would reject the time of a host whose clock began at 1970.
+        // Readers would reject the time of a host whose clock started at 1970.
         let ended_ms = if is_in_seconds(ended_ms) { context.now_ms } else { ended_ms };
         let since_ms = alert.progress.recurrence.map_or(alert.since_ms, |it| it.latest_ms);
         let ended_ms = (alert.phase == Phase::Failing).then_some(ended_ms);
@@ -278,7 +291,7 @@ impl AlertSlot {
         self.0.take_if(|alert| alert.phase == Phase::Cleared && is_forgotten);
     }
 
-    /// Clears the open alert, and remembers its episodes.
+    /// Clears the open alert, but remembers its episodes.
     pub fn close(
         &mut self,
         subject: Subject<'_>,
@@ -292,6 +305,7 @@ impl AlertSlot {
     }
 }
 
+/// For `skip_serializing_if`, to keep default values out of the stored state.
 pub fn is_default<T: Default + PartialEq>(value: &T) -> bool {
     *value == T::default()
 }

@@ -1,4 +1,4 @@
-//! Values of a rules file that have bounds, checked as they are read.
+//! Numbers and durations in a rules file that have bounds, which are checked during parsing.
 
 use std::time::Duration;
 
@@ -23,7 +23,7 @@ impl<const MIN: usize, const MAX: usize> TryFrom<usize> for NumberWithin<MIN, MA
     }
 }
 
-/// A duration as people write it.
+/// A duration as it is written in the file.
 #[derive(Debug, Deserialize)]
 #[serde(
     untagged,
@@ -31,12 +31,12 @@ impl<const MIN: usize, const MAX: usize> TryFrom<usize> for NumberWithin<MIN, MA
 )]
 pub enum DurationText {
     Text(String),
-    /// Is never accepted, only for its error.
+    /// Always rejected. It is parsed only to give a helpful error.
     Number(f64),
 }
 
 impl DurationText {
-    /// The text; a number without a unit is an error.
+    /// Returns the text, or an error for a number without a unit.
     pub fn text(self) -> Result<String, String> {
         match self {
             Self::Text(text) => Ok(text),

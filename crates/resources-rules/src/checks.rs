@@ -1,4 +1,4 @@
-//! The rules of checks: the tables `[check.NAME]` and `[check."pattern*"]`.
+//! Reads the rules of checks, which are the tables `[check.NAME]` and `[check."pattern*"]`.
 
 use std::collections::BTreeMap;
 use std::num::NonZeroU16;
@@ -18,7 +18,7 @@ use super::time_text::{duration_text, hold_text, repeat_text};
 use super::values::{Repeat, Time, check_name};
 use crate::defaults::{self, MAX_CHECK_RULES};
 
-/// The keys of a rule.
+/// The keys that the rule of a check may have.
 const KEYS: [&str; 8] = [
     "enabled",
     "places",
@@ -30,22 +30,23 @@ const KEYS: [&str; 8] = [
     "depends_on",
 ];
 
-/// The keys of the checker's file, whose tables have the same name.
+/// The keys of the checks file. Its tables are also called `[check.NAME]`, so people mix the two
+/// files up, and get a hint for these keys.
 const CHECKER_KEYS: &str = "url every timeout retry address family authority verify server_name \
     method headers body user password status redirects max_body contains lacks matches send json \
     count type answers rcode display_name group secret_path slow failures certificate_days proxy source \
     starttls client_certificate client_key";
 
-/// When one check raises alerts. Times are in milliseconds.
+/// The rule that decides when one check raises alerts.
 #[derive(Debug, Clone)]
 pub struct CheckRule {
     pub enabled: bool,
-    /// How many places must agree; `None` for most of those that are heard.
+    /// How many locations must agree. `None` stands for a majority of those that are reporting.
     pub locations: Option<NonZeroU16>,
     pub hold_ms: u64,
     pub clear_hold_ms: u64,
     pub repeat_ms: Option<u64>,
-    /// The percentage of its lifetime below which a certificate raises an alert.
+    /// A certificate raises an alert when less than this percentage of its lifetime is left.
     pub certificate: Option<f64>,
     pub certificate_clear_hold_ms: u64,
     pub depends_on: Parents,
@@ -83,6 +84,7 @@ impl CheckRule {
         set(&mut self.depends_on, table.depends_on.clone());
     }
 
+    /// Describes the rule: the line for the check, that for its certificate, and its dependencies.
     pub(super) fn lines(&self) -> Vec<RuleText> {
         let locations = match self.locations.map(NonZeroU16::get) {
             None => "most of the locations that are reporting".to_owned(),
@@ -109,7 +111,7 @@ impl CheckRule {
     }
 }
 
-/// An absent key is as in a less exact table.
+/// One `[check.NAME]` table. A missing key is inherited from a less specific table.
 #[derive(Debug, Default, Deserialize)]
 #[serde(default, expecting = "a table, as in [check.NAME]")]
 pub(super) struct CheckTable {
@@ -124,6 +126,7 @@ pub(super) struct CheckTable {
     pub(super) depends_on: Option<Parents>,
 }
 
+/// The value of `places`: a number of locations, or `None` for "most".
 #[derive(Debug, Clone, Copy, Deserialize)]
 #[serde(try_from = "Value")]
 struct Quorum(Option<NonZeroU16>);
@@ -147,7 +150,7 @@ impl TryFrom<Value> for Quorum {
     }
 }
 
-/// A percentage of a certificate's lifetime, or off.
+/// A percentage of a certificate's lifetime, or `None` for "off".
 #[derive(Debug, Clone, Copy, Deserialize)]
 #[serde(try_from = "Value")]
 struct Share(Option<f64>);
@@ -170,19 +173,19 @@ impl TryFrom<Value> for Share {
     }
 }
 
-/// The tables of checks, the most exact one last.
+/// All tables of checks, ordered from the least to the most specific.
 #[derive(Debug, Default)]
 pub(super) struct CheckTables(pub(super) Vec<(Glob, CheckTable)>);
 
 impl CheckTables {
-    /// Refuses unknown keys in the tables of checks of the rules file `text`.
+    /// Rejects unknown keys in the `[check.NAME]` tables of the rules file `text`, with a hint.
     pub(super) fn check_keys(text: &str) -> Result<(), Mistake> {
         #[derive(Deserialize)]
         struct Keys {
             #[serde(default)]
             check: BTreeMap<String, BTreeMap<Spanned<String>, Value>>,
         }
-        // The reader of the whole file reports any other mistake.
+        // Any other error is reported when the whole file is parsed.
         let Ok(Keys { check }) = toml::from_str(text) else { return Ok(()) };
         let keys = check.iter().flat_map(|(name, table)| table.iter().map(move |it| (name, it)));
         let unknown = keys.filter(|(_, (key, _))| !KEYS.contains(&key.get_ref().as_str()));

@@ -1,5 +1,5 @@
-//! The units in which the tracker's own collectors report their columns. A test of `resources-cli`
-//! compares this table with the collectors.
+//! The units of the columns that the tracker's built-in collectors report, to warn about a
+//! threshold in the wrong unit. A test in `resources-cli` compares this table with the collectors.
 
 /// Each kind of list, with the name and the unit of each column.
 const UNITS: &[(&str, &[(&str, &str)])] = &[
@@ -79,7 +79,7 @@ const UNITS: &[(&str, &[(&str, &str)])] = &[
     ),
 ];
 
-/// `None` for a column that only a script can send.
+/// The unit of a column. `None` if no built-in collector has that column.
 pub(crate) fn unit_of(kind: &str, column: &str) -> Option<&'static str> {
     let (_, columns) = UNITS.iter().find(|(known, _)| *known == kind)?;
     columns.iter().find(|(known, _)| *known == column).map(|(_, unit)| *unit)

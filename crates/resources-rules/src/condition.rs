@@ -1,5 +1,11 @@
-//! A condition that is raised after it held for a while and cleared after it was over for a while,
-//! with one alert for all of it while it flaps.
+//! A [`Condition`] turns a series of yes-or-no observations into an alert.
+//!
+//! The alert is raised when the condition has been met for the hold time, and cleared when it has
+//! not been met for the clear hold. A condition that changes too often is flapping, and keeps one
+//! alert for that whole time.
+//!
+//! A time called `at_ms` is by the clock that times the condition: the host's for anything that the
+//! host measures, and otherwise the observer's.
 
 use std::time::Duration;
 
@@ -11,51 +17,55 @@ use super::alert_slot::{AlertContext, AlertSlot, RaisedAlert, Subject};
 pub use super::alert_slot::{ConditionRule, is_default};
 use crate::Flapping;
 
-/// What held for less than this must be over for this long, in milliseconds, whatever the rule
-/// says: a condition that changes each second is one alert from its first change on. Only where
-/// flapping is detected.
+/// A condition that was met for less than this must be over for this long, whatever its rule says.
+/// So a condition that changes each second is one alert from its first change on. This only applies
+/// if flapping detection is enabled.
 const BRIEF_MS: u64 = 5_000;
 
-/// A shorter time between two values is never taken for a gap, in milliseconds.
+/// The time between two values is never a gap if it is shorter than this.
 pub const MIN_GAP_MS: u64 = 10_000;
 
-/// The longest time between two values at this pace that is no gap.
+/// The longest time between two values that is not a gap, if they usually arrive every `pace_ms`.
 pub fn longest_pause_ms(pace_ms: u64) -> u64 {
     pace_ms.saturating_mul(3).max(MIN_GAP_MS)
 }
 
-/// Whether something holds, and its alert.
+/// Whether a problem is present, its recent changes, and its alert.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Condition {
-    /// Since when it holds or does not, by the clock that times it.
+    /// When `is_met` last changed.
     pub since_ms: u64,
     #[serde(rename = "holds")]
     pub is_met: bool,
     flapping: bool,
-    /// Why its next end is no recovery, unless it is seen to hold before.
+    /// If set, the alert ends as gone instead of recovered. It is reset when the condition is met
+    /// again.
     #[serde(rename = "doubt", skip_serializing_if = "is_default")]
     unconfirmed: Option<Unconfirmed>,
-    /// Since when its value is unknown; 0 while it is known.
+    /// Since when the value has been unknown, or 0 while it is known.
     #[serde(skip_serializing_if = "is_default")]
     unknown_since_ms: u64,
-    /// For how many seconds it held lately, at `since_ms`. Older times count less.
+    /// For how many seconds the condition was met recently, as of `since_ms`. Older times count
+    /// less.
     #[serde(rename = "held_s", skip_serializing_if = "is_default")]
     met_s: f32,
-    /// Its recent changes, by the same clock. Thin, as a host has a dozen of these, mostly empty.
+    /// The times of its recent changes. A `ThinVec` saves memory, as a host has a dozen conditions,
+    /// and most have no changes.
     #[serde(skip_serializing_if = "ThinVec::is_empty")]
     changes: ThinVec<u64>,
     #[serde(rename = "raised")]
     pub alert: AlertSlot,
 }
 
-/// Why the next values may say nothing about a raised alert. The later one outweighs the earlier.
+/// Why good values may not mean that a raised alert has recovered. A later variant takes
+/// precedence.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Unconfirmed {
-    /// A new tracker may be unable to read them.
+    /// A new tracker may just be unable to read the values.
     #[serde(rename = "tracker")]
     NewTracker,
-    /// They may be of another machine with the same name.
+    /// The values may come from another host with the same name.
     #[serde(rename = "machine")]
     OtherHost,
 }
@@ -65,8 +75,7 @@ fn seconds(ms: u64) -> f32 {
 }
 
 impl Condition {
-    /// Notes whether it holds at `at_ms`, by the clock that times it: that of the host for what the
-    /// host measures, else ours.
+    /// Records whether the condition is met at `at_ms`, and raises, repeats or clears its alert.
     pub fn evaluate(
         &mut self,
         is_met: bool,
@@ -83,15 +92,15 @@ impl Condition {
         self.decide(is_met, at_ms, rule, context);
     }
 
-    /// Notes that its value is unknown at `at_ms`. Its hold and its clear time stand still.
+    /// Records that the value is unknown at `at_ms`. The hold time and the clear hold stop running.
     pub const fn mark_unknown(&mut self, at_ms: u64) {
         if self.unknown_since_ms == 0 && self.is_active() {
             self.unknown_since_ms = at_ms;
         }
     }
 
-    /// Like [`mark_unknown`](Self::mark_unknown). When the value stays away for the clear time,
-    /// the alert ends for the reason `end`.
+    /// Like [`mark_unknown`](Self::mark_unknown), but if the value stays missing for the clear
+    /// hold, the alert ends for the reason `end`.
     pub fn evaluate_missing(
         &mut self,
         end: EndReason,
@@ -107,14 +116,15 @@ impl Condition {
         }
     }
 
-    /// The next values may be of another source, which says nothing about the raised alert.
+    /// Records that the next values may come from another source, so they cannot confirm a
+    /// recovery.
     pub fn mark_recovery_unconfirmed(&mut self, unconfirmed: Unconfirmed) {
         if self.is_met && self.alert.is_raised() {
             self.unconfirmed = self.unconfirmed.max(Some(unconfirmed));
         }
     }
 
-    /// The tracker is known to read its values.
+    /// Records that the new tracker can read the values, so they can confirm a recovery again.
     pub fn trust_tracker(&mut self) {
         self.unconfirmed.take_if(|unconfirmed| *unconfirmed == Unconfirmed::NewTracker);
     }
@@ -133,6 +143,7 @@ impl Condition {
         let lasted_ms = at_ms.saturating_sub(self.since_ms);
         let has_lasted = is_met && lasted_ms >= rule.hold_ms;
         let is_quiet = |context: &AlertContext<'_>| rule.host_rules.is_quiet(context.now_ms);
+        // A metric that has settled beyond its threshold gets an ordinary alert instead.
         if self.alert.kind() == Some(AlertKind::Flapping)
             && !self.flapping
             && has_lasted
@@ -141,7 +152,7 @@ impl Condition {
         {
             self.alert.close(rule.subject, EndReason::Replaced, context);
         }
-        // Short peaks are no problem, however many there are, unless they add up to the hold.
+        // Short peaks raise no alert, however many there are, unless they add up to the hold time.
         let adds_up = || {
             self.flapping
                 && (has_lasted || self.seconds_met_at(at_ms, rule) >= seconds(rule.hold_ms))
@@ -157,7 +168,7 @@ impl Condition {
             };
             self.alert.fail(at_ms, 0, &rule, context);
         } else if is_met && (is_raised || has_lasted || adds_up()) {
-            // A slow host has been offline for long when that is noticed.
+            // A host with a long interval has already been offline for long when that is noticed.
             let offline_ms = rule
                 .since_ms
                 .filter(|_| rule.kind == AlertKind::Silent)
@@ -175,8 +186,9 @@ impl Condition {
         }
     }
 
-    /// For how many seconds it held in about the last window. That is at least twice the hold, so
-    /// that what holds most of the time reaches any hold.
+    /// For how many seconds the condition was met in about the last flapping window. The window is
+    /// at least twice the hold time, so that a condition that is met most of the time reaches any
+    /// hold time.
     fn seconds_met_at(&self, at_ms: u64, rule: &ConditionRule<'_>) -> f32 {
         let window_ms = rule.host_rules.flapping.window_ms.max(rule.hold_ms.saturating_mul(2));
         let window_s = seconds(window_ms.max(1));
@@ -184,7 +196,7 @@ impl Condition {
         self.met_s * weight + if self.is_met { window_s * (1.0 - weight) } else { 0.0 }
     }
 
-    /// How long it must be over before it is cleared.
+    /// How long the condition must be over before its alert is cleared.
     fn clear_after_ms(&self, clear_hold_ms: u64) -> u64 {
         match *self.changes {
             [.., began_ms, _] if self.since_ms.saturating_sub(began_ms) < BRIEF_MS => {
@@ -194,7 +206,8 @@ impl Condition {
         }
     }
 
-    /// Counts changes: from too many of them on it flaps, until there was none for a while.
+    /// Records whether the condition is met, and counts its changes. After too many it is flapping,
+    /// until it has been stable for a while.
     fn record_state(&mut self, is_met: bool, rule: &Flapping, at_ms: u64) {
         let changed = self.is_met != is_met;
         if changed {
@@ -221,30 +234,30 @@ impl Condition {
         }
     }
 
-    /// Whether the limit that clears counts: a raised alert is only over once its figure stays
-    /// beyond that.
+    /// Whether the next value is compared with the `clear` threshold instead of `raise`. That is so
+    /// while the condition is met, and while it has an alert other than a flapping one.
     pub fn uses_clear_threshold(&self) -> bool {
         self.is_met || self.alert.kind().is_some_and(|kind| kind != AlertKind::Flapping)
     }
 
-    /// Whether it holds, flaps or has an open alert.
+    /// Whether the condition is met, is flapping or has an open alert.
     pub const fn is_active(&self) -> bool {
         self.is_met || self.flapping || self.alert.is_open()
     }
 
-    /// Whether it is over for so long that there is nothing to store.
+    /// Whether the condition has been over for so long that there is nothing to store.
     pub fn is_idle(&self) -> bool {
         !self.is_active() && self.changes.is_empty() && self.alert.is_empty()
     }
 
-    /// Clears its alert and forgets it.
+    /// Clears the alert and resets the condition.
     pub fn end(&mut self, subject: Subject<'_>, reason: EndReason, context: &mut AlertContext<'_>) {
         self.alert.clear(subject, reason, context);
         *self = Self::default();
     }
 
-    /// Continues as `former`, which is the same condition under the host's former name. If both have an
-    /// alert, the older one stays.
+    /// Continues `former`, which is the same condition under the host's former name. If both have
+    /// an alert, the older one stays.
     pub fn inherit(&mut self, former: Self, subject: Subject<'_>, context: &mut AlertContext<'_>) {
         if former.alert.is_open() || !(former.is_idle() || self.alert.is_open()) {
             self.end(subject, EndReason::Replaced, context);
@@ -252,8 +265,8 @@ impl Condition {
         }
     }
 
-    /// For a stored state that is older than the alerts in the stream: forgets a running hold time, and an
-    /// alert whose id `has_changed` since. Returns whether it did.
+    /// Updates a stored state that is older than the stream of alerts: forgets a running hold time,
+    /// and the alert if `has_changed` is true for its id. Returns whether it forgot either.
     pub fn forget_outdated(&mut self, has_changed: &dyn Fn(&str) -> bool) -> bool {
         let is_outdated =
             self.alert.forget_outdated(has_changed) || (self.is_met && !self.alert.is_raised());
@@ -263,8 +276,7 @@ impl Condition {
         is_outdated
     }
 
-    /// The clock that times it jumped by `by_ms`, or nothing was known for as long. That time does
-    /// not count.
+    /// Moves all times by `by_ms`, so that a clock jump or a gap without data does not count.
     pub fn shift(&mut self, by_ms: i64) {
         self.alert.shift(by_ms);
         let unknown_since_ms = Some(&mut self.unknown_since_ms).filter(|since_ms| **since_ms > 0);
@@ -273,8 +285,8 @@ impl Condition {
         }
     }
 
-    /// Skips a step of the clock of a script. Its values were taken at `sampled_ms`, the earlier one
-    /// first, and received `waited_ms` apart.
+    /// Compensates for a jump of a script's clock. Its last two values have the times `before_ms`
+    /// and `sampled_ms`, and were received `waited_ms` apart.
     pub fn skip_step(&mut self, [before_ms, sampled_ms]: [u64; 2], waited_ms: u64) {
         let expected_ms = before_ms.saturating_add(waited_ms);
         if sampled_ms < before_ms || sampled_ms > expected_ms.saturating_add(MIN_GAP_MS) {
@@ -282,14 +294,14 @@ impl Condition {
         }
     }
 
-    /// The clock that times it was set back to `at_ms`: what lasts, lasts from then on.
+    /// Lowers all times to at most `at_ms`, after the clock was set back.
     pub fn clamp_times(&mut self, at_ms: u64) {
         for time_ms in self.changes.iter_mut().chain([&mut self.since_ms]) {
             *time_ms = at_ms.min(*time_ms);
         }
     }
 
-    /// Takes over an alert of an earlier engine, unless one is raised already.
+    /// Adopts an alert of an earlier engine, unless one is already raised.
     pub fn adopt(&mut self, raised: RaisedAlert) {
         if self.alert.is_raised() {
             return;
@@ -301,7 +313,7 @@ impl Condition {
         self.alert.adopt(raised);
     }
 
-    /// Memory it takes beside itself, in bytes, while nothing is raised.
+    /// The heap memory of a condition without an alert, in bytes.
     pub fn heap_bytes(&self) -> usize {
         self.changes.len() * size_of::<u64>()
     }

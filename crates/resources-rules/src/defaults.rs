@@ -1,6 +1,6 @@
-//! The default of every rule. Times are in milliseconds.
+//! The default values of all rules, and the limits of the rules file.
 //!
-//! `rules.example.toml` has the same defaults with their keys, and a test compares the two.
+//! `rules.example.toml` shows the same defaults with their keys, and a test compares the two.
 
 pub const SECOND_MS: u64 = 1_000;
 pub const MINUTE_MS: u64 = 60 * SECOND_MS;
@@ -13,7 +13,7 @@ pub const DAY_MS: u64 = 24 * HOUR_MS;
 #[derive(Debug)]
 pub struct MetricDefault {
     pub pattern: &'static str,
-    /// Raised from the first value on, and cleared below the second.
+    /// The values of `raise` and `clear`.
     pub threshold: Option<[f64; 2]>,
     pub hold_ms: u64,
 }
@@ -35,12 +35,12 @@ pub(crate) const METRICS: &[MetricDefault] = &[
 pub struct ColumnDefault {
     pub kind: &'static str,
     pub column: &'static str,
-    /// The rule skips a script's column that has the same name and another unit.
+    /// The rule ignores a script's column that has the same name and another unit.
     pub unit: &'static str,
-    /// Raised from the first value on, and cleared below the second.
+    /// The values of `raise` and `clear`.
     pub threshold: [f64; 2],
     pub hold_ms: u64,
-    /// The note of its alerts, where the metric's name does not explain them.
+    /// A note for its alerts, if the metric's name does not explain them.
     pub note: Option<&'static str>,
 }
 
@@ -50,7 +50,7 @@ impl ColumnDefault {
     }
 }
 
-/// A ZFS pool needs none: its tracker also reports it as a disk.
+/// The default rules of columns. A ZFS pool needs none, as the tracker also reports it as a disk.
 pub const COLUMNS: &[ColumnDefault] = &[
     ColumnDefault {
         kind: "container",
@@ -75,7 +75,7 @@ pub const COLUMNS: &[ColumnDefault] = &[
 pub struct StateDefault {
     pub kind: &'static str,
     pub hold_ms: u64,
-    /// Whether its alerts wait for no others, on a route that names no `group`.
+    /// Whether its alerts skip the grouping delay, on a route that does not set `group`.
     pub is_urgent: bool,
 }
 
@@ -86,40 +86,44 @@ impl StateDefault {
 }
 
 pub const STATES: &[StateDefault] = &[
-    // The engine has already waited before it calls a container unhealthy.
+    // The container engine has already waited before it reports a container as unhealthy.
     StateDefault { kind: "container", hold_ms: 15 * SECOND_MS, is_urgent: false },
-    // A battery lasts minutes, and may also feed the hub.
+    // A battery lasts only minutes, and may also power the hub.
     StateDefault { kind: "ups", hold_ms: 0, is_urgent: true },
 ];
 
-/// Whether the failure of an item of this `kind` cannot wait.
+/// Whether the failure of an item of this `kind` must notify without delay.
 pub fn is_urgent(kind: &str) -> bool {
     STATES.iter().any(|state| state.is_urgent && state.kind == kind)
 }
 
-/// How long any other metric must be beyond its limit, an item failed, or a list unknown…
+/// The hold time of all other metrics, of failed items and of unknown lists.
 pub(crate) const HOLD_MS: u64 = MINUTE_MS;
-/// … and how long each of them must be over.
+/// The clear hold of all metrics, items and lists.
 pub(crate) const CLEAR_HOLD_MS: u64 = MINUTE_MS;
-/// How long something that was monitored may stay unknown, unless a rule names its list.
+/// The hold time of a list or item that used to work and is now unknown, unless a rule names the
+/// list.
 pub(crate) const UNKNOWN_HOLD_MS: u64 = 10 * MINUTE_MS;
-/// The kinds under `lists` for file systems and sensors that stop responding. No real list may have them.
+/// The kinds under `lists` that stand for file systems and sensors that have stopped responding. No
+/// real list may use them.
 pub const UNREADABLE_KINDS: [&str; 2] = ["disk", "temperature"];
-/// The kinds whose items are the sources of other lists, and are named after them.
+/// The kinds of lists whose items each produce another list, and are named after that list.
 pub const SOURCE_KINDS: [&str; 2] = ["exporter", "inspector"];
-/// From this percentage on a disk or memory is full. File systems refuse writes before the last byte.
+/// From this percentage on, a disk or memory counts as full. File systems refuse writes before the
+/// last byte is used.
 pub const FULL_PERCENTAGE: f64 = 99.0;
-/// Both times for a figure. Its script may run once a day, so one value suffices.
+/// The hold time and clear hold of a custom metric. Its script may run only once a day, so one
+/// value must suffice.
 pub(crate) const CUSTOM_METRIC_HOLD_MS: u64 = 0;
 
-/// A full swap counts while memory is used to this percentage…
+/// Full swap only raises an alert while memory usage is at least this percentage.
 pub(crate) const SWAP_MEMORY_ABOVE: u8 = 80;
-/// … until that is lower by so many points.
+/// The swap alert clears when memory usage is this many points below that percentage.
 pub(crate) const SWAP_MEMORY_CLEARS_BELOW: u8 = 10;
 
-/// An alert about CPU or memory names at most so many items…
+/// An alert about CPU or memory names at most this many items as its cause.
 pub const CAUSE_ITEMS: usize = 3;
-/// … that each use at least this percentage of what the host has.
+/// An item is only named as a cause if it uses at least this percentage of the host's total.
 pub const CAUSE_MIN_PERCENTAGE: f64 = 10.0;
 
 // Rules for trends
@@ -131,7 +135,7 @@ pub(crate) const FILLING_CLEAR_HOLD_MS: u64 = 30 * MINUTE_MS;
 
 pub(crate) const UNUSUAL_METRICS: [&str; 2] = ["cpu", "memory"];
 pub(crate) const UNUSUAL_HOLD_MS: u64 = 0;
-/// A metric raises at most one such alert in this time.
+/// A metric raises at most one `unusual` alert in this time.
 pub const UNUSUAL_PAUSE_MS: u64 = DAY_MS;
 pub(crate) const UNUSUAL_CLEAR_HOLD_MS: u64 = 15 * MINUTE_MS;
 
@@ -139,44 +143,49 @@ pub(crate) const FLAPPING_CHANGES: usize = 6;
 pub(crate) const FLAPPING_WINDOW_MS: u64 = 10 * MINUTE_MS;
 pub(crate) const FLAPPING_CALM_MS: u64 = 10 * MINUTE_MS;
 
-// Problems that keep returning
+// Rules for recurring problems
 
-/// Episodes that are less than this apart are one problem. A daily job may begin late.
+/// Episodes that are less than this apart are one problem. It is over a day, as a daily job may
+/// start late.
 pub(crate) const RECURRING_MEMORY_MS: u64 = 26 * HOUR_MS;
-/// The alert of this episode stays open for the following ones.
+/// The alert of the episode with this number stays open for the following episodes.
 pub(crate) const RECURRING_EPISODES: u32 = 3;
-/// A metric that is known to recur is remembered for so many times as long: jobs pause at weekends.
+/// A metric that is known to recur is remembered this many times as long, as jobs pause at
+/// weekends.
 pub(crate) const RECURRING_METRIC_MEMORIES: u64 = 7;
-/// The alert ends after so many times the longest gap between its episodes…
+/// A recurring alert ends after this many times the longest gap between its episodes.
 pub(crate) const RECURRING_CALM_GAPS: u64 = 4;
-/// … and not before this time.
+/// A recurring alert does not end before its problem has been absent for this long.
 pub(crate) const RECURRING_MIN_CALM_MS: u64 = 2 * HOUR_MS;
-/// The usual length of a metric's episodes follows from so many of the longest in this time…
+/// The usual length of an episode follows from this many of the longest ones within
+/// [`USUAL_EPISODE_MEMORY_MS`].
 pub(crate) const USUAL_EPISODES: usize = 4;
 pub(crate) const USUAL_EPISODE_MEMORY_MS: u64 = 28 * DAY_MS;
-/// … of which the first counts for at most so many times the second.
+/// The longest episode counts for at most this many times the second longest.
 pub(crate) const OUTLIER_FACTOR: u64 = 4;
-/// An outage of ten minutes always notifies. Noticing it may have taken one of them.
+/// An outage of ten minutes always notifies. This is a minute less, as noticing it takes time.
 pub const OUTAGE_MS: u64 = 9 * MINUTE_MS;
-/// That minute, with room for a late result. What is tested more rarely notifies earlier by the difference.
+/// The minute that [`OUTAGE_MS`] allows for noticing, plus a margin for a late result. A check with
+/// a longer period notifies earlier by the difference.
 pub(crate) const OUTAGE_NOTICE_MS: u64 = 75 * SECOND_MS;
-/// The length of an outage for an urgent kind of item…
+/// Replaces [`OUTAGE_MS`] for an urgent kind of item.
 pub(crate) const URGENT_OUTAGE_MS: u64 = 30 * SECOND_MS;
-/// … and for an episode with breaks that are too short, or too uncertain, to end it.
+/// Replaces [`OUTAGE_MS`] for an episode with breaks that are too short or too uncertain to end it.
 pub(crate) const BROKEN_OUTAGE_MS: u64 = 30 * MINUTE_MS;
-/// A metric that was a step better for this long notifies when it gets worse again…
+/// A metric that was a step better for this long notifies when it gets worse again.
 pub(crate) const EASED_MS: u64 = HOUR_MS;
-/// … until its alert has done that so often. It must then be better for [`RECURRING_MEMORY_MS`].
+/// After an alert has notified of a higher severity this often, its metric must be better for
+/// [`RECURRING_MEMORY_MS`] instead of [`EASED_MS`].
 pub(crate) const PROMPT_WORSENINGS: u8 = 4;
 
 // Rules for a host as a whole
 
-/// A host is silent after so many of its intervals without a sample…
+/// A host is offline after this many of its intervals without a sample.
 pub(crate) const OFFLINE_INTERVALS: usize = 10;
-/// … and never before this time.
+/// A host is never offline before this time has passed.
 pub(crate) const OFFLINE_AT_LEAST_MS: u64 = 15 * SECOND_MS;
 pub(crate) const OFFLINE_CLEAR_HOLD_MS: u64 = 0;
-/// The interval of a host that promises none.
+/// The interval that is assumed for a host whose samples state none.
 pub const ASSUMED_INTERVAL_MS: u64 = MINUTE_MS;
 
 pub(crate) const STOPPED_HOLD_MS: u64 = MINUTE_MS;
@@ -187,17 +196,18 @@ pub(crate) const CLOCK_HOLD_MS: u64 = MINUTE_MS;
 pub(crate) const CLOCK_CLEAR_HOLD_MS: u64 = MINUTE_MS;
 
 pub(crate) const EVENT_EVERY_MS: u64 = DAY_MS;
-/// An event may be late by a tenth of its period, and at most by this time.
+/// By default an event may be late by a tenth of its period, but at most by this time.
 pub(crate) const MAX_DEFAULT_GRACE_MS: u64 = HOUR_MS;
-/// An event counts for a time of its schedule when it is at most this early.
+/// An event counts for a scheduled time if it is at most this early.
 pub(crate) const EVENT_MAX_EARLY_MS: u64 = HOUR_MS;
-/// Most times of day in a schedule: one for each quarter of an hour.
+/// The most times of day in a schedule: one for each quarter of an hour.
 pub(crate) const MAX_SCHEDULE_TIMES: usize = 96;
-/// Most tables `[job.NAME]`. Their names have room in one message.
+/// The most `[job.NAME]` tables. All their names must fit into one message.
 pub(crate) const MAX_JOBS: usize = 1_000;
 
-/// No sample from any host for this long is one alert. A shorter time in a file counts as the least.
+/// The pipeline alert is raised after this time without a sample from any host.
 pub(crate) const PIPELINE_AFTER_MS: u64 = 15 * SECOND_MS;
+/// A shorter `pipeline.after` is raised to this time.
 pub(crate) const PIPELINE_MIN_MS: u64 = 5 * SECOND_MS;
 
 // Rules for checks and dependencies
@@ -210,24 +220,27 @@ pub(crate) const CERTIFICATE_CLEAR_HOLD_MS: u64 = HOUR_MS;
 
 // Limits
 
-/// Longest time in a rule.
+/// The longest duration in a rule.
 pub(crate) const MAX_DURATION_MS: u64 = 366 * DAY_MS;
 
-/// A host without an alert, the value of a script and a stale list are forgotten after this time.
+/// A host without an alert, the value of a custom metric and a stale list are forgotten after this
+/// time.
 pub const FORGET_AFTER_MS: u64 = 7 * DAY_MS;
 
-/// Most tables for checks in a rules file, and the longest pattern of one. A heartbeat has room for all.
+/// The most `[check.NAME]` tables. All of them must fit into the observer's heartbeat message.
 pub(crate) const MAX_CHECK_RULES: usize = 1_000;
 
+/// The longest pattern of such a table, in bytes.
 pub(crate) const MAX_CHECK_PATTERN: usize = 128;
 
-/// Most metrics and items of one host that have a problem at a time. Further ones raise no alert, which
-/// the log and the host's report say.
+/// The most metrics and items of one host that can have a problem at a time. Further ones raise no
+/// alert, and the log and the host's report say so.
 pub const MAX_PROBLEMS: usize = 512;
 
-/// Most metrics that match a pattern and are named in the report of one host. The page draws no limit
-/// for further ones.
+/// The most metrics matched by patterns that a host's report names. The dashboard draws no
+/// threshold for further ones.
 pub(crate) const MAX_REPORTED_METRICS: usize = 128;
-/// Most places, and most checks of all places together. Further ones raise no alert, which the log says.
+/// The most locations. Further ones raise no alert, and the log says so.
 pub const MAX_LOCATIONS: usize = 256;
+/// The same limit for the checks of all locations together.
 pub const MAX_CHECKS: usize = 10_000;

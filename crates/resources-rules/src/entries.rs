@@ -1,7 +1,8 @@
-//! The entries of one host for its metrics, items or lists, and the rule that follows from them.
+//! Resolves the rule of a metric, item or list from a host's list of entries.
 //!
-//! Every entry that matches a name sets its keys, each over those before it. Matching is rarely needed:
-//! for each family the range is known in which no entry raises an alert.
+//! Every entry that matches a name sets its keys, and overrides the entries before it. Most values
+//! need no matching at all, as each metric family has a precomputed safe range in which no entry
+//! raises an alert.
 
 use std::ops::Range;
 use std::sync::{Arc, LazyLock};
@@ -56,7 +57,7 @@ impl Entries {
         ALL.clone()
     }
 
-    /// The built-in entries for states: every item that failed raises an alert.
+    /// The built-in entries for states: every failed item raises an alert.
     pub(super) fn built_in_states() -> Self {
         let threshold = Some(Threshold::State(ItemState::Failed));
         let kind_entries = defaults::STATES.iter().map(|state: &StateDefault| Entry {
@@ -67,15 +68,16 @@ impl Entries {
         Self(std::iter::once(all).chain(kind_entries).map(Arc::new).collect())
     }
 
-    /// The built-in entries for lists. Most may well be unreadable for lack of a right, but a dead checker
-    /// would hide that a target is down.
+    /// The built-in entries for lists. Most lists may be unreadable just for lack of a permission,
+    /// and raise no alert. The list of checks does, as a dead checker would hide that a target is
+    /// down.
     pub(super) fn built_in_lists() -> Self {
         let threshold = Some(Threshold::State(ItemState::Unknown));
         let checks_entry = Entry::new(Selector::name(List::CHECKS));
         Self([Entry { threshold, ..Entry::for_all() }, checks_entry].map(Arc::new).into())
     }
 
-    /// The entries of one table, the most exact one last.
+    /// Sorts the entries of one table from the least to the most specific.
     pub(super) fn sorted(mut entries: Vec<Entry>, are_metrics: bool) -> Self {
         let rank = |entry: &Entry| entry.selector.as_ref().map(Selector::rank);
         entries.sort_by_key(rank);
@@ -96,7 +98,8 @@ impl Entries {
         self.0.extend_from_slice(&later.0);
     }
 
-    /// The entries that can match a metric of a list of this kind; none if they have no limit.
+    /// The entries that can match a metric in a list of this kind. Empty if none of them has a
+    /// threshold.
     pub fn for_list(&self, kind: &str) -> Self {
         let entries = self.0.iter().filter(|entry| entry.matches_kind(kind));
         let has_threshold = entries.clone().any(|entry| entry.threshold.is_some());
@@ -109,18 +112,20 @@ impl Entries {
 
     /// The rule of `metric`, if it can raise an alert.
     pub fn metric_rule(&self, metric: &Metric<'_>) -> Option<ThresholdRule> {
-        // Its traffic is also that of another interface, and one problem is one alert.
+        // A duplicate interface repeats the traffic of another, so it only counts if a rule names
+        // it.
         let is_named = |entry: &Entry| entry.is_for_one_name() && entry.matches(metric.name);
         let counts = !metric.is_duplicate || self.entries().any(is_named);
         self.enabled_rule(metric.name, Some(metric.unit)).filter(|_| counts)
     }
 
-    /// The rule of `name`, if it can raise an alert. Without a `unit` its limits are as written.
+    /// The rule of `name`, if it can raise an alert. Without a `unit`, its thresholds are as
+    /// written.
     pub fn enabled_rule(&self, name: MetricName<'_>, unit: Option<&str>) -> Option<ThresholdRule> {
         self.resolve(name, unit).filter(ThresholdRule::is_on)
     }
 
-    /// The rule of `name`, also one that is off; `None` when no entry is for it.
+    /// The rule of `name`, even if it is disabled. `None` if no entry matches.
     pub fn resolve(&self, name: MetricName<'_>, unit: Option<&str>) -> Option<ThresholdRule> {
         let (mut rule, mut has_rule) = (ThresholdRule::BASE, false);
         for entry in self.entries().filter(|entry| entry.matches(name)) {
@@ -130,7 +135,8 @@ impl Entries {
         has_rule.then_some(rule)
     }
 
-    /// The values of `family` that raise no alert, whichever entries match; `None` when all are such.
+    /// The range in which a metric of `family` raises no alert, whichever entries match it. `None`
+    /// if no value raises one.
     fn safe_range(&self, family: &'static Family) -> Option<Range<f64>> {
         let entries = self.entries().filter(|entry| entry.covers(family));
         let is_off = match family.item {
@@ -144,7 +150,7 @@ impl Entries {
                 Some(Threshold::Values { upper, lower }) => {
                     lower.map_or(f64::MIN, |it| it.raise)..upper.map_or(f64::MAX, |it| it.raise)
                 }
-                // A level, or the unit of a figure.
+                // With a level, or a custom metric's unknown unit, no value is known to be safe.
                 _ => 0.0..0.0,
             }
         });
@@ -152,13 +158,13 @@ impl Entries {
     }
 }
 
-/// The rules of one host for its metrics.
+/// The rules for the metrics of one host, with the safe range of each metric family.
 #[derive(Debug, Clone)]
 pub struct MetricRules {
     pub rules: Entries,
-    /// The families without a level that have a limit, each with the values that raise no alert.
+    /// The families that have a threshold and no level, each with its safe range.
     pub families: Vec<(&'static Family, Range<f64>)>,
-    /// Such values for each of [`Family::WITH_LEVEL`].
+    /// The safe range for each of [`Family::WITH_LEVEL`].
     usage: Vec<Range<f64>>,
 }
 
@@ -180,13 +186,14 @@ impl MetricRules {
         at.is_some_and(|at| self.usage[at].contains(&usage.percentage))
     }
 
-    /// The rule of a resource of an analysis, if it can raise an alert.
+    /// The rule for the usage of a resource such as `cpu` or `disk:/var`, if it can raise an alert.
     pub fn usage_rule(&self, resource: &str) -> Option<ThresholdRule> {
         self.rules.enabled_rule(usage_metric(resource)?, Some("%"))
     }
 }
 
-/// The metric of a resource of an analysis; `None` when its name is that of a metric without a level.
+/// The metric that a resource of an analysis stands for. `None` if that name belongs to a metric
+/// without a level.
 pub fn usage_metric(resource: &str) -> Option<MetricName<'_>> {
     if let Some(mount_point) = resource.strip_prefix("disk:") {
         return Some(MetricName::new("disk", Some(mount_point), None));

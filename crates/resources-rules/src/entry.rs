@@ -1,4 +1,5 @@
-//! One entry of the rules: a selector, and the keys that it sets for all that it matches.
+//! An entry is one table of the rules file, such as `disks."/var"`: a selector, and the keys that
+//! it sets for every metric, item or list that the selector matches.
 
 use resources_model::limit::{Conversion, Unit};
 use resources_model::metric::{Family, MetricName};
@@ -6,38 +7,39 @@ use resources_model::metric::{Family, MetricName};
 use super::selector::Selector;
 use super::threshold::{Keys, Threshold, ThresholdRule};
 
-/// An absent key is as in an earlier entry.
+/// A key that an entry does not set is inherited from earlier entries.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Entry {
-    /// Its key in the rules file, such as `networks.eth0`; empty for a built-in one.
+    /// Its key in the rules file, such as `networks.eth0`. Empty for a built-in entry.
     pub(super) key: Box<str>,
-    /// The same as the keys that lead to it, for an entry of metrics.
+    /// The same key, split into its parts. Only entries for metrics have it.
     pub(super) path: Vec<String>,
     /// `None` matches everything.
     pub(super) selector: Option<Selector>,
     /// The families of the metrics that it can match.
     pub(super) families: Vec<&'static Family>,
-    /// Whether it only gives its keys to the rules of other entries, and is no rule by itself.
+    /// Whether it only passes its keys on to other matching entries, and is no rule by itself.
     pub(super) is_inherited: bool,
-    /// Whether the report of a host says what it matches there.
+    /// Whether a host's report lists the matches of this entry.
     pub(super) is_surveyed: bool,
     pub(super) threshold: Option<Threshold>,
-    /// That of `limit`. Without one the limit is in the unit of each metric.
+    /// The unit of `threshold`. Without one, the threshold is in the unit of each metric.
     pub(super) unit: Option<Unit>,
     pub(super) keys: Keys,
 }
 
 impl Entry {
-    /// An entry without keys.
+    /// An entry that sets no keys yet.
     pub(super) fn new(selector: Selector) -> Self {
         Self { families: selector.families(), selector: Some(selector), ..Self::default() }
     }
 
-    /// An entry without keys that every later or earlier rule inherits.
+    /// An entry that matches everything, so that every rule inherits the keys that are added to it.
     pub(super) fn for_all() -> Self {
         Self { is_inherited: true, ..Self::default() }
     }
 
+    /// The name or pattern that it selects.
     pub(super) fn text(&self) -> &str {
         self.selector.as_ref().map_or("", |selector| &selector.text)
     }
@@ -54,13 +56,14 @@ impl Entry {
         self.selector.as_ref().is_none_or(|selector| selector.matches_kind(kind))
     }
 
+    /// Whether it can match a metric of `family`.
     pub(super) fn covers(&self, family: &Family) -> bool {
-        // `Family::ALL` is a constant, so its entries have no single address.
+        // `Family::ALL` is a constant, so its elements cannot be compared by address.
         let name = |family: &Family| (family.kind, family.item, family.column);
         self.families.iter().any(|covered| name(covered) == name(family))
     }
 
-    /// The unit of all metrics that it can match, if they have the same.
+    /// The unit of the metrics that it can match, if they all have the same one.
     pub(super) fn unit_of_metrics(&self) -> Option<&'static str> {
         let unit = self.families.first()?.unit;
         let is_same = |family: &&Family| family.unit == unit && family.kind != "figure";
@@ -74,7 +77,7 @@ impl Entry {
         self.unit_of_metrics().is_some() && covered.count() == self.families.len()
     }
 
-    /// Its limit for a metric in `unit`; `None` also when the units do not fit.
+    /// Its threshold, converted to `unit`. `None` if it has none, or if the units are incompatible.
     pub(super) fn threshold_in(&self, unit: &str) -> Option<Threshold> {
         let threshold = self.threshold?;
         let by =
@@ -82,7 +85,8 @@ impl Entry {
         Some(threshold.converted(by?))
     }
 
-    /// The same for each sensor, to be inherited, if it is the entry of the hottest sensor.
+    /// If this entry matches `temperature`, the hottest sensor, returns a copy from which single
+    /// sensors inherit.
     pub(super) fn for_sensors(&self) -> Option<Self> {
         self.matches(MetricName::new("temperature", None, None)).then(|| {
             let Self { selector, families, .. } = Self::new(Selector::built_in("temperature:*"));
@@ -90,7 +94,8 @@ impl Entry {
         })
     }
 
-    /// Sets its keys in the `rule` of a metric in `unit`. Without a unit its limit is taken as written.
+    /// Applies its keys to the `rule` of a metric in `unit`. Without a unit, the threshold is used
+    /// as written.
     pub(super) fn apply(&self, rule: &mut ThresholdRule, unit: Option<&str>) {
         *rule = self.keys.applied_to(rule);
         rule.threshold =
@@ -98,7 +103,7 @@ impl Entry {
     }
 }
 
-/// The key of `name` in `table`, as TOML needs it written.
+/// The dotted TOML key of `name` in `table`, quoted if necessary.
 pub(super) fn key_of(table: &str, name: &str) -> String {
     let is_bare = |c: char| c.is_ascii_alphanumeric() || "_-".contains(c);
     if !name.is_empty() && name.chars().all(is_bare) {

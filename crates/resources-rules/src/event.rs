@@ -1,4 +1,5 @@
-//! The rule of an event that must come: after a period, or by a schedule.
+//! The rule for an expected event or job: it must arrive within a period of the last one, or by a
+//! schedule.
 
 mod cron;
 
@@ -17,7 +18,7 @@ use super::week::{Days, TimeOfDay};
 use crate::bounded::{DurationWithin, NumberWithin};
 use crate::defaults::{self, DAY_MS, MAX_DURATION_MS, SECOND_MS};
 
-/// When an event is missing.
+/// The rule that decides when an event is missing.
 #[derive(Debug, Clone)]
 pub struct EventRule {
     pub enabled: bool,
@@ -30,22 +31,23 @@ pub struct EventRule {
 enum When {
     Every(u64),
     At(Schedule),
-    /// In UTC when neither the rule nor the file names a zone.
+    /// The zone is UTC if neither the rule nor the file names one.
     Cron(Cron, Option<Zone>),
 }
 
-/// The next event that is awaited.
+/// The time window of the next expected event.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Window {
-    /// From when it may be sent.
+    /// The earliest time at which the event may be sent.
     pub opens_ms: u64,
-    /// When it is expected. Its grace time begins then.
+    /// When the event is expected. Its grace time begins then.
     pub expected_ms: u64,
 }
 
 pub(super) type Period = DurationWithin<SECOND_MS, MAX_DURATION_MS>;
 
-/// The keys of a file. `every`, `cron` or `at` replaces the whole period or schedule of an earlier table.
+/// One validated `events.NAME` table. Each of `every`, `cron` and `at` replaces the whole period or
+/// schedule of an earlier table.
 #[derive(Debug, Deserialize)]
 #[serde(try_from = "EventText")]
 pub(super) struct EventTable {
@@ -55,6 +57,7 @@ pub(super) struct EventTable {
     repeat: Option<Repeat>,
 }
 
+/// An `events.NAME` table as it is written.
 #[derive(Default, Deserialize)]
 #[serde(deny_unknown_fields, expecting = "settings such as { every = \"24h\" }")]
 pub(super) struct EventText {
@@ -69,7 +72,7 @@ pub(super) struct EventText {
     pub(super) repeat: Option<Repeat>,
 }
 
-/// A value, or a list of values that is not empty.
+/// A single value, or a non-empty list of values.
 pub(super) struct OneOrMore<T>(Vec<T>);
 
 impl<'de, T: Deserialize<'de>> Deserialize<'de> for OneOrMore<T> {
@@ -84,7 +87,7 @@ impl<'de, T: Deserialize<'de>> Deserialize<'de> for OneOrMore<T> {
             return Err(D::Error::custom(format!("write 1 to {most} values in this list")));
         }
         let read = |value| match value {
-            // A time of TOML is read as its text.
+            // A TOML time, such as `03:00:00` without quotes, is parsed as text.
             toml::Value::Datetime(time) => T::deserialize(toml::Value::String(time.to_string())),
             value => T::deserialize(value),
         };
@@ -139,7 +142,7 @@ impl TryFrom<EventText> for EventTable {
 }
 
 impl EventTable {
-    /// Takes the zone of the file, unless the schedule names one.
+    /// Uses the file's time zone, unless the schedule names its own.
     pub(super) fn set_default_zone(&mut self, zone: &Zone) {
         if let Some(When::At(Schedule { zone: named, .. }) | When::Cron(_, named)) = &mut self.when
         {
@@ -160,7 +163,8 @@ impl EventRule {
         set(&mut self.repeat_ms, table.repeat.map(|repeat| repeat.0));
     }
 
-    /// How late the event may be. A job that begins every 24 hours does not end every 24 hours.
+    /// How late the event may be. Some grace is the default, as a job that starts every 24 hours
+    /// does not end every 24 hours.
     pub fn grace_ms(&self) -> u64 {
         self.grace_or_share_ms(10)
     }
@@ -170,6 +174,7 @@ impl EventRule {
         self.grace_or_share_ms(1)
     }
 
+    /// The configured grace time, or else the period divided by `parts`, up to the maximum default.
     fn grace_or_share_ms(&self, parts: u64) -> u64 {
         let usual_ms = match self.when {
             When::Every(every_ms) => (every_ms / parts).min(defaults::MAX_DEFAULT_GRACE_MS),
@@ -178,8 +183,8 @@ impl EventRule {
         self.grace.map_or(usual_ms, |grace| grace.0)
     }
 
-    /// When the event is missing, if it came at `last_ms`. A schedule awaits only times after
-    /// `since_ms`; an event has not come yet while both are equal.
+    /// When the event becomes missing, if it last arrived at `last_ms`. A schedule only expects
+    /// times after `since_ms`. If the two are equal, the event has not arrived yet.
     pub fn due_ms(&self, last_ms: u64, since_ms: u64) -> u64 {
         let expected_ms = match &self.when {
             When::Every(_) => self.next_after(last_ms),
@@ -189,25 +194,28 @@ impl EventRule {
         expected_ms.saturating_add(self.grace_ms())
     }
 
-    /// The first event that is awaited from `from_ms` on. That of a period may come at any time.
+    /// The window of the first event after `from_ms`. With a period, that event may arrive at any
+    /// time.
     pub fn first_window(&self, from_ms: u64) -> Window {
         let expected_ms = self.next_after(from_ms);
         let opens_ms = match self.when {
-            // Not at once, as the parts of a hub do not start at the same moment.
+            // The window opens a little later, as the services of a hub do not start at the same
+            // moment.
             When::Every(every_ms) => from_ms + (every_ms / 2).min(5 * SECOND_MS),
             _ => expected_ms,
         };
         Window { opens_ms, expected_ms }
     }
 
-    /// The event that is awaited after one at `last_ms`.
+    /// The window of the event that follows one at `last_ms`.
     pub fn window_after(&self, last_ms: u64) -> Window {
         let next_ms = self.next_after(last_ms);
         let (expected_ms, early_ms) = match &self.when {
             When::Every(every_ms) => (next_ms, self.grace_ms().min(every_ms / 2)),
             When::At(schedule) => (self.next_after(last_ms.saturating_add(schedule.early_ms())), 0),
             When::Cron(..) => {
-                // As with `at`, the last quarter of the time between two times belongs to the second.
+                // As with `at`, an event in the last quarter between two times counts for the
+                // second.
                 let early_ms = next_ms - last_ms;
                 let was_early = early_ms <= defaults::EVENT_MAX_EARLY_MS
                     && self.next_after(next_ms.saturating_sub(4 * early_ms)) == next_ms;
@@ -217,7 +225,7 @@ impl EventRule {
         Window { opens_ms: expected_ms - early_ms, expected_ms }
     }
 
-    /// [`MAX_TIME_MS`] when there is no further time.
+    /// The first expected time after `after_ms`, or [`MAX_TIME_MS`] if there is none.
     fn next_after(&self, after_ms: u64) -> u64 {
         let next_ms = match &self.when {
             When::Every(every_ms) => after_ms.checked_add(*every_ms),
@@ -251,7 +259,7 @@ impl EventRule {
         }
     }
 
-    /// The period or the schedule in words.
+    /// Describes the period or the schedule.
     fn times(&self) -> String {
         match &self.when {
             When::Every(every_ms) => format!("every {}", duration_text(*every_ms)),
@@ -262,7 +270,7 @@ impl EventRule {
         }
     }
 
-    /// The zone of its schedule; `None` for a period.
+    /// The time zone of its schedule, if it names one.
     pub(crate) fn zone(&self) -> Option<&Zone> {
         match &self.when {
             When::Every(_) => None,
@@ -270,12 +278,12 @@ impl EventRule {
         }
     }
 
-    /// The same with the grace time.
+    /// Describes the period or the schedule, and the grace time.
     pub fn times_and_grace(&self) -> String {
         format!("{}, grace time {}", self.times(), duration_text(self.grace_ms()))
     }
 
-    /// The rule in words.
+    /// Describes when the rule raises its alert.
     pub(super) fn explain(&self) -> String {
         let (grace, repeat_text) = (duration_text(self.grace_ms()), repeat_text(self.repeat_ms));
         let when = match &self.when {
@@ -294,13 +302,13 @@ impl EventRule {
     }
 }
 
-/// Times of day on some days.
+/// A schedule of times of day on some days of the week or month.
 #[derive(Debug, Clone)]
 struct Schedule {
-    /// After midnight, in order.
+    /// The times after midnight, in ascending order.
     times_ms: Vec<u64>,
     days: Vec<calendar::Days>,
-    /// UTC when neither the rule nor the file names one.
+    /// `None` stands for UTC.
     zone: Option<Zone>,
 }
 
@@ -328,8 +336,8 @@ impl Schedule {
         all.flatten().min()
     }
 
-    /// How early an event may be. Most of the time between two times belongs to the first, so that
-    /// a late event does not count for the next time.
+    /// How early an event may be. Most of the gap between two times belongs to the first, so that a
+    /// late event does not count for the next time.
     fn early_ms(&self) -> u64 {
         let next_day = self.times_ms.first().map(|first_ms| first_ms + DAY_MS);
         let later = self.times_ms.iter().copied().skip(1).chain(next_day);

@@ -1,4 +1,5 @@
-//! Describes the rules in sentences, for `resources observer check`, the dashboard and the reference.
+//! Describes the rules in sentences, for `resources observer check`, the dashboard and the
+//! reference.
 //!
 //! This module lays out the text of a whole file. `host` and `thresholds` write the single lines.
 
@@ -101,7 +102,7 @@ fn hosts_section(rules: &Rules) -> String {
     text
 }
 
-/// The rules of a check that no table names, and what each table changes.
+/// The rules of a check that no table names, and then the differences of each table.
 fn checks_section(rules: &Rules) -> String {
     let lines = |rule: CheckRule| -> Vec<String> {
         rule.lines().iter().map(|RuleText { name, text, .. }| line(name, text)).collect()

@@ -1,4 +1,4 @@
-//! The keys of the rules file. Any other key is an error.
+//! The structure of the rules file. Any key that is not declared here is an error.
 
 use std::collections::BTreeMap;
 
@@ -25,7 +25,7 @@ use super::selector::Selector;
 use super::threshold_table::{ListTable, ServicesTable, StateTable, ThresholdTable};
 use super::values::{CustomMetricName, EventName, Repeat};
 
-/// The keys that are other names of a pattern of metrics, in the order of the fields of `Table`.
+/// The keys that are shorthands for a metric pattern, in the order of the fields of `Table`.
 pub(crate) const METRIC_ALIASES: [(&str, &str); 9] = [
     ("cpu", "cpu"),
     ("memory", "memory"),
@@ -38,7 +38,7 @@ pub(crate) const METRIC_ALIASES: [(&str, &str); 9] = [
     ("network", "network:*"),
 ];
 
-/// The keys whose tables are by item, with the kind of those metrics.
+/// The keys that hold one table for each item, with the kind of their metrics.
 pub(crate) const ITEM_ALIASES: [(&str, &str); 4] = [
     ("disks", "disk"),
     ("temperatures", "temperature"),
@@ -46,7 +46,7 @@ pub(crate) const ITEM_ALIASES: [(&str, &str); 4] = [
     ("figures", "figure"),
 ];
 
-/// The whole file.
+/// The whole rules file.
 #[derive(Debug, Default, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub(super) struct RulesFile {
@@ -55,22 +55,22 @@ pub(super) struct RulesFile {
     pub(super) host: BTreeMap<HostName, Table>,
     pub(super) pipeline: PipelineTable,
     check: BTreeMap<Spanned<String>, CheckTable>,
-    /// The same, once they are checked.
+    /// The tables of `check`, after validation.
     #[serde(skip)]
     pub(super) checks: CheckTables,
     job: BTreeMap<Spanned<String>, JobTable>,
-    /// The same, once they are checked.
+    /// The tables of `job`, after validation.
     #[serde(skip)]
     pub(super) jobs: BTreeMap<Box<str>, JobRule>,
     time_zone: Option<Zone>,
-    // `reactions` reads these.
+    // The observer's notifications read the following keys.
     page_url: Option<IgnoredAny>,
     heartbeat: Option<IgnoredAny>,
     reaction: Option<IgnoredAny>,
     route: Option<IgnoredAny>,
 }
 
-/// Hosts that have rules in common: those that match a pattern and have all the labels.
+/// A `[[group]]`: rules for the hosts that match a pattern and have all the labels.
 #[derive(Debug, Default, Deserialize)]
 #[serde(default, deny_unknown_fields, expecting = "a table, as in [[group]]")]
 pub(super) struct Group {
@@ -79,11 +79,13 @@ pub(super) struct Group {
     pub(super) rules: Table,
 }
 
-/// Rules for some hosts; an absent key is as in an earlier table.
+/// The rules in `[default]`, a group or `[host.NAME]`. A missing key is inherited from an earlier
+/// table.
 #[derive(Debug, Default, Deserialize)]
 #[serde(default, deny_unknown_fields, expecting = "rules such as { cpu.raise = 90 }")]
 pub(super) struct Table {
-    /// By a pattern of metrics. The keys from `cpu` to `figures` are other names of such patterns.
+    /// Thresholds by metric pattern. The keys from `cpu` to `figures` are shorthands for such
+    /// patterns.
     metrics: BTreeMap<Spanned<String>, ThresholdTable>,
     cpu: Option<ThresholdTable>,
     memory: Option<ThresholdTable>,
@@ -102,12 +104,12 @@ pub(super) struct Table {
     /// By interface.
     networks: BTreeMap<Box<str>, ThresholdTable>,
     figures: BTreeMap<CustomMetricName, ThresholdTable>,
-    /// By a pattern of items. `services` is another name of `service:*`.
+    /// Rules by item pattern. `services` is a shorthand for `service:*`.
     states: BTreeMap<Spanned<String>, StateTable>,
     pub(super) services: Option<ServicesTable>,
-    /// By a pattern of kinds.
+    /// Rules by a pattern of the kinds of lists.
     lists: BTreeMap<Spanned<String>, ListTable>,
-    /// All keys above, once they are checked.
+    /// All keys above, after validation.
     #[serde(skip)]
     pub(super) entries: TableEntries,
     pub(super) filling: FillingTable,
@@ -126,13 +128,13 @@ pub(super) struct Table {
     pub(super) quiet: Option<Vec<QuietHours>>,
     pub(super) expected_offline: Option<bool>,
     pub(super) paused: Option<bool>,
-    /// Only in the table of one host.
+    /// Only allowed in `[host.NAME]`.
     pub(super) display_name: Option<Spanned<DisplayName>>,
     /// Items that were removed on purpose, by `<kind>:<item>`.
     pub(super) dismissed: BTreeMap<Box<str>, bool>,
 }
 
-/// The entries of one table.
+/// The entries that one [`Table`] defines.
 #[derive(Debug, Default)]
 pub(super) struct TableEntries {
     pub(super) metrics: Entries,
@@ -141,7 +143,8 @@ pub(super) struct TableEntries {
 }
 
 impl Table {
-    /// Checks its limits and patterns, and makes its entries. Adds each mistake to `mistakes`.
+    /// Validates the thresholds and patterns, and builds `entries` from them. Adds each error to
+    /// `errors`.
     fn make_entries(&mut self, errors: &mut Vec<Mistake>) {
         let metrics = self.metrics.iter().map(|(pattern, table)| {
             let name = MetricName::of_resource(pattern.get_ref()).to_string();
@@ -171,7 +174,7 @@ impl Table {
         self.entries = entries;
     }
 
-    /// The entries of the keys that are other names of a pattern.
+    /// The entries for the shorthand keys, such as `cpu` and `disks`.
     fn aliases(&self) -> impl Iterator<Item = Result<Entry, Mistake>> + use<> {
         let general = [
             &self.cpu,
@@ -205,7 +208,8 @@ impl Table {
     }
 }
 
-/// The entry that `make` gives for the key `written` in `table`, which means the pattern `text`.
+/// Builds the entry for the key `written` in `table`, which stands for the pattern `text`. The
+/// matches of such an entry are listed in the reports of hosts.
 fn surveyed(
     table: &str,
     written: &Spanned<String>,
@@ -223,10 +227,12 @@ impl RulesFile {
             .chain(self.host.values())
     }
 
-    /// Makes the entries of all tables, and has quiet hours and schedules without a zone follow `time_zone`.
+    /// Validates all tables and builds their entries. Quiet hours and schedules without a zone get
+    /// `time_zone`.
     ///
     /// # Errors
-    /// The first limit or pattern that is wrong.
+    ///
+    /// Returns the error that comes first in the file.
     pub(super) fn complete(&mut self) -> Result<(), Mistake> {
         let shared = self.group.iter().map(|group| &group.get_ref().rules).chain([&self.default]);
         let misplaced = shared.filter_map(|table| table.display_name.as_ref());

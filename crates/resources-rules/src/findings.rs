@@ -1,4 +1,5 @@
-//! What the patterns of the rules match on one host, for its report.
+//! Records what the patterns in the rules match on one host. The host's report shows that, so that
+//! people notice a rule that matches nothing or has the wrong unit.
 
 use std::collections::BTreeMap;
 
@@ -9,28 +10,31 @@ use super::entry::Entry;
 use super::host_rules::HostRules;
 use crate::defaults::{FORGET_AFTER_MS, MAX_PROBLEMS, MAX_REPORTED_METRICS};
 
-/// Longer names are not reported, so that a report has room in a message.
+/// Longer metric names are not reported, so that a report fits into a message.
 const MAX_NAME_BYTES: usize = 200;
 
-/// What the patterns of the rules match on one host. Times say when that was last seen.
+/// The matches of the rules' patterns on one host. Each time is when a match was last seen.
 #[derive(Debug, Clone, Default)]
 pub struct Findings {
     /// The keys of the entries that matched.
     pub(super) matched: BTreeMap<Box<str>, u64>,
-    /// The units of the metrics that they matched, by resource.
+    /// The unit of each matched metric, by its resource name.
     pub(super) metrics: BTreeMap<Box<str>, (Box<str>, u64)>,
-    /// By the key of an entry, a metric whose unit does not fit its limit, and that unit.
+    /// For the key of an entry, a metric whose unit is incompatible with the entry's threshold, and
+    /// that unit.
     pub(super) unit_mismatches: BTreeMap<Box<str>, (Box<str>, Box<str>)>,
-    /// The kinds of the host's lists whose items are not known; `None` until the host had time to send.
+    /// The kinds of the host's lists whose items are not known yet. `None` until the host has had
+    /// time to send.
     pub(super) awaited: Option<Vec<Box<str>>>,
-    /// Whether a problem or a list found no room in the state of the host.
+    /// Whether the host has more problems or lists than the observer keeps.
     pub is_crowded: bool,
     /// Whether the report has to be published again.
     pub has_changed: bool,
 }
 
 impl Findings {
-    /// Whether the report of the host is that of any other with the same rules.
+    /// Whether there are no findings, so that the host's report equals that of others with the same
+    /// rules.
     pub fn is_empty(&self) -> bool {
         self.matched.is_empty() && self.awaited.is_none() && !self.is_crowded
     }
@@ -51,7 +55,7 @@ impl Findings {
                     self.unit_mismatches.insert(entry.key.clone(), unit_mismatch).is_none();
             }
         }
-        // Processes come and go, and no chart shows them or single cores.
+        // Processes come and go, and no chart shows processes or single cores.
         if is_matched && !metric.is_duplicate && !["process", "core"].contains(&metric.name.kind) {
             let resource = metric.name.resource();
             let has_space =
@@ -100,7 +104,8 @@ impl Findings {
         }
     }
 
-    /// From now on an entry without a match is named, unless it may match a list that is `awaited`.
+    /// Forgets old matches. From the first call on, an entry without a match is reported, unless it
+    /// may match a list that is still `awaited`.
     pub fn settle(&mut self, awaited: Vec<Box<str>>, now_ms: u64) {
         let is_old = |seen_ms: u64| now_ms.saturating_sub(seen_ms) >= FORGET_AFTER_MS;
         self.drop_metrics(|_, seen_ms| is_old(seen_ms));
@@ -117,7 +122,7 @@ impl Findings {
             && self.awaited.as_ref().is_some_and(|kinds| !kinds.iter().any(|kind| may_come(kind)))
     }
 
-    /// What it means that a host [is crowded](Self::is_crowded).
+    /// The warning for a host that is [over capacity](Self::is_crowded).
     pub fn crowded() -> String {
         format!(
             "only {MAX_PROBLEMS} problems and {} lists of a host are followed, and further ones raise no \
@@ -126,7 +131,7 @@ impl Findings {
         )
     }
 
-    /// A line for each limit of the observer that the host has reached.
+    /// A report line for each of the observer's limits that the host has reached.
     pub(super) fn lines(&self) -> impl Iterator<Item = RuleText> {
         let crowded = self.is_crowded.then(|| RuleText::new("too many", Self::crowded()));
         let undrawn = (self.metrics.len() >= MAX_REPORTED_METRICS).then(|| {

@@ -1,4 +1,4 @@
-//! The rules of one host, from all tables of the file that apply to it.
+//! The effective rules of one host, merged from all tables of the rules file that apply to it.
 
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
@@ -20,23 +20,25 @@ use super::selector::Selector;
 use super::threshold::{Keys, Threshold, ThresholdRule};
 use super::values::{EventName, Repeat, ServicePatterns};
 
-/// The kind of the list of systemd's units, and the first part of the resources of their alerts.
+/// The kind of the list of systemd units. It is also the first part of the `resource` of their
+/// alerts.
 pub const SERVICE: &str = "service";
 
-/// All rules of one host. Times are in milliseconds.
+/// The effective rules of one host.
 #[derive(Debug, Clone)]
 pub struct HostRules {
     pub metrics: MetricRules,
-    /// For the states of items, by `<kind>:<item>`.
+    /// The rules for the states of items, by `<kind>:<item>`.
     pub(super) states: Entries,
     pub(super) ignored_services: ServicePatterns,
-    /// For lists that are stale or cannot be read, by kind.
+    /// The rules for lists that are stale or cannot be read, by kind.
     pub(super) lists: Entries,
-    /// Whether the report of a host says what these rules match there.
+    /// Whether any rule has a pattern whose matches the host's report must list. See
+    /// [`Findings`](crate::Findings).
     pub needs_survey: bool,
     pub filling: FillingRule,
     pub unusual: UnusualRule,
-    /// Events that must come, by name.
+    /// The events that the host must send, by name.
     pub events: BTreeMap<Box<str>, EventRule>,
     pub flapping: Flapping,
     pub offline: OfflineRule,
@@ -47,20 +49,20 @@ pub struct HostRules {
     pub cut_off: CutOffRule,
     pub depends_on: Parents,
     pub quiet: Vec<QuietHours>,
-    /// Whether it may be off at any time, without an alert.
+    /// Whether the host may be offline at any time without an alert.
     pub expected_offline: bool,
-    /// Whether all its rules are off.
+    /// Whether all rules of the host are disabled.
     pub paused: bool,
     pub display_name: Option<DisplayName>,
     /// Items that raise no alert while they are missing, by `<kind>:<item>`.
     pub dismissed: BTreeMap<Box<str>, bool>,
-    /// That of rules which later tables add.
+    /// The reminder interval for event rules that later tables add.
     repeat_ms: Option<u64>,
 }
 
 impl Default for HostRules {
     fn default() -> Self {
-        // Each host that is read from the store begins with them.
+        // The defaults are built once, as every host that is read from the store starts with them.
         static RULES: LazyLock<HostRules> = LazyLock::new(|| HostRules {
             metrics: MetricRules::new(Entries::built_in_metrics()),
             states: Entries::built_in_states(),
@@ -90,7 +92,7 @@ impl Default for HostRules {
 }
 
 impl HostRules {
-    /// Applies tables, each over those before it.
+    /// Merges `tables`. A later one overrides the earlier ones.
     pub(super) fn of<'a>(tables: impl Iterator<Item = &'a Table>) -> Self {
         let mut rules = Self::default();
         let usual_raise = rules.raise_of_swap();
@@ -99,7 +101,8 @@ impl HostRules {
             return rules.turned_off();
         }
         let is_written = |entry: &Entry| entry.keys.memory_above.is_some() && !entry.key.is_empty();
-        // A file with a limit for swap, and none for memory, asks for an alert at that limit.
+        // A file that changes the swap threshold and does not set `memory_above` asks for an alert
+        // at that threshold, however much memory is free.
         if rules.raise_of_swap() != usual_raise && !rules.metrics.rules.entries().any(is_written) {
             let keys = Keys { memory_above: Some(0), ..Keys::default() };
             let entry = Entry { keys, ..Entry::new(Selector::name("swap")) };
@@ -110,7 +113,7 @@ impl HostRules {
         Self { metrics: MetricRules::new(rules.metrics.rules), needs_survey, ..rules }
     }
 
-    /// These rules with each one off, so that a raised alert ends as it does when its rule is removed.
+    /// Disables every rule, so that open alerts end as they do when their rule is removed.
     fn turned_off(mut self) -> Self {
         self.metrics = MetricRules::new(Entries::default());
         (self.states, self.lists) = Default::default();
@@ -125,7 +128,7 @@ impl HostRules {
         ] {
             *enabled = false;
         }
-        // It is then neither silent nor stopped, and does not count for the pipeline.
+        // The host is then neither offline nor stopped, and does not count for the pipeline alert.
         Self { expected_offline: true, ..self }
     }
 
@@ -177,6 +180,7 @@ impl HostRules {
         set(&mut self.display_name, table.display_name.clone().map(|it| Some(it.into_inner())));
     }
 
+    /// Sets the reminder interval of every rule.
     fn repeat_all(&mut self, Repeat(repeat): Repeat) {
         for rules in [&mut self.metrics.rules, &mut self.states, &mut self.lists] {
             let keys = Keys { repeat_ms: Some(repeat), ..Keys::default() };
@@ -200,7 +204,8 @@ impl HostRules {
             |entry: &Entry| entry.text().split_once(':').is_some_and(|it| it.0 == kind);
         let is_ignored = match kind {
             SERVICE => self.ignored_services.match_name(item),
-            // Places agree on checks, so one of them alone raises an alert only on request.
+            // Checks raise their alerts by a quorum. A single location only does so if a rule names
+            // `check`.
             List::CHECKS => !self.states.entries().any(|it| names_kind(it) && it.matches(name)),
             _ => false,
         };
@@ -212,7 +217,8 @@ impl HostRules {
         self.lists.enabled_rule(MetricName::new(kind, None, None), None)
     }
 
-    /// The same for a list that has worked before, which needs no rule of its own.
+    /// Like [`list_rule`](Self::list_rule), for a list that has worked before. Such a list raises
+    /// an alert even if no rule names it.
     pub fn watched_list_rule(&self, kind: &str) -> Option<ThresholdRule> {
         let inherited = || {
             let mut rule =
@@ -227,7 +233,7 @@ impl HostRules {
         Some(specific.unwrap_or_else(inherited)).filter(ThresholdRule::is_on)
     }
 
-    /// Whether it matters that an item is unknown.
+    /// Whether an alert is wanted when this item becomes unknown.
     pub fn watches_item(&self, kind: &str, item: &str) -> bool {
         match kind {
             List::CHECKS => {
@@ -237,12 +243,12 @@ impl HostRules {
         }
     }
 
-    /// Whether it may send nothing now, without anybody being notified.
+    /// Whether the host may be offline now without raising an alert.
     pub fn may_be_off(&self, now_ms: u64) -> bool {
         self.expected_offline || self.is_quiet(now_ms)
     }
 
-    /// Whether quiet hours keep alerts from being raised.
+    /// Whether quiet hours currently prevent new alerts.
     pub fn is_quiet(&self, now_ms: u64) -> bool {
         self.quiet.iter().any(|quiet| quiet.contains(now_ms))
     }

@@ -1,4 +1,5 @@
-//! The rules of jobs: the tables `[job.NAME]`. A job is an awaited event that arrives through a URL.
+//! Reads the rules of jobs, which are the tables `[job.NAME]`. A job is an expected event that
+//! arrives through a ping URL.
 
 use std::collections::BTreeMap;
 
@@ -13,7 +14,7 @@ use super::event::{Cron, EventRule, EventTable, EventText, Period};
 use super::values::{Repeat, Time, check_name};
 use crate::defaults::MAX_JOBS;
 
-/// One job.
+/// The rule of one job.
 #[derive(Debug, Clone)]
 pub struct JobRule {
     pub display_name: Option<DisplayName>,
@@ -21,14 +22,15 @@ pub struct JobRule {
     pub post_only: bool,
     /// When its runs are expected.
     pub runs: EventRule,
-    /// The zone in which its times are named: that of its schedule, or else of its file.
+    /// The time zone for its messages: that of its schedule, or else that of the file.
     pub zone: Zone,
 }
 
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields, expecting = "a table, as in [job.NAME]")]
 pub(super) struct JobTable {
-    /// A secret, which the observer reads with those of its notification channels.
+    /// The token is a secret, so the observer reads it together with those of the notification
+    /// channels.
     token: Option<IgnoredAny>,
     every: Option<Period>,
     cron: Option<Cron>,
@@ -84,7 +86,7 @@ impl JobTable {
     }
 }
 
-/// The rules of the tables. `zone` and `repeat_ms` are the defaults of their file.
+/// Validates the `[job.NAME]` tables. `zone` and `repeat_ms` are the file's defaults.
 pub(super) fn rules(
     tables: BTreeMap<Spanned<String>, JobTable>,
     zone: Option<&Zone>,

@@ -1,6 +1,7 @@
-//! Joins the operator's table of rules and the page's into one.
+//! Merges the operator's settings file with the dashboard's.
 //!
-//! In a table that both have, such as `[host.db-1]`, a key of the page replaces the operator's.
+//! In a table that both files have, such as `[host.db-1]`, a key of the dashboard replaces the
+//! operator's.
 
 use resources_model::metric::MetricName;
 use resources_service::editing::{Refusal, overlay};
@@ -9,18 +10,19 @@ use toml::{Table, Value};
 use crate::file::{ITEM_ALIASES, METRIC_ALIASES};
 use crate::threshold_table::BOUNDS;
 
-/// Keys that only make sense together, so that one of the page replaces all of the operator's.
+/// Keys that only make sense together. If the dashboard sets one, it replaces all of the
+/// operator's.
 const TOGETHER: [&[&str]; 3] = [
     &BOUNDS,
     &["every", "cron", "at", "days", "day_of_month", "zone"],
-    // Two names of one key of `unusual`.
+    // These are two names for one key of `unusual`.
     &["metrics", "figures"],
 ];
 
-/// Values that may be tables or lists of tables, and are replaced as a whole.
+/// Keys whose values may be tables or lists of tables, but are replaced as a whole.
 const WHOLE: [&str; 2] = ["depends_on", "quiet"];
 
-/// Joins two rules files.
+/// Merges the two rules files.
 pub fn rules(mut operator: Table, mut dashboard: Table) -> Table {
     remove_replaced_keys(operator.get_mut("default"), dashboard.get("default"));
     for key in ["host", "check"] {
@@ -32,7 +34,8 @@ pub fn rules(mut operator: Table, mut dashboard: Table) -> Table {
         }
     }
     let groups = [take_list(&mut operator, "group"), take_list(&mut dashboard, "group")].concat();
-    // The page's routes never stop, so in front they cut off no route, and none cuts them off.
+    // The dashboard's routes never stop the search. In front, they cut off none of the operator's
+    // routes, and are not cut off by one.
     let routes = [take_list(&mut dashboard, "route"), take_list(&mut operator, "route")].concat();
     operator.insert("group".to_owned(), Value::Array(groups));
     operator.insert("route".to_owned(), Value::Array(routes));
@@ -47,7 +50,8 @@ fn take_list(table: &mut Table, key: &str) -> Vec<Value> {
     }
 }
 
-/// Removes the keys from a table of rules that the page's table of the same scope replaces.
+/// Removes those keys from one of the operator's tables that the dashboard's table for the same
+/// hosts replaces.
 fn remove_replaced_keys(operator: Option<&mut Value>, dashboard: Option<&Value>) {
     let operator = operator.and_then(Value::as_table_mut);
     let (Some(operator), Some(mut dashboard)) =
@@ -69,7 +73,7 @@ fn replaces(rule: &Table, key: &str) -> bool {
     rule.contains_key(key) || together.copied().flatten().any(|key| rule.contains_key(*key))
 }
 
-/// Each rule of a table with its subject. That is the same for `cpu` and for `metrics.cpu`.
+/// Each rule of a table, with a normalised subject: `cpu` and `metrics.cpu` get the same one.
 fn rules_in(table: &mut Table) -> Vec<(String, &mut Table)> {
     let mut rules = Vec::new();
     for (key, value) in table.iter_mut() {
@@ -101,7 +105,7 @@ fn subject_of(key: &str) -> String {
     }
 }
 
-/// Joins two files of levels.
+/// Merges the two levels files.
 pub fn levels(mut operator: Table, dashboard: Table) -> Result<Table, Refusal> {
     if dashboard.is_empty() {
         return Ok(operator);
@@ -109,11 +113,11 @@ pub fn levels(mut operator: Table, dashboard: Table) -> Result<Table, Refusal> {
     if dashboard.get("host").is_some_and(Value::is_array) {
         return Err(Refusal::at(&["host"], "write a table for each host, as in [host.web-1]"));
     }
-    // In 0.1 `[[host]]` was a group.
+    // In version 0.1, `[[host]]` was a group.
     if operator.get("host").is_some_and(Value::is_array)
         && let Some(groups) = operator.remove("host")
     {
-        // A table has lost the order between the two, which decides where they overlap.
+        // Parsing has lost the order between the two forms, which decides who wins an overlap.
         if operator.contains_key("group") {
             let reason =
                 "the thresholds file has both [[host]] and [[group]]; write [[group]] for all";
@@ -126,7 +130,8 @@ pub fn levels(mut operator: Table, dashboard: Table) -> Result<Table, Refusal> {
     Ok(operator)
 }
 
-/// Removes each `"disk:/var"` of 0.1 for which the page has `disks."/var"`, as the older key would win.
+/// Removes each key in the notation of 0.1, such as `"disk:/var"`, for which the dashboard has
+/// `disks."/var"`. Otherwise the older key would win.
 fn drop_replaced_disks(operator: &mut Table, dashboard: &Table) {
     for (key, value) in dashboard {
         let Value::Table(table) = value else { continue };

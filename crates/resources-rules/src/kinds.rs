@@ -1,4 +1,5 @@
-//! The rules that have no limit of a metric, each with its keys in the rules file.
+//! Declares the rules that are not thresholds, such as `silent` and `flapping`, with their keys in
+//! the rules file.
 
 use serde::Deserialize;
 
@@ -6,8 +7,9 @@ use super::values::{Names, Repeat, Time, UnusualMetrics};
 use crate::bounded::{DurationWithin, NumberWithin};
 use crate::defaults::{self, DAY_MS, MINUTE_MS};
 
-/// Declares a rule with its keys in the rules file: `key: Value => field: Type = DEFAULT`. The table
-/// holds the keys of a file, and `apply` replaces those of an earlier table by them.
+/// Declares a rule and the table that configures it. Each line has the form
+/// `key: ParsedValue => field: Type = DEFAULT`. The rule's `apply` overrides its fields with the
+/// keys that a table sets.
 macro_rules! rule {
     (
         $(#[$about:meta])*
@@ -46,13 +48,12 @@ macro_rules! rule {
 }
 
 rule! {
-    /// When a condition changes too often for an alert each time.
+    /// The rule for a condition that changes too often to raise an alert each time.
     Flapping, FlappingTable, enabled = true {
-        /// This many changes…
+        /// This many changes within `window` count as flapping.
         changes: NumberWithin<2, 20> => changes: usize = defaults::FLAPPING_CHANGES,
-        /// … within this time are flapping…
         window: Time => window_ms: u64 = defaults::FLAPPING_WINDOW_MS,
-        /// … until there was none for this long.
+        /// Flapping ends after this time without a change.
         calm: Time => calm_ms: u64 = defaults::FLAPPING_CALM_MS,
         /// Episodes that are less than this apart are one recurring problem.
         memory: Time => memory_ms: u64 = defaults::RECURRING_MEMORY_MS,
@@ -60,19 +61,20 @@ rule! {
 }
 
 rule! {
-    /// When a host is silent.
+    /// The rule for a host that sends no samples.
     OfflineRule, OfflineTable, enabled = true {
-        /// After so many intervals without a sample; after three a host is only late.
+        /// The host is offline after this many intervals without a sample. After three it is only
+        /// late.
         intervals: NumberWithin<4, 10_000> => intervals: usize = defaults::OFFLINE_INTERVALS,
         at_least: Time => at_least_ms: u64 = defaults::OFFLINE_AT_LEAST_MS,
-        /// How long it must send again before the alert is cleared.
+        /// How long the host must send again before the alert is cleared.
         clear_hold: Time => clear_hold_ms: u64 = defaults::OFFLINE_CLEAR_HOLD_MS,
         repeat: Repeat => repeat_ms: Option<u64> = None,
     }
 }
 
 rule! {
-    /// When a stopped tracker raises an alert.
+    /// The rule for a tracker that was stopped on purpose.
     StoppedRule, StoppedTable, enabled = true {
         hold: Time => hold_ms: u64 = defaults::STOPPED_HOLD_MS,
         repeat: Repeat => repeat_ms: Option<u64> = None,
@@ -80,14 +82,14 @@ rule! {
 }
 
 rule! {
-    /// How long the alert of a restart stays.
+    /// The rule for a host or tracker that has restarted.
     RestartedRule, RestartedTable, enabled = true {
         clear_after: Time => clear_after_ms: u64 = defaults::RESTARTED_CLEAR_AFTER_MS,
     }
 }
 
 rule! {
-    /// When a clock is off.
+    /// The rule for a host whose clock is wrong.
     ClockRule, ClockTable, enabled = true {
         tolerance: Time => tolerance_ms: u64 = defaults::CLOCK_TOLERANCE_MS,
         hold: Time => hold_ms: u64 = defaults::CLOCK_HOLD_MS,
@@ -97,14 +99,14 @@ rule! {
 }
 
 rule! {
-    /// When several machines send under one name.
+    /// The rule for several hosts that send under one name.
     SharedNameRule, SharedNameTable, enabled = true {
         repeat: Repeat => repeat_ms: Option<u64> = None,
     }
 }
 
 rule! {
-    /// When a location has lost its own connection.
+    /// The rule for a location that has lost its own network connection.
     CutOffRule, CutOffTable, enabled = true {
         hold: Time => hold_ms: u64 = defaults::CHECK_HOLD_MS,
         clear_hold: Time => clear_hold_ms: u64 = defaults::CHECK_CLEAR_HOLD_MS,
@@ -113,17 +115,18 @@ rule! {
 }
 
 rule! {
-    /// When nothing is received from any host.
+    /// The rule for the alert that nothing is received from any host.
     PipelineRule, PipelineTable, enabled = true {
         after: Time => after_ms: u64 = defaults::PIPELINE_AFTER_MS,
     }
 }
 
 rule! {
-    /// When a disk will be full soon.
+    /// The rule for a disk that will be full soon.
     FillingRule, FillingTable, enabled = true {
         within: DurationWithin<MINUTE_MS, { 30 * DAY_MS }> => within_ms: u64 = defaults::FILLING_WITHIN_MS,
-        /// A disk with more room may fill for hours, as during a backup.
+        /// Only disks from this usage on count. An emptier disk may fill for hours, as during a
+        /// backup.
         above: NumberWithin<0, 99> => above_percentage: usize = defaults::FILLING_ABOVE_PERCENTAGE,
         hold: Time => hold_ms: u64 = defaults::FILLING_HOLD_MS,
         clear_hold: Time => clear_hold_ms: u64 = defaults::FILLING_CLEAR_HOLD_MS,
@@ -132,7 +135,7 @@ rule! {
 }
 
 rule! {
-    /// When a metric is far from what is usual.
+    /// The rule for a metric that leaves its usual range.
     UnusualRule, UnusualTable, enabled = false {
         metrics or "figures": UnusualMetrics => metrics: Names = defaults::UNUSUAL_METRICS.map(Box::from).into(),
         hold: Time => hold_ms: u64 = defaults::UNUSUAL_HOLD_MS,
@@ -142,7 +145,8 @@ rule! {
 }
 
 impl FlappingTable {
-    /// Whether it defines flapping by itself. Such a rule groups nothing else, unless it asks for that.
+    /// Whether the table defines flapping without setting `memory`. That turns the grouping of
+    /// recurring problems off.
     pub(super) const fn replaces_memory(&self) -> bool {
         self.memory.is_none()
             && (self.changes.is_some() || self.window.is_some() || self.calm.is_some())
@@ -150,7 +154,7 @@ impl FlappingTable {
 }
 
 impl UnusualTable {
-    /// Whether it says how the rule works, beside whether it is on.
+    /// Whether the table sets the metrics or a hold time, which only matter if the rule is enabled.
     pub(super) const fn has_keys(&self) -> bool {
         self.metrics.is_some() || self.hold.is_some() || self.clear_hold.is_some()
     }
@@ -165,12 +169,13 @@ impl PipelineRule {
 }
 
 impl OfflineRule {
-    /// How long a host that promises a sample each interval may send nothing.
+    /// How long a host with this sample interval may send nothing before it is offline.
     pub fn after_ms(&self, interval_ms: u64) -> u64 {
         interval_ms.saturating_mul(self.intervals as u64).max(self.at_least_ms)
     }
 }
 
+/// Overrides `rule` if a table has set a `value`.
 pub(super) fn set<T>(rule: &mut T, value: Option<T>) {
     if let Some(value) = value {
         *rule = value;

@@ -1,4 +1,6 @@
-//! From which usage a resource is MEDIUM or HIGH, by host.
+//! The thresholds of levels: the usage from which the analyzer rates a resource as MEDIUM or HIGH.
+//!
+//! Levels colour the dashboard. The thresholds that raise alerts are in the rules file instead.
 
 mod file;
 
@@ -25,7 +27,7 @@ pub enum Resource<'a> {
 }
 
 impl<'a> Resource<'a> {
-    /// The resource whose usage is the metric `name`.
+    /// The resource whose usage the metric `name` measures.
     pub fn of(name: MetricName<'a>) -> Option<Self> {
         match name.kind {
             "cpu" => Some(Self::Cpu),
@@ -46,7 +48,7 @@ impl<'a> Resource<'a> {
         }
     }
 
-    /// Its thresholds unless a setting names others.
+    /// Its built-in thresholds.
     pub const fn default_thresholds(self) -> Thresholds {
         match self {
             Self::Cpu => Thresholds::CPU,
@@ -55,7 +57,7 @@ impl<'a> Resource<'a> {
     }
 }
 
-/// Thresholds by resource; for a resource that is absent, a more general table counts.
+/// Level thresholds by resource. A missing resource is inherited from a more general table.
 #[derive(Debug, Clone, Default, PartialEq, Deserialize)]
 #[serde(default, deny_unknown_fields, expecting = "a table of thresholds")]
 pub struct Table {
@@ -83,14 +85,14 @@ impl Table {
     }
 }
 
-/// All thresholds: for every host, for groups of hosts and for single hosts.
+/// The level thresholds for all hosts, for groups and for single hosts.
 ///
-/// For one resource of one host, the first table that names the resource counts: that of the host,
-/// then those of its groups from the last to the first, then the default. A table with `disk` names
-/// every disk.
+/// For one resource of one host, the first table that names the resource applies. The order is the
+/// host's table, its groups from the last to the first, and the default. The key `disk` names every
+/// disk.
 #[derive(Debug, Clone, Default)]
 pub struct ThresholdRules {
-    /// For every host; flags change it.
+    /// The table for all hosts. Command-line flags override it.
     pub default: Table,
     pub(crate) groups: Vec<(HostGroup, Table)>,
     pub(crate) hosts: BTreeMap<HostName, Table>,
@@ -102,10 +104,11 @@ impl ThresholdRules {
         Self { default, ..Self::default() }
     }
 
-    /// Reads the text of a thresholds file; `path` names it in errors.
+    /// Parses the text of a levels file. `path` is only used in error messages.
     ///
     /// # Errors
-    /// Names the file, the line and what is allowed there.
+    ///
+    /// The error names the file, the line and what is allowed there.
     pub fn parse(path: &str, text: &str) -> Result<Self, SettingsFileError> {
         settings_file::parse(path, text, Self::read)
     }
@@ -124,7 +127,7 @@ impl ThresholdRules {
         self.for_labelled(host, |_, _| false)
     }
 
-    /// The thresholds of one host. `has_label` is asked with a name and a value.
+    /// The thresholds of one host. `has_label` is called with a label's name and value.
     pub fn for_labelled(
         &self,
         host: &HostName,
@@ -140,7 +143,7 @@ impl ThresholdRules {
 #[derive(Debug)]
 pub struct HostThresholds<'a> {
     host_table: Option<&'a Table>,
-    /// Those of its groups, the last first.
+    /// The tables of its groups, the last first.
     groups: Vec<&'a Table>,
     default: &'a Table,
 }

@@ -1,6 +1,10 @@
-//! When alerts are raised, for which hosts.
+//! Reads the alert rules and the levels, resolves which rule applies to a host or a metric, and
+//! times hold times, flapping and recurring problems.
 //!
-//! Internal to Resources: this interface may change in any release.
+//! Start with [`Rules`], which is a parsed rules file, and [`HostRules`], which is the result for
+//! one host. The observer evaluates them with a [`condition::Condition`] for each possible problem.
+//!
+//! This crate is internal to Resources: its interface may change in any release.
 
 #![expect(missing_docs, reason = "an internal crate documents only what a name does not say")]
 
@@ -61,11 +65,12 @@ pub use resolver as thresholds;
 pub use threshold::ThresholdRule;
 pub use week::TimeOfDay;
 
-/// All rules of a file, for every host, for groups of hosts and for single ones.
+/// A parsed rules file, with the rules for all hosts, for groups and for single hosts.
 ///
-/// A key in a later table replaces that of an earlier one: `[default]`, then each `[[group]]` that the
-/// host belongs to in the order of the file, then `[host.NAME]`. Within one table the more exact pattern
-/// of metrics wins: a name, then the pattern with the most signs other than `*` and `?`.
+/// Tables apply in this order, and a later key replaces an earlier one: `[default]`, each of the
+/// host's `[[group]]` tables in the order of the file, and `[host.NAME]`. Within one table the more
+/// specific metric pattern wins: an exact name, then the pattern with the most characters other
+/// than `*` and `?`.
 #[derive(Debug, Clone, Default)]
 pub struct Rules {
     file: Arc<RulesFile>,
@@ -74,10 +79,11 @@ pub struct Rules {
 }
 
 impl Rules {
-    /// Reads the text of a rules file; `path` names it in errors.
+    /// Parses the text of a rules file. `path` is only used in error messages.
     ///
     /// # Errors
-    /// Names the file, the line and what is allowed there.
+    ///
+    /// The error names the file, the line and what is allowed there.
     pub fn parse(path: &str, text: &str) -> Result<Self, RulesError> {
         settings_file::parse(path, text, Self::read)
     }
@@ -98,8 +104,8 @@ impl Rules {
         Ok(Self { file: Arc::new(file), groups })
     }
 
-    /// Describes the rules that apply without a file. The name of each line is the rule's key in the
-    /// file.
+    /// Describes the rules that apply without a file. The name of each line is the rule's key in
+    /// the file.
     #[must_use]
     pub fn defaults() -> Vec<RuleText> {
         explain::default_rules()
@@ -142,32 +148,31 @@ impl Rules {
         self.display_name(host).map_or(host.as_str(), DisplayName::as_str)
     }
 
-    /// The names of all events that must come from any host.
+    /// The names of all events that any host is expected to send.
     #[doc(hidden)]
     pub fn event_names(&self) -> BTreeSet<&str> {
         self.file.tables().flat_map(|table| table.events.keys()).map(|name| &*name.0).collect()
     }
 
-    /// The hosts whose own table names an event. They need no tracker.
+    /// The hosts whose `[host.NAME]` table expects an event. Such a host needs no tracker.
     #[doc(hidden)]
     pub fn hosts_with_events(&self) -> impl Iterator<Item = &HostName> {
         self.file.host.iter().filter(|(_, table)| !table.events.is_empty()).map(|(host, _)| host)
     }
 
-    /// Whether the labels of a host may change its rules.
+    /// Whether any group selects hosts by their labels.
     #[doc(hidden)]
     pub fn depend_on_labels(&self) -> bool {
         self.file.group.iter().any(|group| !group.get_ref().labels.is_empty())
     }
 
-    /// When nothing is received from any host.
+    /// The rule for the alert that nothing is received from any host.
     #[doc(hidden)]
     pub fn pipeline(&self) -> PipelineRule {
         PipelineRule::of(&self.file.pipeline)
     }
 
-    /// The tables for a host. Hosts in the same groups have the same rules, unless they have tables of
-    /// their own.
+    /// Finds the tables that apply to a host with these labels.
     #[doc(hidden)]
     pub fn membership(&self, host: &HostName, labels: &Labels) -> Membership {
         let groups =
@@ -186,25 +191,25 @@ impl Rules {
         self.check_rule(|pattern| pattern.matches(name))
     }
 
-    /// The rule from the tables whose pattern is `chosen`.
+    /// The rule of a check, from the tables whose pattern is `chosen`.
     fn check_rule(&self, chosen: impl Fn(&Glob) -> bool) -> CheckRule {
         let repeat_ms = self.file.default.repeat.and_then(|repeat| repeat.0);
         self.file.checks.rule(chosen, repeat_ms)
     }
 
-    /// How many places must agree on which checks, and for how long, for the web server.
+    /// The quorums and hold times of checks, which the web server needs to reach the same verdicts.
     #[doc(hidden)]
     pub fn quorums(&self) -> Vec<contract::CheckRule> {
         self.file.checks.quorums()
     }
 
-    /// The jobs by their names.
+    /// The rules of all jobs, by name.
     #[doc(hidden)]
     pub fn jobs(&self) -> &BTreeMap<Box<str>, JobRule> {
         &self.file.jobs
     }
 
-    /// Each parent that any table names, once.
+    /// Every parent that a `depends_on` names, without duplicates.
     #[doc(hidden)]
     pub fn parents(&self) -> Vec<Parent> {
         let from_hosts = self.file.tables().map(|table| &table.depends_on);
@@ -229,11 +234,13 @@ impl Rules {
     }
 }
 
-/// The tables for a host.
+/// The tables that apply to a host. Hosts with equal memberships have equal rules, unless they have
+/// a `[host.NAME]` table.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub struct Membership {
+    /// The positions of its `[[group]]` tables in the file.
     groups: Vec<usize>,
-    /// Whether there is a table for this host alone.
+    /// Whether the file has a `[host.NAME]` table for it.
     pub has_host_table: bool,
 }
 

@@ -1,4 +1,4 @@
-//! What a host or a check depends on: the key `depends_on`.
+//! Parses the key `depends_on`, which names the parents of a host or a check.
 
 use std::fmt;
 use std::sync::Arc;
@@ -24,7 +24,7 @@ pub struct Parent {
 pub enum ParentKind {
     Host(HostName),
     Check(Box<str>),
-    /// Down when all hosts with these labels are.
+    /// The hosts with these labels. They count as down when all of them are.
     Labels(Labels),
 }
 
@@ -42,7 +42,7 @@ impl ParentKind {
     }
 }
 
-/// Each of them alone explains a failure of the dependent.
+/// The parents of one host or check. Any one of them that is down suppresses its alerts.
 #[derive(Debug, Clone, Default, Deserialize)]
 #[serde(try_from = "Value")]
 pub struct Parents(pub Arc<[Parent]>);

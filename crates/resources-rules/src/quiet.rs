@@ -1,4 +1,4 @@
-//! Quiet hours: times of the week in which no alert is raised.
+//! Quiet hours are times of the week in which no alert is raised.
 
 use std::fmt;
 
@@ -8,16 +8,16 @@ use serde::Deserialize;
 
 use super::week::{Days, TimeOfDay};
 
-/// Hours of each day, or of some days of the week.
+/// A span of hours on each day, or on some days of the week.
 #[derive(Debug, Clone, Deserialize)]
 #[serde(from = "QuietHoursText")]
 pub struct QuietHours {
     from: Time,
     to: Time,
-    /// Days on which they begin, Monday first.
+    /// The days on which the span begins, Monday first.
     days: [bool; 7],
     zone: Zone,
-    /// Whether they name their zone themselves.
+    /// Whether `zone` was written in this table, rather than taken from the file's `time_zone`.
     has_own_zone: bool,
 }
 
@@ -47,16 +47,16 @@ impl From<QuietHoursText> for QuietHours {
 }
 
 impl QuietHours {
-    /// Takes the zone of the file, unless they name one.
+    /// Uses the file's time zone, unless the table names its own.
     pub(super) fn set_default_zone(&mut self, zone: &Zone) {
         if !self.has_own_zone {
             self.zone = zone.clone();
         }
     }
 
-    /// What their writer may not expect of them.
+    /// A warning if these quiet hours probably do not do what their author meant.
     pub(super) fn warning(&self) -> Option<String> {
-        // A day in January and one in July of 2026: some zones are UTC only in winter.
+        // One day in January and one in July 2026, as some zones equal UTC only in winter.
         let differs = [1_768_000_000_000, 1_784_000_000_000]
             .into_iter()
             .any(|time_ms| !self.zone.at(time_ms).offset().is_zero());
@@ -77,7 +77,7 @@ impl QuietHours {
         }
     }
 
-    /// Whether they include this moment.
+    /// Whether `now_ms` is within the quiet hours.
     pub fn contains(&self, now_ms: u64) -> bool {
         let local = self.zone.at(now_ms);
         let begins =
@@ -86,7 +86,7 @@ impl QuietHours {
         if self.from < self.to {
             return begins(today) && self.from <= time && time < self.to;
         }
-        // Over midnight: today's have begun, or yesterday's are not over.
+        // The span crosses midnight: either today's has begun, or yesterday's is not over.
         (begins(today) && self.from <= time) || (begins(today.previous()) && time < self.to)
     }
 }

@@ -1,4 +1,5 @@
-//! Runs past values through the observer's [`Condition`], to count the alerts of a threshold.
+//! Runs past values through the observer's [`Condition`], to preview how many alerts a threshold
+//! would have raised.
 
 use resources_model::contract::{
     AlertKind, AlertState, HostName, Labels, Level, ResourceLevel, Thresholds,
@@ -21,7 +22,7 @@ pub struct Draft {
 }
 
 impl Draft {
-    /// Reads `keys` as the rules file would for `metric`, a name or a pattern.
+    /// Parses `keys` as the rules file would for `metric`, which is a name or a pattern.
     pub fn new(metric: &str, mut keys: Values) -> Result<Self, String> {
         keys.retain(|_, value| !value.is_null());
         keys.entry("enabled").or_insert(true.into());
@@ -32,7 +33,7 @@ impl Draft {
         Ok(Self { rules, entry })
     }
 
-    /// Its metric, unless it has a pattern.
+    /// The name of its metric, or `None` for a pattern.
     pub fn name(&self) -> Option<&str> {
         self.entry.is_for_one_name().then(|| self.entry.text())
     }
@@ -41,12 +42,13 @@ impl Draft {
         self.entry.matches(name)
     }
 
-    /// The `rules` of a host, with this threshold over all others.
+    /// The `rules` of a host, with this threshold overriding all others.
     pub fn for_host(&self, rules: &Rules, host: &HostName, labels: &Labels) -> HostRules {
         HostRules::of(rules.tables_of(host, labels).chain([&self.rules.file.default]))
     }
 
-    /// The rule of one metric by such rules; `None` when the unit does not fit.
+    /// The rule of one metric, given the result of [`for_host`](Self::for_host). `None` if the
+    /// units are incompatible.
     pub fn for_metric(
         &self,
         rules: &HostRules,
@@ -66,39 +68,41 @@ impl Draft {
     }
 }
 
-/// One sample, or several that history has merged.
+/// One sample, or a bucket of samples from history.
 #[derive(Debug, Clone, Copy)]
 pub struct Step {
     pub start_ms: u64,
-    /// From its first to its last sample.
+    /// The time from its first to its last sample.
     pub width_ms: u64,
     pub lowest: f64,
     pub average: f64,
     pub highest: f64,
 }
 
+/// What a threshold would have done.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub struct Outcome {
     pub alerts: u64,
     pub raised_ms: u64,
+    /// How often the threshold was exceeded too briefly to raise an alert.
     pub brief_peaks: u64,
-    /// The time that has values.
+    /// The time for which there are values.
     pub covered_ms: u64,
     /// When the last alert was raised.
     pub last_ms: Option<u64>,
 }
 
-/// One metric of one host.
+/// The replay of one metric of one host.
 #[derive(Debug)]
 pub struct Replay<'a> {
     pub host: &'a HostName,
     pub host_rules: &'a HostRules,
     pub rule: ThresholdRule,
-    /// For a rule that names a level.
+    /// The level thresholds, for a rule that names a level.
     pub levels: Option<Thresholds>,
     /// The host's memory usage, for a rule with `memory_above`.
     pub memory: &'a [Step],
-    /// The time between two values now. It may have been longer.
+    /// The current time between two values. It may have been longer in the past.
     pub period_ms: u64,
 }
 
@@ -108,7 +112,7 @@ impl Replay<'_> {
         self.exceeds(true, step.lowest) || self.exceeds(true, step.highest)
     }
 
-    /// `steps` are in order.
+    /// Replays `steps`, which must be in chronological order.
     pub fn run(&self, steps: &[Step]) -> Outcome {
         let rule =
             ConditionRule::of(AlertKind::Level, Subject::default(), &self.rule, self.host_rules);
@@ -146,10 +150,11 @@ impl Replay<'_> {
         outcome
     }
 
-    /// A step with samples on both sides of the threshold counts by its average.
+    /// Whether the threshold is exceeded in `step`. With samples on both sides, its average
+    /// decides.
     fn is_met(&self, was_exceeded: bool, step: &Step) -> bool {
         let extremes = [step.lowest, step.highest];
-        // One sample beyond `raise` is enough while none returns to `clear`.
+        // One sample beyond `raise` is enough, if no sample of the step returns to `clear`.
         let stays = || extremes.iter().all(|value| self.exceeds(true, *value));
         let earlier =
             &self.memory[..self.memory.partition_point(|it| it.start_ms <= step.start_ms)];

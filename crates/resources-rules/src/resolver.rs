@@ -1,6 +1,8 @@
-//! Which threshold applies to a metric on some hosts, where it comes from, and how to change it.
+//! Resolves which threshold applies to a metric on some hosts, where it is set, and which edit
+//! changes it.
 //!
-//! It serves alert thresholds and levels alike. The dashboard shows these answers and computes none.
+//! This serves the settings API, for alert thresholds and for levels. The dashboard only displays
+//! these results, and computes none itself.
 
 mod index;
 mod settings;
@@ -30,24 +32,24 @@ pub struct Tables {
 }
 
 impl Tables {
-    /// What the observer makes of them.
+    /// The rules that the observer reads from the two files.
     pub fn rules(&self) -> Result<Rules, Refusal> {
         Ok(settings::read_rules(&self.own, &self.page)?.0)
     }
 
-    /// What the analyzer makes of them.
+    /// The levels that the analyzer reads from the two files.
     pub fn levels(&self) -> Result<ThresholdRules, Refusal> {
         Ok(settings::read_levels(&self.own, &self.page)?.0)
     }
 }
 
-/// The thresholds of the rules, or those of the levels.
+/// Resolves either the thresholds of the alert rules, or those of the levels.
 #[derive(Debug)]
 pub struct Resolver<'a> {
     part: Part,
     tables: Tables,
     hosts: &'a Hosts,
-    /// In the order in which they apply.
+    /// All settings, in the order in which they apply.
     settings: Vec<Setting>,
     index: Index,
 }
@@ -61,7 +63,8 @@ impl<'a> Resolver<'a> {
         Ok(Self { part, tables, hosts, index: Index::new(&settings), settings })
     }
 
-    /// That of each target with an entry: by scope, and the most usual metrics first.
+    /// The effective threshold of each target that has an entry. They are grouped by scope, with
+    /// CPU, memory and swap first.
     pub fn all(&self) -> Vec<Threshold> {
         let is_shown =
             |it: &&Setting| sets_threshold(&it.values) || it.source() != SettingSource::Default;
@@ -74,6 +77,7 @@ impl<'a> Resolver<'a> {
         all
     }
 
+    /// Merges all settings that apply to `target`.
     pub fn effective(&self, target: &ThresholdTarget) -> Threshold {
         let (mut values, mut origin, mut source) = (Values::new(), target, SettingSource::Default);
         let family =
@@ -105,10 +109,12 @@ impl<'a> Resolver<'a> {
         }
     }
 
+    /// The threshold of `target`, what it would inherit without the dashboard's entry, and which
+    /// more specific entries override it.
     pub fn detail(&self, target: &ThresholdTarget) -> Result<ThresholdDetail, Refusal> {
         let (ThresholdTarget { metric, scope }, hosts) = (target, self.hosts);
         let members: Vec<_> = hosts.keys().filter(|host| scope.has(host, hosts)).collect();
-        // Any entry shows where the parser sorts it in.
+        // A trial entry shows where the parser places this target among the other settings.
         let any = if self.part == Part::Levels {
             json!({"medium": 0, "high": 0})
         } else {
@@ -173,14 +179,17 @@ impl<'a> Resolver<'a> {
         self.candidates(target).into_iter().rfind(|(_, setting)| is_exact(setting))
     }
 
+    /// A resolver for the same files, in which the dashboard's entry for `target` has these
+    /// `values`.
     fn with_entry(&self, target: &ThresholdTarget, values: Value) -> Result<Self, Refusal> {
         let mut tables = self.tables.clone();
         self.edit_of(target, values)?.apply(&mut tables.page)?;
         Self::new(self.part, tables, self.hosts)
     }
 
-    /// Sets the `changed` keys, of which `null` removes one. Without them it removes the dashboard's
-    /// entry. `None` when the file would stay as it is.
+    /// The edit of the dashboard's file that sets the `changed` keys. A value of `null` removes its
+    /// key, and `None` for `changed` removes the whole entry. Returns `None` if the file would not
+    /// change.
     pub fn edit(
         &self,
         target: &ThresholdTarget,
@@ -196,7 +205,7 @@ impl<'a> Resolver<'a> {
     fn merged(&self, target: &ThresholdTarget, mut values: Values, changed: Values) -> Values {
         let together: &[&str] =
             if self.part == Part::Levels { &["medium", "high"] } else { &BOUNDS };
-        // One of them replaces all that are inherited, so the others are written too.
+        // Any of these keys replaces all inherited ones, so the others must be written too.
         if together.iter().any(|key| changed.contains_key(*key)) {
             let mut kept = self.effective(target).values;
             for (raise, clear) in [("raise", "clear"), ("raise_below", "clear_above")] {
@@ -216,6 +225,7 @@ impl<'a> Resolver<'a> {
         values
     }
 
+    /// The edit that replaces the dashboard's entry for `target` with `values`.
     fn edit_of(&self, target: &ThresholdTarget, values: Value) -> Result<Edit, Refusal> {
         let existing = self.dashboard_entry(target).map(|(_, setting)| setting);
         let key = existing
@@ -252,15 +262,17 @@ impl<'a> Resolver<'a> {
     }
 }
 
-/// Whether `selector` matches `metric`. A pattern counts as a name, so a wider one covers it.
+/// Whether `selector` matches `metric`. If `metric` is a pattern it is treated as a name, so a
+/// wider pattern covers it.
 fn covers(selector: Option<&Selector>, metric: &str) -> bool {
-    // A `?` would match the star itself.
+    // A `?` would match the star itself, although it matches fewer names.
     let is_narrower = |it: &Selector| metric.contains('*') && it.text.contains(['?', '[']);
     selector.is_none_or(|it| {
         *it.text == *metric || (it.matches(MetricName::of_resource(metric)) && !is_narrower(it))
     })
 }
 
+/// The shortest path of keys under which a file can set the threshold of `metric`.
 fn shortest_key(metric: &str) -> Vec<String> {
     let alias = METRIC_ALIASES.iter().find(|(_, pattern)| *pattern == metric);
     match (alias, metric.strip_prefix("disk:")) {

@@ -1,4 +1,4 @@
-//! The hosts that a table of rules or of levels is for.
+//! A scope is the set of hosts to which a table of rules or levels applies.
 
 use std::collections::BTreeMap;
 
@@ -51,7 +51,7 @@ impl HostGroup {
         Self { hosts: hosts.collect(), labels: labels.clone(), globs: Default::default() }
     }
 
-    /// `has_label` is asked with a name and a value.
+    /// Whether `host` is in the group. `has_label` is called with a label's name and value.
     pub(crate) fn has(&self, host: &HostName, has_label: impl Fn(&str, &str) -> bool) -> bool {
         let globs =
             self.globs.get_or_init(|| self.hosts.iter().flat_map(|text| Glob::new(text)).collect());
@@ -72,7 +72,7 @@ impl Scope {
         }
     }
 
-    /// Whether it has every host of `inner`, also those to come.
+    /// Whether this scope includes every host of `inner`, including hosts that are added later.
     pub(crate) fn includes(&self, inner: &Self, known: &Hosts) -> bool {
         match (self, inner) {
             (_, Self::Host { host }) => self.has(host, known),

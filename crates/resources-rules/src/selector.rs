@@ -1,4 +1,4 @@
-//! Which metrics, items or lists an entry of the rules is for.
+//! A selector is the name or pattern that says to which metrics, items or lists an entry applies.
 
 use resources_model::contract::{Column, Figure, List};
 use resources_model::glob::{Glob, GlobError};
@@ -13,7 +13,7 @@ pub(super) struct Selector {
 }
 
 impl Selector {
-    /// Selects the name `text`, whichever signs it has.
+    /// Selects exactly the name `text`, even if it contains characters such as `*`.
     pub(super) fn name(text: &str) -> Self {
         Self { text: text.into(), pattern: None }
     }
@@ -31,7 +31,7 @@ impl Selector {
         self.pattern.is_none()
     }
 
-    /// The more exact selector has the greater rank.
+    /// A sort key. The more specific selector has the greater rank.
     pub(super) fn rank(&self) -> (bool, usize) {
         Self::rank_of(&self.text, self.is_name())
     }
@@ -42,7 +42,8 @@ impl Selector {
 
     pub(super) fn matches(&self, name: MetricName<'_>) -> bool {
         let Some(pattern) = &self.pattern else { return name.is(&self.text) };
-        // The availability of a healthy item is 100, which `container:*:*` does not mean to limit.
+        // The column `state` is 100 for a healthy item, and `container:*:*` is not meant to put a
+        // threshold on that.
         pattern.matches(name)
             && (name.column != Some(Column::STATE) || self.parts()[2] == Some(Column::STATE))
     }
@@ -54,7 +55,7 @@ impl Selector {
         }
     }
 
-    /// Kind, item and column, as far as it has them.
+    /// Its kind, item and column, as far as it has them.
     fn parts(&self) -> [Option<&str>; 3] {
         let (kind, rest) = self.text.split_once(':').unzip();
         let (item, column) = rest.and_then(|rest| rest.rsplit_once(':')).unzip();
@@ -75,7 +76,8 @@ impl Selector {
             (pattern, column) => pattern.is_none() && column.is_none(),
         };
         let families: Vec<_> = same_kind.clone().filter(has_column).collect();
-        // The colon may be in the name of an item, as in `network:eth0:*`, but hardly in `disk:*:free`.
+        // The second colon may be part of an item's name, as in `network:eth0:*`, but hardly in
+        // `disk:*:free`.
         let is_in_item = families.is_empty() && item != Some("*") && !kind.is_some_and(is_pattern);
         if is_in_item {
             same_kind.filter(|family| family.column.is_none()).collect()
@@ -84,7 +86,7 @@ impl Selector {
         }
     }
 
-    /// Whether a list can have its kind.
+    /// Whether its kind is a valid kind for a list.
     pub(super) fn has_kind_of_list(&self) -> bool {
         let kind = self.parts()[0].unwrap_or_default();
         (is_pattern(kind) && !self.is_name()) || List::validate_kind(kind).is_ok()
@@ -102,7 +104,7 @@ impl Selector {
         crate::column_units::unit_of(kind?, column?)
     }
 
-    /// Why no metric can match it, and what to write instead.
+    /// If no metric can ever match, returns what to write instead.
     pub(super) fn why_no_metric_matches(&self) -> Option<String> {
         let ([kind, item, _], families) = (self.parts(), self.families());
         let is_about_disks = families.iter().any(|family| family.item == Some("mount_point"));
@@ -124,7 +126,7 @@ impl Selector {
         })
     }
 
-    /// Whether a name is likely that both match.
+    /// Whether some name probably matches both selectors.
     pub(super) fn overlaps(&self, other: &Self) -> bool {
         self.parts().into_iter().zip(other.parts()).all(|parts| match parts {
             (Some(ours), Some(theirs)) => part_matches(ours, theirs) || part_matches(theirs, ours),

@@ -1,4 +1,5 @@
-//! How bad a value is, on a scale on which one step is materially worse.
+//! Rates how far a value is beyond its threshold. An open alert notifies again when its severity
+//! rises by a whole step.
 
 use resources_model::metric::MetricName;
 
@@ -6,8 +7,9 @@ use crate::ThresholdRule;
 use crate::defaults::FULL_PERCENTAGE;
 use crate::threshold::Threshold;
 
-/// The most steps beyond a threshold, which bounds the notifications about one alert.
+/// The most steps beyond a threshold. This limits the notifications about one alert.
 const MAX_STEPS: f64 = 3.0;
+/// The severity of a resource that is full.
 pub(crate) const FULL: f64 = 6.0;
 const DEGREES_PER_STEP: f64 = 10.0;
 
@@ -16,10 +18,11 @@ pub fn of_ratio(ratio: f64) -> f64 {
     ratio.max(1.0).log(3.0).min(MAX_STEPS)
 }
 
-/// One step each time the remaining room shrinks to 40 %, and one when it is full: 90, 96, 99 %.
+/// One step each time the free capacity shrinks to 40 %, and one when it is full: at 90, 96 and 99
+/// %.
 fn of_capacity(percentage: f64) -> f64 {
     if percentage >= FULL_PERCENTAGE {
-        // Half a step more updates the alert's value at 100 %, and does not notify.
+        // Half a step more at 100 % updates the value in the alert, but does not notify.
         FULL + (percentage - FULL_PERCENTAGE).min(1.0) / 2.0
     } else {
         (100.0 / (100.0 - percentage).max(2.0)).log(2.5)

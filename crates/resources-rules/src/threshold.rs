@@ -1,22 +1,23 @@
-//! The rule of one metric, item or list: when it raises an alert, and when it clears it.
+//! The rule of one metric, item or list: the threshold at which it raises and clears an alert, and
+//! its hold times.
 
 use resources_model::contract::{ItemState, Level, ResourceLevel};
 use resources_model::limit::{Bound, Conversion, is_exceeded};
 
 use crate::defaults;
 
-/// The rule of one metric, item or list.
+/// The effective rule of one metric, item or list.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub struct ThresholdRule {
     pub enabled: bool,
-    /// Without one there is no alert.
+    /// A rule without a threshold raises no alert.
     pub threshold: Option<Threshold>,
-    /// How long the limit must be exceeded before the alert is raised…
+    /// How long the threshold must be exceeded before the alert is raised.
     pub hold_ms: u64,
-    /// … and how long that must be over before the alert is cleared.
+    /// How long the problem must be over before the alert is cleared.
     pub clear_hold_ms: u64,
     pub repeat_ms: Option<u64>,
-    /// The usage of swap only counts while memory is used to this percentage.
+    /// Swap usage only counts while memory usage is at least this percentage.
     pub memory_above: u8,
 }
 
@@ -47,13 +48,14 @@ impl Keys {
     }
 }
 
+/// The value, level or state at which an alert is raised and cleared.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub enum Threshold {
-    /// Raised from the `upper` bound on, and below the `lower` one.
+    /// Raised at or above the `upper` bound, and below the `lower` one.
     Values { upper: Option<Bound>, lower: Option<Bound> },
-    /// By the thresholds of the analyzer.
+    /// Raised and cleared by the level that the analyzer has assigned.
     Levels { raise: Level, clear: Level },
-    /// Raised in this state, and in a worse one.
+    /// Raised in this state or a worse one.
     State(ItemState),
 }
 
@@ -66,7 +68,7 @@ impl Threshold {
 }
 
 impl ThresholdRule {
-    /// The rule before any entry changes it.
+    /// The rule to which entries apply their keys.
     pub(super) const BASE: Self = Self {
         enabled: true,
         threshold: None,
@@ -81,13 +83,14 @@ impl ThresholdRule {
         self.enabled && self.threshold.is_some()
     }
 
-    /// Whether `value` is beyond a bound: it stays so until the value that clears.
+    /// Whether `value` is beyond the threshold. If it `was_exceeded`, it stays so until it passes
+    /// the `clear` value.
     pub fn is_exceeded(&self, was_exceeded: bool, value: f64) -> bool {
         let Some(Threshold::Values { upper, lower }) = self.threshold else { return false };
         is_exceeded(upper, lower, was_exceeded, value)
     }
 
-    /// The same for a resource with a level.
+    /// Like [`is_exceeded`](Self::is_exceeded), for a resource that has a level.
     pub fn is_exceeded_by_usage(&self, was_exceeded: bool, usage: &ResourceLevel) -> bool {
         match self.threshold {
             Some(Threshold::Levels { raise, clear }) => {
@@ -101,8 +104,8 @@ impl ThresholdRule {
         matches!(self.threshold, Some(Threshold::State(least)) if state >= least)
     }
 
-    /// Whether the usage does no harm, as programs have enough memory: the system keeps what it
-    /// once swapped out. Unknown memory is not plenty.
+    /// Whether so much memory is free that full swap does no harm: the system leaves pages in swap
+    /// long after it needed to. False if memory usage is unknown.
     pub fn is_memory_plenty(&self, was_exceeded: bool, resources: &[ResourceLevel]) -> bool {
         let margin = if was_exceeded { defaults::SWAP_MEMORY_CLEARS_BELOW } else { 0 };
         let plenty_below = self.memory_above.saturating_sub(margin);

@@ -1,4 +1,4 @@
-//! The keys of a rule for metrics, items or lists in the file, and their checks.
+//! Parses and validates the keys of a rule for metrics, items or lists, such as `raise` and `hold`.
 
 use resources_model::contract::{ItemState, Level};
 use resources_model::limit::{Bound, Unit, default_clear, read_amount};
@@ -12,12 +12,14 @@ use super::threshold::{Keys, Threshold};
 use super::values::{Repeat, ServicePatterns, Time};
 use crate::bounded::NumberWithin;
 
+/// A value as it is written, with its position for error messages.
 type Written = Spanned<Value>;
 
-/// The keys of a threshold that replace those of an earlier one all together.
+/// The keys that define a threshold. A table that sets any of them replaces all inherited ones.
 pub(crate) const BOUNDS: [&str; 4] = ["raise", "clear", "raise_below", "clear_above"];
 
-/// Declares a table with the keys that all these rules have. serde's `flatten` would lose their lines.
+/// Declares a table that has the keys common to all these rules. serde's `flatten` would lose the
+/// line numbers for errors.
 macro_rules! table {
     ($(#[$about:meta])* $Table:ident, $example:literal { $($(#[$of:meta])* $vis:vis $key:ident: $Value:ty,)* }) => {
         $(#[$about])*
@@ -32,7 +34,7 @@ macro_rules! table {
         }
 
         impl $Table {
-            /// Its entry without a limit.
+            /// An entry with the common keys, and no threshold.
             pub(super) fn plain_entry(&self, key: &str, selector: Selector) -> Entry {
                 let keys = Keys {
                     enabled: self.enabled,
@@ -53,9 +55,9 @@ table! {
         raise: Written,
         clear: Written,
         raise_below: Written,
-        /// Goes with `raise_below`. Without `raise`, `clear` means the same.
+        /// Clears an alert of `raise_below`. In a table without `raise`, `clear` means the same.
         clear_above: Written,
-        /// Only swap has it.
+        /// Only allowed for swap.
         memory_above: Spanned<NumberWithin<0, 100>>,
     }
 }
@@ -68,7 +70,7 @@ table! {
 }
 
 table! {
-    /// The keys for units of systemd.
+    /// The keys for systemd units.
     ServicesTable, "settings such as { enabled = false }" {
         pub(super) ignore: ServicePatterns,
     }
@@ -79,6 +81,7 @@ table! {
     ListTable, "settings such as { hold = \"10m\" }" {}
 }
 
+/// The least severe state that raises an alert.
 #[derive(Debug, Clone, Copy, Deserialize)]
 #[serde(try_from = "Value")]
 struct MinState(ItemState);
@@ -136,6 +139,7 @@ impl ThresholdTable {
         Ok(Entry { threshold, unit: reader.unit.flatten(), ..entry })
     }
 
+    /// The threshold of a table whose `raise` and `clear` are levels, such as `"HIGH"`.
     fn levels(&self) -> Result<Threshold, Mistake> {
         const BOTH: &str = "raise and clear are both percentages or both levels";
         let written = match (&self.raise, &self.raise_below) {
@@ -172,17 +176,18 @@ fn check<T>(is_valid: bool, at: &Spanned<T>, reason: impl ToString) -> Result<()
     if is_valid { Ok(()) } else { Err(Mistake::of(at, reason)) }
 }
 
-/// Reads the limits of one entry, all in one unit.
+/// Reads the threshold values of one entry, and converts them to one unit.
 struct Reader<'a> {
     entry: &'a Entry,
-    /// That of the first limit, once it is read.
+    /// The unit of the first value, once that has been read.
     unit: Option<Option<Unit>>,
 }
 
 impl Reader<'_> {
     fn lower(&mut self, raise: &Written, clear: Option<&Written>) -> Result<Bound, Mistake> {
         let (at, raise) = (clear.unwrap_or(raise), self.value(raise)?);
-        // A value that is too low may never get above its limit, such as one that is 0 or 1.
+        // By default it clears at the threshold itself, as some values never get above it, such as
+        // one that is either 0 or 1.
         let clear = clear.map_or(Ok(raise), |clear| self.value(clear))?;
         check(clear >= raise, at, "the value that clears is at least raise_below")?;
         let never = "no value is below 0, so the alert would never be raised: write a higher \
@@ -238,7 +243,8 @@ impl Reader<'_> {
         converted.ok_or_else(|| Mistake::of(written, mixed))
     }
 
-    /// A limit in the unit of the entry's metrics where that is known, or else in its own.
+    /// Parses one value. It is converted to the unit of the entry's metrics if that is known, and
+    /// otherwise returned with its written unit.
     fn amount(&self, written: &Value) -> Option<(f64, Option<Unit>)> {
         let known = self.entry.unit_of_metrics();
         let (value, unit) = match written {
@@ -250,7 +256,7 @@ impl Reader<'_> {
         let Some(known) = known else { return Some((value, unit)) };
         let value = match unit {
             Some(unit) => unit.to_metric(known)?.of(value),
-            // Nobody knows whether bits or bytes are meant.
+            // A bare number could mean bits or bytes.
             None if known == "B/s" => return None,
             None => value,
         };
@@ -258,12 +264,14 @@ impl Reader<'_> {
             .then_some((value, None))
     }
 
-    /// Whether its metrics are at most 100 %. A process may use several cores.
+    /// Whether the entry's metrics are at most 100 %. That of a process is not, as it may use
+    /// several cores.
     fn is_share(&self) -> bool {
         self.entry.unit_of_metrics() == Some("%")
             && self.entry.families.iter().all(|family| family.kind != "process")
     }
 
+    /// The error message for a value that cannot be parsed.
     fn advice(&self, written: &Value) -> String {
         const USAGE: &str = "write a percentage from 0 to 100, or \"LOW\", \"MEDIUM\" or \"HIGH\"";
         if written.as_str().is_some_and(|text| text.contains(',')) {

@@ -1,4 +1,4 @@
-//! The values of a rules file, each checked as it is read.
+//! The types of single values in a rules file, each of which is validated during parsing.
 
 use std::sync::Arc;
 
@@ -35,7 +35,7 @@ impl TryFrom<DurationText> for Repeat {
 
 pub(crate) type Names = Arc<[Box<str>]>;
 
-/// The metrics that are compared with earlier weeks, named as in their alerts.
+/// The metrics of the rule `unusual`, by the names that their alerts use.
 #[derive(Debug, Deserialize)]
 #[serde(try_from = "Vec<Box<str>>")]
 pub(super) struct UnusualMetrics(pub(super) Names);
@@ -48,7 +48,7 @@ impl TryFrom<Vec<Box<str>>> for UnusualMetrics {
             let name = MetricName::of_resource(text);
             let is_item = |item: &str| match name.kind {
                 "figure" => Figure::is_name(item),
-                // Files with such a name were always accepted.
+                // Such names have always been accepted, so they must stay valid.
                 "network" => true,
                 _ => !item.contains('*'),
             };
@@ -66,7 +66,7 @@ impl TryFrom<Vec<Box<str>>> for UnusualMetrics {
     }
 }
 
-/// Patterns of the names of services.
+/// Patterns for the names of systemd units.
 #[derive(Debug, Clone, Default, Deserialize)]
 #[serde(try_from = "Vec<String>")]
 pub(crate) struct ServicePatterns {
@@ -85,7 +85,8 @@ impl TryFrom<Vec<String>> for ServicePatterns {
 }
 
 impl ServicePatterns {
-    /// As for `systemctl`, `nginx` is `nginx.service`.
+    /// Whether any pattern matches `name`. As with `systemctl`, `nginx` also matches
+    /// `nginx.service`.
     pub(crate) fn match_name(&self, name: &str) -> bool {
         let short = name.strip_suffix(".service");
         self.globs
@@ -103,7 +104,7 @@ impl TryFrom<String> for EventName {
     type Error = String;
 
     fn try_from(name: String) -> Result<Self, String> {
-        // With room for the pattern that takes it from every host.
+        // The prefix reserves the length of the pattern that subscribes to the event of every host.
         let key = Topic::new(&format!("h.{name}"));
         let Ok(key) = key else {
             return Err(format!(
@@ -119,7 +120,7 @@ impl TryFrom<String> for EventName {
     }
 }
 
-/// Refuses a `text` that can name no check.
+/// Validates the name of a check, or a pattern of such names.
 pub(super) fn check_name(text: &str, is_pattern: bool) -> Result<(), String> {
     let (longest, signs) =
         if is_pattern { (MAX_CHECK_PATTERN, "_-.*?[]{},!") } else { (64, "_-.") };
@@ -132,7 +133,7 @@ pub(super) fn check_name(text: &str, is_pattern: bool) -> Result<(), String> {
     ))
 }
 
-/// The name of a figure of a script.
+/// The name of a custom metric.
 #[derive(Debug, PartialEq, Eq, PartialOrd, Ord, Deserialize)]
 #[serde(try_from = "String")]
 pub(super) struct CustomMetricName(pub(super) Box<str>);

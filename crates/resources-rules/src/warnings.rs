@@ -1,4 +1,5 @@
-//! Rules that are valid but can never be met, or that mean something else than they seem to.
+//! Warns about rules that are valid but can never raise an alert, or that do not mean what they
+//! seem to.
 
 use std::collections::BTreeSet;
 
@@ -12,11 +13,12 @@ use super::host_rules::HostRules;
 use super::selector::Selector;
 use super::threshold::Threshold;
 
-/// The values that a measure may have for a temperature, and for a figure of a script.
+/// The range of values that a sample may have for a temperature.
 const CELSIUS: (f64, f64) = (-273.15, 10_000.0);
+/// The same for a custom metric.
 const CUSTOM_METRIC: (f64, f64) = (-(MAX_INTEGER as f64), MAX_INTEGER as f64);
 
-/// One line for each rule that cannot work as it is written, with the remedy.
+/// See [`Rules::warnings`].
 pub(crate) fn all(rules: &Rules) -> Vec<String> {
     let file = &*rules.file;
     let groups = file
@@ -41,7 +43,7 @@ pub(crate) fn all(rules: &Rules) -> Vec<String> {
     warnings
 }
 
-/// The same for a program that has no broker: nothing reaches it from outside.
+/// See [`Rules::warnings_without_broker`].
 pub(crate) fn without_broker(rules: &Rules) -> Vec<String> {
     const REMEDY: &str = "start with --broker-url, or delete the rule";
     let events = rules.event_names().into_iter().map(|name| {
@@ -56,7 +58,8 @@ pub(crate) fn without_broker(rules: &Rules) -> Vec<String> {
     events.chain(custom_metrics).collect()
 }
 
-/// The rules of `table` that can match nothing, or that lack a key which no other table has either.
+/// Warnings about rules in `table` that can match nothing, or that lack a key which no other table
+/// sets either.
 fn without_effect(rules: &Rules, table: &Table) -> Vec<String> {
     let any = |has: &dyn Fn(&Table) -> bool| rules.file.tables().any(has);
     let built_in = Entries::built_in_metrics();
@@ -91,7 +94,8 @@ fn without_effect(rules: &Rules, table: &Table) -> Vec<String> {
     found
 }
 
-/// What can never happen by `rules`. They are those of `host` alone, if that is given.
+/// Warnings about `rules` that can never raise their alert. `host` is set for the rules of a single
+/// host.
 fn never_met(rules: &HostRules, host: Option<&HostName>) -> Vec<String> {
     let mut found = Vec::new();
     for name in rules.events.keys() {
@@ -114,7 +118,8 @@ fn never_met(rules: &HostRules, host: Option<&HostName>) -> Vec<String> {
     found
 }
 
-/// Why an entry for metrics raises no alert. `limited` are the selectors of all entries with a limit.
+/// A warning if an entry for metrics can raise no alert. `with_threshold` has the selectors of all
+/// entries that set a threshold.
 fn entry_warning(entry: &Entry, with_threshold: &[&Selector]) -> Option<String> {
     let (key, selector) = (&entry.key, entry.selector.as_ref()?);
     if selector.is_name() && selector.text.contains(['*', '?']) {

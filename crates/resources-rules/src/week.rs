@@ -1,4 +1,4 @@
-//! Times of day and days of the week, as people write them.
+//! Parses times of day and days of the week in the forms in which people write them.
 
 use std::fmt;
 
@@ -7,16 +7,15 @@ use serde::Deserialize;
 
 use crate::defaults::DAY_MS;
 
-/// The days of the week.
 const DAYS: [&str; 7] =
     ["monday", "tuesday", "wednesday", "thursday", "friday", "saturday", "sunday"];
 
-/// `"22:00"`, `"10pm"`, or a time of TOML: `22:00:00`.
+/// A time of day: `"22:00"`, `"10pm"`, or the TOML time `22:00:00`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
 #[serde(try_from = "toml::Value")]
 pub struct TimeOfDay {
     pub(super) time: Time,
-    /// Written as `24:00`, which is the midnight at which the next day begins.
+    /// Whether it was written as `24:00`, which is the midnight at which the next day begins.
     pub(super) is_end_of_day: bool,
 }
 
@@ -47,7 +46,7 @@ impl TryFrom<toml::Value> for TimeOfDay {
     }
 }
 
-/// Some days, Monday first: `["sat", "Sunday"]`, `"mon-fri"` or `"weekend"`.
+/// A set of days of the week, Monday first: `["sat", "Sunday"]`, `"mon-fri"` or `"weekend"`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
 #[serde(try_from = "DaysText")]
 pub(super) struct Days(pub(super) [bool; 7]);
@@ -88,7 +87,7 @@ impl fmt::Display for Days {
     }
 }
 
-/// The first and the last day of a text in lower case.
+/// The first and the last day that a lower-case `text` names, with Monday as 0.
 fn range(text: &str) -> Option<(usize, usize)> {
     let day = |name: &str| {
         let name = name.trim();

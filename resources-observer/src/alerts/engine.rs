@@ -1,5 +1,5 @@
-//! The alert engine decides which alerts follow from samples, events and the time. It reads no clock
-//! and does no I/O, so the same input always gives the same alerts.
+//! The alert engine decides which alerts follow from samples, events and the time. It reads no
+//! clock and does no I/O, so the same input always gives the same alerts.
 //!
 //! [`Engine`] passes each input to its parts, together with a [`Step`]:
 //!
@@ -9,8 +9,8 @@
 //! - `dependencies` suppresses alerts while a parent is down.
 //! - `pipeline` raises one alert when no host can be received, with the state in `fleet`.
 //!
-//! Two kinds of clock occur. Hold times of metrics run on the host's clock, which is the time in its
-//! samples. Everything else runs on the observer's clock, `now_ms`. Either may jump.
+//! Two kinds of clock occur. Hold times of metrics run on the host's clock, which is the time in
+//! its samples. Everything else runs on the observer's clock, `now_ms`. Either may jump.
 //!
 //! To *adopt* an alert is to take it over from the stream of alerts after the state was lost.
 //! `outdated` does the same for a state that is older than the stream.
@@ -65,9 +65,9 @@ const MAX_NEW_HOURS: usize = 10 * MAX_HOSTS;
 
 /// Evaluates the alert rules for every host.
 ///
-/// Samples may arrive twice or late: a sample is only evaluated if it is newer than all earlier ones
-/// of its host. For one host, resource and kind, raised and cleared alerts strictly alternate. The
-/// open alerts of a renamed host are cleared under its new name.
+/// Samples may arrive twice or late: a sample is only evaluated if it is newer than all earlier
+/// ones of its host. For one host, resource and kind, raised and cleared alerts strictly alternate.
+/// The open alerts of a renamed host are cleared under its new name.
 #[derive(Debug)]
 pub struct Engine {
     rules: Rules,
@@ -138,8 +138,8 @@ impl Engine {
         without_reasons(alerts, |messages| self.evaluate_time(now_ms, messages));
     }
 
-    /// Forgets a removed host and clears its alerts. The alerts of a renamed host continue under its
-    /// new name. A host that has sent a sample since its removal was added again, and stays.
+    /// Forgets a removed host and clears its alerts. The alerts of a renamed host continue under
+    /// its new name. A host that has sent a sample since its removal was added again, and stays.
     pub fn remove(&mut self, removal: &Removal, now_ms: u64, alerts: &mut Vec<Alert>) {
         without_reasons(alerts, |messages| {
             self.evaluate_removal(removal, now_ms, messages);
@@ -234,8 +234,8 @@ impl Engine {
         jobs.evaluate(step);
     }
 
-    /// Moves the engine's time to `now_ms`. A clock that was set back and a downtime of the observer
-    /// must not count towards any hold time.
+    /// Moves the engine's time to `now_ms`. A clock that was set back and a downtime of the
+    /// observer must not count towards any hold time.
     fn advance_clock(&mut self, now_ms: u64) {
         if now_ms < self.fleet.ticked_ms {
             let by_ms = self.fleet.ticked_ms - now_ms;
@@ -338,8 +338,8 @@ impl Engine {
         self.fleet.steady.follow(now_ms);
     }
 
-    /// Takes over `alert` from an earlier engine whose state is lost, to clear it when its problem is
-    /// over. An alert that no engine has raised is ignored.
+    /// Takes over `alert` from an earlier engine whose state is lost, to clear it when its problem
+    /// is over. An alert that no engine has raised is ignored.
     pub(super) fn adopt(&mut self, alert: &AlertMessage, now_ms: u64) {
         let Some(raised) = RaisedAlert::read(alert, now_ms) else { return };
         let raised = raised.with_progress(alert.progress(), now_ms);
@@ -402,13 +402,14 @@ impl Engine {
         self.fleet.steady.limit(u64::MAX)
     }
 
-    /// The time of the newest message among the adopted alerts, or 0. Older samples cannot show that
-    /// those alerts are over.
+    /// The time of the newest message among the adopted alerts, or 0. Older samples cannot show
+    /// that those alerts are over.
     pub(super) const fn adopted_ms(&self) -> u64 {
         self.fleet.adopted_ms
     }
 
-    /// The engine does not know alerts whose last message is older than this, and never clears them.
+    /// The engine does not know alerts whose last message is older than this, and never clears
+    /// them.
     pub(super) const fn known_since_ms(&self) -> u64 {
         // A stored time may come from an alert with a time in seconds, which readers would reject.
         if is_in_seconds(self.fleet.known_since_ms) { 0 } else { self.fleet.known_since_ms }
@@ -552,8 +553,8 @@ fn tick_hosts(
     step.alerts[first_alert..].sort_by(|one, other| one.host.cmp(&other.host));
 }
 
-/// Runs `evaluate`, and appends its messages to `alerts` in the form of the public interface: without
-/// updates, reasons and notes.
+/// Runs `evaluate`, and appends its messages to `alerts` in the form of the public interface:
+/// without updates, reasons and notes.
 fn without_reasons(alerts: &mut Vec<Alert>, evaluate: impl FnOnce(&mut Vec<AlertMessage>)) {
     let mut messages = Vec::new();
     evaluate(&mut messages);

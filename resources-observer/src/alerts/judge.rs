@@ -1,4 +1,5 @@
-//! The engine with its stored state: judges messages and stores what follows, one step at a time.
+//! Connects the engine to messages and to its database: decodes each message, has the engine
+//! evaluate it, and stores the resulting alerts together with the engine's state.
 
 use std::sync::LazyLock;
 use std::time::{Duration, Instant};
@@ -21,40 +22,41 @@ use super::raised::Past;
 use crate::defaults::{MAX_CHECKS, MAX_LOCATIONS};
 use crate::notifications::Channels;
 
-/// How far back a first start reads: trackers send their labels once a minute.
+/// How far back in the stream a first start reads. Trackers send their labels once a minute.
 const FIRST_LOOK_BACK: Duration = Duration::from_secs(60);
 
-/// Messages that the broker delivers as of a time may be older by this much: it counts in seconds,
-/// and in segments of its stream.
+/// Asked for messages from some time on, the broker may deliver ones that are this much older. It
+/// counts in seconds, and in segments of its stream.
 const LOOK_BACK_ERROR: Duration = Duration::from_secs(2);
 
-/// Judges messages, and stores the alerts that follow before they are published.
+/// The engine with its database. Alerts are stored here before they are published.
 #[derive(Debug)]
 pub(super) struct Judge {
     pub(super) engine: Engine,
     pub(super) checkpoint: Checkpoint,
-    /// The names of the events that rules wait for.
+    /// The names of the events that the rules expect.
     event_names: Vec<Box<str>>,
-    /// Offset and body of the last message that is judged and not stored. Only its fingerprint is needed,
-    /// and computing one for each message would take a tenth of the time.
+    /// The offset and body of the last message that was evaluated and not yet stored. Only its
+    /// fingerprint is needed, but computing one for every message would take a tenth of the time.
     last: Option<(u64, Bytes)>,
-    /// Removals that are not stored, each with the number of `alerts` before it.
+    /// Removals that are not yet stored, each with the number of `alerts` before it.
     removals: Vec<(usize, ReportMessage)>,
-    /// Alerts that are not stored.
+    /// Alerts that are not yet stored.
     alerts: Vec<(AlertMessage, Option<TraceParent>)>,
-    /// Numbers of alerts that are confirmed and still stored.
+    /// The numbers of stored alerts that the broker has confirmed, and that can be deleted.
     confirmed: Vec<i64>,
-    /// Messages since the last summary that are malformed or incomplete.
+    /// How many messages since the last log summary were malformed or incomplete.
     invalid: u64,
-    /// Wrong earlier samples since the last summary, and the routing key of the first.
+    /// The invalid samples within batches since the last log summary, and the routing key of the
+    /// first.
     skipped: Option<(Skipped, Box<str>)>,
-    /// Whether an event that no rule waits for was logged since the last summary.
+    /// Whether an unexpected event was logged since the last log summary.
     has_logged_event: bool,
-    /// Analyses since the last summary that were dropped: too many hosts.
+    /// How many analyses were dropped since the last log summary, because there are too many hosts.
     dropped: u64,
-    /// How long judging a message and storing a batch take, and how late a sample is.
     evaluation_time: metrics::Histogram,
     store_time: metrics::Histogram,
+    /// How long after it was taken a sample is evaluated.
     lag: metrics::Histogram,
 }
 
@@ -86,7 +88,7 @@ static DROPPED: LazyLock<metrics::Counter> = LazyLock::new(|| {
 
 impl Judge {
     pub(super) fn open(rules: Rules, location: &Location) -> Result<Self, OpenError> {
-        // Registered before there is anything to count.
+        // Register the counters now, so that they are exported before they count anything.
         LazyLock::force(&ALERTS);
         LazyLock::force(&DROPPED);
         let event_names = names_of(&rules);
@@ -116,7 +118,7 @@ impl Judge {
         self.engine.set_rules(rules);
     }
 
-    /// Adopts the alerts and jobs that an earlier observer has reported, and the state lacks.
+    /// Adopts the alerts and jobs that an earlier observer has published and that the state lacks.
     pub(super) fn catch_up(&mut self, past: &Past, now_ms: u64) {
         let (raised, mut alerts) = (past.active(), Vec::new());
         past.later.apply_to(&mut self.engine, &raised, now_ms, &mut alerts);
@@ -127,8 +129,9 @@ impl Judge {
         }
     }
 
-    /// From where to read the stream. Without a stored position not from before an adopted alert
-    /// was published: older messages do not say whether it is over.
+    /// Where to start reading the stream of analyses. Without a stored position, that is never
+    /// before the last message of an adopted alert, as older samples cannot show whether it is
+    /// over.
     pub(super) fn start(&self, now_ms: u64) -> Start {
         if let Some(position) = self.checkpoint.position {
             return Start::After(position);
@@ -140,7 +143,7 @@ impl Judge {
         }
     }
 
-    /// Judges one message.
+    /// Evaluates one message from the stream of analyses: an analysis or a removal.
     pub(super) fn judge(&mut self, delivery: &Delivery, now_ms: u64) {
         let (begun, span) = (Instant::now(), Span::after(delivery.trace));
         let mut alerts = Vec::new();
@@ -161,7 +164,8 @@ impl Judge {
                 self.engine.evaluate_message(message, now_ms, &mut alerts);
             }),
         };
-        // `resources-web` rejects it, or shows an analysis that is only incomplete.
+        // It is only counted here. `resources-web` rejects it, or shows it if it is merely
+        // incomplete.
         self.invalid += u64::from(decoded.is_err());
         span.end_process(delivery, decoded.err().map(|rejection| rejection.kind().into()));
         self.evaluation_time.observe(begun.elapsed().as_secs_f64());
@@ -172,7 +176,7 @@ impl Judge {
     }
 
     /// Keeps `alerts` until they are stored. They get their display names, and the labels by which
-    /// routes choose.
+    /// routes select them.
     fn add(&mut self, alerts: Vec<AlertMessage>, trace: Option<TraceParent>) {
         for mut alert in alerts {
             self.engine.annotate(&mut alert);
@@ -187,7 +191,8 @@ impl Judge {
         }
     }
 
-    /// Takes the jobs of the rules, whose tokens are among the secrets of `reactions`, and reports them.
+    /// Reloads the jobs from the rules, and reports them. Their tokens are among the secrets of
+    /// `channels`.
     pub(super) fn follow_jobs(&mut self, channels: Option<&Channels>, now_ms: u64) {
         let mut alerts = Vec::new();
         self.engine.reload_jobs(|job| channels?.job_token(job), now_ms, &mut alerts);
@@ -203,12 +208,12 @@ impl Judge {
         self.add(alerts, delivery.trace);
     }
 
-    /// Judges an event that rules may wait for, or a ping.
+    /// Evaluates an event that a rule may expect, or a ping.
     pub(super) fn judge_event(&mut self, delivery: &Delivery, now_ms: u64) {
         if &*delivery.topic == PING_KEY {
             return self.evaluate_ping(delivery, now_ms);
         }
-        // It may have waited in its queue. Its own time is in whole seconds.
+        // The event may have waited in its queue, so its own time counts. That is in whole seconds.
         let sent_ms =
             delivery.timestamp_ms.map_or(now_ms, |sent_ms| now_ms.min(sent_ms.saturating_add(999)));
         let (mut alerts, mut is_expected) = (Vec::new(), false);
@@ -251,20 +256,20 @@ impl Judge {
         self.add(alerts, None);
     }
 
-    /// Whether alerts or reports wait to be stored, before which they must not be published.
+    /// Whether alerts or reports wait to be stored. They must not be published before that.
     pub(super) const fn has_alerts(&self) -> bool {
         !self.alerts.is_empty() || !self.removals.is_empty() || !self.engine.jobs.reports.is_empty()
     }
 
-    /// Whether more than routine samples waits to be stored. Storing also gives a new hour its usual
-    /// range, and returns a state from memory to its file.
+    /// Whether changes other than routine samples wait to be stored. Storing also fetches the usual
+    /// range for a new hour, and moves a state that is in memory back to its file.
     pub(super) fn has_pressing_changes(&self) -> bool {
         !self.confirmed.is_empty()
             || !self.engine.new_hours().is_empty()
             || self.checkpoint.displaced().is_some()
     }
 
-    /// Stores all changes; to be called again when it fails.
+    /// Stores all changes. If it fails, it can be called again.
     pub(super) fn store(&mut self) -> rusqlite::Result<()> {
         let begun = Instant::now();
         let position = self.last.as_ref().map(|(offset, body)| Position::of(*offset, body));
@@ -292,8 +297,7 @@ impl Judge {
         Ok(())
     }
 
-    /// Notes that the broker confirmed an alert: the next call of [`store`](Self::store) deletes
-    /// it.
+    /// Records that the broker has confirmed an alert. The next [`store`](Self::store) deletes it.
     pub(super) fn confirm(&mut self, number: i64) {
         self.confirmed.push(number);
     }

@@ -1,4 +1,5 @@
-//! Checks that a filter can match events whose fields are known.
+//! Checks that a filter can match one of our own message types, so that a misspelt field or value
+//! is reported instead of silently matching nothing.
 
 use resources_core::contract::{
     Acknowledgement, Alert, AlertResource, Analysis, Figure, Kind, Levels, List, Measure, Removal,
@@ -12,21 +13,21 @@ use super::reflection::has_field;
 use super::value::{Operand, Order, Text};
 use super::{Condition, Filter, Term};
 
-/// What can be in a field.
+/// The values that a field can have.
 #[derive(Debug, Clone, Copy)]
 pub(crate) enum Values {
     Text,
     Number,
     Percentage,
     Levels,
-    /// One of these.
+    /// One of these words.
     Words(&'static [&'static str]),
     Host,
     /// `cpu`, `memory`, `swap` or `disk:<mount point>`.
     Resource,
-    /// The same, or another thing that an alert can be about.
+    /// A resource, or any other value that the `resource` of an alert can have.
     Subject,
-    /// A routing key with this end.
+    /// A routing key with this suffix.
     Key(&'static str),
 }
 
@@ -64,8 +65,8 @@ pub(crate) const ALERT: [(&str, Values); 12] = [
     ("key", Values::Key(".alert")),
 ];
 
-/// The fields of a sample whose values are checked. It may have others, also ones that only some
-/// trackers send.
+/// The fields of a sample whose values are checked. A sample may have others, including fields that
+/// only some trackers send.
 const SAMPLE: [(&str, Values); 8] = [
     ("host", Values::Host),
     ("cpu_percentage", Values::Percentage),
@@ -77,7 +78,7 @@ const SAMPLE: [(&str, Values); 8] = [
     ("timestamp_ms", Values::Number),
 ];
 
-/// The same for messages to which other senders may add fields: those are logged as a warning.
+/// See [`Filter::check_known_fields`].
 pub(super) fn check_known_fields(filter: &Filter, kind: Kind) -> Result<(), String> {
     let unknown = unknown_fields(filter, kind)?;
     if !unknown.is_empty() {
@@ -90,7 +91,8 @@ pub(super) fn check_known_fields(filter: &Filter, kind: Kind) -> Result<(), Stri
     Ok(())
 }
 
-/// The fields that messages of `kind` do not have by themselves, when all others can match.
+/// Returns the fields in `filter` that messages of `kind` do not define, or an error if a term
+/// about a known field cannot match.
 fn unknown_fields(filter: &Filter, kind: Kind) -> Result<Vec<&str>, String> {
     let is_known: fn(&str) -> bool = match kind {
         Kind::Measure => has_field::<Measure>,
@@ -101,7 +103,7 @@ fn unknown_fields(filter: &Filter, kind: Kind) -> Result<Vec<&str>, String> {
         Kind::Removal => has_field::<Removal>,
     };
     let is_sample = matches!(kind, Kind::Measure | Kind::Analysis);
-    // The others have some fields of an alert, with the same values.
+    // The other kinds of messages share some fields with alerts, with the same values.
     let fields = if is_sample { &SAMPLE[..] } else { &ALERT };
     let mut unknown = Vec::new();
     for term in &filter.0 {
@@ -131,6 +133,8 @@ fn unknown_fields(filter: &Filter, kind: Kind) -> Result<Vec<&str>, String> {
     Ok(unknown)
 }
 
+/// Checks that every term is about one of the `fields` or about a label. `event` names the message
+/// in errors.
 pub(super) fn check_all(
     filter: &Filter,
     event: &str,
@@ -245,13 +249,14 @@ fn is_in_host_names(character: char) -> bool {
     character.is_ascii_alphanumeric() || "-_.".contains(character)
 }
 
-/// The resources that analyses have, or those that only alerts have.
+/// The forms of resources that analyses have, or else those that only alerts have.
 fn resources(are_analysed: bool) -> impl Iterator<Item = &'static AlertResource> {
     let all = AlertResource::ALL.iter();
     all.filter(move |form| (form.scope == ResourceScope::Analysis) == are_analysed)
 }
 
-/// Lists the resources that only alerts have: those with a name behind them, or those without.
+/// Lists the forms of resources that only alerts have: either those that are followed by a name, or
+/// the others.
 fn other_prefixes(have_name: bool) -> String {
     let forms = resources(false).filter(|form| form.has_name() == have_name);
     forms.map(|form| form.prefix).collect::<Vec<_>>().join(", ")
@@ -282,7 +287,7 @@ fn can_be_metric_or_item(text: &Text) -> bool {
         Some((kind, _)) => {
             List::validate_kind(kind).is_ok() || Family::ALL.iter().any(|it| it.kind == kind)
         }
-        // A list of any kind may come.
+        // A list may have any kind, so any valid name can be the start of one.
         None => Figure::is_name(&prefix),
     }
 }

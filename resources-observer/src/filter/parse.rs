@@ -5,10 +5,10 @@ use std::str::FromStr;
 use super::value::{Operand, Order, Text, Token};
 use super::{Condition, Filter, Term};
 
-/// Longest text of a filter, in bytes.
+/// The longest text of a filter.
 const MAX_BYTES: usize = 4096;
 
-/// Most values that one field is compared with.
+/// The most values that one field is compared with.
 const MAX_VALUES: usize = MAX_BYTES;
 
 /// Why a text is not a filter.
@@ -42,7 +42,7 @@ pub(super) fn check_length(text: &str) -> Result<(), FilterError> {
     }
 }
 
-/// The pieces of `text` between characters that separate; none separates inside quotes.
+/// Splits `text` at each character that `separates`, unless it is inside quotes.
 pub(super) fn split_outside_quotes(
     text: &str,
     separates: impl Fn(char) -> bool,
@@ -114,7 +114,7 @@ fn term(text: &str) -> Result<Term, FilterError> {
     Ok(Term { field: field.into(), condition })
 }
 
-/// One value, which stands for several when it has braces: `{db,web}-*`.
+/// Parses one value. With braces it stands for several, as in `{db,web}-*`.
 fn read_texts(value: &str) -> Result<Vec<Text>, &'static str> {
     if value.is_empty() {
         return Err("a value is empty; an empty one is written \"\"");
@@ -149,8 +149,8 @@ const fn token(character: char) -> Token {
     }
 }
 
-/// The texts that a text with braces stands for: `db-1` and `db-2` for `db-{1,2}`. Braces without a
-/// comma are characters like others.
+/// Expands braces: `db-{1,2}` gives `db-1` and `db-2`. Braces without a comma are ordinary
+/// characters.
 fn expanded(text: &str) -> Result<Vec<String>, &'static str> {
     let mut texts = vec![String::new()];
     let mut rest = text;

@@ -20,7 +20,7 @@ pub fn field_names<T: DeserializeOwned>() -> &'static [&'static str] {
 
 fn search<T: DeserializeOwned>(path: &str) -> SearchResult {
     let result = SearchResult::default();
-    // Always an error, as there is no value to read.
+    // This always fails, as there is no value to read. The result is the side effect.
     drop(T::deserialize(FieldSearch { path, result: &result }));
     result
 }
@@ -32,7 +32,8 @@ struct SearchResult {
     names: Cell<&'static [&'static str]>,
 }
 
-/// Follows a path through the fields that types ask for, and reads no value.
+/// A deserializer that descends along `path` through the fields that a type asks for. It never
+/// produces a value.
 #[derive(Clone, Copy)]
 struct FieldSearch<'a> {
     path: &'a str,
@@ -70,7 +71,7 @@ impl<'de> Deserializer<'de> for FieldSearch<'_> {
         self.deserialize_any(visitor)
     }
 
-    /// Any name may be in a map.
+    /// A map may have any key, so the path counts as found.
     fn deserialize_map<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Error> {
         self.result.is_found.set(true);
         self.deserialize_any(visitor)

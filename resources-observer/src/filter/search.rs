@@ -1,7 +1,8 @@
-//! Lets filters of alerts take the spellings of the dashboard's search.
+//! Translates the syntax of the dashboard's search into that of filters, so that routes accept
+//! both.
 //!
-//! Only text that no alert could match gets a meaning here. The search passes the same cases:
-//! `static/src/lib/cases/filters.json`.
+//! Only terms that no alert could match as a filter get a new meaning. The search and this module
+//! are tested with the same cases, in `static/src/lib/cases/filters.json`.
 
 use resources_core::metric::MetricName;
 
@@ -9,7 +10,8 @@ use super::Filter;
 use super::fields::ALERT;
 use super::parse::{FilterError, check_length, split_outside_quotes};
 
-/// Other fields of alerts and of the search, and likely guesses at fields. None is taken for a label.
+/// Further fields of alerts and of the search, and names that people are likely to guess. None of
+/// them is treated as a label.
 const RESERVED: [&str; 13] = [
     "severity", "hostname", "status", "type", "check", "metric", "details", "note", "reason",
     "name", "has", "item", "disk",
@@ -23,11 +25,11 @@ pub(super) fn parse(text: &str) -> Result<Filter, FilterError> {
     terms.collect::<Vec<_>>().join(" ").parse()
 }
 
-/// `None` for a term that is no equality.
+/// Translates one term. Returns `None` if it does not test for equality.
 fn translated(term: &str) -> Option<String> {
     let plain = term.strip_prefix(['-', '!']).unwrap_or(term);
     let label = plain.strip_prefix("label:");
-    // No label has a comma in its name, so `label:a,b` would never match and nobody would be notified.
+    // No label has a comma in its name, so `label:a,b` would never match and notify nobody.
     if let Some(name) = label.filter(|name| !name.contains([':', '=', '!', '<', '>', ','])) {
         return Some(format!("labels.{name}{}*", if plain == term { "=" } else { "!=" }));
     }
@@ -45,7 +47,8 @@ fn translated(term: &str) -> Option<String> {
     })
 }
 
-/// A misspelt field is none: as a label it would match nothing, and nobody would be notified.
+/// Whether `field` is meant as the name of a label. A misspelt field is not: as a label it would
+/// match nothing, and nobody would be notified.
 fn is_label(field: &str) -> bool {
     let first = field.split('.').next().unwrap_or_default().to_lowercase();
     let is_meant =
@@ -57,7 +60,7 @@ fn is_label(field: &str) -> bool {
         && MetricName::of_resource(&first).family().is_none()
 }
 
-/// With `|` for each comma outside of quotes and braces.
+/// Replaces each comma outside of quotes and braces with `|`.
 fn with_bars(values: &str) -> String {
     let mut text = String::new();
     for (index, piece) in

@@ -1,4 +1,4 @@
-//! The values that a field is compared with.
+//! The values in a filter's terms, and how they are compared with the fields of an event.
 
 use std::cmp::Ordering;
 use std::fmt::{self, Write as _};
@@ -7,14 +7,14 @@ use resources_core::contract::Level;
 use serde::Deserialize;
 use serde_json::{Number, Value};
 
-/// One character of a pattern.
+/// One element of a pattern.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Token {
     /// This character.
     Char(char),
     /// `?`: any character.
     AnyChar,
-    /// `*`: any characters, none included.
+    /// `*`: any number of characters, including none.
     AnyText,
 }
 
@@ -27,11 +27,11 @@ impl Token {
     }
 }
 
-/// A text or a pattern; equal to a number when it is the same one.
+/// A literal text or a pattern. A literal that is a number also equals that number in JSON.
 #[derive(Debug, Clone, PartialEq)]
 pub(super) struct Text {
     tokens: Box<[Token]>,
-    /// The number it is, when it is one.
+    /// The text as a number, if it is one.
     number: Option<Number>,
 }
 
@@ -42,7 +42,7 @@ impl Text {
         this
     }
 
-    /// The text, when it is no pattern.
+    /// The text, unless it has wildcards.
     pub(super) fn literal(&self) -> Option<String> {
         self.tokens.iter().map(Token::character).collect()
     }
@@ -52,13 +52,13 @@ impl Text {
         self.tokens.iter().map_while(Token::character).collect()
     }
 
-    /// The characters behind the last `*` or `?`.
+    /// The characters after the last `*` or `?`.
     pub(super) fn suffix(&self) -> String {
         let end: Vec<char> = self.tokens.iter().rev().map_while(Token::character).collect();
         end.into_iter().rev().collect()
     }
 
-    /// Whether each character that it names is one of those.
+    /// Whether `is_allowed` is true for every character that is not a wildcard.
     pub(super) fn has_only(&self, is_allowed: impl Fn(char) -> bool) -> bool {
         self.tokens.iter().filter_map(Token::character).all(is_allowed)
     }
@@ -67,12 +67,12 @@ impl Text {
         self.number.is_some() || self.literal().is_none()
     }
 
-    /// The number it is, when it is one.
+    /// The text as a number, if it is one.
     pub(super) fn number(&self) -> Option<f64> {
         self.number.as_ref().and_then(Number::as_f64)
     }
 
-    /// Whether `value` is equal to it. Objects are equal only to a lone star.
+    /// Whether `value` matches. An object or a list only matches a lone star.
     pub(super) fn is(&self, value: &Value) -> bool {
         match value {
             Value::String(text) => self.matches_text(text),
@@ -89,11 +89,12 @@ impl Text {
         }
     }
 
-    /// Greedy: only how many characters the last star took can still change. So the time is at most
-    /// that of both lengths multiplied, without recursion.
+    /// Matches `text` against the pattern. It only backtracks to the last star, so it needs no
+    /// recursion, and its time is at most the product of both lengths.
     fn matches_text(&self, text: &str) -> bool {
         let (mut tokens, mut rest) = (&*self.tokens, text);
-        // Where to go on when a later mark does not match: behind the star, one character further.
+        // The tokens after the last star, and the text that they were last tried on. After a
+        // mismatch, the star takes one more character.
         let mut retry: Option<(&[Token], &str)> = None;
         loop {
             let mut characters = rest.chars();
@@ -177,7 +178,7 @@ impl Order {
         }
     }
 
-    /// Whether a number from 0 to 100 is on this side of `number`.
+    /// Whether any percentage from 0 to 100 compares in this way with `number`.
     pub(super) fn has_percentage(self, number: f64) -> bool {
         match self {
             Self::Below => number > 0.0,
@@ -197,7 +198,7 @@ impl Order {
     }
 }
 
-/// A value with an order.
+/// A value that can be compared by order.
 #[derive(Debug, Clone, PartialEq)]
 pub(super) enum Operand {
     Number(Number),

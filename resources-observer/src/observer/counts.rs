@@ -1,26 +1,26 @@
-//! The counts of an observer.
+//! Counts the events that an observer has received, handled and rejected.
 
 use std::sync::{Mutex, PoisonError};
 
-/// Counts of one observer since it was made.
+/// The counters of one observer, since it was created.
 #[derive(Debug, Default)]
 pub struct Counts(Mutex<CountsSnapshot>);
 
-/// [`Counts`] at one moment.
+/// The values of [`Counts`] at one moment.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct CountsSnapshot {
-    /// Events that were received, also those that match no filter. Without a name an event is
-    /// received once for each handler whose pattern it matches.
+    /// Events that were received, including those that match no filter. An observer without a name
+    /// receives an event once for each handler whose pattern it matches.
     pub received: u64,
-    /// Of those, events that may have been delivered before.
+    /// Received events that may have been delivered before.
     pub redelivered: u64,
-    /// Times a handler succeeded.
+    /// Calls of a handler that succeeded.
     pub handled: u64,
-    /// Times a handler was called and failed, panics included.
+    /// Calls of a handler that failed, including panics.
     pub failed_attempts: u64,
-    /// Times a handler panicked.
+    /// Calls of a handler that panicked.
     pub panics: u64,
-    /// Events that were rejected; without a name, dropped.
+    /// Events that were rejected, or dropped by an observer without a name.
     pub rejected: u64,
 }
 
@@ -28,7 +28,7 @@ pub struct CountsSnapshot {
 pub type Figures = CountsSnapshot;
 
 impl Counts {
-    /// The counts now.
+    /// The current values.
     #[must_use]
     pub fn snapshot(&self) -> CountsSnapshot {
         *self.0.lock().unwrap_or_else(PoisonError::into_inner)

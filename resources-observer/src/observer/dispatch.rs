@@ -1,5 +1,5 @@
-//! Receives events from a queue, calls the handlers they are for, then acknowledges or rejects
-//! them.
+//! Receives events from one queue, calls their handlers, and then acknowledges or rejects each
+//! event.
 
 use std::sync::{Arc, LazyLock, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
@@ -21,7 +21,7 @@ use super::counts::Counts;
 use super::event::Event;
 use super::handler::{Disposition, Registered};
 
-/// How often the log sums up which events were rejected.
+/// How often the log summarises the rejected events.
 const SUMMARY_EVERY: Duration = Duration::from_secs(10);
 
 static DROPPED: LazyLock<Counter> = LazyLock::new(|| {
@@ -52,8 +52,8 @@ impl Dispatcher {
         Self { handlers, publisher, counts, name, rejections: Mutex::new(log) }
     }
 
-    /// Processes events, `room` at a time, until `stop`. Then lets the handlers that are at work
-    /// end within `grace`.
+    /// Processes up to `capacity` events at a time, until `stop`. Running handlers then get `grace`
+    /// to finish.
     pub(super) async fn run(
         self,
         mut subscription: Subscription,
@@ -63,20 +63,21 @@ impl Dispatcher {
     ) -> Result<(), ObserverError> {
         let mut summary = interval(SUMMARY_EVERY);
         let mut events = FuturesUnordered::new();
-        // The link of the last event, and what is cancelled when the events of that link come
-        // again.
+        // `link` identifies the connection of the last event. `redelivery` is cancelled once the
+        // broker is going to deliver that connection's events again.
         let mut link: Option<Receipt> = None;
         let mut redelivery = stop.child_token();
         loop {
             tokio::select! {
-                // Nothing more is begun after the stop.
+                // Once stopped, no further event may start.
                 biased;
                 () = stop.cancelled() => break,
                 Some(receipt) = events.next() => acknowledge(&mut subscription, receipt).await,
                 delivery = subscription.next(), if events.len() < capacity => {
                     let delivery = delivery.ok_or(ObserverError::Closed)?;
                     if link.is_some_and(|link| !link.is_same_session(&delivery.receipt)) {
-                        // Without a name the queue went with the link, and nothing comes again.
+                        // Without a name the queue ended with the connection, so nothing is
+                        // redelivered.
                         if self.name.is_some() {
                             redelivery.cancel();
                         }
@@ -99,8 +100,8 @@ impl Dispatcher {
         Ok(())
     }
 
-    /// Calls every handler that an event is for, and rejects it when one fails. Returns the receipt
-    /// to acknowledge, or none when the event comes again.
+    /// Calls every handler that matches an event, and rejects the event if one fails. Returns the
+    /// receipt to acknowledge, or `None` if the event will be redelivered.
     async fn process(
         &self,
         mut delivery: Delivery,
@@ -143,7 +144,8 @@ impl Dispatcher {
             }
         }
         if let (false, Some(name)) = (is_known, &self.name) {
-            // The queue keeps every pattern it ever had, and senders can have messages copied there.
+            // This happens as a queue keeps every pattern that it ever had, and senders can have
+            // messages copied into it.
             return Disposition::Rejected(format!("no handler of `{name}` is for this key"));
         }
         let dispositions = join_all(calls).await;
@@ -156,8 +158,8 @@ impl Dispatcher {
             .unwrap_or(Disposition::Done)
     }
 
-    /// Calls a handler once it has ended with the events before. One with a name does not begin
-    /// with an event that comes again anyway, because of a stop or a new link.
+    /// Calls a handler once it has finished the earlier events. A named observer does not start an
+    /// event that will be redelivered anyway, after a stop or a new connection.
     async fn call_in_turn(
         &self,
         handler: &Registered,
@@ -171,8 +173,8 @@ impl Dispatcher {
         }
     }
 
-    /// Rejects an event and says whether it can be acknowledged. Without a name it is dropped:
-    /// other listeners have copies of their own.
+    /// Rejects an event, and returns whether it can be acknowledged. An observer without a name
+    /// drops the event instead, as other listeners have their own copies.
     async fn reject(
         &self,
         delivery: &mut Delivery,
@@ -203,8 +205,9 @@ async fn acknowledge(subscription: &mut Subscription, receipt: Option<Receipt>) 
     }
 }
 
-/// Retries while the broker refuses the event, or has no rejected queue: the next program that
-/// connects to this exchange declares one. Returns whether the event was rejected.
+/// Moves an event to the rejected queue, and returns whether that succeeded. It retries while the
+/// broker refuses, or while that queue is missing: the next program that connects to the exchange
+/// declares it.
 async fn reject_until_confirmed(
     publisher: &Publisher,
     delivery: &Delivery,

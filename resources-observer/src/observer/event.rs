@@ -1,4 +1,4 @@
-//! One event, and publishing others.
+//! The [`Event`] that a handler receives, and the [`Sender`] that publishes events.
 
 use std::sync::Arc;
 
@@ -12,11 +12,11 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 
-/// An event as it came from the broker. Cloning is cheap.
+/// An event that was received from the broker. Cloning is cheap.
 #[derive(Debug, Clone)]
 pub struct Event {
     inner: Arc<Inner>,
-    /// The step that handles it, or the one that sent it while none does.
+    /// The trace span of the handler's call, or of the sender before any handler is called.
     trace: TraceParent,
 }
 
@@ -35,7 +35,7 @@ impl Event {
         }
     }
 
-    /// The same event, handled by the step `trace`.
+    /// The same event within the span `trace`.
     pub(super) fn in_step(&self, trace: TraceParent) -> Self {
         Self { inner: Arc::clone(&self.inner), trace }
     }
@@ -50,32 +50,34 @@ impl Event {
         &self.inner.delivery.topic
     }
 
-    /// Its body.
+    /// The JSON body.
     #[must_use]
     pub fn body(&self) -> &Value {
         &self.inner.body
     }
 
-    /// Its body as a `T`.
+    /// Parses the body as a `T`.
     ///
     /// # Errors
-    /// When the body is not a `T`.
+    ///
+    /// If the body is not a `T`.
     pub fn parse<T: DeserializeOwned>(&self) -> serde_json::Result<T> {
         T::deserialize(&self.inner.body)
     }
 
-    /// All samples of an analysis, with their levels and lists. Its body and filters have the newest one
-    /// at the top level.
+    /// All samples of an analysis, with their levels and lists. The body and filters only have the
+    /// newest sample at the top level.
     ///
     /// # Errors
-    /// When it is no analysis.
+    ///
+    /// If the event is not an analysis.
     pub fn analyses(&self) -> Result<AnalysisMessage, Rejection> {
         let Delivery { topic, body, .. } = &self.inner.delivery;
         AnalysisMessage::decode_received(topic, body, now_ms()).map(|(message, _)| message)
     }
 
-    /// The newest list of each kind in its samples, if it is a measure or an analysis. An event without a
-    /// list of some kind says nothing about that kind, and a wrong list is one with an `error`.
+    /// The newest list of each kind in the samples of a measure or an analysis. An event without a
+    /// list of some kind says nothing about that kind. An invalid list is returned with an `error`.
     #[must_use]
     pub fn lists(&self) -> Vec<List> {
         let mut lists = List::all_of_body(&self.inner.delivery.body);
@@ -95,13 +97,13 @@ impl Event {
         self.inner.delivery.timestamp_ms
     }
 
-    /// The trace it belongs to; a new one when its sender gave none.
+    /// The trace that the event belongs to. It is a new trace if the sender gave none.
     #[must_use]
     pub const fn trace(&self) -> TraceParent {
         self.trace
     }
 
-    /// Whether it may have been delivered before, here or elsewhere.
+    /// Whether the event may have been delivered before, to this or another observer.
     #[must_use]
     pub fn redelivered(&self) -> bool {
         self.inner.delivery.redelivered
@@ -147,13 +149,13 @@ impl Sender {
 #[derive(Debug, thiserror::Error)]
 #[non_exhaustive]
 pub enum SendError {
-    /// Nothing can be published to this key.
+    /// The key is not a valid routing key.
     #[error(transparent)]
     Key(#[from] TopicError),
-    /// JSON cannot hold the body.
+    /// The body cannot be serialised as JSON.
     #[error("the body cannot be written as JSON: {0}")]
     Body(#[from] serde_json::Error),
-    /// The body is larger than any receiver takes.
+    /// The body is larger than any receiver accepts.
     #[error("the body has {0} bytes, more than the {MAX_BODY_BYTES} allowed")]
     TooLarge(usize),
     /// No queue is bound for the key, the broker refuses it, or the bus was closed.

@@ -1,9 +1,9 @@
-//! Which events a handler is for, and how it is called.
+//! The options with which a handler is registered.
 
 use std::time::Duration;
 
-/// Which events a handler is for, and how it is called with them. A bare pattern is enough where
-/// the defaults will do.
+/// Which events a handler receives, and how it is called with them. A bare pattern can be used
+/// instead if the defaults are enough.
 #[derive(Debug, Clone)]
 #[must_use = "give it to `Observer::on`"]
 pub struct Events {
@@ -11,7 +11,7 @@ pub struct Events {
     pub(super) filter: Option<String>,
     pub(super) concurrency: u16,
     pub(super) attempts: u32,
-    /// The first and the longest.
+    /// The first and the longest pause between attempts.
     pub(super) pause: (Duration, Duration),
     pub(super) time_limit: Duration,
 }
@@ -30,44 +30,46 @@ impl Events {
         }
     }
 
-    /// Only events that match the filter; see [`crate::filter`] for how one is written. The others
-    /// are acknowledged.
+    /// Passes only events that match `filter` to the handler, and acknowledges the others.
+    /// [`crate::filter`] describes the syntax.
     pub fn filter(mut self, filter: &str) -> Self {
         self.filter = Some(filter.to_owned());
         self
     }
 
-    /// Calls the handler with up to so many events at the same time; 1 by default.
+    /// Calls the handler with up to this many events at the same time. The default is 1.
     pub const fn concurrency(mut self, at_most: u16) -> Self {
         self.concurrency = at_most;
         self
     }
 
-    /// Calls the handler up to so many times with an event at which it fails; 5 by default. Then
-    /// the event is rejected.
+    /// Calls a failing handler up to this many times with one event, and then rejects the event.
+    /// The default is 5.
     pub const fn attempts(mut self, at_most: u32) -> Self {
         self.attempts = at_most;
         self
     }
 
-    /// How long to pause before calling the handler again with an event at which it failed: at most
-    /// `first` at first, then at most twice as long each time up to `longest`; the wait itself is
-    /// drawn at random below that. 1 s and 30 s by default.
+    /// Sets the pause before a failed handler is called again. Each pause is random, up to a bound
+    /// that starts at `first` and doubles until it reaches `longest`. The defaults are 1 s and 30
+    /// s.
     pub const fn pause(mut self, first: Duration, longest: Duration) -> Self {
         self.pause = (first, longest);
         self
     }
 
-    /// How long one call of the handler may take before it counts as failed and is dropped; 30 s by
-    /// default. RabbitMQ closes a consumer that holds an event for 30 minutes. That time includes
-    /// the wait for the events before it, all attempts and pauses: an observer whose settings allow
-    /// more does not run.
+    /// Sets how long one call of the handler may take before it is cancelled and counts as failed.
+    /// The default is 30 s.
+    ///
+    /// RabbitMQ closes a consumer that holds an event for 30 minutes, including the wait for
+    /// earlier events, all attempts and all pauses. An observer whose settings allow more than that
+    /// does not start.
     pub const fn time_limit(mut self, limit: Duration) -> Self {
         self.time_limit = limit;
         self
     }
 
-    /// Longest time that one event may take: every attempt reaches its limit, and every pause is as
+    /// The longest time that one event may take, if every attempt times out and every pause is as
     /// long as it can be.
     pub(super) fn longest(&self) -> Duration {
         let (mut pause, longest_pause) = self.pause;

@@ -1,4 +1,4 @@
-//! A function that is called with events, and called again while it fails.
+//! Calls one handler with an event, with a timeout, and retries it while it fails.
 
 use std::any::Any;
 use std::error::Error;
@@ -24,15 +24,16 @@ use super::event::Event;
 use super::events::Events;
 use crate::filter::Filter;
 
-/// Most characters of a cause that are kept.
+/// The most characters of a failure's cause that are kept.
 const MAX_CAUSE_CHARS: usize = 500;
 
 /// What a handler may return: nothing, or a `Result` with any error.
 pub trait Outcome: Send {
-    /// The error, if it is one.
+    /// Converts the handler's return value to a `Result`.
     ///
     /// # Errors
-    /// What the handler failed with.
+    ///
+    /// The error that the handler returned.
     fn into_result(self) -> Result<(), Box<dyn Error + Send + Sync>>;
 }
 
@@ -48,12 +49,13 @@ impl<E: Into<Box<dyn Error + Send + Sync>> + Send> Outcome for Result<(), E> {
     }
 }
 
-/// The error of a handler that a retry cannot help: the event is rejected at once, with this cause.
+/// The error for a failure that a retry cannot fix. The event is rejected at once, with this cause.
 #[derive(Debug, Clone, thiserror::Error)]
 #[error("{0}")]
 pub struct Reject(pub String);
 
-/// A function of a body and its event; every such function and closure is one.
+/// A handler that takes the parsed body and the event. Every such function and closure implements
+/// it.
 pub trait TypedHandler<T>:
     Fn(T, Event) -> <Self as TypedHandler<T>>::Future + Send + Sync + 'static
 {
@@ -98,7 +100,7 @@ impl FailureKind {
     }
 }
 
-/// Any handler.
+/// A handler with its types erased.
 pub(super) type Run = Arc<dyn Fn(Event) -> BoxFuture<'static, Result<(), Failure>> + Send + Sync>;
 
 pub(super) fn untyped<H, F>(handler: H) -> Run
@@ -135,39 +137,39 @@ where
     })
 }
 
-/// A handler with the events it is for.
+/// A handler with its validated options.
 pub(super) struct Registered {
     pub(super) pattern: Pattern,
     pub(super) filter: Filter,
-    /// Most events that it is called with at the same time.
+    /// The most events that it handles at the same time.
     pub(super) concurrency: u16,
-    /// Longest time that one event may take.
+    /// The longest time that one event may take, with all attempts and pauses.
     pub(super) longest: Duration,
-    /// As many permits as `concurrency`; events get them in the order in which they arrived.
+    /// Has `concurrency` permits. Events get them in the order of their arrival.
     pub(super) turns: Semaphore,
     run: Run,
-    /// Most calls with one event.
+    /// The most calls for one event.
     attempts: u32,
     backoff: Backoff,
-    /// Longest time that one call may take.
+    /// The timeout of one call.
     time_limit: Duration,
     /// How long each call takes.
     seconds: Histogram,
 }
 
-/// What became of one event in one handler.
+/// The result of one event in one handler.
 #[derive(Debug)]
 pub(super) enum Disposition {
     /// The handler succeeded.
     Done,
     /// The handler failed, with this cause.
     Rejected(String),
-    /// The handler did not end with it, as the event comes again.
+    /// The handler has not finished, and the broker will deliver the event again.
     Redelivered,
 }
 
 impl Registered {
-    /// Checks `events`, and says what is wrong with them.
+    /// Validates the options in `events`.
     pub(super) fn new(events: Events, run: Run) -> Result<Self, String> {
         let longest = events.longest();
         let Events { pattern, filter, concurrency, attempts, pause, time_limit } = events;
@@ -176,7 +178,7 @@ impl Registered {
         let filter = filter.map(|text| text.parse::<Filter>()).transpose();
         let filter = filter.map_err(|error| with_pattern(&error))?.unwrap_or_default();
         if let Some(kind) = Kind::of_key(&pattern) {
-            // To the broker, these are characters like others.
+            // The broker would treat these as ordinary characters, not as wildcards.
             if pattern.contains(['?', '{', ',']) {
                 return Err(with_pattern(
                     &"no host has such a name; write a filter such as `host=web-?`",
@@ -202,8 +204,8 @@ impl Registered {
         })
     }
 
-    /// Calls the handler until it succeeds or has no attempts left. A pause between two attempts
-    /// ends when the event comes again anyway.
+    /// Calls the handler until it succeeds or has no attempts left. It gives up during a pause if
+    /// the event will be redelivered anyway.
     pub(super) async fn call(
         &self,
         event: &Event,
@@ -232,7 +234,7 @@ impl Registered {
         Disposition::Redelivered
     }
 
-    /// Calls the handler once, as a step of the event's trace.
+    /// Calls the handler once, in a new span of the event's trace.
     async fn attempt(&self, event: &Event, counts: &Counts) -> Result<(), Failure> {
         let (begun, span) = (Instant::now(), Span::after(Some(event.trace())));
         let outcome = self.call_once(event.in_step(span.trace()), counts).await;
@@ -246,9 +248,9 @@ impl Registered {
 
     async fn call_once(&self, event: Event, counts: &Counts) -> Result<(), Failure> {
         let (run, limit) = (Arc::clone(&self.run), self.time_limit);
-        // A task of its own, so that a handler that never yields delays no other. It also catches
-        // panics: of the function, of its future, and of values that are dropped with that. The time
-        // begins with the first step of the handler, however busy the machine is.
+        // The call gets its own task, so that a handler that never yields delays no other. The task
+        // also catches panics: in the function, in its future, and in values that are dropped with
+        // it. The timeout starts when the task first runs, however busy the host is.
         let call = tokio::spawn(async move { timeout(limit, run(event)).await });
         let (kind, cause) = match AbortOnDropHandle::new(call).await {
             Ok(Ok(outcome)) => return outcome,
@@ -265,10 +267,10 @@ impl Registered {
     }
 }
 
-/// Logs a warning for the first failure with an event.
+/// Logs the first failure for an event as a warning, and later ones at debug level.
 fn log_failure(event: &Event, attempt: u32, cause: &str) {
     let (key, trace_id) = (event.key(), event.trace().trace_id_text());
-    // The key is foreign: shown with its control characters escaped.
+    // The key is untrusted, so it is logged with its control characters escaped.
     if attempt == 1 {
         tracing::warn!(?key, %trace_id, cause, "a handler failed and is retried: {cause}");
     } else {
@@ -285,7 +287,7 @@ fn panicked(panic: &(dyn Any + Send)) -> String {
     format!("the handler panicked: {message}")
 }
 
-/// One line, short enough for a header.
+/// Makes `cause` one line that is short enough for a message header.
 fn shortened(cause: &str) -> String {
     cause.chars().map(|c| if c.is_control() { ' ' } else { c }).take(MAX_CAUSE_CHARS).collect()
 }

@@ -56,7 +56,7 @@ async fn a_program_that_hangs_is_killed_with_its_children() {
     let dir = tempfile::tempdir().unwrap();
     let file = dir.path().join("child");
     let script = format!("sleep 300 & echo $! > {}; wait", file.display());
-    // Long enough for the shell to write the file on a machine that stalls.
+    // The limit is long enough for the shell to write the file on an overloaded host.
     let (begun, limit) = (Instant::now(), Duration::from_secs(10));
     let (_, outcome) = shell(&script, limit).run(b"", []).await;
     assert!(matches!(outcome, Err(ProgramError::TookTooLong { .. })));

@@ -1,7 +1,8 @@
-//! One alert for a problem that keeps returning.
+//! Groups the episodes of a recurring problem into one alert.
 //!
-//! The first episodes each have an alert. That of the third stays open and counts the following ones, until
-//! the problem has been absent for long. Times named `at_ms` are by the clock that times the condition.
+//! The first two episodes each get their own alert. The alert of the third stays open and counts
+//! further episodes, until the problem has been absent for long. All times are by the clock that
+//! times the condition.
 
 use serde::{Deserialize, Serialize};
 
@@ -11,29 +12,32 @@ use crate::defaults::{
     RECURRING_MIN_CALM_MS, USUAL_EPISODE_MEMORY_MS, USUAL_EPISODES,
 };
 
-/// What is remembered of a problem from one alert to the next.
+/// The history of a problem, which is kept from one alert to the next.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub(super) struct Episodes {
     pub(super) count: u32,
     pub(super) first_ms: u64,
-    /// When the latest episode was noticed, and when the problem was last present.
+    /// When the latest episode was noticed.
     pub(super) began_ms: u64,
+    /// When the problem was last present.
     pub(super) seen_ms: u64,
     pub(super) longest_gap_ms: u64,
-    /// The lengths of its longest recent episodes, longest first, each with a time in it.
+    /// The longest recent episodes, longest first. Each has its length, and the time at which it
+    /// was recorded.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(super) longest: Vec<(u64, u64)>,
-    /// The length of a long but usual episode, by those.
+    /// The length of a long but usual episode, derived from `longest`.
     #[serde(rename = "longest_ms")]
     pub(super) usual_ms: u64,
-    /// The longest time that it was present without a break in this episode.
+    /// The longest time for which the problem was present without a break in the current episode.
     pub(super) current_ms: u64,
     /// Whether the previous episode was a long outage. The next failure then has an ordinary alert.
     pub(super) follows_outage: bool,
     /// Whether the problem has been absent since this alert was raised.
     pub(super) has_paused: bool,
-    /// Whether people were told that this episode stands out. They are then told its end, too.
+    /// Whether people were notified that this episode is unusually long or severe. They are then
+    /// notified of its end, too.
     pub(super) stands_out: bool,
 }
 
@@ -42,6 +46,7 @@ impl Episodes {
         self.count >= RECURRING_EPISODES && rule.memory_ms() > 0 && !self.follows_outage
     }
 
+    /// Whether the problem has been absent for so long that the next episode counts as the first.
     pub(super) fn is_forgotten(&self, at_ms: u64, rule: &ConditionRule<'_>) -> bool {
         let times = if self.is_recurring(rule) && !rule.is_outage() {
             RECURRING_METRIC_MEMORIES
@@ -51,6 +56,7 @@ impl Episodes {
         at_ms.saturating_sub(self.seen_ms) >= rule.memory_ms().saturating_mul(times)
     }
 
+    /// Whether the problem has been absent for long enough to clear its alert.
     pub(super) fn is_calm(&self, at_ms: u64, rule: &ConditionRule<'_>) -> bool {
         let calm_ms =
             self.longest_gap_ms.saturating_mul(RECURRING_CALM_GAPS).max(RECURRING_MIN_CALM_MS);
@@ -58,6 +64,7 @@ impl Episodes {
             || at_ms.saturating_sub(self.seen_ms) >= calm_ms.min(rule.memory_ms())
     }
 
+    /// Counts an episode that began at `since_ms` and was noticed at `at_ms`.
     pub(super) fn add(&mut self, since_ms: u64, at_ms: u64) {
         self.began_ms = at_ms;
         match self.count {
@@ -68,10 +75,11 @@ impl Episodes {
         (self.count, self.seen_ms, self.stands_out) = (self.count.saturating_add(1), at_ms, false);
     }
 
-    /// Takes the length of the episode that has ended. One incident of the past is no measure of what is
-    /// usual, so the longest episode counts only as far as the second longest supports it.
+    /// Updates the usual length with the episode that has ended. A single past incident should not
+    /// define what is usual, so the longest episode counts for at most a multiple of the second
+    /// longest.
     fn learn_length(&mut self, at_ms: u64) {
-        // An earlier version stored only the result.
+        // An earlier version stored only `usual_ms`.
         if self.longest.is_empty() {
             self.longest.push((self.usual_ms, at_ms));
         }

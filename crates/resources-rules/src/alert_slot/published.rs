@@ -1,4 +1,5 @@
-//! Keeps the text of an open alert current, and notifies when its problem gets worse.
+//! Remembers what was published about an open alert, to notice when its text or value has changed,
+//! or when its problem has become worse.
 
 use resources_model::fingerprint;
 use serde::{Deserialize, Serialize};
@@ -7,15 +8,16 @@ use super::Subject;
 use super::rule::ConditionRule;
 use crate::defaults::{EASED_MS, MINUTE_MS, PROMPT_WORSENINGS, RECURRING_MEMORY_MS};
 
-/// Each update is a synchronous write. After a burst of this many, one follows in each period.
+/// Each update costs a synchronous write, so updates are rate-limited: after a burst of this many,
+/// one is allowed in each [`UPDATE_PERIOD_MS`].
 const UPDATE_BURST: u64 = 10;
 const UPDATE_PERIOD_MS: u64 = MINUTE_MS;
-/// Severities are stored in hundredths of a step.
+/// One step of severity. Severities are stored in hundredths of a step.
 const STEP: i64 = 100;
-/// A value is updated when it has moved by this much.
+/// An alert is updated when its severity has changed by this many hundredths of a step.
 const VISIBLE: u64 = 10;
 
-/// What readers know of an alert.
+/// What readers of the stream know about an alert.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub(super) struct Published {
@@ -23,17 +25,18 @@ pub(super) struct Published {
     /// version stored: its hash, `texts`, depended on the version of Rust and is ignored.
     text_fingerprint: Option<u64>,
     severity: i64,
-    /// The highest severity that has notified, unless the problem has since eased for long.
+    /// The highest severity that has notified. It is lowered once the problem has been better for
+    /// long.
     notified: i64,
-    /// What `notified` was before the problem eased.
+    /// The value of `notified` before it was lowered.
     peak: i64,
-    /// Since when it is a step above `notified`.
+    /// Since when the severity has been at least a step above `notified`.
     pub(super) worse_since_ms: Option<u64>,
-    /// Since when it is a step below `notified`.
+    /// Since when the severity has been at least a step below `notified`.
     eased_since_ms: Option<u64>,
     /// How often a higher severity has notified.
     worsenings: u8,
-    /// When the whole burst of updates is available again, by our clock.
+    /// When the whole burst of updates is available again, by the observer's clock.
     rested_ms: u64,
 }
 
@@ -112,8 +115,8 @@ impl Published {
         None
     }
 
-    /// Lowers `notified` when the problem has been better for long, so that a disk which was cleaned up
-    /// notifies when it is full again.
+    /// Lowers `notified` once the problem has been better for long, so that a disk that was cleaned
+    /// up notifies when it is full again.
     fn ease(&mut self, severity: i64, at_ms: u64, rule: &ConditionRule<'_>) {
         let since_ms = self.eased_since_ms.map_or(at_ms, |since_ms| since_ms.min(at_ms));
         self.eased_since_ms = (severity <= self.notified - STEP).then_some(since_ms);
@@ -127,12 +130,14 @@ impl Published {
         }
     }
 
-    /// How long a higher `severity` must last. A return to an earlier high needs as long as an outage.
+    /// How long a higher `severity` must last before it notifies. A return to an earlier peak must
+    /// last as long as an outage.
     fn hold_ms(&self, severity: i64, rule: &ConditionRule<'_>) -> u64 {
         let is_relapse = self.peak > self.notified && severity < self.peak + STEP;
         if is_relapse { rule.hold_ms.max(rule.outage_ms()) } else { rule.hold_ms }
     }
 
+    /// Whether the rate limit allows an update now. If so, counts it.
     fn take_update(&mut self, now_ms: u64) -> bool {
         let latest_ms = now_ms + UPDATE_BURST * UPDATE_PERIOD_MS;
         self.rested_ms = self.rested_ms.clamp(now_ms, latest_ms);

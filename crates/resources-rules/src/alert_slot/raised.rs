@@ -12,13 +12,13 @@ use super::rule::ConditionRule;
 use super::{AlertContext, Subject, is_default};
 use crate::defaults::BROKEN_OUTAGE_MS;
 
-/// An alert that was raised.
+/// An alert that was raised. It outlives its last message for as long as its episodes matter.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct RaisedAlert {
     pub(super) id: u64,
     pub kind: AlertKind,
     pub(super) since_ms: u64,
-    /// When its newest message was made.
+    /// When it last notified, by the observer's clock.
     #[serde(rename = "told_ms")]
     pub message_ms: u64,
     #[serde(default)]
@@ -41,19 +41,19 @@ pub(super) enum Phase {
     Failing,
     /// The problem is absent, and the alert stays open for its next episode.
     Dormant,
-    /// Only its episodes are remembered.
+    /// The alert has ended, and is only kept for its episodes.
     Cleared,
 }
 
 impl RaisedAlert {
-    /// An alert from the stream; `None` when no engine has raised it.
+    /// Reads an alert from the stream, in order to adopt it. `None` if no engine has raised it.
     pub fn read(alert: &Alert, now_ms: u64) -> Option<Self> {
         let id = u64::from_str_radix(&alert.id, 16).ok()?;
         Alert::is_id_of_observer(&alert.id).then_some(Self {
             id,
             kind: alert.kind,
             since_ms: alert.since_ms,
-            // The clock of another observer may be ahead of ours.
+            // The clock of the observer that raised it may have been ahead.
             message_ms: alert.timestamp_ms.min(now_ms),
             repeats: alert.repeat.unwrap_or(0),
             phase: Phase::Failing,
@@ -82,12 +82,13 @@ impl RaisedAlert {
         }
     }
 
-    /// Revisions follow our clock, so they also grow after the state was lost.
+    /// Assigns the next revision. Revisions are times, so that they keep growing after the state
+    /// was lost.
     fn revise(&mut self, now_ms: u64) {
         self.progress.revision = now_ms.max(self.progress.revision + 1);
     }
 
-    /// Publishes its current state without notifying anybody.
+    /// Publishes the alert's current state without notifying anybody.
     pub(super) fn update<'a>(
         &mut self,
         subject: Subject<'_>,
@@ -99,7 +100,7 @@ impl RaisedAlert {
         update
     }
 
-    /// Notifies again. A message that `is_worse` also ends an acknowledgement.
+    /// Notifies again. If the problem `is_worse`, that also ends an acknowledgement.
     pub(super) fn notify(
         &mut self,
         is_worse: bool,
@@ -116,7 +117,8 @@ impl RaisedAlert {
         self.publish(None, subject, context);
     }
 
-    /// Raises or repeats an alert, or clears it for the reason `end`.
+    /// Publishes a message that raises or repeats the alert, or that clears it for the reason
+    /// `end`.
     pub(super) fn publish<'a>(
         &self,
         end: Option<EndReason>,
@@ -134,7 +136,7 @@ impl RaisedAlert {
             percentage: subject.percentage,
             details: None,
             repeat: is_repeat.then_some(self.repeats),
-            // Readers would reject the time of a host whose clock began at 1970.
+            // Readers would reject the time of a host whose clock started at 1970.
             since_ms: if is_in_seconds(self.since_ms) { self.message_ms } else { self.since_ms },
             timestamp_ms: context.now_ms,
         });
@@ -145,7 +147,7 @@ impl RaisedAlert {
         context.alerts.push_mut(message)
     }
 
-    /// An adopted alert, with the `progress` of its last message.
+    /// Restores the `progress` of an adopted alert from its last message.
     pub fn with_progress(mut self, progress: AlertProgress, now_ms: u64) -> Self {
         if let Some(Recurrence { episodes: count, first_ms, .. }) = progress.recurrence {
             let stands_out = progress.lasted_ms.is_some();
@@ -169,6 +171,7 @@ impl RaisedAlert {
         self.phase == Phase::Dormant
     }
 
+    /// Puts the current episode, which began at `since_ms`, into the alert's messages.
     pub(super) fn show_episode(&mut self, since_ms: u64) -> &mut Recurrence {
         let Episodes { count, first_ms, .. } = self.episodes;
         let shown = self.progress.recurrence.insert(Recurrence::default());
@@ -176,7 +179,8 @@ impl RaisedAlert {
         shown
     }
 
-    /// Notes that the problem has been present for `lasted_ms`. Returns whether that is news.
+    /// Records that the problem has been present for `lasted_ms`. Returns true, once for each
+    /// episode, when it has lasted long enough to notify.
     pub(super) fn has_become_long(&mut self, lasted_ms: u64, rule: &ConditionRule<'_>) -> bool {
         let episodes = &mut self.episodes;
         let whole_ms = episodes.seen_ms.saturating_sub(episodes.began_ms);
@@ -240,7 +244,7 @@ pub(super) fn id_text(id: u64) -> String {
     format!("{id:016x}")
 }
 
-/// The time is in it, so that an engine that lost its state gives no id a second time.
+/// The id includes the time, so that an engine that has lost its state never reuses one.
 fn new_id(kind: AlertKind, subject: Subject<'_>, since_ms: u64, context: &AlertContext<'_>) -> u64 {
     let parts = [
         context.host.as_str().as_bytes(),

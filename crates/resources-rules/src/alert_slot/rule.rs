@@ -1,4 +1,4 @@
-//! The rule by which an alert is raised and cleared.
+//! The times and the subject with which one condition is evaluated.
 
 use resources_model::alert_subject::is_outage;
 use resources_model::contract::{AlertKind, EndReason};
@@ -12,23 +12,24 @@ use crate::{HostRules, ThresholdRule};
 pub struct ConditionRule<'a> {
     pub kind: AlertKind,
     pub subject: Subject<'a>,
-    /// Those of the host, for quiet hours and flapping.
+    /// The host's rules, for quiet hours and flapping.
     pub host_rules: &'a HostRules,
     pub hold_ms: u64,
     pub clear_hold_ms: u64,
     pub repeat_ms: Option<u64>,
-    /// When it began, where that is not when it was noticed.
+    /// When the problem began, if that was before it was noticed.
     pub since_ms: Option<u64>,
-    /// When it ended, likewise.
+    /// When the problem ended, if that was before its end was noticed.
     pub ended_ms: Option<u64>,
-    /// The time between two tests of it, which it may have lasted before it was noticed; 0 if that is short.
+    /// The time between two tests for the problem, or 0 if that is short. The problem may have
+    /// lasted this long before it was noticed.
     pub period_ms: u64,
-    /// What it means when it is over.
+    /// The reason with which the alert is cleared once the problem is over.
     pub end: EndReason,
 }
 
 impl<'a> ConditionRule<'a> {
-    /// Raised and cleared at once, and never repeated.
+    /// A rule without hold times or reminders.
     pub fn at_once(kind: AlertKind, host_rules: &'a HostRules) -> Self {
         Self {
             kind,
@@ -44,12 +45,12 @@ impl<'a> ConditionRule<'a> {
         }
     }
 
-    /// The same, but one that `is_suppressed` raises no alert for now.
+    /// If `is_suppressed`, makes the hold time endless, so that no new alert is raised.
     pub const fn suppressed(self, is_suppressed: bool) -> Self {
         Self { hold_ms: if is_suppressed { u64::MAX } else { self.hold_ms }, ..self }
     }
 
-    /// With the times of the `rule` of a metric, an item or a list.
+    /// A rule with the times of the threshold `rule` of a metric, an item or a list.
     pub fn of(
         kind: AlertKind,
         subject: Subject<'a>,
@@ -60,12 +61,12 @@ impl<'a> ConditionRule<'a> {
         Self { subject, hold_ms, clear_hold_ms, repeat_ms, ..Self::at_once(kind, host_rules) }
     }
 
-    /// Whether something is down, rather than a value being off.
+    /// Whether the alert says that something is down, rather than that a value is too high or low.
     pub(super) const fn is_outage(&self) -> bool {
         is_outage(self.kind)
     }
 
-    /// From this length on, an outage notifies however often it has happened.
+    /// An outage of this length notifies, however often the problem has occurred before.
     pub(super) fn outage_ms(&self) -> u64 {
         if self.is_urgent() {
             return URGENT_OUTAGE_MS;
@@ -82,7 +83,8 @@ impl<'a> ConditionRule<'a> {
         self.kind == AlertKind::Failed && self.kind_of_resource().is_some_and(defaults::is_urgent)
     }
 
-    /// An unusual value that returns becomes usual by itself.
+    /// For how long episodes are remembered. The rule `unusual` needs no memory, as a value that
+    /// keeps returning becomes usual.
     pub(super) fn memory_ms(&self) -> u64 {
         let flapping = &self.host_rules.flapping;
         if flapping.enabled && self.kind != AlertKind::Unusual { flapping.memory_ms } else { 0 }

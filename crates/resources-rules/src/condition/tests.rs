@@ -7,10 +7,11 @@ use crate::defaults::MINUTE_MS;
 
 const STEP_MS: u64 = 30_000;
 
-/// When a stretch began, and the messages in it.
+/// The start of a stretch of time, and the messages in it.
 type Stretch = (u64, Vec<AlertMessage>);
 
-/// Plays episodes of so many minutes, each followed by a pause. The state is stored and read between them.
+/// Simulates episodes of so many minutes, each followed by a pause. The state is stored and
+/// restored between them.
 fn play(rules: &str, kind: AlertKind, minutes: &[[u64; 2]]) -> Vec<[Stretch; 2]> {
     let host = HostName::new("web").unwrap();
     let host_rules = Rules::parse("r.toml", rules).unwrap().for_host(&host, &Labels::default());

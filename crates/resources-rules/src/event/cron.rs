@@ -1,4 +1,4 @@
-//! Cron expressions, read as the cron of Linux reads them.
+//! Parses and evaluates cron expressions, with the meaning that cron gives them on Linux.
 
 use std::cmp::Ordering;
 
@@ -10,14 +10,14 @@ use jiff::{SignedDuration, Zoned};
 use resources_model::zone::Zone;
 use serde::Deserialize;
 
-/// Longest expression. One that lists every minute has room.
+/// The longest expression. One that lists every minute still fits.
 const MAX_BYTES: usize = 256;
 
-/// An expression such as `0 3 * * *`.
+/// A cron expression such as `0 3 * * *`.
 #[derive(Debug, Clone, Deserialize)]
 #[serde(try_from = "String")]
 pub struct Cron {
-    /// As it was written.
+    /// The expression as it was written, with single spaces.
     pub(super) text: Box<str>,
     times: Box<croner::Cron>,
 }
@@ -36,7 +36,8 @@ impl TryFrom<String> for Cron {
             return Err(wrong(&format!("it has more than {MAX_BYTES} characters")));
         }
         let fields: Vec<&str> = text.split_whitespace().collect();
-        // Day and weekday are alternatives, unless one begins with a star: `1-7 * */7` is the first Sunday.
+        // Either the day or the weekday must match. If one begins with a star, both must:
+        // `1-7 * */7` is the first Sunday of a month.
         let needs_both = matches!(*fields, [.., day, _, weekday] if day.starts_with('*') || weekday.starts_with('*'));
         let parser = CronParser::builder()
             .year(Year::Disallowed)
@@ -56,7 +57,7 @@ impl TryFrom<String> for Cron {
 }
 
 impl Cron {
-    /// Its first time after `after_ms`.
+    /// The first matching time after `after_ms`.
     pub fn next_after(&self, after_ms: u64, zone: &Zone) -> Option<u64> {
         let after = Local(zone.at(after_ms - after_ms % 1_000));
         let Local(next) = self.times.find_next_occurrence(&after, false).ok()?;
@@ -64,7 +65,8 @@ impl Cron {
     }
 }
 
-/// The library's own adapter is for another major version of `jiff`, which would bring a second zone database.
+/// Adapts `jiff` to `croner`. The adapter that `croner` ships is for another major version of
+/// `jiff`, which would add a second time zone database.
 #[derive(Clone)]
 struct Local(Zoned);
 

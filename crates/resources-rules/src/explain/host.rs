@@ -30,7 +30,7 @@ impl HostRules {
         lines
     }
 
-    /// An alert of each rule that is on: a name for it, its kind and its resource.
+    /// An example alert for each enabled rule: a title, the alert's kind and its resource.
     pub fn examples(&self) -> Vec<(String, AlertKind, Option<String>)> {
         use AlertKind::{
             Clock, Failed, Filling, Flapping, Missing, Restarted, Silent, Stopped, Unusual,
@@ -66,7 +66,7 @@ impl HostRules {
         let events = (self.events.keys())
             .map(|name| (format!("event {name}"), Missing, Some(format!("event:{name}"))));
         let mut examples = thresholds::metric_examples(self);
-        // Their notifications differ from those of other states.
+        // Urgent kinds get their own example, as they are not grouped like other states.
         let urgent =
             STATES.iter().filter(|it| it.is_urgent && self.item_rule(it.kind, "*").is_some());
         let urgent = urgent.map(|it| {

@@ -159,7 +159,8 @@ pub(super) fn list_lines(rules: &HostRules, findings: &Findings) -> Vec<Line> {
     lines
 }
 
-/// Describes the rule that `entries` give to a `pattern` of items, `kind:item`, or of lists, `kind`.
+/// Describes the rule that `entries` give to a `pattern` of items, `kind:item`, or of lists,
+/// `kind`.
 fn describe_pattern(
     pattern: &str,
     entries: &Entries,
@@ -189,7 +190,8 @@ fn other_patterns<'a>(rules: &'a Entries, standard: &[&str]) -> BTreeSet<&'a str
     patterns.filter(|pattern| !standard.contains(pattern)).collect()
 }
 
-/// `disk /var`, but `container:db:memory`.
+/// The title of a metric's line, such as `disk /var`. A column keeps its colons:
+/// `container:db:memory`.
 fn title(text: &str) -> String {
     match MetricName::of_resource(text).column {
         None => text.replacen(':', " ", 1),
@@ -209,7 +211,8 @@ fn written_entries(rules: &Entries) -> impl Iterator<Item = &Entry> {
     rules.entries().filter(|entry| !entry.key.is_empty() && !entry.is_inherited)
 }
 
-/// What is wrong on this host with the entries for the pattern `text`.
+/// A remark if the entries for the pattern `text` match nothing on this host, or have the wrong
+/// unit.
 fn remarks(findings: &Findings, rules: &Entries, text: &str) -> String {
     let entries = || written_entries(rules).filter(|entry| entry.text() == text);
     if entries().any(|entry| findings.lacks(entry)) {

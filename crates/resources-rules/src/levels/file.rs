@@ -1,4 +1,4 @@
-//! The thresholds file as it is written. An unknown key is an error.
+//! The structure of the levels file. An unknown key is an error.
 
 use std::collections::BTreeMap;
 
@@ -17,12 +17,12 @@ pub(super) struct LevelsFile {
     pub(super) default: Table,
     pub(super) group: Vec<Spanned<Group>>,
     pub(super) host: BTreeMap<HostName, Table>,
-    /// Groups in the notation of 0.1.
+    /// Groups in the notation of version 0.1. See [`translate`].
     #[serde(rename = "[[host]]")]
     old_group: Vec<Spanned<Group>>,
 }
 
-/// Thresholds of the hosts that match a pattern and have all the labels.
+/// A `[[group]]`: thresholds for the hosts that match a pattern and have all the labels.
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields, expecting = "a table of thresholds, as in [[group]]")]
 pub(super) struct Group {
@@ -45,7 +45,7 @@ impl Group {
     }
 }
 
-/// Reads the text of a thresholds file.
+/// Parses the text of a levels file.
 pub(super) fn read(text: &str) -> Result<LevelsFile, Mistake> {
     let mut document = DeTable::parse(text)?;
     translate(document.get_mut());
@@ -61,8 +61,8 @@ pub(super) fn read(text: &str) -> Result<LevelsFile, Mistake> {
     }
 }
 
-/// Translates the notation of 0.1. There `[[host]]` with a `pattern` was a group, and `"disk:/var"`
-/// an entry of `disks`.
+/// Translates the notation of version 0.1, in which `[[host]]` with a `pattern` was a group, and
+/// `"disk:/var"` stood for `disks."/var"`.
 fn translate(file: &mut DeTable<'_>) {
     if file.get("host").is_some_and(|hosts| hosts.get_ref().is_array())
         && let Some((key, hosts)) = file.remove_entry("host")
@@ -84,7 +84,7 @@ fn translate(file: &mut DeTable<'_>) {
     }
 }
 
-/// Begin of the names of single disks in 0.1.
+/// The prefix of the keys of single disks in version 0.1.
 const DISK: &str = "disk:";
 
 fn translate_disks(table: &mut DeTable<'_>) {

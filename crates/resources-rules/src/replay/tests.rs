@@ -1,6 +1,6 @@
 use super::*;
 
-/// A sample each second, with one value for each minute. A negative one is a gap.
+/// One sample for each second, from one value for each minute. A negative value is a gap.
 fn samples(minutes: &[i8]) -> Vec<Step> {
     let values = minutes.iter().flat_map(|value| [f64::from(*value); 60]);
     let step = |(start_ms, value)| Step {

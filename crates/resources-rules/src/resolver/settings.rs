@@ -1,4 +1,5 @@
-//! Lists the entries of both files in the order of the observer or the analyzer, from their own parsers.
+//! Lists the entries of the operator's and the dashboard's file, in the order in which the observer
+//! or the analyzer applies them. It uses the parsers of those services, so the two cannot disagree.
 
 use std::time::Duration;
 
@@ -21,9 +22,9 @@ pub(super) struct Setting {
     pub(super) target: ThresholdTarget,
     pub(super) entry: Entry,
     pub(super) values: Values,
-    /// Those that the dashboard's file has.
+    /// The keys that the dashboard's file sets.
     pub(super) dashboard_values: Option<Values>,
-    /// The number of its group in that file.
+    /// The position of its group in the dashboard's file.
     pub(super) dashboard_group: Option<usize>,
 }
 
@@ -56,11 +57,12 @@ impl Setting {
     }
 }
 
-/// Whether these keys set a value, or turn a threshold on or off.
+/// Whether `values` set a threshold or turn it on or off, rather than only change its hold times.
 pub(super) fn sets_threshold(values: &Values) -> bool {
     ["raise", "raise_below", "enabled", "high"].iter().any(|key| values.contains_key(*key))
 }
 
+/// Parses the merged rules files, and lists the built-in and the written settings.
 pub(super) fn read_rules(
     operator: &Value,
     dashboard: &Value,
@@ -93,6 +95,7 @@ fn built_in(entry: &Entry) -> Setting {
     Setting::new(Scope::All, entry.clone(), &values)
 }
 
+/// Like [`read_rules`], for the levels files.
 pub(super) fn read_levels(
     operator: &Value,
     dashboard: &Value,
@@ -136,15 +139,17 @@ fn entries_of(table: &levels::Table) -> impl Iterator<Item = (Entry, Value)> {
     })
 }
 
-/// Where a table stands.
+/// Where a table is in the files.
 struct TablePosition {
     scope: Scope,
-    /// The number of its group in the joined file, and in the dashboard's.
+    /// The position of its group in the merged file.
     group: Option<usize>,
     dashboard_group: Option<usize>,
 }
 
 impl TablePosition {
+    /// The value at `path` in this table of `file`. `group` is the position of its group in that
+    /// file.
     fn at<'a>(&self, file: &'a Value, group: Option<usize>, path: &[String]) -> &'a Value {
         let table = match &self.scope {
             Scope::All => &file["default"],

@@ -126,7 +126,7 @@ fn random_file(
     text
 }
 
-/// The observer's rule.
+/// The rule that the observer applies to `metric` on `host`.
 fn observed(rules: &Rules, host: &HostName, metric: &str) -> Option<ThresholdRule> {
     let name = MetricName::of_resource(metric);
     rules.for_host(host, &hosts()[host]).metrics.rules.resolve(name, Some(name.family()?.unit))

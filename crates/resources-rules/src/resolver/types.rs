@@ -1,4 +1,4 @@
-//! Thresholds as the API returns them.
+//! The types in which the settings API returns thresholds.
 
 use resources_model::contract::HostName;
 use serde::{Deserialize, Serialize};
@@ -49,7 +49,7 @@ pub struct Threshold {
     pub is_removable: bool,
 }
 
-/// What a change of one threshold would meet.
+/// One threshold, with the other entries that a change of it has to take into account.
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[cfg_attr(feature = "schema", derive(ts_rs::TS, schemars::JsonSchema))]
 pub struct ThresholdDetail {
@@ -58,11 +58,11 @@ pub struct ThresholdDetail {
     /// Its keys without the dashboard's entry.
     #[cfg_attr(feature = "schema", ts(type = "Record<string, unknown>"))]
     pub inherited: Values,
-    /// The entries that would still win, on some of its hosts or metrics.
+    /// The entries that would still take precedence, on some of its hosts or metrics.
     pub overrides: Vec<Threshold>,
     /// How many known hosts its scope has.
     pub hosts: usize,
-    /// Those on which an override replaces it wholly.
+    /// The hosts on which an override replaces it entirely.
     pub overridden_hosts: Vec<HostName>,
     /// Whether an override is for only some of its metrics.
     pub has_overridden_items: bool,

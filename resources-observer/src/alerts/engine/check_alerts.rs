@@ -1,4 +1,5 @@
-//! Raises and clears the alerts of checks, of their certificates, and of locations that are cut off.
+//! Raises and clears the alerts of checks, of their certificates, and of locations that are cut
+//! off.
 //!
 //! Each alert takes two steps. A function reads the votes and the dependencies and returns a
 //! [`Assessment`], which is then applied to the alert's condition.
@@ -122,14 +123,15 @@ impl CheckAlerts<'_> {
     }
 }
 
-/// What the places say of one condition.
+/// What the locations say about one condition.
 #[derive(Debug)]
 enum Assessment {
     Met {
         since_ms: u64,
         note: String,
         severity: f64,
-        /// Whether its alert waits, for further failures or as a parent may be the cause.
+        /// Whether a new alert must wait, for further failures or because a parent may be the
+        /// cause.
         is_suppressed: bool,
     },
     Over,
@@ -138,7 +140,7 @@ enum Assessment {
 }
 
 impl Assessment {
-    /// Judges `condition` by it. Returns whether there is something new to store.
+    /// Applies the assessment to `condition`. Returns whether there is something new to store.
     fn apply(
         &self,
         condition: &mut Condition,
@@ -172,12 +174,13 @@ fn assess_check(name: &str, graph: Graph<'_>) -> Option<[Assessment; 2]> {
     Some([assess_votes(name, tally, graph), certificate])
 }
 
-/// Why both alerts of `check` end, whatever the places say.
+/// The reason to end both alerts of `check` regardless of any votes, if there is one.
 fn end_reason(check: &Check, graph: Graph<'_>) -> Option<EndReason> {
     if !check.rule.enabled {
         return Some(EndReason::RuleRemoved);
     }
-    // The places of an alert that was taken over get time to send, once any place does.
+    // After an alert was adopted, its locations get time to report, counted from the first list of
+    // any location.
     let is_awaited = check.adopted_ms.is_some_and(|adopted_ms| {
         let since_ms = adopted_ms.max(graph.fleet.listening_since_ms);
         let until_ms = match graph.checks.first_list_ms {
@@ -211,7 +214,7 @@ fn assess_votes(name: &str, tally: Tally<'_>, graph: Graph<'_>) -> Assessment {
     Assessment::Met { since_ms, note, severity: 0.0, is_suppressed }
 }
 
-/// What follows from the certificate that is closest to its threshold.
+/// Assesses the certificate that is closest to its threshold, among those that the locations see.
 fn assess_certificate(tally: &Tally<'_>, rules: &Rules, now_ms: u64) -> Assessment {
     let check = tally.check;
     let Some(threshold) = check.rule.certificate else {
@@ -221,13 +224,14 @@ fn assess_certificate(tally: &Tally<'_>, rules: &Rules, now_ms: u64) -> Assessme
     let seen =
         tally.votes.iter().filter_map(|(location, it, _)| Some((*location, it.certificate?)));
     let current = seen.filter(|(_, it)| it.is_current);
-    // Also by places without a vote: each may be sent another certificate.
+    // Locations without a vote count here too, as each may be served a different certificate.
     let recent = check.readings.values().filter(|reading| now_ms < reading.read_ms + DAY_MS);
     let mut last_seen = recent.filter_map(|reading| reading.certificate);
     match current.min_by(|one, other| margin(&one.1).total_cmp(&margin(&other.1))) {
         Some((location, lowest)) if check.is_expiring(&lowest) => {
             let note = notes::describe_certificate(&lowest, rules.title(location));
-            // It notifies again with a third of the time left, and when the certificate has expired.
+            // The alert notifies again when a third of the time is left, and when the certificate
+            // has expired.
             let severity = if margin(&lowest) <= 0.0 {
                 3.0
             } else {
@@ -237,7 +241,7 @@ fn assess_certificate(tally: &Tally<'_>, rules: &Rules, now_ms: u64) -> Assessme
         }
         _ if tally.awaited > 0 || last_seen.any(|it| check.is_expiring(&it)) => Assessment::Unknown,
         Some(_) => Assessment::Over,
-        // It passes everywhere without a certificate, as after a change to `tcp://`.
+        // The check passes everywhere without a certificate, as after a change to `tcp://`.
         None if !tally.votes.is_empty()
             && tally.votes.iter().all(|(.., vote)| *vote == Vote::Up) =>
         {

@@ -1,7 +1,8 @@
-//! Joins the lists of checks of all places by name.
+//! Collects the results of checks from all locations, and joins them by the check's name.
+//! `check_alerts` raises the alerts that follow.
 //!
-//! Results are not stored, as each place sends them again within seconds. Only the places, and the checks
-//! that have a problem, are. Times are by our clock.
+//! Results are not stored, as each location sends them again within seconds. Only the locations
+//! are, and the checks that have a problem. Times are by the observer's clock.
 
 mod check;
 mod location;
@@ -36,24 +37,27 @@ pub(in crate::alerts) struct Checks {
     pub(super) locations: BTreeMap<HostName, Location>,
     #[serde(serialize_with = "only_problems")]
     pub(super) checks: BTreeMap<Box<str>, Check>,
-    /// When the first list came. Further places may have been on their way then.
+    /// When the first list of checks arrived. Those of other locations may still have been on their
+    /// way.
     pub(super) first_list_ms: u64,
-    /// The checks that fail somewhere, or have a problem. No others are judged.
+    /// The names of the checks that fail somewhere or have an alert. No others need to be
+    /// evaluated.
     #[serde(skip)]
     pub(super) open: BTreeSet<Box<str>>,
-    /// When this process began to judge.
+    /// When this process first evaluated checks.
     #[serde(skip)]
     started_ms: u64,
-    /// When the place that returned last had sent its list before, and when it returned.
+    /// The outage of the location that returned last: when it sent its last list before, and when
+    /// it returned.
     #[serde(skip)]
     last_outage_ms: [u64; 2],
-    /// Whether it changed since it was stored.
+    /// Whether this state has changed since it was stored.
     #[serde(skip)]
     pub(super) changed: bool,
-    /// Whether a place or a check found no room.
+    /// Whether a location or a check was ignored, because there are too many.
     #[serde(skip)]
     pub(super) is_over_capacity: bool,
-    /// Whether a list came that is not judged yet.
+    /// Whether a list has arrived since checks were last evaluated for a sample.
     #[serde(skip)]
     pub(super) has_unevaluated_list: bool,
     /// The rules of the reserved host of checks, for quiet hours and flapping.
@@ -77,7 +81,7 @@ impl Checks {
         self.checks.iter().map(|(name, check)| (&**name, check))
     }
 
-    /// Looks up the rules again, after a start or a change.
+    /// Looks up the rule of each check, after a start or a reload.
     pub(super) fn set_rules(&mut self, rules: &Rules) {
         self.host_rules = rules.for_host(&CHECKS_HOST, &Labels::default());
         for (name, check) in &mut self.checks {
@@ -195,6 +199,7 @@ impl Checks {
         }
     }
 
+    /// Counts the votes on `check`, and the locations whose vote is still awaited.
     pub(super) fn tally<'a>(&self, check: &'a Check, now_ms: u64) -> Tally<'a> {
         let is_new = now_ms < check.new_since_ms + PLACE_WAIT_MS;
         let mut tally = Tally { check, votes: Vec::new(), awaited: 0 };
@@ -204,11 +209,12 @@ impl Checks {
             reporting.map(|location| location.received_ms).min().unwrap_or(u64::MAX);
         for (name, location) in &self.locations {
             let is_awaited = match (location.status, check.readings.get_key_value(name)) {
-                // The others may be lost with it, and only not be missed yet.
+                // The locations that still count may have been lost with this one, and just not be
+                // missed yet.
                 (LocationStatus::Absent, reading) => {
                     reading.is_some() && location.lost_ms >= all_reported_ms
                 }
-                // Its file of checks may be changed a moment later.
+                // The location may add this check to its checks file a moment later.
                 (_, None) => is_new || location.lists == 0,
                 (LocationStatus::Awaited, Some(_)) => true,
                 (LocationStatus::Reporting, Some((_, reading)))
@@ -224,14 +230,15 @@ impl Checks {
             };
             tally.awaited += usize::from(is_awaited);
         }
-        // An engine without a state does not know how many places there are.
+        // An engine that starts without a state does not know yet how many locations there are.
         if check.new_since_ms > 0 && now_ms < self.first_list_ms + PLACE_WAIT_MS {
             tally.awaited = MAX_LOCATIONS;
         }
         tally
     }
 
-    /// Whether an alert says that `check` fails: its own, or that of its only places that they are cut off.
+    /// Whether an alert says that `check` fails: its own alert, or the cut-off alerts of all
+    /// locations that vote on it.
     pub(super) fn has_alert(&self, check: &Check, now_ms: u64) -> bool {
         check.down.alert.is_raised()
             || check.readings.keys().any(|location| self.is_cut_off(location)) && {
@@ -240,7 +247,7 @@ impl Checks {
             }
     }
 
-    /// Whether results from after `time_ms` show that `check` will not be called down.
+    /// Whether the results from after `time_ms` already show that `check` is not down.
     pub(super) fn is_seen(&self, check: &Check, time_ms: u64, now_ms: u64) -> bool {
         let tally = self.tally(check, now_ms).without(|reading, _| reading.read_ms <= time_ms);
         match tally.verdict_with(Vote::Down) {
@@ -250,7 +257,7 @@ impl Checks {
         }
     }
 
-    /// Checks that `host` no longer lists lose its vote.
+    /// Removes the vote of the location `host` from each check whose reading `is_gone`.
     fn drop_readings(&mut self, host: &HostName, is_gone: impl Fn(&Reading) -> bool) {
         for (name, check) in &mut self.checks {
             if check.readings.get(host).is_some_and(&is_gone) {
@@ -261,7 +268,7 @@ impl Checks {
         }
     }
 
-    /// Forgets the place of `context`, and clears its alert.
+    /// Forgets the location `context.host`, and clears its alert.
     pub(super) fn remove_location(&mut self, reason: EndReason, context: &mut AlertContext<'_>) {
         if let Some(mut location) = self.locations.remove(context.host) {
             location.cut_off.end(CUT_OFF, reason, context);
@@ -270,7 +277,7 @@ impl Checks {
         }
     }
 
-    /// Gives the votes and the alert of the location `former` to its new name, that of `context`.
+    /// Moves the votes and the alert of the location `former` to its new name, `context.host`.
     pub(super) fn rename_location(&mut self, former: &HostName, context: &mut AlertContext<'_>) {
         let Some(location) = self.locations.remove(former) else { return };
         self.changed = true;
@@ -291,12 +298,12 @@ impl Checks {
         self.changed = true;
     }
 
-    /// Whether `host` has the alert that it is cut off.
+    /// Whether the location `host` has a cut-off alert.
     pub(super) fn is_cut_off(&self, host: &HostName) -> bool {
         self.locations.get(host).is_some_and(|location| location.cut_off.alert.is_raised())
     }
 
-    /// Takes over `alert` about a check, a certificate or a place, which an earlier engine raised.
+    /// Adopts an `alert` about a check, a certificate or a location.
     pub(super) fn adopt(&mut self, alert: &Alert, raised: RaisedAlert, rules: &Rules, now_ms: u64) {
         let resource = alert.resource.as_deref().unwrap_or_default();
         self.changed = true;
@@ -317,14 +324,15 @@ impl Checks {
         checks.chain(self.locations.values_mut().map(|location| &mut location.cut_off))
     }
 
-    /// This program was away for `downtime_ms`. That time counts for no hold.
+    /// Keeps a downtime of the observer from counting towards any hold time.
     pub(super) fn resume(&mut self, downtime_ms: u64, now_ms: u64) {
         for condition in self.conditions_mut() {
             condition.mark_unknown(now_ms.saturating_sub(downtime_ms));
         }
     }
 
-    /// Our clock was set back by `by_ms`, to `now_ms`. All places are heard again, as after a start.
+    /// Handles the observer's clock being set back by `by_ms`, to `now_ms`. All locations are then
+    /// awaited again, as after a start.
     pub(super) fn handle_clock_set_back(&mut self, by_ms: u64, now_ms: u64) {
         for condition in self.conditions_mut() {
             condition.shift(-by_ms.cast_signed());

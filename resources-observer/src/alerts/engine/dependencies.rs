@@ -1,7 +1,8 @@
-//! Holds back the alerts of hosts and checks while a parent of theirs is down, or may be.
+//! Suppresses the alerts of hosts and checks while one of their parents is down, or may turn out to
+//! be.
 //!
-//! Only a raised alert holds others back without a bound. So a circle of dependencies, or a parent that
-//! raises no alert, only delays them.
+//! Only a raised alert suppresses others without a time limit. So a cycle of dependencies, or a
+//! parent that raises no alert, only delays alerts.
 
 mod dependents;
 mod graph;
@@ -17,15 +18,15 @@ use super::hosts::Hosts;
 use super::step::Step;
 use crate::defaults::CHECK_RESULT_WAIT_MS;
 
-/// The parents that the rules name.
+/// The parents that the rules name in `depends_on`.
 #[derive(Debug, Default)]
 pub(super) struct Dependencies {
     parents: Vec<Parent>,
-    /// The hosts of each parent that has labels, by its name.
+    /// The hosts of each parent that is defined by labels, by the parent's key.
     members: BTreeMap<Box<str>, BTreeSet<HostName>>,
-    /// Whether `members` follows the labels of all hosts.
+    /// Whether `members` has been built from the labels of all hosts.
     is_indexed: bool,
-    /// When the rules were first judged by; 0 before.
+    /// When these rules were first evaluated, or 0 before that.
     since_ms: u64,
     has_warned: bool,
 }
@@ -35,7 +36,7 @@ impl Dependencies {
         Self { parents: rules.parents(), ..Self::default() }
     }
 
-    /// Notes that `host` has other labels now.
+    /// Records the new `labels` of `host`.
     pub(super) fn relabel(&mut self, host: &HostName, labels: &Labels) {
         for parent in &self.parents {
             let ParentKind::Labels(wanted) = &parent.kind else { continue };

@@ -1,15 +1,15 @@
 //! The state of one host, and how a sample changes it.
 //!
-//! [`Host`] is one flat struct, as it is stored in that form and a large fleet has many of them. This
-//! file evaluates samples. Its other methods are in:
+//! [`Host`] is one flat struct, as it is stored in that form and a large fleet has many of them.
+//! This file evaluates samples. Its other methods are in:
 //!
 //! - `runs`: which sender's samples count, if several use the host's name.
 //! - `presence`: the alerts that the host is offline, stopped or restarted, and the periodic tick.
 //! - `clock`: the host's clock compared with the observer's, and gaps between samples.
 //! - `lifecycle`: adopting alerts, and renaming or removing the host.
 //!
-//! The remaining modules each evaluate one kind of rule. `resource` has CPU, memory, swap and disks,
-//! `fields` all other metrics of a sample, and `lists` the containers, services and drives.
+//! The remaining modules each evaluate one kind of rule. `resource` has CPU, memory, swap and
+//! disks, `fields` all other metrics of a sample, and `lists` the containers, services and drives.
 
 mod cause;
 mod clock;
@@ -57,77 +57,79 @@ use super::step::Step;
 /// Trends are evaluated only this often, as their state is usually not in the CPU's cache.
 const TRENDS_EVERY_S: u32 = 10;
 
-/// The state of one host, as it is stored.
+/// The stored state of one host. Times are by the observer's clock unless a field says otherwise.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub(in crate::alerts) struct Host {
-    /// Looked up at each start.
+    /// The rules are not stored, but looked up at each start.
     #[serde(skip)]
     pub(super) rules: Arc<HostRules>,
-    /// Whether it changed since it was stored.
+    /// Whether this state has changed since it was stored.
     #[serde(skip)]
     pub(super) changed: bool,
-    /// When the next tick has something to do, by our clock.
+    /// When the next tick has something to do.
     #[serde(skip)]
     pub(super) due_ms: u64,
-    /// When an event is overdue next; 0 when its rules may have changed.
+    /// When the next event is overdue, or 0 if the rules for events may have changed.
     #[serde(skip)]
     pub(super) events_due_ms: u64,
-    /// When the last sample was taken by which trends were judged, in seconds.
+    /// The time of the last sample by which trends were evaluated, in seconds.
     #[serde(skip)]
     trends_s: u32,
-    /// Whether the page knows its rules.
+    /// Whether the host's rules have been reported to the dashboard.
     #[serde(skip)]
     pub(super) is_reported: bool,
-    /// Whether its rules may be the wrong ones: it has alerts of an earlier engine, and has not sent
-    /// its labels since.
+    /// Whether the rules may be the wrong ones: the host has adopted alerts, and has not sent its
+    /// labels since.
     #[serde(skip)]
     pub(super) awaits_labels: bool,
-    /// Whether a figure was unusual when trends were judged.
+    /// Whether a metric was unusual when trends were last evaluated.
     #[serde(skip)]
     is_unusual: bool,
+    /// The processes that an alert may name as its cause.
     #[serde(skip)]
     busiest: ThinVec<Process>,
-    /// 0 while it is not known.
+    /// The number of CPU cores, or 0 while it is unknown.
     cores: u16,
-    /// Its labels as JSON, which takes less memory; empty when it has none.
+    /// The labels as JSON, which takes less memory than a map. Empty if there are none.
     labels: Box<str>,
-    /// Of the labels last received, so that the same ones are not serialised again.
+    /// The fingerprint of the last labels, so that equal ones are not serialised again.
     #[serde(skip)]
     labels_fingerprint: u64,
-    /// Fingerprint of the run that is judged; 0 before the first sample, and after a removal. Then
-    /// samples taken until `timestamp_ms` are ignored.
+    /// The fingerprint of the current run, whose samples are evaluated. It is 0 before the first
+    /// sample and after a removal. Samples taken until `timestamp_ms` are then ignored.
     run: u64,
-    /// Number of the newest sample of that run.
+    /// The sequence number of the current run's newest sample.
     sequence: u64,
-    /// Whether that run sent more than one sample.
+    /// Whether the current run has sent more than one sample.
     is_run_established: bool,
     #[serde(skip_serializing_if = "ThinVec::is_empty")]
     other_runs: ThinVec<OtherRun>,
     #[serde(skip_serializing_if = "Option::is_none")]
     twins: Option<Box<Twins>>,
-    /// When its newest sample was taken, by its own clock…
+    /// When the newest sample was taken, by the host's clock.
     timestamp_ms: u64,
-    /// … and when it was received, by ours.
+    /// When the newest sample was received.
     pub(super) received_ms: u64,
-    /// What a sample takes to arrive at least: our clock less that of the host. So it says when a
-    /// sample was taken by our clock, however wrong that of the host is.
+    /// The shortest recent delay of a sample: the observer's time at its arrival minus the host's
+    /// time in it. Adding this converts a host's time to the observer's, however wrong the host's
+    /// clock is.
     delay_ms: Option<i64>,
-    /// Since when the delay is known, by our clock.
+    /// Since when the delay has been known.
     delay_since_ms: u64,
-    /// How often it promises a sample.
+    /// The interval that its samples state.
     interval_ms: Option<NonZeroU64>,
-    /// For how long a sample may wait for its message. One byte is all that fits the padding, and a
-    /// tracker waits for at most a minute.
+    /// How long a sample may wait for its batch, in seconds. One byte fits into the padding of this
+    /// struct, and a tracker waits for at most a minute.
     #[serde(skip_serializing_if = "is_default")]
     wait_s: u8,
-    /// How often it sent lately, if it promises nothing; 0 while that is not known.
+    /// The recent time between samples, if they state no interval, or 0 while that is unknown.
     #[serde(skip_serializing_if = "is_default")]
     recent_pace_ms: u32,
     uptime_seconds: Option<u64>,
-    /// Since when its tracker is stopped, by its own message.
+    /// When the tracker reported that it is stopping.
     stopped_ms: Option<NonZeroU64>,
-    /// No `Vec`, as it rarely changes and each byte here is one of every host.
+    /// A boxed slice is smaller than a `Vec`, and the list rarely changes.
     resources: Box<[Resource]>,
     #[serde(rename = "limits", skip_serializing_if = "Problems::is_empty")]
     problems: Problems,
@@ -144,7 +146,7 @@ pub(in crate::alerts) struct Host {
     stopped: AlertSlot,
     #[serde(skip_serializing_if = "Condition::is_idle")]
     restarted: Condition,
-    /// Until when a restart is of interest.
+    /// Until when the alert about a restart stays raised.
     restarted_until_ms: u64,
     #[serde(skip_serializing_if = "Condition::is_idle")]
     clock: Condition,
@@ -155,7 +157,7 @@ impl Host {
         Self { rules, ..Self::default() }
     }
 
-    /// Takes other rules. What the former ones matched says nothing about them.
+    /// Replaces the rules, and forgets what the former ones matched.
     pub(super) fn set_rules(&mut self, rules: Arc<HostRules>) {
         (self.rules, self.survey) = (rules, None);
     }
@@ -183,7 +185,7 @@ impl Host {
         true
     }
 
-    /// The interval that it promises, or else `assumed_ms`.
+    /// The interval that its samples state, or else `assumed_ms`.
     fn interval_or(&self, assumed_ms: u64) -> u64 {
         self.interval_ms.map_or(assumed_ms, NonZeroU64::get)
     }
@@ -253,7 +255,7 @@ impl Host {
         }
     }
 
-    /// Judges a sample of a script. It says nothing about the tracker, which may be dead.
+    /// Evaluates a script's sample. It says nothing about the tracker, which may be dead.
     pub(super) fn evaluate_script_sample(
         &mut self,
         sample: &ReceivedSample<'_>,
@@ -265,7 +267,8 @@ impl Host {
             if analysis.timestamp_ms <= self.timestamp_ms {
                 return;
             }
-            // A host without a tracker: it is neither removed nor forgotten.
+            // The host has no tracker. These times keep it from counting as removed, or being
+            // forgotten.
             (self.timestamp_ms, self.received_ms) = (0, context.now_ms);
         }
         if sample.was_evaluated {
@@ -285,7 +288,7 @@ impl Host {
         self.unusual.set_band(name, bands);
     }
 
-    /// The conditions that the clock of the host times.
+    /// The conditions that are timed by the host's clock.
     fn metric_conditions_mut(&mut self) -> impl Iterator<Item = &mut Condition> {
         let resources = self.resources.iter_mut().flat_map(Resource::conditions_mut);
         resources.chain(self.problems.conditions_mut()).chain(self.unusual.conditions_mut())
@@ -294,7 +297,7 @@ impl Host {
     fn evaluate_resources(&mut self, analysis: &Analysis, context: &mut AlertContext<'_>) {
         let rules = &self.rules;
         for (at, usage) in analysis.resources.iter().enumerate() {
-            // The order only changes when a disk comes or goes.
+            // The order of resources only changes when a disk is mounted or unmounted.
             let at = match self.resources.get(at) {
                 Some(resource) if *resource.name == *usage.name => at,
                 _ => resource_index(&mut self.resources, &usage.name),
@@ -332,7 +335,8 @@ impl Host {
                 resource.evaluate_filling(analysis, rules, context);
             }
         }
-        // A figure, a process or a list may come once an hour, so none of them is skipped.
+        // A custom metric, a process or a list may arrive only once an hour, so none of them is
+        // skipped.
         let has_occasional =
             !analysis.figures.is_empty() || !analysis.processes.is_empty() || !lists.is_empty();
         if is_due || (has_occasional && compares_occasional(rules)) {
@@ -350,14 +354,14 @@ impl Host {
         }
     }
 
-    /// The mount point of each disk, and the percentage that was used within the last minutes.
+    /// The mount point of each disk, with its usage in percent from the last minutes.
     pub(super) fn disks(&self) -> impl Iterator<Item = (&str, f64)> {
         self.resources.iter().filter_map(|it| {
             Some((it.name.strip_prefix("disk:")?, it.filling.as_ref()?.used_percentage()?))
         })
     }
 
-    /// Takes the lists of a sample that is not judged: a late one, or one of another run.
+    /// Records the lists of a sample that is not evaluated, because it is late or from another run.
     pub(super) fn record_other_lists(
         &mut self,
         analysis: &Analysis,
@@ -369,12 +373,14 @@ impl Host {
             Arrival::OtherRun { is_newest: true } => {
                 self.record_lists(analysis, lists, Order::Newest, now_ms);
             }
-            // A later time is from before the clock was set back.
+            // A late sample with a later time is from before the host's clock was set back.
             _ if self.is_removed() || analysis.timestamp_ms > self.timestamp_ms => {}
             _ => self.record_lists(analysis, lists, Order::Late, now_ms),
         }
     }
 
+    /// Records the lists of a sample. Lists age by the tracker's clock, so they do not age while
+    /// the host is offline. Those of a host to which only scripts send age by the observer's clock.
     fn record_lists(&mut self, analysis: &Analysis, lists: &[List], order: Order, now_ms: u64) {
         if lists.is_empty() {
             return;
@@ -397,8 +403,8 @@ impl Host {
         }
     }
 
-    /// Whether time alone changes what its lists say, as no tracker sends samples. The alerts of
-    /// a forgotten list outlive it by their clear hold.
+    /// Whether its lists must be evaluated on ticks, as no tracker sends samples. That includes the
+    /// alerts of a forgotten list, which outlive it by their clear hold.
     fn has_script_lists(&self) -> bool {
         self.run == 0 && (!self.lists.is_empty() || self.problems.has_listed())
     }
@@ -410,7 +416,7 @@ impl Host {
         }
     }
 
-    /// Our clock jumped by `by_ms`, or this program was away for as long.
+    /// Skips `by_ms` in which the observer was down, or by which its clock jumped.
     fn shift_script_lists(&mut self, by_ms: i64) {
         if self.has_script_lists() {
             self.lists.shift(by_ms);
@@ -418,7 +424,7 @@ impl Host {
         }
     }
 
-    /// Notes what its report has to say after a sample that was judged.
+    /// Updates the findings for the host's report, after a sample was evaluated.
     fn survey(&mut self, analysis: &Analysis, now_ms: u64) {
         if self.problems.is_full() {
             survey_of(&mut self.survey, now_ms).mark_over_capacity(now_ms);
@@ -435,12 +441,12 @@ impl Host {
         self.survey.as_ref().map(|survey| survey.findings.clone()).unwrap_or_default()
     }
 
-    /// Whether it was removed, and no later sample came.
+    /// Whether the host was removed, and has sent no later sample.
     pub(in crate::alerts) const fn is_removed(&self) -> bool {
         self.run == 0 && self.timestamp_ms > 0
     }
 
-    /// Memory it takes beside itself, in bytes.
+    /// Its heap memory, in bytes.
     #[cfg(test)]
     pub(super) fn heap_bytes(&self) -> usize {
         let resources: usize = self.resources.iter().map(Resource::heap_bytes).sum();
@@ -453,12 +459,12 @@ impl Host {
     }
 }
 
-/// An `Option` of the result takes half the room.
+/// Converts a time for storing. An `Option<NonZeroU64>` is half the size of an `Option<u64>`.
 fn non_zero(time_ms: u64) -> NonZeroU64 {
     NonZeroU64::new(time_ms).unwrap_or(NonZeroU64::MIN)
 }
 
-/// Where the resource of this name is; a new one is added.
+/// The index of the resource `name`, which is added if it is new.
 fn resource_index(resources: &mut Box<[Resource]>, name: &str) -> usize {
     resources.iter().position(|resource| *resource.name == *name).unwrap_or_else(|| {
         let mut all = std::mem::take(resources).into_vec();

@@ -1,4 +1,4 @@
-//! Jobs: their alerts, and their reports to the dashboard.
+//! Tracks all jobs, raises their alerts, and reports their status to the dashboard.
 
 mod job;
 
@@ -24,11 +24,11 @@ pub(in crate::alerts) struct Jobs {
     all: BTreeMap<Box<str>, Job>,
     /// The jobs that changed since they were stored.
     changed: BTreeSet<Box<str>>,
-    /// They are stored with those changes, and published as alerts are.
+    /// Reports that wait to be stored with those changes. They are then published like alerts.
     pub(in crate::alerts) reports: Vec<JobsMessage>,
-    /// When a web server was last heard, or none was needed.
+    /// When a web server last sent a message, or when none was needed because no job is active.
     heard_ms: u64,
-    /// Whether its last message was old when it arrived.
+    /// Whether the web server's last message was already old when it arrived.
     has_backlog: bool,
     /// The rules of the reserved host of checks, for quiet hours and flapping.
     host_rules: HostRules,
@@ -111,7 +111,8 @@ impl Jobs {
     pub(super) fn evaluate(&mut self, step: &mut Step<'_>) {
         self.evaluate_web_server(step);
         let (rules, now_ms) = (step.rules.jobs(), step.now_ms);
-        // A backlog arrives without pauses, unlike the heartbeats of a server whose clock is behind.
+        // A backlog arrives without pauses, unlike the heartbeats of a server whose clock is
+        // behind.
         let is_reading = self.has_backlog && now_ms < self.heard_ms + HEARTBEAT_MS / 2;
         let has_all_pings = step.fleet.has_all_events(now_ms) && !is_reading;
         let context = &mut step.context(&CHECKS_HOST);
@@ -154,7 +155,7 @@ impl Jobs {
         self.changed.insert(name.into());
     }
 
-    /// Takes over `alert` if it is about a job. Otherwise gives `raised` back.
+    /// Adopts `alert` if it is about a job. Otherwise returns `raised` to the caller.
     pub(super) fn adopt(
         &mut self,
         alert: &AlertMessage,
@@ -167,7 +168,7 @@ impl Jobs {
         None
     }
 
-    /// Drops the alerts whose id `has_changed` since this state was stored.
+    /// Drops the alerts for whose id `has_changed` is true, as a later process has changed them.
     pub(super) fn forget_outdated(&mut self, has_changed: &dyn Fn(&str) -> bool) {
         self.all.values_mut().for_each(|job| _ = job.alert.forget_outdated(has_changed));
     }
@@ -180,7 +181,8 @@ impl Jobs {
         }
     }
 
-    /// Each job that changed since [`stored`](Self::stored) was called; `None` for one that was removed.
+    /// Each job that changed since [`stored`](Self::stored) was called, with `None` for one that
+    /// was removed.
     pub(in crate::alerts) fn to_store(&self) -> impl Iterator<Item = (&str, Option<&Job>)> {
         self.changed.iter().map(|name| (&**name, self.all.get(name)))
     }
@@ -203,8 +205,8 @@ fn add_display_name(alerts: &mut [AlertMessage], rule: &JobRule) {
     alerts.iter_mut().for_each(|alert| alert.display_name.clone_from(&rule.display_name));
 }
 
-/// Makes the alert of `job` follow its verdict. An unconfirmed run raises a warning. While the verdict is
-/// unknown for another reason, the alert stays as it is.
+/// Raises or clears the alert of `job` according to its verdict. An unconfirmed run raises a
+/// warning. If the verdict is unknown for another reason, the alert stays as it is.
 fn update_alert(
     job: &mut Job,
     (name, rule): (&str, &JobRule),
@@ -228,7 +230,8 @@ fn update_alert(
         Verdict::Up => alert.recover(now_ms, false, &condition, context),
         Verdict::Down => {
             condition.subject.note = state.cause.as_deref();
-            // So the failure of a job that was late notifies again, with its exit status.
+            // With a higher severity, a late job that then fails notifies again, with its exit
+            // status.
             condition.subject.severity = f64::from(state.outcome == Some(RunOutcome::Failure));
             condition.subject.log_lines = Some(log_lines);
             alert.fail(now_ms, now_ms.saturating_sub(state.since_ms), &condition, context);
@@ -237,9 +240,9 @@ fn update_alert(
             let mut item = AlertItem::default();
             item.problem = Some("has an unconfirmed run".into());
             let (note, item, level) = (state.cause.as_deref(), Some(&item), Some(Level::Medium));
-            // So a run that is then known to be late notifies again.
+            // With a lower severity, a run that then turns out to be late notifies again.
             let subject = Subject { note, item, level, severity: -1.0, ..condition.subject };
-            // It is not known to be down, so it is no long outage either.
+            // The job is not known to be down, so this does not count as a long outage.
             alert.fail(now_ms, 0, &ConditionRule { subject, ..condition }, context);
         }
         _ => {}

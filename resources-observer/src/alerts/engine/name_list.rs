@@ -1,6 +1,6 @@
 //! Lists names in the note of an alert, whose length is limited.
 
-/// `a, b and 7 more`, in at most `room` characters.
+/// Joins `names` as in `a, b and 7 more`, in at most `max_chars` characters.
 pub(super) fn join_names(names: &[impl AsRef<str>], between: &str, max_chars: usize) -> String {
     let more = |count: usize| if count == 0 { String::new() } else { format!(" and {count} more") };
     let Some((first, others)) = names.split_first() else { return String::new() };

@@ -1,8 +1,9 @@
-//! Brings a stored state up to date that is older than the alerts in the stream: that of a backup, or
-//! that which was left on a full or failing disk.
+//! Updates a stored state that is older than the stream of alerts, such as one from a backup, or
+//! one that was left on a full or failing disk.
 //!
-//! The process that lost its later state has reported what happened meanwhile. So the engine takes its
-//! alerts and jobs over, and only skims the samples that it had evaluated.
+//! A later process has published what happened in the meantime, but its state is lost. So the
+//! engine adopts that process's alerts and jobs, and raises no alerts for the samples that it had
+//! evaluated.
 
 use std::collections::{BTreeMap, HashSet};
 
@@ -12,16 +13,18 @@ use resources_model::jobs::{JobStatus, RunOutcome};
 use super::Engine;
 use crate::defaults::{HOUR_MS, MINUTE_MS};
 
-/// A state that was not stored for longer than this has lost more than a kill loses.
+/// A state that is older than the stream by more than this has lost more than a killed process
+/// loses.
 const ROUTINE_LOSS_MS: u64 = MINUTE_MS;
 
-/// What an observer has published after a state was stored.
+/// The messages that an observer published after the state was stored.
 #[derive(Debug, Default)]
 pub(in crate::alerts) struct LaterMessages {
     /// The ids of all alerts that were raised, changed or cleared.
     pub(in crate::alerts) ids: HashSet<Box<str>>,
-    /// When the last message about any of them was made, and when the last message of all.
+    /// The time of the last message about any of those alerts.
     pub(in crate::alerts) last_alert_ms: u64,
+    /// The time of the last message of any kind.
     pub(in crate::alerts) last_ms: u64,
     pub(in crate::alerts) removals: Vec<Removal>,
     /// The last status of each job, with the outcome of its last run.
@@ -29,7 +32,8 @@ pub(in crate::alerts) struct LaterMessages {
 }
 
 impl LaterMessages {
-    /// Brings `engine` up to date. `active` are the alerts among these messages that are still open.
+    /// Brings `engine` up to date. `active` are the alerts among these messages that are still
+    /// open.
     pub(in crate::alerts) fn apply_to(
         &self,
         engine: &mut Engine,

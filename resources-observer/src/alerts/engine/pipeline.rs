@@ -9,13 +9,14 @@ use super::fleet::Fleet;
 use super::hosts::{Hosts, Source};
 use super::step::{HUB_HOST, Step};
 
-/// Hosts are only counted once nothing was received for this long, in milliseconds.
+/// Hosts are only counted once nothing has been received for this long.
 const STALLED_MS: u64 = 5_000;
 
-/// The broker is probed once nothing was received for this long, before a host can be called silent.
+/// The broker is probed once nothing has been received for this long, which is before any host can
+/// be offline.
 const PROBE_AFTER_MS: u64 = 2_000;
 
-/// Without a link nobody knows whether hosts send, so these replace the usual words of the alert.
+/// Without a link it is unknown whether hosts send, so these notes replace the alert's usual text.
 const LINK_LOST: &str = "alerting lost its connection to the broker";
 const LINK_BACK: &str = "alerting is connected to the broker again";
 
@@ -86,12 +87,12 @@ pub(super) fn evaluate(hosts: &Hosts, step: &mut Step<'_>) {
     }
 }
 
-/// Why the alert ends although nothing arrives, while at most one host should send; `None` when
-/// it stays.
+/// The reason to end the alert although no sample has arrived, while at most one host should be
+/// sending. `None` if the alert stays.
 fn end_without_samples(hosts: &Hosts, fleet: &Fleet, now_ms: u64) -> Option<EndReason> {
     let mut expected = hosts.values().filter(|host| host.is_live() && !host.rules.expected_offline);
     if let Some(host) = expected.clone().find(|host| !host.rules.is_quiet(now_ms)) {
-        // One host alone may be silent itself. Its alert follows in the same tick.
+        // A single host may just be offline. Its own alert follows in the same tick.
         let is_replaced = host.has_offline_rule();
         let reason = if is_replaced { EndReason::Replaced } else { EndReason::RuleRemoved };
         return host.is_overdue(fleet, now_ms).then_some(reason);
@@ -99,7 +100,7 @@ fn end_without_samples(hosts: &Hosts, fleet: &Fleet, now_ms: u64) -> Option<EndR
     if fleet.is_pipeline_of_link {
         Some(EndReason::Recovered)
     } else if expected.next().is_some() || fleet.received_ms == 0 {
-        // Quiet hours began, or the alert was taken over and no host is known yet.
+        // Either quiet hours have begun, or the alert was adopted and no host is known yet.
         None
     } else if hosts.values().any(|host| host.is_live()) {
         Some(EndReason::RuleRemoved)

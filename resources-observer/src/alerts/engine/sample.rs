@@ -1,7 +1,8 @@
 //! A sample as the engine receives it: alone in its message, or batched with earlier ones.
 //!
 //! Hold times and gaps are measured between the times at which samples were taken. Code that
-//! measures the time between arrivals must also allow for the time that a sample waits for its batch.
+//! measures the time between arrivals must also allow for the time that a sample waits for its
+//! batch.
 
 use resources_core::contract::{AnalysedSample, Analysis, List};
 
@@ -37,7 +38,8 @@ impl<'a> ReceivedSample<'a> {
         let sample_ms = sample.sample_interval_ms;
         let message_ms = std::mem::replace(&mut sample.analysis.interval_ms, sample_ms);
         let wait_ms = message_ms.zip(sample_ms).map_or(0, |(all, one)| all.saturating_sub(one));
-        // A container may see the load of the whole host, which its own cores cannot be compared to.
+        // A container may see the load of the whole host, which its own cores cannot be compared
+        // to.
         sample.analysis.load_average.take_if(|_| sample.coverage.shared_load);
         unreadable::add_lists(sample);
         Self {

@@ -40,9 +40,9 @@ const SECOND_MS: u64 = 1_000;
 const MINUTE_MS: u64 = 60 * SECOND_MS;
 const WEEK_MS: u64 = 7 * 24 * 60 * MINUTE_MS;
 
-/// A sample of `host` at `at_ms` after the start.
+/// A sample that `host` took `at_ms` after the start.
 fn sample(host: &str, sequence: u64, at_ms: u64, cpu: f64) -> Analysis {
-    // Decoded once: these tests make millions of samples.
+    // It is decoded only once, as these tests create millions of samples.
     static BLANK: LazyLock<Analysis> = LazyLock::new(|| {
         let mut value =
             serde_json::to_value(Measure::new(HostName::new("web").unwrap(), 0, 0.0)).unwrap();
@@ -66,7 +66,7 @@ fn sample(host: &str, sequence: u64, at_ms: u64, cpu: f64) -> Analysis {
 struct Stage {
     engine: Engine,
     alerts: Vec<AlertMessage>,
-    /// Numbers samples whose clock may be set back.
+    /// A counter for numbering samples whose clock may be set back.
     sent: u64,
 }
 
@@ -95,14 +95,14 @@ impl Stage {
         self.engine.evaluate_time(START_MS + at_ms, &mut self.alerts);
     }
 
-    /// Ticks each second, not at `from_s`.
+    /// Ticks once a second, after `from_s` and up to `to_s`.
     fn wait(&mut self, from_s: u64, to_s: u64) {
         for second in from_s + 1..=to_s {
             self.tick(second * SECOND_MS);
         }
     }
 
-    /// The alerts since the last call: host, kind, whether raised.
+    /// The notifying messages since the last call: the host, the kind, and whether it is raised.
     fn take(&mut self) -> Vec<(String, AlertKind, bool)> {
         let of = |alert: AlertMessage| {
             (alert.host.to_string(), alert.kind, alert.state == AlertState::Raised)
@@ -116,7 +116,7 @@ impl Stage {
         notified.map(|alert| resources_model::alert_text::title(&alert)).collect()
     }
 
-    /// The alerts since the last call: kind, and why it ended.
+    /// The notifying messages since the last call: the kind, and the reason if the alert has ended.
     fn take_ends(&mut self) -> Vec<(AlertKind, Option<EndReason>)> {
         self.alerts
             .drain(..)
@@ -280,7 +280,7 @@ fn a_host_that_was_stopped_in_order_is_stopped_and_not_offline() {
     assert_eq!(stage.take(), []);
     stage.wait(60, 200);
     assert_eq!(stage.take(), one(AlertKind::Stopped, true));
-    // A tracker that was stopped in order may start again without an alert.
+    // A tracker that was stopped on purpose may start again without an alert.
     stage.observe(&Analysis { run: Some("s".into()), ..sample("web", 0, 201_000, 1.0) }, 201_000);
     assert_eq!(stage.take(), one(AlertKind::Stopped, false));
 }
@@ -379,7 +379,7 @@ fn no_host_is_offline_while_only_a_backlog_arrives() {
     let mut stage = Stage::new("");
     for second in 0..=60 {
         for host in ["a", "b", "c"] {
-            // After ten seconds only what was known before: new samples wait behind it.
+            // After ten seconds only duplicates arrive, and the new samples wait behind them.
             let sampled = if second <= 10 { second } else { second % 10 };
             stage.observe(&sample(host, sampled, sampled * SECOND_MS, 1.0), second * SECOND_MS);
         }
@@ -445,7 +445,7 @@ fn a_host_is_forgotten_after_a_week_unless_it_has_an_alert() {
         ),
         ("default.expected_offline = true", 1.0, Vec::new()),
     ] {
-        // Also when the observer was away for that week.
+        // The same must hold if the observer was down for that week.
         for watched_s in [1, 30] {
             let mut stage = Stage::new(rules);
             stage.observe(&sample("web", 0, 0, cpu), 0);
@@ -464,7 +464,7 @@ fn a_typical_host_that_is_about_to_flap_takes_at_most_one_and_a_half_kibibytes()
     let mut analysis = Analysis::decode(key, full).unwrap();
     assert_eq!(analysis.resources.len(), 5);
     let mut stage = Stage::new("");
-    // Each resource about to flap, which takes most.
+    // Each resource is about to flap, which takes the most memory.
     for sequence in 0..5 {
         analysis.sequence = Some(sequence);
         analysis.timestamp_ms += 1;

@@ -1,16 +1,18 @@
-//! File systems and sensors that have stopped responding, as lists of unknown items.
+//! Turns file systems and sensors that have stopped responding into lists of unknown items, so that
+//! they raise the same alert as any unknown list.
 //!
-//! So they raise the alert of any unknown list. Such a list has ended once it is no longer renewed.
+//! Such a list never becomes stale. It has ended once samples no longer renew it.
 
 use resources_core::contract::{AnalysedSample, Item, ItemState, List, UnreadableCode};
 use resources_rules::defaults::UNREADABLE_KINDS;
 
 pub(super) const DISKS: &str = UNREADABLE_KINDS[0];
 
-/// For each of those kinds.
+/// The error codes that belong to each of the [`UNREADABLE_KINDS`].
 const CODES: [&[UnreadableCode]; 2] =
     [&[UnreadableCode::DiskFailed, UnreadableCode::DiskHangs], &[UnreadableCode::SensorHangs]];
 
+/// Whether `kind` is that of such a list, rather than of a collector.
 pub(super) fn is_kind(kind: &str) -> bool {
     UNREADABLE_KINDS.contains(&kind)
 }

@@ -1,7 +1,8 @@
 //! Decides whether a location is cut off, which raises one alert instead of one for each check.
 //!
-//! That needs evidence: the location reports that it has no network connection, or all of its checks
-//! fail while another location reaches one of the targets. Otherwise the targets count as down.
+//! That needs evidence: the location reports that it has no network connection, or all of its
+//! checks fail while another location reaches one of the targets. Otherwise the targets count as
+//! down.
 
 use resources_core::checks::{Reach, Verdict, Vote};
 use resources_core::contract::{EndReason, HostName};
@@ -114,8 +115,9 @@ fn assess_disconnected<'a>(
     Assessment::Met { since_ms, note, severity: 0.0, is_suppressed }
 }
 
-/// `tally` with those passing places awaited that may have seen another state of the target than `failure`:
-/// they have not checked since it began, or the target has recovered since it was read.
+/// Withdraws the passing votes that may be about another state of the target than `failure`: their
+/// location has not checked since the failure began, or the target has recovered since the failure
+/// was read.
 fn after_failure<'a>(tally: Tally<'a>, failure: &Reading, now_ms: u64) -> Tally<'a> {
     let is_patient = now_ms < failure.since_ms + CHECK_RESULT_WAIT_MS;
     tally.without(|other, vote| {

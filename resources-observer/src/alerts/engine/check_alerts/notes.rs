@@ -1,4 +1,5 @@
-//! The notes of alerts about checks. Each has room for a list of dependents after it.
+//! Writes the notes of alerts about checks. Each note leaves space for a list of dependents after
+//! it.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -11,11 +12,12 @@ use crate::alerts::engine::checks::{Certificate, Reading, Tally, is_failure};
 use crate::alerts::engine::name_list::{join_names, shortened};
 use crate::defaults::CLOCK_MARGIN_MS;
 
-/// Most characters of the causes, and of the places of one.
+/// The most characters for all causes together.
 const MAX_CAUSES_CHARS: usize = 240;
+/// The most characters for the locations of one cause.
 const MAX_LOCATIONS_CHARS: usize = 70;
 
-/// `status 503 from hub, paris; passes from tokyo`.
+/// For example, `status 503 from hub, paris; passes from tokyo`.
 pub(super) fn describe_votes(tally: &Tally<'_>, rules: &Rules) -> String {
     let failures = tally.votes.iter().filter(|(.., vote)| is_failure(*vote));
     let causes = by_cause(failures.map(|(location, reading, _)| (*reading, rules.title(location))));
@@ -23,7 +25,7 @@ pub(super) fn describe_votes(tally: &Tally<'_>, rules: &Rules) -> String {
         format!("{cause} from {}", join_names(locations, ", ", MAX_LOCATIONS_CHARS))
     });
     let causes = join_names(&causes.collect::<Vec<_>>(), "; ", MAX_CAUSES_CHARS);
-    // A pass from before the outage would send the reader looking for a network problem.
+    // Showing a pass from before the outage as current would suggest a network problem.
     let failed_ms = tally.failed_ms().unwrap_or(0) + CLOCK_MARGIN_MS;
     let passing = |is_current: bool| -> Vec<&str> {
         let passing = tally.votes.iter().filter(|(.., vote)| *vote == Vote::Up);
@@ -44,7 +46,7 @@ pub(super) fn describe_votes(tally: &Tally<'_>, rules: &Rules) -> String {
     note
 }
 
-/// `all 12 checks fail: timed out (10), name not found (2)`.
+/// For example, `all 12 checks fail: timed out (10), name not found (2)`.
 pub(super) fn describe_failures(failures: &[&Reading]) -> String {
     let causes = by_cause(failures.iter().map(|reading| (*reading, ())));
     let causes: Vec<String> = match &*causes {
@@ -54,7 +56,7 @@ pub(super) fn describe_failures(failures: &[&Reading]) -> String {
     format!("all {} checks fail: {}", failures.len(), join_names(&causes, ", ", MAX_CAUSES_CHARS))
 }
 
-/// `6 days left, 7 % of its lifetime, as seen from hub`.
+/// For example, `6 days left, 7% of its lifetime, as seen from hub`.
 pub(super) fn describe_certificate(certificate: &Certificate, location: &str) -> String {
     let time = |days: f64| match days * 24.0 {
         48.0.. => format!("{} days", days.floor()),
@@ -70,7 +72,7 @@ pub(super) fn describe_certificate(certificate: &Certificate, location: &str) ->
     format!("{state}, as seen from {location}")
 }
 
-/// The most frequent cause comes first.
+/// Groups `failures` by their cause, the most frequent cause first.
 fn by_cause<'a, T>(failures: impl Iterator<Item = (&'a Reading, T)>) -> Vec<(String, Vec<T>)> {
     let mut causes: BTreeMap<&str, Vec<T>> = BTreeMap::new();
     for (reading, about) in failures {

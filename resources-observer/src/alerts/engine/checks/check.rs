@@ -1,4 +1,4 @@
-//! One check: what each place says of it, and what follows from their votes.
+//! The state of one check: the latest result from each location, and its two alerts.
 
 use std::collections::BTreeMap;
 
@@ -20,43 +20,50 @@ pub(crate) struct Check {
     pub(crate) down: Condition,
     #[serde(skip_serializing_if = "Condition::is_idle")]
     pub(crate) certificate: Condition,
-    /// By the places that list it. Only their names are stored.
+    /// The latest result from each location that lists the check. Only the names of the locations
+    /// are stored.
     #[serde(rename = "places")]
     pub(crate) readings: BTreeMap<HostName, Reading>,
-    /// From the first location that sets one. It outlasts the readings, for the alert's last message.
+    /// The display name from the first location that sets one. It outlasts the readings, for the
+    /// alert's last message.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) display_name: Option<DisplayName>,
-    /// When its alert was taken over, until a place lists it.
+    /// When its alert was adopted. `None` once a location lists the check.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) adopted_ms: Option<u64>,
-    /// When it first appeared; 0 once it has passed somewhere.
+    /// When the check first appeared, or 0 once it has passed somewhere.
     #[serde(skip)]
     pub(crate) new_since_ms: u64,
     #[serde(skip)]
     pub(crate) rule: CheckRule,
 }
 
-/// What the newest list of one place says of a check. Times are by our clock.
+/// The result of a check in the newest list of one location. Times are by the observer's clock.
 #[derive(Debug, Default, Serialize, Deserialize)]
 pub(crate) struct Reading {
-    /// The number of that list; 0 when it was stored by an earlier process.
+    /// The number of that list among those of its location, or 0 for a reading from the stored
+    /// state.
     #[serde(skip)]
     pub(crate) list: u64,
-    /// `None` while the place owes a result: its first one, or one from after its return.
+    /// `None` while the location has no result yet, or none since its return from an outage.
     #[serde(skip)]
     pub(crate) vote: Option<Vote>,
-    /// The failure from before its return. It counts when no newer result comes, as for a rare check.
+    /// A failure from before the location returned. It counts if no newer result arrives in time,
+    /// as with a check that runs rarely.
     #[serde(skip)]
     pub(crate) old_failure: Option<Vote>,
-    /// Whether its location had no network connection in two attempts, the last one since its return.
+    /// Whether the location had no network connection in two attempts, of which the last was after
+    /// its return.
     #[serde(skip)]
     pub(crate) is_disconnected: bool,
-    /// Until when that result is awaited.
+    /// Until when a missing vote is awaited.
     #[serde(skip)]
     awaited_until_ms: u64,
-    /// Since when it has this vote; 0 if it passes and does not say.
+    /// Since when the location has voted this way, or 0 if the check passes and the item has no
+    /// such time.
     #[serde(skip)]
     pub(crate) since_ms: u64,
+    /// When the check last ran.
     #[serde(skip)]
     pub(crate) read_ms: u64,
     /// The time between its last two results.
@@ -64,15 +71,15 @@ pub(crate) struct Reading {
     pub(crate) period_ms: u64,
     #[serde(skip)]
     pub(crate) cause: Option<Box<str>>,
-    /// Whether it has failed fewer times in a row than the check allows.
+    /// Whether it has failed fewer times in a row than the check's `failures` setting requires.
     #[serde(skip)]
     pub(crate) is_pending: bool,
-    /// About how long those failures take.
+    /// Roughly how long the required number of failures takes.
     #[serde(skip)]
     hold_ms: u64,
     #[serde(skip)]
     display_name: Option<DisplayName>,
-    /// The last certificate that the place saw, until the check passes without one.
+    /// The last certificate that the location saw. It is kept until the check passes without one.
     #[serde(skip)]
     pub(crate) certificate: Option<Certificate>,
 }
@@ -80,7 +87,7 @@ pub(crate) struct Reading {
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Certificate {
     pub(crate) left: Expiry,
-    /// Whether the newest result has it.
+    /// Whether the newest result includes the certificate.
     pub(crate) is_current: bool,
 }
 
@@ -93,6 +100,7 @@ impl Reading {
         by: Delivery,
     ) -> Self {
         let (vote, read_ms) = (Vote::of(item, reach), item.read_ms.unwrap_or(by.sampled_ms));
+        // A result that does not count yet: the location owes a first or a newer one.
         let is_owed = match vote {
             _ if is_disconnected(item) => {
                 read_ms < location.returned_ms || item.since_ms == Some(read_ms)
@@ -132,7 +140,8 @@ impl Check {
         Self { rule, new_since_ms: now_ms, ..Self::default() }
     }
 
-    /// Takes the `reading` of `place`. Returns whether that place listed the check before.
+    /// Records the `reading` of `location`. Returns whether that location has listed the check
+    /// before.
     pub(crate) fn record(&mut self, location: &HostName, mut reading: Reading) -> bool {
         self.adopted_ms = None;
         if reading.vote == Some(Vote::Up) && self.is_idle() {
@@ -145,7 +154,8 @@ impl Check {
         if known.list > 0 && known.vote.is_none() {
             reading.awaited_until_ms = known.awaited_until_ms;
         }
-        // Each list repeats the last result, at a time that varies with our estimate of its clock.
+        // Each list repeats the last result, whose time varies a little with the estimated clock
+        // offset.
         reading.period_ms = match reading.read_ms.saturating_sub(known.read_ms) {
             period_ms @ SECOND_MS.. if known.list > 0 => period_ms,
             _ => known.period_ms,
@@ -171,7 +181,8 @@ impl Check {
         self.readings.contains_key(location)
     }
 
-    /// How long it must fail before its alert, by its rule or its `failures`.
+    /// How long the check must fail before it raises an alert, by its rule or its `failures`
+    /// setting.
     pub(crate) fn hold_ms(&self) -> u64 {
         self.readings.values().map(|it| it.hold_ms).fold(self.rule.hold_ms, u64::max)
     }
@@ -185,7 +196,8 @@ impl Check {
         self.rule.needs_renewal(&certificate.left)
     }
 
-    /// The days that its certificate has left, if that is under a month and an automatic renewal is overdue.
+    /// The days until its certificate expires, if that is under a month and an automatic renewal is
+    /// overdue.
     pub(crate) fn days_to_renew(&self) -> Option<f64> {
         let overdue = self
             .readings
@@ -195,7 +207,7 @@ impl Check {
         overdue.filter_map(|it| it.days_left).reduce(f64::min).filter(|days| *days < 30.0)
     }
 
-    /// Whether it has a problem, or may get one without a further list.
+    /// Whether the check has an alert, or may get one without a further list.
     pub(crate) fn needs_evaluation(&self) -> bool {
         let is_bad = |reading: &Reading| {
             reading.vote.or(reading.old_failure).is_some_and(is_failure)

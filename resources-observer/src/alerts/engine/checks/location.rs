@@ -1,4 +1,5 @@
-//! One place: whether it is heard, and how its clock stands to ours.
+//! The state of one location: whether it is reporting, and how its clock differs from the
+//! observer's.
 
 use resources_core::checks::Reach;
 use resources_core::contract::List;
@@ -7,33 +8,35 @@ use serde::{Deserialize, Serialize};
 
 use crate::defaults::{CHECK_RESULT_WAIT_MS, PLACE_RETURN_WAIT_MS, PLACE_WAIT_MS};
 
-/// A list whose delay differs from the usual one by more than this is of a backlog…
+/// A list whose delay differs from the usual one by more than this is taken to be part of a
+/// backlog.
 const DELAY_TOLERANCE_MS: u64 = 5_000;
 
-/// … unless the delay stays the same for this long. A backlog shrinks; a wrong clock stays wrong.
+/// If such a delay stays the same for this long, it is a changed clock instead: a backlog would
+/// shrink.
 const STEADY_MS: u64 = 15_000;
 
-/// The usual delay may grow by this part of the time that passes.
+/// The usual delay may grow by the elapsed time divided by this.
 const DELAY_GROWS_BY: u64 = 64;
 
-/// How a list came.
+/// The times at which a list of checks was made and received.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Delivery {
-    /// When its sample was taken, by the clock of the place.
+    /// When its sample was taken, by the location's clock.
     pub(crate) sampled_ms: u64,
-    /// For how long that sample waited for its message.
+    /// How long that sample waited for its batch.
     pub(crate) waited_ms: u64,
-    /// By how much the next list may be later than its period says.
+    /// How much later than its period the next list may arrive.
     pub(crate) slack_ms: u64,
     pub(crate) listening_since_ms: u64,
     pub(crate) now_ms: u64,
 }
 
-/// Whether the results of a place count.
+/// Whether the results of a location count.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub(crate) enum LocationStatus {
     Reporting,
-    /// Its next list is expected soon, and may say anything.
+    /// Its next list is expected soon, and may change any verdict.
     #[default]
     Awaited,
     /// It has no vote.
@@ -43,20 +46,20 @@ pub(crate) enum LocationStatus {
 #[derive(Debug, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub(crate) struct Location {
-    /// Our clock less that of the place. The delay of its host would not do: after an absence of this
-    /// program that begins again with the backlog.
+    /// The observer's clock minus the location's. The host's own delay cannot be used, as that is
+    /// measured anew from the backlog after a downtime of the observer.
     offset_ms: i64,
-    /// The age from which its list is stale; 0 before the first list.
+    /// The age at which its list is stale, or 0 before the first list.
     pub(crate) stale_after_ms: u64,
     #[serde(skip_serializing_if = "Condition::is_idle")]
     pub(crate) cut_off: Condition,
-    /// When its newest list came; 0 before the first one of this process.
+    /// When its newest list arrived, or 0 if this process has received none.
     #[serde(skip)]
     pub(crate) received_ms: u64,
-    /// Counts its lists.
+    /// How many lists it has sent to this process.
     #[serde(skip)]
     pub(crate) lists: u64,
-    /// How many checks have a reading of it, if that is known.
+    /// How many checks have a result from it. `None` if its last list was shortened.
     #[serde(skip)]
     pub(crate) listed: Option<usize>,
     #[serde(skip)]
@@ -65,44 +68,45 @@ pub(crate) struct Location {
     pub(crate) has_ended: bool,
     #[serde(skip)]
     has_error: bool,
-    /// While its lists come late.
+    /// Set while its lists arrive with an unusual delay.
     #[serde(skip)]
     lag: Option<Lag>,
-    /// Whether it was not heard at some time since its last list.
+    /// Whether it has had another status than `Reporting` since its last list.
     #[serde(skip)]
     was_absent: bool,
     /// When it lost its vote.
     #[serde(skip)]
     pub(crate) lost_ms: u64,
-    /// When it was heard again, by its own clock. Failures from before belong to that outage.
+    /// When it returned from an outage, by its own clock. Earlier failures belong to that outage.
     #[serde(skip)]
     pub(crate) returned_ms: u64,
-    /// As of the last judging.
+    /// The result of the last [`review`](Self::review).
     #[serde(skip)]
     pub(crate) status: LocationStatus,
 }
 
+/// A period in which the lists of a location arrive with an unusual delay.
 #[derive(Debug, Clone, Copy)]
 struct Lag {
     began_ms: u64,
-    /// Its lists have had about this delay…
+    /// The approximate delay of the recent lists.
     delay_ms: i64,
-    /// … since this time.
+    /// Since when the delay has stayed near `delay_ms`.
     since_ms: u64,
 }
 
 impl Location {
-    /// What is worth storing again when it changes.
+    /// The values whose change makes it worth storing the location again.
     pub(crate) const fn stored_times(&self) -> (i64, u64) {
         (self.offset_ms / 1_000, self.stale_after_ms)
     }
 
-    /// A time of its clock, by ours.
+    /// Converts a time of the location's clock to the observer's.
     pub(crate) const fn our_time(&self, its_ms: u64) -> u64 {
         its_ms.saturating_add_signed(self.offset_ms)
     }
 
-    /// Notes that `list` came. Returns whether the place had no vote until then.
+    /// Records that `list` has arrived. Returns whether the location has thereby regained its vote.
     pub(crate) fn record(&mut self, list: &List, delivery: Delivery, resumed_ms: u64) -> bool {
         let Delivery { sampled_ms, waited_ms, slack_ms, now_ms, .. } = delivery;
         let passed_ms = now_ms.saturating_sub(self.received_ms);
@@ -140,8 +144,11 @@ impl Location {
         }
     }
 
-    /// Decides its standing. Its host is silent or stopped since `absent_ms`, samples can be received since
-    /// `resumed_ms`, and `outage_ms` are begin and end of the outage of the place that returned last.
+    /// Decides the location's status.
+    ///
+    /// - Its host has been offline or stopped since `absent_ms`.
+    /// - The observer has been able to receive samples since `resumed_ms`.
+    /// - The location that returned last was absent from `began_ms` to `ended_ms`.
     pub(crate) fn review(
         &mut self,
         absent_ms: Option<u64>,
@@ -159,7 +166,7 @@ impl Location {
                 let wait_ms = self.stale_after_ms.clamp(PLACE_RETURN_WAIT_MS, CHECK_RESULT_WAIT_MS);
                 awaited_until(resumed_ms + wait_ms)
             }
-            // Places that were lost together return one by one.
+            // Locations that were lost together return one by one.
             _ if absent_ms.is_some() || is_stale => {
                 let is_same_outage = self.received_ms.abs_diff(began_ms) <= PLACE_RETURN_WAIT_MS;
                 awaited_until(if is_same_outage { ended_ms + PLACE_WAIT_MS } else { 0 })

@@ -12,20 +12,20 @@ use super::check::{Check, Reading, is_failure};
 #[derive(Debug, Clone)]
 pub(crate) struct Tally<'a> {
     pub(crate) check: &'a Check,
-    /// Of the places that are heard and have a result.
+    /// The votes of the locations that are reporting and have a result.
     pub(crate) votes: Vec<(&'a HostName, &'a Reading, Vote)>,
-    /// How many places may vote soon.
+    /// How many more locations may vote soon.
     pub(crate) awaited: usize,
 }
 
 impl Tally<'_> {
-    /// The verdict if all awaited places had this vote.
+    /// The verdict if all awaited locations cast this vote.
     pub(crate) fn verdict_with(&self, awaited: Vote) -> Verdict {
         let votes = self.votes.iter().map(|(.., vote)| *vote);
         agree(votes.chain(std::iter::repeat_n(awaited, self.awaited)), self.check.rule.locations)
     }
 
-    /// Whether the check is down; `None` while that is not known.
+    /// Whether the check is down, or `None` while awaited votes could still change that.
     pub(crate) fn is_down(&self) -> Option<bool> {
         let is_always = |verdict, awaited| {
             self.verdict_with(Vote::Unknown) == verdict && self.verdict_with(awaited) == verdict
@@ -36,13 +36,14 @@ impl Tally<'_> {
         is_always(Verdict::Up, Vote::Down).then_some(false)
     }
 
-    /// The same with the votes that are `too_old` awaited again.
+    /// Withdraws the votes that are `too_old`, and awaits those locations again.
     pub(crate) fn without(mut self, too_old: impl Fn(&Reading, Vote) -> bool) -> Self {
         self.awaited += self.votes.extract_if(.., |(_, it, vote)| too_old(it, *vote)).count();
         self
     }
 
-    /// Since when all places fail that fail now. One of them alone may have failed for days.
+    /// Since when all of the failing locations have been failing. A single one may have failed for
+    /// days.
     pub(crate) fn failed_ms(&self) -> Option<u64> {
         let failures = self.votes.iter().filter(|(.., vote)| is_failure(*vote));
         failures.map(|(_, reading, _)| reading.since_ms).max()

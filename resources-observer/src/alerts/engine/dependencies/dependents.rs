@@ -86,7 +86,8 @@ fn descendants<'a: 'b, 'b>(
     found
 }
 
-/// `…; 2 hosts and 1 check depend on it: db, web, check shop`.
+/// Appends the dependents to `note`, as in `…; 2 hosts and 1 check depend on it: db, web, check
+/// shop`.
 fn with_dependents(graph: Graph<'_>, note: Option<&str>, found: &BTreeSet<Node<'_>>) -> String {
     let hosts = found.iter().filter(|node| matches!(node, Node::Host(_))).count();
     let counts = [(hosts, "host"), (found.len() - hosts, "check")].into_iter();

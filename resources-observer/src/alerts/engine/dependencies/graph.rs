@@ -115,7 +115,7 @@ impl<'a> Graph<'a> {
         names.into_iter().filter(is_known).map(Node::Host).collect()
     }
 
-    /// The parents of `node`, except those that it is a part of itself.
+    /// The parents of `node`, except those of which it is itself a member.
     pub(super) fn parents_of(&self, node: Node<'_>) -> Vec<&'a Parent> {
         let Self { hosts, checks, dependencies, .. } = *self;
         let parents = match node {
@@ -151,7 +151,7 @@ impl<'a> Graph<'a> {
         }
     }
 
-    /// Whether all of `parent` fails, with or without an alert.
+    /// Whether all members of `parent` are failing, with or without an alert.
     fn is_failing(&self, parent: &'a Parent) -> bool {
         let members = self.members(parent);
         !members.is_empty() && members.iter().all(|node| self.fails(*node))
@@ -190,7 +190,7 @@ impl<'a> Walk<'a> {
         Self { graph, down: BTreeMap::new(), awaited: BTreeSet::new() }
     }
 
-    /// Whether a raised alert says that all of `parent` is down: its own, or one that holds its own back.
+    /// Whether every member of `parent` has a raised alert, or fails behind a parent that is down.
     pub(super) fn is_down(&mut self, parent: &'a Parent) -> bool {
         if let Some(known) = self.down.get(&*parent.key) {
             return *known;

@@ -1,4 +1,5 @@
-//! Adds its cause to an alert about the usage of a resource.
+//! Adds the probable cause to an alert about a resource: the busiest processes or items, or how
+//! fast a disk grows.
 
 use std::cmp::Reverse;
 
@@ -13,15 +14,15 @@ use super::resource::disk_of;
 use super::shares::{self, SharedResource};
 use crate::defaults::COLUMNS;
 
-/// Processes that an alert names.
+/// How many processes an alert names.
 const NAMED: usize = 3;
 
-/// A process with less than this part of the used memory explains nothing.
+/// A process is not named if it has less than the used memory divided by this.
 const MIN_MEMORY_DIVISOR: u64 = 50;
-/// Longest name of one, in bytes. Linux has 15; other senders have no limit.
+/// The longest process name, in bytes. Linux allows 15, but other senders have no limit.
 const NAME_BYTES: usize = 64;
 
-/// Keeps the busiest processes while an alert may need them: most samples list none.
+/// Keeps the busiest processes while an alert may need them, as most samples list no processes.
 pub(super) fn remember_processes(host: &mut Host, analysis: &Analysis) {
     if analysis.processes.is_empty() {
         return;
@@ -40,7 +41,7 @@ pub(super) fn remember_processes(host: &mut Host, analysis: &Analysis) {
     };
 }
 
-/// Adds what is known of the cause to `alert`, which follows from `analysis`.
+/// Adds what is known about the cause to a `message` that follows from `analysis`.
 pub(super) fn add_to(host: &Host, message: &mut AlertMessage, analysis: &Analysis) {
     let AlertMessage { alert, note, .. } = message;
     let (Some(resource), AlertState::Raised) = (alert.resource.as_deref(), alert.state) else {
@@ -73,7 +74,7 @@ pub(super) fn add_to(host: &Host, message: &mut AlertMessage, analysis: &Analysi
 }
 
 fn largest_items(host: &Host, shared: SharedResource, analysis: &Analysis) -> Option<Box<str>> {
-    // The newest list may be that of the other machine with this name.
+    // The newest list may be that of a twin.
     if host.runs_of_twins().next().is_some() {
         return None;
     }
@@ -94,6 +95,7 @@ fn add_cause_of_disk(host: &Host, name: &str, analysis: &Analysis, details: &mut
         filling.and_then(|filling| filling.growth_bytes_per_hour(disk, analysis.timestamp_ms));
 }
 
+/// The explanation that a column's default rule adds to its alerts.
 fn note_of_column(resource: &str, details: &AlertDetails) -> Option<Box<str>> {
     let name = MetricName::of_resource(resource);
     let metric = (name.kind, name.column?, details.unit.as_deref()?);

@@ -1,4 +1,7 @@
-//! The clock of a host compared with ours, and steps of our own.
+//! Compares a host's clock with the observer's, and handles gaps between samples.
+//!
+//! A gap is time without data, caused by a clock jump, a suspend or an outage. It counts towards no
+//! hold time, flapping window or trend.
 
 use std::num::NonZeroU64;
 
@@ -11,11 +14,11 @@ use crate::alerts::engine::fleet::Fleet;
 use crate::alerts::engine::sample::ReceivedSample;
 use crate::defaults::ASSUMED_INTERVAL_MS;
 
-/// The known delay of samples may grow by this part of the time that passes.
+/// The known delay of samples may grow by the elapsed time divided by this.
 const DELAY_GROWS_BY: u64 = 16;
 
-/// For how long the delay must be known before it says when a sample was taken: until then a delay
-/// that all hosts have for a moment may be taken for the usual one.
+/// How long the delay must be known before it is used to date a sample. Until then, a temporary
+/// delay of all hosts could be mistaken for the usual one.
 const DELAY_TRUSTED_AFTER_MS: u64 = 30_000;
 
 /// What the times of a sample say about the host's presence.
@@ -53,15 +56,16 @@ impl Host {
         Timing { is_back, taken_ms }
     }
 
-    /// Notes what a sample took to arrive, and whether it was taken after the host fell silent, if it
-    /// did: an older one that was held up does not end the silence.
+    /// Updates the known delay with a sample. Returns false if the host is offline and the sample
+    /// was taken before that: a delayed sample does not show that the host is back.
     fn record_delay(&mut self, sampled_ms: u64, may_clock_differ: bool, now_ms: u64) -> bool {
         let delay_ms = now_ms.cast_signed().saturating_sub(sampled_ms.cast_signed());
         let waited_ms = now_ms.saturating_sub(self.received_ms);
         let period_ms = self.interval_or(ASSUMED_INTERVAL_MS).saturating_add(self.wait_ms());
         let longest_step_ms = period_ms.saturating_mul(2);
         let passed_ms = waited_ms.min(longest_step_ms);
-        // Two samples that were held up, with an outage between them, are no wrong clock.
+        // Two delayed samples with an outage between them must not fill the hold time of the clock
+        // alert.
         self.clock.shift((waited_ms - passed_ms).cast_signed());
         let known_ms = self.delay_ms.filter(|_| !may_clock_differ);
         let usual_ms = known_ms.unwrap_or(delay_ms);
@@ -78,26 +82,26 @@ impl Host {
         true
     }
 
-    /// Whether its newest sample was taken after `time_ms`. A clock that is ahead does not make it
+    /// Whether the newest sample was taken after `time_ms`. A clock that is ahead does not make it
     /// newer.
     pub(in super::super) fn is_newer_than(&self, time_ms: u64) -> bool {
         let ahead_ms = self.delay_ms.unwrap_or_default().min(0).unsigned_abs();
         self.timestamp_ms.saturating_sub(ahead_ms) > time_ms
     }
 
-    /// How far its clock is behind ours, if that has raised an alert.
+    /// How far the host's clock is behind the observer's, if that has raised an alert.
     pub(in super::super) fn clock_offset_ms(&self) -> Option<i64> {
         self.delay_ms.filter(|_| self.clock.alert.is_raised())
     }
 
-    /// The delay, once it is known for long enough to rely on it.
+    /// The delay, once it has been known for long enough to rely on it.
     fn trusted_delay_ms(&self, now_ms: u64) -> Option<i64> {
         let known_for_ms = now_ms.saturating_sub(self.delay_since_ms);
         self.delay_ms.filter(|_| known_for_ms >= DELAY_TRUSTED_AFTER_MS)
     }
 
-    /// Judges the clock of the host by the shortest delay of its samples, less the delay that those
-    /// of all hosts have: a sample that was held up says nothing about a clock.
+    /// Raises an alert if the host's clock is wrong. The error is the shortest delay of its samples
+    /// minus the delay that all hosts have, as a delayed sample says nothing about a clock.
     pub(super) fn evaluate_clock(&mut self, fleet: &mut Fleet, context: &mut AlertContext<'_>) {
         let (clock, now_ms) = (&self.rules.clock, context.now_ms);
         let late_ms = now_ms.saturating_sub(self.timestamp_ms);
@@ -122,7 +126,7 @@ impl Host {
         self.clock.evaluate(is_off, now_ms, &rule, context);
     }
 
-    /// Our clock was set back by `by_ms`, to `now_ms`: nothing that it timed was later.
+    /// Handles the observer's clock being set back by `by_ms`, to `now_ms`.
     pub(in super::super) fn handle_clock_set_back(&mut self, by_ms: u64, now_ms: u64) {
         self.shift_script_lists(-by_ms.cast_signed());
         self.received_ms = self.received_ms.min(now_ms);
@@ -144,7 +148,7 @@ impl Host {
             .for_each(|condition| condition.alert.handle_clock_set_back(now_ms));
     }
 
-    /// The usual time between its samples: the promised one, or else the recent one.
+    /// The usual time between samples: the stated interval, or else the recent one.
     const fn pace_ms(&self) -> u64 {
         match (self.interval_ms, self.recent_pace_ms) {
             (Some(interval_ms), _) => interval_ms.get(),
@@ -153,13 +157,13 @@ impl Host {
         }
     }
 
-    /// The longest time between two samples that is no gap.
+    /// The longest time between two samples that is not a gap.
     pub(super) fn longest_pause_ms(&self) -> u64 {
         longest_pause_ms(self.pace_ms())
     }
 
-    /// Moves what the clock of the host times over the gap before the sample of `sampled_ms`, if
-    /// there is one. A gap counts as one interval.
+    /// If there is a gap before the sample of `sampled_ms`, moves all times of the host's clock
+    /// over it, so that the gap counts as one interval.
     pub(super) fn skip_gap(&mut self, sampled_ms: u64) {
         if self.timestamp_ms == 0 {
             return;
@@ -181,11 +185,12 @@ impl Host {
         self.unusual.shift(by_ms);
     }
 
-    /// This program was away for `downtime_ms`, or our clock was set forward by as much.
+    /// Handles a downtime of the observer, or its clock being set forward by `downtime_ms`.
     pub(in super::super) fn resume(&mut self, downtime_ms: u64, now_ms: u64) {
         self.problems.resume(downtime_ms, now_ms);
         self.shift_script_lists(downtime_ms.cast_signed());
-        // While the host is silent its delay stays: both are by the clock as it was.
+        // An offline host keeps its delay, as both that and the start of its outage are by the old
+        // clock.
         if !self.offline.is_met {
             self.delay_ms = None;
             self.offline.shift(downtime_ms.cast_signed());

@@ -1,4 +1,5 @@
-//! Events that must come regularly, such as the end of a backup. Times are by our clock.
+//! Raises an alert when an event that a host must send regularly is missing, such as the end of a
+//! backup. Times are by the observer's clock.
 
 use compact_str::CompactString;
 use resources_core::contract::{AlertKind, EndReason};
@@ -7,17 +8,18 @@ use resources_rules::condition::ConditionRule;
 use resources_rules::{EventRule, HostRules};
 use serde::{Deserialize, Serialize};
 
-/// What the `resource` of an alert has before the name of the event.
+/// The `resource` of an alert is this prefix and the event's name.
 const PREFIX: &str = "event:";
 
-/// How often an event is looked at that is overdue: to repeat its alert, or to raise it after quiet
-/// hours.
+/// How often an overdue event is evaluated, to repeat its alert or to raise it after quiet hours.
 const RECHECK_EVERY_MS: u64 = 1_000;
 
-/// Of an event that has come more often while a state was out of date, the exact times do not matter.
+/// The most occurrences that [`Events::skip_until`] steps through. Beyond that, their exact times
+/// do not matter.
 const MAX_SKIPPED: usize = 100;
 
-/// How long the rule of an event may take to follow its host's rename.
+/// After a rename, how long an event is kept while the rules do not yet expect it from the new
+/// name.
 const RENAME_GRACE_MS: u64 = 86_400_000;
 
 /// The events that one host must send.
@@ -29,21 +31,21 @@ pub(super) struct Events(Box<[ExpectedEvent]>);
 struct ExpectedEvent {
     /// The `resource` of its alerts.
     resource: CompactString,
-    /// When it came last, or when its rule began.
+    /// When it last arrived, or when its rule was added.
     last_ms: u64,
-    /// Whether it ever came.
+    /// Whether it has ever arrived.
     #[serde(default)]
     has_come: bool,
     missing: AlertSlot,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     schedule: Option<Box<StoredSchedule>>,
-    /// Until when it is kept without a rule, after a rename.
+    /// After a rename, until when the event is kept although no rule expects it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     kept_until_ms: Option<u64>,
 }
 
-/// The schedule of a rule. Its times before `since_ms` are not awaited, so a new or changed schedule
-/// raises no alert about the past.
+/// The schedule by which an event is expected. Times before `since_ms` are not expected, so a new
+/// or changed schedule raises no alert about the past.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 struct StoredSchedule {
     /// The timing key of the rule, followed by its grace time.
@@ -57,7 +59,7 @@ impl ExpectedEvent {
         self.schedule.as_ref().map_or(0, |schedule| schedule.since_ms)
     }
 
-    /// Takes the schedule of `rule`. Returns whether it is another one than before.
+    /// Applies the schedule of `rule`. Returns whether it has changed.
     fn apply_schedule(&mut self, rule: &EventRule, context: &mut AlertContext<'_>) -> bool {
         if let Some(stored) = &mut self.schedule {
             rule.upgrade_timing_key(&mut stored.key);
@@ -73,7 +75,8 @@ impl ExpectedEvent {
             (false, _) => context.now_ms,
         };
         if key.is_none() && !self.missing.is_raised() {
-            // The schedule may have had days off, which the period must not count.
+            // The former schedule may have had days off, which must not count towards the new
+            // period.
             self.last_ms = context.now_ms;
         }
         self.schedule = key.map(|key| Box::new(StoredSchedule { key, since_ms }));
@@ -100,6 +103,7 @@ impl Events {
         self.0.is_empty()
     }
 
+    /// Whether the event `name` is kept from the host's former name, without a rule.
     pub(super) fn is_inherited(&self, name: &str) -> bool {
         self.0.iter().any(|event| event.name() == name && event.kept_until_ms.is_some())
     }
@@ -108,8 +112,8 @@ impl Events {
         self.0.iter().any(|event| event.missing.is_open())
     }
 
-    /// Begins to wait for the events that `rules` name, and stops for others. Returns whether that
-    /// or a schedule changed.
+    /// Starts to expect the events that `rules` name, and drops the others. Returns whether the set
+    /// of events or a schedule has changed.
     pub(super) fn apply_rules(
         &mut self,
         rules: &HostRules,
@@ -146,7 +150,8 @@ impl Events {
         self.0 = std::mem::take(&mut self.0).into_iter().chain([new]).collect();
     }
 
-    /// Notes that the event `name` was sent at `sent_ms`, and clears its alert if that is recent.
+    /// Records that the event `name` was sent at `sent_ms`, and clears its alert if that is recent
+    /// enough.
     pub(super) fn receive(
         &mut self,
         name: &str,
@@ -172,8 +177,8 @@ impl Events {
         }
     }
 
-    /// Raises and clears alerts, and returns when to call it again. An event is only missing if it
-    /// `would_have_arrived`.
+    /// Raises and clears alerts, and returns when to call it again. An event only counts as missing
+    /// if it `would_have_arrived`, had it been sent.
     pub(super) fn evaluate(
         &mut self,
         would_have_arrived: bool,
@@ -184,12 +189,12 @@ impl Events {
         for event in &mut self.0 {
             let Some(rule) = rules.events.get(event.name()) else { continue };
             let ExpectedEvent { resource, last_ms, missing, schedule, .. } = event;
-            // Our clock may have been set back. What was missing stays as overdue as it was.
+            // If the observer's clock was set back, a missing event stays as overdue as it was.
             let back_ms = missing.message_ms().map_or(0, |ms| ms.saturating_sub(now_ms));
             *last_ms = last_ms.saturating_sub(back_ms).min(now_ms);
             missing.handle_clock_set_back(now_ms);
             let due_ms = match schedule {
-                // Only an event or another schedule clears it, wherever the clock was set.
+                // Only an event or another schedule clears the alert, whatever the clock says.
                 Some(_) if missing.is_raised() => 0,
                 Some(schedule) => {
                     schedule.since_ms = schedule.since_ms.min(now_ms);
@@ -199,9 +204,10 @@ impl Events {
             };
             next_ms = next_ms.min(due_ms.max(now_ms + RECHECK_EVERY_MS));
             let subject = Subject::of(resource);
-            // A clock that was set back to 1970 has no time that is early enough.
+            // `last_ms` stops at 0 if the clock was set back to 1970. The event is then still
+            // overdue.
             if now_ms < due_ms && *last_ms > 0 {
-                // The event has not come, so its rule has become more patient.
+                // The event has not arrived, so its rule must have been changed to allow more time.
                 if missing.is_raised() {
                     missing.clear(subject, EndReason::RuleRemoved, context);
                 }
@@ -217,7 +223,7 @@ impl Events {
         next_ms
     }
 
-    /// Takes over the alert of an earlier engine about an event that came last at `last_ms`.
+    /// Adopts the alert about an event that last arrived at `last_ms`.
     pub(super) fn adopt(&mut self, resource: &str, last_ms: u64, raised: RaisedAlert) {
         if self.0.iter().all(|event| event.resource != resource) {
             self.add(resource, last_ms);
@@ -228,7 +234,8 @@ impl Events {
         }
     }
 
-    /// Continues the periods and alerts of the host's `former` name, so that a rename hides no overdue event.
+    /// Continues the periods and alerts of the host's `former` name, so that a rename hides no
+    /// overdue event.
     pub(super) fn inherit(
         &mut self,
         former: Self,
@@ -255,13 +262,13 @@ impl Events {
         self.0 = all.into();
     }
 
-    /// Drops the alerts whose id `has_changed` since this state was stored.
+    /// Drops the alerts for whose id `has_changed` is true, as a later process has changed them.
     pub(super) fn forget_outdated(&mut self, has_changed: &dyn Fn(&str) -> bool) {
         self.0.iter_mut().for_each(|event| _ = event.missing.forget_outdated(has_changed));
     }
 
-    /// Another process has received the events until `until_ms`. One that was due by then, and has no
-    /// alert, has come in time, unless quiet hours held the alert back.
+    /// Skips the time until `until_ms`, in which another process received the events. An event that
+    /// was due by then and has no alert must have arrived, unless quiet hours suppressed the alert.
     pub(super) fn skip_until(&mut self, until_ms: u64, rules: &HostRules) {
         for event in self.0.iter_mut().filter(|event| !event.missing.is_raised()) {
             let Some(rule) = rules.events.get(event.name()) else { continue };

@@ -159,7 +159,7 @@ impl<'a> Fields<'a> {
         if is_met && problem.sensor.as_deref() != sensor {
             problem.sensor = sensor.map(Into::into);
         }
-        // Other sensors that are cool say nothing about the hot one.
+        // While the hot sensor is missing, other sensors that are cool do not show a recovery.
         if problem.condition.is_active()
             && problem.sensor.as_deref().is_some_and(|hot| !self.has_sensor(hot))
         {
@@ -185,11 +185,12 @@ impl<'a> Fields<'a> {
         let Some(rule) = problem.rule(None, rules) else {
             return problem.end(EndReason::RuleRemoved, context);
         };
-        // The last value of a script counts until its next one, and a script knows no others.
+        // The last value of a custom metric counts until its next one. And a script's sample says
+        // nothing about other metrics.
         if is_custom_metric(&problem.name) || analysis.has_only_figures() {
             return;
         }
-        // Most samples list no process, which says nothing about any.
+        // Most samples list no processes, which does not mean that this one is gone.
         let is_unknown = analysis.processes.is_empty() && problem.name.starts_with("process:");
         let (subject, condition) = problem.subject_and_condition();
         let rule = ConditionRule::of(AlertKind::Level, subject, &rule, rules);
@@ -203,14 +204,14 @@ fn find<'a>(problems: &'a Problems, name: MetricName<'_>) -> Option<&'a Problem>
     problems.position(About::Field, name).map(|index| &problems.0[index])
 }
 
-/// The cores that `analysis` names.
+/// The number of cores, if `analysis` states it.
 pub(super) fn cores_of(analysis: &Analysis) -> Option<u16> {
     let listed = Some(analysis.cores_percentage.len() as u64).filter(|cores| *cores > 0);
     let cores = listed.or_else(|| analysis.system.as_ref()?.cores)?;
     Some(u16::try_from(cores).unwrap_or(u16::MAX))
 }
 
-/// The metrics of `analysis`. Its host had this many `cores` before.
+/// The metrics of `analysis`. `cores` is used if it does not state its number of cores.
 pub(super) fn sample_of(analysis: &Analysis, cores: u16) -> Sample<'_> {
     Sample::from(analysis).with_cores(cores_of(analysis).unwrap_or(cores))
 }

@@ -1,4 +1,4 @@
-//! How fast a disk fills, and whether it will be full soon.
+//! Estimates how fast a disk is filling, and raises an alert if it will be full soon.
 
 use resources_core::contract::{AlertDetails, AlertKind, Disk, EndReason};
 use resources_rules::HostRules;
@@ -9,29 +9,30 @@ use serde::{Deserialize, Serialize};
 
 const HOUR_S: f64 = 3_600.0;
 
-/// Time between two points.
+/// The time between two points.
 const STEP_S: u32 = 20 * 60;
 
-/// Points that are kept: three hours.
+/// How many points are kept. They span three hours.
 const POINTS: usize = 10;
 
-/// After a longer time without a sample the points before say nothing about the present pace.
+/// After a longer gap than this, earlier points say nothing about the current growth.
 const MAX_GAP_S: u32 = 3 * 3_600;
 
-/// The growth in an alert is that of at least this time, unless the disk is known for less…
+/// The growth that an alert shows is measured over at least this time, if the disk has been known
+/// for so long.
 const GROWTH_OVER_S: u32 = 10 * 60;
 
-/// … and it has none in this time.
+/// An alert shows no growth for a disk that has been known for less than this.
 const MIN_GROWTH_OVER_S: u32 = 10;
 
-/// A time in seconds since the Unix epoch, and the share of the disk that was used then.
+/// A time in seconds since the Unix epoch, and the fraction of the disk that was used then.
 type Point = (u32, f32);
 
-/// The recent past of one disk.
+/// The recent usage of one disk, and its alert.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub(super) struct Filling {
-    /// The newest last. Those with the time 0 are not known.
+    /// The points, oldest first. Those with the time 0 are unused.
     points: [Point; POINTS],
     #[serde(skip_serializing_if = "Condition::is_idle")]
     pub(super) condition: Condition,
@@ -69,12 +70,12 @@ impl Filling {
         let growth_rate = growth_rate(self.known());
         let full_in_ms =
             now.zip(growth_rate).and_then(|((_, used), growth_rate)| full_in_ms(used, growth_rate));
-        // Twice the time clears it, so that a pace near the limit is one alert.
+        // Clearing needs twice the time, so that a rate near the threshold gives only one alert.
         let within_ms = rule.within_ms * if self.condition.uses_clear_threshold() { 2 } else { 1 };
         let above = u8::try_from(rule.above_percentage).map(f64::from).ok();
         let is_used = percentage >= above;
         let is_growing = is_used && full_in_ms.is_some_and(|ms| ms <= within_ms);
-        // A disk that has filled up no longer grows. Its alert stays, unless a worse one replaces it.
+        // A full disk no longer grows. Its alert stays, unless a threshold alert replaces it.
         let is_full = percentage >= Some(FULL_PERCENTAGE) && self.condition.alert.is_raised();
         let is_met = is_growing || (is_full && !has_level_alert);
         let rule = ConditionRule {
@@ -105,7 +106,8 @@ impl Filling {
         );
     }
 
-    /// See [`Condition::shift`]. After a long gap the points are left to be dropped.
+    /// See [`Condition::shift`]. After a long gap the points are not moved, so the next sample
+    /// drops them.
     pub(super) fn shift(&mut self, by_ms: i64) {
         self.condition.shift(by_ms);
         let Ok(by_s) = i32::try_from(by_ms / 1_000) else { return };
@@ -145,10 +147,10 @@ impl Filling {
     }
 }
 
-/// The share of a disk that is filled per hour; `None` with fewer than four points.
+/// The fraction of the disk that is filled per hour, or `None` with fewer than four points.
 ///
-/// It is the median of the paces in three equal spans. So one clean-up, or one large file, changes
-/// nothing, and a job that writes once in each span counts.
+/// It is the median of the rates in three equal spans. So a single clean-up or large file changes
+/// nothing, but a job that writes once in each span counts.
 fn growth_rate(points: &[Point]) -> Option<f64> {
     let last = points.len().checked_sub(1)?;
     let span = Some(last / 3).filter(|span| *span > 0)?;
@@ -183,7 +185,7 @@ fn bytes(disk: &Disk, share: f64) -> f64 {
 mod tests {
     use super::*;
 
-    /// The pace in percent per hour, of these percentages at 20 minutes each.
+    /// The growth in percent per hour, for usage percentages that are 20 minutes apart.
     fn rate_of(percentages: &[f32]) -> Option<f64> {
         let points = (1..).zip(percentages).map(|(step, used)| (step * STEP_S, used / 100.0));
         growth_rate(&points.collect::<Vec<_>>())

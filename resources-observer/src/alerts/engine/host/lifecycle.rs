@@ -11,9 +11,9 @@ use super::resource::Resource;
 use super::{Host, non_zero, resource_index};
 
 impl Host {
-    /// Takes over `alert`, which an earlier engine raised, as its own.
+    /// Adopts `alert`, which an earlier engine raised.
     pub(in super::super) fn adopt(&mut self, alert: &Alert, raised: RaisedAlert, now_ms: u64) {
-        // Also for an alert of long ago the host has all its time to send from now on.
+        // However old the alert is, the host gets its full time to send from now on.
         self.received_ms = now_ms;
         self.due_ms = 0;
         match (alert.kind, &alert.resource) {
@@ -50,13 +50,14 @@ impl Host {
                 self.restarted.adopt(raised);
             }
             (AlertKind::Clock, None) => self.clock.adopt(raised),
-            // No engine raises any other.
+            // No engine raises any other kind of alert.
             _ => {}
         }
     }
 
-    /// Takes over the state under its `former` name. It has usually sent a few samples by now, and an
-    /// alert that these have raised is replaced by the older one about the same problem.
+    /// Continues the alerts, episodes and running hold times from the host's `former` name. The
+    /// host has usually sent a few samples under its new name by now. If these have raised an
+    /// alert, the older alert about the same problem replaces it.
     pub(in super::super) fn inherit(
         &mut self,
         mut former: Self,
@@ -98,8 +99,9 @@ impl Host {
         }
     }
 
-    /// Forgets everything but that samples taken until `until_ms` are ignored: they must not bring it
-    /// back. `rules` are those without labels. Returns what it was, with its alerts.
+    /// Resets the host, except that samples taken until `until_ms` are ignored, so that they cannot
+    /// bring it back. `rules` are those of the host without labels. Returns the former state, with
+    /// its alerts.
     pub(in super::super) fn remove(
         &mut self,
         until_ms: u64,
@@ -119,7 +121,8 @@ impl Host {
         self.is_removed() && self.timestamp_ms == time_ms
     }
 
-    /// Forgets everything but its events: a backup is missing also when the tracker is long dead.
+    /// Forgets everything but the expected events: a backup is still missing when the tracker is
+    /// long dead.
     pub(in super::super) fn forget_tracker(&mut self) {
         let events = std::mem::take(&mut self.events);
         *self = Self { changed: self.changed, events, ..Self::new(Arc::clone(&self.rules)) };
@@ -132,7 +135,7 @@ impl Host {
         for condition in resources.chain(presence).chain(self.unusual.conditions_mut()) {
             condition.forget_outdated(has_changed);
         }
-        // Their last values are outdated, too.
+        // The last values of a forgotten problem are outdated, too.
         self.problems.0.retain_mut(|problem| {
             !problem.condition.forget_outdated(has_changed) || {
                 (problem.last, problem.listed) = (None, None);
@@ -146,7 +149,7 @@ impl Host {
         self.events.forget_outdated(has_changed);
     }
 
-    /// Clears all its alerts.
+    /// Clears all alerts of the host.
     pub(in super::super) fn end(&mut self, reason: EndReason, context: &mut AlertContext<'_>) {
         for condition in [&mut self.offline, &mut self.restarted, &mut self.clock] {
             condition.end(Subject::default(), reason, context);
@@ -161,7 +164,8 @@ impl Host {
         self.events.end(reason, context);
     }
 
-    /// Clears the alerts about its samples whose rule is off. A dead host sends no sample that would.
+    /// Clears the alerts whose rule was disabled. Normally the next sample does so, but a dead host
+    /// sends none.
     pub(super) fn end_disabled_alerts(&mut self, context: &mut AlertContext<'_>) {
         let rules = &self.rules;
         self.resources.iter_mut().for_each(|resource| resource.end_disabled(rules, context));

@@ -1,8 +1,9 @@
-//! Judges the lists of a host: the states of their items, their metrics, and whether they are known.
+//! Evaluates the lists of a host, such as its containers: the states and metrics of their items,
+//! and whether each list is still readable.
 //!
-//! A list may come once a day. So it is not judged as it arrives: each problem keeps what the newest list
-//! says of it, and every sample of the host judges that, until the list is stale. Healthy items need no
-//! room, and holds end between two lists.
+//! A list may arrive only once a day, so it is not evaluated on arrival. Instead each [`Problem`]
+//! keeps what the newest list says about it, and every sample of the host evaluates that until the
+//! list is stale. So hold times can end between two lists, and healthy items need no memory.
 
 mod evaluation;
 mod watched;
@@ -42,33 +43,35 @@ struct LatestList {
     ended: bool,
     #[serde(default)]
     watched: Watched,
-    /// Not stored: the next list brings them again.
+    /// The items that use most CPU and memory. They are not stored, as the next list has them
+    /// again.
     #[serde(skip)]
     shares: ThinVec<Share>,
 }
 
-/// The sample that brings lists.
+/// The sample with which lists have arrived.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Origin<'a> {
     pub(super) order: Order,
     pub(super) sampled_ms: u64,
-    /// The same moment by the clock that times the host's conditions.
+    /// The time of the sample by the clock that times the host's conditions.
     pub(super) at_ms: u64,
-    /// By how much the next list may be later than its period says, as it waits for a sample.
+    /// How much later than its period the next list may arrive, as it has to wait for a sample.
     pub(super) slack_ms: u64,
     pub(super) run: u64,
-    /// The runs of other machines that send under the same name.
+    /// The runs of other hosts that send under the same name.
     pub(super) twins: &'a [u64],
 }
 
-/// How a sample stands to those that came before it.
+/// How a sample relates to those that arrived before it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Order {
-    /// The newest of its machine.
+    /// The newest sample of its sender.
     Newest,
-    /// Of a backlog. After an outage only that has a list which is sent once a day.
+    /// A sample from a backlog. After an outage, only the backlog has a list that is sent once a
+    /// day.
     Late,
-    /// Of a script, whose samples have no numbers.
+    /// A sample from a script. Those have no sequence numbers.
     Script,
 }
 
@@ -78,12 +81,13 @@ enum Status<'a> {
     Known,
     Error(&'a str),
     Stale,
-    /// It ended, or never came.
+    /// The list has ended, or has never arrived.
     Absent,
 }
 
 impl LatestList {
-    /// A list that has never worked may well lack a permission, and raises an alert only on request.
+    /// Whether a rule asks for an alert when this list is unknown. A list that has never worked may
+    /// just lack a permission, so it needs a rule that names it.
     fn has_rule(&self, rules: &HostRules) -> bool {
         if self.watched.has_worked {
             rules.watched_list_rule(&self.kind)
@@ -103,8 +107,8 @@ impl LatestList {
         }
     }
 
-    /// Adds a problem for this list if it is unknown or has unknown items. Returns false if the list
-    /// has been stale for so long that it is forgotten.
+    /// Adds a problem for this list if it is unknown or has unknown items. Returns false if the
+    /// list has been stale for so long that it is forgotten.
     fn review(&mut self, evaluation: Evaluation<'_>, problems: &mut Problems) -> bool {
         let Evaluation { sample, at_ms, rules } = evaluation;
         if let Some(sample) = sample
@@ -140,7 +144,7 @@ impl Lists {
         self.0.is_empty()
     }
 
-    /// The kinds that have not ended.
+    /// The kinds of the lists that have not ended.
     pub(super) fn kinds(&self) -> impl Iterator<Item = &str> {
         self.0.iter().filter(|latest| !latest.ended).map(|latest| &*latest.kind)
     }
@@ -151,7 +155,7 @@ impl Lists {
         known.flat_map(|latest| latest.shares.iter().map(|share| (&*latest.kind, share)))
     }
 
-    /// Those that are unknown, or have unknown items.
+    /// A copy of the lists that are unknown, or have unknown items.
     pub(super) fn unknown(&self, problems: &Problems) -> Self {
         Self(
             self.0
@@ -162,7 +166,7 @@ impl Lists {
         )
     }
 
-    /// Goes on monitoring the [`unknown`](Self::unknown) lists of the host's `former` name.
+    /// Continues to monitor the [`unknown`](Self::unknown) lists from the host's `former` name.
     pub(super) fn inherit(&mut self, former: Self) {
         for former in former.0 {
             if let Some(current) = self.0.iter_mut().find(|current| current.kind == former.kind) {
@@ -173,7 +177,8 @@ impl Lists {
         }
     }
 
-    /// Takes `list`, unless a newer one of its kind is known. Returns whether its kind found room.
+    /// Records `list`, unless a newer one of its kind is known. Returns false if there is no space
+    /// for a further kind.
     pub(super) fn record(
         &mut self,
         list: &List,
@@ -211,6 +216,7 @@ impl Lists {
             self.0.reserve_exact(1);
             self.0.push(new);
         } else {
+            // All slots are taken, so an ended or stale list is evicted.
             let unused = self.0.iter_mut().filter(|latest| latest.ended || at_ms > latest.stale_ms);
             let Some(latest) = unused.min_by_key(|latest| (!latest.ended, latest.stale_ms)) else {
                 return list.ended;
@@ -252,7 +258,8 @@ impl Lists {
         });
     }
 
-    /// See [`Condition::shift`](resources_rules::condition::Condition::shift). No list ages in a gap.
+    /// See [`Condition::shift`](resources_rules::condition::Condition::shift). No list ages in a
+    /// gap.
     pub(super) fn shift(&mut self, by_ms: i64) {
         self.0
             .iter_mut()
@@ -260,11 +267,11 @@ impl Lists {
     }
 }
 
-/// Whether a raised alert already names why `held` is unknown. One cause is one alert, so the list's hold
-/// does not run meanwhile.
+/// Whether a raised alert already names the reason why the list `latest` is unknown.
 ///
-/// Exporters and the inspector's jobs are items that are named after their list. Any other cause, such as
-/// an engine that is down, gives its own text to all that it makes unknown.
+/// Exporters and the inspector's jobs are items that are named after the list they produce. Any
+/// other cause, such as a container engine that is down, gives its own text to everything that it
+/// makes unknown.
 fn is_cause_alerted(problems: &Problems, latest: &LatestList) -> bool {
     let cause = latest.error.as_deref().or_else(|| latest.watched.cause());
     let raised =
@@ -277,7 +284,7 @@ fn is_cause_alerted(problems: &Problems, latest: &LatestList) -> bool {
     })
 }
 
-/// Gives the problems of its kind what `list` says of them.
+/// Updates the existing problems of this kind of list with what `list` says about them.
 fn update_problems(problems: &mut Problems, list: &List, origin: Origin<'_>) {
     for problem in problems.0.iter_mut().filter(|problem| problem.about != About::Field) {
         let name = problem.parts();
@@ -289,7 +296,7 @@ fn update_problems(problems: &mut Problems, list: &List, origin: Origin<'_>) {
     }
 }
 
-/// Adds the items and metrics of `list` that are beyond their limit.
+/// Adds problems for the items and metrics of `list` that are beyond their threshold.
 fn add_new_problems(problems: &mut Problems, list: &List, origin: Origin<'_>, rules: &HostRules) {
     let metric_rules = rules.metrics.rules.for_list(&list.kind);
     for item in &list.items {
@@ -354,7 +361,7 @@ fn record<'a>(
     listed
 }
 
-/// What `list` says of the metric or item `name`, or of itself.
+/// What `list` says about the metric or item `name`, or about itself.
 fn observe(name: MetricName<'_>, list: &List) -> Observation {
     let item = list.items.iter().find(|item| Some(&*item.name) == name.item);
     match item {
@@ -364,7 +371,7 @@ fn observe(name: MetricName<'_>, list: &List) -> Observation {
         None => Observation::Omitted,
         Some(item) if name.column.is_none() => state_of(list, item),
         Some(item) => {
-            // A stopped container has no memory, but an unknown one may have any.
+            // A stopped container really has no memory value, but an unknown one may have any.
             let mut observation = if item.state == Some(ItemState::Unknown) {
                 Observation::Unknown
             } else {

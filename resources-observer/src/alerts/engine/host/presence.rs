@@ -1,4 +1,8 @@
-//! Whether a host is there: silent, stopped or restarted, and what time alone changes.
+//! Raises the alerts that a host is offline, stopped or restarted, and evaluates everything else
+//! about a host that changes with time alone.
+//!
+//! A host is *absent* if it is offline or stopped. It is *late* earlier than that, after three
+//! intervals without a sample.
 
 use resources_core::contract::{AlertKind, EndReason};
 use resources_rules::alert_slot::{AlertContext, Subject};
@@ -9,26 +13,26 @@ use crate::alerts::engine::fleet::{BACKLOG_READ_MS, Fleet};
 use crate::alerts::engine::sample::ReceivedSample;
 use crate::defaults::{ASSUMED_INTERVAL_MS, FORGET_AFTER_MS, PARENT_MARGIN_MS};
 
-/// A host is late after three intervals, and never before this.
+/// A host is late after three intervals, but never before this time.
 const LATE_AT_LEAST_MS: u64 = 5_000;
 
-/// How often a host with an active alert is looked at: to repeat it, to notice that it no longer
-/// flaps, or that the rules changed.
+/// How often a host with an active alert is evaluated without a sample: to repeat the alert, and to
+/// notice that flapping has ended or that the rules have changed.
 const RECHECK_EVERY_MS: u64 = 10_000;
 
-/// Which alerts of a host wait, as a parent may be the cause.
+/// Which alerts of a host are suppressed, because a parent may be the cause.
 #[derive(Debug, Clone, Copy, Default)]
 pub(in super::super) struct Suppressed {
-    /// That it is silent or stopped.
+    /// The alerts that the host is offline or stopped.
     pub(in super::super) absence: bool,
-    /// That an event is missing.
+    /// The alerts that an event is missing.
     pub(in super::super) events: bool,
 }
 
 /// What the samples of a host say about its presence.
 #[derive(Debug, Clone, Copy)]
 enum Presence {
-    /// It sends, since this time if that is known.
+    /// The host is sending, since this time if that is known.
     Back(Option<u64>),
     Offline {
         /// Whether a parent may be the cause.
@@ -71,8 +75,8 @@ impl Host {
         has_booted
     }
 
-    /// Clears a restart that is no longer of interest, for the reason `end` unless an alert about
-    /// the absence of the host replaces it. `since_ms` is the time of a new one.
+    /// Raises the alert about a new restart at `since_ms`, or clears that of an old one. The reason
+    /// is `end`, unless an alert about the host's absence replaces it.
     pub(super) fn evaluate_restarted(
         &mut self,
         since_ms: Option<u64>,
@@ -90,14 +94,15 @@ impl Host {
             end,
             ..ConditionRule::at_once(AlertKind::Restarted, &self.rules)
         };
-        // Our clock may have been set back since it ended.
+        // Only a new restart raises it again, even if the observer's clock was set back since it
+        // ended.
         let is_recent =
             now_ms < self.restarted_until_ms && (since_ms.is_some() || self.restarted.is_met);
         self.restarted.evaluate(is_recent, now_ms, &rule, context);
     }
 
-    /// Whether the alert of a restart waits: for a sample, as only that shows that the host stayed
-    /// up, or for the alert about its absence.
+    /// Whether the alert about a restart must stay: until a sample shows that the host stayed up,
+    /// or until an alert about its absence replaces it.
     fn is_restart_undecided(&self, fleet: &Fleet, now_ms: u64) -> bool {
         let gets_alert = (self.has_offline_rule() && (self.is_live() || self.offline.is_met))
             || self.stopped_due_ms(fleet).is_some();
@@ -108,7 +113,8 @@ impl Host {
             && !is_lost
     }
 
-    /// Ends the alerts about its absence by a sample that was taken at `taken_ms`, by our clock.
+    /// Ends the offline and stopped alerts with a sample that was taken at `taken_ms`, by the
+    /// observer's clock.
     pub(super) fn end_absence(
         &mut self,
         is_back: bool,
@@ -118,7 +124,7 @@ impl Host {
         if self.offline.is_idle() && self.stopped.is_empty() {
             return;
         }
-        // A clock that is wrong after a boot does not say when it returned.
+        // After a boot the clock may be wrong, so a time before the alert is not used as its end.
         let alerted_ms = self.offline.alert.message_ms().or(self.stopped.message_ms());
         let ended_ms = Some(taken_ms).filter(|ms| Some(*ms) >= alerted_ms);
         if is_back && !self.offline.is_idle() {
@@ -133,7 +139,7 @@ impl Host {
     fn evaluate_offline(&mut self, presence: Presence, context: &mut AlertContext<'_>) {
         let offline = &self.rules.offline;
         if !self.has_offline_rule() {
-            // It was kept for the end of this absence, also if our clock has jumped since.
+            // The delay was only kept to notice the end of this absence, even across a clock jump.
             self.delay_ms.take_if(|_| self.offline.is_met);
             self.offline.end(Subject::default(), EndReason::RuleRemoved, context);
             return;
@@ -158,19 +164,21 @@ impl Host {
         self.offline.evaluate(is_met, context.now_ms, &rule, context);
     }
 
+    /// Whether the rules allow an alert that the host is offline.
     pub(in super::super) fn has_offline_rule(&self) -> bool {
         self.rules.offline.enabled && !self.rules.expected_offline
     }
 
-    /// Whether an alert says that it is silent or stopped.
+    /// Whether an alert says that the host is offline or stopped.
     pub(in super::super) const fn has_absence_alert(&self) -> bool {
         self.offline.alert.is_raised() || self.stopped.is_raised()
     }
 
-    /// When its stopped tracker raises an alert. It may have started again while nobody listened.
+    /// When the stopped tracker raises an alert. After a downtime of the observer that is later, as
+    /// the tracker may have started again in the meantime.
     fn stopped_due_ms(&self, fleet: &Fleet) -> Option<u64> {
         let (since_ms, rule) = (self.stopped_ms?.get(), &self.rules.stopped);
-        // A host that was silent has been away for long enough.
+        // A host that was already offline needs no further hold time.
         let hold_ms = if self.offline.is_met { 0 } else { rule.hold_ms };
         let due_ms = if since_ms < fleet.listening_since_ms {
             fleet.listening_since_ms.saturating_add(hold_ms.max(BACKLOG_READ_MS))
@@ -225,7 +233,7 @@ impl Host {
         self.events.skip_until(until_ms, &self.rules);
     }
 
-    /// Notes that the host sent the event `name` at `sent_ms`.
+    /// Records that the host sent the event `name` at `sent_ms`.
     pub(in super::super) fn receive_event(
         &mut self,
         name: &str,
@@ -235,12 +243,12 @@ impl Host {
     ) {
         self.events.apply_rules(&self.rules, context);
         self.events.receive(name, sent_ms, &self.rules, context);
-        // Only a tick knows whether a parent explains that another event is missing.
+        // For a host with parents, only a tick can tell whether they explain another missing event.
         self.evaluate_events(!self.rules.depends_on.is_empty(), fleet, context);
         self.plan(fleet, context.now_ms);
     }
 
-    /// Returns whether it waits for other events than before.
+    /// Evaluates the expected events. Returns whether their set or their schedules have changed.
     fn evaluate_events(
         &mut self,
         is_suppressed: bool,
@@ -248,21 +256,21 @@ impl Host {
         context: &mut AlertContext<'_>,
     ) -> bool {
         if self.is_removed() {
-            // It may be added again.
+            // Look again later, as the host may be added again.
             self.events_due_ms = context.now_ms + RECHECK_EVERY_MS;
             return false;
         }
         let has_changed = self.events.apply_rules(&self.rules, context);
         let would_have_arrived = fleet.has_all_events(context.now_ms) && !is_suppressed;
         let due_ms = self.events.evaluate(would_have_arrived, &self.rules, context);
-        // While it is held, this stays the time at which the event became overdue.
+        // While suppressed, this remains the time at which the event became overdue.
         self.events_due_ms = if is_suppressed { due_ms.min(self.events_due_ms) } else { due_ms };
         has_changed
     }
 
-    /// Whether it has sent nothing for so long that it is forgotten. A host stays while it has an
-    /// alert or is about to get one. One without a tracker stays while it must send events, or has a
-    /// list: that may come once a month.
+    /// Whether the host has sent nothing for so long that it is forgotten. A host stays while it
+    /// has an alert or is about to get one. A host without a tracker stays while it must send
+    /// events, or while it has a list, which may arrive only once a month.
     pub(in super::super) fn is_forgotten(&mut self, fleet: &Fleet, now_ms: u64) -> bool {
         let quiet_ms = fleet.steady.limit(now_ms).saturating_sub(self.received_ms);
         if quiet_ms < FORGET_AFTER_MS || self.needs_no_tracker() || self.has_script_lists() {
@@ -277,8 +285,8 @@ impl Host {
         self.run == 0 && !self.is_removed() && !self.rules.events.is_empty()
     }
 
-    /// Evaluates everything that changes with time alone. Returns whether the state changed in a way
-    /// that no alert shows.
+    /// Evaluates everything that changes with time alone. Returns whether the state changed in a
+    /// way that no alert shows.
     pub(in super::super) fn tick(
         &mut self,
         suppressed: Suppressed,
@@ -339,7 +347,7 @@ impl Host {
         }
     }
 
-    /// Works out when the next tick has something to do.
+    /// Computes `due_ms`, the time at which the next tick has something to do.
     pub(in super::super) fn plan(&mut self, fleet: &Fleet, now_ms: u64) {
         let mut due_ms = self.events_due_ms;
         let mut at = |ms: u64| due_ms = due_ms.min(ms);
@@ -366,24 +374,27 @@ impl Host {
         self.due_ms = due_ms;
     }
 
-    /// How long it may send nothing; `assumed_interval_ms` counts where it promises none.
+    /// How long the host may send nothing before it is offline. `assumed_interval_ms` is used if
+    /// its samples state no interval.
     pub(in super::super) fn offline_after_ms(&self, assumed_interval_ms: u64) -> u64 {
         let after_ms = self.rules.offline.after_ms(self.interval_or(assumed_interval_ms));
         after_ms.saturating_add(self.wait_ms())
     }
 
-    /// Whether it has sent nothing for so long that the sender of its newest sample is gone.
+    /// Whether the host has sent nothing for so long that the sender of its newest sample must be
+    /// gone.
     pub(super) fn is_gone(&self, now_ms: u64) -> bool {
         let quiet_ms = now_ms.saturating_sub(self.received_ms);
         quiet_ms >= self.offline_after_ms(ASSUMED_INTERVAL_MS)
     }
 
-    /// Whether it should be sending.
+    /// Whether the host should be sending: it has stated an interval, and is not absent.
     pub(in super::super) const fn is_live(&self) -> bool {
         self.interval_ms.is_some() && self.stopped_ms.is_none() && !self.offline.is_met
     }
 
-    /// Since when it sends nothing, without the time in which nothing could be received.
+    /// Since when the host has sent nothing, not counting the time in which nothing could be
+    /// received.
     fn quiet_since_ms(&self, fleet: &Fleet) -> u64 {
         self.received_ms.max(fleet.listening_since_ms)
     }
@@ -399,31 +410,33 @@ impl Host {
         now_ms.saturating_sub(self.quiet_since_ms(fleet)) >= self.late_after_ms()
     }
 
-    /// Whether it has sent nothing for as long as its rule allows.
+    /// Whether the host has sent nothing for as long as its rule allows.
     pub(in super::super) fn is_overdue(&self, fleet: &Fleet, now_ms: u64) -> bool {
         now_ms.saturating_sub(self.quiet_since_ms(fleet)) >= self.offline_after_ms(0)
     }
 
-    /// Whether it is silent, and nothing else explains it: samples of others arrived that were taken
-    /// long enough after its last one, or there is no other host and the broker works.
+    /// Whether the host is offline, and the pipeline cannot be the cause. That is so if other hosts
+    /// have delivered samples that were taken long enough after its last one, or if it is the only
+    /// host and the broker works.
     fn is_offline(&self, fleet: &Fleet, now_ms: u64) -> bool {
         let is_only_cause = fleet.live <= 1 && !fleet.is_broker_failing;
         let known_until_ms = if is_only_cause { now_ms } else { fleet.known_until_ms };
         fleet.is_listening() && self.is_live() && self.is_overdue(fleet, known_until_ms)
     }
 
-    /// Whether it can be called silent or stopped at all.
+    /// Whether the host has a tracker, so that it can be offline or stopped at all.
     pub(in super::super) const fn has_tracker(&self) -> bool {
         self.run != 0 || self.has_absence_alert()
     }
 
-    /// Since when it is known to be silent or stopped, with or without an alert.
+    /// Since when the host has been offline or stopped, with or without an alert.
     pub(in super::super) fn absent_since_ms(&self) -> Option<u64> {
         let stopped_ms = self.stopped_ms.map(std::num::NonZeroU64::get);
         self.offline.is_met.then_some(self.offline.since_ms).or(stopped_ms)
     }
 
-    /// By when it failed at the latest, if it sends nothing and has no alert for that.
+    /// The latest time at which the host may have failed, if it sends nothing and has no alert for
+    /// that.
     pub(in super::super) fn failed_ms(&self, fleet: &Fleet, now_ms: u64) -> Option<u64> {
         let period_ms = self.interval_or(0).saturating_add(self.wait_ms());
         let is_away = self.absent_since_ms().is_some() || self.is_late(fleet, now_ms);
@@ -431,13 +444,15 @@ impl Host {
             .then(|| self.quiet_since_ms(fleet).saturating_add(period_ms))
     }
 
-    /// Whether it took a sample after `time_ms`, by our clock, and still runs.
+    /// Whether the host took a sample after `time_ms`, by the observer's clock, and has not
+    /// stopped.
     pub(in super::super) fn is_seen_after(&self, time_ms: u64) -> bool {
         let taken_ms = self.timestamp_ms.saturating_add_signed(self.delay_ms.unwrap_or_default());
         taken_ms > time_ms && self.stopped_ms.is_none()
     }
 
-    /// How long after its end an alert says that it is away; 0 if none does.
+    /// How long after the host has failed its offline or stopped alert is raised, or 0 if it raises
+    /// none.
     pub(in super::super) fn absence_alert_within_ms(&self) -> u64 {
         let is_stopped = self.stopped_ms.is_some();
         let after_ms = match &self.rules.stopped {
@@ -452,7 +467,7 @@ impl Host {
         after_ms.saturating_add(PARENT_MARGIN_MS)
     }
 
-    /// By how much its next list may be later than the period of that list says.
+    /// How much later than its period the host's next list may arrive.
     pub(in super::super) fn list_slack_ms(&self) -> u64 {
         self.longest_pause_ms().saturating_add(self.wait_ms())
     }

@@ -1,7 +1,8 @@
-//! The metrics, items and lists of one host that have a problem, or had one a moment ago.
+//! The state of those metrics, items and lists of one host that have a problem, or recently had
+//! one.
 //!
-//! A host may have thousands of them, and nearly all are well. So only these have a state. `limits` judges
-//! those in the fields of a sample, and `lists` the others.
+//! A host may have thousands of metrics and items, and nearly all are healthy, so only the others
+//! get a state. `fields` evaluates those in a sample's fields, and `lists` the rest.
 
 use std::mem::discriminant;
 
@@ -17,8 +18,8 @@ use thin_vec::ThinVec;
 
 use crate::defaults::{FORGET_AFTER_MS, MAX_PROBLEMS};
 
-/// A script's sample that is older than its last one by less than this came late; by more, a clock was set
-/// back.
+/// A script's sample that is older than its last one by less than this has arrived late. If it is
+/// older still, the script's clock was set back.
 pub(super) const LATE_MS: u64 = 3_600_000;
 
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
@@ -32,27 +33,29 @@ pub(super) struct Problem {
     pub(super) name: Box<str>,
     #[serde(skip_serializing_if = "is_default")]
     pub(super) about: About,
-    /// When the last sample with it was taken.
+    /// When the last sample that included it was taken.
     pub(super) sampled_ms: u64,
     pub(super) condition: Condition,
-    /// Only a figure of a script has it.
+    /// Only set for a custom metric.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) last: Option<Box<LastValue>>,
-    /// The hottest sensor when that was last too hot.
+    /// For `temperature`, the sensor that was hottest when the threshold was last exceeded.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) sensor: Option<Box<str>>,
-    /// What the newest list says of it; `None` until one comes.
+    /// What the newest list says about it. `None` until a list arrives.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) listed: Option<Box<Listed>>,
     /// Whether the alert of an item is about a warning.
     #[serde(skip_serializing_if = "is_default")]
     pub(super) is_warning: bool,
-    /// How its item was described when it last had the problem. The end of its alert uses the same words.
+    /// How the item was described when it last had the problem. The alert's last message uses the
+    /// same description.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) item: Option<Box<AlertItem>>,
 }
 
-/// What has the problem. Names do not say it, as that of an item may have colons.
+/// The kind of thing that has the problem. The name does not tell, as an item's name may contain
+/// colons.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub(super) enum About {
@@ -67,31 +70,36 @@ pub(super) enum About {
     List,
 }
 
-/// What counts until a script sends again, which may be tomorrow.
+/// The last value of a custom metric. It counts until the script sends again, which may be
+/// tomorrow.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub(super) struct LastValue {
     pub(super) value: f64,
     pub(super) unit: Option<Box<str>>,
-    /// By our clock.
+    /// When it was received, by the observer's clock.
     pub(super) received_ms: u64,
 }
 
-/// What counts until the next list of its kind, or until this one is stale.
+/// What the newest list says about a problem. It counts until the next list, or until the list is
+/// stale.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub(super) struct Listed {
     #[serde(rename = "news")]
     pub(super) observation: Observation,
-    /// Since when the news is the same, values aside, by the clock that times the condition.
+    /// Since when the observation has been the same, apart from values and texts, by the clock that
+    /// times the condition.
     pub(super) changed_ms: u64,
-    /// The run that sent it, and whether that was beyond the limit. A healthy twin must not outvote it.
+    /// The run that sent the list.
     pub(super) run: u64,
+    /// Whether that run reported a value beyond the threshold. A healthy twin must not override it.
     pub(super) is_exceeded: bool,
-    /// Whether the list calls this unit failed though `failed_services` lacks it. That field then says
-    /// nothing about it.
+    /// Whether the list reports this systemd unit as failed although `failed_services` lacks it.
+    /// That field then says nothing about the unit.
     pub(super) is_only_listed: bool,
 }
 
+/// What a list says about one metric or item, or about itself.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub(super) enum Observation {
@@ -108,8 +116,9 @@ pub(super) enum Observation {
     },
     #[default]
     Unknown,
-    /// A shortened list lacks the item.
+    /// The list was shortened, and lacks the item.
     Omitted,
+    /// A complete list lacks the item or its value, or the list has ended.
     Gone,
 }
 
@@ -123,7 +132,7 @@ impl Observation {
         }
     }
 
-    /// Whether it says the same as `other`, values and texts aside.
+    /// Whether it equals `other`, apart from values and texts.
     pub(super) fn is_like(&self, other: &Self) -> bool {
         match (self, other) {
             (Self::State { state, .. }, Self::State { state: other, .. }) => state == other,
@@ -132,7 +141,7 @@ impl Observation {
     }
 }
 
-/// What a collector says about a state, beside its text.
+/// What a collector says about a state, in addition to its text.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub(super) struct Explanation {
@@ -142,7 +151,7 @@ pub(super) struct Explanation {
 }
 
 impl From<ThinVec<Problem>> for Problems {
-    /// Earlier versions stored no `about`, and units of systemd were their only items.
+    /// Earlier versions stored no `about`. Their only items were systemd units.
     fn from(mut stored: ThinVec<Problem>) -> Self {
         for problem in stored.iter_mut().filter(|problem| problem.about == About::Field) {
             if problem.name.split_once(':').is_some_and(|(kind, _)| kind == SERVICE) {
@@ -158,12 +167,12 @@ impl Problems {
         self.0.is_empty()
     }
 
-    /// Whether any has news from a list.
+    /// Whether any problem has an observation from a list.
     pub(super) fn has_listed(&self) -> bool {
         self.0.iter().any(|problem| problem.listed.is_some())
     }
 
-    /// Whether a further problem would find no room.
+    /// Whether there is no space for a further problem.
     pub(super) fn is_full(&self) -> bool {
         self.0.len() >= MAX_PROBLEMS && !self.0.iter().any(Problem::is_over)
     }
@@ -172,7 +181,8 @@ impl Problems {
         self.0.iter().position(|problem| problem.about == about && name.has_resource(&problem.name))
     }
 
-    /// The state of `name`; a new one if there is room.
+    /// The problem of `name`, which is added if it is new. If there are too many, one that is over
+    /// is evicted, or else `None` is returned.
     pub(super) fn get_or_add(
         &mut self,
         about: About,
@@ -190,7 +200,7 @@ impl Problems {
         self.0.last_mut()
     }
 
-    /// Takes over `alert` about `resource`, which an earlier engine raised.
+    /// Adopts `alert` about `resource`.
     pub(super) fn adopt(
         &mut self,
         resource: &str,
@@ -206,7 +216,7 @@ impl Problems {
             _ => About::Column,
         };
         if let Some(problem) = self.get_or_add(about, name) {
-            // However old the alert is, its list has a week from now on to come.
+            // However old the alert is, its list has a week from now on to arrive.
             problem.sampled_ms = if about == About::Field { raised.message_ms } else { now_ms };
             problem.is_warning = about == About::Item && alert.level == Some(Level::Medium);
             problem.condition.adopt(raised);
@@ -231,7 +241,7 @@ impl Problems {
         }
     }
 
-    /// Drops what has no rule any more, and clears its alert.
+    /// Drops the problems whose rule is disabled, and clears their alerts.
     pub(super) fn end_disabled(&mut self, rules: &HostRules, context: &mut AlertContext<'_>) {
         self.0.retain_mut(|problem| {
             let has_rule = problem.rule(None, rules).is_some();
@@ -242,7 +252,7 @@ impl Problems {
         });
     }
 
-    /// See [`Condition::shift`]. Scripts have clocks of their own.
+    /// See [`Condition::shift`]. Custom metrics are left out, as scripts have their own clocks.
     pub(super) fn shift(&mut self, by_ms: i64) {
         for problem in self.0.iter_mut().filter(|problem| !is_custom_metric(&problem.name)) {
             problem.condition.shift(by_ms);
@@ -253,14 +263,15 @@ impl Problems {
         }
     }
 
-    /// A new tracker runs on the same boot. It lists no service if it cannot read the list.
+    /// Records that a new tracker runs on the same boot. If it cannot read the systemd units, it
+    /// lists none as failed, and that must not look like a recovery.
     pub(super) fn mark_services_unconfirmed(&mut self) {
         for problem in self.0.iter_mut().filter(|problem| problem.systemd_unit().is_some()) {
             problem.condition.mark_recovery_unconfirmed(Unconfirmed::NewTracker);
         }
     }
 
-    /// Whether the metric `name` is beyond its limit, or has an alert.
+    /// Whether the metric `name` is beyond its threshold, or has an alert.
     pub(super) fn is_active(&self, name: &str) -> bool {
         self.0.iter().any(|problem| *problem.name == *name && problem.condition.is_active())
     }
@@ -274,7 +285,8 @@ impl Problems {
         self.0.drain(..).for_each(|mut problem| problem.end(reason, context));
     }
 
-    /// Judges the last values of scripts again: holds and quiet hours end between two of them.
+    /// Evaluates the last values of custom metrics again, as hold times and quiet hours may end
+    /// between two values.
     pub(super) fn tick(&mut self, rules: &HostRules, context: &mut AlertContext<'_>) {
         self.0.retain_mut(|problem| {
             if is_custom_metric(&problem.name) {
@@ -284,12 +296,12 @@ impl Problems {
         });
     }
 
-    /// Whether [`tick`](Self::tick) has something to judge.
+    /// Whether [`tick`](Self::tick) has anything to evaluate.
     pub(super) fn has_last_values(&self) -> bool {
         self.0.iter().any(|problem| is_custom_metric(&problem.name))
     }
 
-    /// The last values of scripts do not age in the `downtime_ms` before `now_ms`.
+    /// Keeps the last values of custom metrics from ageing during a downtime of the observer.
     pub(super) fn resume(&mut self, downtime_ms: u64, now_ms: u64) {
         for last in self.0.iter_mut().filter_map(|problem| problem.last.as_mut()) {
             last.received_ms = last.received_ms.saturating_add(downtime_ms).min(now_ms);
@@ -302,7 +314,7 @@ impl Problems {
             .any(|it| it.about == About::List && it.parts().kind == kind && it.condition.is_met)
     }
 
-    /// Nothing is known any more of the problems of lists for which `is_gone`.
+    /// Marks the problems from lists for which `is_gone` is true as gone.
     pub(super) fn mark_gone(&mut self, is_gone: impl Fn(&Problem) -> bool) {
         for problem in self.0.iter_mut().filter(|it| it.about != About::Field && is_gone(it)) {
             problem.listed.get_or_insert_default().observation = Observation::Gone;
@@ -311,7 +323,7 @@ impl Problems {
 }
 
 impl Problem {
-    /// Whether it is only kept to notice that it recurs.
+    /// Whether the problem is over, and only kept to notice that it recurs.
     fn is_over(&self) -> bool {
         !self.condition.is_active() && !self.condition.is_idle()
     }
@@ -334,7 +346,7 @@ impl Problem {
         name.item.filter(|_| name.kind == SERVICE)
     }
 
-    /// Its rule, if that can raise an alert. The limits of a metric are in `unit`.
+    /// Its rule, if that can raise an alert. The thresholds of a metric are converted to `unit`.
     pub(super) fn rule(&self, unit: Option<&str>, rules: &HostRules) -> Option<ThresholdRule> {
         let name = self.parts();
         match self.about {
@@ -345,7 +357,7 @@ impl Problem {
         }
     }
 
-    /// Whether `item` says that it has disappeared, and an operator has accepted that.
+    /// Whether `item` is missing, and an operator has dismissed that.
     pub(super) fn is_dismissed(&self, item: Option<&AlertItem>, rules: &HostRules) -> bool {
         item.is_some_and(|item| item.missing) && rules.dismissed.contains_key(&self.name)
     }
@@ -359,14 +371,14 @@ impl Problem {
         )
     }
 
-    /// Clears its alert. It is idle afterwards.
+    /// Clears the alert, which leaves the problem idle.
     pub(super) fn end(&mut self, reason: EndReason, context: &mut AlertContext<'_>) {
         let (subject, condition) = self.subject_and_condition();
         condition.end(subject, reason, context);
     }
 
     fn evaluate_last_value(&mut self, rules: &HostRules, context: &mut AlertContext<'_>) {
-        // An alert that was taken over has no value.
+        // An adopted alert has no last value.
         let received_ms = self.last.as_ref().map_or(self.sampled_ms, |last| last.received_ms);
         let age_ms = context.now_ms.saturating_sub(received_ms);
         if age_ms >= FORGET_AFTER_MS {
@@ -377,7 +389,7 @@ impl Problem {
         self.evaluate_value(value, &unit.unwrap_or_default(), at_ms, rules, context);
     }
 
-    /// Judges a value that came earlier and still counts at `at_ms`.
+    /// Evaluates a value that arrived earlier, and still counts at `at_ms`.
     pub(super) fn evaluate_value(
         &mut self,
         value: f64,
@@ -400,7 +412,7 @@ impl Problem {
         );
     }
 
-    /// What its list says of its state.
+    /// The text with which its list describes its state.
     pub(super) fn text(&self) -> Option<&str> {
         match &self.listed.as_ref()?.observation {
             Observation::State { text, .. } => text.as_deref(),
@@ -408,7 +420,7 @@ impl Problem {
         }
     }
 
-    /// For how long its list has said the same of it.
+    /// How long its list has been saying the same about it.
     pub(super) fn observation_age_ms(&self, at_ms: u64) -> u64 {
         at_ms.saturating_sub(self.listed.as_ref().map_or(0, |listed| listed.changed_ms))
     }

@@ -1,4 +1,4 @@
-//! One resource of one host, and its level.
+//! Evaluates the usage of one resource that has a level: CPU, memory, swap or a disk.
 
 use compact_str::CompactString;
 use resources_core::contract::{AlertKind, Analysis, Disk, EndReason, ResourceLevel};
@@ -13,10 +13,10 @@ use super::filling::{DiskSample, Filling};
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub(super) struct Resource {
     pub(super) name: CompactString,
-    /// Whether its usage is too high, timed by the clock of its host.
+    /// Whether its usage is beyond the threshold. This is timed by the host's clock.
     #[serde(rename = "above")]
     pub(super) too_high: Condition,
-    /// Only a disk has it.
+    /// Only set for a disk.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) filling: Option<Box<Filling>>,
 }
@@ -26,8 +26,8 @@ impl Resource {
         Self { name: name.into(), too_high: Condition::default(), filling: None }
     }
 
-    /// Judges its `usage` in `analysis`; `None` when the sample does not name
-    /// it, as after a disk was unmounted.
+    /// Evaluates the resource's `usage` in `analysis`. That is `None` if the sample lacks the
+    /// resource, as after a disk was unmounted.
     pub(super) fn evaluate(
         &mut self,
         usage: Option<&ResourceLevel>,
@@ -87,7 +87,7 @@ impl Resource {
         }
     }
 
-    /// Clears the alerts whose rule is off.
+    /// Clears the alerts whose rule is disabled.
     pub(super) fn end_disabled(&mut self, rules: &HostRules, context: &mut AlertContext<'_>) {
         let subject = Subject::of(&self.name);
         if !self.too_high.is_idle() && rules.metrics.usage_rule(&self.name).is_none() {
@@ -130,7 +130,7 @@ impl Resource {
         std::iter::once(&mut self.too_high).chain(filling)
     }
 
-    /// Memory it takes beside itself, in bytes.
+    /// Its heap memory, in bytes.
     #[cfg(test)]
     pub(super) fn heap_bytes(&self) -> usize {
         let filling = self.filling.as_ref().map_or(0, |_| size_of::<Filling>());
@@ -138,7 +138,7 @@ impl Resource {
     }
 }
 
-/// The disk that is the resource of this name, if its size is known.
+/// The disk that `resource` names, if its size is known.
 pub(super) fn disk_of<'a>(analysis: &'a Analysis, resource: &str) -> Option<&'a Disk> {
     let mount_point = resource.strip_prefix("disk:")?;
     analysis.disks.iter().find(|disk| *disk.mount_point == *mount_point && disk.total_bytes > 0)

@@ -1,8 +1,9 @@
-//! Which run is judged when several send samples of one host.
+//! Decides whose samples are evaluated when several senders use one host name.
 //!
-//! A tracker begins a new run each time it starts. Other runs may be sent beside it, by hand or by a
-//! second machine with the same name: they must neither hide that the tracker dies nor look like a
-//! restart. So a run is judged until it has ended, or another one sends alone for a while.
+//! A *run* is the life of one tracker process. Other runs may send beside it, by hand or from a
+//! second host with the same name. They must neither hide the tracker's death nor look like a
+//! restart. So the current run is evaluated until it has ended, or until another run has sent alone
+//! for a while.
 
 use resources_core::bus::fingerprint;
 use resources_core::contract::Analysis;
@@ -16,41 +17,43 @@ use super::twins::Uptime;
 use crate::alerts::engine::sample::ReceivedSample;
 use crate::alerts::engine::step::Step;
 
-/// The run of samples that name none.
+/// The run of samples that do not name one.
 const UNNAMED: u64 = 1;
 
-/// Other runs known of a host; the oldest makes room for a new one.
+/// The most other runs that are remembered for a host. The oldest is evicted.
 const MAX_OTHER_RUNS: usize = 3;
 
-/// A run of the host that is not judged.
+/// A run that is not the current one.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub(super) struct OtherRun {
     run: u64,
-    /// Number of its newest sample.
+    /// The sequence number of its newest sample.
     sequence: u64,
-    /// When it took its first sample since the last one of the judged run, by its own clock.
+    /// When it took its first sample since the last one of the current run, by its own clock.
     alone_since_ms: Option<u64>,
+    /// Whether it has been the current run before.
     #[serde(rename = "was_judged")]
     was_current: bool,
 }
 
-/// What a sample is, compared with those received before.
+/// How a sample relates to those that were received before.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(in super::super) enum Arrival {
-    /// A duplicate, overtaken by a newer one, or taken before the host was removed: it changes
-    /// nothing.
+    /// A duplicate, a sample that a newer one has overtaken, or one from before the host was
+    /// removed.
     Late,
-    /// Of another run than the judged one; only its number is stored.
+    /// A sample of another run than the current one. It is not evaluated.
     OtherRun {
-        /// Whether it is newer than all samples of the judged run.
+        /// Whether it is newer than all samples of the current run.
         is_newest: bool,
     },
-    /// The next one of the judged run.
+    /// The next sample of the current run.
     Next,
-    /// Of a run that is judged from now on, because its tracker was started at this time.
+    /// A sample of a run that becomes the current one, because the tracker was restarted at
+    /// `since_ms`.
     NewRun { since_ms: u64 },
-    /// Of a run that is judged from now on, but is no restart: it was judged before, has no name,
-    /// or is of a twin.
+    /// A sample of a run that becomes the current one without a restart: it was current before, has
+    /// no name, or belongs to a twin.
     Replacement,
 }
 
@@ -60,7 +63,7 @@ pub(super) fn run_of(analysis: &Analysis) -> u64 {
 }
 
 impl Host {
-    /// Finds out what a sample is, and which run is judged from now on.
+    /// Classifies `sample`, and makes its run the current one if it replaces that.
     pub(in super::super) fn receive(
         &mut self,
         sample: &ReceivedSample<'_>,
@@ -97,7 +100,7 @@ impl Host {
         others.chain([(self.run, self.sequence)]).all(|known| known.0 != run || known.1 < sequence)
     }
 
-    /// Like [`receive`](Self::receive), for a sample of another run than the judged one.
+    /// Like [`receive`](Self::receive), for a sample of another run than the current one.
     fn receive_other(
         &mut self,
         run: u64,
@@ -116,8 +119,8 @@ impl Host {
             None => OtherRun { run, sequence, alone_since_ms: None, was_current: false },
         };
         other.sequence = sequence;
-        // A new run may begin with its clock set back; one that was judged before may send what its
-        // tracker had stored. A twin has a clock of its own.
+        // Times alone do not tell which sample is newer. A new run may start with its clock set
+        // back, a former run may be sending its spool, and a twin has its own clock.
         let is_twin = self.is_twin(run);
         let is_newest = is_twin
             || sampled_ms > self.timestamp_ms
@@ -132,7 +135,8 @@ impl Host {
         let since_ms = other.alone_since_ms.map_or(sampled_ms, |since_ms| since_ms.min(sampled_ms));
         let has_interval = analysis.interval_ms.is_some_and(|interval| interval > 0);
         let has_ended = self.seems_to_have_ended(sample, known.is_none(), is_twin, step);
-        // Its oldest sample may have waited since before the last message of the judged run.
+        // Its oldest sample may have waited for its batch since before the current run's last
+        // message.
         let alone_ms = (sampled_ms - since_ms).saturating_sub(sample.wait_ms.into());
         if !self.is_replaced(has_ended, has_interval, alone_ms) {
             self.remember(OtherRun { alone_since_ms: Some(since_ms), ..other });
@@ -180,19 +184,20 @@ impl Host {
         (!self.is_run_established || sample.was_evaluated) && !is_other_host
     }
 
-    /// Whether a sample comes after the one numbered `newest` of its run. Those of no run are
-    /// numbered by a clock, which may have been set back while nothing came.
+    /// Whether a sample comes after the one numbered `newest` in its run. Samples without a run are
+    /// numbered by their time, and that clock may have been set back while nothing arrived.
     fn is_after(&self, newest: u64, run: u64, sequence: u64, now_ms: u64) -> bool {
         sequence > newest || (run == UNNAMED && self.is_gone(now_ms))
     }
 
-    /// Whether another run, which has sent alone for `alone_ms`, is judged from now on.
-    /// `has_ended`: the judged one seems to have. `has_interval`: the other one has.
+    /// Whether another run, which has sent alone for `alone_ms`, replaces the current one.
+    /// `has_ended` says that the current run seems to have ended, and `has_interval` that the other
+    /// run states an interval.
     fn is_replaced(&self, has_ended: bool, has_interval: bool, alone_ms: u64) -> bool {
         let is_alone = alone_ms >= self.late_after_ms();
         match (self.interval_ms.is_some(), has_interval) {
-            // A run without an interval is never silent: a sample sent by hand must not replace a
-            // tracker that may be dead.
+            // A run without an interval is never offline. So a sample that was sent by hand must
+            // not replace a tracker that may be dead.
             (true, false) => is_alone,
             (false, true) => true,
             _ => has_ended || is_alone,
@@ -231,12 +236,12 @@ impl Host {
         }
     }
 
-    /// Whether samples of several runs are followed.
+    /// Whether samples of several runs are being compared, to detect twins.
     pub(in super::super) const fn has_several_runs(&self) -> bool {
         self.twins.is_some()
     }
 
-    /// Whether `run` is of a machine that shares its name.
+    /// Whether `run` belongs to one of several hosts that share this name.
     fn is_twin(&self, run: u64) -> bool {
         self.runs_of_twins().any(|twin| twin == run)
     }

@@ -1,6 +1,8 @@
-//! The items that use most of a host's CPU and memory, which an alert names as its cause.
+//! Finds the items, such as containers, that use most of a host's CPU and memory. An alert names
+//! them as its cause.
 //!
-//! Most samples have no list, so the few largest values of each list are kept until the next one.
+//! Most samples have no lists, so the few largest values of each list are kept until the next one
+//! arrives.
 
 use resources_core::contract::{Analysis, List};
 use resources_model::quantity::amount;
@@ -8,7 +10,7 @@ use thin_vec::ThinVec;
 
 use crate::defaults::{CAUSE_ITEMS, CAUSE_MIN_PERCENTAGE};
 
-/// Longer names are cut, so that all have room in a note.
+/// Longer names are truncated, so that all of them fit into a note.
 const NAME_BYTES: usize = 64;
 
 /// A resource of the host that items share.
@@ -28,7 +30,7 @@ impl SharedResource {
     }
 }
 
-/// What one item uses: percent of all cores, or bytes.
+/// How much of a resource one item uses: a percentage of all cores, or bytes.
 #[derive(Debug, Clone)]
 pub(super) struct Share {
     shared: SharedResource,
@@ -36,7 +38,7 @@ pub(super) struct Share {
     value: f64,
 }
 
-/// The largest shares in `list`; none unless a column is part of something.
+/// The largest shares in `list`. Empty unless one of its columns is `part_of` the CPU or memory.
 pub(super) fn largest(list: &List) -> ThinVec<Share> {
     let mut shares = ThinVec::new();
     for shared in [SharedResource::Cpu, SharedResource::Memory] {
@@ -57,7 +59,8 @@ pub(super) fn largest(list: &List) -> ThinVec<Share> {
     shares
 }
 
-/// `container db uses 62 % of the CPU, container web 20 %`, from `shares` with the kinds of their lists.
+/// Describes the largest `shares`, each of which comes with the kind of its list. For example,
+/// `container db uses 62% of the CPU, container web 20%`.
 pub(super) fn describe<'a>(
     shares: impl Iterator<Item = (&'a str, &'a Share)>,
     shared: SharedResource,

@@ -1,5 +1,5 @@
-//! Finds out what the patterns of the rules match on a host. That needs a walk over all its metrics, so it
-//! is done once a minute, and only for rules that have patterns.
+//! Finds out what the patterns in the rules match on a host, for its report. That takes a pass over
+//! all of the host's metrics, so it is done once a minute, and only if its rules have patterns.
 
 use std::collections::BTreeMap;
 
@@ -12,22 +12,24 @@ use crate::defaults::{HOUR_MS, MINUTE_MS};
 
 const EVERY_MS: u64 = MINUTE_MS;
 
-/// For how long the report says that a problem or a list found no room.
+/// How long the report keeps saying that the host has too many problems or lists.
 const OVER_CAPACITY_FOR_MS: u64 = HOUR_MS;
 
-/// What the report of a host says beside its rules. It is not stored. Times are by our clock.
+/// The findings for one host's report, and when they were collected. This is not stored. Times are
+/// by the observer's clock.
 #[derive(Debug, Clone)]
 pub(super) struct Survey {
     pub(super) findings: Findings,
     settled_ms: u64,
-    /// When the fields were walked last, and when those of a sample with processes.
+    /// When the fields were last surveyed: those of a sample without processes, and those of one
+    /// with them.
     walked_ms: [u64; 2],
-    /// When each list was.
+    /// When each kind of list was last surveyed.
     lists: BTreeMap<Box<str>, u64>,
     over_capacity_ms: u64,
 }
 
-/// Whether the last time, `done_ms`, is long enough ago. Then it is now.
+/// Whether a minute has passed since `done_ms`. If so, sets it to `now_ms`.
 fn is_due(done_ms: &mut u64, now_ms: u64) -> bool {
     let is_due = now_ms.abs_diff(*done_ms) >= EVERY_MS;
     if is_due {
@@ -60,7 +62,7 @@ impl Survey {
         now_ms: u64,
     ) {
         let walked_ms = &mut self.walked_ms[usize::from(!analysis.processes.is_empty())];
-        // Each script has other figures.
+        // Every script's sample is surveyed, as each script has different metrics.
         if rules.needs_survey && (analysis.has_only_figures() || is_due(walked_ms, now_ms)) {
             let findings = &mut self.findings;
             sample_of(analysis, cores)
@@ -88,7 +90,7 @@ impl Survey {
         }
     }
 
-    /// Once a minute, concludes which rules match nothing. `held` are the lists of the host.
+    /// Once a minute, concludes which rules match nothing. `lists` are the host's lists.
     pub(super) fn settle(&mut self, lists: &Lists, rules: &HostRules, now_ms: u64) {
         if !is_due(&mut self.settled_ms, now_ms) {
             return;

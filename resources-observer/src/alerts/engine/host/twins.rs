@@ -1,8 +1,8 @@
-//! Notices several machines that send under one name.
+//! Detects *twins*: several hosts that send under one name.
 //!
-//! Their runs take turns, and each goes on at the pace of our clock. A restart does not look like
-//! that, as the old run ends. Nor does a spool that is replayed: it comes faster, and its samples are
-//! from before the new run.
+//! The samples of twins take turns, and each run advances at the pace of the observer's clock. A
+//! restart looks different, as the old run ends. So does a spool that is being replayed: it arrives
+//! faster, and its samples are from before the new run.
 
 use std::borrow::Cow;
 
@@ -18,29 +18,31 @@ use serde::{Deserialize, Serialize};
 use crate::alerts::engine::sample::ReceivedSample;
 use crate::defaults::ASSUMED_INTERVAL_MS;
 
-/// Runs that are followed. A further one replaces one that is no twin, or else is not followed.
+/// The most runs that are compared. A further one replaces a run that is no twin, or else is
+/// ignored.
 const MAX_RUNS: usize = 4;
 
-/// How long a run must keep the pace of our clock before it counts as live.
+/// How long a run must keep the pace of the observer's clock before it counts as live.
 const LIVE_AFTER_MS: u64 = 20_000;
 
-/// A run has ended when others sent for four of its intervals, and at least for this time.
+/// A run has ended when only others have sent for four of its intervals, and at least for this
+/// time.
 const ENDED_AFTER_MS: u64 = 15_000;
 
-/// The alert stays for this long after a twin has ended, as that may only have restarted.
+/// The alert stays for this long after a twin has ended, as the twin may only have restarted.
 const CLEAR_AFTER_MS: u64 = 10_000;
 
-/// By how much two samples may disagree about the time of one boot, in milliseconds.
+/// By how much two samples of one boot may disagree about the time of that boot.
 const BOOT_ERROR_MS: u64 = 60_000;
 
-/// The runs of one host while there is more than one, and the alert about them.
+/// The runs of one host name while there is more than one, and the alert about them.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub(super) struct Twins {
     runs: Vec<Run>,
-    /// When any of them last sent, by our clock.
+    /// When any of the runs last sent, by the observer's clock.
     received_ms: u64,
-    /// For how long one machine must still send alone before the alert is cleared.
+    /// How much longer one host must send alone before the alert is cleared.
     clear_in_ms: u64,
     pub(super) alert: AlertSlot,
 }
@@ -51,13 +53,14 @@ struct Run {
     sequence: u64,
     /// The time between its messages.
     interval_ms: u64,
-    /// The sample since which it keeps the pace of our clock, and its newest one.
+    /// The sample since which the run has kept the pace of the observer's clock.
     first: Moment,
+    /// Its newest sample.
     last: Moment,
-    /// For how long only other runs have sent. An outage of all of them does not count.
+    /// How long only other runs have been sending. An outage of all runs does not count.
     quiet_ms: u64,
     is_twin: bool,
-    /// Its newest sample, once it is live.
+    /// The values of its newest sample, once the run is live.
     sample: Option<Box<Analysis>>,
 }
 
@@ -81,14 +84,15 @@ impl Uptime {
         Some(Self { booted_ms: sampled_ms.saturating_sub(uptime_ms), sampled_ms })
     }
 
-    /// Whether `later` is of another machine: neither of the same boot nor of a later one.
+    /// Whether `later` must be from another host, as it is neither from the same boot nor from a
+    /// later one.
     pub(super) const fn excludes(self, later: Self) -> bool {
         self.booted_ms.abs_diff(later.booted_ms) > BOOT_ERROR_MS
             && later.booted_ms.saturating_add_unsigned(BOOT_ERROR_MS) < self.sampled_ms
     }
 }
 
-/// `analysis` of the `judged` run, and then the newest samples of the machines that send beside it.
+/// `analysis` of the current run, followed by the newest samples of its twins.
 pub(super) fn with_twins<'a>(
     analysis: &'a Analysis,
     twins: Option<&'a Twins>,
@@ -153,14 +157,15 @@ impl Twins {
         }
     }
 
-    /// Takes over the alert of an earlier engine. It stays until the twins would have been noticed.
+    /// Adopts the alert of an earlier engine. It stays for as long as detecting the twins again
+    /// takes.
     pub(super) fn adopt(&mut self, raised: RaisedAlert) {
         self.clear_in_ms = 3 * LIVE_AFTER_MS;
         self.alert.adopt(raised);
     }
 
-    /// Drops the runs that have ended, now that `run` sent, which does so every `period_ms`. Returns
-    /// those that were twins.
+    /// Drops the runs that have ended, now that `run`, which sends every `period_ms`, has sent
+    /// again. Returns those of them that were twins.
     fn drop_ended(&mut self, run: u64, period_ms: u64, now_ms: u64) -> Vec<u64> {
         let before_ms = std::mem::replace(&mut self.received_ms, now_ms);
         let longest_ms = if before_ms == 0 { 0 } else { period_ms.saturating_mul(2) };
@@ -205,7 +210,7 @@ impl Twins {
         if !run.is_twin && !run.keeps_pace() {
             (run.first, run.sample) = (now, None);
         }
-        // The last sample of a run has only some of its metrics.
+        // The last sample of a run lacks most metrics, so it does not replace the one before.
         let is_live = run.is_twin || now_ms.saturating_sub(run.first.received_ms) >= LIVE_AFTER_MS;
         if is_live && !analysis.stopping {
             run.sample = Some(Box::new(analysis.clone()));
@@ -218,7 +223,7 @@ impl Twins {
         self.runs.push(run);
     }
 
-    /// Describes each machine by its samples, so that people can identify it.
+    /// Describes each twin by its samples, so that people can identify it.
     fn note(&self) -> String {
         let twins = self.runs.iter().filter(|run| run.is_twin);
         let samples = twins.filter_map(|run| run.sample.as_deref()).take(3);
@@ -231,14 +236,15 @@ impl Twins {
 }
 
 impl Run {
-    /// Whether as much time passed between its samples as between their arrivals.
+    /// Whether about as much time has passed between its samples as between their arrivals.
     fn keeps_pace(&self) -> bool {
         let ours_ms = self.last.received_ms.saturating_sub(self.first.received_ms);
         let theirs_ms = self.last.sampled_ms.saturating_sub(self.first.sampled_ms);
         ours_ms.abs_diff(theirs_ms) <= (ours_ms / 4).clamp(3_000, 10_000)
     }
 
-    /// Whether both are live at the same time, and cannot be one tracker before and after a restart.
+    /// Whether both runs are live at the same time, and cannot be one tracker before and after a
+    /// restart.
     fn is_beside(&self, other: &Self) -> bool {
         let (Some(one), Some(another)) = (&self.sample, &other.sample) else { return false };
         let take_turns = self.first.received_ms < other.last.received_ms
@@ -248,7 +254,8 @@ impl Run {
         } else {
             (another, one, self.first)
         };
-        // A spool may be replayed at exactly the pace at which it was written.
+        // A spool may be replayed at exactly the pace at which it was written, so taking turns is
+        // no proof.
         let age_ms = later.sequence.unwrap_or(0).saturating_mul(later.interval_ms.unwrap_or(0));
         let started_ms = later.timestamp_ms.saturating_sub(age_ms).min(first.sampled_ms);
         let ran_together = earlier.timestamp_ms > started_ms;
@@ -266,7 +273,7 @@ fn interval_ms(analysis: &Analysis) -> u64 {
     analysis.interval_ms.filter(|interval| *interval > 0).unwrap_or(ASSUMED_INTERVAL_MS)
 }
 
-/// `an uptime of 10 d, 8.6 GB of memory, 4 cores, the run a1`.
+/// For example, `an uptime of 10 d, 8.6 GB of memory, 4 cores, the run a1`.
 #[expect(clippy::cast_precision_loss, reason = "sizes are below 2^53")]
 fn facts(sample: &Analysis) -> String {
     let uptime = sample.uptime_seconds.map(|seconds| match seconds {
@@ -284,8 +291,9 @@ fn facts(sample: &Analysis) -> String {
     [uptime, memory, cores, run].into_iter().flatten().collect::<Vec<_>>().join(", ")
 }
 
-/// Merges `analysis` with the newest samples of its twins: the worse usage of each resource, and all
-/// failed services. A name has one alert for each resource, so a healthy twin must not hide a problem.
+/// Merges `analysis` with the newest samples of its twins: the worse usage of each resource, and
+/// all failed services. A name has one alert for each resource, so a healthy twin must not hide a
+/// problem.
 pub(super) fn worst<'a>(
     analysis: &'a Analysis,
     twins: Option<&Twins>,
@@ -319,7 +327,8 @@ fn take_worse(merged: &mut Analysis, twin: &Analysis, rules: &HostRules) {
     merged.processes.extend_from_slice(&twin.processes);
 }
 
-/// Adds the entries of `twin` that `own` lacks, and those that are worse than its own.
+/// Adds the entries of `twin` that `merged` lacks, and replaces those for which the twin's is
+/// worse.
 fn merge<T: Clone>(
     merged: &mut Vec<T>,
     twin: &[T],

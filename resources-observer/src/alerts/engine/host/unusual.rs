@@ -1,7 +1,8 @@
-//! Metrics that leave their usual range, over minutes or over an hour.
+//! Raises an alert when a metric leaves its usual range, averaged over minutes or over an hour.
 //!
-//! Four weeks of hours have no room in the state of a host. So the engine only adds up the present
-//! hour. `alerts/hours` stores each that ends, and answers with the bands of the next.
+//! Four weeks of hourly values would not fit into the state of a host. So the engine only
+//! accumulates the current hour. `alerts/hours` stores each hour that ends, and returns the usual
+//! ranges, or *bands*, for the next.
 
 use std::ops::RangeInclusive;
 
@@ -27,16 +28,17 @@ const TIMESCALES: [Timescale; 2] = [Timescale::Minutes, Timescale::Hour];
 /// The usual range at each of the [`TIMESCALES`].
 pub(in crate::alerts) type Bands = [Option<RangeInclusive<f64>>; 2];
 
-/// A metric of a host has entered another hour.
+/// Says that a metric of a host has begun a new hour, and needs new bands.
 #[derive(Debug, Clone, PartialEq)]
 pub(in crate::alerts) struct NewHour {
     pub(in crate::alerts) host: HostName,
     pub(in crate::alerts) figure: Box<str>,
-    /// Counted from the Unix epoch, by the clock of the host.
+    /// The new hour, counted from the Unix epoch by the host's clock.
     pub(in crate::alerts) hour: u64,
-    /// The hour before it, with its mean and its lowest and highest average of minutes.
+    /// The hour that has ended, with its mean, and the lowest and highest average over minutes.
     pub(in crate::alerts) ended: Option<(u64, [f32; 3])>,
-    /// The hours of the rule's hold. They are not learned yet, or nothing would stay unusual for so long.
+    /// The rule's hold time in hours. These latest hours are left out of the usual range, as
+    /// otherwise nothing could stay unusual for so long.
     pub(in crate::alerts) held_hours: u64,
 }
 
@@ -49,19 +51,23 @@ pub(super) struct Unusual(ThinVec<ComparedMetric>);
 #[serde(default)]
 struct ComparedMetric {
     name: CompactString,
-    /// When its last value was taken; 0 before the first.
+    /// When its last value was taken, or 0 before the first.
     sampled_ms: u64,
-    /// When the last value of a script or a list was received, by our clock; else 0.
+    /// For an occasional metric, when its last value was received, by the observer's clock.
+    /// Otherwise 0.
     #[serde(skip_serializing_if = "is_default")]
     received_ms: u64,
-    /// Of the values in that hour.
+    /// The mean of the values in the current hour.
     mean: f32,
     count: u16,
+    /// The lowest and highest average over minutes in the current hour.
     extremes: [f32; 2],
-    /// The moving average of each of the [`TIMESCALES`]. Steps of a second would vanish in an `f32`.
+    /// The moving average for each of the [`TIMESCALES`]. An `f32` would lose the change of one
+    /// second.
     averages: Option<[f64; 2]>,
     bands: [Option<[f32; 2]>; 2],
-    /// The minute in which a value itself was last outside a band. It wraps around, so that it fits beside `count`.
+    /// The minute in which a raw value was last outside a band. It wraps around, so that it fits
+    /// into the padding beside `count`.
     #[serde(skip_serializing_if = "is_default")]
     outside_minute: u16,
     /// When it last raised an alert.
@@ -71,16 +77,16 @@ struct ComparedMetric {
     condition: Condition,
 }
 
-/// The values of one moment.
+/// The values of one sample.
 #[derive(Debug)]
 pub(super) struct Values<'a, S> {
-    /// Of the host and its twins. The highest value counts.
+    /// The samples of the host and its twins. The highest value counts.
     pub(super) samples: S,
     pub(super) lists: &'a [List],
     pub(super) sampled_ms: u64,
-    /// Whether the metrics are judged that every sample has.
+    /// Whether to evaluate the regular metrics, which every sample has.
     pub(super) is_due: bool,
-    /// The longest time for which such a metric counts.
+    /// The longest time for which one value of a regular metric counts.
     pub(super) longest_ms: u64,
 }
 
@@ -111,7 +117,7 @@ impl Unusual {
         self.0.is_empty()
     }
 
-    /// Judges the `values` that the rules name, and adds each hour that begins to `hours`.
+    /// Evaluates the `values` that the rule names, and adds each hour that begins to `hours`.
     pub(super) fn evaluate<'a>(
         &mut self,
         values: &Values<'a, impl Iterator<Item = Sample<'a>> + Clone>,
@@ -128,7 +134,7 @@ impl Unusual {
             }
             let list = values.list(parts);
             let Some(metric) = values.metric(parts) else {
-                // A list says nothing about the values of an unknown item.
+                // If the item is unknown, its missing value does not mean that it is gone.
                 let is_unknown = |item: &Item| {
                     Some(&*item.name) == parts.item && item.state == Some(ItemState::Unknown)
                 };
@@ -163,7 +169,7 @@ impl Unusual {
         }
     }
 
-    /// Drops the metrics that have no rule any more, and clears their alerts.
+    /// Drops the metrics that the rule no longer names, and clears their alerts.
     pub(super) fn end_disabled(&mut self, rules: &HostRules, context: &mut AlertContext<'_>) {
         self.0.retain_mut(|ComparedMetric { name, condition, .. }| {
             let has_rule = names(rules).iter().any(|wanted| **wanted == **name);
@@ -174,7 +180,7 @@ impl Unusual {
         });
     }
 
-    /// See [`Condition::shift`]. Occasional values notice their gaps themselves.
+    /// See [`Condition::shift`]. Occasional metrics detect their gaps themselves.
     pub(super) fn shift(&mut self, by_ms: i64) {
         for compared in self.0.iter_mut().filter(|compared| !is_occasional(&compared.name)) {
             compared.condition.shift(by_ms);
@@ -190,7 +196,7 @@ impl Unusual {
         &mut self.0[at]
     }
 
-    /// Takes the band of a metric for its present hour.
+    /// Sets the bands of a metric for its current hour.
     #[expect(clippy::cast_possible_truncation, reason = "seven digits suffice")]
     pub(super) fn set_band(&mut self, name: &str, bands: Bands) {
         if let Some(compared) = self.0.iter_mut().find(|compared| *compared.name == *name) {
@@ -216,8 +222,8 @@ impl Unusual {
 }
 
 impl ComparedMetric {
-    /// Notes an occasional value. A longer time than `longest_ms` since the last one is a gap. Returns
-    /// whether it is newer than that one.
+    /// Records the arrival of an occasional value. More than `longest_ms` since the last one is a
+    /// gap. Returns whether the value is newer than the last one.
     fn receive(&mut self, sampled_ms: u64, longest_ms: u64, now_ms: u64) -> bool {
         if self.sampled_ms.checked_sub(sampled_ms).is_some_and(|late_ms| late_ms < HOUR_MS) {
             return false;
@@ -231,14 +237,15 @@ impl ComparedMetric {
         true
     }
 
-    /// Adds a value that counts for at most `longest_ms`. Returns the hour that it ends, if any.
+    /// Adds a value that counts for at most `longest_ms`. If it begins a new hour, returns the hour
+    /// that has ended.
     #[expect(
         clippy::cast_possible_truncation,
         clippy::cast_precision_loss,
         reason = "seven digits suffice"
     )]
     fn add(&mut self, value: f64, sampled_ms: u64, longest_ms: u64) -> Option<(u64, [f32; 3])> {
-        // JSON has no number for what is beyond an `f32`.
+        // A value beyond the range of `f32` would become infinite, which JSON cannot store.
         let value = (value as f32).clamp(-1e30, 1e30);
         let before_ms = std::mem::replace(&mut self.sampled_ms, sampled_ms);
         let passed_ms =
@@ -286,7 +293,8 @@ impl ComparedMetric {
             condition.evaluate_missing(EndReason::Forgotten, *sampled_ms, &rule, context);
             return;
         };
-        // Of a metric that has never moved, nobody knows which values are small. A script's are rare.
+        // If a metric has never changed, it is unknown which deviations are small, so it gets a
+        // longer hold time. Custom metrics arrive too rarely for that.
         if band[0] >= band[1] && !is_custom_metric(name) {
             rule.hold_ms = rule.hold_ms.max(UNUSUAL_CONSTANT_HOLD_MS);
         }
@@ -297,7 +305,7 @@ impl ComparedMetric {
             *outside_minute = minute;
         }
         let inside_ms = u64::from(minute.wrapping_sub(*outside_minute)) * MINUTE_MS;
-        // An average returns to a narrow band only hours after the values have.
+        // An average returns to a narrow band only hours after the raw values have.
         let echo_ms =
             if was_open || rule.hold_ms == 0 { UNUSUAL_ECHO_MS } else { rule.hold_ms / 2 };
         let is_met = is_outside(&(value, band)) && inside_ms <= echo_ms && !is_paused;
@@ -311,8 +319,8 @@ impl ComparedMetric {
         }
     }
 
-    /// Judges a sample that does not have it, and may have its `list`. An occasional value counts for a
-    /// while.
+    /// Evaluates a sample that lacks this metric, and may have its `list`. An occasional value
+    /// keeps counting for a while.
     fn evaluate_missing(
         &mut self,
         list: Option<&List>,
@@ -348,7 +356,8 @@ fn rule<'a>(name: &'a str, rules: &'a HostRules) -> ConditionRule<'a> {
     }
 }
 
-/// The metric that the rule calls `name`. Its `load` is the plain one, as in the stored hours.
+/// The metric that the rule calls `name`. Here `load` is not divided by the cores, as in the stored
+/// hours.
 fn metric_of(name: &str) -> MetricName<'_> {
     MetricName::of_resource(if name == "load" { "load_1m" } else { name })
 }
@@ -358,7 +367,8 @@ pub(super) fn compares_occasional(rules: &HostRules) -> bool {
     names(rules).iter().any(|name| is_occasional(name))
 }
 
-/// Whether only some samples have it: a figure, a process, or a metric of a list.
+/// Whether the metric is *occasional*, which means that only some samples have it: a custom metric,
+/// a process, or a metric of a list.
 fn is_occasional(name: &str) -> bool {
     is_custom_metric(name)
         || name.starts_with("process:")

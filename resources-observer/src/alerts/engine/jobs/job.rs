@@ -1,7 +1,8 @@
-//! One job: what follows from its pings, and from the time that passes without one.
+//! The state of one job, which follows from its pings and from the time that passes without one.
 //!
-//! Its time advances only with the messages of the web server, which come in order. So a backlog gives the
-//! same verdicts as live messages, and nothing is overdue while its ping may still be on the way.
+//! A job's time advances only with the web server's messages, which arrive in order. So a backlog
+//! gives the same verdicts as live messages, and no run is overdue while its ping may still be on
+//! the way.
 
 use std::collections::{BTreeSet, VecDeque};
 
@@ -22,22 +23,24 @@ use crate::defaults::{
 pub(in crate::alerts) struct Job {
     pub(super) state: State,
     pub(super) alert: AlertSlot,
-    /// Those of its failure.
+    /// The output of the run that failed.
     pub(super) log_lines: LogLines,
-    /// Those of a ping to `/log` since its last start or end, for a failure without output.
+    /// The lines sent to `/log` since the last start or end. They are used for a failure without
+    /// output.
     logged: LogLines,
     token: Option<TokenDigest>,
-    /// The schedule that `window` is of; `None` while the job is paused.
+    /// The timing key of the rule from which `window` was computed. `None` while the job is paused.
     schedule: Option<String>,
+    /// When the next run is expected.
     window: Window,
-    /// The time from which `window` was found.
+    /// The time from which `window` was computed.
     planned_ms: u64,
     /// The times of its last pings, in the order of their arrival.
     pings_ms: VecDeque<u64>,
     succeeded_ms: Option<u64>,
-    /// Oldest first.
+    /// The runs that have started and not ended, oldest first.
     open: Vec<OpenRun>,
-    /// The ends of the hub's outages that hid a run, since the last run that ended.
+    /// The end of each outage of the hub that may have hidden a run, since the last run that ended.
     outages_ms: BTreeSet<u64>,
 }
 
@@ -46,7 +49,7 @@ pub(super) struct State {
     pub(super) verdict: Verdict,
     pub(super) since_ms: u64,
     pub(super) cause: Option<Box<str>>,
-    /// What became of the run for which it is down or unknown.
+    /// The outcome of the run because of which the job is down or unknown.
     pub(super) outcome: Option<RunOutcome>,
 }
 
@@ -69,14 +72,15 @@ impl State {
 struct OpenRun {
     id: Option<Box<str>>,
     started_ms: u64,
-    /// It is kept, as its end may still come.
+    /// An overdue run is kept, as its end may still be reported.
     is_overdue: bool,
 }
 
 const NOT_RECEIVED: &str = "the hub could not receive pings when the last run was due";
 
-/// The run after one that ended at `ended_ms`. A period is only the longest time between two runs, so the
-/// next ping may come as early as the last one did after `before_ms`.
+/// The window of the run after one that ended at `ended_ms`. A period is only the longest time
+/// between two runs. So the next ping may come as soon after this one as this one came after
+/// `before_ms`.
 fn window_after(ended_ms: u64, before_ms: Option<u64>, rule: &EventRule) -> Window {
     let mut window = rule.window_after(ended_ms);
     if !rule.has_schedule() {
@@ -98,7 +102,8 @@ impl Job {
         self.alert.adopt(raised);
     }
 
-    /// Continues from a later `status`. `outcome` is that of the last run that has ended since, if any has.
+    /// Continues from the `status` that a later process has reported. `outcome` is that of the last
+    /// run that has ended since this state was stored, if there is one.
     pub(super) fn resume(&mut self, status: &JobStatus, outcome: Option<RunOutcome>) {
         let JobStatus { verdict, since_ms, cause, .. } = status.clone();
         let outcome = outcome.or(self.state.outcome).filter(|_| verdict != Verdict::Up);
@@ -126,7 +131,7 @@ impl Job {
         self.schedule.is_none()
     }
 
-    /// Takes its `rule`. Returns whether that ends its alert.
+    /// Applies the job's `rule`. Returns whether that ends its alert.
     pub(super) fn apply_rule(
         &mut self,
         rule: &JobRule,
@@ -151,7 +156,7 @@ impl Job {
         if before.is_none() && self.state.verdict != Verdict::Down {
             self.state.set(Verdict::Unknown, Some("waiting for its next run"), now_ms);
         }
-        // A new schedule counts from the last success, unless that would be an alert about the past.
+        // A new schedule counts from the last success, unless the job would then already be late.
         let after_success = self.succeeded_ms.map(|ms| window_after(ms, None, &rule.runs));
         let Some(window) = after_success.filter(|it| before.is_some() && now_ms < it.expected_ms)
         else {
@@ -169,7 +174,7 @@ impl Job {
         (self.window, self.planned_ms) = (rule.first_window(from_ms), from_ms);
     }
 
-    /// Begins to wait again if the clock was set back. Returns whether it was.
+    /// Restarts the wait for the next run if the clock was set back. Returns whether it was.
     pub(super) fn handle_clock_set_back(&mut self, rule: &EventRule, now_ms: u64) -> bool {
         let was_set_back = self.planned_ms > now_ms + JOB_CLOCK_ERROR_MS;
         if was_set_back {
@@ -180,14 +185,15 @@ impl Job {
         was_set_back
     }
 
-    /// When the next run is overdue. A job that is down stays so until a run succeeds.
+    /// When the next run is overdue. `None` for a job that is paused, or down: that stays down
+    /// until a run succeeds.
     fn late_ms(&self, rule: &EventRule) -> Option<u64> {
         let is_awaited = !self.is_paused() && self.state.verdict != Verdict::Down;
         is_awaited.then(|| self.window.expected_ms + rule.grace_ms())
     }
 
-    /// When a run is next overdue, and which of the open ones that is. A run that starts in time gets all of
-    /// its time to finish.
+    /// The next deadline, and the index of the open run that it belongs to, if any. A run that
+    /// starts in time gets all of its time to finish.
     fn due(&self, rule: &EventRule) -> Option<(u64, Option<usize>)> {
         let late_ms = self.late_ms(rule);
         let is_awaited =
@@ -198,7 +204,8 @@ impl Job {
         }
     }
 
-    /// All pings from `receiving_since_ms` until `at_ms` are known. Returns whether that changed anything.
+    /// Advances the job's time to `at_ms`, and adds overdue runs to `runs`. All pings since
+    /// `receiving_since_ms` are known. Returns whether anything changed.
     pub(super) fn pass_time(
         &mut self,
         at_ms: u64,
@@ -207,7 +214,8 @@ impl Job {
         runs: &mut Vec<JobRun>,
     ) -> bool {
         let mut has_changed = false;
-        // Each turn ends a run, or moves the window, or leaves the job down.
+        // The loop ends: each pass marks a run as overdue, moves the window, or leaves the job
+        // down.
         while let Some((due_ms, running)) = self.due(rule).filter(|(due_ms, _)| *due_ms < at_ms) {
             has_changed = true;
             let (run_ms, opened_ms, outcome) = match running.map(|at| &mut self.open[at]) {
@@ -231,7 +239,8 @@ impl Job {
                     run_ms.max(self.state.since_ms)
                 };
                 self.state.set(Verdict::Unknown, Some(NOT_RECEIVED), since_ms);
-                // A job that had not run yet was unknown before, for another reason.
+                // `set` keeps the earlier time if the job was already unknown because it had never
+                // run.
                 (self.state.since_ms, self.state.outcome) = (since_ms, Some(RunOutcome::Unknown));
                 self.wait_from(receiving_since_ms.min(at_ms).max(run_ms), rule);
                 continue;
@@ -256,13 +265,15 @@ impl Job {
         has_changed
     }
 
-    /// Whether it has had the ping of `at_ms`. One that `may_repeat` may also be older than all that it knows.
+    /// Whether the ping of `at_ms` was already received. If it `may_repeat`, that is also assumed
+    /// when it is older than all remembered pings.
     pub(super) fn knows_ping(&self, at_ms: u64, may_repeat: bool) -> bool {
         let known = &self.pings_ms;
         known.contains(&at_ms)
             || (may_repeat && known.len() == KNOWN_PINGS && known.iter().all(|ms| at_ms < *ms))
     }
 
+    /// Processes a ping, and adds the runs that it starts or ends to `runs`.
     pub(super) fn receive(
         &mut self,
         ping: Ping,
@@ -276,7 +287,7 @@ impl Job {
         self.pings_ms.drain(..self.pings_ms.len().saturating_sub(KNOWN_PINGS - 1));
         self.pings_ms.push_back(at_ms);
         match signal {
-            // borgmatic sends one with each run, also if it is told to send no logs.
+            // borgmatic sends an empty log with each run, even if it is told to send no logs.
             Signal::Log if lines.is_empty() => return,
             Signal::Log => self.logged = lines,
             Signal::Start => {
@@ -310,6 +321,7 @@ impl Job {
         runs.push(run);
     }
 
+    /// Sets the verdict and the next window after `run` has succeeded or failed.
     fn end(&mut self, run: &JobRun, lines: LogLines, at_ms: u64, rule: &EventRule) {
         (self.window, self.planned_ms) = (window_after(at_ms, self.succeeded_ms, rule), at_ms);
         self.outages_ms.clear();

@@ -1,8 +1,9 @@
-//! Alerts that an engine without a state takes over.
+//! Tests of the alerts that an engine without a state adopts.
 
 use super::*;
 
-/// The alerts of an engine whose state is lost, and when it ended in milliseconds from the start.
+/// The alerts of an engine whose state is then lost, and the time after the start at which it
+/// ended.
 fn lost() -> (Vec<Alert>, u64) {
     let mut stage = Stage::new("default.cpu = { raise = 90, hold = \"0s\" }");
     for second in 0..200 {
@@ -44,7 +45,7 @@ fn an_adopted_alert_that_is_over_is_cleared_when_its_host_sends() {
     at_ms += 100_000;
     stage.tick(at_ms);
     stage.adopt(&raised, at_ms);
-    // Another observer's are left to it.
+    // An alert that no engine has raised is ignored.
     stage.adopt(&[Alert { id: "somebody-else".into(), ..raised[0].clone() }], at_ms);
     for sequence in 0..400 {
         at_ms += SECOND_MS;

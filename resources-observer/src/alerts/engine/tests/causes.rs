@@ -1,4 +1,4 @@
-//! The items that an alert about CPU or memory names.
+//! Tests of the items that an alert about CPU or memory names as its cause.
 
 use resources_core::contract::{Column, Item};
 use serde_json::json;
@@ -7,7 +7,7 @@ use super::fields::sample_with;
 use super::lists::list;
 use super::*;
 
-/// Guests with their percentages of the CPU and their gigabytes.
+/// A list of guests, each with its CPU percentage and its memory in gigabytes.
 fn guests(usage: &[(&str, f64, f64)]) -> List {
     let item = |&(name, cpu, gigabytes): &(&str, f64, f64)| {
         Item::new(name).with_value(cpu).with_value(gigabytes * 1e9)

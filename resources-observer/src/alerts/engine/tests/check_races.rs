@@ -1,4 +1,4 @@
-//! Places that are heard late, or one by one, raise no false alert.
+//! Tests that locations which report late, or return one by one, raise no false alerts.
 
 use resources_core::checks::DISCONNECTED;
 

@@ -1,4 +1,5 @@
-//! Places agree on checks.
+//! Tests of how locations agree on checks, and of the alerts about checks, certificates and
+//! locations.
 
 use resources_core::checks::DISCONNECTED;
 
@@ -150,7 +151,7 @@ fn a_certificate_is_one_alert_that_survives_missing_values_and_a_roll_out() {
     assert_eq!(world.published[0].level, Some(Level::Medium));
     world.at("tokyo").certificate = Some(99.0);
     world.fail("paris", "shop", "certificate expired");
-    // Its expiry is worse.
+    // The expiry of the certificate is a higher severity, which notifies again.
     for (certificate, expected) in [(Some(-1.0), &["+certificate:shop"][..]), (None, &[])] {
         world.at("paris").certificate = certificate;
         assert_eq!(world.run(130), expected);

@@ -1,11 +1,11 @@
-//! Our own clock, and those of hosts, when they are set.
+//! Tests of jumps in the observer's clock and in the clocks of hosts.
 
 use super::*;
 
 const HOUR_MS: u64 = 60 * MINUTE_MS;
 
-/// Two hosts that send each second from `from_s` to before `to_s`, by a clock that is `ahead_ms`
-/// ahead of ours, unless `is_off` says that `web` does not.
+/// Two hosts send each second from `from_s` until before `to_s`, with clocks that are `ahead_ms`
+/// ahead of the observer's. `web` skips the seconds for which `is_off` is true.
 fn play(stage: &mut Stage, from_s: u64, to_s: u64, ahead_ms: i64, is_off: impl Fn(u64) -> bool) {
     for second in from_s..to_s {
         let at_ms = second * SECOND_MS;
@@ -30,13 +30,13 @@ fn setting_our_clock_forward_hides_no_return() {
     let hour_s = HOUR_MS / SECOND_MS;
     let ahead_ms = HOUR_MS.cast_signed();
     play(&mut stage, 0, 100, ahead_ms, |_| false);
-    // From here on by a clock that is right.
+    // From here on the observer's clock is right.
     let off = |second: u64| (hour_s + 200..hour_s + 230).contains(&second);
     play(&mut stage, hour_s + 100, hour_s + 230, 0, off);
     assert_eq!(offline(&mut stage), one(AlertKind::Silent, true));
     play(&mut stage, hour_s + 230, hour_s + 232, 0, off);
     assert_eq!(offline(&mut stage), one(AlertKind::Silent, false));
-    // And it is missed again.
+    // The next outage is noticed, too.
     play(&mut stage, hour_s + 232, hour_s + 250, 0, |_| true);
     assert_eq!(offline(&mut stage), one(AlertKind::Silent, true));
 }
@@ -64,7 +64,7 @@ fn setting_our_clock_back_delays_no_end() {
     };
     let mut alerts = Vec::new();
     for second in hour_s..hour_s + 500 {
-        // An hour back in the middle of a restart that follows a silence.
+        // The clock goes back an hour during a restart alert that follows an outage.
         let back_s = if second < hour_s + 65 { 0 } else { hour_s };
         let at_ms = (second - back_s) * SECOND_MS;
         let witness = sample("witness", second, second * SECOND_MS, 1.0);
@@ -100,7 +100,7 @@ fn flapping_ends_although_the_clock_of_the_host_is_set_back() {
     for second in 0..2_000 {
         let at_ms = HOUR_MS + second * SECOND_MS;
         let flaps = second < 100 && second % 2 == 0;
-        // Before all of its changes.
+        // The clock is set back to before all of the changes.
         let sampled_ms = if second < 100 { at_ms } else { at_ms - HOUR_MS / 2 };
         stage.observe(&sample("web", second, sampled_ms, if flaps { 99.0 } else { 1.0 }), at_ms);
         stage.tick(at_ms);
@@ -127,7 +127,7 @@ fn delayed_samples_say_nothing_about_a_clock() {
     for second in 0..200 {
         let at_ms = HOUR_MS + second * SECOND_MS;
         stage.observe(&sample("other", second, at_ms, 1.0), at_ms);
-        // Gone for good, and its last samples come one by one.
+        // The host is gone for good, and its last samples trickle in.
         let taken = match second {
             0..60 => Some(second),
             100 => Some(61),

@@ -1,4 +1,4 @@
-//! One alert for a parent that is down, instead of one for each dependent.
+//! Tests that a parent that is down raises one alert, instead of one for each dependent.
 
 use resources_core::checks::{DISCONNECTED, FAILURES, HOLD_MS};
 

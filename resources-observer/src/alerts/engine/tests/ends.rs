@@ -1,4 +1,4 @@
-//! Why alerts end, and what a missing value means.
+//! Tests of the reasons for which alerts end, and of missing values.
 
 use serde_json::{Value, json};
 
@@ -17,7 +17,7 @@ pub(super) fn usage(resources: &[(&str, f64)]) -> Value {
     json!({"resources": resources.iter().map(usage).collect::<Value>()})
 }
 
-/// A sample with a problem for each rule of `QUICK` but that of services.
+/// The fields of a problem for each rule in `QUICK`, except that of services.
 pub(super) fn problems() -> [Value; 6] {
     [
         usage(&[("cpu", 99.0)]),
@@ -30,7 +30,7 @@ pub(super) fn problems() -> [Value; 6] {
     ]
 }
 
-/// None of the values of the `problems`.
+/// Fields that lack all values of the `problems`.
 fn without_them() -> Value {
     json!({"resources": [], "temperatures": [{"label": "case", "celsius": 30}]})
 }

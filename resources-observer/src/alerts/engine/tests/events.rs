@@ -1,4 +1,4 @@
-//! Events that must come.
+//! Tests of the events that hosts must send regularly.
 
 use super::fields::about;
 use super::*;
@@ -90,7 +90,8 @@ fn an_event_stays_missing_when_our_clock_is_set_back_and_not_with_a_more_patient
 fn a_renamed_host_misses_its_event_on_time_whenever_its_rule_follows() {
     let renamed = RULES.replace("web", "shop");
     let both = format!("{RULES}\n{renamed}");
-    // The rules at the rename, and when the event comes under the new name.
+    // Each case has the rules at the time of the rename, and when the event arrives under the new
+    // name.
     for (before, came_s) in [(RULES, None), (&both, None), (RULES, Some(85)), (&both, Some(70))] {
         let come = |stage: &mut Stage, at_s: u64| {
             if came_s == Some(at_s) {

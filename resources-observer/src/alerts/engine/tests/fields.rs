@@ -1,4 +1,4 @@
-//! Figures with a limit, failed services, and the causes of alerts.
+//! Tests of thresholds on a sample's fields, of failed services, and of the causes in alerts.
 
 use serde_json::{Value, json};
 
@@ -213,7 +213,7 @@ fn the_last_value_of_a_script_is_not_evaluated_before_the_backlog_is_read() {
     let mut stage = Stage::new("default.figures.queue = { raise = 100, hold = '10m' }");
     stage.observe(&script_sample(0, 120.0), 0);
     stage.wait(0, 60);
-    // The observer was away for half an hour.
+    // The observer was down for half an hour.
     stage.wait(1_800, 1_802);
     stage.observe(&script_sample(120, 5.0), 1_802 * SECOND_MS);
     stage.wait(1_802, 1_900);

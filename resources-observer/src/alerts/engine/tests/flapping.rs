@@ -1,9 +1,9 @@
-//! Conditions that change too often.
+//! Tests of conditions that change too often.
 
 use super::*;
 
-/// The alerts of an hour in which `web` flaps and two in which it does not; `step` gives its
-/// sample of each second.
+/// The alerts of one hour in which `web` flaps and two in which it does not. `step` returns its
+/// sample for each second.
 fn three_hours(
     rules: &str,
     step: impl Fn(u64, bool) -> Option<Analysis>,
@@ -21,7 +21,7 @@ fn three_hours(
     stage.take()
 }
 
-/// Raised and cleared `count` times.
+/// An alert that is raised and cleared `count` times.
 fn times(kind: AlertKind, count: usize) -> Vec<(String, AlertKind, bool)> {
     (0..2 * count).flat_map(|number| one(kind, number % 2 == 0)).collect()
 }
@@ -69,7 +69,7 @@ fn outages_of_a_host_on_a_bad_link_are_alerts_until_there_are_too_many() {
         (!is_off).then(|| sample("web", second, second * SECOND_MS, 1.0))
     };
     assert_eq!(three_hours("", comes), times(AlertKind::Silent, 3));
-    // Nor is it well while it is off again before the hold is over.
+    // The alert also stays while the host goes offline again within the clear hold.
     let alerts = three_hours("default.silent.clear_hold = \"30s\"", comes);
     assert_eq!(alerts, times(AlertKind::Silent, 1));
 }

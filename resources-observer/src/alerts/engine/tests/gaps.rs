@@ -1,4 +1,4 @@
-//! Steps of the clock of a host and suspends, and absences of the observer.
+//! Tests of gaps: jumps of a host's clock, suspends, and downtimes of the observer.
 
 use serde_json::{Value, json};
 
@@ -8,7 +8,7 @@ use super::*;
 
 const HOUR_MS: u64 = 60 * MINUTE_MS;
 
-/// Observes `fields` in each of these seconds, by a clock of the host that is off by `step_ms`.
+/// Observes `fields` in each of these seconds, with a host clock that is off by `step_ms`.
 fn observe(stage: &mut Stage, seconds: Range<u64>, step_ms: i64, fields: &Value) {
     for second in seconds {
         let mut sample = sample_with(second, fields);
@@ -104,7 +104,7 @@ fn an_absence_of_the_observer_raises_no_alert() {
             send(&mut stage, second, second * SECOND_MS);
             stage.tick(second * SECOND_MS);
         }
-        // It looks at the time before it reads on.
+        // After the downtime, the observer ticks before it reads the backlog.
         let back_s = 60 + away_s;
         stage.tick(back_s * SECOND_MS);
         for second in 61..back_s + 100 {

@@ -1,4 +1,4 @@
-//! Jobs that report to a URL.
+//! Tests of jobs, which report their runs to a ping URL.
 
 use resources_core::checks::Verdict;
 use resources_model::jobs::{JobNews, JobStatus, Output, Ping, PingMessage, Signal};
@@ -69,7 +69,7 @@ impl Hub {
         let alerts = self.alerts.drain(..).filter(|alert| !alert.is_update);
         let describe = |it: AlertMessage| match it.reason {
             Some(reason) => format!("{reason:?}"),
-            // Without the time, which a test of its own checks.
+            // The time is cut off, as another test checks it.
             None => it.note.unwrap().split(", 08:").next().unwrap().into(),
         };
         alerts.map(describe).collect()
@@ -83,7 +83,7 @@ impl Hub {
         *last.unwrap().clone()
     }
 
-    /// Each run as it was last reported: its second, its outcome and its seconds.
+    /// Each run as it was last reported: the second of its start, its outcome and its duration.
     fn runs(&self) -> String {
         let mut all = BTreeMap::new();
         for report in &self.engine.jobs.reports {

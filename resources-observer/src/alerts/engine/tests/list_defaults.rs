@@ -1,4 +1,4 @@
-//! The default rules for single kinds of lists.
+//! Tests of the default rules for particular kinds of lists.
 
 use resources_core::contract::{Column, Item, ItemState};
 

@@ -1,4 +1,4 @@
-//! The states of items, and lists that are unknown.
+//! Tests of the states of items, and of lists that are unknown.
 
 use std::ops::Range;
 
@@ -44,7 +44,7 @@ impl Stage {
         );
     }
 
-    /// A sample in each of these seconds, of which each tenth has the `lists`.
+    /// Sends a sample in each of these seconds. Every tenth has the `lists`.
     pub(super) fn send(&mut self, seconds: Range<u64>, lists: &[List]) {
         self.send_with(seconds, &json!({}), lists);
     }
@@ -67,7 +67,7 @@ impl Stage {
         }
     }
 
-    /// The text of the line `name` in the report of the host, if that is due.
+    /// The text of the line `name` in the host's report, if a new report is due.
     pub(super) fn reported(&mut self, name: &str) -> Option<String> {
         let Reported { rules, findings, .. } = self.engine.take_unreported(1).pop()?;
         let line = rules.lines(&findings).into_iter().find(|line| *line.name == *name);

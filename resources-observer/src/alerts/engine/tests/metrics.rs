@@ -1,4 +1,4 @@
-//! Rules for any metric, by patterns and with units, and what the report says of them.
+//! Tests of thresholds with patterns and units, and of what a host's report says about them.
 
 use resources_core::contract::{Column, Item, ItemState};
 use resources_core::metric::{Family, Sample};

@@ -1,8 +1,8 @@
-//! When a host is silent, and what ends it.
+//! Tests of when a host is offline, and of what ends that alert.
 
 use super::*;
 
-/// As a tracker of `run` sends it.
+/// A sample as the tracker of `run` sends it.
 fn sent(run: &str, second: u64, cpu: f64) -> Analysis {
     Analysis { run: Some(run.into()), ..sample("web", second, second * SECOND_MS, cpu) }
 }
@@ -80,7 +80,7 @@ fn a_sample_taken_before_a_host_went_offline_does_not_end_the_alert() {
                 stage.observe(&web(second), at_ms + 20);
             }
             if second == at + 30 {
-                // Held up on the way until now.
+                // This sample was delayed on the way until now.
                 (at + 11..=at + 15).for_each(|second| stage.observe(&web(second), at_ms + 20));
             }
             stage.tick(at_ms + 50);
@@ -234,8 +234,8 @@ fn the_only_host_is_offline_however_old_its_last_samples_were() {
     );
 }
 
-/// The alerts about one host that sends until second 10 and again from `back`. The broker fails in the
-/// seconds that `fails`, which the observer learns only after it has asked for a probe.
+/// The alerts about one host that sends until second 10 and again from `back`. The broker fails in
+/// the seconds that `fails`, which the observer learns only after it has asked for a probe.
 fn alone(
     rules: &str,
     fails: impl Fn(u64) -> bool,

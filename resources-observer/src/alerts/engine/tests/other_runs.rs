@@ -1,9 +1,9 @@
-//! Samples of other runs beside those of the tracker: sent by hand, or by a second machine with the
-//! same name.
+//! Tests of other runs that send beside the tracker: by hand, or from a second host with the same
+//! name.
 
 use super::*;
 
-/// A sample as the smallest client sends it: without run, number and interval.
+/// A sample from the simplest possible client, without a run, a sequence number or an interval.
 fn plain(at_ms: u64, cpu: f64) -> Analysis {
     Analysis { run: None, sequence: None, interval_ms: None, ..sample("web", 0, at_ms, cpu) }
 }
@@ -12,8 +12,8 @@ fn of_run(run: &str, second: u64) -> Analysis {
     Analysis { run: Some(run.into()), ..sample("web", second, second * SECOND_MS, 1.0) }
 }
 
-/// Plays 200 s of a tracker that dies after 100 s, with `strays` beside it: when they come in
-/// milliseconds, and what they are.
+/// Simulates 200 s of a tracker that dies after 100 s. `strays` are further samples, each with its
+/// arrival time in milliseconds.
 fn play(strays: &[(u64, Analysis)]) -> Vec<(u64, AlertKind, bool)> {
     let mut stage = Stage::new("default.cpu = { raise = 90, hold = \"0s\", clear_hold = \"0s\" }");
     let mut alerts = Vec::new();
@@ -44,7 +44,7 @@ fn a_stray_sample_neither_hides_an_offline_host_nor_raises_an_alert() {
             assert_eq!(play(&[(at_ms, plain(sampled_ms, 99.0))]), offline, "{at_ms} {ahead_ms}");
         }
     }
-    // Nor does one end it.
+    // A stray sample does not end the offline alert either.
     assert_eq!(play(&[(50_500, plain(50_500, 1.0)), (150_000, plain(150_000, 1.0))]), offline);
 }
 
@@ -64,10 +64,10 @@ fn a_plain_client_that_sends_on_replaces_a_dead_tracker() {
         let cpu = if second < 150 { 1.0 } else { 99.0 };
         (second * SECOND_MS + 500, plain(second * SECOND_MS + 500, cpu))
     };
-    // Before the tracker is silent…
+    // The client takes over before the tracker is offline.
     let each_second: Vec<_> = (20..200).map(plain).collect();
     assert_eq!(play(&each_second), [(150, AlertKind::Level, true)]);
-    // … or after.
+    // Or it takes over after that.
     let now_and_then: Vec<_> = (25..200).step_by(25).map(plain).collect();
     assert_eq!(
         play(&now_and_then),

@@ -1,4 +1,4 @@
-//! A host with `paused = true`.
+//! Tests of hosts with `paused = true`.
 
 use super::ends::problems;
 use super::*;

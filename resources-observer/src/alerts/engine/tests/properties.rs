@@ -1,4 +1,4 @@
-//! What holds for any samples, outages and steps of clocks.
+//! Property tests: invariants that hold for any sequence of samples, outages and clock jumps.
 
 use proptest::prelude::*;
 use proptest::sample::Index;
@@ -10,7 +10,7 @@ use super::*;
 /// One step of a story.
 #[derive(Debug, Clone)]
 enum Input {
-    /// Of run 0 or 1, or of none.
+    /// A sample of run 0, of run 1, or without a run.
     Sample {
         host: u8,
         run: Option<u8>,
@@ -33,7 +33,7 @@ enum Input {
         host: u8,
         behind_seconds: u8,
     },
-    /// Started again, perhaps with other rules.
+    /// The observer restarts, perhaps with other rules.
     Restored {
         other_rules: bool,
     },
@@ -80,7 +80,7 @@ const OTHER: &str = "[default]\n\
     [host.host-1]\nexpected_offline = true\ndisk = { enabled = false }\n\
     [pipeline]\nenabled = false\n";
 
-/// What is read after `state` was stored.
+/// `state` after it was stored and read again.
 fn stored<T: Serialize + DeserializeOwned>(state: &T) -> T {
     serde_json::from_slice(&serde_json::to_vec(state).unwrap()).unwrap()
 }
@@ -94,7 +94,7 @@ pub(super) fn restored(engine: &Engine, rules: &str) -> Engine {
             copy.restore_host(name.clone(), stored(host).into());
         }
     }
-    // So that its state can be stored in turn.
+    // Mark all hosts as changed, so that the copy can be restored in turn.
     copy.hosts.update_all(|_| {});
     copy
 }
@@ -109,7 +109,8 @@ struct Play {
 }
 
 impl Play {
-    /// Gives `stages` the input; `again` says whether older samples come a second time.
+    /// Gives the input to all `stages`. `again` says whether older samples are delivered a second
+    /// time.
     fn give(&mut self, input: &Input, again: bool, stages: &mut [&mut Stage]) {
         match *input {
             Input::Sample { host, run, ahead, cpu, stopping, disk } => {
@@ -182,7 +183,7 @@ proptest! {
         let mut ids = HashSet::new();
         for AlertMessage { alert, reason, is_update, .. } in play(&inputs, true) {
             prop_assert!(is_update || reason.is_some() == (alert.state == AlertState::Cleared));
-            // Of kinds that exclude each other there is one at a time.
+            // Of the kinds that share a slot, only one alert is open at a time.
             let kind = format!("{:?}", alert.kind.slot());
             let key = (alert.host.to_string(), alert.resource.clone(), kind);
             match (alert.state, alert.repeat) {
@@ -198,7 +199,8 @@ proptest! {
 
     #[test]
     fn duplicates_and_late_samples_never_change_the_outcome(inputs in inputs()) {
-        // A sample of another life with an earlier clock looks like a late one.
+        // A sample of another run with an earlier clock looks like a late one, so clocks stay as
+        // they are.
         let distinct = || inputs.iter().filter(|input| !matches!(input, Input::Clock { .. }));
         let (with, without) = (play(distinct(), true), play(distinct(), false));
         let differ = with.iter().zip(&without).find(|(with, without)| with != without);

@@ -1,4 +1,4 @@
-//! Hosts, checks and containers that keep failing.
+//! Tests of hosts, checks and containers that keep failing.
 
 use resources_core::contract::{Item, ItemState};
 
@@ -6,8 +6,8 @@ use super::lists::list;
 use super::world::World;
 use super::*;
 
-/// The notifications about the host `web`, the check `shop` and the container `app`, which all fail in the
-/// same minutes.
+/// The notifications about the host `web`, the check `shop` and the container `app`, which all fail
+/// in the same minutes.
 fn titles(minutes: u64, mut fails: impl FnMut(u64) -> bool) -> [Vec<String>; 3] {
     let (mut world, mut stage) = (World::new("", &["hub: shop", "web"]), Stage::new(""));
     for minute in 0..minutes {
@@ -115,7 +115,8 @@ fn a_host_that_keeps_rebooting_has_two_recurring_alerts() {
     }
 }
 
-/// The notifications about the item `a` after three short failures. Each step is a state and its seconds.
+/// The notifications about the item `a` after three short failures. Each step is a state and its
+/// seconds.
 fn after_three_failures(rules: &str, kind: &str, steps: &[(ItemState, u64)]) -> Vec<String> {
     let (mut stage, mut second) = (Stage::new(rules), 0);
     for (state, seconds) in

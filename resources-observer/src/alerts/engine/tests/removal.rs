@@ -1,10 +1,10 @@
-//! Hosts that were removed.
+//! Tests of hosts that are removed or renamed.
 
 use super::*;
 
 const AT_ONCE: &str = "default.cpu = { raise = 90, hold = \"0s\" }";
 
-/// Removes `web` as of `removed_ms`, which is received at `at_ms`.
+/// Removes `web` as of `removed_ms`. The removal is received at `at_ms`.
 fn remove(stage: &mut Stage, removed_ms: u64, at_ms: u64) {
     let host = HostName::new("web").unwrap();
     let removal = Removal { host, successor: None, timestamp_ms: START_MS + removed_ms };
@@ -32,7 +32,7 @@ fn alerts_of_a_removed_host_are_cleared_and_late_samples_raise_none() {
     witness(&mut stage, 61..200);
     assert_eq!((stage.take(), stage.engine.host_count()), (Vec::new(), 1));
 
-    // Added again.
+    // The host is added again.
     stage.observe(&sample("web", 0, 200_000, 99.0), 200_000);
     assert_eq!((stage.take(), stage.engine.host_count()), (one(AlertKind::Level, true), 2));
 }

@@ -1,4 +1,4 @@
-//! Events that must come at times of day. 15 January 2027 is a Friday.
+//! Tests of events that are expected at times of day. 15 January 2027 is a Friday.
 
 use super::*;
 
@@ -37,7 +37,8 @@ impl Week {
         let mut alerts = Vec::new();
         while self.now_ms < ms(to) {
             self.now_ms += 5 * MINUTE_MS;
-            // As if it had ticked each second: after a pause it calls no event missing.
+            // Pretend that it has ticked each second, as after a pause it reports no event as
+            // missing.
             let fleet = &mut self.engine.fleet;
             fleet.ticked_ms = fleet.ticked_ms.max(self.now_ms - SECOND_MS);
             self.engine.evaluate_time(self.now_ms, &mut alerts);

@@ -1,4 +1,4 @@
-//! Hosts that send several samples in one message.
+//! Tests of hosts that batch several samples into one message.
 
 use serde_json::{Value, json};
 
@@ -10,7 +10,7 @@ struct Tracker {
     host: &'static str,
     run: &'static str,
     period_s: u64,
-    /// Its first sample. It sends then, and after each period.
+    /// The second of its first sample. It sends then, and after each period.
     from_s: u64,
     until_s: u64,
 }

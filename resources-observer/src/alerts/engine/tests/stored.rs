@@ -1,4 +1,4 @@
-//! The state as earlier versions wrote it.
+//! Tests that the stored states of earlier versions can still be read.
 
 use serde_json::json;
 

@@ -1,4 +1,4 @@
-//! Disks that fill, and unusual figures.
+//! Tests of disks that fill, and of unusual metrics.
 
 use resources_core::usual::HOUR_MS;
 use rusqlite::Connection;

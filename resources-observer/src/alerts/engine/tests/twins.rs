@@ -1,4 +1,4 @@
-//! Two machines under one name.
+//! Tests of two hosts that send under one name.
 
 use serde_json::{Value, json};
 
@@ -9,7 +9,7 @@ use super::*;
 const QUICK: &str = "[default]\nclock.enabled = false\nnetwork.raise = '1kB/s'\ncpu.hold = '30s'\n\
                      cpu.clear_hold = '0s'\n";
 
-/// The sample of this second of `run`, whose clock is off by `skew_s`.
+/// The sample that `run` takes in this second, with a clock that is off by `skew_s`.
 fn of_run(run: &str, second: u64, skew_s: i64, uptime_s: u64, fields: &Value) -> Analysis {
     let sample = sample_with(second, fields);
     Analysis {

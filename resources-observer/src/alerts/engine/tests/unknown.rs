@@ -1,4 +1,4 @@
-//! Things that were monitored and stay unknown.
+//! Tests of lists and items that used to be readable and stay unknown.
 
 use resources_core::contract::{Item, ItemState};
 use serde_json::json;
@@ -43,7 +43,7 @@ fn an_unknown_item_that_disappears_has_not_recovered() {
     assert_eq!(stage.take_ends(), episode(AlertKind::Failed, EndReason::Gone));
 }
 
-/// With a raised alert about the unknown UPS of `web`, at second 700.
+/// A stage at second 700, with a raised alert about the unknown UPS of `web`.
 fn with_unknown_ups() -> Stage {
     let mut stage = Stage::new("");
     stage.send(0..10, &ups(ItemState::Ok));

@@ -1,4 +1,4 @@
-//! Machines with trackers and checkers, played second by second.
+//! Simulates hosts with trackers and checkers, second by second.
 
 use resources_core::checks::{self, Number};
 use resources_core::contract::{Item, ItemState};
@@ -6,7 +6,7 @@ use serde_json::json;
 
 use super::*;
 
-/// Each place makes each check, and sends its list, this often.
+/// How often each location runs its checks and sends their list.
 const EVERY_S: u64 = 10;
 
 #[derive(Debug, Default)]
@@ -20,12 +20,12 @@ pub(super) struct SimulatedHost {
     pub(super) error: Option<&'static str>,
     pub(super) labels: Vec<&'static str>,
     pub(super) clock_ms: i64,
-    /// Whether it cannot reach the hub. It sends what it kept after its next sample.
+    /// Whether it cannot reach the hub. On its return it sends its spool after its next sample.
     pub(super) is_away: bool,
     pub(super) is_stopping: bool,
     /// Whether its checker makes no further attempt.
     pub(super) is_stuck: bool,
-    /// The second of ten in which it checks.
+    /// The second, out of each ten, in which it runs its checks.
     pub(super) phase_s: u64,
     kept: Vec<(Analysis, Vec<List>)>,
 }
@@ -34,9 +34,9 @@ pub(super) struct World {
     pub(super) stage: Stage,
     pub(super) hosts: BTreeMap<&'static str, SimulatedHost>,
     pub(super) now_s: u64,
-    /// While the observer is away, what waits in the stream.
+    /// While the observer is down, the samples that wait in the stream.
     pub(super) stream: Option<Vec<(Analysis, Vec<List>)>>,
-    /// Every message, for an engine that takes alerts over.
+    /// All messages so far, for an engine that adopts alerts.
     pub(super) published: Vec<AlertMessage>,
     rules: String,
 }
@@ -97,7 +97,8 @@ impl SimulatedHost {
 }
 
 impl World {
-    /// `machines` are names with their checks, such as `hub: shop mail`. All has worked for a minute.
+    /// `hosts` are names with their checks, such as `hub: shop mail`. The world starts after a
+    /// minute in which everything has worked.
     pub(super) fn new(rules: &str, hosts: &[&'static str]) -> Self {
         let mut world = Self::at_start(rules, hosts);
         assert_eq!(world.run(60), [""; 0]);
@@ -126,7 +127,7 @@ impl World {
         self.hosts.get_mut(name).unwrap()
     }
 
-    /// Lets `check` fail at these places; an empty `cause` repairs it.
+    /// Makes `check` fail at these locations. An empty `cause` makes it pass again.
     pub(super) fn fail(&mut self, locations: &str, check: &'static str, cause: &'static str) {
         for location in locations.split(' ') {
             self.at(location).failing.insert(check, cause);
@@ -180,7 +181,8 @@ impl World {
         self.take()
     }
 
-    /// `+check:shop`, `-paris silent`, or `-paris cut-off Replaced`.
+    /// The alerts since the last call, such as `+check:shop`, `-paris silent` or
+    /// `-paris cut-off Replaced`.
     pub(super) fn take(&mut self) -> Vec<String> {
         let describe = |alert: &AlertMessage| {
             let sign = if alert.state == AlertState::Raised { '+' } else { '-' };
@@ -231,7 +233,7 @@ impl World {
         }
     }
 
-    /// The observer is back, and reads `per_second` samples of the stream each second.
+    /// Brings the observer back. It reads `per_second` samples of the stream each second.
     pub(super) fn catch_up(&mut self, per_second: usize) -> Vec<String> {
         let mut stream = self.stream.take().unwrap();
         while !stream.is_empty() {

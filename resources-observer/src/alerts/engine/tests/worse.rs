@@ -1,4 +1,4 @@
-//! Problems that change while their alert is open.
+//! Tests of problems that change while their alert is open.
 
 use resources_core::contract::{Item, ItemState};
 

@@ -91,8 +91,8 @@ impl Evaluation<'_> {
         }
     }
 
-    /// Merges the two sources of a systemd unit's state: its list, and the field `failed_services` of
-    /// each sample. For any other problem it returns `news` unchanged.
+    /// Merges the two sources of a systemd unit's state: its list, and the field `failed_services`
+    /// of each sample. For any other problem it returns `news` unchanged.
     fn with_failed_services(
         self,
         problem: &mut Problem,
@@ -121,7 +121,7 @@ impl Evaluation<'_> {
             };
         }
         let is_in_list = status == Status::Known && problem.listed.is_some();
-        // A wanted unit stays failed in the list after `systemctl reset-failed`.
+        // A unit that should be running stays failed in the list after `systemctl reset-failed`.
         if problem.sampled_ms == at_ms
             && matches!(observation, Observation::State { state: ItemState::Failed, .. })
         {
@@ -133,7 +133,7 @@ impl Evaluation<'_> {
         }
         match observation {
             _ if is_only_listed => observation,
-            // Both sources drop a unit that works again.
+            // Both sources leave out a unit that works again.
             Observation::Gone if is_in_list => Observation::ok(),
             Observation::Omitted if !is_beyond => Observation::ok(),
             _ if is_in_list => observation,
@@ -187,7 +187,8 @@ impl Evaluation<'_> {
         let Self { at_ms, rules, .. } = self;
         let lasted_ms = problem.observation_age_ms(at_ms);
         let hold_ms = if is_warning { rule.clear_hold_ms } else { rule.hold_ms };
-        // An item that keeps changing between the two stays under the alert of its failure.
+        // An item that keeps changing between warning and failure stays under the alert of its
+        // failure.
         let is_covered =
             is_warning && lasted_ms < OUTAGE_MS / 2 && problem.condition.alert.is_recurring();
         if problem.is_warning != is_warning
@@ -204,7 +205,8 @@ impl Evaluation<'_> {
     }
 }
 
-/// This is worse than any number of unknown items.
+/// The observation for a whole list that is unknown. That is more severe than any number of unknown
+/// items.
 fn unknown_list(cause: &str) -> Observation {
     let explanation = Explanation { severity: u32::MAX, ..Explanation::default() };
     Observation::State {

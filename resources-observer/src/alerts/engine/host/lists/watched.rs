@@ -1,7 +1,8 @@
-//! Notices items that were monitored and have become unknown.
+//! Notices items that used to be readable and have become unknown.
 //!
-//! They share the alert of their list: when an engine hangs, a hundred containers are one problem. An item
-//! that was never readable, such as a virtual drive without SMART, is none.
+//! They share the alert of their list: when a container engine hangs, a hundred containers are one
+//! problem. An item that has never been readable, such as a virtual drive without SMART, raises no
+//! alert.
 
 use resources_core::checks::is_disconnected;
 use resources_core::contract::{AlertItem, Analysis, Item, ItemState, List};
@@ -15,9 +16,10 @@ use crate::alerts::engine::host::problems::{Explanation, Observation};
 use crate::alerts::engine::name_list::join_names;
 use crate::alerts::engine::unreadable;
 
-/// Most characters of the names of further items in a note.
+/// The most characters that the names of further items take in a note.
 const MAX_NAMES_CHARS: usize = 200;
 
+/// What is known about the readable and unknown items of one list.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub(super) struct Watched {
@@ -25,22 +27,23 @@ pub(super) struct Watched {
     pub(super) has_worked: bool,
     /// The fingerprints of the listed items that have had a known state.
     items: ThinVec<u32>,
-    /// Those that have been unknown since the list was last whole, in that order. Each further one is worse.
+    /// The fingerprints of the items that have become unknown since all were last known, in that
+    /// order. Each further one raises the severity.
     unknown: ThinVec<u32>,
-    /// What the list's alert says about them.
+    /// The observation for the list's alert, which describes the unknown items.
     #[serde(rename = "news")]
     observation: Option<Box<Observation>>,
-    /// Their text, if all have the same.
+    /// The text of the unknown items, if they all have the same.
     cause: Option<Box<str>>,
 }
 
 impl Watched {
-    /// For a `list` whose alert an earlier engine raised. Any of its items may have worked.
+    /// The state for a `list` whose alert was adopted. Any of its items may have worked before.
     pub(super) fn for_adopted_alert(list: &List) -> Self {
         Self { has_worked: true, items: list.items.iter().map(key).collect(), ..Self::default() }
     }
 
-    /// What has worked under the host's `former` name is still monitored.
+    /// Continues to monitor what has worked under the host's `former` name.
     pub(super) fn inherit(&mut self, former: &Self) {
         self.has_worked |= former.has_worked;
         self.items.extend_from_slice(&former.items);
@@ -50,8 +53,8 @@ impl Watched {
         matches!(self.observation.as_deref(), Some(Observation::State { .. }))
     }
 
-    /// The list of unreadable sources of this `kind` has ended. A file system that `sample` lacks was
-    /// unmounted, and has not recovered.
+    /// Handles the end of the list of unreadable file systems or sensors. A file system that
+    /// `sample` lacks was unmounted, and has not recovered.
     pub(super) fn end_unreadable(&mut self, kind: &str, sample: &Analysis) {
         let is_read = |key: &u32| sample.disks.iter().any(|disk| key_of(&disk.mount_point) == *key);
         let is_gone = kind == unreadable::DISKS && !self.items.iter().all(is_read);
@@ -66,6 +69,7 @@ impl Watched {
         self.observation.as_deref().cloned().unwrap_or_else(Observation::ok)
     }
 
+    /// Finds the items of `list` that have become unknown.
     pub(super) fn record(&mut self, list: &List, rules: &HostRules) {
         if list.ended {
             *self = Self::default();
@@ -77,7 +81,7 @@ impl Watched {
             return;
         }
         let is_unknown = |item: &Item| item.state == Some(ItemState::Unknown);
-        // Somebody has asked for a check, so it counts from its first attempt on.
+        // A check was configured on purpose, so it counts from its first attempt on.
         let is_attempted = |item: &Item| {
             (&*list.kind == List::CHECKS && item.read_ms.is_some())
                 || unreadable::is_kind(&list.kind)
@@ -88,7 +92,7 @@ impl Watched {
         let watched = list.items.iter().filter(is_watched);
         let mut unknown: Vec<&Item> = watched
             .clone()
-            // The alert `cut-off` reports these.
+            // The location's cut-off alert reports these checks.
             .filter(|item| !(&*list.kind == List::CHECKS && is_disconnected(item)))
             .filter(|item| is_unknown(item) && rules.watches_item(&list.kind, &item.name))
             .collect();
