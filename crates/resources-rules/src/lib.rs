@@ -14,14 +14,13 @@ mod checks;
 mod column_units;
 pub mod condition;
 pub mod defaults;
+mod entries;
 mod entry;
 mod event;
 mod explain;
-mod host_rules;
-
-mod entries;
 mod file;
 mod findings;
+mod host_rules;
 mod job;
 pub mod join;
 mod kinds;
@@ -35,7 +34,6 @@ mod selector;
 pub mod severity;
 mod threshold;
 mod threshold_table;
-
 mod time_text;
 mod values;
 mod warnings;
@@ -46,10 +44,8 @@ use std::sync::Arc;
 
 use resources_model::contract::{self, DisplayName, HostName, Labels, RuleText};
 use resources_model::glob::Glob;
-
 pub use resources_service::settings_file::SettingsFileError as RulesError;
 use resources_service::settings_file::{self, Mistake};
-use scope::HostGroup;
 
 pub use checks::CheckRule;
 pub use entries::usage_metric;
@@ -62,6 +58,7 @@ pub use kinds::{Flapping, PipelineRule};
 pub use parents::{Parent, ParentKind};
 /// The former name of [`resolver`].
 pub use resolver as thresholds;
+use scope::HostGroup;
 pub use threshold::ThresholdRule;
 pub use week::TimeOfDay;
 

@@ -18,20 +18,15 @@
 mod check_alerts;
 mod checks;
 mod dependencies;
-
 mod fleet;
 mod host;
 mod hosts;
 mod jobs;
-
 mod name_list;
 mod outdated;
 mod pipeline;
-
 mod sample;
-
 mod step;
-
 mod unreadable;
 
 use std::ops::Range;

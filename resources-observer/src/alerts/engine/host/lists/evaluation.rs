@@ -92,7 +92,7 @@ impl Evaluation<'_> {
     }
 
     /// Merges the two sources of a systemd unit's state: its list, and the field `failed_services`
-    /// of each sample. For any other problem it returns `news` unchanged.
+    /// of each sample. For any other problem it returns `observation` unchanged.
     fn with_failed_services(
         self,
         problem: &mut Problem,
