@@ -43,7 +43,7 @@ use crate::protocol::{
 };
 pub(crate) use columns::column_values;
 use journal::Next;
-pub(crate) use message::without_causes;
+pub(crate) use message::Audience;
 use message::{ServerMessage, SharedMessage, text};
 pub(crate) use resume::Resume;
 use state::{Opening, State};

@@ -4,15 +4,13 @@
 //! A browser does not tell a page why a handshake failed. So a visitor who has to sign in still
 //! gets a WebSocket, which is closed with a special code before it carries any data.
 
-use std::future::ready;
 use std::sync::Arc;
 
 use axum::Json;
 use axum::extract::ws::rejection::WebSocketUpgradeRejection;
-use axum::extract::ws::{Message, WebSocketUpgrade};
+use axum::extract::ws::WebSocketUpgrade;
 use axum::http::{HeaderValue, header};
 use axum::response::IntoResponse as _;
-use futures_util::SinkExt as _;
 use serde::Serialize;
 use tokio::sync::Semaphore;
 
@@ -21,7 +19,7 @@ use super::request::PublicContext;
 use crate::access::{AuthError, Transport};
 use crate::error::{ApiError, ApiResult};
 use crate::live::session::{self, End};
-use crate::live::{Resume, without_causes};
+use crate::live::{Audience, Resume};
 #[cfg(test)]
 use crate::operation::{Operation, Parameter};
 use crate::protocol::MAX_LOOK_BYTES;
@@ -77,14 +75,8 @@ pub(super) async fn socket(
     let stop = state.closing.clone();
     Ok(upgrade.on_upgrade(async move |socket| {
         let signed_out = state.access.wait_for_change(&visitor, connection);
-        let (sees_causes, is_link) = (visitor.sees_causes(), visitor.is_link);
-        let socket = socket.with(move |message| {
-            ready(Ok::<_, axum::Error>(match message {
-                Message::Text(text) if !sees_causes => Message::Text(without_causes(text, is_link)),
-                message => message,
-            }))
-        });
-        let end = session::run(socket, live, resume, stop, signed_out).await;
+        let audience = Audience::new(visitor.sees_causes(), visitor.is_link);
+        let end = session::serve(socket, live, audience, resume, stop, signed_out).await;
         tracing::debug!(?end, "a browser's connection ended");
         drop((permit, tracked));
     }))

@@ -4,7 +4,6 @@
 use std::sync::Arc;
 
 use axum::extract::ws::Utf8Bytes;
-use resources_core::service::now_ms;
 
 use crate::protocol::{Alerts, Message, RawAnalysis};
 
@@ -95,16 +94,4 @@ pub(super) fn text(message: &ServerMessage) -> Utf8Bytes {
             Utf8Bytes::from_static("{}")
         }
     }
-}
-
-/// Hides the causes in the text of a message that was made for an admin.
-pub(crate) fn without_causes(message: Utf8Bytes, is_link: bool) -> Utf8Bytes {
-    if !message.starts_with(r#"{"type":"alerts""#) {
-        return message;
-    }
-    let Ok(Message::<()>::Alerts(alerts)) = serde_json::from_str(&message) else {
-        // The server wrote it, so this does not happen; the causes must not pass even then.
-        return text(&Message::Heartbeat { server_time_ms: now_ms() });
-    };
-    SharedMessage::new(Message::Alerts(alerts)).text_for(Audience::new(false, is_link))
 }

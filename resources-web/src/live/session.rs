@@ -97,20 +97,6 @@ where
     end
 }
 
-/// Like [`serve`], for a socket that itself hides causes from visitors who may not see them.
-pub(crate) async fn run<S, E>(
-    socket: S,
-    live: Arc<Live>,
-    resume: Option<Resume>,
-    stop: CancellationToken,
-    signed_out: impl Future<Output = ()>,
-) -> End
-where
-    S: Stream<Item = Result<Message, E>> + Sink<Message, Error = E> + Unpin,
-{
-    serve(socket, live, Audience::Admin, resume, stop, signed_out).await
-}
-
 /// Closes the connection with the reason of its end.
 pub(crate) async fn close<S, E>(socket: &mut S, end: &End)
 where

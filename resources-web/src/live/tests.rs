@@ -10,7 +10,6 @@ use resources_core::contract::Analysis;
 use serde_json::{Value, json};
 use tokio::task::JoinHandle;
 
-use super::message::Audience;
 use super::*;
 
 fn up() -> Link {
