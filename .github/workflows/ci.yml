@@ -71,6 +71,8 @@ jobs:
         with:
           workspaces: fuzz
       - run: cargo check --locked --manifest-path fuzz/Cargo.toml
+        env:
+          RUSTFLAGS: --cfg fuzzing
 
   # A release needs these trackers, and `make test` compiles none of their code.
   systems:
