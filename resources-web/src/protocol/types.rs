@@ -146,6 +146,10 @@ fn files() -> BTreeMap<String, String> {
         let text = text.split_once('\n').unwrap().1.trim_start();
         files.insert(file.file_name().into_string().unwrap(), text.to_owned());
     }
+    let types = files.keys().map(|file| file.trim_end_matches(".ts"));
+    let index =
+        types.map(|name| format!("export type {{ {name} }} from \"./{name}\";\n")).collect();
+    files.insert("index.ts".to_owned(), index);
     files.insert("constants.ts".to_owned(), constants());
     files.insert("families.ts".to_owned(), families());
     files
