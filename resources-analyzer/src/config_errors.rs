@@ -3,13 +3,13 @@
 use std::time::Duration;
 
 use resources_core::bus::{Message, Publisher};
-use resources_core::contract::{FileMistake, Report, ReportMessage, SignOfLife, Topic};
+use resources_core::contract::{FileMistake, Report, ReportMessage, Heartbeat, Topic};
 use resources_core::service::now_ms;
 use resources_core::telemetry::begin_trace;
 use tokio::sync::watch;
 use tokio::time::timeout;
 
-const EVERY: Duration = Duration::from_millis(SignOfLife::EVERY_MS);
+const EVERY: Duration = Duration::from_millis(Heartbeat::EVERY_MS);
 
 /// Publishes `errors` regularly while there are any, and an empty list once they are fixed. This
 /// future never completes.

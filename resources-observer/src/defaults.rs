@@ -68,7 +68,7 @@ pub(crate) const MAX_RETRY_MS: u64 = 7 * DAY_MS;
 pub(crate) const MAX_HOSTS: usize = 100_000;
 
 /// If there are jobs and no web server sends a heartbeat for this long, that raises an alert.
-pub(crate) const PINGS_UNHEARD_MS: u64 = 300 * SECOND_MS;
+pub(crate) const WEB_HEARTBEAT_TIMEOUT_MS: u64 = 300 * SECOND_MS;
 /// The most runs of one job in progress at a time. With one more, the oldest counts as unfinished.
 pub(crate) const MAX_OPEN_RUNS: usize = 16;
 /// A job is down when this many outages of the hub have each hidden a run, with no ping between

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use resources_core::bus::{Message, PublishError, Publisher};
 use resources_core::contract::{
-    FileMistake, MAX_BODY_BYTES, Report, ReportMessage, SignOfLife, Topic,
+    FileMistake, MAX_BODY_BYTES, Report, ReportMessage, Heartbeat, Topic,
 };
 use resources_core::service::now_ms;
 use resources_core::telemetry::begin_trace;
@@ -15,7 +15,7 @@ use tokio::time::{Instant, sleep};
 use crate::broker::{AFTER_REJECTION, Broker};
 use crate::notifications::{ActiveConfig, WorkerStatus};
 
-const EVERY: Duration = Duration::from_millis(SignOfLife::EVERY_MS);
+const EVERY: Duration = Duration::from_millis(Heartbeat::EVERY_MS);
 
 /// The shortest time between two heartbeats, however often the status of a channel changes.
 const MIN_PAUSE: Duration = Duration::from_secs(1);
@@ -126,7 +126,7 @@ mod tests {
         assert_eq!(next().await, None);
 
         let targets = vec![TargetStatus::new("phone", "ntfy")];
-        let heartbeat = SignOfLife::new(1, targets.clone());
+        let heartbeat = Heartbeat::new(1, targets.clone());
         workers.send(WorkerStatus { known_since_ms: 7, heartbeat }).await.unwrap();
         let ReportMessage { report, sign_of_life, .. } = next().await.unwrap();
         let heartbeat = sign_of_life.unwrap();
@@ -145,7 +145,7 @@ mod tests {
     fn a_heartbeat_with_too_many_channels_keeps_those_that_fail() {
         let mut targets = vec![TargetStatus::new("x".repeat(64), "log"); 5_000];
         targets[4_999].failing_since_ms = Some(1);
-        let status = WorkerStatus { known_since_ms: 0, heartbeat: SignOfLife::new(1, targets) };
+        let status = WorkerStatus { known_since_ms: 0, heartbeat: Heartbeat::new(1, targets) };
         let body = message(status, 0).unwrap().body;
         let heartbeat = ReportMessage::decode(&body).unwrap().sign_of_life.unwrap();
         assert_eq!(heartbeat.targets[0].failing_since_ms, Some(1));

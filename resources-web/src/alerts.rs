@@ -10,7 +10,7 @@ mod board;
 use resources_core::bus::Delivery;
 use resources_core::contract::{
     Acknowledgement, AlertMessage, Kind, Rejection, Removal, Report, ReportMessage, RoutingKey,
-    SignOfLife, SilenceMessage,
+    Heartbeat, SilenceMessage,
 };
 
 pub(crate) use board::{Board, Jobs};
@@ -26,7 +26,7 @@ pub(crate) enum Event {
     Silence(SilenceMessage),
     Report(Report),
     /// A report with the observer's heartbeat, which has the rules of checks and the deliveries.
-    Heartbeat(Report, SignOfLife),
+    Heartbeat(Report, Heartbeat),
     Jobs(JobsMessage),
     /// The observer has applied the removal of a host, at this time.
     Removal(Removal, u64),

@@ -23,7 +23,7 @@ use resources_history::{History, OpenError, Reader};
 use tokio::time::{Instant, MissedTickBehavior, interval, sleep, sleep_until};
 use tokio_util::sync::CancellationToken;
 
-pub(crate) use self::heartbeats::watch_signs;
+pub(crate) use self::heartbeats::watch_heartbeats;
 pub(crate) use self::publisher::publish_for_board;
 use self::writer::Writer;
 use crate::alerts::{Board, Event};

@@ -39,7 +39,7 @@ use tower_http::limit::RequestBodyLimitLayer;
 use self::storage::{Opened, Unopened, open_history};
 use self::tls::Tls;
 use crate::access::{Access, Audience, LoginGate, UsersFile};
-use crate::alerts_feed::{AlertsFeed, publish_for_board, watch_signs};
+use crate::alerts_feed::{AlertsFeed, publish_for_board, watch_heartbeats};
 use crate::assets::DashboardFiles;
 use crate::base_path::BasePath;
 use crate::config::Settings;
@@ -303,7 +303,7 @@ fn spawn_alert_tasks(tasks: &mut Tasks, state: &AppState, alerts_feed: AlertsFee
     let AppState { live, bus, closing, .. } = state;
     tasks.spawn(alerts_feed.run(bus.clone(), Arc::clone(live), closing.clone()));
     tasks.spawn(publish_for_board(bus.clone(), Arc::clone(live), closing.clone()).map(Ok));
-    tasks.spawn(watch_signs(bus.clone(), Arc::clone(live), closing.clone()));
+    tasks.spawn(watch_heartbeats(bus.clone(), Arc::clone(live), closing.clone()));
 }
 
 /// Starts the tasks that take samples from the broker to history and to the browsers.

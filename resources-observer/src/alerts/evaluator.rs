@@ -8,7 +8,7 @@ use std::ops::RangeInclusive;
 use std::time::Duration;
 
 use resources_core::bus::{Delivery, Start};
-use resources_core::contract::SignOfLife;
+use resources_core::contract::Heartbeat;
 use resources_model::jobs::PING_KEY;
 use resources_store::{COMMIT_INTERVAL, Chunk, Displaced, Location, OpenError, batch_time};
 use tokio::time::Instant;
@@ -30,7 +30,7 @@ pub(super) const TICK: Duration = Duration::from_secs(1);
 
 /// How often the notifier is sent the engine's status. It is one tick less than the heartbeat's
 /// period, so that the status is never late.
-const STATUS_EVERY: Duration = Duration::from_millis(SignOfLife::EVERY_MS).saturating_sub(TICK);
+const STATUS_EVERY: Duration = Duration::from_millis(Heartbeat::EVERY_MS).saturating_sub(TICK);
 
 /// How long a change waits to be stored if it is neither an alert nor a routine sample. An alert
 /// must wait for a write in progress, so batches should be small.

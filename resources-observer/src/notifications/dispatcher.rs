@@ -11,7 +11,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use resources_core::bus::Start;
-use resources_core::contract::{AlertMessage, SignOfLife};
+use resources_core::contract::{AlertMessage, Heartbeat};
 use resources_rules::Rules;
 use resources_store::{Chunk, Disk, Displaced, Location, OpenError};
 use tokio::time::Instant;
@@ -37,7 +37,7 @@ const BACKLOG_PAUSE: Duration = Duration::from_secs(1);
 const AFTER_ENGINE_MS: u64 = 10_000;
 
 /// For this long after its last status, the engine counts as working.
-const ENGINE_TIMEOUT: Duration = Duration::from_millis(SignOfLife::EVERY_MS);
+const ENGINE_TIMEOUT: Duration = Duration::from_millis(Heartbeat::EVERY_MS);
 
 /// If the wall clock and the monotonic clock drift apart by more than this, the wall clock was set.
 const CLOCK_STEP_MS: u64 = 2_000;
@@ -58,7 +58,7 @@ pub(crate) struct WorkerStatus {
     /// See [`EngineStatus::known_since_ms`].
     pub(crate) known_since_ms: u64,
     /// The status of each channel, and the latest deliveries.
-    pub(crate) heartbeat: SignOfLife,
+    pub(crate) heartbeat: Heartbeat,
 }
 
 /// Drives the [`Notifier`], and hands its stored notifications to the [`DeliveryPool`].

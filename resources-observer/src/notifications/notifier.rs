@@ -31,7 +31,7 @@ use std::time::Instant;
 use resources_core::bus::{Delivery, Position, Start};
 use resources_core::contract::{
     Acknowledgement, AlertMessage, Kind, Rejection, Removal, Report, ReportMessage, RoutingKey,
-    SignOfLife, SilenceMessage, TraceParent,
+    Heartbeat, SilenceMessage, TraceParent,
 };
 use resources_core::telemetry::{Span, metrics};
 use resources_model::zone::Zone;
@@ -261,7 +261,7 @@ impl Notifier {
         })
     }
 
-    fn adopt_heartbeat(&mut self, heartbeat: &SignOfLife) {
+    fn adopt_heartbeat(&mut self, heartbeat: &Heartbeat) {
         let mut router = Router::new(&self.config, &mut self.triage, &mut self.receivers);
         let queue = &self.hub.publish_queue;
         self.catch_up.adopt_heartbeat(heartbeat, self.started_ms, &mut router, queue);
@@ -438,7 +438,7 @@ impl Notifier {
     }
 
     /// See [`Receivers::take_heartbeat`].
-    pub(super) fn take_heartbeat(&mut self) -> SignOfLife {
+    pub(super) fn take_heartbeat(&mut self) -> Heartbeat {
         self.receivers.take_heartbeat()
     }
 

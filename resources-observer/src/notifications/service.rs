@@ -4,7 +4,7 @@
 use std::sync::{Arc, LazyLock};
 
 use resources_core::bus::{Bus, Message, PublishError, Source};
-use resources_core::contract::{AlertMessage, Kind, RoutingKey, SignOfLife};
+use resources_core::contract::{AlertMessage, Kind, RoutingKey, Heartbeat};
 use resources_core::service::Failure;
 use resources_core::telemetry::begin_trace;
 use resources_rules::Rules;
@@ -155,7 +155,7 @@ async fn first_config(
                         if let EngineEvent::Status { status, .. } = event
                             && status.is_reading
                         {
-                            let heartbeat = SignOfLife::new(SignOfLife::EVERY_MS, Vec::new());
+                            let heartbeat = Heartbeat::new(Heartbeat::EVERY_MS, Vec::new());
                             let known_since_ms = status.known_since_ms;
         wiring.heartbeats.try_send(WorkerStatus { known_since_ms, heartbeat }).ok();
                         }

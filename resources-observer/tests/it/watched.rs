@@ -7,7 +7,7 @@ use axum::http::StatusCode;
 use axum::response::IntoResponse as _;
 use resources_core::bus::{Bus, BusConfig, Source, Start, Subscription};
 use resources_core::contract::{
-    AlertMessage, Kind, Report, ReportMessage, SignOfLife, TraceParent,
+    AlertMessage, Kind, Report, ReportMessage, Heartbeat, TraceParent,
 };
 use resources_core::service::now_ms;
 use resources_core::test_support::{
@@ -58,7 +58,7 @@ fn stream(bus: &Bus) -> Subscription {
     bus.subscribe(Source::Alerts(Start::First), 100.try_into().expect("not zero"))
 }
 
-async fn next_heartbeat(stream: &mut Subscription) -> SignOfLife {
+async fn next_heartbeat(stream: &mut Subscription) -> Heartbeat {
     loop {
         let delivery = in_time("a sign of life", stream.next()).await.expect("the bus is up");
         if &*delivery.topic == Report::KEY

@@ -10,7 +10,7 @@ use std::time::Duration;
 
 use futures_util::future::OptionFuture;
 use resources_core::bus::{Bus, Delivery, LinkState, Receipt, Source, Start};
-use resources_core::contract::{FileMistake, Report, ReportMessage, SignOfLife};
+use resources_core::contract::{FileMistake, Report, ReportMessage, Heartbeat};
 use resources_core::service::{Failure, mistakes, now_ms};
 use tokio::time::{Instant, sleep_until};
 use tokio_util::sync::CancellationToken;
@@ -26,7 +26,7 @@ const PREFETCH: NonZeroU16 = NonZeroU16::new(1_000).expect("not zero");
 const LOOK_BACK: Duration = Duration::from_secs(14);
 
 /// How long to wait for the first heartbeat: three of the longest periods.
-const FIRST_HEARTBEAT_TIMEOUT: Duration = Duration::from_millis(3 * SignOfLife::EVERY_MS);
+const FIRST_HEARTBEAT_TIMEOUT: Duration = Duration::from_millis(3 * Heartbeat::EVERY_MS);
 
 /// A timer that fires this much too late shows that the server itself was frozen.
 const FROZEN: Duration = Duration::from_secs(5);
@@ -35,7 +35,7 @@ const FROZEN: Duration = Duration::from_secs(5);
 ///
 /// # Errors
 /// When the bus is closed before that.
-pub(crate) async fn watch_signs(
+pub(crate) async fn watch_heartbeats(
     bus: Bus,
     live: Arc<Live>,
     stop: CancellationToken,
@@ -128,7 +128,7 @@ struct Heartbeats {
     /// When alerting counts as off, unless a heartbeat arrives first.
     due: Option<Instant>,
     /// The last heartbeat, and when it arrived.
-    last: Option<(SignOfLife, u64)>,
+    last: Option<(Heartbeat, u64)>,
     /// The configuration errors that an analyzer reported, and when they expire unless it reports
     /// again.
     analyzer_errors: Option<(Vec<FileMistake>, Instant)>,
@@ -155,7 +155,7 @@ impl Heartbeats {
         }
     }
 
-    fn receive(&mut self, heartbeat: SignOfLife, now: Instant, now_ms: u64) {
+    fn receive(&mut self, heartbeat: Heartbeat, now: Instant, now_ms: u64) {
         self.state = AlertingState::On;
         self.due = Some(now + Duration::from_millis(heartbeat.valid_for_ms()));
         self.last = Some((heartbeat, now_ms));

@@ -11,7 +11,7 @@ use super::{AlertDelivery, Rejection};
 /// The observer's heartbeat. It shows that samples are being evaluated and notifications sent.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[non_exhaustive]
-pub struct SignOfLife {
+pub struct Heartbeat {
     /// The longest time until the next heartbeat.
     pub every_ms: u64,
     /// The status of each notification channel.
@@ -28,7 +28,7 @@ pub struct SignOfLife {
     pub deliveries: Vec<AlertDelivery>,
 }
 
-impl SignOfLife {
+impl Heartbeat {
     /// The maximum period. A longer `every_ms` is treated as this value.
     pub const EVERY_MS: u64 = 15_000;
 

@@ -4,7 +4,7 @@
 use serde::{Deserialize, Serialize};
 
 use super::{
-    AlertMessage, AlertState, FileMistake, Rejection, Removal, Report, SignOfLife, parse_object,
+    AlertMessage, AlertState, FileMistake, Rejection, Removal, Report, Heartbeat, parse_object,
 };
 
 /// The whole message on [`Report::KEY`]. [`Report`] reads the same bytes without the other fields.
@@ -16,7 +16,7 @@ pub struct ReportMessage {
     pub report: Report,
     /// The heartbeat, in the reports that the observer publishes regularly.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub sign_of_life: Option<SignOfLife>,
+    pub sign_of_life: Option<Heartbeat>,
     /// The errors in an analyzer's settings files; empty once they are fixed. A report with this
     /// field has nothing else.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -33,7 +33,7 @@ pub struct ReportMessage {
 impl ReportMessage {
     /// A message with `report` and, optionally, a heartbeat.
     #[must_use]
-    pub const fn new(report: Report, sign_of_life: Option<SignOfLife>) -> Self {
+    pub const fn new(report: Report, sign_of_life: Option<Heartbeat>) -> Self {
         Self { report, sign_of_life, analyzer_mistakes: None, alert_update: None, removal: None }
     }
 
@@ -62,7 +62,7 @@ impl ReportMessage {
     pub fn decode(body: &[u8]) -> Result<Self, Rejection> {
         #[derive(Deserialize)]
         struct OtherFields {
-            sign_of_life: Option<SignOfLife>,
+            sign_of_life: Option<Heartbeat>,
             analyzer_mistakes: Option<Vec<FileMistake>>,
             alert_update: Option<serde_json::Value>,
             removal: Option<Removal>,
@@ -71,7 +71,7 @@ impl ReportMessage {
         let OtherFields { sign_of_life, analyzer_mistakes, alert_update, removal } =
             parse_object(body)?;
         removal.as_ref().map_or(Ok(()), Removal::validate)?;
-        sign_of_life.as_ref().map_or(Ok(()), SignOfLife::validate)?;
+        sign_of_life.as_ref().map_or(Ok(()), Heartbeat::validate)?;
         let alert_update = alert_update.as_ref().map(decode_update).transpose()?.map(Box::new);
         Ok(Self { report, sign_of_life, analyzer_mistakes, alert_update, removal })
     }

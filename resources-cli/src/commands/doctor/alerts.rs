@@ -8,7 +8,7 @@ use std::time::Duration;
 use resources_core::bus::{Bus, BusConfig, Delivery, Source, Start};
 use resources_core::contract::{
     AlertKind, AlertMessage, AlertState, FileMistake, Kind, Report, ReportMessage, RoutingKey,
-    SignOfLife, TargetStatus,
+    Heartbeat, TargetStatus,
 };
 use resources_core::service::now_ms;
 use resources_model::alert_text::sentence;
@@ -27,7 +27,7 @@ const LOOK_BACK: Duration = Duration::from_hours(1);
 pub(super) const ALERTING_CHECK: &str = "alerting";
 
 /// The longest time for which a heartbeat can be valid.
-const MAX_HEARTBEAT_AGE: Duration = Duration::from_millis(3 * SignOfLife::EVERY_MS);
+const MAX_HEARTBEAT_AGE: Duration = Duration::from_millis(3 * Heartbeat::EVERY_MS);
 
 const START_OBSERVER: &str = "start resources-observer; if it runs, see its log and its \
                               --health-check, and update it if it is older than this program";
@@ -108,7 +108,7 @@ fn describe(alert: &AlertMessage) -> String {
 }
 
 /// The observer's newest heartbeat among `messages`.
-fn last_heartbeat(messages: &[Delivery]) -> Option<SignOfLife> {
+fn last_heartbeat(messages: &[Delivery]) -> Option<Heartbeat> {
     let mut reports = messages.iter().rev().filter(|delivery| &*delivery.topic == Report::KEY);
     reports.find_map(|delivery| ReportMessage::decode(&delivery.body).ok()?.sign_of_life)
 }
@@ -117,7 +117,7 @@ fn last_heartbeat(messages: &[Delivery]) -> Option<SignOfLife> {
 ///
 /// The broker selects the messages by its own clock, because the clocks of the observer and of this
 /// host may differ.
-async fn valid_heartbeat(bus: &Bus, end: Option<u64>) -> Result<Option<SignOfLife>, ()> {
+async fn valid_heartbeat(bus: &Bus, end: Option<u64>) -> Result<Option<Heartbeat>, ()> {
     let within = async |age| {
         let is_report = |delivery: &Delivery| &*delivery.topic == Report::KEY;
         let Recent { messages, is_whole } = read_recent(bus, age, end, is_report).await;
@@ -126,7 +126,7 @@ async fn valid_heartbeat(bus: &Bus, end: Option<u64>) -> Result<Option<SignOfLif
             .ok_or(())
     };
     match within(MAX_HEARTBEAT_AGE).await? {
-        Some(heartbeat) if heartbeat.every_ms < SignOfLife::EVERY_MS => {
+        Some(heartbeat) if heartbeat.every_ms < Heartbeat::EVERY_MS => {
             within(Duration::from_millis(heartbeat.valid_for_ms())).await
         }
         heartbeat => Ok(heartbeat),
@@ -135,7 +135,7 @@ async fn valid_heartbeat(bus: &Bus, end: Option<u64>) -> Result<Option<SignOfLif
 
 /// Reports the observer's state from the heartbeat found at the broker. `has_run` is whether the
 /// stream contains any heartbeat, even an expired one.
-fn check_heartbeat(valid: Result<Option<SignOfLife>, ()>, has_run: bool, findings: &mut Findings) {
+fn check_heartbeat(valid: Result<Option<Heartbeat>, ()>, has_run: bool, findings: &mut Findings) {
     match valid {
         Ok(Some(heartbeat)) => report_on(&heartbeat.targets, &heartbeat.mistakes, findings),
         Ok(None) => report_off(has_run, findings),

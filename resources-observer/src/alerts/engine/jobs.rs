@@ -16,7 +16,7 @@ use resources_rules::{HostRules, JobRule, Rules};
 
 pub(in crate::alerts) use self::job::Job;
 use super::step::{CHECKS_HOST, HUB_HOST, Step};
-use crate::defaults::{JOB_CLOCK_ERROR_MS, PINGS_UNHEARD_MS};
+use crate::defaults::{JOB_CLOCK_ERROR_MS, WEB_HEARTBEAT_TIMEOUT_MS};
 
 /// The state of all jobs.
 #[derive(Debug, Default)]
@@ -142,7 +142,7 @@ impl Jobs {
         let Some(linked_ms) = fleet.events_up_ms else { return };
         self.heard_ms = self.heard_ms.min(now_ms);
         let since_ms = linked_ms.max(self.heard_ms);
-        if now_ms.saturating_sub(since_ms) >= PINGS_UNHEARD_MS {
+        if now_ms.saturating_sub(since_ms) >= WEB_HEARTBEAT_TIMEOUT_MS {
             let note = Some("all jobs are unknown; start resources-web, or see its log");
             fleet.pings.raise(AlertKind::Failed, Subject { note, ..subject }, since_ms, context);
         }

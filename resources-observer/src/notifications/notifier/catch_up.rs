@@ -5,7 +5,7 @@
 //! lost. The heartbeats of that process are in the same stream, and list what it has delivered.
 //! This module takes those messages out of the outboxes again, so that nobody gets them twice.
 
-use resources_core::contract::{AlertDelivery, AlertMessage, SignOfLife, TargetStatus};
+use resources_core::contract::{AlertDelivery, AlertMessage, Heartbeat, TargetStatus};
 
 use super::publish_queue::PublishQueue;
 use super::receiver::listed_alert;
@@ -41,7 +41,7 @@ impl CatchUp {
     /// the stored state lacks.
     pub(super) fn adopt_heartbeat(
         &mut self,
-        heartbeat: &SignOfLife,
+        heartbeat: &Heartbeat,
         started_ms: u64,
         router: &mut Router<'_>,
         queue: &PublishQueue,

@@ -3,7 +3,7 @@
 use std::ops::{Index, IndexMut};
 use std::sync::Arc;
 
-use resources_core::contract::{AlertDelivery, SignOfLife, TargetStatus};
+use resources_core::contract::{AlertDelivery, Heartbeat, TargetStatus};
 use serde::{Deserialize, Serialize};
 
 use super::receiver::ReceiverState;
@@ -259,8 +259,8 @@ impl Receivers {
     }
 
     /// The notifier's part of a heartbeat: the status of each channel, and the latest deliveries.
-    pub(super) fn take_heartbeat(&mut self) -> SignOfLife {
-        let mut heartbeat = SignOfLife::new(SignOfLife::EVERY_MS, self.statuses());
+    pub(super) fn take_heartbeat(&mut self) -> Heartbeat {
+        let mut heartbeat = Heartbeat::new(Heartbeat::EVERY_MS, self.statuses());
         let count = self.unreported.len().min(MAX_REPORTED);
         heartbeat.deliveries = self.unreported.drain(..count).collect();
         self.has_status_change |= !self.unreported.is_empty();

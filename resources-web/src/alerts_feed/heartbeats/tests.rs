@@ -8,8 +8,8 @@ use super::*;
 
 const SECOND: Duration = Duration::from_secs(1);
 
-fn heartbeat() -> SignOfLife {
-    SignOfLife::new(SignOfLife::EVERY_MS, vec![TargetStatus::new("phone", "ntfy")])
+fn heartbeat() -> Heartbeat {
+    Heartbeat::new(Heartbeat::EVERY_MS, vec![TargetStatus::new("phone", "ntfy")])
 }
 
 async fn publish_heartbeat(bus: &Bus, timestamp_ms: u64) {
@@ -104,7 +104,7 @@ fn a_server_that_was_frozen_does_not_blame_the_observer() {
 async fn alerting_is_off_within_a_minute_without_a_heartbeat_whatever_the_clock_of_the_observer() {
     let (bus, stop) = (Bus::open(BusConfig::in_memory("test")), CancellationToken::new());
     let live = Arc::new(crate::live::tests::live(Duration::ZERO));
-    let watching = tokio::spawn(watch_signs(bus.clone(), Arc::clone(&live), stop.clone()));
+    let watching = tokio::spawn(watch_heartbeats(bus.clone(), Arc::clone(&live), stop.clone()));
     let after = async |seconds| {
         sleep(seconds * SECOND).await;
         live.alerts(|board| board.alerting().state)
