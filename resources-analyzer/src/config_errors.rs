@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use resources_core::bus::{Message, Publisher};
-use resources_core::contract::{FileMistake, Report, ReportMessage, Heartbeat, Topic};
+use resources_core::contract::{ConfigError, Report, ReportMessage, Heartbeat, Topic};
 use resources_core::service::now_ms;
 use resources_core::telemetry::begin_trace;
 use tokio::sync::watch;
@@ -17,7 +17,7 @@ const EVERY: Duration = Duration::from_millis(Heartbeat::EVERY_MS);
 /// `publisher` must create isolated publishers, so that credentials without permission to publish
 /// reports can still publish analyses.
 pub async fn report_config_errors(
-    mut errors: watch::Receiver<Vec<FileMistake>>,
+    mut errors: watch::Receiver<Vec<ConfigError>>,
     publisher: impl Fn() -> Publisher,
 ) {
     // Open the extra connection only while there is an error to report.
@@ -42,7 +42,7 @@ pub async fn report_config_errors(
     }
 }
 
-fn message(errors: Vec<FileMistake>) -> Option<Message> {
+fn message(errors: Vec<ConfigError>) -> Option<Message> {
     let ((hosts, rules, notifications), timestamp_ms) = (Default::default(), now_ms());
     let report = Report { hosts, rules, notifications, known_since_ms: 0, timestamp_ms };
     let mut body = ReportMessage::new(report, None);
@@ -62,7 +62,7 @@ mod tests {
     async fn a_config_error_and_its_correction_are_published() {
         let bus = Bus::open(BusConfig::in_memory("test"));
         let mut reports = bus.subscribe(Source::Alerts(Start::First), NonZeroU16::MAX);
-        let error = vec![FileMistake::new("thresholds", "line 3", "The old ones stay")];
+        let error = vec![ConfigError::new("thresholds", "line 3", "The old ones stay")];
         let (sender, errors) = watch::channel(error.clone());
         let mut next = async || {
             let report = ReportMessage::decode(&reports.next().await.unwrap().body).unwrap();

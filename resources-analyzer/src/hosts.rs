@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 
 use resources_core::contract::{HostName, Labels};
-use resources_core::editing::{Editable, Part, Refusal, overlay};
+use resources_core::editing::{Editable, Part, EditError, overlay};
 use resources_core::service::Failure;
 use resources_core::service::reload::Format;
-use resources_core::service::settings_file::{self, Mistake, SettingsFileError};
+use resources_core::service::settings_file::{self, SpannedError, SettingsFileError};
 use serde::Deserialize;
 use toml::{Spanned, Table};
 
@@ -46,7 +46,7 @@ impl Hosts {
             hosts.values().filter_map(|host| host.note.as_ref()).try_for_each(check_note)?;
             if let Some(name) = hosts.values().find_map(|host| host.display_name.as_ref()) {
                 let reason = "`display_name` belongs in the rules file, below [host.NAME]";
-                return Err(Mistake::of(name, reason));
+                return Err(SpannedError::of(name, reason));
             }
             let labels = hosts.into_iter().map(|(name, host)| (name, host.labels));
             Ok(Self(labels.filter(|(_, labels)| !labels.is_empty()).collect()))
@@ -59,15 +59,15 @@ impl Hosts {
     }
 }
 
-fn check_note(note: &Spanned<String>) -> Result<(), Mistake> {
+fn check_note(note: &Spanned<String>) -> Result<(), SpannedError> {
     let text = note.get_ref();
     let count = text.chars().count();
     if count > MAX_NOTE {
         let reason = format!("the note has {count} characters; write at most {MAX_NOTE}");
-        return Err(Mistake::of(note, reason));
+        return Err(SpannedError::of(note, reason));
     }
     match text.chars().find(|it| it.is_control() && !matches!(it, '\n' | '\r' | '\t')) {
-        Some(control) => Err(Mistake::of(note, format!("the note holds {control:?}; remove it"))),
+        Some(control) => Err(SpannedError::of(note, format!("the note holds {control:?}; remove it"))),
         None => Ok(()),
     }
 }
@@ -89,7 +89,7 @@ impl Format for HostsFile {
 impl Editable for HostsFile {
     const PART: Part = Part::Hosts;
 
-    fn join(&self, mut operator: Table, dashboard: Table) -> Result<Table, Refusal> {
+    fn join(&self, mut operator: Table, dashboard: Table) -> Result<Table, EditError> {
         overlay(&mut operator, dashboard);
         Ok(operator)
     }

@@ -7,7 +7,7 @@ use std::path::PathBuf;
 
 use clap::Args;
 use resources_core::contract::Thresholds;
-use resources_core::editing::{Editable, Part, Refusal, overlay};
+use resources_core::editing::{Editable, Part, EditError, overlay};
 use resources_core::service::Failure;
 use resources_core::service::reload::{Format, Source};
 use resources_core::text::parse_percentage;
@@ -96,7 +96,7 @@ impl ThresholdArgs {
     }
 
     /// Rejects a `[default]` threshold that a flag overrides, because it would have no effect.
-    fn reject_overridden(&self, dashboard: &Table) -> Result<(), Refusal> {
+    fn reject_overridden(&self, dashboard: &Table) -> Result<(), EditError> {
         for (name, medium, high) in [
             ("cpu", self.cpu_medium, self.cpu_high),
             ("memory", self.memory_medium, self.memory_high),
@@ -110,7 +110,7 @@ impl ThresholdArgs {
                     "the analyzer's flag --{name}-{level} sets this for all hosts; remove the flag, or \
                      set the level for a label or a host"
                 );
-                return Err(Refusal::at(&["default", name], reason));
+                return Err(EditError::at(&["default", name], reason));
             }
         }
         Ok(())
@@ -130,7 +130,7 @@ impl Format for ThresholdArgs {
 impl Editable for ThresholdArgs {
     const PART: Part = Part::Levels;
 
-    fn join(&self, operator: Table, dashboard: Table) -> Result<Table, Refusal> {
+    fn join(&self, operator: Table, dashboard: Table) -> Result<Table, EditError> {
         self.reject_overridden(&dashboard)?;
         join::levels(operator, dashboard)
     }

@@ -20,7 +20,7 @@ use std::time::Duration;
 use resources_model::contract::List;
 use resources_service::Failure;
 use resources_service::reload::Format;
-use resources_service::settings_file::{self, Mistake};
+use resources_service::settings_file::{self, SpannedError};
 use toml::Spanned;
 use toml::de::{DeTable, DeValue};
 
@@ -81,7 +81,7 @@ impl Check {
     }
 }
 
-fn read(text: &str, dir: &Path) -> Result<Vec<Check>, Mistake> {
+fn read(text: &str, dir: &Path) -> Result<Vec<Check>, SpannedError> {
     let whole = DeTable::parse(text).map_err(with_remedy)?;
     let (mut inherited, mut authorities) = (Inherited::default(), CaFiles::default());
     let mut tables = Vec::new();
@@ -93,16 +93,16 @@ fn read(text: &str, dir: &Path) -> Result<Vec<Check>, Mistake> {
                 inherited = Inherited::default().with(&keys, &mut authorities)?;
             }
             ("check", DeValue::Table(table)) => tables = keys::in_order(table),
-            (name, value) => return Err(Mistake::of(key, misplaced(name, value))),
+            (name, value) => return Err(SpannedError::of(key, misplaced(name, value))),
         }
     }
     let (mut checks, mut names) = (Vec::with_capacity(tables.len()), HashMap::new());
     for (key, value) in tables {
         let name = &**key.get_ref();
-        let table = table_of_check(name, value).map_err(|reason| Mistake::of(key, reason))?;
+        let table = table_of_check(name, value).map_err(|reason| SpannedError::of(key, reason))?;
         if let Some(other) = names.insert(name.to_ascii_lowercase(), name) {
             let reason = format!("the checks {other} and {name} differ only in case; rename one");
-            return Err(Mistake::of(key, reason));
+            return Err(SpannedError::of(key, reason));
         }
         let keys = Keys::new(table, key.span().start, dir);
         keys.allow_in_check(name)?;
@@ -117,12 +117,12 @@ fn read(text: &str, dir: &Path) -> Result<Vec<Check>, Mistake> {
         }
         let Some(target) = keys.read("url", |url| Target::parse(&url.secret()?))? else {
             let reason = format!("check {name} has no url; add url = \"https://example.com\"");
-            return Err(Mistake::of(key, reason));
+            return Err(SpannedError::of(key, reason));
         };
         if checks.len() == List::MOST_CHECKS {
             let max = List::MOST_CHECKS;
             let reason = format!("more than {max} checks; move some to another host");
-            return Err(Mistake::of(key, reason));
+            return Err(SpannedError::of(key, reason));
         }
         checks.push(build(name.to_owned(), target, &keys, &inherited, &mut authorities)?);
     }
@@ -136,7 +136,7 @@ fn build(
     keys: &Keys<'_>,
     defaults: &Inherited,
     authorities: &mut CaFiles,
-) -> Result<Check, Mistake> {
+) -> Result<Check, SpannedError> {
     keys.allow_for(target.scheme)?;
     let settings = defaults.with(keys, authorities)?;
     let every = settings.every.unwrap_or(EVERY);
@@ -213,8 +213,8 @@ fn nearest<'a>(word: &str, known: impl IntoIterator<Item = &'a str>) -> Option<&
     distances.filter(|(distance, it)| *distance <= it.len() / 3).min().map(|(_, it)| it)
 }
 
-fn with_remedy(error: toml::de::Error) -> Mistake {
-    let mut error = Mistake::from(error);
+fn with_remedy(error: toml::de::Error) -> SpannedError {
+    let mut error = SpannedError::from(error);
     if error.reason.starts_with("duplicate key") {
         error.reason += "; give each check its own name, and write each key once: several texts \
                            are a list, such as [\"a\", \"b\"]";

@@ -6,10 +6,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures_util::future::BoxFuture;
-use resources_model::contract::{FileMistake, List};
+use resources_model::contract::{ConfigError, List};
 use resources_service::editing::{self, SettingsDir};
 use resources_service::reload::{Format as _, Source};
-use resources_service::{Failure, mistakes, now_ms};
+use resources_service::{Failure, config_errors, now_ms};
 use tokio::sync::watch;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep_until};
@@ -33,7 +33,7 @@ const JUMP_MS: u64 = 5_000;
 #[derive(Debug)]
 pub struct Checker {
     checks: watch::Receiver<Vec<Check>>,
-    file_errors: watch::Receiver<Vec<FileMistake>>,
+    file_errors: watch::Receiver<Vec<ConfigError>>,
     dir: OutputDir,
 }
 
@@ -53,7 +53,7 @@ impl Checker {
             dir.write(list::outline().with_error(&format!("no check runs: {failure}")));
         })?;
         allow_open_files();
-        Ok(Self { checks, file_errors: mistakes(), dir })
+        Ok(Self { checks, file_errors: config_errors(), dir })
     }
 
     /// Runs the checks until `stop`.

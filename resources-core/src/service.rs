@@ -5,13 +5,13 @@ mod health;
 mod rejections;
 mod run;
 
-pub use health::{HealthArgs, check_health, read_mistakes};
+pub use health::{HealthArgs, check_health, read_config_errors};
 pub use rejections::RejectionLog;
 #[cfg(fuzzing)]
 pub use resources_service::fuzz_unit_syntax;
 pub use resources_service::{
     EXIT_CODES, Failure, FileChanges, FileLock, FileWatch, GRACE, Hidden, LogArgs, LogFormat,
-    PartHealth, Unit, file_parser, mistakes, now_ms, parse, parse_duration, problems, read_text,
+    PartHealth, Unit, file_parser, config_errors, now_ms, parse, parse_duration, problems, read_text,
     reload, report, settings_file, stop_on_signal, survive_hangup_signal, with_clean_variables,
     within,
 };

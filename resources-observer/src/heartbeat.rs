@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use resources_core::bus::{Message, PublishError, Publisher};
 use resources_core::contract::{
-    FileMistake, MAX_BODY_BYTES, Report, ReportMessage, Heartbeat, Topic,
+    ConfigError, MAX_BODY_BYTES, Report, ReportMessage, Heartbeat, Topic,
 };
 use resources_core::service::now_ms;
 use resources_core::telemetry::begin_trace;
@@ -28,7 +28,7 @@ pub(crate) struct HeartbeatPublisher {
     /// still be published.
     pub(crate) publisher: Publisher,
     pub(crate) broker: Broker,
-    pub(crate) config_errors: watch::Receiver<Vec<FileMistake>>,
+    pub(crate) config_errors: watch::Receiver<Vec<ConfigError>>,
     /// The heartbeat carries the rules of checks, which the web server needs to reach the same
     /// verdicts.
     pub(crate) active_config: watch::Receiver<ActiveConfig>,
@@ -133,7 +133,7 @@ mod tests {
         assert_eq!((report.known_since_ms, heartbeat.targets), (7, targets));
         assert_eq!(heartbeat.check_rules, [CheckRule::new("shop", 2.try_into().ok())]);
 
-        let errors = vec![FileMistake::new("rules", "line 1", "the last valid rules apply")];
+        let errors = vec![ConfigError::new("rules", "line 1", "the last valid rules apply")];
         set_errors.send_replace(errors.clone());
         assert_eq!(next().await.unwrap().sign_of_life.unwrap().mistakes, errors);
         assert_eq!(next().await, None, "the workers are stuck");

@@ -2,7 +2,7 @@
 
 use futures_util::future::BoxFuture;
 use resources_core::bus::{Bus, BusConfig};
-use resources_core::service::{Failure, mistakes};
+use resources_core::service::{Failure, config_errors};
 use resources_store::broker_limit;
 use tokio::sync::{mpsc, watch};
 use tokio_util::sync::CancellationToken;
@@ -104,7 +104,7 @@ fn connect(
         statuses: from_notifier,
         publisher: reports,
         broker,
-        config_errors: mistakes(),
+        config_errors: config_errors(),
         active_config: active_config.clone(),
     };
     (engine, notifier, heartbeat)

@@ -79,7 +79,7 @@ pub use lists::{
 };
 pub use login::{Lack, Login, LoginState, Remedy};
 pub use look::{Look, LookError, MAX_LOOK_BYTES, PageMessage};
-pub use machine_requests::{MachineMove, MachineRefusal, MachineRequest};
+pub use machine_requests::{MachineMove, HostRequestError, MachineRequest};
 pub use machines::{
     MachineChange, MachineChanges, MachineLogin, Machines, NewOffer, NewRemoval, Offer, OfferLines,
     OfferStage, RemovedMachine,

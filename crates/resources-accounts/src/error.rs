@@ -1,11 +1,11 @@
-//! Defines [`EditError`], the reasons why a change to an account is rejected.
+//! Defines [`UserEditError`], the reasons why a change to an account is rejected.
 
 use super::AccountKind;
 
 /// Why an account was not changed. The dashboard and `resources user` show the same messages.
 #[derive(Debug, PartialEq, thiserror::Error)]
 #[non_exhaustive]
-pub enum EditError {
+pub enum UserEditError {
     /// The file cannot be read or written.
     #[error("the users file cannot be used: {0}")]
     File(#[from] rusqlite::Error),

@@ -21,7 +21,7 @@ mod totp;
 mod users;
 
 pub use account::{Account, AccountKind, Role, check_name, folded_name};
-pub use error::EditError;
+pub use error::UserEditError;
 pub use expiry::parse_end;
 pub use login_marker::LoginMarker;
 pub use password::{HashedPassword, PasswordError};

@@ -28,7 +28,7 @@ use self::sessions::PendingSessions;
 pub use self::sessions::{Sessions, SignInProof};
 pub use self::sso::{SsoAccounts, SsoIdentity};
 use crate::account::is_same_name;
-use crate::{Account, AccountKind, Digest, EditError, HashedPassword, LoginMarker, Role, Secret};
+use crate::{Account, AccountKind, Digest, UserEditError, HashedPassword, LoginMarker, Role, Secret};
 
 pub(crate) const FORMAT: SharedFormat = SharedFormat {
     // "RUse"
@@ -256,27 +256,27 @@ impl Users {
         all.query_map([now_ms], account)?.collect()
     }
 
-    /// Returns the account `name`, or [`EditError::Missing`].
-    pub fn account(&self, name: &str, now_ms: u64) -> Result<Account, EditError> {
+    /// Returns the account `name`, or [`UserEditError::Missing`].
+    pub fn account(&self, name: &str, now_ms: u64) -> Result<Account, UserEditError> {
         let found = self.accounts(now_ms)?.into_iter().find(|account| &*account.name == name);
-        found.ok_or_else(|| EditError::Missing(name.to_owned()))
+        found.ok_or_else(|| UserEditError::Missing(name.to_owned()))
     }
 
     /// Returns the account `name`, and fails unless it is a user with a password.
-    pub fn user(&self, name: &str, now_ms: u64) -> Result<Account, EditError> {
+    pub fn user(&self, name: &str, now_ms: u64) -> Result<Account, UserEditError> {
         let account = self.account(name, now_ms)?;
         match account.kind {
             AccountKind::User => Ok(account),
-            AccountKind::Sso => Err(EditError::OfProvider(name.to_owned())),
-            kind => Err(EditError::NoUser(name.to_owned(), kind)),
+            AccountKind::Sso => Err(UserEditError::OfProvider(name.to_owned())),
+            kind => Err(UserEditError::NoUser(name.to_owned(), kind)),
         }
     }
 
-    /// Fails with [`EditError::Taken`] if an account has `name` in any letter case, because a
+    /// Fails with [`UserEditError::Taken`] if an account has `name` in any letter case, because a
     /// reverse proxy may not distinguish such names.
-    pub fn check_free(&self, name: &str) -> Result<(), EditError> {
+    pub fn check_free(&self, name: &str) -> Result<(), UserEditError> {
         match self.accounts(0)?.into_iter().find(|other| is_same_name(&other.name, name)) {
-            Some(other) => Err(EditError::Taken {
+            Some(other) => Err(UserEditError::Taken {
                 name: name.to_owned(),
                 kind: other.kind,
                 other: other.name.into(),
@@ -365,7 +365,7 @@ impl Users {
         name: &str,
         edit: Edit<'_>,
         seen: Option<u64>,
-    ) -> Result<AccountChange, EditError> {
+    ) -> Result<AccountChange, UserEditError> {
         let change =
             self.atomically(|users| EditTransaction { users, by }.edit(name, edit, seen))?;
         if matches!(edit, Edit::AddUser(..)) {
@@ -375,7 +375,7 @@ impl Users {
     }
 
     /// Undoes the change `id` with a new change, under the same rules as any other.
-    pub fn undo(&mut self, by: &Editor, id: u64) -> Result<AccountChange, EditError> {
+    pub fn undo(&mut self, by: &Editor, id: u64) -> Result<AccountChange, UserEditError> {
         self.atomically(|users| EditTransaction { users, by }.undo(id))
     }
 
@@ -385,10 +385,10 @@ impl Users {
         name: &str,
         password: &HashedPassword,
         now_ms: u64,
-    ) -> Result<AccountChange, EditError> {
+    ) -> Result<AccountChange, UserEditError> {
         let by = Editor::at_terminal(&format!("{name} (with the code from the log)"), now_ms);
         let change = self.atomically(|users| match users.has_user()? {
-            true => Err(EditError::HasUser),
+            true => Err(UserEditError::HasUser),
             false => {
                 EditTransaction { users, by: &by }.apply(name, Edit::AddUser(Role::Admin, password))
             }
@@ -403,12 +403,12 @@ impl Users {
         session: &Digest,
         password: &HashedPassword,
         now_ms: u64,
-    ) -> Result<AccountChange, EditError> {
+    ) -> Result<AccountChange, UserEditError> {
         self.atomically(|users| {
             // If an admin has just set a new password, that has ended the session, and this change
             // must not overwrite it.
             let name =
-                users.sessions().find(session, now_ms)?.ok_or(EditError::EditorChanged)?.name;
+                users.sessions().find(session, now_ms)?.ok_or(UserEditError::EditorChanged)?.name;
             users.user(&name, now_ms)?;
             let file = &users.connection;
             file.execute(

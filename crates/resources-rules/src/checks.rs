@@ -7,7 +7,7 @@ use resources_model::checks::{CERTIFICATE_LEFT_PERCENT, Expiry};
 use resources_model::contract::{self, RuleText};
 use resources_model::glob::Glob;
 use resources_model::text::{Word, number};
-use resources_service::settings_file::Mistake;
+use resources_service::settings_file::SpannedError;
 use serde::Deserialize;
 use toml::{Spanned, Value};
 
@@ -179,7 +179,7 @@ pub(super) struct CheckTables(pub(super) Vec<(Glob, CheckTable)>);
 
 impl CheckTables {
     /// Rejects unknown keys in the `[check.NAME]` tables of the rules file `text`, with a hint.
-    pub(super) fn check_keys(text: &str) -> Result<(), Mistake> {
+    pub(super) fn check_keys(text: &str) -> Result<(), SpannedError> {
         #[derive(Deserialize)]
         struct Keys {
             #[serde(default)]
@@ -204,13 +204,13 @@ impl CheckTables {
         } else {
             format!("unknown field `{key}`, expected one of `{}`", KEYS.join("`, `"))
         };
-        Err(Mistake::of(at, reason))
+        Err(SpannedError::of(at, reason))
     }
 
-    pub(super) fn new(written: BTreeMap<Spanned<String>, CheckTable>) -> Result<Self, Mistake> {
+    pub(super) fn new(written: BTreeMap<Spanned<String>, CheckTable>) -> Result<Self, SpannedError> {
         let mut tables = Vec::new();
         for (key, table) in written {
-            let wrong = |reason: String| Mistake::of(&key, reason);
+            let wrong = |reason: String| SpannedError::of(&key, reason);
             let pattern = Glob::new(key.get_ref()).map_err(|error| wrong(error.to_string()))?;
             check_name(key.get_ref(), !pattern.is_literal()).map_err(wrong)?;
             if tables.len() == MAX_CHECK_RULES {

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use resources_model::contract::{DisplayName, HostName, Labels};
 use resources_model::metric::MetricName;
 use resources_model::zone::Zone;
-use resources_service::settings_file::{HostPatterns, Mistake, by_mount_point};
+use resources_service::settings_file::{HostPatterns, SpannedError, by_mount_point};
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 use toml::Spanned;
@@ -145,7 +145,7 @@ pub(super) struct TableEntries {
 impl Table {
     /// Validates the thresholds and patterns, and builds `entries` from them. Adds each error to
     /// `errors`.
-    fn make_entries(&mut self, errors: &mut Vec<Mistake>) {
+    fn make_entries(&mut self, errors: &mut Vec<SpannedError>) {
         let metrics = self.metrics.iter().map(|(pattern, table)| {
             let name = MetricName::of_resource(pattern.get_ref()).to_string();
             surveyed("metrics", pattern, &name, |_, selector| {
@@ -163,7 +163,7 @@ impl Table {
         let lists = self.lists.iter().map(|(pattern, table)| {
             surveyed("lists", pattern, pattern.get_ref(), |key, it| Ok(table.plain_entry(key, it)))
         });
-        let mut checked = |entries: &mut dyn Iterator<Item = Result<Entry, Mistake>>| {
+        let mut checked = |entries: &mut dyn Iterator<Item = Result<Entry, SpannedError>>| {
             entries.filter_map(|entry| entry.map_err(|it| errors.push(it)).ok()).collect()
         };
         let entries = TableEntries {
@@ -175,7 +175,7 @@ impl Table {
     }
 
     /// The entries for the shorthand keys, such as `cpu` and `disks`.
-    fn aliases(&self) -> impl Iterator<Item = Result<Entry, Mistake>> + use<> {
+    fn aliases(&self) -> impl Iterator<Item = Result<Entry, SpannedError>> + use<> {
         let general = [
             &self.cpu,
             &self.memory,
@@ -214,9 +214,9 @@ fn surveyed(
     table: &str,
     written: &Spanned<String>,
     text: &str,
-    make: impl FnOnce(&str, Selector) -> Result<Entry, Mistake>,
-) -> Result<Entry, Mistake> {
-    let selector = Selector::new(text).map_err(|error| Mistake::of(written, error))?;
+    make: impl FnOnce(&str, Selector) -> Result<Entry, SpannedError>,
+) -> Result<Entry, SpannedError> {
+    let selector = Selector::new(text).map_err(|error| SpannedError::of(written, error))?;
     Ok(Entry { is_surveyed: true, ..make(&key_of(table, written.get_ref()), selector)? })
 }
 
@@ -233,11 +233,11 @@ impl RulesFile {
     /// # Errors
     ///
     /// Returns the error that comes first in the file.
-    pub(super) fn complete(&mut self) -> Result<(), Mistake> {
+    pub(super) fn complete(&mut self) -> Result<(), SpannedError> {
         let shared = self.group.iter().map(|group| &group.get_ref().rules).chain([&self.default]);
         let misplaced = shared.filter_map(|table| table.display_name.as_ref());
         let reason = "a display name belongs to one host; move it below [host.NAME]";
-        let mut errors: Vec<_> = misplaced.map(|name| Mistake::of(name, reason)).collect();
+        let mut errors: Vec<_> = misplaced.map(|name| SpannedError::of(name, reason)).collect();
         let groups = self.group.iter_mut().map(|group| &mut group.get_mut().rules);
         for table in groups.chain(self.host.values_mut()).chain([&mut self.default]) {
             table.make_entries(&mut errors);

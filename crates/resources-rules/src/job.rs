@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use resources_model::contract::DisplayName;
 use resources_model::zone::Zone;
-use resources_service::settings_file::Mistake;
+use resources_service::settings_file::SpannedError;
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 use toml::Spanned;
@@ -91,17 +91,17 @@ pub(super) fn rules(
     tables: BTreeMap<Spanned<String>, JobTable>,
     zone: Option<&Zone>,
     repeat_ms: Option<u64>,
-) -> Result<BTreeMap<Box<str>, JobRule>, Mistake> {
+) -> Result<BTreeMap<Box<str>, JobRule>, SpannedError> {
     let mut jobs = BTreeMap::new();
     for (name, table) in tables {
         if check_name(name.get_ref(), false).is_err() {
             let allowed = "the name of a job has 1 to 64 letters, digits, '_', '-' and '.'";
-            return Err(Mistake::of(&name, allowed));
+            return Err(SpannedError::of(&name, allowed));
         }
         if jobs.len() == MAX_JOBS {
-            return Err(Mistake::of(&name, format!("at most {MAX_JOBS} jobs are allowed")));
+            return Err(SpannedError::of(&name, format!("at most {MAX_JOBS} jobs are allowed")));
         }
-        let rule = table.rule(zone, repeat_ms).map_err(|reason| Mistake::of(&name, reason))?;
+        let rule = table.rule(zone, repeat_ms).map_err(|reason| SpannedError::of(&name, reason))?;
         jobs.insert(name.into_inner().into(), rule);
     }
     Ok(jobs)

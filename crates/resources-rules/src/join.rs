@@ -4,7 +4,7 @@
 //! operator's.
 
 use resources_model::metric::MetricName;
-use resources_service::editing::{Refusal, overlay};
+use resources_service::editing::{EditError, overlay};
 use toml::{Table, Value};
 
 use crate::file::{ITEM_ALIASES, METRIC_ALIASES};
@@ -106,12 +106,12 @@ fn subject_of(key: &str) -> String {
 }
 
 /// Merges the two levels files.
-pub fn levels(mut operator: Table, dashboard: Table) -> Result<Table, Refusal> {
+pub fn levels(mut operator: Table, dashboard: Table) -> Result<Table, EditError> {
     if dashboard.is_empty() {
         return Ok(operator);
     }
     if dashboard.get("host").is_some_and(Value::is_array) {
-        return Err(Refusal::at(&["host"], "write a table for each host, as in [host.web-1]"));
+        return Err(EditError::at(&["host"], "write a table for each host, as in [host.web-1]"));
     }
     // In version 0.1, `[[host]]` was a group.
     if operator.get("host").is_some_and(Value::is_array)
@@ -121,7 +121,7 @@ pub fn levels(mut operator: Table, dashboard: Table) -> Result<Table, Refusal> {
         if operator.contains_key("group") {
             let reason =
                 "the thresholds file has both [[host]] and [[group]]; write [[group]] for all";
-            return Err(Refusal::at(&[""; 0], reason));
+            return Err(EditError::at(&[""; 0], reason));
         }
         overlay(&mut operator, Table::from_iter([("group".to_owned(), groups)]));
     }

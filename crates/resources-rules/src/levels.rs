@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 
 use resources_model::contract::{HostName, Thresholds};
 use resources_model::metric::MetricName;
-use resources_service::settings_file::{self, Mistake, SettingsFileError, by_mount_point};
+use resources_service::settings_file::{self, SpannedError, SettingsFileError, by_mount_point};
 use serde::Deserialize;
 
 use crate::scope::HostGroup;
@@ -113,7 +113,7 @@ impl ThresholdRules {
         settings_file::parse(path, text, Self::read)
     }
 
-    fn read(text: &str) -> Result<Self, Mistake> {
+    fn read(text: &str) -> Result<Self, SpannedError> {
         let file = file::read(text)?;
         let groups = file.group.into_iter().map(|group| {
             let group = group.into_inner();

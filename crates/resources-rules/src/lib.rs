@@ -45,7 +45,7 @@ use std::sync::Arc;
 use resources_model::contract::{self, DisplayName, HostName, Labels, RuleText};
 use resources_model::glob::Glob;
 pub use resources_service::settings_file::SettingsFileError as RulesError;
-use resources_service::settings_file::{self, Mistake};
+use resources_service::settings_file::{self, SpannedError};
 
 pub use checks::CheckRule;
 pub use entries::usage_metric;
@@ -85,7 +85,7 @@ impl Rules {
         settings_file::parse(path, text, Self::read)
     }
 
-    fn read(text: &str) -> Result<Self, Mistake> {
+    fn read(text: &str) -> Result<Self, SpannedError> {
         checks::CheckTables::check_keys(text)?;
         let mut file: RulesFile = toml::from_str(text)?;
         file.complete()?;
@@ -94,7 +94,7 @@ impl Rules {
             let Group { hosts, labels, .. } = group.get_ref();
             if hosts.is_none() && labels.is_empty() {
                 let needs = "a [[group]] needs hosts, such as \"db-*\", or labels";
-                return Err(Mistake::of(group, needs));
+                return Err(SpannedError::of(group, needs));
             }
             groups.push(HostGroup::new(hosts.as_ref(), labels));
         }

@@ -11,7 +11,7 @@ mod types;
 use std::collections::HashSet;
 
 use resources_model::metric::MetricName;
-use resources_service::editing::{Edit, Part, Refusal};
+use resources_service::editing::{Edit, Part, EditError};
 use serde_json::{Value, json};
 
 use self::index::Index;
@@ -33,12 +33,12 @@ pub struct Tables {
 
 impl Tables {
     /// The rules that the observer reads from the two files.
-    pub fn rules(&self) -> Result<Rules, Refusal> {
+    pub fn rules(&self) -> Result<Rules, EditError> {
         Ok(settings::read_rules(&self.own, &self.page)?.0)
     }
 
     /// The levels that the analyzer reads from the two files.
-    pub fn levels(&self) -> Result<ThresholdRules, Refusal> {
+    pub fn levels(&self) -> Result<ThresholdRules, EditError> {
         Ok(settings::read_levels(&self.own, &self.page)?.0)
     }
 }
@@ -55,7 +55,7 @@ pub struct Resolver<'a> {
 }
 
 impl<'a> Resolver<'a> {
-    pub fn new(part: Part, tables: Tables, hosts: &'a Hosts) -> Result<Self, Refusal> {
+    pub fn new(part: Part, tables: Tables, hosts: &'a Hosts) -> Result<Self, EditError> {
         let settings = match part {
             Part::Levels => settings::read_levels(&tables.own, &tables.page)?.1,
             _ => settings::read_rules(&tables.own, &tables.page)?.1,
@@ -111,7 +111,7 @@ impl<'a> Resolver<'a> {
 
     /// The threshold of `target`, what it would inherit without the dashboard's entry, and which
     /// more specific entries override it.
-    pub fn detail(&self, target: &ThresholdTarget) -> Result<ThresholdDetail, Refusal> {
+    pub fn detail(&self, target: &ThresholdTarget) -> Result<ThresholdDetail, EditError> {
         let (ThresholdTarget { metric, scope }, hosts) = (target, self.hosts);
         let members: Vec<_> = hosts.keys().filter(|host| scope.has(host, hosts)).collect();
         // A trial entry shows where the parser places this target among the other settings.
@@ -181,7 +181,7 @@ impl<'a> Resolver<'a> {
 
     /// A resolver for the same files, in which the dashboard's entry for `target` has these
     /// `values`.
-    fn with_entry(&self, target: &ThresholdTarget, values: Value) -> Result<Self, Refusal> {
+    fn with_entry(&self, target: &ThresholdTarget, values: Value) -> Result<Self, EditError> {
         let mut tables = self.tables.clone();
         self.edit_of(target, values)?.apply(&mut tables.page)?;
         Self::new(self.part, tables, self.hosts)
@@ -194,7 +194,7 @@ impl<'a> Resolver<'a> {
         &self,
         target: &ThresholdTarget,
         changed: Option<Values>,
-    ) -> Result<Option<Edit>, Refusal> {
+    ) -> Result<Option<Edit>, EditError> {
         let before = self.dashboard_entry(target).and_then(|(_, it)| it.dashboard_values.clone());
         let after =
             changed.map(|changed| self.merged(target, before.clone().unwrap_or_default(), changed));
@@ -226,7 +226,7 @@ impl<'a> Resolver<'a> {
     }
 
     /// The edit that replaces the dashboard's entry for `target` with `values`.
-    fn edit_of(&self, target: &ThresholdTarget, values: Value) -> Result<Edit, Refusal> {
+    fn edit_of(&self, target: &ThresholdTarget, values: Value) -> Result<Edit, EditError> {
         let existing = self.dashboard_entry(target).map(|(_, setting)| setting);
         let key = existing
             .map_or_else(|| shortest_key(&target.metric), |existing| existing.entry.path.clone());

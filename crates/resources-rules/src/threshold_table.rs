@@ -2,7 +2,7 @@
 
 use resources_model::contract::{ItemState, Level};
 use resources_model::limit::{Bound, Unit, default_clear, read_amount};
-use resources_service::settings_file::Mistake;
+use resources_service::settings_file::SpannedError;
 use serde::Deserialize;
 use toml::{Spanned, Value};
 
@@ -108,7 +108,7 @@ impl StateTable {
 }
 
 impl ThresholdTable {
-    pub(super) fn entry(&self, path: &[&str], selector: Selector) -> Result<Entry, Mistake> {
+    pub(super) fn entry(&self, path: &[&str], selector: Selector) -> Result<Entry, SpannedError> {
         let key = if let [table, name] = path { key_of(table, name) } else { path.concat() };
         let mut entry = self.plain_entry(&key, selector);
         entry.path = path.iter().map(ToString::to_string).collect();
@@ -140,24 +140,24 @@ impl ThresholdTable {
     }
 
     /// The threshold of a table whose `raise` and `clear` are levels, such as `"HIGH"`.
-    fn levels(&self) -> Result<Threshold, Mistake> {
+    fn levels(&self) -> Result<Threshold, SpannedError> {
         const BOTH: &str = "raise and clear are both percentages or both levels";
         let written = match (&self.raise, &self.raise_below) {
             (Some(raise), None) => raise,
             (_, below) => {
                 let at = below.as_ref().map(|below| below.span().start);
-                return Err(Mistake {
+                return Err(SpannedError {
                     at,
                     reason: "raise_below goes with percentages, not with levels".into(),
                 });
             }
         };
         let at = self.clear.as_ref().unwrap_or(written);
-        let raise = level_of(written).ok_or_else(|| Mistake::of(at, BOTH))?;
+        let raise = level_of(written).ok_or_else(|| SpannedError::of(at, BOTH))?;
         let everything = "raise is \"MEDIUM\", \"HIGH\" or a percentage: everything is LOW";
         check(raise > Level::Low, at, everything)?;
         let clear = match &self.clear {
-            Some(clear) => level_of(clear).ok_or_else(|| Mistake::of(at, BOTH))?,
+            Some(clear) => level_of(clear).ok_or_else(|| SpannedError::of(at, BOTH))?,
             None if raise == Level::High => Level::Medium,
             None => Level::Low,
         };
@@ -172,8 +172,8 @@ fn level_of(written: &Written) -> Option<Level> {
     levels.find(|level| word.eq_ignore_ascii_case(&level.to_string()))
 }
 
-fn check<T>(is_valid: bool, at: &Spanned<T>, reason: impl ToString) -> Result<(), Mistake> {
-    if is_valid { Ok(()) } else { Err(Mistake::of(at, reason)) }
+fn check<T>(is_valid: bool, at: &Spanned<T>, reason: impl ToString) -> Result<(), SpannedError> {
+    if is_valid { Ok(()) } else { Err(SpannedError::of(at, reason)) }
 }
 
 /// Reads the threshold values of one entry, and converts them to one unit.
@@ -184,7 +184,7 @@ struct Reader<'a> {
 }
 
 impl Reader<'_> {
-    fn lower(&mut self, raise: &Written, clear: Option<&Written>) -> Result<Bound, Mistake> {
+    fn lower(&mut self, raise: &Written, clear: Option<&Written>) -> Result<Bound, SpannedError> {
         let (at, raise) = (clear.unwrap_or(raise), self.value(raise)?);
         // By default it clears at the threshold itself, as some values never get above it, such as
         // one that is either 0 or 1.
@@ -201,7 +201,7 @@ impl Reader<'_> {
         raise: &Written,
         clear: Option<&Written>,
         lower: Option<Bound>,
-    ) -> Result<Bound, Mistake> {
+    ) -> Result<Bound, SpannedError> {
         let (at, raise) = (clear.unwrap_or(raise), self.value(raise)?);
         let usual = default_clear(raise, self.entry.has_only_levels(), lower);
         let least = lower.map_or(f64::MIN, |lower| lower.clear);
@@ -222,10 +222,10 @@ impl Reader<'_> {
         self.entry.unit_of_metrics().is_none_or(|unit| unit == "°C")
     }
 
-    fn value(&mut self, written: &Written) -> Result<f64, Mistake> {
+    fn value(&mut self, written: &Written) -> Result<f64, SpannedError> {
         let (value, unit) = self
             .amount(written.get_ref())
-            .ok_or_else(|| Mistake::of(written, self.advice(written.get_ref())))?;
+            .ok_or_else(|| SpannedError::of(written, self.advice(written.get_ref())))?;
         let is_percent = |unit: &Unit| &*unit.text == "%";
         let converted = match (&unit, self.unit.get_or_insert_with(|| unit.clone())) {
             (Some(written_unit), Some(first)) => {
@@ -240,7 +240,7 @@ impl Reader<'_> {
         };
         let mixed = "write all thresholds of a table with units that fit each other, or all \
                      without";
-        converted.ok_or_else(|| Mistake::of(written, mixed))
+        converted.ok_or_else(|| SpannedError::of(written, mixed))
     }
 
     /// Parses one value. It is converted to the unit of the entry's metrics if that is known, and

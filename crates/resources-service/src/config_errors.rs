@@ -6,28 +6,28 @@
 
 use std::sync::LazyLock;
 
-use resources_model::contract::FileMistake;
+use resources_model::contract::ConfigError;
 use tokio::sync::watch;
 
-static ERRORS: LazyLock<watch::Sender<Vec<FileMistake>>> = LazyLock::new(watch::Sender::default);
+static ERRORS: LazyLock<watch::Sender<Vec<ConfigError>>> = LazyLock::new(watch::Sender::default);
 
 /// Subscribes to the current errors in the settings files that this process reloads.
 #[must_use]
-pub fn mistakes() -> watch::Receiver<Vec<FileMistake>> {
+pub fn config_errors() -> watch::Receiver<Vec<ConfigError>> {
     ERRORS.subscribe()
 }
 
 /// Holds the current error of one file, if any, and keeps it in the process's list until dropped.
 #[derive(Debug, Default)]
-pub(crate) struct ListedError(Option<FileMistake>);
+pub(crate) struct ListedError(Option<ConfigError>);
 
 impl ListedError {
-    pub(crate) const fn get(&self) -> Option<&FileMistake> {
+    pub(crate) const fn get(&self) -> Option<&ConfigError> {
         self.0.as_ref()
     }
 
     /// Replaces the file's error. Returns whether it changed.
-    pub(crate) fn set(&mut self, error: Option<FileMistake>) -> bool {
+    pub(crate) fn set(&mut self, error: Option<ConfigError>) -> bool {
         if self.0 == error {
             return false;
         }

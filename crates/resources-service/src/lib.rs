@@ -37,7 +37,7 @@ use clap::builder::{PathBufValueParser, TypedValueParser};
 use resources_model::text::Word;
 
 pub(crate) use config_errors::ListedError;
-pub use config_errors::mistakes;
+pub use config_errors::config_errors;
 pub use exit::{EXIT_CODES, Failure, parse, report};
 pub use failure_key::failure_key;
 pub use file_lock::FileLock;

@@ -8,7 +8,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use resources_model::contract::FileMistake;
+use resources_model::contract::ConfigError;
 use resources_model::fingerprint;
 use tokio::sync::watch;
 use tokio::time::sleep;
@@ -303,7 +303,7 @@ impl<F: Format> Reloader<F> {
     }
 
     fn report_error(&mut self, failure: &Failure) {
-        if self.listed_error.set(Some(FileMistake::new(
+        if self.listed_error.set(Some(ConfigError::new(
             F::NAME,
             &failure.to_string(),
             &self.effect,

@@ -34,14 +34,14 @@ pub struct SettingsFileError {
 
 /// An error in the text of a settings file, before its position is converted to a line.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Mistake {
+pub struct SpannedError {
     /// The byte offset of the error in the text, if it is known.
     pub at: Option<usize>,
     /// What is wrong, and what to write instead.
     pub reason: String,
 }
 
-impl Mistake {
+impl SpannedError {
     /// An error at the offset `byte`.
     #[must_use]
     pub fn at(byte: usize, reason: impl ToString) -> Self {
@@ -55,7 +55,7 @@ impl Mistake {
     }
 }
 
-impl From<toml::de::Error> for Mistake {
+impl From<toml::de::Error> for SpannedError {
     fn from(error: toml::de::Error) -> Self {
         // Our errors are one line, but the parser's message may have several.
         let reason = error.message().lines().collect::<Vec<_>>().join("; ");
@@ -75,9 +75,9 @@ pub const TABLE: &str = "a table such as { NAME = VALUE }";
 pub fn parse<T>(
     path: &str,
     text: &str,
-    read: impl FnOnce(&str) -> Result<T, Mistake>,
+    read: impl FnOnce(&str) -> Result<T, SpannedError>,
 ) -> Result<T, SettingsFileError> {
-    read(text).map_err(|Mistake { at, mut reason }| {
+    read(text).map_err(|SpannedError { at, mut reason }| {
         let line = text::line_at(text.as_bytes(), at.unwrap_or(0));
         let written = text.lines().nth(line - 1).unwrap_or_default();
         // Any quoted string on the line may be a secret under the wrong key.

@@ -10,7 +10,7 @@ use std::sync::Arc;
 
 use resources_model::contract::HostName;
 use resources_model::zone::Zone;
-use resources_service::settings_file::{self, Mistake, SettingsFileError};
+use resources_service::settings_file::{self, SpannedError, SettingsFileError};
 use serde::Deserialize;
 use tokio::sync::watch;
 use toml::{Spanned, Value};
@@ -129,19 +129,19 @@ impl StatusFile {
 }
 
 impl RawFile {
-    fn check(self, directory: &Path) -> Result<Option<StatusFile>, Mistake> {
+    fn check(self, directory: &Path) -> Result<Option<StatusFile>, SpannedError> {
         if let Some(extra) = self.show.get(MAX_STATUS_ENTRIES) {
             let reason = format!("a page shows at most {MAX_STATUS_ENTRIES} entries; remove some");
-            return Err(Mistake::of(extra, reason));
+            return Err(SpannedError::of(extra, reason));
         }
         if let Some(extra) = self.note.get(MAX_STATUS_NOTES) {
             let reason = format!("a file has at most {MAX_STATUS_NOTES} notes; remove old ones");
-            return Err(Mistake::of(extra, reason));
+            return Err(SpannedError::of(extra, reason));
         }
         if let Some(extra) = self.withdrawn.get(MAX_REMEMBERED_INCIDENTS) {
             let max = MAX_REMEMBERED_INCIDENTS;
             let reason = format!("at most {max} incidents can be withdrawn; remove old ones");
-            return Err(Mistake::of(&extra.incident, reason));
+            return Err(SpannedError::of(&extra.incident, reason));
         }
         let withdrawn = self.withdrawn.iter().map(|raw| values::incident(&raw.incident));
         let title = self.title.map(|title| values::line("title", &title)).transpose()?;
@@ -154,7 +154,7 @@ impl RawFile {
         }
         let notes = self.note.iter().map(|raw| note(raw.get_ref(), &entries, &zone));
         let logo = self.logo.map(|raw| {
-            logo::data_url(raw.get_ref(), directory).map_err(|it| Mistake::of(&raw, it))
+            logo::data_url(raw.get_ref(), directory).map_err(|it| SpannedError::of(&raw, it))
         });
         let file = StatusFile {
             title: title.unwrap_or_else(|| "Status".to_owned()),
@@ -171,32 +171,32 @@ impl RawFile {
     }
 }
 
-fn entry(table: &Spanned<RawEntry>, earlier: &[Entry]) -> Result<Entry, Mistake> {
+fn entry(table: &Spanned<RawEntry>, earlier: &[Entry]) -> Result<Entry, SpannedError> {
     let RawEntry { check, host, name, group } = table.get_ref();
     let shown = match (check, host) {
         (Some(check), None) => Shown::Check(values::check(check)?),
         (None, Some(host)) => Shown::Host(
-            HostName::new(host.get_ref().trim()).map_err(|error| Mistake::of(host, error))?,
+            HostName::new(host.get_ref().trim()).map_err(|error| SpannedError::of(host, error))?,
         ),
         (Some(_), Some(host)) => {
             let reason = "this [[show]] has both `check` and `host`; write one [[show]] for each";
-            return Err(Mistake::of(host, reason));
+            return Err(SpannedError::of(host, reason));
         }
         (None, None) => {
             let reason = "this [[show]] shows nothing; add check = \"NAME\" or host = \"NAME\"";
-            return Err(Mistake::of(table, reason));
+            return Err(SpannedError::of(table, reason));
         }
     };
     let Some(raw) = name else {
         let reason = "this [[show]] has no `name`, and internal names are never shown; add the \
                       name for visitors, such as name = \"Shop\"";
-        return Err(Mistake::of(table, reason));
+        return Err(SpannedError::of(table, reason));
     };
     let name = values::line("name", raw)?;
     let slug = slug(&name);
     if slug.is_empty() {
         let reason = "the name has no letter or digit for the address of its badges; add one";
-        return Err(Mistake::of(raw, reason));
+        return Err(SpannedError::of(raw, reason));
     }
     if let Some(other) = earlier.iter().find(|other| other.slug == slug) {
         let reason = format!(
@@ -204,17 +204,17 @@ fn entry(table: &Spanned<RawEntry>, earlier: &[Entry]) -> Result<Entry, Mistake>
              them apart; choose another",
             other.name
         );
-        return Err(Mistake::of(raw, reason));
+        return Err(SpannedError::of(raw, reason));
     }
     let group = group.as_ref().map(|group| values::line("group", group)).transpose()?;
     Ok(Entry { shown, name, slug, group })
 }
 
-fn note(raw: &RawNote, entries: &[Entry], zone: &Zone) -> Result<Note, Mistake> {
+fn note(raw: &RawNote, entries: &[Entry], zone: &Zone) -> Result<Note, SpannedError> {
     let at_ms = values::time("at", &raw.at, zone)?;
     let until_ms = raw.until.as_ref().map(|until| match values::time("until", until, zone)? {
         until_ms if until_ms > at_ms => Ok(until_ms),
-        _ => Err(Mistake::of(until, "`until` is not after `at`; write a later time")),
+        _ => Err(SpannedError::of(until, "`until` is not after `at`; write a later time")),
     });
     let mut about = Vec::new();
     for name in values::texts("about", raw.about.as_ref())? {
@@ -224,7 +224,7 @@ fn note(raw: &RawNote, entries: &[Entry], zone: &Zone) -> Result<Note, Mistake> 
                 "the note is about {:?}, which is not shown; write the `name` of a [[show]]",
                 name.get_ref()
             );
-            return Err(Mistake::of(&name, reason));
+            return Err(SpannedError::of(&name, reason));
         };
         if !about.contains(&entry.name) {
             about.push(entry.name.clone());

@@ -5,7 +5,7 @@ use std::process::{Command, Output, Stdio};
 
 use resources_core::bus::Message;
 use resources_core::contract::{Topic, TraceParent};
-use resources_core::service::{check_health, read_mistakes};
+use resources_core::service::{check_health, read_config_errors};
 use resources_core::test_support::{
     eventually, in_time, open_bus, served_metrics, shared_broker, unique_exchange,
 };
@@ -63,7 +63,7 @@ async fn invalid_thresholds_stop_no_analyzer_that_had_valid_ones() {
         command.arg("--health-file").arg(&health).kill_on_drop(true).spawn().expect("it starts")
     };
     let is_listed = async || {
-        let cause = read_mistakes(&health).pop().and_then(|error| error.cause);
+        let cause = read_config_errors(&health).pop().and_then(|error| error.cause);
         cause.is_some_and(|cause| cause.contains("line 2")) && check_health(&health).is_ok()
     };
     std::fs::write(&file, "").expect("written");

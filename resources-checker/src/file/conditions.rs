@@ -3,7 +3,7 @@
 //! The table form has only paths and expected values, because any operator's name could also be a
 //! field's name. Operators need the other form, a list of tables.
 
-use resources_service::settings_file::Mistake;
+use resources_service::settings_file::SpannedError;
 use serde_json::Number;
 use toml::de::DeValue;
 
@@ -13,7 +13,7 @@ use crate::probe::json::{Condition, Field, OPERATORS};
 
 const LIST: &str = "a list such as [{ path = \"data.count\", above = 0 }]";
 
-pub(super) fn read(keys: &Keys<'_>) -> Result<Box<[Field]>, Mistake> {
+pub(super) fn read(keys: &Keys<'_>) -> Result<Box<[Field]>, SpannedError> {
     let mut fields = Vec::new();
     match keys.read("json", Ok)? {
         Some(table) if table.toml().is_table() => parse_table("", table, &mut fields)?,
@@ -24,7 +24,7 @@ pub(super) fn read(keys: &Keys<'_>) -> Result<Box<[Field]>, Mistake> {
 
 /// Parses the table form. TOML turns an unquoted dotted path into nested tables, so they are
 /// flattened again.
-fn parse_table(path: &str, value: Value<'_>, fields: &mut Vec<Field>) -> Result<(), Mistake> {
+fn parse_table(path: &str, value: Value<'_>, fields: &mut Vec<Field>) -> Result<(), SpannedError> {
     if let Some(entries) = value.entries().filter(|it| !it.is_empty() || path.is_empty()) {
         let dot = if path.is_empty() { "" } else { "." };
         let mut entries = entries.into_iter();

@@ -1,7 +1,7 @@
 //! Defines how the dashboard may edit checks. Its checks are added to the operator's, and never
 //! change them.
 
-use resources_service::editing::{Editable, Part, Refusal, overlay};
+use resources_service::editing::{Editable, Part, EditError, overlay};
 use toml::{Table, Value};
 
 use super::catalog::{self, Holds, Key};
@@ -13,14 +13,14 @@ const CHECK: &str = "check";
 impl Editable for ChecksFile {
     const PART: Part = Part::Checks;
 
-    fn join(&self, mut operator: Table, dashboard: Table) -> Result<Table, Refusal> {
+    fn join(&self, mut operator: Table, dashboard: Table) -> Result<Table, EditError> {
         if let Some(key) = dashboard.keys().find(|key| *key != CHECK) {
             let reason = "the dashboard only adds checks; set the keys in each [check.NAME]";
-            return Err(Refusal::at(&[key], reason));
+            return Err(EditError::at(&[key], reason));
         }
         let Some(checks) = dashboard.get(CHECK) else { return Ok(operator) };
         let checks = checks.as_table().ok_or_else(|| {
-            Refusal::at(&[CHECK], "checks are a table in which each check has a name")
+            EditError::at(&[CHECK], "checks are a table in which each check has a name")
         })?;
         for (name, check) in checks {
             if has_check(&operator, name) {
@@ -28,7 +28,7 @@ impl Editable for ChecksFile {
                     "the operator's file has a check called {name}, too; choose another name, or \
                      remove one of them"
                 );
-                return Err(Refusal::at(&[CHECK, name], reason));
+                return Err(EditError::at(&[CHECK, name], reason));
             }
             // Reject files in paused checks too, whose values the parser does not read.
             let mut files = catalog::all().filter(|(key, _)| key.holds == Holds::File);
@@ -36,7 +36,7 @@ impl Editable for ChecksFile {
                 let key = key.name;
                 let reason =
                     format!("the dashboard cannot name a file; set `{key}` in the operator's file");
-                return Err(Refusal::at(&[CHECK, name, key], reason));
+                return Err(EditError::at(&[CHECK, name, key], reason));
             }
         }
         overlay(&mut operator, dashboard);

@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use resources_model::contract::DisplayName;
 use resources_model::text::{self, Word};
-use resources_service::settings_file::Mistake;
+use resources_service::settings_file::SpannedError;
 use resources_service::{Hidden, parse_duration};
 use serde::Deserialize as _;
 use serde_json::json;
@@ -109,12 +109,12 @@ impl<'a> Keys<'a> {
         Self { table, header_at, dir }
     }
 
-    fn reject(&self, reason: impl Fn(&str) -> Option<String>) -> Result<(), Mistake> {
-        let error = |(key, _): Entry<'_>| Some(Mistake::of(key, reason(key.get_ref())?));
+    fn reject(&self, reason: impl Fn(&str) -> Option<String>) -> Result<(), SpannedError> {
+        let error = |(key, _): Entry<'_>| Some(SpannedError::of(key, reason(key.get_ref())?));
         in_order(self.table).into_iter().find_map(error).map_or(Ok(()), Err)
     }
 
-    pub(super) fn allow_in_default(&self) -> Result<(), Mistake> {
+    pub(super) fn allow_in_default(&self) -> Result<(), SpannedError> {
         self.reject(|name| match catalog::find(name) {
             Some(key) if key.is_inherited => None,
             Some(_) => {
@@ -127,7 +127,7 @@ impl<'a> Keys<'a> {
         })
     }
 
-    pub(super) fn allow_in_check(&self, name: &str) -> Result<(), Mistake> {
+    pub(super) fn allow_in_check(&self, name: &str) -> Result<(), SpannedError> {
         if let Some(rest) = dotted_name(self.table) {
             let first = rest.split('.').nth(1).unwrap_or_default();
             let reason = format!("a name with dots needs quotes; write [check.\"{name}{rest}\"]");
@@ -136,7 +136,7 @@ impl<'a> Keys<'a> {
         self.reject(|key| schemes_of(key).is_none().then(|| unknown(key)))
     }
 
-    pub(super) fn allow_for(&self, scheme: Scheme) -> Result<(), Mistake> {
+    pub(super) fn allow_for(&self, scheme: Scheme) -> Result<(), SpannedError> {
         self.reject(|key| {
             let fitting = schemes_of(key).filter(|schemes| !schemes.contains(&scheme))?;
             let fitting: Vec<_> = fitting.iter().map(|it| format!("{}://", it.name())).collect();
@@ -153,8 +153,8 @@ impl<'a> Keys<'a> {
     }
 
     /// An error at the line of `key`, or at the table's header if the key is absent.
-    pub(super) fn error(&self, key: &str, reason: impl ToString) -> Mistake {
-        Mistake::at(self.table.get(key).map_or(self.header_at, |it| it.span().start), reason)
+    pub(super) fn error(&self, key: &str, reason: impl ToString) -> SpannedError {
+        SpannedError::at(self.table.get(key).map_or(self.header_at, |it| it.span().start), reason)
     }
 
     /// Parses the value of `key` with `read`; `None` if the key is absent.
@@ -162,7 +162,7 @@ impl<'a> Keys<'a> {
         &self,
         key: &str,
         read: impl FnOnce(Value<'a>) -> Result<T, String>,
-    ) -> Result<Option<T>, Mistake> {
+    ) -> Result<Option<T>, SpannedError> {
         let value = self.table.get(key).map(|value| Value { value, dir: self.dir });
         value.map(|value| read(value).map_err(|reason| value.error(key, &reason))).transpose()
     }
@@ -172,7 +172,7 @@ impl<'a> Keys<'a> {
         &self,
         key: &str,
         read: impl Fn(Value<'a>) -> Result<T, String>,
-    ) -> Result<Option<Box<[T]>>, Mistake> {
+    ) -> Result<Option<Box<[T]>>, SpannedError> {
         let Some(value) = self.table.get(key) else { return Ok(None) };
         let values = Value { value, dir: self.dir }.items();
         let read = |value: Value<'a>| read(value).map_err(|reason| value.error(key, &reason));
@@ -188,8 +188,8 @@ pub(super) struct Value<'a> {
 }
 
 impl<'a> Value<'a> {
-    pub(super) fn error(self, key: &str, reason: &str) -> Mistake {
-        Mistake::of(self.value, format_args!("`{key}`: {reason}"))
+    pub(super) fn error(self, key: &str, reason: &str) -> SpannedError {
+        SpannedError::of(self.value, format_args!("`{key}`: {reason}"))
     }
 
     pub(super) fn toml(self) -> &'a DeValue<'a> {

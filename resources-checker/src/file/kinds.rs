@@ -10,7 +10,7 @@ use hickory_proto::op::ResponseCode;
 use hickory_proto::rr::{Name, RecordType};
 use resources_model::text::parse_size;
 use resources_service::read_text;
-use resources_service::settings_file::Mistake;
+use resources_service::settings_file::SpannedError;
 use rustls::pki_types::ServerName;
 
 use super::keys::{Keys, Value};
@@ -50,7 +50,7 @@ pub(super) struct Inherited {
 }
 
 impl Inherited {
-    pub(super) fn with(&self, keys: &Keys<'_>, known: &mut CaFiles) -> Result<Self, Mistake> {
+    pub(super) fn with(&self, keys: &Keys<'_>, known: &mut CaFiles) -> Result<Self, SpannedError> {
         let authority = keys.read("authority", |path| known.read(path.path()?))?;
         let slow = keys.read("slow", |it| it.or_off(|it| it.duration("1ms", "5m")))?;
         let days = keys.read("certificate_days", |it| it.or_off(|it| it.number(1..=3_650)))?;
@@ -133,7 +133,7 @@ pub(super) fn probe(
     target: Target,
     keys: &Keys<'_>,
     settings: Inherited,
-) -> Result<Probe, Mistake> {
+) -> Result<Probe, SpannedError> {
     let route = route(&target, keys, &settings)?;
     let tls = tls(keys, settings.authority)?;
     let kind = match target.scheme {
@@ -157,7 +157,7 @@ pub(super) fn probe(
     Ok(Probe { route, kind, certificate_days: settings.certificate_days.flatten() })
 }
 
-fn route(target: &Target, keys: &Keys<'_>, settings: &Inherited) -> Result<Route, Mistake> {
+fn route(target: &Target, keys: &Keys<'_>, settings: &Inherited) -> Result<Route, SpannedError> {
     let (family, can_tunnel) =
         (settings.family.flatten(), !matches!(target.scheme, Scheme::Ping | Scheme::Dns));
     let mut route = Route {
@@ -192,7 +192,7 @@ fn route(target: &Target, keys: &Keys<'_>, settings: &Inherited) -> Result<Route
     Ok(route)
 }
 
-fn tls(keys: &Keys<'_>, authority: Option<Arc<CaCertificates>>) -> Result<Tls, Mistake> {
+fn tls(keys: &Keys<'_>, authority: Option<Arc<CaCertificates>>) -> Result<Tls, SpannedError> {
     let server_name = keys.read("server_name", |value| {
         ServerName::try_from(value.word())
             .map_err(|_| "write a host name without a port, such as \"example.com\"".to_owned())
@@ -201,7 +201,7 @@ fn tls(keys: &Keys<'_>, authority: Option<Arc<CaCertificates>>) -> Result<Tls, M
     Ok(Tls { identity: identity(keys)?, authority, verify, server_name })
 }
 
-fn identity(keys: &Keys<'_>) -> Result<Option<Arc<Identity>>, Mistake> {
+fn identity(keys: &Keys<'_>) -> Result<Option<Arc<Identity>>, SpannedError> {
     let key = keys.read("client_key", |value| match keys.has("client_certificate") {
         true => pem(&value.path()?),
         false => Err("a key needs its certificate; add `client_certificate`".to_owned()),
@@ -212,7 +212,7 @@ fn identity(keys: &Keys<'_>) -> Result<Option<Arc<Identity>>, Mistake> {
     })
 }
 
-fn content(keys: &Keys<'_>) -> Result<Arc<Content>, Mistake> {
+fn content(keys: &Keys<'_>) -> Result<Arc<Content>, SpannedError> {
     let texts = |key| keys.read_all(key, |value| value.text().map(Box::from));
     let max_bytes = keys.read("max_body", |value| match parse_size(&value.word())? {
         bytes @ 1..=LARGEST_MAX_BODY => Ok(bytes as usize),
@@ -236,7 +236,7 @@ fn one_of<T: Copy>(value: Value<'_>, known: &[(&str, T)]) -> Result<T, String> {
     })
 }
 
-fn question(query_name: &str, keys: &Keys<'_>) -> Result<Dns, Mistake> {
+fn question(query_name: &str, keys: &Keys<'_>) -> Result<Dns, SpannedError> {
     let written_type = keys.read("type", |value| one_of(value, &dns::TYPES))?;
     let (name, record_type) = match (query_name.parse::<IpAddr>(), written_type) {
         (Ok(address), None | Some(RecordType::PTR)) => (Name::from(address), RecordType::PTR),

@@ -8,7 +8,7 @@ use base64::prelude::BASE64_STANDARD;
 use hyper::Method;
 use hyper::header::{AUTHORIZATION, CONTENT_LENGTH, HeaderName, HeaderValue, TRANSFER_ENCODING};
 use percent_encoding::percent_decode_str;
-use resources_service::settings_file::Mistake;
+use resources_service::settings_file::SpannedError;
 use url::Url;
 
 use super::keys::{Keys, Value};
@@ -28,7 +28,7 @@ pub(super) fn read(
     keys: &Keys<'_>,
     tls: Tls,
     content: Arc<Content>,
-) -> Result<Http, Mistake> {
+) -> Result<Http, SpannedError> {
     if http::path_of(&url).is_none() {
         let reason = "the path is too long or has a character that needs %-encoding; change it";
         return Err(keys.error("url", reason));
@@ -87,7 +87,7 @@ fn statuses(value: Value<'_>) -> Result<RangeInclusive<u16>, String> {
     }
 }
 
-fn headers(keys: &Keys<'_>) -> Result<Vec<(HeaderName, HeaderValue)>, Mistake> {
+fn headers(keys: &Keys<'_>) -> Result<Vec<(HeaderName, HeaderValue)>, SpannedError> {
     let remedy = || "write a table such as { Accept = \"text/html\" }".to_owned();
     let entries = keys.read("headers", |value| value.entries().ok_or_else(remedy))?;
     let mut headers = Vec::new();
@@ -117,7 +117,7 @@ fn sensitive(text: &str) -> Option<HeaderValue> {
 }
 
 /// Builds the header for basic authentication, from the URL or from `user` and `password`.
-fn credentials(url: &Url, keys: &Keys<'_>) -> Result<Option<HeaderValue>, Mistake> {
+fn credentials(url: &Url, keys: &Keys<'_>) -> Result<Option<HeaderValue>, SpannedError> {
     let either = |key, in_url: Option<&str>, written: Option<Vec<u8>>| match (in_url, written) {
         (Some(_), Some(_)) => Err(keys.error(key, format!("the url has a {key}, too; remove one"))),
         (in_url, written) => Ok(in_url.map(|it| percent_decode_str(it).collect()).or(written)),

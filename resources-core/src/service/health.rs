@@ -13,9 +13,9 @@ use tokio::sync::watch;
 use tokio::task::JoinHandle;
 use tokio_util::sync::CancellationToken;
 
-use super::{Failure, file_parser, mistakes, now_ms, problems};
+use super::{Failure, file_parser, config_errors, now_ms, problems};
 use crate::bus::Link;
-use crate::contract::FileMistake;
+use crate::contract::ConfigError;
 
 /// How often the file is written while nothing changes.
 const REFRESH: Duration = Duration::from_secs(5);
@@ -58,7 +58,7 @@ pub(super) fn keep_file(
             return Err(wrong);
         }
     }
-    let mut config_errors = mistakes();
+    let mut config_errors = config_errors();
     Ok(tokio::spawn(async move {
         let mut was_written = true;
         loop {
@@ -85,7 +85,7 @@ pub(super) fn keep_file(
 /// Replaces the file in one step, so that no reader sees half of it.
 fn write(path: &Path, link: &Link) -> std::io::Result<()> {
     let problems = problems();
-    let config_errors = mistakes().borrow().clone();
+    let config_errors = config_errors().borrow().clone();
     let health = serde_json::json!({
         "written_ms": now_ms(), "link": link, "troubles": problems, "mistakes": config_errors,
     });
@@ -104,7 +104,7 @@ pub fn check_health(path: &Path) -> Result<(), Failure> {
 
 /// Reads the errors in a running service's settings files from its health file.
 #[must_use]
-pub fn read_mistakes(path: &Path) -> Vec<FileMistake> {
+pub fn read_config_errors(path: &Path) -> Vec<ConfigError> {
     let read = || {
         let mut health: serde_json::Value =
             serde_json::from_slice(&std::fs::read(path).ok()?).ok()?;

@@ -5,7 +5,7 @@ use std::borrow::Cow;
 use std::sync::Arc;
 use std::time::Duration;
 
-use resources_core::service::settings_file::Mistake;
+use resources_core::service::settings_file::SpannedError;
 use resources_core::text::{Word, parse_duration};
 use resources_model::zone::Zone;
 use resources_rules::TimeOfDay;
@@ -187,18 +187,18 @@ struct CommonTable {
 }
 
 impl CommonTable {
-    fn per_alert(&self, opens_incidents: bool) -> Result<bool, Mistake> {
+    fn per_alert(&self, opens_incidents: bool) -> Result<bool, SpannedError> {
         match &self.per_alert {
             Some(given) if opens_incidents && !given.get_ref() => {
                 let reason = "this service opens an incident for each alert; remove per_alert";
-                Err(Mistake::of(given, reason))
+                Err(SpannedError::of(given, reason))
             }
             given => Ok(opens_incidents || given.as_ref().is_some_and(|given| *given.get_ref())),
         }
     }
 
     /// `name_at` is the position of the channel's name in the file, for errors.
-    fn limits(&self, sender: &Sender, per_alert: bool, name_at: usize) -> Result<Limits, Mistake> {
+    fn limits(&self, sender: &Sender, per_alert: bool, name_at: usize) -> Result<Limits, SpannedError> {
         let max_parallel = match sender {
             Sender::Preset(preset) => preset.max_parallel(),
             _ => MAX_PARALLEL,
@@ -212,7 +212,7 @@ impl CommonTable {
                  {listed}; with parallel = {parallel}, list is at most {}",
                 MAX_LISTED_IN_FLIGHT / parallel
             );
-            return Err(Mistake::at(list.map_or(name_at, |list| list.span().start), reason));
+            return Err(SpannedError::at(list.map_or(name_at, |list| list.span().start), reason));
         }
         let rate = self.rate.as_ref().map_or_else(|| default_rate(sender), |rate| rate.0);
         Ok(Limits { rate, parallel, listed, per_alert })
@@ -226,9 +226,9 @@ impl CommonTable {
         Duration::from_millis(self.retry_for.as_ref().map_or(default_ms, |time| time.0))
     }
 
-    fn has_log_lines(&self, sender: &Sender) -> Result<bool, Mistake> {
+    fn has_log_lines(&self, sender: &Sender) -> Result<bool, SpannedError> {
         match self.log_lines.as_ref().filter(|asks| *asks.get_ref()) {
-            Some(asks) if matches!(sender, Sender::Log) => Err(Mistake::of(
+            Some(asks) if matches!(sender, Sender::Log) => Err(SpannedError::of(
                 asks,
                 "log lines may hold secrets, and are never logged; remove log_lines",
             )),
@@ -236,9 +236,9 @@ impl CommonTable {
         }
     }
 
-    fn summary(&self, opens_incidents: bool) -> Result<Option<Schedule>, Mistake> {
+    fn summary(&self, opens_incidents: bool) -> Result<Option<Schedule>, SpannedError> {
         match (&self.summary, &self.summary_at) {
-            (Some(period), _) if opens_incidents => Err(Mistake::of(
+            (Some(period), _) if opens_incidents => Err(SpannedError::of(
                 period,
                 "this service only takes alerts; send the summary through another channel",
             )),
@@ -246,7 +246,7 @@ impl CommonTable {
                 Ok(Some(Schedule::new(*period.get_ref(), at.as_ref().map(Spanned::get_ref))))
             }
             (None, Some(at)) => {
-                Err(Mistake::of(at, "summary_at needs summary = \"daily\" or \"weekly\""))
+                Err(SpannedError::of(at, "summary_at needs summary = \"daily\" or \"weekly\""))
             }
             (None, None) => Ok(None),
         }
@@ -318,7 +318,7 @@ fn is_name(name: &str) -> bool {
 }
 
 /// Parses the text of a rules file.
-pub(super) fn parse(text: &str) -> Result<Config, Mistake> {
+pub(super) fn parse(text: &str) -> Result<Config, SpannedError> {
     let file = DeTable::parse(text).map_err(config_error)?;
     let span = file.span();
     let mut file = file.into_inner();
@@ -328,9 +328,9 @@ pub(super) fn parse(text: &str) -> Result<Config, Mistake> {
             if !is_name(name.get_ref()) {
                 let allowed = "the name of a notification channel has 1 to 64 letters, digits, \
                                '-' and '_'";
-                return Err(Mistake::of(&name, allowed));
+                return Err(SpannedError::of(&name, allowed));
             }
-            let channel = parse_channel(&name, table).map_err(|error| Mistake {
+            let channel = parse_channel(&name, table).map_err(|error| SpannedError {
                 reason: format!("notification channel {}: {}", name.get_ref(), error.reason),
                 ..error
             });
@@ -338,7 +338,7 @@ pub(super) fn parse(text: &str) -> Result<Config, Mistake> {
         }
     }
     if let Some(routes) = file.get("route").filter(|routes| routes.get_ref().as_array().is_none()) {
-        return Err(Mistake::of(routes, "routes are a list of tables: write [[route]]"));
+        return Err(SpannedError::of(routes, "routes are a list of tables: write [[route]]"));
     }
     let FileTable { page_url, time_zone, heartbeat, job: job_tokens, route: routes } =
         read(Spanned::new(span, DeValue::Table(file)))?;
@@ -356,11 +356,11 @@ pub(super) fn parse(text: &str) -> Result<Config, Mistake> {
 }
 
 /// Checks that a value such as `reaction.chat` is a table.
-fn table_of(table: Spanned<DeValue<'_>>) -> Result<DeTable<'_>, Mistake> {
+fn table_of(table: Spanned<DeValue<'_>>) -> Result<DeTable<'_>, SpannedError> {
     let at = table.span().start;
     match table.into_inner() {
         DeValue::Table(keys) => Ok(keys),
-        _ => Err(Mistake::at(
+        _ => Err(SpannedError::at(
             at,
             "each notification channel has a name and a table: write [reaction.NAME]",
         )),
@@ -370,11 +370,11 @@ fn table_of(table: Spanned<DeValue<'_>>) -> Result<DeTable<'_>, Mistake> {
 fn parse_channel(
     name: &Spanned<Cow<'_, str>>,
     table: Spanned<DeValue<'_>>,
-) -> Result<Channel, Mistake> {
+) -> Result<Channel, SpannedError> {
     let span = table.span();
     let mut table = table_of(table)?;
     let Some(kind) = table.remove("type") else {
-        return Err(Mistake::of(name, format!("it needs a type: {}", types())));
+        return Err(SpannedError::of(name, format!("it needs a type: {}", types())));
     };
     let is_from_dashboard =
         table.remove(FROM_DASHBOARD_KEY).map(read::<bool>).transpose()?.unwrap_or_default();
@@ -403,18 +403,18 @@ fn parse_channel(
     })
 }
 
-fn parse_route(table: Spanned<RouteTable>, channels: &[Channel]) -> Result<Route, Mistake> {
+fn parse_route(table: Spanned<RouteTable>, channels: &[Channel]) -> Result<Route, SpannedError> {
     let RouteTable { filter, to, group, after, stop } = table.get_ref();
     if to.is_empty() {
-        return Err(Mistake::of(&table, "a route needs a notification channel: to = [\"NAME\"]"));
+        return Err(SpannedError::of(&table, "a route needs a notification channel: to = [\"NAME\"]"));
     }
     let to = to.iter().map(|name| {
-        channel_index(channels, name.get_ref()).map_err(|reason| Mistake::of(name, reason))
+        channel_index(channels, name.get_ref()).map_err(|reason| SpannedError::of(name, reason))
     });
     let to = to.collect::<Result<_, _>>()?;
     let filter = filter
         .as_ref()
-        .map(|text| Filter::for_alerts(text.get_ref()).map_err(|reason| Mistake::of(text, reason)));
+        .map(|text| Filter::for_alerts(text.get_ref()).map_err(|reason| SpannedError::of(text, reason)));
     Ok(Route {
         to,
         filter: filter.transpose()?.unwrap_or_default(),

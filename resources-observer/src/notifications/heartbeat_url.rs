@@ -6,7 +6,7 @@ use std::time::Duration;
 use reqwest::Method;
 use resources_core::bus::Link;
 use resources_core::service::problems;
-use resources_core::service::settings_file::Mistake;
+use resources_core::service::settings_file::SpannedError;
 use resources_rules::bounded::DurationWithin;
 use serde::Deserialize;
 use tokio::sync::watch;
@@ -35,7 +35,7 @@ pub(super) struct HeartbeatUrl {
 impl HeartbeatUrl {
     pub(super) fn new(
         HeartbeatTable { url, every, proxy }: HeartbeatTable,
-    ) -> Result<Self, Mistake> {
+    ) -> Result<Self, SpannedError> {
         Ok(Self {
             endpoint: Endpoint::new(url.0, Access { timeout: None, proxy }, Secrets::default())?,
             every: every.map_or(Duration::from_secs(60), DurationWithin::duration),

@@ -17,7 +17,7 @@ use std::sync::LazyLock;
 use std::time::{Duration, Instant};
 
 use resources_core::bus::Publisher;
-use resources_core::service::settings_file::Mistake;
+use resources_core::service::settings_file::SpannedError;
 use resources_core::telemetry::{Span, StepError, metrics};
 use resources_core::text::plain_line;
 use serde::Deserialize;
@@ -96,7 +96,7 @@ impl Sender {
     pub(super) fn read(
         kind: &Spanned<String>,
         table: Spanned<DeValue<'_>>,
-    ) -> Result<Self, Mistake> {
+    ) -> Result<Self, SpannedError> {
         Ok(match kind.get_ref().to_ascii_lowercase().as_str() {
             "webhook" => Self::Webhook(Webhook::new(read(table)?)?.into()),
             "exec" => Self::Exec(Exec::new(read(table)?)?),
@@ -109,7 +109,7 @@ impl Sender {
             other => match Preset::read(other, table)? {
                 Some(preset) => Self::Preset(preset.into()),
                 None => {
-                    return Err(Mistake::of(kind, format!("type is {}, not {other:?}", types())));
+                    return Err(SpannedError::of(kind, format!("type is {}, not {other:?}", types())));
                 }
             },
         })

@@ -1,7 +1,7 @@
 //! Parses values that several types of channels take from a rules file, with errors that never
 //! quote a secret.
 
-use resources_core::service::settings_file::{Mistake, TABLE};
+use resources_core::service::settings_file::{SpannedError, TABLE};
 use resources_core::text::without_types;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
@@ -12,13 +12,13 @@ use url::Url;
 use super::secret::Hidden;
 
 /// Converts the parser's error, and removes any text of the file from it, as that may be a secret.
-pub(super) fn config_error(mut error: toml::de::Error) -> Mistake {
+pub(super) fn config_error(mut error: toml::de::Error) -> SpannedError {
     let at = error.span().map(|span| span.start);
     // With its input the error would show the whole line.
     error.set_input(None);
     let text = error.to_string();
     let reason = text.trim_end().lines().collect::<Vec<_>>().join(", ");
-    Mistake { at, reason: without_types(&without_value(reason), TABLE) }
+    SpannedError { at, reason: without_types(&without_value(reason), TABLE) }
 }
 
 /// Removes the unexpected value that serde quotes in an "invalid type" error.
@@ -31,7 +31,7 @@ fn without_value(reason: String) -> String {
 }
 
 /// Reads a value of the file as a `T`.
-pub(super) fn read<T: DeserializeOwned>(value: Spanned<DeValue<'_>>) -> Result<T, Mistake> {
+pub(super) fn read<T: DeserializeOwned>(value: Spanned<DeValue<'_>>) -> Result<T, SpannedError> {
     T::deserialize(ValueDeserializer::from(value)).map_err(config_error)
 }
 

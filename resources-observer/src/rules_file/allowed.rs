@@ -1,7 +1,7 @@
 //! Restricts which rules the dashboard may set. For example, it may not run programs or touch the
 //! operator's channels. The parser finds all other errors.
 
-use resources_core::editing::Refusal;
+use resources_core::editing::EditError;
 use toml::{Table, Value};
 
 use crate::notifications::reads_environment;
@@ -10,20 +10,20 @@ const KEYS: [&str; 9] =
     ["default", "group", "host", "check", "job", "reaction", "route", "page_url", "time_zone"];
 
 /// Checks the rules from the `dashboard`, given the rules in the `operator`'s file.
-pub(super) fn check(operator: &Table, dashboard: &Table) -> Result<(), Refusal> {
+pub(super) fn check(operator: &Table, dashboard: &Table) -> Result<(), EditError> {
     if let Some(key) = dashboard.keys().find(|key| !KEYS.contains(&key.as_str())) {
         let reason = format!("the dashboard sets only {}; use the rules file", KEYS.join(", "));
-        return Err(Refusal::at(&[key], reason));
+        return Err(EditError::at(&[key], reason));
     }
     for key in ["default", "host", "check", "job", "reaction"] {
         if dashboard.get(key).is_some_and(|value| !value.is_table()) {
-            return Err(Refusal::at(&[key], "write a table"));
+            return Err(EditError::at(&[key], "write a table"));
         }
     }
     for key in ["group", "route"] {
         let are_tables = |list: &Vec<Value>| list.iter().all(Value::is_table);
         if dashboard.get(key).is_some_and(|value| !value.as_array().is_some_and(are_tables)) {
-            return Err(Refusal::at(&[key], "write a list of tables"));
+            return Err(EditError::at(&[key], "write a list of tables"));
         }
     }
     for (name, channel) in dashboard.get("reaction").and_then(Value::as_table).into_iter().flatten()
@@ -33,7 +33,7 @@ pub(super) fn check(operator: &Table, dashboard: &Table) -> Result<(), Refusal> 
     let mut jobs = dashboard.get("job").and_then(Value::as_table).into_iter().flatten();
     if let Some((name, _)) = jobs.find(|(name, _)| has_job(operator, name)) {
         let reason = "the rules file has a job of this name; choose another name";
-        return Err(Refusal::at(&["job", name], reason));
+        return Err(EditError::at(&["job", name], reason));
     }
     let routes = dashboard.get("route").and_then(Value::as_array).into_iter().flatten();
     routes
@@ -49,34 +49,34 @@ fn has_job(file: &Table, name: &str) -> bool {
     file.get("job").is_some_and(|jobs| jobs.get(name).is_some())
 }
 
-fn check_channel(operator: &Table, name: &str, channel: &Value) -> Result<(), Refusal> {
+fn check_channel(operator: &Table, name: &str, channel: &Value) -> Result<(), EditError> {
     if has_channel(operator, name) {
         let reason = "the rules file has a notification channel of this name; choose another name";
-        return Err(Refusal::at(&["reaction", name], reason));
+        return Err(EditError::at(&["reaction", name], reason));
     }
     let text = |key: &str| channel.get(key).and_then(Value::as_str).unwrap_or_default();
     if matches!(text("type").to_ascii_lowercase().as_str(), "exec" | "publish") {
         let reason = "the dashboard cannot run a program or publish a message; use the rules file";
-        return Err(Refusal::at(&["reaction", name, "type"], reason));
+        return Err(EditError::at(&["reaction", name, "type"], reason));
     }
     if reads_environment(text("template")) {
         let reason =
             "the dashboard cannot refer to an environment variable; write the value itself";
-        return Err(Refusal::at(&["reaction", name, "template"], reason));
+        return Err(EditError::at(&["reaction", name, "template"], reason));
     }
     Ok(())
 }
 
-fn check_route(dashboard: &Table, index: &str, route: &Value) -> Result<(), Refusal> {
+fn check_route(dashboard: &Table, index: &str, route: &Value) -> Result<(), EditError> {
     if route.get("stop").and_then(Value::as_bool) == Some(true) {
         let reason =
             "a route of the dashboard cannot stop those of the rules file; use `where` instead";
-        return Err(Refusal::at(&["route", index, "stop"], reason));
+        return Err(EditError::at(&["route", index, "stop"], reason));
     }
     let mut names = route.get("to").and_then(Value::as_array).into_iter().flatten();
     if names.any(|name| !name.as_str().is_some_and(|name| has_channel(dashboard, name))) {
         let reason = "a route of the dashboard leads only to notification channels that were created in the dashboard";
-        return Err(Refusal::at(&["route", index, "to"], reason));
+        return Err(EditError::at(&["route", index, "to"], reason));
     }
     Ok(())
 }

@@ -1,7 +1,7 @@
 //! Tests how the dashboard's rules are joined with the operator's.
 
 use resources_core::contract::Labels;
-use resources_core::editing::{Editable as _, Refusal};
+use resources_core::editing::{Editable as _, EditError};
 use resources_core::service::reload::Format as _;
 use serde_json::Value;
 
@@ -10,10 +10,10 @@ use crate::notifications::ActiveConfig;
 
 const PHONE: &str = "reaction.phone = { type = 'ntfy', url = 'http://127.0.0.1:1/topic' }\n";
 
-fn try_join(operator: &str, dashboard: &str) -> Result<ActiveConfig, Refusal> {
+fn try_join(operator: &str, dashboard: &str) -> Result<ActiveConfig, EditError> {
     let both = RulesFile.join(operator.parse().unwrap(), dashboard.parse().unwrap())?;
     let parsed = RulesFile.parse("r.toml", &toml::to_string(&both).unwrap());
-    parsed.map_err(|failure| Refusal::at(&["parser"], failure))
+    parsed.map_err(|failure| EditError::at(&["parser"], failure))
 }
 
 /// The explanation of the rules and notifications of the host `web`.

@@ -1,7 +1,7 @@
 //! Makes the rules editable in the dashboard: says how its rules join the operator's, and which
 //! keys are secrets.
 
-use resources_core::editing::{Editable, Part, Refusal, Trial};
+use resources_core::editing::{Editable, Part, EditError, Trial};
 use resources_rules::join;
 use toml::{Table, Value};
 use url::Url;
@@ -47,7 +47,7 @@ const ADDRESSES: [&str; 8] =
 impl Editable for RulesFile {
     const PART: Part = Part::Rules;
 
-    fn join(&self, operator: Table, mut dashboard: Table) -> Result<Table, Refusal> {
+    fn join(&self, operator: Table, mut dashboard: Table) -> Result<Table, EditError> {
         allowed::check(&operator, &dashboard)?;
         let channels =
             dashboard.get_mut("reaction").and_then(Value::as_table_mut).into_iter().flatten();
@@ -101,8 +101,8 @@ impl Editable for RulesFile {
         }
     }
 
-    fn trial(&self, settings: ActiveConfig, name: &str) -> Result<Trial, Refusal> {
+    fn trial(&self, settings: ActiveConfig, name: &str) -> Result<Trial, EditError> {
         let trial = settings.channels.unwrap_or_default().test_for_dashboard(name);
-        trial.map_err(|reason| Refusal::at(&["reaction", name], reason))
+        trial.map_err(|reason| EditError::at(&["reaction", name], reason))
     }
 }

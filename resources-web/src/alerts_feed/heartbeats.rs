@@ -10,8 +10,8 @@ use std::time::Duration;
 
 use futures_util::future::OptionFuture;
 use resources_core::bus::{Bus, Delivery, LinkState, Receipt, Source, Start};
-use resources_core::contract::{FileMistake, Report, ReportMessage, Heartbeat};
-use resources_core::service::{Failure, mistakes, now_ms};
+use resources_core::contract::{ConfigError, Report, ReportMessage, Heartbeat};
+use resources_core::service::{Failure, config_errors, now_ms};
 use tokio::time::{Instant, sleep_until};
 use tokio_util::sync::CancellationToken;
 
@@ -55,7 +55,7 @@ async fn watch(
     let mut last: Option<Receipt> = None;
     let mut shown = live.alerts(|board| board.alerting().clone());
     let mut heartbeats = Heartbeats { state: shown.state, ..Heartbeats::default() };
-    let mut server_errors = mistakes();
+    let mut server_errors = config_errors();
     loop {
         heartbeats.server_errors.clone_from(&server_errors.borrow_and_update());
         heartbeats.set_link(link.borrow_and_update().state == LinkState::Up, Instant::now());
@@ -131,9 +131,9 @@ struct Heartbeats {
     last: Option<(Heartbeat, u64)>,
     /// The configuration errors that an analyzer reported, and when they expire unless it reports
     /// again.
-    analyzer_errors: Option<(Vec<FileMistake>, Instant)>,
+    analyzer_errors: Option<(Vec<ConfigError>, Instant)>,
     /// The configuration errors of this process.
-    server_errors: Vec<FileMistake>,
+    server_errors: Vec<ConfigError>,
 }
 
 impl Heartbeats {
@@ -161,7 +161,7 @@ impl Heartbeats {
         self.last = Some((heartbeat, now_ms));
     }
 
-    fn receive_analyzer_errors(&mut self, errors: Vec<FileMistake>, now: Instant) {
+    fn receive_analyzer_errors(&mut self, errors: Vec<ConfigError>, now: Instant) {
         self.analyzer_errors = Some((errors, now + FIRST_HEARTBEAT_TIMEOUT));
     }
 

@@ -19,7 +19,7 @@ use axum::http::header::{CONTENT_DISPOSITION, CONTENT_TYPE};
 use axum::response::IntoResponse;
 use resources_accounts::Role;
 use resources_core::editing::exchange::{self, Unanswered};
-use resources_core::editing::{self, Answer, Change, Edit, Part, Refusal, RefusalKind, Request};
+use resources_core::editing::{self, Answer, Change, Edit, Part, EditError, EditErrorKind, Request};
 use serde_json::{Value, json};
 use tokio::sync::Semaphore;
 
@@ -85,7 +85,7 @@ pub(super) async fn overview(cx: Context) -> Json<SettingsOverview> {
 pub(super) async fn show(cx: Context, Path(part): Path<String>) -> ApiResult<Json<PartSettings>> {
     let part = parse_part(&part)?;
     let found = published(&cx.state, part).await?;
-    let error = found.mistake.clone().map(|cause| {
+    let error = found.error.clone().map(|cause| {
         let without_cause = || {
             "The dashboard's settings file has an error; admins can see the details here".to_owned()
         };
@@ -274,11 +274,11 @@ fn service_unavailable(part: Part) -> ApiError {
     ))
 }
 
-pub(super) fn edit_error(Refusal { kind, field, reason }: Refusal) -> ApiError {
+pub(super) fn edit_error(EditError { kind, field, reason }: EditError) -> ApiError {
     let status = match kind {
-        RefusalKind::Wrong => StatusCode::BAD_REQUEST,
-        RefusalKind::Conflict => StatusCode::CONFLICT,
-        RefusalKind::Failed => StatusCode::SERVICE_UNAVAILABLE,
+        EditErrorKind::Invalid => StatusCode::BAD_REQUEST,
+        EditErrorKind::Conflict => StatusCode::CONFLICT,
+        EditErrorKind::Failed => StatusCode::SERVICE_UNAVAILABLE,
     };
     ApiError::new(status, reason).at_field(field)
 }

@@ -3,7 +3,7 @@
 
 use axum::Json;
 use axum::extract::Path;
-use resources_core::editing::{Change, Part, Refusal};
+use resources_core::editing::{Change, Part, EditError};
 use resources_core::metric::MetricName;
 use resources_rules::thresholds::{
     Resolver, Tables, Threshold, ThresholdDetail, ThresholdTarget, Values,
@@ -101,7 +101,7 @@ pub(super) async fn tables(state: &AppState, part: Part) -> ApiResult<Tables> {
 async fn resolve<T: Send + 'static>(
     state: &AppState,
     part: Part,
-    work: impl FnOnce(&Resolver<'_>) -> Result<T, Refusal> + Send + 'static,
+    work: impl FnOnce(&Resolver<'_>) -> Result<T, EditError> + Send + 'static,
 ) -> ApiResult<T> {
     let (tables, hosts) = (tables(state, part).await?, state.live.fleet(|fleet| fleet.labels()));
     let resolved = tokio::task::spawn_blocking(move || work(&Resolver::new(part, tables, &hosts)?));

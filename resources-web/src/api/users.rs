@@ -15,7 +15,7 @@ use axum::extract::Path;
 use axum::extract::rejection::PathRejection;
 use axum::http::StatusCode;
 use resources_accounts::{
-    Account, AccountChange, EditError, Editor, HashedPassword, PasswordError, Users,
+    Account, AccountChange, UserEditError, Editor, HashedPassword, PasswordError, Users,
 };
 use resources_core::service::now_ms;
 
@@ -74,14 +74,14 @@ pub(super) async fn undo(
 /// Runs `work` with the visitor as the editor, unless editing is locked.
 async fn as_admin(
     cx: Context,
-    work: impl FnOnce(&mut Users, &Editor) -> Result<AccountChange, EditError> + Send + 'static,
+    work: impl FnOnce(&mut Users, &Editor) -> Result<AccountChange, UserEditError> + Send + 'static,
 ) -> ApiResult<Json<AccountEdited>> {
     cx.require_editing()?;
     // On a server without users, only `first_admin` can add an account.
     let (Some(file), Some(name), false) =
         (&cx.state.access.users, cx.visitor.name, cx.visitor.is_open)
     else {
-        return Err(to_api_error(&EditError::NoUserYet));
+        return Err(to_api_error(&UserEditError::NoUserYet));
     };
     write(file, move |users| work(users, &Editor::account(name, now_ms()))).await
 }
@@ -89,10 +89,10 @@ async fn as_admin(
 /// Runs `work` on the users file, and logs the change.
 async fn write(
     file: &Arc<UsersFile>,
-    work: impl FnOnce(&mut Users) -> Result<AccountChange, EditError> + Send + 'static,
+    work: impl FnOnce(&mut Users) -> Result<AccountChange, UserEditError> + Send + 'static,
 ) -> ApiResult<Json<AccountEdited>> {
     let done = file.with(move |users| match work(users) {
-        Err(EditError::File(error)) => Err(error),
+        Err(UserEditError::File(error)) => Err(error),
         done => Ok(done),
     });
     let change = done.await?.map_err(|error| to_api_error(&error))?;
@@ -100,13 +100,13 @@ async fn write(
     Ok(Json(AccountEdited { change, secret: None }))
 }
 
-fn to_api_error(error: &EditError) -> ApiError {
+fn to_api_error(error: &UserEditError) -> ApiError {
     match error {
-        EditError::BadName(_) => ApiError::bad_request(error).at_field(["name"]),
-        EditError::OutlivesCreator(..) => ApiError::bad_request(error).at_field(["until"]),
-        EditError::Taken { .. } => ApiError::new(StatusCode::CONFLICT, error).at_field(["name"]),
-        EditError::Missing(_) => ApiError::missing(error),
-        EditError::EditorChanged | EditError::OwnAccount => {
+        UserEditError::BadName(_) => ApiError::bad_request(error).at_field(["name"]),
+        UserEditError::OutlivesCreator(..) => ApiError::bad_request(error).at_field(["until"]),
+        UserEditError::Taken { .. } => ApiError::new(StatusCode::CONFLICT, error).at_field(["name"]),
+        UserEditError::Missing(_) => ApiError::missing(error),
+        UserEditError::EditorChanged | UserEditError::OwnAccount => {
             ApiError::new(StatusCode::FORBIDDEN, error)
         }
         _ => ApiError::new(StatusCode::CONFLICT, error),

@@ -1,6 +1,6 @@
 //! The messages that say whether alerts are being raised and notifications sent.
 
-use resources_core::contract::{FileMistake, TargetStatus};
+use resources_core::contract::{ConfigError, TargetStatus};
 use serde::{Deserialize, Serialize};
 
 /// `GET /api/v1/alerting`: the state of the observer, by its heartbeats.
@@ -18,7 +18,7 @@ pub struct Alerting {
     /// The errors in settings files that the last heartbeat reported, if any. Only admins get their
     /// `cause`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub mistakes: Option<Vec<FileMistake>>,
+    pub mistakes: Option<Vec<ConfigError>>,
 }
 
 /// Whether heartbeats arrive.
@@ -50,7 +50,7 @@ mod tests {
 
     #[test]
     fn an_access_link_learns_of_a_configuration_error_but_not_its_cause() {
-        let mistakes = Some(vec![FileMistake::new("rules", "/etc/r.toml, line 2", "They stay")]);
+        let mistakes = Some(vec![ConfigError::new("rules", "/etc/r.toml, line 2", "They stay")]);
         let mut alerting = Alerting { mistakes, ..Alerting::default() };
         alerting.hide_causes();
         let shown = serde_json::to_value(alerting).unwrap();

@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use super::machines::NewOffer;
 
 /// A request. Its response is a `Result` of the type that the variant names, or a
-/// [`MachineRefusal`].
+/// [`HostRequestError`].
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case", deny_unknown_fields)]
 pub enum MachineRequest {
@@ -83,7 +83,7 @@ impl MachineRequest {
 /// Why the hub did not do what was asked.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum MachineRefusal {
+pub enum HostRequestError {
     /// The request is wrong.
     Invalid {
         /// The wrong field.

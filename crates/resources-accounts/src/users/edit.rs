@@ -5,7 +5,7 @@ use std::time::{Duration, UNIX_EPOCH};
 
 use super::change_log::Undo;
 use super::{AccountChange, Users};
-use crate::{Account, AccountKind, EditError, HashedPassword, Role, Secret, check_name};
+use crate::{Account, AccountKind, UserEditError, HashedPassword, Role, Secret, check_name};
 
 /// A change to one account.
 #[derive(Debug, Clone, Copy)]
@@ -73,28 +73,28 @@ impl EditTransaction<'_> {
         name: &str,
         edit: Edit<'_>,
         seen: Option<u64>,
-    ) -> Result<AccountChange, EditError> {
+    ) -> Result<AccountChange, UserEditError> {
         self.check_editor()?;
         let log = self.users.change_log();
         if let Some(seen) = seen
             && log.revision(name)? > seen
             && let Some((by, summary)) = log.last_change(name)?
         {
-            return Err(EditError::Changed { by, summary });
+            return Err(UserEditError::Changed { by, summary });
         }
         self.apply(name, edit)
     }
 
-    pub(super) fn undo(&mut self, id: u64) -> Result<AccountChange, EditError> {
+    pub(super) fn undo(&mut self, id: u64) -> Result<AccountChange, UserEditError> {
         self.check_editor()?;
         let undo = self.users.change_log().undo_of(id, self.by.now_ms)?;
-        let (name, undo) = undo.ok_or(EditError::CannotUndo)?;
+        let (name, undo) = undo.ok_or(UserEditError::CannotUndo)?;
         match undo {
             Undo::SetRole(role) => self.apply(&name, Edit::SetRole(role)),
             Undo::Remove => {
                 let dependents = self.users.dependents(&name)?;
                 if !dependents.is_empty() {
-                    return Err(EditError::HasDependents(name, dependents.join(", ")));
+                    return Err(UserEditError::HasDependents(name, dependents.join(", ")));
                 }
                 self.apply(&name, Edit::Remove { even_last: false, keep_made: false })
             }
@@ -107,7 +107,7 @@ impl EditTransaction<'_> {
     }
 
     /// Checks the rules of `edit`, makes it, and logs it.
-    pub(super) fn apply(&mut self, name: &str, edit: Edit<'_>) -> Result<AccountChange, EditError> {
+    pub(super) fn apply(&mut self, name: &str, edit: Edit<'_>) -> Result<AccountChange, UserEditError> {
         let now_ms = self.by.now_ms;
         let (summary, undo) = match edit {
             Edit::AddUser(role, password) => {
@@ -146,7 +146,7 @@ impl EditTransaction<'_> {
             Edit::SetPassword(_) | Edit::ResetSecondFactor
                 if self.by.own_account() == Some(name) =>
             {
-                return Err(EditError::OwnAccount);
+                return Err(UserEditError::OwnAccount);
             }
             Edit::SetPassword(password) => {
                 self.users.user(name, now_ms)?;
@@ -156,14 +156,14 @@ impl EditTransaction<'_> {
             Edit::ResetSecondFactor => {
                 self.users.user(name, now_ms)?;
                 if !self.users.second_factors().reset(name)? {
-                    return Err(EditError::NoSecondFactor(name.to_owned()));
+                    return Err(UserEditError::NoSecondFactor(name.to_owned()));
                 }
                 (format!("Reset two-factor authentication for {name}"), None)
             }
             Edit::SignOut => {
                 let Account { kind, browsers, .. } = self.users.account(name, now_ms)?;
                 if kind == AccountKind::Token {
-                    return Err(EditError::TokenSignOut(name.to_owned()));
+                    return Err(UserEditError::TokenSignOut(name.to_owned()));
                 }
                 self.users.sessions().end_all(name)?;
                 let plural = if browsers == 1 { "" } else { "s" };
@@ -182,9 +182,9 @@ impl EditTransaction<'_> {
         kind_and_role: (AccountKind, Role),
         secret: &Secret,
         ends_ms: Option<u64>,
-    ) -> Result<(), EditError> {
+    ) -> Result<(), UserEditError> {
         if !self.users.has_user()? {
-            return Err(EditError::NoUserYet);
+            return Err(UserEditError::NoUserYet);
         }
         self.check_new(name)?;
         self.check_expires_with_editor(ends_ms)?;
@@ -199,7 +199,7 @@ impl EditTransaction<'_> {
         name: &str,
         even_last: bool,
         keep_made: bool,
-    ) -> Result<AccountChange, EditError> {
+    ) -> Result<AccountChange, UserEditError> {
         let account = self.users.account(name, self.by.now_ms)?;
         let is_user = account.kind == AccountKind::User;
         let accounts = self.users.accounts(0)?;
@@ -209,7 +209,7 @@ impl EditTransaction<'_> {
             // `LastUser` suggests a command. In the dashboard, `LastAdmin` is the more useful
             // error.
             if is_last && !(self.by.is_account && account.role == Role::Admin) {
-                return Err(EditError::LastUser(name.to_owned()));
+                return Err(UserEditError::LastUser(name.to_owned()));
             }
             self.check_other_admin(&account)?;
         }
@@ -229,13 +229,13 @@ impl EditTransaction<'_> {
     }
 
     /// Makes the editor the creator of the links and tokens that the account `removed` created.
-    fn take_over_all(&self, removed: &str, dependents: &[String]) -> Result<(), EditError> {
+    fn take_over_all(&self, removed: &str, dependents: &[String]) -> Result<(), UserEditError> {
         // Otherwise a token could free itself, or the tokens that it created, from its creator.
         let depends_on_removed = |editor_name: &str| {
             editor_name == removed || dependents.iter().any(|one| one == editor_name)
         };
         if self.by.own_account().is_some_and(depends_on_removed) {
-            return Err(EditError::CannotKeep(removed.to_owned()));
+            return Err(UserEditError::CannotKeep(removed.to_owned()));
         }
         for name in dependents {
             if self.users.creator(name)?.as_deref() == Some(removed) {
@@ -245,7 +245,7 @@ impl EditTransaction<'_> {
         Ok(())
     }
 
-    fn take_over(&self, removed: &str, name: &str) -> Result<(), EditError> {
+    fn take_over(&self, removed: &str, name: &str) -> Result<(), UserEditError> {
         let account = self.users.account(name, self.by.now_ms)?;
         self.check_expires_with_editor(account.ends_ms)?;
         // Store the effective role, or else it could rise with the role of the new creator.
@@ -261,53 +261,53 @@ impl EditTransaction<'_> {
         name: &str,
         summary: String,
         undo: Option<Undo>,
-    ) -> Result<AccountChange, EditError> {
+    ) -> Result<AccountChange, UserEditError> {
         Ok(self.users.change_log().append((&self.by.name, self.by.now_ms), name, summary, undo)?)
     }
 
     /// Checks that the editor is still an admin, as its account may have changed since the request
     /// was authenticated.
-    fn check_editor(&self) -> Result<(), EditError> {
+    fn check_editor(&self) -> Result<(), UserEditError> {
         match self.by.own_account() {
             Some(editor_name) if self.users.effective_role(editor_name)? != Some(Role::Admin) => {
-                Err(EditError::EditorChanged)
+                Err(UserEditError::EditorChanged)
             }
             _ => Ok(()),
         }
     }
 
     /// Checks the name of a new account.
-    fn check_new(&self, name: &str) -> Result<(), EditError> {
-        check_name(name).map_err(EditError::BadName)?;
+    fn check_new(&self, name: &str) -> Result<(), UserEditError> {
+        check_name(name).map_err(UserEditError::BadName)?;
         if matches!(name, "." | "..") {
             // Browsers remove these segments from the path of a request.
-            return Err(EditError::BadName("a name cannot be `.` or `..`; take another one"));
+            return Err(UserEditError::BadName("a name cannot be `.` or `..`; take another one"));
         }
         self.users.check_free(name)
     }
 
     /// Checks that an admin with a password remains without `account`. The command line needs none,
     /// as it can add another admin at any time.
-    fn check_other_admin(&self, account: &Account) -> Result<(), EditError> {
+    fn check_other_admin(&self, account: &Account) -> Result<(), UserEditError> {
         let is_admin = |one: &Account| one.kind == AccountKind::User && one.role == Role::Admin;
         if self.by.is_account
             && is_admin(account)
             && self.users.accounts(0)?.iter().filter(|one| is_admin(one)).count() == 1
         {
-            return Err(EditError::LastAdmin(account.name.to_string()));
+            return Err(UserEditError::LastAdmin(account.name.to_string()));
         }
         Ok(())
     }
 
     /// Checks that a token does not create links or tokens that outlive it.
-    fn check_expires_with_editor(&self, ends_ms: Option<u64>) -> Result<(), EditError> {
+    fn check_expires_with_editor(&self, ends_ms: Option<u64>) -> Result<(), UserEditError> {
         let Some(editor_name) = self.by.own_account() else { return Ok(()) };
         let editor = self.users.account(editor_name, self.by.now_ms)?;
         match editor.ends_ms.filter(|_| editor.kind == AccountKind::Token) {
             Some(limit_ms) if ends_ms.is_none_or(|ends_ms| ends_ms > limit_ms) => {
                 let limit =
                     humantime::format_rfc3339_seconds(UNIX_EPOCH + Duration::from_millis(limit_ms));
-                Err(EditError::OutlivesCreator(editor_name.to_owned(), limit.to_string()))
+                Err(UserEditError::OutlivesCreator(editor_name.to_owned(), limit.to_string()))
             }
             _ => Ok(()),
         }

@@ -19,7 +19,7 @@ pub struct Heartbeat {
     pub targets: Vec<TargetStatus>,
     /// The current errors in the settings files of the observer's process.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub mistakes: Vec<FileMistake>,
+    pub mistakes: Vec<ConfigError>,
     /// How many locations must agree on a check's failure. The last matching rule wins.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub check_rules: Vec<CheckRule>,
@@ -100,7 +100,8 @@ impl CheckRule {
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(optional_fields))]
 #[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
-pub struct FileMistake {
+#[cfg_attr(feature = "json-schema", schemars(rename = "FileMistake"))]
+pub struct ConfigError {
     /// Which settings the file contains: `rules` or `thresholds`.
     pub settings: Box<str>,
     /// The file, the line and what is wrong there, without secrets.
@@ -110,7 +111,7 @@ pub struct FileMistake {
     pub effect: Box<str>,
 }
 
-impl FileMistake {
+impl ConfigError {
     /// The maximum length of a cause in characters, because it may quote a value of any length.
     const MAX_CAUSE: usize = 1_000;
 

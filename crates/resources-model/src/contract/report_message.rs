@@ -4,7 +4,7 @@
 use serde::{Deserialize, Serialize};
 
 use super::{
-    AlertMessage, AlertState, FileMistake, Rejection, Removal, Report, Heartbeat, parse_object,
+    AlertMessage, AlertState, ConfigError, Rejection, Removal, Report, Heartbeat, parse_object,
 };
 
 /// The whole message on [`Report::KEY`]. [`Report`] reads the same bytes without the other fields.
@@ -20,7 +20,7 @@ pub struct ReportMessage {
     /// The errors in an analyzer's settings files; empty once they are fixed. A report with this
     /// field has nothing else.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub analyzer_mistakes: Option<Vec<FileMistake>>,
+    pub analyzer_mistakes: Option<Vec<ConfigError>>,
     /// The current state of an open alert. A report with this field has nothing else.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub alert_update: Option<Box<AlertMessage>>,
@@ -63,7 +63,7 @@ impl ReportMessage {
         #[derive(Deserialize)]
         struct OtherFields {
             sign_of_life: Option<Heartbeat>,
-            analyzer_mistakes: Option<Vec<FileMistake>>,
+            analyzer_mistakes: Option<Vec<ConfigError>>,
             alert_update: Option<serde_json::Value>,
             removal: Option<Removal>,
         }

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use resources_model::contract::{HostName, Labels, Thresholds};
-use resources_service::settings_file::{HostPatterns, Mistake, by_mount_point};
+use resources_service::settings_file::{HostPatterns, SpannedError, by_mount_point};
 use serde::Deserialize;
 use toml::Spanned;
 use toml::de::{DeString, DeTable, DeValue, Deserializer};
@@ -46,7 +46,7 @@ impl Group {
 }
 
 /// Parses the text of a levels file.
-pub(super) fn read(text: &str) -> Result<LevelsFile, Mistake> {
+pub(super) fn read(text: &str) -> Result<LevelsFile, SpannedError> {
     let mut document = DeTable::parse(text)?;
     translate(document.get_mut());
     let mut file = LevelsFile::deserialize(Deserializer::from(document))?;
@@ -55,7 +55,7 @@ pub(super) fn read(text: &str) -> Result<LevelsFile, Mistake> {
     let selects_no_host = |group: &Group| group.hosts.is_none() && group.labels.is_empty();
     match file.group.iter().find(|group| selects_no_host(group.get_ref())) {
         Some(group) => {
-            Err(Mistake::of(group, "a [[group]] needs hosts, such as \"db-*\", or labels"))
+            Err(SpannedError::of(group, "a [[group]] needs hosts, such as \"db-*\", or labels"))
         }
         None => Ok(file),
     }

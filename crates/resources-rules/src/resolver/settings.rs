@@ -4,7 +4,7 @@
 use std::time::Duration;
 
 use resources_model::contract::HostName;
-use resources_service::editing::Refusal;
+use resources_service::editing::EditError;
 use serde_json::{Value, json};
 
 use super::types::{SettingSource, ThresholdTarget, Values};
@@ -66,7 +66,7 @@ pub(super) fn sets_threshold(values: &Values) -> bool {
 pub(super) fn read_rules(
     operator: &Value,
     dashboard: &Value,
-) -> Result<(Rules, Vec<Setting>), Refusal> {
+) -> Result<(Rules, Vec<Setting>), EditError> {
     let joined = join::rules(to_toml(operator)?, to_toml(dashboard)?);
     let rules = Rules::read(&joined.to_string()).map_err(|error| wrong(error.reason))?;
     let ThresholdRule { hold_ms, clear_hold_ms, .. } = ThresholdRule::BASE;
@@ -99,7 +99,7 @@ fn built_in(entry: &Entry) -> Setting {
 pub(super) fn read_levels(
     operator: &Value,
     dashboard: &Value,
-) -> Result<(ThresholdRules, Vec<Setting>), Refusal> {
+) -> Result<(ThresholdRules, Vec<Setting>), EditError> {
     let joined = join::levels(to_toml(operator)?, to_toml(dashboard)?)?;
     let rules = ThresholdRules::parse("levels", &joined.to_string()).map_err(wrong)?;
     let [cpu, memory, swap, disk] =
@@ -192,10 +192,10 @@ fn table_positions<'a, T>(
     [(position(Scope::All, None), default)].into_iter().chain(groups).chain(hosts)
 }
 
-fn to_toml(table: &Value) -> Result<toml::Table, Refusal> {
+fn to_toml(table: &Value) -> Result<toml::Table, EditError> {
     toml::Table::try_from(table).map_err(wrong)
 }
 
-fn wrong(reason: impl ToString) -> Refusal {
-    Refusal::at(&[""; 0], reason)
+fn wrong(reason: impl ToString) -> EditError {
+    EditError::at(&[""; 0], reason)
 }

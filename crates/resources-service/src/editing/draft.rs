@@ -6,7 +6,7 @@ use serde_json::Value;
 
 use super::editable::Editable;
 use super::files::read_shared;
-use super::messages::{Edit, Part, Refusal, RefusalKind};
+use super::messages::{Edit, Part, EditError, EditErrorKind};
 use super::{lists, secrets, tree};
 use crate::settings_file;
 
@@ -26,12 +26,12 @@ pub(super) fn read(file: &Path) -> Result<Value, String> {
 }
 
 /// The content of the dashboard's file for `part`, with the table `dashboard`.
-pub(super) fn file_text(part: Part, dashboard: &Value) -> Result<String, Refusal> {
+pub(super) fn file_text(part: Part, dashboard: &Value) -> Result<String, EditError> {
     let (name, service, table) = (part.name(), part.service(), text_of(dashboard)?);
     if table.len() > MAX_BYTES {
         let reason =
             format!("the dashboard's {name} are limited to {MAX_BYTES} bytes; remove some");
-        return Err(Refusal::of(RefusalKind::Wrong, reason));
+        return Err(EditError::of(EditErrorKind::Invalid, reason));
     }
     Ok(format!(
         "# Edited in the dashboard. {service} rewrites this file at each change.\n\n{table}"
@@ -42,8 +42,8 @@ pub(super) fn file_text(part: Part, dashboard: &Value) -> Result<String, Refusal
 ///
 /// # Errors
 /// If the table has a value that TOML cannot represent, such as `null`.
-pub fn text_of(table: &Value) -> Result<String, Refusal> {
-    toml::to_string(&tree::to_toml(table)?).map_err(|error| Refusal::of(RefusalKind::Wrong, error))
+pub fn text_of(table: &Value) -> Result<String, EditError> {
+    toml::to_string(&tree::to_toml(table)?).map_err(|error| EditError::of(EditErrorKind::Invalid, error))
 }
 
 impl Edit {
@@ -51,13 +51,13 @@ impl Edit {
     ///
     /// # Errors
     /// If the path does not lead to a key of a table, or the list entry no longer exists.
-    pub fn apply(&self, table: &mut Value) -> Result<(), Refusal> {
+    pub fn apply(&self, table: &mut Value) -> Result<(), EditError> {
         let value = match &self.entry {
             None => self.value.clone(),
             Some(entry) => lists::replaced(tree::get(table, &self.path), entry, &self.value)
-                .ok_or_else(|| Refusal {
-                    kind: RefusalKind::Conflict,
-                    ..Refusal::at(
+                .ok_or_else(|| EditError {
+                    kind: EditErrorKind::Conflict,
+                    ..EditError::at(
                         &self.path,
                         "this entry was changed or removed in the meantime; reload it and try \
                          again",
@@ -66,19 +66,19 @@ impl Edit {
         };
         let done = (self.path.len() <= MAX_DEPTH).then(|| tree::set(table, &self.path, value));
         done.flatten().ok_or_else(|| {
-            Refusal::at(&self.path, "the path must lead through tables; name the `entry` of a list")
+            EditError::at(&self.path, "the path must lead through tables; name the `entry` of a list")
         })
     }
 }
 
 /// The table `dashboard` after applying `edits`.
-pub(super) fn edited<F: Editable>(dashboard: &Value, edits: &[Edit]) -> Result<Value, Refusal> {
+pub(super) fn edited<F: Editable>(dashboard: &Value, edits: &[Edit]) -> Result<Value, EditError> {
     // People edit the table with its secrets hidden. So apply the edits to that view, and then
     // restore each secret that is still a placeholder.
     let mut draft = secrets::hide::<F>(dashboard, &[]);
     for edit in edits {
         if edit.path.split_last().is_some_and(|(_, table)| secrets::covers::<F>(table)) {
-            return Err(Refusal::at(&edit.path, "a secret is replaced as a whole"));
+            return Err(EditError::at(&edit.path, "a secret is replaced as a whole"));
         }
         edit.apply(&mut draft)?;
     }

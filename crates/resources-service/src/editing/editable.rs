@@ -3,7 +3,7 @@
 use futures_util::future::BoxFuture;
 use toml::{Table, Value};
 
-use super::messages::{Part, Refusal};
+use super::messages::{Part, EditError};
 use crate::reload::Format;
 
 /// A running test of a setting, such as a test notification. It resolves to a short message about
@@ -24,7 +24,7 @@ pub trait Editable: Format + Sync {
     /// If the dashboard's table has a forbidden setting: one that runs a program, names a file, or
     /// changes where one of the operator's secrets is sent. Secrets from environment variables and
     /// files have already been rejected.
-    fn join(&self, operator: Table, dashboard: Table) -> Result<Table, Refusal>;
+    fn join(&self, operator: Table, dashboard: Table) -> Result<Table, EditError>;
 
     /// Removes the entries of the dashboard's table that conflict with the operator's table. An
     /// edit of the operator's file then disables only those entries, not all of the dashboard's
@@ -61,8 +61,8 @@ pub trait Editable: Format + Sync {
     ///
     /// # Errors
     /// If there is no such entry, or the format has nothing to test.
-    fn trial(&self, _settings: Self::Settings, _name: &str) -> Result<Trial, Refusal> {
-        Err(Refusal::at(&[""; 0], format_args!("{} cannot be tested", Self::NAME)))
+    fn trial(&self, _settings: Self::Settings, _name: &str) -> Result<Trial, EditError> {
+        Err(EditError::at(&[""; 0], format_args!("{} cannot be tested", Self::NAME)))
     }
 }
 

@@ -8,7 +8,7 @@ use std::io;
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use resources_model::contract::FileMistake;
+use resources_model::contract::ConfigError;
 use serde_json::Value;
 use tokio::sync::{Semaphore, watch};
 
@@ -18,7 +18,7 @@ use super::files::{self, write_shared};
 use super::joined::{OperatorFile, OperatorFormat, without};
 use super::log::Log;
 use super::messages::{
-    Answer, Change, Edit, Refusal, RefusalKind, Request, SettingsOperation, State,
+    Answer, Change, Edit, EditError, EditErrorKind, Request, SettingsOperation, State,
 };
 use super::{draft, secrets, tree};
 use crate::reload::Source;
@@ -169,7 +169,7 @@ impl<F: Editable> Editor<F> {
         } else {
             format!("The previous {} from the dashboard stay active", F::NAME)
         };
-        if self.listed_error.set(Some(FileMistake::new(F::NAME, error, &effect))) {
+        if self.listed_error.set(Some(ConfigError::new(F::NAME, error, &effect))) {
             tracing::error!("{error}. {effect} until this is corrected");
         }
         settings
@@ -250,7 +250,7 @@ impl<F: Editable> Editor<F> {
         Some(tree::from_toml(dashboard.into()))
     }
 
-    fn join(&self, dashboard: &Value) -> Result<F::Settings, Refusal> {
+    fn join(&self, dashboard: &Value) -> Result<F::Settings, EditError> {
         self.operator.join(&*self.format, dashboard)
     }
 
@@ -270,7 +270,7 @@ impl<F: Editable> Editor<F> {
             own: secrets::hide::<F>(&tree::from_toml(operator.into()), &[]),
             page_file: self.file.display().to_string(),
             page: secrets::hide::<F>(&dashboard, &[]),
-            mistake: self.listed_error.get().map(|error| {
+            error: self.listed_error.get().map(|error| {
                 format!("{}. {}", error.cause.as_deref().unwrap_or_default(), error.effect)
             }),
             changes: log.changes.iter().map(secrets::hide_in_change::<F>).collect(),
@@ -314,8 +314,8 @@ impl<F: Editable> Editor<F> {
         by: String,
         undoes: Option<u64>,
         part_of: Option<SettingsOperation>,
-        edits: impl FnOnce(&Log, &Value) -> Result<Vec<Edit>, Refusal>,
-    ) -> Result<(Change, F::Settings), Refusal> {
+        edits: impl FnOnce(&Log, &Value) -> Result<Vec<Edit>, EditError>,
+    ) -> Result<(Change, F::Settings), EditError> {
         let _alone = self.lock()?;
         let before = self.stored()?;
         let mut log = self.log(&before)?;
@@ -346,7 +346,7 @@ impl<F: Editable> Editor<F> {
     /// The settings with the dashboard's table `after`. Conflicts with the operator's file that
     /// already existed in `before` are tolerated. Otherwise two conflicts could only be fixed in
     /// one change.
-    fn join_edited(&self, before: &Value, after: &Value) -> Result<F::Settings, Refusal> {
+    fn join_edited(&self, before: &Value, after: &Value) -> Result<F::Settings, EditError> {
         self.join(after).or_else(|error| {
             let former = self.conflicts(before);
             let is_no_worse =
@@ -364,7 +364,7 @@ impl<F: Editable> Editor<F> {
 
     /// Reads the log, and records any manual edits that led to the stored table `dashboard`. The
     /// caller must hold the lock.
-    fn log(&self, dashboard: &Value) -> Result<Log, Refusal> {
+    fn log(&self, dashboard: &Value) -> Result<Log, EditError> {
         let mut log = Log::read(&self.dir).map_err(failed)?;
         if log.catch_up(dashboard) {
             log.write(&self.dir).map_err(|error| self.unwritable(&error))?;
@@ -397,7 +397,7 @@ impl<F: Editable> Editor<F> {
 
     /// The stored table, to which edits are applied. Fails while either file has an error that
     /// prevents editing.
-    fn stored(&self) -> Result<Value, Refusal> {
+    fn stored(&self) -> Result<Value, EditError> {
         if !self.operator.is_whole {
             return Err(failed(format_args!(
                 "{} has an error; correct it first",
@@ -407,13 +407,13 @@ impl<F: Editable> Editor<F> {
         draft::read(&self.file).map_err(|error| failed(format_args!("{error}; correct that first")))
     }
 
-    fn lock(&self) -> Result<File, Refusal> {
+    fn lock(&self) -> Result<File, EditError> {
         let path = self.dir.join(LOCK_FILE);
         let file = files::create(&path).or_else(|error| files::open(&path).map_err(|_| error));
         file.and_then(|file| file.lock().map(|()| file)).map_err(|error| self.unwritable(&error))
     }
 
-    fn unwritable(&self, error: &io::Error) -> Refusal {
+    fn unwritable(&self, error: &io::Error) -> EditError {
         failed(format_args!("cannot write in {}: {error}", self.dir.display()))
     }
 }
@@ -444,6 +444,6 @@ fn find_warnings<F: Editable>(settings: &F::Settings, dashboard: &Value) -> Vec<
     warnings
 }
 
-fn failed(reason: impl ToString) -> Refusal {
-    Refusal::of(RefusalKind::Failed, reason)
+fn failed(reason: impl ToString) -> EditError {
+    EditError::of(EditErrorKind::Failed, reason)
 }

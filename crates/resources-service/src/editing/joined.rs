@@ -10,7 +10,7 @@ use toml::Spanned;
 use toml::de::{DeTable, DeValue};
 
 use super::editable::Editable;
-use super::messages::{Refusal, RefusalKind};
+use super::messages::{EditError, EditErrorKind};
 use super::{secrets, tree};
 use crate::Failure;
 use crate::reload::{Format, Source};
@@ -45,14 +45,14 @@ impl OperatorFile {
         &self,
         format: &F,
         dashboard: &Value,
-    ) -> Result<F::Settings, Refusal> {
+    ) -> Result<F::Settings, EditError> {
         secrets::reject_external_references::<F>(dashboard)?;
         let dashboard = &without::<F>(dashboard, &secrets::missing::<F>(dashboard))?;
         let text = if *dashboard == tree::empty() {
             self.text.clone()
         } else {
             let both = format.join(self.table(), tree::to_toml(dashboard)?)?;
-            toml::to_string(&both).map_err(|error| Refusal::of(RefusalKind::Wrong, error))?
+            toml::to_string(&both).map_err(|error| EditError::of(EditErrorKind::Invalid, error))?
         };
         format.parse(&self.path, &text).or_else(|failure| {
             let part = if self.is_whole { None } else { format.parse_part(&self.path, &text) };
@@ -62,16 +62,16 @@ impl OperatorFile {
 
     /// Converts a parse failure into an edit error. No user has seen the joined `text`, so the line
     /// number is translated to the path of a key.
-    fn locate_error(&self, failure: &Failure, text: &str) -> Refusal {
+    fn locate_error(&self, failure: &Failure, text: &str) -> EditError {
         let message = failure.to_string();
         let located = || {
             let rest = message.split_once(&format!("{}, line ", self.path))?.1;
             let (line, reason) = rest.split_once(": ")?;
             let (line, table) = (line.parse::<usize>().ok()?, DeTable::parse(text).ok()?);
             let is_on_line = |byte| line_at(text.as_bytes(), byte) == line;
-            Some(Refusal::at(&path_in(table.get_ref(), &is_on_line).unwrap_or_default(), reason))
+            Some(EditError::at(&path_in(table.get_ref(), &is_on_line).unwrap_or_default(), reason))
         };
-        located().unwrap_or_else(|| Refusal::of(RefusalKind::Wrong, &message))
+        located().unwrap_or_else(|| EditError::of(EditErrorKind::Invalid, &message))
     }
 }
 
@@ -80,7 +80,7 @@ impl OperatorFile {
 pub(super) fn without<F: Editable>(
     dashboard: &Value,
     paths: &[Vec<String>],
-) -> Result<Value, Refusal> {
+) -> Result<Value, EditError> {
     let (mut rest, mut removed) = (dashboard.clone(), tree::empty());
     for entry in paths.iter().map(|path| &path[..path.len().min(2)]) {
         if tree::set(&mut rest, entry, Value::Null).is_some() {

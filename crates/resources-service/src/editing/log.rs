@@ -10,7 +10,7 @@ use serde_json::{Map, Value};
 
 use super::files::{read_shared, write_shared};
 use super::lists;
-use super::messages::{Change, Changed, Edit, Refusal, RefusalKind, SettingsOperation};
+use super::messages::{Change, Changed, Edit, EditError, EditErrorKind, SettingsOperation};
 use super::tree::{get, overlap, set};
 use crate::now_ms;
 
@@ -147,11 +147,11 @@ impl Log {
     }
 
     /// Fails if `edits` would overwrite a change that was made after the revision `seen`.
-    pub(super) fn check_unseen(&self, seen: u64, edits: &[Edit]) -> Result<(), Refusal> {
+    pub(super) fn check_unseen(&self, seen: u64, edits: &[Edit]) -> Result<(), EditError> {
         let has_gap = self.changes.first().is_some_and(|oldest| oldest.id.saturating_sub(1) > seen);
         if has_gap || seen > self.revision() {
             let reason = "the settings were changed or restored meanwhile; look at them again";
-            return Err(Refusal::of(RefusalKind::Conflict, reason));
+            return Err(EditError::of(EditErrorKind::Conflict, reason));
         }
         let conflict = edits.iter().find_map(|edit| {
             let later = self.changes.iter().rfind(|change| {
@@ -166,9 +166,9 @@ impl Log {
     }
 
     /// The edits that undo the change `id` in `dashboard`.
-    pub(super) fn undoing(&self, id: u64, dashboard: &Value) -> Result<Vec<Edit>, Refusal> {
+    pub(super) fn undoing(&self, id: u64, dashboard: &Value) -> Result<Vec<Edit>, EditError> {
         let change = self.changes.iter().find(|change| change.id == id).ok_or_else(|| {
-            Refusal::of(RefusalKind::Wrong, format_args!("the log has no change {id}"))
+            EditError::of(EditErrorKind::Invalid, format_args!("the log has no change {id}"))
         })?;
         let undo = |Changed { path, before, after }: &Changed| {
             let now = get(dashboard, path);
@@ -199,8 +199,8 @@ fn touches(changed: &Changed, edit: &Edit) -> bool {
     overlap(&changed.path, &edit.path) && edit.entry.as_ref().is_none_or(is_new)
 }
 
-fn conflict(path: &[String], reason: String) -> Refusal {
-    Refusal { kind: RefusalKind::Conflict, ..Refusal::at(path, reason) }
+fn conflict(path: &[String], reason: String) -> EditError {
+    EditError { kind: EditErrorKind::Conflict, ..EditError::at(path, reason) }
 }
 
 /// The paths below `path` at which two tables differ, at most two keys deep, such as `host.web-1`.

@@ -130,14 +130,14 @@ pub enum Answer {
     /// The result of a trial, in a few words.
     Tried(Result<String, String>),
     /// Nothing was changed.
-    Refused(Refusal),
+    Refused(EditError),
 }
 
 /// Why a request changed nothing.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Refusal {
+pub struct EditError {
     /// The kind of error.
-    pub kind: RefusalKind,
+    pub kind: EditErrorKind,
     /// The path of the invalid key; empty if no single key is at fault.
     pub field: Vec<String>,
     /// The cause and the remedy.
@@ -147,23 +147,24 @@ pub struct Refusal {
 /// The kinds of edit error.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
-pub enum RefusalKind {
+pub enum EditErrorKind {
     /// A value is invalid, or may not be set in the dashboard.
-    Wrong,
+    #[serde(rename = "wrong")]
+Invalid,
     /// Somebody else changed the same setting.
     Conflict,
     /// The service cannot handle the request now.
     Failed,
 }
 
-impl Refusal {
+impl EditError {
     /// An error about the invalid value at the path `field`.
     pub fn at(field: &[impl AsRef<str>], reason: impl ToString) -> Self {
         let field = field.iter().map(|key| key.as_ref().to_owned()).collect();
-        Self { kind: RefusalKind::Wrong, field, reason: reason.to_string() }
+        Self { kind: EditErrorKind::Invalid, field, reason: reason.to_string() }
     }
 
-    pub(super) fn of(kind: RefusalKind, reason: impl ToString) -> Self {
+    pub(super) fn of(kind: EditErrorKind, reason: impl ToString) -> Self {
         Self { kind, field: Vec::new(), reason: reason.to_string() }
     }
 
@@ -248,7 +249,8 @@ pub struct State {
     /// The dashboard's table.
     pub page: Value,
     /// The error that keeps the dashboard's table from being active.
-    pub mistake: Option<String>,
+    #[serde(rename = "mistake")]
+pub error: Option<String>,
     /// The table that is active instead.
     #[serde(default)]
     pub fallback: Option<Value>,

@@ -6,7 +6,7 @@ use std::convert::Infallible;
 use serde_json::{Value, json};
 
 use super::editable::Editable;
-use super::messages::{Change, Edit, Refusal};
+use super::messages::{Change, Edit, EditError};
 use super::tree::{borrowed, get, set, walk};
 
 /// The key that marks a placeholder, as in `{"hidden": true}`.
@@ -80,7 +80,7 @@ pub(super) fn hide_in_change<F: Editable>(change: &Change) -> Change {
 
 /// Replaces each placeholder in `draft` with the secret at the same path in `stored`. Fails if
 /// there is none, or if the secret's address has changed.
-pub(super) fn reveal<F: Editable>(draft: &mut Value, stored: &Value) -> Result<(), Refusal> {
+pub(super) fn reveal<F: Editable>(draft: &mut Value, stored: &Value) -> Result<(), EditError> {
     let mut kept = Vec::new();
     walk(draft, &mut Vec::new(), &mut |value, path| {
         if !(is_placeholder(value) && covers::<F>(path)) {
@@ -88,7 +88,7 @@ pub(super) fn reveal<F: Editable>(draft: &mut Value, stored: &Value) -> Result<(
         }
         *value = get(stored, path).clone();
         if value.is_null() {
-            return Err(Refusal::at(path, "no secret is stored here; enter it"));
+            return Err(EditError::at(path, "no secret is stored here; enter it"));
         }
         kept.push(path.to_vec());
         Ok(false)
@@ -98,7 +98,7 @@ pub(super) fn reveal<F: Editable>(draft: &mut Value, stored: &Value) -> Result<(
         if let Some(key) = tables.find_map(|table| changed_address::<F>(table, stored, draft)) {
             let reason =
                 format!("enter this again: a stored secret is not used after {key} changed");
-            return Err(Refusal::at(&secret, reason));
+            return Err(EditError::at(&secret, reason));
         }
     }
     Ok(())
@@ -110,7 +110,7 @@ pub(super) fn check_restored<F: Editable>(
     dashboard: &Value,
     edits: &[Edit],
     then: &Value,
-) -> Result<(), Refusal> {
+) -> Result<(), EditError> {
     let mut draft = dashboard.clone();
     for Edit { path, value, .. } in edits {
         set(&mut draft, path, hide::<F>(value, path));
@@ -128,12 +128,12 @@ fn changed_address<F: Editable>(path: &[String], before: &Value, after: &Value) 
 
 /// Rejects `{ env = … }` and `{ file = … }`. With them, a dashboard user could send anything that
 /// the service can read to any address.
-pub(super) fn reject_external_references<F: Editable>(dashboard: &Value) -> Result<(), Refusal> {
+pub(super) fn reject_external_references<F: Editable>(dashboard: &Value) -> Result<(), EditError> {
     walk(&mut dashboard.clone(), &mut Vec::new(), &mut |value, path| {
         let has_free_names = path.last().is_some_and(|key| FREE_NAMES.contains(&key.as_str()));
         let names_one = value["env"].is_string() || value["file"].is_string();
         if names_one && (covers::<F>(path) || !has_free_names) {
-            return Err(Refusal::at(
+            return Err(EditError::at(
                 path,
                 "the dashboard cannot refer to an environment variable or a file; enter the value \
                  itself",

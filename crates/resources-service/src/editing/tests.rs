@@ -57,11 +57,11 @@ impl Editable for HooksFile {
         &self,
         mut operator: toml::Table,
         dashboard: toml::Table,
-    ) -> Result<toml::Table, Refusal> {
+    ) -> Result<toml::Table, EditError> {
         let mut rest = dashboard.clone();
         Self::give_way(&operator, &mut rest);
         if rest != dashboard {
-            return Err(Refusal::at(&["hook"], "the name is taken"));
+            return Err(EditError::at(&["hook"], "the name is taken"));
         }
         overlay(&mut operator, dashboard);
         Ok(operator)
@@ -83,7 +83,7 @@ impl Editable for HooksFile {
         matches!(path, ["hook", _, "server"])
     }
 
-    fn trial(&self, settings: Hooks, name: &str) -> Result<Trial, Refusal> {
+    fn trial(&self, settings: Hooks, name: &str) -> Result<Trial, EditError> {
         let server = settings.hook[name].server.clone();
         Ok(Box::pin(async { Ok(server) }))
     }
@@ -118,7 +118,7 @@ impl Service {
         exchange::state(&self.dir()).unwrap().unwrap()
     }
 
-    async fn ask(&self, request: Request) -> Result<Change, Refusal> {
+    async fn ask(&self, request: Request) -> Result<Change, EditError> {
         match exchange::ask(&self.dir(), &request, PATIENCE).await.unwrap() {
             Answer::Changed(change) => Ok(change),
             Answer::Refused(error) => Err(error),
@@ -126,7 +126,7 @@ impl Service {
         }
     }
 
-    async fn set(&self, path: &str, value: Value) -> Result<Change, Refusal> {
+    async fn set(&self, path: &str, value: Value) -> Result<Change, EditError> {
         self.set_after(None, path, value).await
     }
 
@@ -135,7 +135,7 @@ impl Service {
         seen: Option<u64>,
         path: &str,
         value: Value,
-    ) -> Result<Change, Refusal> {
+    ) -> Result<Change, EditError> {
         self.ask(Request::Change {
             part_of: None,
             by: "ada".into(),
@@ -145,7 +145,7 @@ impl Service {
         .await
     }
 
-    async fn undo(&self, id: u64) -> Result<Change, Refusal> {
+    async fn undo(&self, id: u64) -> Result<Change, EditError> {
         self.ask(Request::Undo { part_of: None, by: "bo".into(), id }).await
     }
 
@@ -303,9 +303,9 @@ async fn later_name_conflicts_with_the_operators_file_block_no_other_change() {
         assert!(service.set(path, json!("t")).await.is_err(), "{path}");
     }
     service.set("hook.a", Value::Null).await.unwrap();
-    assert!(service.state().mistake.is_some());
+    assert!(service.state().error.is_some());
     service.set("hook.b", Value::Null).await.unwrap();
-    assert_eq!(service.state().mistake, None);
+    assert_eq!(service.state().error, None);
 }
 
 #[tokio::test]
@@ -315,7 +315,7 @@ async fn the_second_of_two_changes_of_one_key_is_a_conflict() {
     service.set_after(Some(0), "limit.disk", json!(2)).await.unwrap();
     for (seen, path) in [(0, "limit.cpu"), (1, "limit"), (3, "labels")] {
         let error = service.set_after(Some(seen), path, Value::Null).await.unwrap_err();
-        assert_eq!(error.kind, RefusalKind::Conflict, "{path}");
+        assert_eq!(error.kind, EditErrorKind::Conflict, "{path}");
     }
     service.set_after(Some(1), "limit.cpu", json!(3)).await.unwrap();
     assert_eq!(
@@ -336,13 +336,13 @@ async fn each_file_is_reloaded_while_the_other_has_an_error() {
     fs::write(&operator, "limit.disk = 81").unwrap();
     service.settings.wait_for(|hooks| hooks.limit["disk"] == 81).await.unwrap();
     assert_eq!(service.limit("cpu"), Some(70));
-    assert!(service.state().mistake.unwrap().contains("rules.toml, line 1"));
-    assert_eq!(service.set("limit.cpu", json!(1)).await.unwrap_err().kind, RefusalKind::Failed);
+    assert!(service.state().error.unwrap().contains("rules.toml, line 1"));
+    assert_eq!(service.set("limit.cpu", json!(1)).await.unwrap_err().kind, EditErrorKind::Failed);
 
     fs::write(&operator, "limit.disk = ").unwrap();
     fs::write(service.dir().join("rules.toml"), "limit.cpu = 60").unwrap();
     service.settings.wait_for(|hooks| hooks.limit["cpu"] == 60).await.unwrap();
-    assert_eq!((service.limit("disk"), service.state().mistake), (Some(81), None));
+    assert_eq!((service.limit("disk"), service.state().error), (Some(81), None));
 }
 
 #[tokio::test]
@@ -495,7 +495,7 @@ async fn only_changes_of_the_same_entry_conflict() {
     replace(json!({}), json!({"b": 1})).await.unwrap();
     assert_eq!(
         replace(json!({"a": 1}), Value::Null).await.unwrap_err().kind,
-        RefusalKind::Conflict
+        EditErrorKind::Conflict
     );
     service.undo(1).await.unwrap();
     assert_eq!(service.state().page, json!({"route": [{"b": 1}]}));

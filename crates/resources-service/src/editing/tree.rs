@@ -3,7 +3,7 @@
 
 use serde_json::{Map, Value};
 
-use super::messages::Refusal;
+use super::messages::EditError;
 
 pub(super) fn empty() -> Value {
     Value::Object(Map::new())
@@ -101,16 +101,16 @@ pub(super) fn from_toml(value: toml::Value) -> Value {
     }
 }
 
-pub(super) fn to_toml(tree: &Value) -> Result<toml::Table, Refusal> {
+pub(super) fn to_toml(tree: &Value) -> Result<toml::Table, EditError> {
     let mut tree = tree.clone();
     walk(&mut tree, &mut Vec::new(), &mut |value, path| match value {
-        Value::Null => Err(Refusal::at(path, "a value is missing; leave the key out instead")),
+        Value::Null => Err(EditError::at(path, "a value is missing; leave the key out instead")),
         Value::Number(number) if number.is_u64() && !number.is_i64() => {
-            Err(Refusal::at(path, "the number is too large"))
+            Err(EditError::at(path, "the number is too large"))
         }
         _ => Ok(true),
     })?;
-    toml::Table::try_from(tree).map_err(|_| Refusal::at(&[""; 0], "the settings are not a table"))
+    toml::Table::try_from(tree).map_err(|_| EditError::at(&[""; 0], "the settings are not a table"))
 }
 
 /// Compares two values, and treats 1 and 1.0 as equal because a browser cannot tell them apart.

@@ -3,7 +3,7 @@ use std::io::Write as _;
 use std::os::unix::fs::{PermissionsExt as _, symlink};
 
 use super::*;
-use crate::mistakes;
+use crate::config_errors;
 use crate::test_support::in_time;
 
 /// A format whose file contains a number, or the path of a file with a number.
@@ -33,12 +33,12 @@ async fn becomes(settings: &mut watch::Receiver<u32>, number: u32) {
 }
 
 /// Waits until `path` has an error that contains `words`, or has no error if `words` is `None`.
-async fn error_of(path: &Path, words: Option<&str>) -> Option<FileMistake> {
-    let find = |all: &[FileMistake]| {
+async fn error_of(path: &Path, words: Option<&str>) -> Option<ConfigError> {
+    let find = |all: &[ConfigError]| {
         let is_own = |cause: &str| cause.contains(path.to_str().unwrap());
         all.iter().find(|one| one.cause.as_deref().is_some_and(is_own)).cloned()
     };
-    let mut all = mistakes();
+    let mut all = config_errors();
     let found = all.wait_for(|all| match (find(all), words) {
         (Some(found), Some(words)) => found.cause.unwrap().contains(words),
         (found, words) => found.is_none() && words.is_none(),

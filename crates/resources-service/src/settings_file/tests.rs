@@ -6,10 +6,10 @@ struct File {
     hosts: Spanned<HostPatterns>,
 }
 
-fn read(text: &str) -> Result<usize, Mistake> {
+fn read(text: &str) -> Result<usize, SpannedError> {
     let file: File = toml::from_str(text)?;
     match file.hosts.get_ref().0.len() {
-        3 => Err(Mistake::of(&file.hosts, "three are too many")),
+        3 => Err(SpannedError::of(&file.hosts, "three are too many")),
         count => Ok(count),
     }
 }

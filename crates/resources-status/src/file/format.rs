@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use resources_service::Failure;
-use resources_service::editing::{self, Editable, Part, Refusal, SettingsDir, overlay};
+use resources_service::editing::{self, Editable, Part, EditError, SettingsDir, overlay};
 use resources_service::reload::{Format, Source};
 use toml::{Table, Value};
 
@@ -40,7 +40,7 @@ impl Format for StatusFormat {
 impl Editable for StatusFormat {
     const PART: Part = Part::Status;
 
-    fn join(&self, mut operator: Table, mut dashboard: Table) -> Result<Table, Refusal> {
+    fn join(&self, mut operator: Table, mut dashboard: Table) -> Result<Table, EditError> {
         // An empty list would replace the operator's entries or notes.
         dashboard.retain(|key, value| {
             !(matches!(key, "show" | "note" | "withdrawn")

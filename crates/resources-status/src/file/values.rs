@@ -5,7 +5,7 @@ use jiff::civil::DateTime;
 use resources_model::text::{plain_line, without_direction_marks};
 use resources_model::zone::Zone;
 use resources_service::origin::OriginRule;
-use resources_service::settings_file::Mistake;
+use resources_service::settings_file::SpannedError;
 use toml::value::Datetime;
 use toml::{Spanned, Value};
 use url::Url;
@@ -21,37 +21,37 @@ pub fn slug(name: &str) -> String {
 }
 
 /// Parses a short text of one line.
-pub(super) fn line(key: &str, raw: &Text) -> Result<String, Mistake> {
+pub(super) fn line(key: &str, raw: &Text) -> Result<String, SpannedError> {
     bounded(key, raw, &plain_line(raw.get_ref()), MAX_NAME)
 }
 
 /// Parses a longer text, which may have several lines.
-pub(super) fn lines(key: &str, raw: &Text) -> Result<String, Mistake> {
+pub(super) fn lines(key: &str, raw: &Text) -> Result<String, SpannedError> {
     let text = without_direction_marks(raw.get_ref()).replace("\r\n", "\n");
     bounded(key, raw, &text, MAX_TEXT)
 }
 
-fn bounded(key: &str, raw: &Text, text: &str, max: usize) -> Result<String, Mistake> {
+fn bounded(key: &str, raw: &Text, text: &str, max: usize) -> Result<String, SpannedError> {
     let reason = match text.trim().chars().count() {
         0 => format!("`{key}` is empty; write a text"),
         count if count > max => format!("`{key}` has {count} characters; write at most {max}"),
         _ => return Ok(text.trim().to_owned()),
     };
-    Err(Mistake::of(raw, reason))
+    Err(SpannedError::of(raw, reason))
 }
 
 /// Parses one string, or a list of strings.
-pub(super) fn texts(key: &str, raw: Option<&Spanned<Value>>) -> Result<Vec<Text>, Mistake> {
+pub(super) fn texts(key: &str, raw: Option<&Spanned<Value>>) -> Result<Vec<Text>, SpannedError> {
     let Some(raw) = raw else { return Ok(Vec::new()) };
     let value = raw.get_ref();
     let all = value.as_array().map_or(std::slice::from_ref(value), Vec::as_slice);
     let text = |one: &Value| Some(Spanned::new(raw.span(), one.as_str()?.to_owned()));
     all.iter().map(text).collect::<Option<_>>().ok_or_else(|| {
-        Mistake::of(raw, format!("`{key}` takes a text in quotes, or a list of such texts"))
+        SpannedError::of(raw, format!("`{key}` takes a text in quotes, or a list of such texts"))
     })
 }
 
-pub(super) fn check(raw: &Text) -> Result<Box<str>, Mistake> {
+pub(super) fn check(raw: &Text) -> Result<Box<str>, SpannedError> {
     let name = raw.get_ref().trim();
     let is_allowed = |c: char| c.is_ascii_alphanumeric() || "_-.".contains(c);
     let bare_name = name.strip_prefix(resources_model::jobs::PREFIX).unwrap_or(name);
@@ -60,10 +60,10 @@ pub(super) fn check(raw: &Text) -> Result<Box<str>, Mistake> {
     }
     let reason = "this is no name of a check; write the NAME of one [check.NAME] in a checks file, \
                   or job:NAME for a job";
-    Err(Mistake::of(raw, reason))
+    Err(SpannedError::of(raw, reason))
 }
 
-pub(super) fn incident(raw: &Text) -> Result<String, Mistake> {
+pub(super) fn incident(raw: &Text) -> Result<String, SpannedError> {
     let id = raw.get_ref().trim();
     let is_number = |part: &str| part.parse::<u64>().is_ok();
     if id.strip_prefix("incident-").is_some_and(|rest| rest.split('-').all(is_number)) {
@@ -71,15 +71,15 @@ pub(super) fn incident(raw: &Text) -> Result<String, Mistake> {
     }
     let reason = "this is not an incident's ID; copy its `id` from /status/status.json, such as \
                   \"incident-1769882700000\"";
-    Err(Mistake::of(raw, reason))
+    Err(SpannedError::of(raw, reason))
 }
 
-pub(super) fn zone(raw: &Text) -> Result<Zone, Mistake> {
-    Zone::try_from(raw.get_ref().trim().to_owned()).map_err(|reason| Mistake::of(raw, reason))
+pub(super) fn zone(raw: &Text) -> Result<Zone, SpannedError> {
+    Zone::try_from(raw.get_ref().trim().to_owned()).map_err(|reason| SpannedError::of(raw, reason))
 }
 
 /// Parses the page's public URL, and adds a trailing slash.
-pub(super) fn address(raw: &Text) -> Result<String, Mistake> {
+pub(super) fn address(raw: &Text) -> Result<String, SpannedError> {
     let is_plain = |url: &Url| {
         matches!(url.scheme(), "http" | "https")
             && url.username().is_empty()
@@ -90,15 +90,15 @@ pub(super) fn address(raw: &Text) -> Result<String, Mistake> {
     let url = Url::parse(raw.get_ref().trim()).ok().filter(is_plain).ok_or_else(|| {
         let reason = "`url` is no address for visitors; write one without credentials, `?` or `#`, \
                       such as https://status.example.com/";
-        Mistake::of(raw, reason)
+        SpannedError::of(raw, reason)
     })?;
     Ok(format!("{}/", url.as_str().trim_end_matches('/')))
 }
 
 /// Parses the origin of a site that may embed the page in a frame.
-pub(super) fn site(raw: &Text) -> Result<String, Mistake> {
+pub(super) fn site(raw: &Text) -> Result<String, SpannedError> {
     let invalid = |remedy: &str| {
-        Mistake::of(raw, format!("{:?} is no site for frames; {remedy}", raw.get_ref()))
+        SpannedError::of(raw, format!("{:?} is no site for frames; {remedy}", raw.get_ref()))
     };
     let origin = OriginRule::parse(raw.get_ref()).map_err(|remedy| invalid(&remedy))?.to_string();
     // The host of a URL may contain `;`, `,` and `*`, which have a meaning in a content security
@@ -110,7 +110,7 @@ pub(super) fn site(raw: &Text) -> Result<String, Mistake> {
 }
 
 /// Parses a TOML date-time, with or without quotes. A time without an offset is in `zone`.
-pub(super) fn time(key: &str, raw: &Spanned<Value>, zone: &Zone) -> Result<u64, Mistake> {
+pub(super) fn time(key: &str, raw: &Spanned<Value>, zone: &Zone) -> Result<u64, SpannedError> {
     let time = match raw.get_ref() {
         Value::Datetime(time) => Some(*time),
         Value::String(text) => text.trim().parse::<Datetime>().ok(),
@@ -129,6 +129,6 @@ pub(super) fn time(key: &str, raw: &Spanned<Value>, zone: &Zone) -> Result<u64, 
             "`{key}` is no date with a time of day; write 2026-01-31 18:00, or with an offset \
              2026-01-31T18:00:00+01:00"
         );
-        Mistake::of(raw, reason)
+        SpannedError::of(raw, reason)
     })
 }

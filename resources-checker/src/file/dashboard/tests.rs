@@ -121,7 +121,7 @@ async fn a_name_that_the_operator_takes_later_stops_no_other_check() {
     let reloaded = files.checks.wait_for(|checks| targets(checks) == wanted);
     drop(tokio::time::timeout(LONG, reloaded).await.unwrap().unwrap());
     assert!(
-        files.state().mistake.unwrap().contains("The other checks from the dashboard are active")
+        files.state().error.unwrap().contains("The other checks from the dashboard are active")
     );
 }
 

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use resources_core::bus::{Bus, BusConfig, Delivery, Source, Start};
 use resources_core::contract::{
-    AlertKind, AlertMessage, AlertState, FileMistake, Kind, Report, ReportMessage, RoutingKey,
+    AlertKind, AlertMessage, AlertState, ConfigError, Kind, Report, ReportMessage, RoutingKey,
     Heartbeat, TargetStatus,
 };
 use resources_core::service::now_ms;
@@ -178,7 +178,7 @@ fn report_off(has_run: bool, findings: &mut Findings) {
     }
 }
 
-fn report_on(targets: &[TargetStatus], errors: &[FileMistake], findings: &mut Findings) {
+fn report_on(targets: &[TargetStatus], errors: &[ConfigError], findings: &mut Findings) {
     findings.ok(ALERTING_CHECK, "is on: the observer is sending heartbeats");
     settings::report_errors(errors, findings);
     if targets.is_empty() && errors.is_empty() {

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use resources_core::checks;
 use resources_core::contract::List;
-use resources_core::service::{Unit, check_health, read_mistakes};
+use resources_core::service::{Unit, check_health, read_config_errors};
 #[cfg(unix)]
 use resources_web::BasePath;
 use tokio::process::Command;
@@ -41,7 +41,7 @@ pub(super) fn check_health_files(files: &[PathBuf], findings: &mut Findings) {
         } else {
             findings.ok("service", format!("{name}: is working, and connected to the broker"));
         }
-        settings::report_errors(&read_mistakes(file), findings);
+        settings::report_errors(&read_config_errors(file), findings);
     }
 }
 
@@ -123,7 +123,7 @@ pub(super) async fn check_all_in_one(findings: &mut Findings) -> Option<ApiClien
             }
         }
         if let Some(file) = part.health_file() {
-            settings::report_errors(&read_mistakes(&file), findings);
+            settings::report_errors(&read_config_errors(&file), findings);
         }
         if part.name == CHECKER_SERVICE
             && let Ok(list) = std::fs::read(part.runtime_directory().join(checks::FILE))

@@ -1,7 +1,7 @@
 //! Checks that the settings files are valid, and that the dashboard can change each part of the
 //! settings.
 
-use resources_core::contract::FileMistake;
+use resources_core::contract::ConfigError;
 use resources_core::editing::Part;
 use resources_core::service::Unit;
 use resources_web::protocol::{Editing, PartSettings, SettingsOverview};
@@ -22,8 +22,8 @@ const REPAIR: &str = "with the package, run `systemd-tmpfiles --create resources
 
 /// Reports the configuration errors that running services have found. The same error can arrive by
 /// several routes, and is reported once.
-pub(super) fn report_errors(errors: &[FileMistake], findings: &mut Findings) {
-    for FileMistake { settings, cause, effect, .. } in errors {
+pub(super) fn report_errors(errors: &[ConfigError], findings: &mut Findings) {
+    for ConfigError { settings, cause, effect, .. } in errors {
         let check = match &**settings {
             "thresholds" => "thresholds",
             "labels and notes" => "labels",

@@ -18,7 +18,7 @@ use resources_core::bus::BusArgs;
 use resources_core::editing::SettingsDir;
 use resources_core::editing::exchange::{Changes, Desk};
 use resources_core::service::Failure;
-use resources_web::protocol::{MachineRefusal, MachineRequest};
+use resources_web::protocol::{HostRequestError, MachineRequest};
 use tokio::sync::Mutex;
 use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
@@ -81,7 +81,7 @@ pub(crate) async fn run(
         while waiting.try_join_next().is_some() {}
         if waiting.len() >= MAX_WAITING {
             let busy =
-                MachineRefusal::Failed("too many requests are waiting; try again".to_owned());
+                HostRequestError::Failed("too many requests are waiting; try again".to_owned());
             responder.send(&Err::<(), _>(busy));
             continue;
         }

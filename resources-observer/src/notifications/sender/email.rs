@@ -9,7 +9,7 @@ use std::time::Duration;
 use lettre::Message;
 use lettre::message::header::{ContentType, HeaderName, HeaderValue, MIME_VERSION_1_0};
 use lettre::message::{Mailbox, Mailboxes};
-use resources_core::service::settings_file::Mistake;
+use resources_core::service::settings_file::SpannedError;
 use resources_rules::bounded::DurationWithin;
 use serde::Deserialize;
 use toml::Spanned;
@@ -97,7 +97,7 @@ pub(crate) struct Email {
 }
 
 impl Email {
-    pub(super) fn new(table: EmailTable) -> Result<Self, Mistake> {
+    pub(super) fn new(table: EmailTable) -> Result<Self, SpannedError> {
         let EmailTable {
             server,
             port,
@@ -116,14 +116,14 @@ impl Email {
         if !is_host(&name) {
             let allowed =
                 "server is a name such as \"smtp.example.com\"; write its port as port = 587";
-            return Err(Mistake::of(&server, allowed));
+            return Err(SpannedError::of(&server, allowed));
         }
         if to.get_ref().is_empty() {
             let allowed = "to names at least one receiver: to = [\"ops@example.com\"]";
-            return Err(Mistake::of(&to, allowed));
+            return Err(SpannedError::of(&to, allowed));
         }
         if let Some(hello) = hello.as_ref().filter(|hello| !is_host(hello.get_ref())) {
-            return Err(Mistake::of(hello, "hello is a name such as \"monitor.example.com\""));
+            return Err(SpannedError::of(hello, "hello is a name such as \"monitor.example.com\""));
         }
         let timeout = timeout.map_or(TIMEOUT, DurationWithin::duration);
         // On port 465 the server waits for TLS to begin, while STARTTLS would wait for its
@@ -132,7 +132,7 @@ impl Email {
             tls.unwrap_or(if port == Some(465) { TlsMode::Implicit } else { TlsMode::Starttls });
         let account = account(tls, user, password, oauth, &from.0)?;
         let server = Server::new(&name, port, tls, hello.map(Spanned::into_inner))
-            .map_err(|error| Mistake::of(&server, format!("server: {error}")))?;
+            .map_err(|error| SpannedError::of(&server, format!("server: {error}")))?;
         let mut receivers: Vec<Mailbox> = Vec::new();
         for Address(receiver) in to.into_inner() {
             if receivers.iter().all(|other| other.email != receiver.email) {
@@ -263,25 +263,25 @@ fn account(
     password: Option<Spanned<Hidden>>,
     oauth: Option<Spanned<OAuthTable>>,
     from: &Mailbox,
-) -> Result<Account, Mistake> {
+) -> Result<Account, SpannedError> {
     const NEEDS_TLS: &str = "credentials are sent over TLS only; remove them, or tls = \"none\"";
     let name = |user: Spanned<Hidden>| user.get_ref().reveal().to_owned();
     match (user, password, oauth) {
         (None, None, None) => Ok(Account::None),
         (_, Some(password), Some(_)) => {
-            Err(Mistake::of(&password, "oauth replaces password; remove one of them"))
+            Err(SpannedError::of(&password, "oauth replaces password; remove one of them"))
         }
-        (_, None, Some(oauth)) if tls == TlsMode::None => Err(Mistake::of(&oauth, NEEDS_TLS)),
+        (_, None, Some(oauth)) if tls == TlsMode::None => Err(SpannedError::of(&oauth, NEEDS_TLS)),
         (user, None, Some(oauth)) => Ok(Account::OAuth {
             user: user.map_or_else(|| from.email.to_string(), name),
             tokens: OAuth::new(oauth.into_inner())?.into(),
         }),
-        (Some(user), Some(_), None) if tls == TlsMode::None => Err(Mistake::of(&user, NEEDS_TLS)),
+        (Some(user), Some(_), None) if tls == TlsMode::None => Err(SpannedError::of(&user, NEEDS_TLS)),
         (Some(user), Some(password), None) => {
             Ok(Account::Password { user: name(user), password: password.into_inner() })
         }
         (Some(one), None, None) | (None, Some(one), None) => {
-            Err(Mistake::of(&one, "user and password go together"))
+            Err(SpannedError::of(&one, "user and password go together"))
         }
     }
 }

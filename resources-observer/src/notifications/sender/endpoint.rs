@@ -8,7 +8,7 @@ use jiff::Timestamp;
 use jiff::fmt::rfc2822::DateTimeParser;
 use reqwest::header::{DATE, HeaderMap, RETRY_AFTER};
 use reqwest::{Client, Method, Proxy, RequestBuilder, Response, StatusCode};
-use resources_core::service::settings_file::Mistake;
+use resources_core::service::settings_file::SpannedError;
 use resources_rules::bounded::DurationWithin;
 use serde::Deserialize;
 use serde_json::Value;
@@ -92,7 +92,7 @@ impl fmt::Debug for Endpoint {
 
 impl Endpoint {
     /// `secrets` are the channel's other secrets. Those in the URL are added here.
-    pub(crate) fn new(url: Url, access: Access, mut secrets: Secrets) -> Result<Self, Mistake> {
+    pub(crate) fn new(url: Url, access: Access, mut secrets: Secrets) -> Result<Self, SpannedError> {
         secrets.add_url(&url);
         let timeout = access.timeout.map_or(TIMEOUT, DurationWithin::duration);
         let mut client = http::client(timeout)
@@ -100,10 +100,10 @@ impl Endpoint {
         if let Some(proxy) = access.proxy {
             let HttpUrl(address) = proxy.get_ref();
             secrets.add_url(address);
-            let refused = |_| Mistake::of(&proxy, "the HTTP client cannot use this proxy");
+            let refused = |_| SpannedError::of(&proxy, "the HTTP client cannot use this proxy");
             client = client.proxy(Proxy::all(address.clone()).map_err(refused)?);
         }
-        let client = client.build().map_err(|error| Mistake::at(0, error.without_url()))?;
+        let client = client.build().map_err(|error| SpannedError::at(0, error.without_url()))?;
         Ok(Self { client, url, secrets, timeout })
     }
 

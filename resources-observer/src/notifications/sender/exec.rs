@@ -6,7 +6,7 @@ use std::error::Error as _;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use resources_core::service::settings_file::Mistake;
+use resources_core::service::settings_file::SpannedError;
 use resources_rules::bounded::DurationWithin;
 use serde::{Deserialize, Serialize};
 use toml::Spanned;
@@ -66,7 +66,7 @@ pub(crate) struct Exec {
 }
 
 impl Exec {
-    pub(super) fn new(table: ExecTable) -> Result<Self, Mistake> {
+    pub(super) fn new(table: ExecTable) -> Result<Self, SpannedError> {
         let ExecTable { command, env: environment, dir, timeout } = table;
         let words = command.get_ref();
         let (Some((path, arguments)), false) =
@@ -74,14 +74,14 @@ impl Exec {
         else {
             let allowed =
                 "command is a program and its arguments: [\"/usr/local/bin/page\", \"-v\"]";
-            return Err(Mistake::of(&command, allowed));
+            return Err(SpannedError::of(&command, allowed));
         };
         let mut secrets = Secrets::default();
         environment.values().for_each(|value| secrets.add(value.reveal()));
         let timeout = timeout.map_or(TIMEOUT, DurationWithin::duration);
         let arguments = arguments.iter().map(Into::into).collect();
         let program = Program::new(Path::new(path), arguments, timeout, dir)
-            .map_err(|error| Mistake::of(&command, cannot_start(path, &error)))?
+            .map_err(|error| SpannedError::of(&command, cannot_start(path, &error)))?
             .inheriting(&INHERITED);
         Ok(Self { program, environment, secrets, timeout })
     }

@@ -15,7 +15,7 @@ mod services;
 use std::time::Duration;
 
 use reqwest::header::{AUTHORIZATION, HeaderMap};
-use resources_core::service::settings_file::Mistake;
+use resources_core::service::settings_file::SpannedError;
 use serde::Deserialize;
 use toml::Spanned;
 use toml::de::DeValue;
@@ -55,7 +55,7 @@ struct CommonTable {
     proxy: Option<Spanned<HttpUrl>>,
 }
 
-fn with_common_keys(mut error: Mistake) -> Mistake {
+fn with_common_keys(mut error: SpannedError) -> SpannedError {
     if error.reason.starts_with("unknown field") {
         error.reason = error.reason.replace(", there are no fields", "");
         let common = COMMON_KEYS.map(|key| format!("`{key}`")).join(", ");
@@ -73,7 +73,7 @@ impl Preset {
     pub(super) fn read(
         name: &str,
         mut table: Spanned<DeValue<'_>>,
-    ) -> Result<Option<Self>, Mistake> {
+    ) -> Result<Option<Self>, SpannedError> {
         let Some((_, spec)) = services::ALL.iter().find(|(known, _)| *known == name) else {
             return Ok(None);
         };
@@ -86,17 +86,17 @@ impl Preset {
         if let Some(url) = &url
             && let Some(reason) = service.url_error(&url.get_ref().0)
         {
-            return Err(Mistake::of(url, reason));
+            return Err(SpannedError::of(url, reason));
         }
         let url = url.map(|url| url.into_inner().0).or_else(|| spec.default_url?.parse().ok());
-        let url = url.ok_or_else(|| Mistake::at(span.start, "missing field `url`"))?;
+        let url = url.ok_or_else(|| SpannedError::at(span.start, "missing field `url`"))?;
         let mut secrets = Secrets::default();
         service.tokens().into_iter().for_each(|token| secrets.add(token.reveal()));
         let headers = headers.into_map(&mut secrets);
         if headers.contains_key(AUTHORIZATION) && service.authorization().is_some() {
             let reason =
                 "the token or key is sent in the header Authorization; remove it from headers";
-            return Err(Mistake::at(span.start, reason));
+            return Err(SpannedError::at(span.start, reason));
         }
         let priority = Priority::new(priority, spec.priorities.as_ref())?;
         // The part of the URL that is stripped below may be a token too.

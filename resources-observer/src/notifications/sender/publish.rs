@@ -3,7 +3,7 @@
 
 use resources_core::bus::{PublishError, Publisher};
 use resources_core::contract::{Kind, Topic};
-use resources_core::service::settings_file::Mistake;
+use resources_core::service::settings_file::SpannedError;
 use serde::Deserialize;
 use toml::Spanned;
 
@@ -29,12 +29,12 @@ pub(crate) struct PublishTo {
 }
 
 impl PublishTo {
-    pub(super) fn new(table: PublishTable) -> Result<Self, Mistake> {
+    pub(super) fn new(table: PublishTable) -> Result<Self, SpannedError> {
         let PublishTable { key: source, template } = table;
         let key = Template::read(&source, Escaping::Plain)?;
         let example = key.render(&Notification::example("test", 0, None, false));
-        let example = example.map_err(|error| Mistake::of(&source, error))?;
-        topic(&example).map_err(|reason| Mistake::of(&source, reason))?;
+        let example = example.map_err(|error| SpannedError::of(&source, error))?;
+        topic(&example).map_err(|reason| SpannedError::of(&source, reason))?;
         let template =
             template.map(|source| Template::read(&source, Escaping::Json)).transpose()?;
         Ok(Self { source: source.into_inner(), key, template })

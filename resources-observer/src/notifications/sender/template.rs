@@ -11,7 +11,7 @@ use minijinja::value::{Object, Serde, Value};
 use minijinja::{
     AutoEscape, Environment, Error, ErrorKind, State, UndefinedBehavior, context, escape_formatter,
 };
-use resources_core::service::settings_file::Mistake;
+use resources_core::service::settings_file::SpannedError;
 use resources_model::zone::Zone;
 use toml::Spanned;
 use url::form_urlencoded::byte_serialize;
@@ -106,9 +106,9 @@ pub(super) struct Template {
 
 impl Template {
     /// Loads a template from a rules file, and tries it.
-    pub(super) fn read(source: &Spanned<String>, escaping: Escaping) -> Result<Self, Mistake> {
+    pub(super) fn read(source: &Spanned<String>, escaping: Escaping) -> Result<Self, SpannedError> {
         Self::new(source.get_ref().clone(), escaping, None)
-            .map_err(|reason| Mistake::of(source, reason))
+            .map_err(|reason| SpannedError::of(source, reason))
     }
 
     /// Like [`read`](Self::read), but the template may write `secrets.NAME` for one of `named`, and
@@ -118,9 +118,9 @@ impl Template {
         escaping: Escaping,
         named: BTreeMap<String, Hidden>,
         secrets: &mut Secrets,
-    ) -> Result<Self, Mistake> {
+    ) -> Result<Self, SpannedError> {
         let template = Self::new(source.get_ref().clone(), escaping, Some(named));
-        let template = template.map_err(|reason| Mistake::of(source, reason))?;
+        let template = template.map_err(|reason| SpannedError::of(source, reason))?;
         secrets.extend(&template.secrets);
         secrets.add_template_literals(source.get_ref());
         Ok(template)

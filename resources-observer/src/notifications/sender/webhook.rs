@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use reqwest::Method;
 use reqwest::header::{CONTENT_TYPE, HeaderMap, HeaderValue};
 use resources_core::service::now_ms;
-use resources_core::service::settings_file::Mistake;
+use resources_core::service::settings_file::SpannedError;
 use ring::hmac;
 use serde::Deserialize;
 use toml::Spanned;
@@ -59,7 +59,7 @@ pub(crate) struct Webhook {
 }
 
 impl Webhook {
-    pub(super) fn new(table: WebhookTable) -> Result<Self, Mistake> {
+    pub(super) fn new(table: WebhookTable) -> Result<Self, SpannedError> {
         let mut secrets = Secrets::default();
         let mut headers = table.headers.into_map(&mut secrets);
         let has_template = table.template.is_some();
@@ -72,7 +72,7 @@ impl Webhook {
             Some((given, HttpMethod::Get)) => {
                 let allowed =
                     "GET has no content_type, and its query is a template: \"text={{ text }}\"";
-                return Err(Mistake::of(given, allowed));
+                return Err(SpannedError::of(given, allowed));
             }
         };
         let escaping = if method == Method::GET {
@@ -137,12 +137,12 @@ fn sign(key: &hmac::Key, seconds: u64, body: &str) -> String {
 fn content_type_of(
     given: Option<Spanned<String>>,
     has_template: bool,
-) -> Result<(HeaderValue, Escaping), Mistake> {
+) -> Result<(HeaderValue, Escaping), SpannedError> {
     let Some(given) = given else {
         return Ok((HeaderValue::from_static("application/json"), Escaping::Json));
     };
     if !has_template {
-        return Err(Mistake::of(&given, "content_type goes with a template; without it is JSON"));
+        return Err(SpannedError::of(&given, "content_type goes with a template; without it is JSON"));
     }
     let text = given.get_ref().to_ascii_lowercase();
     let essence = text.split(';').next().unwrap_or_default().trim();
@@ -159,7 +159,7 @@ fn content_type_of(
         essence.split_once('/').is_some_and(|(kind, of)| !(kind.is_empty() || of.is_empty()));
     match HeaderValue::try_from(given.get_ref()) {
         Ok(value) if is_type => Ok((value, escaping)),
-        _ => Err(Mistake::of(&given, "write a type such as \"text/plain; charset=utf-8\"")),
+        _ => Err(SpannedError::of(&given, "write a type such as \"text/plain; charset=utf-8\"")),
     }
 }
 

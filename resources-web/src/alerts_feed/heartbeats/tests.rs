@@ -32,7 +32,7 @@ fn linked(now: Instant) -> Heartbeats {
 fn the_configuration_error_of_an_analyzer_is_shown_and_is_no_heartbeat() {
     let now = Instant::now();
     let mut heartbeats = linked(now);
-    let mistakes = vec![FileMistake::new("thresholds", "line 3", "The old ones stay")];
+    let mistakes = vec![ConfigError::new("thresholds", "line 3", "The old ones stay")];
     heartbeats.receive_analyzer_errors(mistakes.clone(), now);
     assert_eq!(
         (heartbeats.alerting().state, heartbeats.alerting().mistakes),

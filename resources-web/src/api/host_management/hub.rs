@@ -9,7 +9,7 @@ use serde::de::DeserializeOwned;
 use tokio::sync::Semaphore;
 
 use crate::error::{ApiError, ApiResult};
-use crate::protocol::{MachineRefusal, MachineRequest};
+use crate::protocol::{HostRequestError, MachineRequest};
 use crate::state::AppState;
 
 /// Extra time for a response, on top of the time for which the hub may hold it back.
@@ -51,7 +51,7 @@ pub(super) async fn try_call_hub<T: DeserializeOwned>(
     };
     let busy = |_| ApiError::unavailable("too many requests wait for the hub; try again");
     let _waiting = permits.try_acquire().map_err(busy)?;
-    let calling = exchange::ask::<Result<T, MachineRefusal>>(&dir, request, timeout + MARGIN);
+    let calling = exchange::ask::<Result<T, HostRequestError>>(&dir, request, timeout + MARGIN);
     let stopping = || ApiError::unavailable("the server is stopping; try again in a moment");
     match state.closing.run_until_cancelled(calling).await.ok_or_else(stopping)? {
         Ok(response) => response.map(Some).map_err(to_api_error),
@@ -67,13 +67,13 @@ pub(super) async fn try_call_hub<T: DeserializeOwned>(
     }
 }
 
-fn to_api_error(error: MachineRefusal) -> ApiError {
+fn to_api_error(error: HostRequestError) -> ApiError {
     match error {
-        MachineRefusal::Invalid { field, sentence: message } => {
+        HostRequestError::Invalid { field, sentence: message } => {
             ApiError::bad_request(message).at_field([field])
         }
-        MachineRefusal::Conflict(message) => ApiError::new(StatusCode::CONFLICT, message),
-        MachineRefusal::Missing(message) => ApiError::missing(message),
-        MachineRefusal::Failed(message) => ApiError::unavailable(message),
+        HostRequestError::Conflict(message) => ApiError::new(StatusCode::CONFLICT, message),
+        HostRequestError::Missing(message) => ApiError::missing(message),
+        HostRequestError::Failed(message) => ApiError::unavailable(message),
     }
 }

@@ -3,7 +3,7 @@
 
 use axum::Json;
 use axum::http::StatusCode;
-use resources_accounts::EditError;
+use resources_accounts::UserEditError;
 use resources_core::service::now_ms;
 use serde::Deserialize;
 
@@ -63,7 +63,7 @@ pub(in crate::api) async fn add(
     let file = cx.state.access.users.as_ref().ok_or_else(no_file)?;
     let Some(printed) = cx.state.access.first_admin_code().await? else {
         return Err(match file.with(|users| users.has_user()).await? {
-            true => to_api_error(&EditError::HasUser),
+            true => to_api_error(&UserEditError::HasUser),
             false => {
                 conflict("this server had users, so it prints no code; its log says what to do")
             }

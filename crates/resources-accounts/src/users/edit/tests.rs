@@ -52,12 +52,12 @@ fn only_a_command_demotes_or_removes_the_last_admin_with_a_password() {
         for edit in [REMOVE, Edit::SetRole(Role::Operator)] {
             assert_eq!(
                 users.edit(&editor, "ada", edit, None),
-                Err(EditError::LastAdmin("ada".into()))
+                Err(UserEditError::LastAdmin("ada".into()))
             );
         }
     }
     let late = users.edit(&by("bob"), "vera", REMOVE, None);
-    assert_eq!(late, Err(EditError::EditorChanged), "bob is no admin any more");
+    assert_eq!(late, Err(UserEditError::EditorChanged), "bob is no admin any more");
     for edit in [Edit::SetRole(Role::Viewer), Edit::SetRole(Role::Admin), REMOVE] {
         users.edit(&root(), "ada", edit, None).unwrap();
     }
@@ -70,7 +70,7 @@ fn a_change_to_an_account_that_was_changed_meanwhile_is_rejected() {
     users.edit(&by("ada"), "zoe", Edit::AddUser(Role::Viewer, &hash("z")), None).unwrap();
     let first = users.edit(&by("ada"), "vera", Edit::SetRole(Role::Operator), seen).unwrap();
     let second = users.edit(&by("bob"), "vera", Edit::SetRole(Role::Admin), seen);
-    assert_eq!(second, Err(EditError::Changed { by: "ada".into(), summary: first.summary }));
+    assert_eq!(second, Err(UserEditError::Changed { by: "ada".into(), summary: first.summary }));
     assert_eq!(users.account("vera", NOW_MS).unwrap().role, Role::Operator);
 }
 
@@ -114,7 +114,7 @@ fn no_account_frees_a_token_from_a_creator_that_it_depends_on() {
         [("bob", "bob"), ("first", "first"), ("first", "bob"), ("second", "bob")]
     {
         let failed = users.edit(&by(editor), leaver, keep, None);
-        assert_eq!(failed, Err(EditError::CannotKeep(leaver.into())), "{editor}");
+        assert_eq!(failed, Err(UserEditError::CannotKeep(leaver.into())), "{editor}");
     }
     let seen = users.change_log().revision("ada").unwrap();
     users.edit(&by("ada"), "bob", keep, None).unwrap();
@@ -130,9 +130,9 @@ fn a_removal_does_not_revoke_a_token_that_the_editor_has_not_seen() {
     let token = admin_token(&mut users, "zoe", "script", None);
     let summary = "Made the token script as admin".to_owned();
     let removal = users.edit(&by("ada"), "zoe", REMOVE, Some(added.id));
-    assert_eq!(removal, Err(EditError::Changed { by: "zoe".into(), summary }));
+    assert_eq!(removal, Err(UserEditError::Changed { by: "zoe".into(), summary }));
     let undo = users.undo(&by("ada"), added.id);
-    assert_eq!(undo, Err(EditError::HasDependents("zoe".into(), "script".into())));
+    assert_eq!(undo, Err(UserEditError::HasDependents("zoe".into(), "script".into())));
     assert_eq!(role_of(&users, &token), Some(Role::Admin));
     let seen = users.change_log().revision("zoe").unwrap();
     users.edit(&by("ada"), "zoe", REMOVE, Some(seen)).unwrap();
@@ -145,7 +145,7 @@ fn a_token_cannot_create_tokens_that_outlive_it() {
     let secret = Secret::random().unwrap();
     for edit in [Edit::AddToken(Role::Viewer, &secret, None), Edit::AddLink(&secret, NOW_MS + 11)] {
         let failed = users.edit(&by("brief"), "later", edit, None);
-        assert!(matches!(failed, Err(EditError::OutlivesCreator(..))), "{failed:?}");
+        assert!(matches!(failed, Err(UserEditError::OutlivesCreator(..))), "{failed:?}");
     }
     admin_token(&mut users, "brief", "as long", Some(NOW_MS + 10));
 }
@@ -155,14 +155,14 @@ fn only_the_last_change_to_an_account_is_undone_and_only_for_a_while() {
     let (mut users, _dir) = team();
     let first = users.edit(&by("ada"), "vera", Edit::SetRole(Role::Operator), None).unwrap();
     let second = users.edit(&by("bob"), "vera", Edit::SetRole(Role::Admin), None).unwrap();
-    assert_eq!(users.undo(&by("ada"), first.id), Err(EditError::CannotUndo));
+    assert_eq!(users.undo(&by("ada"), first.id), Err(UserEditError::CannotUndo));
     let late = Editor::account("ada".into(), NOW_MS + UNDO_ACCOUNT_CHANGE_MS + 1);
-    assert_eq!(users.undo(&late, second.id), Err(EditError::CannotUndo));
+    assert_eq!(users.undo(&late, second.id), Err(UserEditError::CannotUndo));
     assert!(!users.change_log().list(late.now_ms).unwrap()[0].can_undo);
     users.undo(&by("ada"), second.id).unwrap();
     assert_eq!(users.account("vera", NOW_MS).unwrap().role, Role::Operator);
-    assert_eq!(users.undo(&by("ada"), second.id), Err(EditError::CannotUndo));
-    assert_eq!(users.undo(&by("ada"), u64::MAX), Err(EditError::CannotUndo));
+    assert_eq!(users.undo(&by("ada"), second.id), Err(UserEditError::CannotUndo));
+    assert_eq!(users.undo(&by("ada"), u64::MAX), Err(UserEditError::CannotUndo));
     admin_token(&mut users, "ada", "leaked", None);
     assert!(!users.edit(&by("ada"), "leaked", REMOVE, None).unwrap().can_undo);
 }
@@ -173,7 +173,7 @@ fn a_removed_user_does_not_return_beside_one_of_the_same_name() {
     let removed = users.edit(&by("ada"), "vera", REMOVE, None).unwrap();
     let added =
         users.edit(&by("ada"), "Vera", Edit::AddUser(Role::Viewer, &hash("v")), None).unwrap();
-    assert!(matches!(users.undo(&by("ada"), removed.id), Err(EditError::Taken { .. })));
+    assert!(matches!(users.undo(&by("ada"), removed.id), Err(UserEditError::Taken { .. })));
     users.undo(&by("ada"), added.id).unwrap();
     users.undo(&by("ada"), removed.id).unwrap();
 }
@@ -217,10 +217,10 @@ fn changing_the_own_password_ends_the_other_sessions() {
     }
     users.set_own_password(&[1; 32], &hash("new"), NOW_MS).unwrap();
     assert!(users.sessions().find(&[1; 32], NOW_MS).unwrap().is_some());
-    assert_eq!(users.set_own_password(&[2; 32], &hash("x"), NOW_MS), Err(EditError::EditorChanged));
+    assert_eq!(users.set_own_password(&[2; 32], &hash("x"), NOW_MS), Err(UserEditError::EditorChanged));
     assert_eq!(users.password("vera").unwrap(), Some(hash("new")));
     let own = users.edit(&by("ada"), "ada", Edit::SetPassword(&hash("x")), None);
-    assert_eq!(own, Err(EditError::OwnAccount));
+    assert_eq!(own, Err(UserEditError::OwnAccount));
 }
 
 #[test]
@@ -259,6 +259,6 @@ fn no_first_admin_is_added_without_a_file() {
     let dir = tempfile::tempdir().unwrap();
     let path = dir.path().join(FILE_NAME);
     let added = Users::empty(&path).unwrap().add_first_admin("ada", &hash("a"), NOW_MS);
-    assert!(matches!(added, Err(EditError::File(_))), "{added:?}");
+    assert!(matches!(added, Err(UserEditError::File(_))), "{added:?}");
     assert_eq!(LoginMarker::of(&path), None);
 }

@@ -4,7 +4,7 @@ use super::*;
 
 #[test]
 fn a_configuration_error_is_wrong_and_is_shown_once() {
-    let errors = [FileMistake::new("thresholds", "t.toml, line 3: no", "The old ones stay")];
+    let errors = [ConfigError::new("thresholds", "t.toml, line 3: no", "The old ones stay")];
     let mut findings = Findings::default();
     report_errors(&errors, &mut findings);
     report_errors(&errors, &mut findings);

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use resources_core::contract::HostName;
 use resources_core::service::{Failure, now_ms};
 use resources_web::protocol::{
-    MachineLogin, MachineRefusal, MachineRequest, Machines, NewOffer, Offer, OfferStage,
+    MachineLogin, HostRequestError, MachineRequest, Machines, NewOffer, Offer, OfferStage,
 };
 use serde_json::{Value, json};
 use tokio::sync::{Mutex, MutexGuard};
@@ -36,15 +36,15 @@ pub(super) struct RequestHandler {
     pub(super) stop: CancellationToken,
 }
 
-fn failed(failure: Failure) -> MachineRefusal {
-    MachineRefusal::Failed(failure.to_string())
+fn failed(failure: Failure) -> HostRequestError {
+    HostRequestError::Failed(failure.to_string())
 }
 
 impl RequestHandler {
     pub(super) async fn handle(
         self: &Arc<Self>,
         request: MachineRequest,
-    ) -> Result<Value, MachineRefusal> {
+    ) -> Result<Value, HostRequestError> {
         Ok(match request {
             MachineRequest::Look { after } => json!(self.status(after).await?),
             MachineRequest::Offer { by, asked, page_host, via } => {
@@ -79,7 +79,7 @@ impl RequestHandler {
 
     /// Lists the hosts and the newest install command. It first waits for a revision other than
     /// `after`.
-    async fn status(&self, after: Option<u64>) -> Result<Machines, MachineRefusal> {
+    async fn status(&self, after: Option<u64>) -> Result<Machines, HostRequestError> {
         let BoardState { revision, command, .. } =
             self.board.wait_until(|state| Some(state.revision) != after).await;
         let record = Record::read(&self.jobs.tls_dir).map_err(failed)?;
@@ -104,13 +104,13 @@ impl RequestHandler {
         &self,
         id: u64,
         wanted: impl Fn(OfferStage) -> bool,
-    ) -> Result<Offer, MachineRefusal> {
+    ) -> Result<Offer, HostRequestError> {
         let is_done = |state: &BoardState| {
             state.command.as_ref().is_none_or(|command| command.id != id || wanted(command.stage))
         };
         let command =
             self.board.wait_until(is_done).await.command.filter(|command| command.id == id);
-        command.ok_or_else(|| MachineRefusal::Missing(format!("there is no offer {id} now")))
+        command.ok_or_else(|| HostRequestError::Missing(format!("there is no offer {id} now")))
     }
 
     /// Creates an install command, unless the same request is already open. Returns its id.
@@ -120,7 +120,7 @@ impl RequestHandler {
         asked: NewOffer,
         page_host: Option<&str>,
         via: Option<&str>,
-    ) -> Result<u64, MachineRefusal> {
+    ) -> Result<u64, HostRequestError> {
         let tls_dir = &self.jobs.tls_dir;
         check_open(tls_dir).map_err(failed)?;
         let last = ChangeLog::read(tls_dir).ok().and_then(|log| log.address);
@@ -215,16 +215,16 @@ impl RequestHandler {
     }
 }
 
-fn conflict(open: &Offer) -> MachineRefusal {
+fn conflict(open: &Offer) -> HostRequestError {
     if open.asked.upgrade == Some(true) {
-        return MachineRefusal::Conflict(format!(
+        return HostRequestError::Conflict(format!(
             "the upgrade command that {} requested is still valid, and only one command is valid at \
              a time; cancel it first",
             open.by
         ));
     }
     let host = open.asked.former_host.as_ref().or(open.asked.host.as_ref());
-    MachineRefusal::Conflict(format!(
+    HostRequestError::Conflict(format!(
         "the install command that {} requested for {} is still valid, and only one is valid at a \
          time; wait for that host, or cancel its install command",
         open.by,

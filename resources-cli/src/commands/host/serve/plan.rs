@@ -4,7 +4,7 @@
 //! address, and never a file, a port on the hub or a header.
 
 use resources_core::bus::Via;
-use resources_web::protocol::{MachineRefusal, NewOffer};
+use resources_web::protocol::{HostRequestError, NewOffer};
 
 use crate::commands::host::add::AddRequest;
 use crate::commands::host::install_args::InstallArgs;
@@ -39,7 +39,7 @@ impl Plan {
         via: Option<&str>,
         addresses: Addresses<'_>,
         operator_args: &InstallArgs,
-    ) -> Result<Self, MachineRefusal> {
+    ) -> Result<Self, HostRequestError> {
         let is_on = |switch: Option<bool>| switch == Some(true);
         let request = AddRequest {
             host: options.host.clone(),
@@ -92,7 +92,7 @@ impl Plan {
     }
 }
 
-fn check_names(request: &AddRequest) -> Result<(), MachineRefusal> {
+fn check_names(request: &AddRequest) -> Result<(), HostRequestError> {
     let AddRequest { host, previous_name, is_live, replaces, .. } = request;
     match (host, previous_name) {
         (None, Some(_)) => Err(invalid("host", "the new name is missing; give one")),
@@ -108,7 +108,7 @@ fn check_names(request: &AddRequest) -> Result<(), MachineRefusal> {
     }
 }
 
-fn strict_address(text: &str) -> Result<String, MachineRefusal> {
+fn strict_address(text: &str) -> Result<String, HostRequestError> {
     address::strict(text).ok_or_else(|| {
         let message = "write the hub's name or address without a port, such as hub.example.com \
                         or 192.0.2.1";
@@ -116,7 +116,7 @@ fn strict_address(text: &str) -> Result<String, MachineRefusal> {
     })
 }
 
-fn strict_via(text: &str) -> Result<Via, MachineRefusal> {
+fn strict_via(text: &str) -> Result<Via, HostRequestError> {
     if text.len() > MAX_VIA_BYTES {
         return Err(invalid("address", "the dashboard's URL is too long; use a shorter one"));
     }
@@ -125,15 +125,15 @@ fn strict_via(text: &str) -> Result<Via, MachineRefusal> {
 }
 
 /// Validates the requesting user's name, because it is written to logs.
-pub(super) fn check_by(by: &str) -> Result<(), MachineRefusal> {
+pub(super) fn check_by(by: &str) -> Result<(), HostRequestError> {
     if (1..=MAX_BY_CHARACTERS).contains(&by.chars().count()) && !by.contains(char::is_control) {
         return Ok(());
     }
     Err(invalid("by", "the name of the user is empty, too long, or has a control character"))
 }
 
-pub(super) fn invalid(field: &str, message: &str) -> MachineRefusal {
-    MachineRefusal::Invalid { field: field.to_owned(), sentence: message.to_owned() }
+pub(super) fn invalid(field: &str, message: &str) -> HostRequestError {
+    HostRequestError::Invalid { field: field.to_owned(), sentence: message.to_owned() }
 }
 
 #[cfg(test)]

@@ -6,7 +6,7 @@ use std::time::Duration;
 use reqwest::header::{ACCEPT, CONTENT_TYPE};
 use reqwest::{Method, StatusCode};
 use resources_core::service::now_ms;
-use resources_core::service::settings_file::Mistake;
+use resources_core::service::settings_file::SpannedError;
 use serde::Deserialize;
 use serde_json::Value;
 use tokio::sync::Mutex;
@@ -55,12 +55,12 @@ struct AccessToken {
 }
 
 impl OAuth {
-    pub(super) fn new(table: OAuthTable) -> Result<Self, Mistake> {
+    pub(super) fn new(table: OAuthTable) -> Result<Self, SpannedError> {
         let OAuthTable { token_url, client_id: id, client_secret: secret, scope, proxy } = table;
         let HttpUrl(url) = token_url.get_ref();
         if url.scheme() != "https" && !is_loopback(url) {
             let allowed = "the client secret is sent over TLS only; begin token_url with https://";
-            return Err(Mistake::of(&token_url, allowed));
+            return Err(SpannedError::of(&token_url, allowed));
         }
         let (host, its_scope) = MICROSOFT;
         let scope = scope.or_else(|| (url.host_str() == Some(host)).then(|| its_scope.to_owned()));

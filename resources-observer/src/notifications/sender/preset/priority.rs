@@ -2,7 +2,7 @@
 
 use std::ops::RangeInclusive;
 
-use resources_core::service::settings_file::Mistake;
+use resources_core::service::settings_file::SpannedError;
 use serde::Deserialize;
 use toml::Spanned;
 
@@ -62,16 +62,16 @@ impl Priority {
     pub(super) fn new(
         given: Option<Spanned<GivenPriority>>,
         scale: Option<&Scale>,
-    ) -> Result<Self, Mistake> {
+    ) -> Result<Self, SpannedError> {
         let Some(given) = given else { return Ok(Self(None)) };
         let Some(scale) = scale else {
-            return Err(Mistake::of(
+            return Err(SpannedError::of(
                 &given,
                 "messages of this service have no priority; remove it",
             ));
         };
         match scale.number(given.get_ref()) {
-            None => Err(Mistake::of(&given, format!("priority is {}", scale.allowed))),
+            None => Err(SpannedError::of(&given, format!("priority is {}", scale.allowed))),
             number => Ok(Self(number)),
         }
     }

@@ -4,7 +4,7 @@
 use std::time::Duration;
 
 use reqwest::StatusCode;
-use resources_core::service::settings_file::Mistake;
+use resources_core::service::settings_file::SpannedError;
 use serde::de::DeserializeOwned;
 use toml::Spanned;
 use toml::de::DeValue;
@@ -18,7 +18,7 @@ use crate::notifications::sender::Retry;
 use crate::notifications::sender::endpoint::HttpResponse;
 use crate::notifications::values::read;
 
-type Read = fn(Spanned<DeValue<'_>>) -> Result<Box<dyn Service>, Mistake>;
+type Read = fn(Spanned<DeValue<'_>>) -> Result<Box<dyn Service>, SpannedError>;
 
 /// The fixed properties of a service.
 pub(super) struct ServiceSpec {

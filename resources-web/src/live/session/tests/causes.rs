@@ -1,6 +1,6 @@
 //! Tests that the causes of failures reach only the visitors who may see them.
 
-use resources_core::contract::FileMistake;
+use resources_core::contract::ConfigError;
 
 use super::*;
 use crate::protocol::{Alerting, StorageProblem, StorageProblemKind};
@@ -32,7 +32,7 @@ async fn causes_are_hidden_in_updates_in_snapshots_and_after_resuming() {
         let mut early = connect_as(audience, Arc::clone(&live), None);
         let snapshot = early.snapshot().await;
         live.change_alerts(|board| {
-            let mistakes = Some(vec![FileMistake::new("rules", SETTINGS_CAUSE, "They stay")]);
+            let mistakes = Some(vec![ConfigError::new("rules", SETTINGS_CAUSE, "They stay")]);
             board.set_alerting(Alerting { mistakes, ..Alerting::default() });
             let kind = StorageProblemKind::Damaged;
             board.set_storage(vec![StorageProblem { kind, text: STORAGE_CAUSE.into() }]);

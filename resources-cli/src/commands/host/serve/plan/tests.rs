@@ -14,14 +14,14 @@ fn plan(
     via: Option<&str>,
     addresses: Addresses<'_>,
     flags: &[&str],
-) -> Result<Plan, MachineRefusal> {
+) -> Result<Plan, HostRequestError> {
     let operator_args = Flags::parse_from([&["serve"], flags].concat()).args;
     Plan::new(&serde_json::from_value(options).unwrap(), via, addresses, &operator_args)
 }
 
 fn wrong_field(options: Value, via: Option<&str>, flags: &[&str]) -> String {
     match plan(options, via, Addresses::default(), flags) {
-        Err(MachineRefusal::Invalid { field, .. }) => field,
+        Err(HostRequestError::Invalid { field, .. }) => field,
         other => panic!("{other:?}"),
     }
 }
