@@ -25,7 +25,7 @@ pub struct Host {
     /// The host's data that seldom changes.
     pub info: Info,
     /// The host's metrics; `None` until its first row.
-    pub figures: Option<HostMetrics>,
+    pub metrics: Option<HostMetrics>,
 }
 
 /// One message, and the samples in it.
@@ -209,15 +209,15 @@ impl View {
 
     fn introduce(&mut self, hosts: &[(u32, Info)]) {
         for (index, info) in hosts {
-            let metrics = self.hosts.get(index).and_then(|host| host.figures);
-            self.hosts.insert(*index, Host { info: info.clone(), figures: metrics });
+            let metrics = self.hosts.get(index).and_then(|host| host.metrics);
+            self.hosts.insert(*index, Host { info: info.clone(), metrics: metrics });
         }
     }
 
     fn apply(&mut self, row: &Row, server_time_ms: u64) -> Result<(HostName, u64), ReadError> {
         let host = self.hosts.get_mut(&row.index).ok_or(ReadError::UnknownIndex(row.index))?;
-        let metrics = apply_row(host.figures, row, host.info.interval_ms, server_time_ms);
-        host.figures = Some(metrics);
+        let metrics = apply_row(host.metrics, row, host.info.interval_ms, server_time_ms);
+        host.metrics = Some(metrics);
         Ok((host.info.host.clone(), metrics.timestamp_ms()))
     }
 }

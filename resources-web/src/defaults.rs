@@ -160,7 +160,7 @@ pub(crate) const DEFAULT_POINTS: u64 = 1_000;
 pub(crate) const MAX_POINTS: u64 = 10_000;
 
 /// The maximum number of columns of all resources together: a few megabytes of text.
-pub(crate) const MAX_FIGURES: usize = 100_000;
+pub(crate) const MAX_HISTORY_VALUES: usize = 100_000;
 
 /// The maximum number of resources or hosts in one request.
 pub(crate) const MAX_NAMES: usize = 64;

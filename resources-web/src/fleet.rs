@@ -30,7 +30,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 use resources_core::contract::{AnalysedSample, Analysis, DisplayName, HostName, List};
 
-use crate::protocol::{Changes, Detail, Info, LatestFigure, RawAnalysis, Row, Series, Tracker};
+use crate::protocol::{Changes, Detail, Info, LatestCustomMetric, RawAnalysis, Row, Series, Tracker};
 pub(crate) use arrival::{Applied, ReceiveTime};
 pub(crate) use cached_list::Held;
 pub(crate) use current::{Current, Fields};
@@ -173,7 +173,7 @@ impl Fleet {
     }
 
     /// Takes the last value of a custom metric from history, if its host is known.
-    pub(crate) fn restore_custom_metric(&mut self, host: &str, metric: LatestFigure) {
+    pub(crate) fn restore_custom_metric(&mut self, host: &str, metric: LatestCustomMetric) {
         let revision = self.revision + 1;
         if let Some((_, entry)) = self.table.find_mut(host) {
             entry.restore_custom_metric(metric, revision);
@@ -475,7 +475,7 @@ impl Fleet {
     /// The last sample of the host's tracker; `None` for an unknown host, and for one that only
     /// scripts report.
     pub(crate) fn last_sample(&self, host: &str) -> Option<LastSample> {
-        Some(self.table.get(host).filter(|entry| !entry.has_only_figures())?.latest().last_sample())
+        Some(self.table.get(host).filter(|entry| !entry.has_only_custom_metrics())?.latest().last_sample())
     }
 
     /// The hosts that run checks, sorted by name. This does not visit other hosts.

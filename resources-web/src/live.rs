@@ -38,7 +38,7 @@ use crate::checks::{LatestResults, Places, ReportedJobs};
 use crate::defaults::MAX_SEARCHES;
 use crate::fleet::{Applied, Current, Fleet, HostWithStatus, Hosts, ReceiveTime};
 use crate::protocol::{
-    AlertingState, Detail, LatestFigure, Message, PROTOCOL, Pipeline, PipelineState, RawAnalysis,
+    AlertingState, Detail, LatestCustomMetric, Message, PROTOCOL, Pipeline, PipelineState, RawAnalysis,
     Resumed, SERVER_VERSION, Snapshot,
 };
 pub(crate) use columns::column_values;
@@ -162,7 +162,7 @@ impl Live {
     }
 
     /// Shows a custom metric's last value from history, unless a newer one is known.
-    pub(crate) fn restore_custom_metric(&self, host: &str, metric: LatestFigure) {
+    pub(crate) fn restore_custom_metric(&self, host: &str, metric: LatestCustomMetric) {
         self.state().fleet.restore_custom_metric(host, metric);
         self.changed.notify_one();
     }

@@ -89,7 +89,7 @@ pub use people::{AccountChanges, AccountEdited, FirstAdmin, FirstAdminState, Peo
 pub use replay::{LimitReplay, ReplayedMetric};
 pub use resources_history::alerts::{Acknowledged, AlertEntry, HostRules};
 pub use resources_history::{
-    HistoryExtent, HistoryState, LatestFigure, LeftOut, LeftOutReason, TierExtent,
+    HistoryExtent, HistoryState, LatestCustomMetric, LeftOut, LeftOutReason, TierExtent,
 };
 pub use resources_history::{HostSeries, SkippedValues, StoredSeries};
 pub use resources_model::uptime::{Period, PeriodUptime, Times};
@@ -396,7 +396,7 @@ pub struct Detail<A = Analysis> {
     /// The last value in the last week of each custom metric from its scripts, by name.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(test, schemars(length(max = 64)))]
-    pub figures: Option<Vec<LatestFigure>>,
+    pub figures: Option<Vec<LatestCustomMetric>>,
     /// The host's clock minus the server's, by the sample of the last minute that was delayed
     /// least.
     #[serde(default, skip_serializing_if = "Option::is_none")]

@@ -6,7 +6,7 @@
 
 use std::fmt::Write as _;
 
-use resources_core::contract::{Analysis, Column, Figure, List, Network};
+use resources_core::contract::{Analysis, Column, CustomMetric, List, Network};
 use resources_core::metric::{Family, Metric, Sample};
 
 use crate::defaults::{MAX_CHECK_SERIES, MAX_LIST_SERIES, MAX_SERIES, MAX_SERIES_NAME_BYTES};
@@ -64,7 +64,7 @@ pub(super) fn each_value(
         *remaining -= usize::from(fits);
         each(SeriesValue { name, value: metric.value, unit, every_ms, fits });
     };
-    let (mut built_in, mut custom, mut failed) = (MAX_SERIES, Figure::MOST, MAX_LIST_SERIES);
+    let (mut built_in, mut custom, mut failed) = (MAX_SERIES, CustomMetric::MOST, MAX_LIST_SERIES);
     // Network interfaces come last, as there may be hundreds.
     let mut traffic = Vec::new();
     Sample::from(analysis).each_metric(|metric| match metric.family.map(|family| family.kind) {

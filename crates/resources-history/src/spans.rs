@@ -26,7 +26,7 @@ impl PendingSpans {
     pub(super) fn add(&mut self, analysis: &Analysis, lists: &[List]) -> usize {
         let Analysis { timestamp_ms, interval_ms, uptime_seconds, .. } = *analysis;
         let sample = HostSpan::of_sample(timestamp_ms, interval_ms, uptime_seconds);
-        let mut bytes = if analysis.has_only_figures() { 0 } else { self.host.add(sample) };
+        let mut bytes = if analysis.has_only_custom_metrics() { 0 } else { self.host.add(sample) };
         if let Some(list) = lists.iter().find(|list| &*list.kind == List::CHECKS) {
             each_span(list, (timestamp_ms, sample.booted_ms), interval_ms, |name, span| {
                 bytes += self.checks.add(name, span);

@@ -51,7 +51,7 @@ pub use alert_progress::{AlertDelivery, AlertProgress, Recurrence};
 pub use alert_resource::{AlertResource, ResourceScope};
 pub use analysis_message::{AnalysedSample, AnalysisMessage};
 pub use coverage::{Coverage, Unreadable, UnreadableCode};
-pub use custom_metric::Figure;
+pub use custom_metric::CustomMetric;
 pub use decode::object as parse_object;
 pub use display_name::{DisplayName, DisplayNameError};
 pub use earlier::{Earlier, Skipped};

@@ -1,6 +1,6 @@
 //! A selector is the name or pattern that says to which metrics, items or lists an entry applies.
 
-use resources_model::contract::{Column, Figure, List};
+use resources_model::contract::{Column, CustomMetric, List};
 use resources_model::glob::{Glob, GlobError};
 use resources_model::metric::{Family, MetricName, MetricPattern};
 use resources_service::settings_file::is_mount_point;
@@ -94,7 +94,7 @@ impl Selector {
 
     /// Whether it can match a metric of a list.
     pub(super) fn can_match_columns(&self) -> bool {
-        let is_column = |column: &str| is_pattern(column) || Figure::is_name(column);
+        let is_column = |column: &str| is_pattern(column) || CustomMetric::is_name(column);
         self.has_kind_of_list() && self.parts()[2].is_some_and(is_column)
     }
 

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use resources_model::contract::{Figure, Kind, Topic};
+use resources_model::contract::{CustomMetric, Kind, Topic};
 use resources_model::glob::Glob;
 use resources_model::metric::MetricName;
 use resources_model::text::Word;
@@ -47,7 +47,7 @@ impl TryFrom<Vec<Box<str>>> for UnusualMetrics {
         for text in &mut names {
             let name = MetricName::of_resource(text);
             let is_item = |item: &str| match name.kind {
-                "figure" => Figure::is_name(item),
+                "figure" => CustomMetric::is_name(item),
                 // Such names have always been accepted, so they must stay valid.
                 "network" => true,
                 _ => !item.contains('*'),
@@ -142,10 +142,10 @@ impl TryFrom<String> for CustomMetricName {
     type Error = String;
 
     fn try_from(name: String) -> Result<Self, String> {
-        if Figure::is_name(&name) {
+        if CustomMetric::is_name(&name) {
             Ok(Self(name.into()))
         } else {
-            Err(format!("no custom metric is called {name:?}; write {}", Figure::NAMES))
+            Err(format!("no custom metric is called {name:?}; write {}", CustomMetric::NAMES))
         }
     }
 }

@@ -65,7 +65,7 @@ impl Dashboard {
     fn oldest(&self) -> (u64, &str) {
         let hosts = self.view.hosts().values();
         let times = hosts.map(|host| {
-            let figures = host.figures.expect("it has sent");
+            let figures = host.metrics.expect("it has sent");
             (figures.timestamp_ms(), host.info.host.as_str())
         });
         times.min().expect("hosts are known")

@@ -7,7 +7,7 @@ use bytes::Bytes;
 use proptest::prelude::*;
 use resources_core::contract::{
     Acknowledgement, Alert, AlertMessage, Analysis, BlockDevice, CpuModes, Disk, EndReason,
-    FailedService, Figure, HostName, Inodes, Labels, Level, Levels, MAX_BODY_BYTES, MAX_TIME_MS,
+    FailedService, CustomMetric, HostName, Inodes, Labels, Level, Levels, MAX_BODY_BYTES, MAX_TIME_MS,
     Measure, Memory, Network, NoLevels, Process, ReceivedMeasure, Rejection, Removal, Report,
     ReportMessage, Silence, System, Temperature, Usage, is_in_seconds,
 };
@@ -612,7 +612,7 @@ fn any_measure() -> impl Strategy<Value = Measure> {
         });
     let rest = (few(temperature), maybe(integer()), few(process), maybe(system), labels);
     let figure = ("[a-z0-9_.-]{1,64}", -1_000_000..1_000_000, maybe("[ -~äß]{0,16}")).prop_map(
-        |(name, value, unit)| Figure {
+        |(name, value, unit)| CustomMetric {
             name: name.into(),
             value: f64::from(value) / 8.0,
             unit: unit.map(Into::into),

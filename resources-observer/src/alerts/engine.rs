@@ -520,7 +520,7 @@ impl Engine {
 
     /// Sets the usual ranges for the [`new_hours`](Self::new_hours), in their order.
     pub(super) fn set_bands(&mut self, bands: Vec<Bands>) {
-        for (NewHour { host, figure, .. }, bands) in self.hours.iter().zip(bands) {
+        for (NewHour { host, metric: figure, .. }, bands) in self.hours.iter().zip(bands) {
             if let Some(host) = self.hosts.by_name.get_mut(host) {
                 host.set_bands(figure, bands);
             }

@@ -2,7 +2,7 @@
 //! is reported instead of silently matching nothing.
 
 use resources_core::contract::{
-    Acknowledgement, Alert, AlertResource, Analysis, Figure, Kind, Levels, List, Measure, Removal,
+    Acknowledgement, Alert, AlertResource, Analysis, CustomMetric, Kind, Levels, List, Measure, Removal,
     ResourceScope, Silence,
 };
 use resources_core::metric::{Family, MetricName};
@@ -288,7 +288,7 @@ fn can_be_metric_or_item(text: &Text) -> bool {
             List::validate_kind(kind).is_ok() || Family::ALL.iter().any(|it| it.kind == kind)
         }
         // A list may have any kind, so any valid name can be the start of one.
-        None => Figure::is_name(&prefix),
+        None => CustomMetric::is_name(&prefix),
     }
 }
 

@@ -3,7 +3,7 @@
 
 use axum::Json;
 use axum::response::IntoResponse;
-use resources_core::contract::{Figure, HostName};
+use resources_core::contract::{CustomMetric, HostName};
 use resources_core::service::now_ms;
 use resources_history::defaults::ITEMS_IN_STACK;
 use resources_history::read::{
@@ -15,7 +15,7 @@ use serde::Serialize;
 use super::query::Query;
 use super::request::{Context, HostPath};
 use super::unknown_host;
-use crate::defaults::{DEFAULT_POINTS, DEFAULT_RANGE_MS, MAX_FIGURES, MAX_POINTS};
+use crate::defaults::{DEFAULT_POINTS, DEFAULT_RANGE_MS, MAX_HISTORY_VALUES, MAX_POINTS};
 use crate::error::{ApiError, ApiResult, reader};
 use crate::fleet::{self, RecentSamples};
 #[cfg(test)]
@@ -46,9 +46,9 @@ impl HistoryQuery {
             resources = DEFAULT_RESOURCES.map(Into::into).into();
         }
         let stacked = if stack.is_some() { ITEMS_IN_STACK + 1 } else { 0 };
-        if points.saturating_mul(resources.len() + stacked) > MAX_FIGURES {
+        if points.saturating_mul(resources.len() + stacked) > MAX_HISTORY_VALUES {
             return Err(ApiError::bad_request(format!(
-                "points times resources may be at most {MAX_FIGURES}; ask for fewer points or in \
+                "points times resources may be at most {MAX_HISTORY_VALUES}; ask for fewer points or in \
                  several requests"
             )));
         }
@@ -58,7 +58,7 @@ impl HistoryQuery {
 
 fn kind_and_column(pattern: &str) -> ApiResult<(String, String)> {
     match pattern.split_once(":*:") {
-        Some((kind, column)) if Figure::is_name(kind) && Figure::is_name(column) => {
+        Some((kind, column)) if CustomMetric::is_name(kind) && CustomMetric::is_name(column) => {
             Ok((kind.into(), column.into()))
         }
         _ => Err(ApiError::bad_request(format!(
@@ -229,7 +229,7 @@ pub(super) async fn status(cx: Context) -> ApiResult<impl IntoResponse> {
 
 #[cfg(test)]
 pub(super) fn describe() -> Operation {
-    let points = format!("Most columns. Points times metrics may be at most {MAX_FIGURES}.");
+    let points = format!("Most columns. Points times metrics may be at most {MAX_HISTORY_VALUES}.");
     let stack = format!(
         "One column of all items of a list, in place of the default metrics: the {ITEMS_IN_STACK} items with the \
          highest peaks in the range, then the sum of the others under this pattern. An item counts as 0 \

@@ -13,7 +13,7 @@ use tokio_util::sync::CancellationToken;
 use crate::defaults::UNKNOWN_LIST_KEPT_MS;
 use crate::fleet::RECENT_MS;
 use crate::live::Live;
-use crate::protocol::LatestFigure;
+use crate::protocol::LatestCustomMetric;
 
 /// How many hosts are read at a time.
 const HOSTS_READ: usize = 200;
@@ -204,7 +204,7 @@ async fn restore_lists(reader: &Reader, live: &Live) -> Result<(), ReadError> {
 
 /// Makes up an analysis for a host that sends only custom metrics, as history stores none for such
 /// a host.
-fn restore_without_tracker(live: &Live, host: &str, metric: &LatestFigure) {
+fn restore_without_tracker(live: &Live, host: &str, metric: &LatestCustomMetric) {
     let body = serde_json::json!({
         "host": host, "timestamp_ms": metric.timestamp_ms, "cpu_result": "LOW", "level": "LOW",
         "figures": [{"name": metric.name, "value": metric.value, "unit": metric.unit}],

@@ -7,12 +7,12 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
-use resources_core::contract::{Analysis, Figure, HostName, Labels, Level, Process};
+use resources_core::contract::{Analysis, CustomMetric, HostName, Labels, Level, Process};
 use resources_core::metric::{Metric, Sample};
 
 use super::cached_list::{Held, insert};
 use super::row_metrics::row_metrics;
-use crate::protocol::{Detail, HostMetrics, LatestFigure, Metrics, SampleValues};
+use crate::protocol::{Detail, HostMetrics, LatestCustomMetric, Metrics, SampleValues};
 
 /// A cheap copy of one host, which can be read while the fleet keeps changing.
 #[derive(Debug)]
@@ -33,7 +33,7 @@ pub(crate) struct Current {
     /// The number of cores to which the load average refers; `None` to use the sample's own.
     pub(super) cores: Option<u16>,
     pub(super) processes: Option<Arc<[Process]>>,
-    pub(super) custom_metrics: Vec<LatestFigure>,
+    pub(super) custom_metrics: Vec<LatestCustomMetric>,
 }
 
 /// The parsed metrics of a host, other than those in lists.
@@ -53,7 +53,7 @@ impl Fields {
     }
 
     /// The values as a row of the dashboard's host table has them.
-    pub(crate) fn figures(&self, received_ms: u64) -> HostMetrics {
+    pub(crate) fn row_metrics(&self, received_ms: u64) -> HostMetrics {
         row_metrics(&self.analysis, received_ms)
     }
 
@@ -91,7 +91,7 @@ impl Current {
     pub(crate) fn last_analysis(&self) -> Option<Analysis> {
         let mut analysis: Analysis = serde_json::from_slice(&self.body).ok()?;
         analysis.processes = self.processes.as_deref().unwrap_or_default().to_vec();
-        let to_sent_form = |LatestFigure { name, value, unit, .. }| Figure { name, value, unit };
+        let to_sent_form = |LatestCustomMetric { name, value, unit, .. }| CustomMetric { name, value, unit };
         analysis.figures = self.custom_metrics.iter().cloned().map(to_sent_form).collect();
         Some(analysis)
     }

@@ -15,7 +15,7 @@ use super::points::Points;
 use super::recent::{Recent, RecentSamples, Sample};
 use super::row_metrics::row_metrics;
 use crate::protocol::{
-    Changes, Detail, HostMetrics, Info, ItemCounts, LatestFigure, RawAnalysis, Row, SERVER_VERSION,
+    Changes, Detail, HostMetrics, Info, ItemCounts, LatestCustomMetric, RawAnalysis, Row, SERVER_VERSION,
     Series, Tracker,
 };
 
@@ -42,7 +42,7 @@ pub(super) struct Entry {
     facts: Facts,
     custom_metrics: LatestCustomMetrics,
     /// Whether `latest` comes from a script, because the host has no tracker.
-    has_only_figures: bool,
+    has_only_custom_metrics: bool,
     clock: ClockOffset,
     booted_ms: Option<u64>,
     causes: Vec<Box<str>>,
@@ -76,7 +76,7 @@ impl Entry {
             intermediate: IntermediateSamples::default(),
             facts: Facts::default(),
             custom_metrics: LatestCustomMetrics::default(),
-            has_only_figures: false,
+            has_only_custom_metrics: false,
             clock: ClockOffset::default(),
             booted_ms: None,
             causes: Vec::new(),
@@ -96,12 +96,12 @@ impl Entry {
         &self.latest
     }
 
-    pub(super) const fn has_only_figures(&self) -> bool {
-        self.has_only_figures
+    pub(super) const fn has_only_custom_metrics(&self) -> bool {
+        self.has_only_custom_metrics
     }
 
     pub(super) fn tracker(&self) -> Option<Tracker> {
-        if self.has_only_figures {
+        if self.has_only_custom_metrics {
             return Some(Tracker::Absent);
         }
         Tracker::compare(self.facts.tracker_version()?, SERVER_VERSION)
@@ -144,7 +144,7 @@ impl Entry {
         revision: u64,
     ) -> Applied {
         let analysis = &sample.analysis;
-        let age = match (self.has_only_figures, analysis.has_only_figures()) {
+        let age = match (self.has_only_custom_metrics, analysis.has_only_custom_metrics()) {
             (false, true) => {
                 self.custom_metrics.update(analysis);
                 self.revision = revision;
@@ -168,7 +168,7 @@ impl Entry {
 
     /// Whether `analysis` and the latest sample come from different tracker runs.
     pub(super) fn is_of_other_run(&self, analysis: &Analysis) -> bool {
-        !self.has_only_figures && !analysis.has_only_figures() && analysis.run != self.latest.run
+        !self.has_only_custom_metrics && !analysis.has_only_custom_metrics() && analysis.run != self.latest.run
     }
 
     /// Makes `sample` the latest one.
@@ -187,8 +187,8 @@ impl Entry {
         if let Some(read_ms) = time.read_ms {
             self.clock.record(analysis.timestamp_ms, read_ms);
         }
-        self.is_info_due |= self.has_only_figures != analysis.has_only_figures();
-        self.has_only_figures = analysis.has_only_figures();
+        self.is_info_due |= self.has_only_custom_metrics != analysis.has_only_custom_metrics();
+        self.has_only_custom_metrics = analysis.has_only_custom_metrics();
         self.count_dropped(analysis);
         self.update_boot_time(analysis);
         let causes = causes(analysis);
@@ -237,7 +237,7 @@ impl Entry {
         Applied::Late { has_changes: self.is_info_due || point == Insertion::Inserted }
     }
 
-    pub(super) fn restore_custom_metric(&mut self, metric: LatestFigure, revision: u64) {
+    pub(super) fn restore_custom_metric(&mut self, metric: LatestCustomMetric, revision: u64) {
         self.custom_metrics.restore(metric);
         self.revision = revision;
     }

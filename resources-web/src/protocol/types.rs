@@ -16,7 +16,7 @@ use super::{
     HostSeries, Login, MAX_ACTIVE, Message, NewAcknowledgement, NewLabelSilence, NewSilence,
     POINTS_KEPT, PROTOCOL, PageMessage, Silences, Uptime, look,
 };
-use crate::defaults::{MAX_CHECK_RESULTS, MAX_FIGURES, MAX_NAMES};
+use crate::defaults::{MAX_CHECK_RESULTS, MAX_HISTORY_VALUES, MAX_NAMES};
 
 /// The constants that the server and the dashboard share.
 fn constants() -> String {
@@ -37,8 +37,8 @@ fn constants() -> String {
         ),
         ("MAX_HISTORY_NAMES", MAX_NAMES as u64, "Most resources in one request for history."),
         (
-            "MAX_HISTORY_FIGURES",
-            MAX_FIGURES as u64,
+            "MAX_HISTORY_VALUES",
+            MAX_HISTORY_VALUES as u64,
             "Most points times resources in one request for history.",
         ),
         ("MAX_DISPLAY_NAME", DisplayName::MAX_CHARACTERS as u64, "Longest display name or group."),

@@ -106,7 +106,7 @@ async fn during_a_backlog_the_newest_sample_is_shown_within_two_seconds_and_neve
         dashboard.publish(&newest(round)).await;
         while shown_ms < newest_ms {
             browser.next().await;
-            let now_ms = browser.view.host("a").unwrap().1.figures.unwrap().timestamp_ms();
+            let now_ms = browser.view.host("a").unwrap().1.metrics.unwrap().timestamp_ms();
             assert!(now_ms >= shown_ms, "an old one replaced a newer");
             shown_ms = now_ms;
         }

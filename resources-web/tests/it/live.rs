@@ -31,7 +31,7 @@ async fn a_browser_gets_a_snapshot_and_then_the_changes() {
     let changes = browser.next_of("changes").await;
     assert_eq!(changes["hosts"], json!([[0, {"host": "a", "interval_ms": 1_000}]]));
     let shown = |browser: &Browser| {
-        let figures = browser.view.hosts()[&0].figures.unwrap();
+        let figures = browser.view.hosts()[&0].metrics.unwrap();
         (figures.timestamp_ms(), figures.get(Field::Cpu), figures.get(Field::Memory))
     };
     assert_eq!(shown(&browser), (sampled_ms(1), Some(125), None));
@@ -196,7 +196,7 @@ fn same_hosts(one: &View, other: &View) {
         let known = &other.hosts()[index];
         assert_eq!(host.info, known.info);
         let figures = [host, known].map(|host| {
-            let mut figures = host.figures.unwrap();
+            let mut figures = host.metrics.unwrap();
             // It is accurate to 150 ms.
             figures.set(Field::Received, None);
             figures

@@ -8,7 +8,7 @@ use resources_core::contract::{HostName, List};
 use rusqlite::{Connection, OptionalExtension as _, Row, params};
 
 use super::statements;
-use crate::LatestFigure;
+use crate::LatestCustomMetric;
 
 /// The last analysis of one host.
 #[derive(Debug, PartialEq, Eq)]
@@ -59,7 +59,7 @@ pub fn custom_metrics(
     connection: &Connection,
     after: i64,
     limit: usize,
-) -> rusqlite::Result<Vec<(i64, Box<str>, LatestFigure)>> {
+) -> rusqlite::Result<Vec<(i64, Box<str>, LatestCustomMetric)>> {
     let mut statement = connection.prepare_cached(
         "SELECT host_id, host.name, figure.name, value, unit, timestamp_ms
          FROM figure JOIN host ON id = host_id
@@ -69,7 +69,7 @@ pub fn custom_metrics(
     )?;
     let rows = statement.query_map(params![after, limit], |row| {
         let (host_id, host, name, value, unit, timestamp_ms) = row.try_into()?;
-        Ok((host_id, host, LatestFigure { name, value, unit, timestamp_ms }))
+        Ok((host_id, host, LatestCustomMetric { name, value, unit, timestamp_ms }))
     })?;
     rows.collect()
 }

@@ -89,7 +89,7 @@ impl Host {
 
     /// Keeps the `body` of `analysis` if it is the newest in the batch.
     pub(super) fn update_latest(&mut self, analysis: &Analysis, body: &Bytes) {
-        if analysis.has_only_figures() || body.is_empty() {
+        if analysis.has_only_custom_metrics() || body.is_empty() {
             return;
         }
         let keep_newest = |newest: &mut Option<(u64, Bytes)>| {

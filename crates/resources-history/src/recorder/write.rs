@@ -1,7 +1,7 @@
 //! Writes the open batch into the tables, with one function for each group of tables.
 
 use bytes::Bytes;
-use resources_core::contract::Figure;
+use resources_core::contract::CustomMetric;
 use resources_store::Json;
 use rusqlite::{Connection, Transaction};
 
@@ -11,7 +11,7 @@ use crate::database::id_of;
 use crate::pending::{Hours, SampleBatch, write_batch_number};
 use crate::sequences::changes;
 use crate::tier::{Retention, Tier};
-use crate::{LatestFigure, SkippedValues, catalog, fresh};
+use crate::{LatestCustomMetric, SkippedValues, catalog, fresh};
 
 /// Creates the rows of the batch's new hosts and runs. This happens outside the batch's
 /// transaction: a row without data is harmless, and its id stays valid when the batch cannot be
@@ -167,10 +167,10 @@ pub(super) fn latest(
              ORDER BY timestamp_ms DESC LIMIT -1 OFFSET ?2)",
     )?;
     for host in in_batch().filter(|host| !host.custom_metrics.all().is_empty()) {
-        for LatestFigure { name, value, unit, timestamp_ms } in host.custom_metrics.all() {
+        for LatestCustomMetric { name, value, unit, timestamp_ms } in host.custom_metrics.all() {
             put.execute((host.id, name, timestamp_ms, value, unit, now_ms))?;
         }
-        delete_oldest.execute((host.id, Figure::MOST))?;
+        delete_oldest.execute((host.id, CustomMetric::MOST))?;
     }
     put_newest(transaction, "latest", in_batch().map(|host| (host.id, &host.latest)), now_ms)?;
     put_newest(transaction, "facts", in_batch().map(|host| (host.id, &host.facts)), now_ms)

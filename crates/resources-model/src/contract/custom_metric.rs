@@ -11,7 +11,8 @@ use super::{MAX_INTEGER, Rejection};
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(optional_fields))]
 #[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
-pub struct Figure {
+#[cfg_attr(feature = "json-schema", schemars(rename = "Figure"))]
+pub struct CustomMetric {
     /// 1–64 ASCII letters, digits, `_`, `-` and `.`.
     pub name: Box<str>,
     /// Within ±2^53.
@@ -21,7 +22,7 @@ pub struct Figure {
     pub unit: Option<Box<str>>,
 }
 
-impl Figure {
+impl CustomMetric {
     /// The maximum number of custom metrics in one measure, and of one host on the dashboard.
     pub const MOST: usize = 64;
 
@@ -73,7 +74,7 @@ mod tests {
     #[test]
     fn custom_metrics_alone_are_a_measure() {
         let measure = decode(r#"{"name": "queue", "value": -3, "unit": "jobs"}"#).unwrap();
-        assert!(measure.has_only_figures());
+        assert!(measure.has_only_custom_metrics());
         assert_eq!((measure.host.as_str(), measure.timestamp_ms), ("db-1", 7));
         assert_eq!(measure.figures[0].value, -3.0);
     }

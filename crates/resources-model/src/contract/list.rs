@@ -15,7 +15,7 @@ use super::custom_metric::validate_unit;
 use super::decode::{is_false, object, or_false};
 use super::fields::{Field, WithFields};
 use super::range::check;
-use super::{Figure, Rejection};
+use super::{CustomMetric, Rejection};
 
 /// Things of one kind on a host, such as its containers. An entry of the field `lists` of a
 /// measure.
@@ -333,7 +333,7 @@ fn line(text: &str, max_chars: usize) -> Box<str> {
 }
 
 fn word(text: &str, field: impl Display) -> Result<(), Rejection> {
-    check(Figure::is_name(text), field, format_args!("\"{text:.70}\""), Figure::NAMES)
+    check(CustomMetric::is_name(text), field, format_args!("\"{text:.70}\""), CustomMetric::NAMES)
 }
 
 fn one_line(

@@ -10,7 +10,7 @@ use super::range::{
     NOT_NEGATIVE, PERCENTAGE, integer, not_negative, percentage, snap_to_bounds, text, time_of_host,
 };
 use super::{
-    BlockDevice, CpuModes, Disk, FailedService, Figure, HostName, Labels, Level, Memory, Network,
+    BlockDevice, CpuModes, Disk, FailedService, CustomMetric, HostName, Labels, Level, Memory, Network,
     NoLevels, Process, Rejection, ResourceLevel, ResourceThresholds, System, Temperature, Usage,
 };
 
@@ -100,7 +100,7 @@ macro_rules! sample {
             /// Custom metrics from the user's scripts.
             #[serde(default, skip_serializing_if = "Vec::is_empty")]
             #[cfg_attr(feature = "typescript", ts(as = "Option<_>", optional))]
-            pub figures: Vec<Figure>,
+            pub figures: Vec<CustomMetric>,
             /// Facts that rarely change. They are sent after each connect and once a minute.
             #[serde(skip_serializing_if = "Option::is_none")]
             pub system: Option<System>,
@@ -115,7 +115,7 @@ macro_rules! sample {
             /// Whether the sample has custom metrics and no usage. A script sends such a sample in
             /// addition to the tracker's samples, and it replaces none of them.
             #[must_use]
-            pub const fn has_only_figures(&self) -> bool {
+            pub const fn has_only_custom_metrics(&self) -> bool {
                 !self.figures.is_empty()
                     && self.cpu_percentage.is_nan()
                     && self.memory.is_none()
@@ -188,7 +188,7 @@ macro_rules! sample {
                 for (i, service) in self.failed_services.iter().enumerate() {
                     service.validate(uptime, format_args!("failed_services[{i}]"))?;
                 }
-                Figure::validate_all(&self.figures)?;
+                CustomMetric::validate_all(&self.figures)?;
                 self.system.as_ref().map_or(Ok(()), |system| system.validate("system"))
             }
         }

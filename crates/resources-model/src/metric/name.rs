@@ -4,7 +4,7 @@
 use std::fmt;
 
 use super::families::Family;
-use crate::contract::{AlertKind, AlertResource, Figure, List};
+use crate::contract::{AlertKind, AlertResource, CustomMetric, List};
 use crate::glob::{Glob, GlobError};
 
 /// The only metric whose alerts have a different `resource`, because they were released before it.
@@ -79,7 +79,7 @@ impl<'a> MetricName<'a> {
     #[must_use]
     pub fn can_exist(&self) -> bool {
         let is_of_list =
-            List::validate_kind(self.kind).is_ok() && self.column.is_some_and(Figure::is_name);
+            List::validate_kind(self.kind).is_ok() && self.column.is_some_and(CustomMetric::is_name);
         self.item != Some("") && (is_of_list || self.family().is_some())
     }
 }

@@ -1,7 +1,7 @@
 //! Provides one view of a measure or an analysis, from which its metrics are read.
 
 use crate::contract::{
-    Analysis, BlockDevice, CpuModes, Disk, FailedService, Figure, List, Measure, Memory, Network,
+    Analysis, BlockDevice, CpuModes, Disk, FailedService, CustomMetric, List, Measure, Memory, Network,
     Process, ResourceLevel, Temperature, Usage,
 };
 
@@ -25,7 +25,7 @@ pub struct Sample<'a> {
     pub(super) uptime_seconds: Option<u64>,
     pub(super) processes: &'a [Process],
     pub(super) failed_services: &'a [FailedService],
-    pub(super) custom_metrics: &'a [Figure],
+    pub(super) custom_metrics: &'a [CustomMetric],
     pub(super) lists: &'a [List],
 }
 

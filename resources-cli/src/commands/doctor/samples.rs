@@ -199,7 +199,7 @@ pub(super) fn check_shared_names(analyses: &[(u64, Delivery)], findings: &mut Fi
     let mut hosts: BTreeMap<HostName, BTreeMap<Box<str>, (u64, u64)>> = BTreeMap::new();
     let messages = analyses.iter().flat_map(|(_, it)| AnalysisMessage::decode(&it.topic, &it.body));
     let samples = messages.flat_map(AnalysisMessage::into_samples).map(|sample| sample.analysis);
-    for analysis in samples.filter(|analysis| !analysis.has_only_figures()) {
+    for analysis in samples.filter(|analysis| !analysis.has_only_custom_metrics()) {
         let Analysis { host, run: Some(run), timestamp_ms: at_ms, .. } = analysis else { continue };
         let (first_ms, last_ms) =
             hosts.entry(host).or_default().entry(run).or_insert((at_ms, at_ms));
@@ -222,7 +222,7 @@ pub(super) fn check_unreadable(analyses: &[(u64, Delivery)], findings: &mut Find
     for (_, Delivery { topic, body, .. }) in analyses {
         let Ok(analysis) = Analysis::decode(topic, body) else { continue };
         let known = newest.entry(analysis.host.to_string()).or_default();
-        if !analysis.has_only_figures() && analysis.timestamp_ms >= known.0 {
+        if !analysis.has_only_custom_metrics() && analysis.timestamp_ms >= known.0 {
             *known = (analysis.timestamp_ms, Coverage::of_body(body));
         }
     }

@@ -135,7 +135,7 @@ impl Hosts {
         };
         self.has_unreported |= !host.is_reported;
 
-        let source = if analysis.has_only_figures() {
+        let source = if analysis.has_only_custom_metrics() {
             mark_changed(&mut self.changed, name, host);
             host.evaluate_script_sample(sample, new_hours, &mut step.context(name));
             Source::Script

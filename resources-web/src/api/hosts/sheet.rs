@@ -84,7 +84,7 @@ fn cells(host: &Current, now_ms: u64) -> Vec<String> {
         (false, false) => ("fresh", host.level),
     };
     let fields = host.fields();
-    let metrics = fields.as_ref().map(|fields| fields.figures(host.received_ms));
+    let metrics = fields.as_ref().map(|fields| fields.row_metrics(host.received_ms));
     let mut cells = vec![text(host.host.as_str()), state.to_owned(), variant_name(level)];
     cells.extend(FIELDS.map(|(field, units)| {
         number(metrics.as_ref().and_then(|all| all.get(field)).map(|value| value as f64 / units))

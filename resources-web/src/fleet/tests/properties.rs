@@ -230,7 +230,7 @@ fn same(view: &View, fleet: &Fleet) -> Result<(), TestCaseError> {
     for (index, entry) in fleet.table.by_name() {
         let host = &view.hosts()[&index];
         prop_assert_eq!(&host.info, &entry.info());
-        let (mut shown, mut actual) = (host.figures.unwrap(), entry.metrics());
+        let (mut shown, mut actual) = (host.metrics.unwrap(), entry.metrics());
         prop_assert!(shown.received_ms().abs_diff(actual.received_ms()) <= 150);
         shown.set(Field::Received, Some(0));
         actual.set(Field::Received, Some(0));

@@ -99,7 +99,7 @@ proptest! {
         prop_assert_eq!(live.fleet(Fleet::len), newcomer.view.hosts().len());
         prop_assert_eq!(newcomer.view.number(), reader.view.number());
         let hosts = [reader, newcomer].map(|reader| {
-            let figures = |host: &crate::client::Host| host.figures.map(|figures| {
+            let figures = |host: &crate::client::Host| host.metrics.map(|figures| {
                 (figures.timestamp_ms(), figures.get(crate::protocol::Field::Cpu))
             });
             let hosts = reader.view.hosts().iter();

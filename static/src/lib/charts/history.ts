@@ -1,6 +1,6 @@
 /** Reads the history of one host from the server. */
 
-import { MAX_HISTORY_FIGURES, MAX_HISTORY_NAMES } from '../generated/constants';
+import { MAX_HISTORY_VALUES, MAX_HISTORY_NAMES } from '../generated/constants';
 import { request, RequestError, type Fetch } from '../request';
 
 /** A range of time of some resources, in at most `points` columns. */
@@ -98,7 +98,7 @@ export function addresses(query: HistoryQuery, baseUri: string): string[] {
 /** The same for each request of a question, so that all answers have the same columns. */
 function pointsFor({ points, resources }: HistoryQuery): number {
   const names = Math.min(MAX_HISTORY_NAMES, Math.max(1, resources.length));
-  return Math.max(1, Math.min(Math.floor(points), Math.floor(MAX_HISTORY_FIGURES / names)));
+  return Math.max(1, Math.min(Math.floor(points), Math.floor(MAX_HISTORY_VALUES / names)));
 }
 
 /** Throws `HistoryError` when there is no answer, and the signal's reason when it is cancelled. */

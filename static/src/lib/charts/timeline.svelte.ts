@@ -3,7 +3,7 @@
 import { untrack } from 'svelte';
 import { SvelteMap } from 'svelte/reactivity';
 import { sampleIntervalMs, type Detail } from '../fleet/detail';
-import type { HeldList, LatestFigure } from '../generated';
+import type { HeldList, LatestCustomMetric } from '../generated';
 import { duplicatesIn } from '../host-page/analysis';
 import type { BusySample } from '../host-page/busy-samples';
 import { valuesOfStack } from '../lists/stacks';
@@ -149,7 +149,7 @@ export class Timeline {
     return this.#lists.find(({ list }) => series.startsWith(`${list.kind}:`));
   }
 
-  #addCustomMetrics(customMetrics: readonly LatestFigure[]): void {
+  #addCustomMetrics(customMetrics: readonly LatestCustomMetric[]): void {
     for (const { name, value, timestamp_ms } of customMetrics) {
       const series = `figure:${name}`;
       if (!this.sparseTails.has(series)) {

@@ -31,7 +31,7 @@ export const CLOSEST_POINTS_MS = 1500;
 export const MAX_HISTORY_NAMES = 64;
 
 /** Most points times resources in one request for history. */
-export const MAX_HISTORY_FIGURES = 100000;
+export const MAX_HISTORY_VALUES = 100000;
 
 /** Longest display name or group. */
 export const MAX_DISPLAY_NAME = 64;

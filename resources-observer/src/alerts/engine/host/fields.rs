@@ -187,7 +187,7 @@ impl<'a> Fields<'a> {
         };
         // The last value of a custom metric counts until its next one. And a script's sample says
         // nothing about other metrics.
-        if is_custom_metric(&problem.name) || analysis.has_only_figures() {
+        if is_custom_metric(&problem.name) || analysis.has_only_custom_metrics() {
             return;
         }
         // Most samples list no processes, which does not mean that this one is gone.

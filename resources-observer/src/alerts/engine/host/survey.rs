@@ -63,7 +63,7 @@ impl Survey {
     ) {
         let walked_ms = &mut self.walked_ms[usize::from(!analysis.processes.is_empty())];
         // Every script's sample is surveyed, as each script has different metrics.
-        if rules.needs_survey && (analysis.has_only_figures() || is_due(walked_ms, now_ms)) {
+        if rules.needs_survey && (analysis.has_only_custom_metrics() || is_due(walked_ms, now_ms)) {
             let findings = &mut self.findings;
             sample_of(analysis, cores)
                 .each_metric(|metric| findings.add_metric(rules, &metric, now_ms));

@@ -32,7 +32,7 @@ pub(in crate::alerts) type Bands = [Option<RangeInclusive<f64>>; 2];
 #[derive(Debug, Clone, PartialEq)]
 pub(in crate::alerts) struct NewHour {
     pub(in crate::alerts) host: HostName,
-    pub(in crate::alerts) figure: Box<str>,
+    pub(in crate::alerts) metric: Box<str>,
     /// The new hour, counted from the Unix epoch by the host's clock.
     pub(in crate::alerts) hour: u64,
     /// The hour that has ended, with its mean, and the lowest and highest average over minutes.
@@ -159,7 +159,7 @@ impl Unusual {
                 let (host, hour) = (context.host.clone(), sampled_ms / HOUR_MS);
                 hours.push(NewHour {
                     host,
-                    figure: name.clone(),
+                    metric: name.clone(),
                     hour,
                     ended,
                     held_hours: rules.unusual.hold_ms / HOUR_MS,
