@@ -101,7 +101,7 @@ pub(crate) fn message(status: WorkerStatus, timestamp_ms: u64) -> Option<Message
 #[cfg(test)]
 mod tests {
     use resources_core::bus::{Bus, BusConfig, Source, Start};
-    use resources_core::contract::{CheckRule, TargetStatus};
+    use resources_core::contract::{CheckRule, ChannelStatus};
     use resources_rules::Rules;
     use tokio::time::timeout;
 
@@ -125,7 +125,7 @@ mod tests {
         };
         assert_eq!(next().await, None);
 
-        let targets = vec![TargetStatus::new("phone", "ntfy")];
+        let targets = vec![ChannelStatus::new("phone", "ntfy")];
         let heartbeat = Heartbeat::new(1, targets.clone());
         workers.send(WorkerStatus { known_since_ms: 7, heartbeat }).await.unwrap();
         let ReportMessage { report, sign_of_life, .. } = next().await.unwrap();
@@ -143,7 +143,7 @@ mod tests {
 
     #[test]
     fn a_heartbeat_with_too_many_channels_keeps_those_that_fail() {
-        let mut targets = vec![TargetStatus::new("x".repeat(64), "log"); 5_000];
+        let mut targets = vec![ChannelStatus::new("x".repeat(64), "log"); 5_000];
         targets[4_999].failing_since_ms = Some(1);
         let status = WorkerStatus { known_since_ms: 0, heartbeat: Heartbeat::new(1, targets) };
         let body = message(status, 0).unwrap().body;

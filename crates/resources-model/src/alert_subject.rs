@@ -94,7 +94,7 @@ impl<'a> AlertSubject<'a> {
         match (AlertOwner::of(host), parts) {
             (AlertOwner::Checks, (AlertMessage::CERTIFICATE, check)) => Self::Certificate(check),
             (AlertOwner::Checks, (_, check)) => Self::Check(check),
-            (AlertOwner::Hub, (AlertMessage::FAILING_REACTION, name)) => Self::Channel(name),
+            (AlertOwner::Hub, (AlertMessage::FAILING_CHANNEL, name)) => Self::Channel(name),
             (_, ("", AlertMessage::HUB_DISK)) => Self::HubDisk,
             (_, ("", AlertMessage::HUB_DATABASE)) => Self::HubDatabase,
             (_, ("", AlertMessage::HUB_CERTIFICATE)) => Self::HubCertificate,

@@ -55,7 +55,7 @@ pub use custom_metric::CustomMetric;
 pub use decode::object as parse_object;
 pub use display_name::{DisplayName, DisplayNameError};
 pub use earlier::{Earlier, Skipped};
-pub use heartbeat::{CheckRule, ConfigError, Heartbeat, TargetStatus};
+pub use heartbeat::{CheckRule, ConfigError, Heartbeat, ChannelStatus};
 pub use host::{HostName, HostNameError, MAX_HOST_BYTES};
 pub use labels::{LabelError, Labels};
 pub use level::{Level, Thresholds, ThresholdsError};

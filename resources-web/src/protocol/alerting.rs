@@ -1,6 +1,6 @@
 //! The messages that say whether alerts are being raised and notifications sent.
 
-use resources_core::contract::{ConfigError, TargetStatus};
+use resources_core::contract::{ConfigError, ChannelStatus};
 use serde::{Deserialize, Serialize};
 
 /// `GET /api/v1/alerting`: the state of the observer, by its heartbeats.
@@ -14,7 +14,7 @@ pub struct Alerting {
     pub last_sign_ms: Option<u64>,
     /// The notification targets in the last heartbeat, with times by the observer's clock.
     /// Only admins get `last_failure`.
-    pub targets: Vec<TargetStatus>,
+    pub targets: Vec<ChannelStatus>,
     /// The errors in settings files that the last heartbeat reported, if any. Only admins get their
     /// `cause`.
     #[serde(default, skip_serializing_if = "Option::is_none")]

@@ -105,7 +105,7 @@ impl AlertMessage {
 
     /// The `resource` prefix of the `failed` alert of [`Alert::PIPELINE`] about a notification
     /// channel that keeps failing. The channel's name follows.
-    pub const FAILING_REACTION: &str = "notification:";
+    pub const FAILING_CHANNEL: &str = "notification:";
 
     /// The `resource` of the `failed` alert of [`Alert::PIPELINE`] that is raised while the
     /// observer's disk is nearly full. The note says how much space is free.

@@ -16,7 +16,7 @@ pub struct Heartbeat {
     pub every_ms: u64,
     /// The status of each notification channel.
     #[serde(default)]
-    pub targets: Vec<TargetStatus>,
+    pub targets: Vec<ChannelStatus>,
     /// The current errors in the settings files of the observer's process.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub mistakes: Vec<ConfigError>,
@@ -34,7 +34,7 @@ impl Heartbeat {
 
     /// The heartbeat of an observer that publishes one every `every_ms`.
     #[must_use]
-    pub const fn new(every_ms: u64, targets: Vec<TargetStatus>) -> Self {
+    pub const fn new(every_ms: u64, targets: Vec<ChannelStatus>) -> Self {
         Self {
             every_ms,
             targets,
@@ -128,7 +128,8 @@ impl ConfigError {
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(optional_fields))]
 #[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
-pub struct TargetStatus {
+#[cfg_attr(feature = "json-schema", schemars(rename = "TargetStatus"))]
+pub struct ChannelStatus {
     /// The channel's name in the rules file.
     pub name: Box<str>,
     /// The channel's type, such as `ntfy`.
@@ -148,7 +149,7 @@ pub struct TargetStatus {
     pub failing_since_ms: Option<u64>,
 }
 
-impl TargetStatus {
+impl ChannelStatus {
     /// The status of a channel that has not sent anything yet.
     pub fn new(name: impl Into<Box<str>>, kind: impl Into<Box<str>>) -> Self {
         Self { name: name.into(), kind: kind.into(), ..Self::default() }

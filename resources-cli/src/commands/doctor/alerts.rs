@@ -8,7 +8,7 @@ use std::time::Duration;
 use resources_core::bus::{Bus, BusConfig, Delivery, Source, Start};
 use resources_core::contract::{
     AlertKind, AlertMessage, AlertState, ConfigError, Kind, Report, ReportMessage, RoutingKey,
-    Heartbeat, TargetStatus,
+    Heartbeat, ChannelStatus,
 };
 use resources_core::service::now_ms;
 use resources_model::alert_text::sentence;
@@ -178,7 +178,7 @@ fn report_off(has_run: bool, findings: &mut Findings) {
     }
 }
 
-fn report_on(targets: &[TargetStatus], errors: &[ConfigError], findings: &mut Findings) {
+fn report_on(targets: &[ChannelStatus], errors: &[ConfigError], findings: &mut Findings) {
     findings.ok(ALERTING_CHECK, "is on: the observer is sending heartbeats");
     settings::report_errors(errors, findings);
     if targets.is_empty() && errors.is_empty() {

@@ -5,7 +5,7 @@
 //! lost. The heartbeats of that process are in the same stream, and list what it has delivered.
 //! This module takes those messages out of the outboxes again, so that nobody gets them twice.
 
-use resources_core::contract::{AlertDelivery, AlertMessage, Heartbeat, TargetStatus};
+use resources_core::contract::{AlertDelivery, AlertMessage, Heartbeat, ChannelStatus};
 
 use super::publish_queue::PublishQueue;
 use super::receiver::listed_alert;
@@ -50,7 +50,7 @@ impl CatchUp {
         let is_missing = |at_ms: u64| last_attempt_ms < at_ms && at_ms < started_ms;
         for delivery in &heartbeat.deliveries {
             // A delivery does not name its email address, and another address may still be waiting.
-            let is_failing = |reported: &TargetStatus| {
+            let is_failing = |reported: &ChannelStatus| {
                 reported.name == delivery.channel && !Status::from_heartbeat(reported).works()
             };
             let is_ambiguous = router.receivers.indexes_of(&delivery.channel).len() > 1

@@ -66,7 +66,7 @@ impl HubAlerts {
         if self.raised.iter().any(|alert| failing_channel(alert) == Some(&*status.name)) {
             return None;
         }
-        let resource = format!("{}{}", AlertMessage::FAILING_REACTION, status.name).into();
+        let resource = format!("{}{}", AlertMessage::FAILING_CHANNEL, status.name).into();
         let cause = status.last_failure.unwrap_or_default();
         Some(self.raise(AlertKind::Failed, Some(resource), Cause::of(&cause), since_ms, now_ms))
     }

@@ -3,7 +3,7 @@
 use std::ops::{Index, IndexMut};
 use std::sync::Arc;
 
-use resources_core::contract::{AlertDelivery, Heartbeat, TargetStatus};
+use resources_core::contract::{AlertDelivery, Heartbeat, ChannelStatus};
 use serde::{Deserialize, Serialize};
 
 use super::receiver::ReceiverState;
@@ -224,10 +224,10 @@ impl Receivers {
     }
 
     /// The status of a channel, as heartbeats report it.
-    pub(super) fn status_of(&self, channel: usize) -> TargetStatus {
+    pub(super) fn status_of(&self, channel: usize) -> ChannelStatus {
         let settings = &self.config.channels[channel];
         let statuses = || self.of_channel(channel).map(|state| &state.status);
-        let mut reported = TargetStatus::new(settings.name.clone(), settings.sender.kind());
+        let mut reported = ChannelStatus::new(settings.name.clone(), settings.sender.kind());
         reported.last_success_ms = statuses().filter_map(|status| status.last_success_ms).max();
         // The failure of a receiver that keeps failing matters more than a later passing one.
         let failures =
@@ -239,7 +239,7 @@ impl Receivers {
     }
 
     /// The status of each channel.
-    pub(super) fn statuses(&self) -> Vec<TargetStatus> {
+    pub(super) fn statuses(&self) -> Vec<ChannelStatus> {
         (0..self.config.channels.len()).map(|channel| self.status_of(channel)).collect()
     }
 

@@ -1,6 +1,6 @@
 //! Records whether deliveries to one receiver succeed or fail.
 
-use resources_core::contract::{AlertMessage, TargetStatus};
+use resources_core::contract::{AlertMessage, ChannelStatus};
 use resources_core::text::plain_line;
 use serde::{Deserialize, Serialize};
 
@@ -35,7 +35,7 @@ impl Status {
     }
 
     /// Reconstructs a receiver's status from what a heartbeat has `reported` about its channel.
-    pub(super) fn from_heartbeat(reported: &TargetStatus) -> Self {
+    pub(super) fn from_heartbeat(reported: &ChannelStatus) -> Self {
         let has_failed = reported.last_failure_ms > reported.last_success_ms;
         let current_failure_ms = reported.last_failure_ms.filter(|_| has_failed);
         Self {

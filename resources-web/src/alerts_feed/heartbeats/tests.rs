@@ -1,5 +1,5 @@
 use resources_core::bus::{BusConfig, Message};
-use resources_core::contract::{TargetStatus, Topic, TraceParent};
+use resources_core::contract::{ChannelStatus, Topic, TraceParent};
 use serde_json::json;
 use tokio::time::sleep;
 
@@ -9,7 +9,7 @@ use super::*;
 const SECOND: Duration = Duration::from_secs(1);
 
 fn heartbeat() -> Heartbeat {
-    Heartbeat::new(Heartbeat::EVERY_MS, vec![TargetStatus::new("phone", "ntfy")])
+    Heartbeat::new(Heartbeat::EVERY_MS, vec![ChannelStatus::new("phone", "ntfy")])
 }
 
 async fn publish_heartbeat(bus: &Bus, timestamp_ms: u64) {

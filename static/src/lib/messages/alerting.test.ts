@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest';
-import type { Alerting, TargetStatus } from '../generated';
+import type { Alerting, ChannelStatus } from '../generated';
 import { alertingProblem, observerCondition, targetCondition, targetFacts } from './alerting';
 
-const MAIL: TargetStatus = { name: 'mail', kind: 'email', last_success_ms: 5, last_failure_ms: 2 };
-const PHONE: TargetStatus = {
+const MAIL: ChannelStatus = { name: 'mail', kind: 'email', last_success_ms: 5, last_failure_ms: 2 };
+const PHONE: ChannelStatus = {
   ...{ name: 'phone', kind: 'ntfy' },
   ...{ last_failure_ms: 9, last_failure: '401 Unauthorized', failing_since_ms: 3 },
 };
 
-const on = (...targets: TargetStatus[]): Alerting => ({ state: 'on', targets });
+const on = (...targets: ChannelStatus[]): Alerting => ({ state: 'on', targets });
 
 describe('the notice about alerting', () => {
   it('says that alerting is off, and since when if that is known', () => {

@@ -1,7 +1,7 @@
 /** What the dashboard says about the observer and its notification channels. */
 
 import * as format from '../format';
-import type { Alerting, TargetStatus } from '../generated';
+import type { Alerting, ChannelStatus } from '../generated';
 import type { HealthStatus } from './status';
 
 export interface AlertingProblem {
@@ -14,7 +14,7 @@ const MAX_NAMED = 2;
 
 export const DETAILS = 'Details';
 
-const isFailing = (target: TargetStatus) => target.failing_since_ms !== undefined;
+const isFailing = (target: ChannelStatus) => target.failing_since_ms !== undefined;
 
 /** Why people would not be notified as they expect; `null` when they would, or that is unknown. */
 export function alertingProblem(alerting: Alerting, nowMs: number): AlertingProblem | null {
@@ -45,7 +45,7 @@ export function observerCondition({ state }: Alerting): HealthStatus {
 }
 
 /** The state of a target is known only while the observer reports it. */
-export function targetCondition(target: TargetStatus, { state }: Alerting): HealthStatus {
+export function targetCondition(target: ChannelStatus, { state }: Alerting): HealthStatus {
   const { last_success_ms = -1, last_failure_ms = -1 } = target;
   if (state !== 'on') return { health: 'unknown', text: 'unknown' };
   if (isFailing(target)) return { health: 'bad', text: 'keeps failing' };
@@ -56,7 +56,7 @@ export function targetCondition(target: TargetStatus, { state }: Alerting): Heal
 }
 
 /** The lines below a target. */
-export function targetFacts(target: TargetStatus, nowMs: number): string[] {
+export function targetFacts(target: ChannelStatus, nowMs: number): string[] {
   const { kind, last_success_ms, last_failure_ms, last_failure } = target;
   const time = (atMs?: number) => (atMs === undefined ? 'none' : format.recentTime(atMs, nowMs));
   return [
