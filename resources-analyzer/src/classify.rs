@@ -5,14 +5,14 @@ use resources_core::contract::{
     Level, Levels, Measure, ReceivedMeasure, ResourceLevel, ResourceThresholds,
 };
 use resources_core::metric::{Family, Sample};
-use resources_rules::levels::{HostThresholds, Resource, ThresholdRules};
+use resources_rules::levels::{HostLevelRules, Resource, LevelRules};
 
 /// Gives every resource of `measure` a level, according to its host's thresholds.
 ///
 /// A level is computed from the exact percentage, although `resources` has it rounded to 2
 /// decimals. A CPU with unknown usage is LOW and is not in `resources`. The result includes the
 /// thresholds only if the measure has `system`.
-pub fn classify(measure: &Measure, thresholds: &ThresholdRules) -> Levels {
+pub fn classify(measure: &Measure, thresholds: &LevelRules) -> Levels {
     let has_label = |name: &str, value: &str| measure.labels.get(name) == Some(value);
     levels(measure, &thresholds.for_labelled(&measure.host, has_label), measure.system.is_some())
 }
@@ -21,13 +21,13 @@ pub fn classify(measure: &Measure, thresholds: &ThresholdRules) -> Levels {
 /// the thresholds, from which readers compute those levels themselves.
 pub(crate) fn classify_message(
     received: &ReceivedMeasure<'_>,
-    thresholds: &HostThresholds<'_>,
+    thresholds: &HostLevelRules<'_>,
 ) -> Levels {
     let measure = received.measure();
     levels(measure, thresholds, measure.system.is_some() || received.has_earlier())
 }
 
-fn levels(measure: &Measure, thresholds: &HostThresholds<'_>, states_thresholds: bool) -> Levels {
+fn levels(measure: &Measure, thresholds: &HostLevelRules<'_>, states_thresholds: bool) -> Levels {
     let (mut resources, mut stated) = (Vec::with_capacity(3 + measure.disks.len()), Vec::new());
     let sample = Sample::from(measure);
     for family in Family::WITH_LEVEL {
@@ -48,7 +48,7 @@ fn levels(measure: &Measure, thresholds: &HostThresholds<'_>, states_thresholds:
 fn level_of(
     resource: Resource<'_>,
     percentage: f64,
-    thresholds: &HostThresholds<'_>,
+    thresholds: &HostLevelRules<'_>,
 ) -> ResourceLevel {
     let level = thresholds.of(resource).level(percentage);
     ResourceLevel::new(resource.name(), percentage, level)

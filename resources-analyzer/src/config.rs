@@ -8,7 +8,7 @@ use clap::builder::TypedValueParser as _;
 use resources_core::editing::{SettingsDir, follow};
 use resources_core::service::Failure;
 use resources_core::service::reload::Source;
-use resources_rules::levels::ThresholdRules;
+use resources_rules::levels::LevelRules;
 use tokio::sync::watch;
 
 use crate::hosts::{Hosts, HostsFile};
@@ -65,7 +65,7 @@ pub struct AnalyzerArgs {
 #[derive(Debug, Clone)]
 pub struct Settings {
     /// The thresholds.
-    pub rules: ThresholdRules,
+    pub rules: LevelRules,
     /// The labels that the hub adds. The channel is updated when they are reloaded.
     pub hosts: Option<watch::Receiver<Hosts>>,
     /// How many unacknowledged measures the broker may deliver.
@@ -76,7 +76,7 @@ pub struct Settings {
 
 impl Settings {
     /// These thresholds, with the default prefetch (512) and window (256).
-    pub const fn new(rules: ThresholdRules) -> Self {
+    pub const fn new(rules: LevelRules) -> Self {
         Self { rules, hosts: None, prefetch: PREFETCH, window: WINDOW }
     }
 }
@@ -99,7 +99,7 @@ impl AnalyzerArgs {
     /// # Errors
     /// As for [`settings`](Self::settings), unless the last good file is stored in the directory
     /// that systemd names in `STATE_DIRECTORY`.
-    pub fn reloading(&self) -> Result<(Settings, watch::Receiver<ThresholdRules>), Failure> {
+    pub fn reloading(&self) -> Result<(Settings, watch::Receiver<LevelRules>), Failure> {
         self.editable(&SettingsDir::default())
     }
 
@@ -111,7 +111,7 @@ impl AnalyzerArgs {
     pub fn editable(
         &self,
         settings_dir: &SettingsDir,
-    ) -> Result<(Settings, watch::Receiver<ThresholdRules>), Failure> {
+    ) -> Result<(Settings, watch::Receiver<LevelRules>), Failure> {
         let source = self.thresholds.file.as_deref().map(|path| source(path, "thresholds.toml"));
         let mut thresholds = follow(self.thresholds.clone(), source, settings_dir)?;
         let rules = thresholds.borrow_and_update().clone();

@@ -2,7 +2,7 @@
 //! gives every resource a level, and publishes the result as an analysis.
 //!
 //! - [`classify()`] computes the levels of a measure. It is a pure function.
-//! - [`ThresholdRules`] are the thresholds of each host and resource.
+//! - [`LevelRules`] are the thresholds of each host and resource.
 //! - [`Hosts`] are the labels that the hub adds.
 //! - [`run`] is the loop around them. It stores nothing, so further analyzers share the work as
 //!   soon as they start, and nothing is lost when one ends.
@@ -25,5 +25,5 @@ pub use config::{AnalyzerArgs, Settings};
 pub use config_errors::report_config_errors;
 pub use hosts::Hosts;
 pub use pump::{run, run_batched, run_reloading};
-pub use resources_rules::levels::{HostThresholds, Resource, Table, ThresholdRules};
+pub use resources_rules::levels::{HostLevelRules, Resource, LevelTable, LevelRules};
 pub use thresholds::ThresholdArgs;

@@ -6,7 +6,7 @@ use resources_core::bus::{Delivery, Message};
 use resources_core::contract::{Kind, Levels, ReceivedMeasure, Rejection, RoutingKey, Topic};
 use resources_core::service::{RejectionLog, now_ms};
 use resources_core::telemetry::{Span, metrics};
-use resources_rules::levels::{HostThresholds, ThresholdRules};
+use resources_rules::levels::{HostLevelRules, LevelRules};
 use tokio::sync::watch;
 use tokio::time::Instant;
 
@@ -39,8 +39,8 @@ impl Outcome {
 
 /// The active settings, and the little that the analyzer remembers about hosts.
 pub(crate) struct Processor {
-    rules: ThresholdRules,
-    reloaded_rules: watch::Receiver<ThresholdRules>,
+    rules: LevelRules,
+    reloaded_rules: watch::Receiver<LevelRules>,
     reloaded_hosts: Option<watch::Receiver<Hosts>>,
     labeller: Labeller,
     urgency: UrgencyDetector,
@@ -51,7 +51,7 @@ pub(crate) struct Processor {
 impl Processor {
     pub(crate) fn new(
         settings: &Settings,
-        reloaded_rules: watch::Receiver<ThresholdRules>,
+        reloaded_rules: watch::Receiver<LevelRules>,
     ) -> Self {
         let mut reloaded_hosts = settings.hosts.clone();
         let hosts = reloaded_hosts.as_mut().map(|hosts| hosts.borrow_and_update().clone());
@@ -129,7 +129,7 @@ impl Processor {
 /// The levels of a measure, and the body of its analysis.
 fn analysis(
     received: &ReceivedMeasure<'_>,
-    thresholds: &HostThresholds<'_>,
+    thresholds: &HostLevelRules<'_>,
 ) -> Result<(Levels, Vec<u8>), Rejection> {
     let levels = classify_message(received, thresholds);
     received.analysis(&levels).map(|body| (levels, body))

@@ -9,7 +9,7 @@ use futures_util::stream::FuturesOrdered;
 use resources_core::bus::{Bus, PublishError, Publisher, Receipt, Source, Subscription};
 use resources_core::service::{self, Failure, RejectionLog};
 use resources_core::telemetry::metrics;
-use resources_rules::levels::ThresholdRules;
+use resources_rules::levels::LevelRules;
 use tokio::sync::watch;
 use tokio::time::{Instant, MissedTickBehavior};
 use tokio_util::sync::CancellationToken;
@@ -61,7 +61,7 @@ pub async fn run_batched(
 /// As [`run`].
 pub async fn run_reloading(
     settings: Settings,
-    thresholds: watch::Receiver<ThresholdRules>,
+    thresholds: watch::Receiver<LevelRules>,
     batch_interval: Duration,
     bus: Bus,
     stop: CancellationToken,

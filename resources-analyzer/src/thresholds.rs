@@ -12,7 +12,7 @@ use resources_core::service::Failure;
 use resources_core::service::reload::{Format, Source};
 use resources_core::text::parse_percentage;
 use resources_rules::join;
-use resources_rules::levels::{Resource, ThresholdRules};
+use resources_rules::levels::{Resource, LevelRules};
 use serde_json::json;
 use toml::Table;
 
@@ -64,15 +64,15 @@ pub struct ThresholdArgs {
 
 impl ThresholdArgs {
     /// Reads the thresholds once, without the dashboard's settings.
-    pub(crate) fn rules(&self) -> Result<ThresholdRules, Failure> {
+    pub(crate) fn rules(&self) -> Result<LevelRules, Failure> {
         match &self.file {
-            None => self.with_flags(ThresholdRules::default()),
+            None => self.with_flags(LevelRules::default()),
             Some(path) => Source::new(path).read(self),
         }
     }
 
     /// Overrides the table `[default]` of `rules` with the flags.
-    fn with_flags(&self, mut rules: ThresholdRules) -> Result<ThresholdRules, Failure> {
+    fn with_flags(&self, mut rules: LevelRules) -> Result<LevelRules, Failure> {
         let default = &mut rules.default;
         for (flag, resource, medium, high, thresholds) in [
             ("cpu", Resource::Cpu, self.cpu_medium, self.cpu_high, &mut default.cpu),
@@ -118,12 +118,12 @@ impl ThresholdArgs {
 }
 
 impl Format for ThresholdArgs {
-    type Settings = ThresholdRules;
+    type Settings = LevelRules;
     const NAME: &'static str = "thresholds";
     const FILE: &'static str = "--thresholds";
 
-    fn parse(&self, path: &str, text: &str) -> Result<ThresholdRules, Failure> {
-        self.with_flags(ThresholdRules::parse(path, text).map_err(Failure::settings)?)
+    fn parse(&self, path: &str, text: &str) -> Result<LevelRules, Failure> {
+        self.with_flags(LevelRules::parse(path, text).map_err(Failure::settings)?)
     }
 }
 
@@ -136,7 +136,7 @@ impl Editable for ThresholdArgs {
     }
 
     fn add_flags(&self, operator: &mut Table) {
-        let Ok(written) = ThresholdRules::parse("", &operator.to_string()) else { return };
+        let Ok(written) = LevelRules::parse("", &operator.to_string()) else { return };
         let Ok(flagged) = self.with_flags(written.clone()) else { return };
         let [written, flagged] = [written.default, flagged.default].map(|it| {
             [("cpu", it.cpu), ("memory", it.memory), ("swap", it.swap), ("disk", it.disk)]

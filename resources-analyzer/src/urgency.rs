@@ -54,7 +54,7 @@ mod tests {
     use serde_json::json;
 
     use super::*;
-    use crate::{ThresholdRules, classify};
+    use crate::{LevelRules, classify};
 
     #[test]
     fn only_the_first_high_analysis_of_a_host_is_urgent() {
@@ -62,7 +62,7 @@ mod tests {
         let samples = [("a", 5.0), ("a", 99.0), ("a", 99.0), ("b", 99.0), ("a", 5.0), ("a", 80.0)];
         let urgent = samples.map(|(host, cpu)| {
             let measure = Measure::new(host.parse().unwrap(), 0, cpu);
-            urgency.record(&measure.host, &classify(&measure, &ThresholdRules::default()), b"{}")
+            urgency.record(&measure.host, &classify(&measure, &LevelRules::default()), b"{}")
         });
         assert_eq!(urgent, [false, true, false, true, false, true]);
     }
@@ -71,7 +71,7 @@ mod tests {
     fn a_check_that_changes_its_state_is_urgent() {
         let (mut urgency, measure) =
             (UrgencyDetector::new(), Measure::new("a".parse().unwrap(), 0, 1.0));
-        let levels = classify(&measure, &ThresholdRules::default());
+        let levels = classify(&measure, &LevelRules::default());
         let samples = [
             ("check", "ok"),
             ("check", "ok"),

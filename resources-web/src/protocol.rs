@@ -86,7 +86,7 @@ pub use machines::{
 };
 pub use metrics::{FleetMetric, FleetMetrics, MetricColumns, MetricValue, Metrics, SampleValues};
 pub use people::{AccountChanges, AccountEdited, FirstAdmin, FirstAdminState, People, Person};
-pub use replay::{LimitReplay, ReplayedMetric};
+pub use replay::{ThresholdReplay, ReplayedMetric};
 pub use resources_history::alerts::{Acknowledged, AlertEntry, HostRules};
 pub use resources_history::{
     HistoryExtent, HistoryState, LatestCustomMetric, LeftOut, LeftOutReason, TierExtent,

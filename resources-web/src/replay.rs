@@ -13,7 +13,7 @@ use resources_core::contract::{HostName, Labels};
 use resources_core::metric::MetricName;
 use resources_history::read::{self, Grid, Series};
 use resources_history::{Tier, View};
-use resources_rules::levels::{HostThresholds, Resource, ThresholdRules};
+use resources_rules::levels::{HostLevelRules, Resource, LevelRules};
 use resources_rules::replay::{Draft, Outcome, Replay, Step};
 use resources_rules::{HostRules, Rules};
 
@@ -21,7 +21,7 @@ use self::sources::{Found, Source, sources};
 use self::steps::FINEST_MS;
 use crate::defaults::{MAX_REFINED_HOURS, MAX_REPLAYED_SERIES, REPLAYED_DAYS};
 use crate::fleet::Current;
-use crate::protocol::{LimitReplay, ReplayedMetric};
+use crate::protocol::{ThresholdReplay, ReplayedMetric};
 
 const STEP_MS: u64 = Tier::Minute.width_ms();
 const REPLAYED_MS: u64 = REPLAYED_DAYS * 24 * 60 * STEP_MS;
@@ -55,9 +55,9 @@ pub(crate) fn replay(
     view: View<'_>,
     subjects: &[Subject],
     draft: &Draft,
-    (rules, levels): (&Rules, &ThresholdRules),
+    (rules, levels): (&Rules, &LevelRules),
     now_ms: u64,
-) -> rusqlite::Result<LimitReplay> {
+) -> rusqlite::Result<ThresholdReplay> {
     let mut replayer = Replayer::new(view, draft, now_ms);
     for Subject { host, labels, current } in subjects {
         let Found { sources, lacks_history, interval_ms } =
@@ -83,7 +83,7 @@ pub(crate) fn replay(
 struct ReplayedHost<'a> {
     name: &'a HostName,
     rules: HostRules,
-    levels: HostThresholds<'a>,
+    levels: HostLevelRules<'a>,
     /// The time between the host's samples.
     interval_ms: Option<u64>,
 }
@@ -100,7 +100,7 @@ struct Replayer<'a> {
     refinements_left: usize,
     /// The units of the replayed metrics.
     units: BTreeSet<Box<str>>,
-    total: LimitReplay,
+    total: ThresholdReplay,
 }
 
 impl<'a> Replayer<'a> {
@@ -114,7 +114,7 @@ impl<'a> Replayer<'a> {
             series_left: MAX_REPLAYED_SERIES,
             refinements_left: MAX_REFINED_HOURS,
             units: BTreeSet::new(),
-            total: LimitReplay { from_ms: start_ms, to_ms: now_ms, ..LimitReplay::default() },
+            total: ThresholdReplay { from_ms: start_ms, to_ms: now_ms, ..ThresholdReplay::default() },
         }
     }
 
@@ -214,7 +214,7 @@ impl<'a> Replayer<'a> {
         }
     }
 
-    fn finish(self) -> LimitReplay {
+    fn finish(self) -> ThresholdReplay {
         let Self { mut total, mut units, .. } = self;
         total.step_ms = if total.is_coarse { STEP_MS } else { FINEST_MS };
         total.covered_ms /= total.hosts_with_data.max(1);

@@ -70,7 +70,7 @@ pub use range::is_in_seconds;
 pub use received::ReceivedMeasure;
 pub use rejection::Rejection;
 pub use removal::Removal;
-pub use report::{Report, RuleLimit, RuleText};
+pub use report::{Report, RuleThreshold, RuleText};
 pub use report_message::ReportMessage;
 pub use resource_levels::{Levels, NoLevels, ResourceLevel, ResourceThresholds};
 #[doc(hidden)]

@@ -13,7 +13,7 @@ pub mod contract;
 mod fingerprint;
 pub mod glob;
 pub mod jobs;
-pub mod limit;
+pub mod threshold;
 pub mod metric;
 pub mod quantity;
 #[cfg(any(test, feature = "test-support"))]

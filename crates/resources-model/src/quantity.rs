@@ -1,4 +1,4 @@
-//! Formats a value with its unit. [`read_amount`](crate::limit::read_amount) parses one.
+//! Formats a value with its unit. [`read_amount`](crate::threshold::read_amount) parses one.
 //!
 //! The dashboard implements both again, and passes the same test cases:
 //! `static/src/lib/cases/quantities.json`.
@@ -66,7 +66,7 @@ fn grouped(digits: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::limit::read_amount;
+    use crate::threshold::read_amount;
 
     #[test]
     fn the_cases_of_the_dashboard_hold() {

@@ -8,7 +8,7 @@ use std::ops::Range;
 use std::sync::{Arc, LazyLock};
 
 use resources_model::contract::{ItemState, List, ResourceLevel};
-use resources_model::limit::{Bound, Unit};
+use resources_model::threshold::{Bound, Unit};
 use resources_model::metric::{Family, Metric, MetricName};
 
 use super::entry::Entry;

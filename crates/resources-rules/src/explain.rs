@@ -8,7 +8,7 @@ mod thresholds;
 
 use std::fmt::Write as _;
 
-use resources_model::contract::{HostName, Labels, RuleLimit, RuleText};
+use resources_model::contract::{HostName, Labels, RuleThreshold, RuleText};
 
 use super::Rules;
 use super::checks::CheckRule;
@@ -37,7 +37,7 @@ impl Line {
     }
 
     /// Adds the threshold that charts draw.
-    fn with_chart(mut self, drawn: Option<RuleLimit>) -> Self {
+    fn with_chart(mut self, drawn: Option<RuleThreshold>) -> Self {
         self.rule.limit = drawn;
         self
     }

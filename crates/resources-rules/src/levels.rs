@@ -60,7 +60,7 @@ impl<'a> Resource<'a> {
 /// Level thresholds by resource. A missing resource is inherited from a more general table.
 #[derive(Debug, Clone, Default, PartialEq, Deserialize)]
 #[serde(default, deny_unknown_fields, expecting = "a table of thresholds")]
-pub struct Table {
+pub struct LevelTable {
     /// For the CPU.
     pub cpu: Option<Thresholds>,
     /// For main memory.
@@ -74,7 +74,7 @@ pub struct Table {
     pub disks: BTreeMap<Box<str>, Thresholds>,
 }
 
-impl Table {
+impl LevelTable {
     fn get(&self, resource: Resource<'_>) -> Option<Thresholds> {
         match resource {
             Resource::Cpu => self.cpu,
@@ -91,16 +91,16 @@ impl Table {
 /// host's table, its groups from the last to the first, and the default. The key `disk` names every
 /// disk.
 #[derive(Debug, Clone, Default)]
-pub struct ThresholdRules {
+pub struct LevelRules {
     /// The table for all hosts. Command-line flags override it.
-    pub default: Table,
-    pub(crate) groups: Vec<(HostGroup, Table)>,
-    pub(crate) hosts: BTreeMap<HostName, Table>,
+    pub default: LevelTable,
+    pub(crate) groups: Vec<(HostGroup, LevelTable)>,
+    pub(crate) hosts: BTreeMap<HostName, LevelTable>,
 }
 
-impl ThresholdRules {
+impl LevelRules {
     /// The same thresholds for every host.
-    pub fn uniform(default: Table) -> Self {
+    pub fn uniform(default: LevelTable) -> Self {
         Self { default, ..Self::default() }
     }
 
@@ -123,7 +123,7 @@ impl ThresholdRules {
     }
 
     /// The thresholds of one host without labels.
-    pub fn for_host(&self, host: &HostName) -> HostThresholds<'_> {
+    pub fn for_host(&self, host: &HostName) -> HostLevelRules<'_> {
         self.for_labelled(host, |_, _| false)
     }
 
@@ -132,23 +132,23 @@ impl ThresholdRules {
         &self,
         host: &HostName,
         has_label: impl Fn(&str, &str) -> bool,
-    ) -> HostThresholds<'_> {
+    ) -> HostLevelRules<'_> {
         let groups = self.groups.iter().rev().filter(|(group, _)| group.has(host, &has_label));
         let groups = groups.map(|(_, table)| table).collect();
-        HostThresholds { host_table: self.hosts.get(host), groups, default: &self.default }
+        HostLevelRules { host_table: self.hosts.get(host), groups, default: &self.default }
     }
 }
 
 /// The thresholds of one host.
 #[derive(Debug)]
-pub struct HostThresholds<'a> {
-    host_table: Option<&'a Table>,
+pub struct HostLevelRules<'a> {
+    host_table: Option<&'a LevelTable>,
     /// The tables of its groups, the last first.
-    groups: Vec<&'a Table>,
-    default: &'a Table,
+    groups: Vec<&'a LevelTable>,
+    default: &'a LevelTable,
 }
 
-impl HostThresholds<'_> {
+impl HostLevelRules<'_> {
     /// The thresholds of one resource of this host.
     pub fn of(&self, resource: Resource<'_>) -> Thresholds {
         self.host_table

@@ -56,8 +56,6 @@ pub use host_rules::{HostRules, SERVICE};
 pub use job::JobRule;
 pub use kinds::{Flapping, PipelineRule};
 pub use parents::{Parent, ParentKind};
-/// The former name of [`resolver`].
-pub use resolver as thresholds;
 use scope::HostGroup;
 pub use threshold::ThresholdRule;
 pub use week::TimeOfDay;

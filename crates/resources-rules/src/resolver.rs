@@ -19,7 +19,7 @@ use self::settings::{Setting, sets_threshold};
 pub use self::types::{SettingSource, Threshold, ThresholdDetail, ThresholdTarget, Values};
 use crate::Rules;
 use crate::file::METRIC_ALIASES;
-use crate::levels::ThresholdRules;
+use crate::levels::LevelRules;
 use crate::scope::{Hosts, Scope};
 use crate::selector::{Selector, is_pattern};
 use crate::threshold_table::BOUNDS;
@@ -38,7 +38,7 @@ impl Tables {
     }
 
     /// The levels that the analyzer reads from the two files.
-    pub fn levels(&self) -> Result<ThresholdRules, EditError> {
+    pub fn levels(&self) -> Result<LevelRules, EditError> {
         Ok(settings::read_levels(&self.own, &self.page)?.0)
     }
 }

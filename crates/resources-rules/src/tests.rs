@@ -1,5 +1,5 @@
 use resources_model::contract::Level;
-use resources_model::limit::Bound;
+use resources_model::threshold::Bound;
 use resources_model::metric::MetricName;
 
 use super::threshold::Threshold;

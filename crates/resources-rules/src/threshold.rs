@@ -2,7 +2,7 @@
 //! its hold times.
 
 use resources_model::contract::{ItemState, Level, ResourceLevel};
-use resources_model::limit::{Bound, Conversion, is_exceeded};
+use resources_model::threshold::{Bound, Conversion, is_exceeded};
 
 use crate::defaults;
 

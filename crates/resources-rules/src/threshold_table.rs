@@ -1,7 +1,7 @@
 //! Parses and validates the keys of a rule for metrics, items or lists, such as `raise` and `hold`.
 
 use resources_model::contract::{ItemState, Level};
-use resources_model::limit::{Bound, Unit, default_clear, read_amount};
+use resources_model::threshold::{Bound, Unit, default_clear, read_amount};
 use resources_service::settings_file::SpannedError;
 use serde::Deserialize;
 use toml::{Spanned, Value};
@@ -229,7 +229,7 @@ impl Reader<'_> {
         let is_percent = |unit: &Unit| &*unit.text == "%";
         let converted = match (&unit, self.unit.get_or_insert_with(|| unit.clone())) {
             (Some(written_unit), Some(first)) => {
-                written_unit.to_limit(first).map(|by| by.of(value))
+                written_unit.to_threshold(first).map(|by| by.of(value))
             }
             (None, None) => Some(value),
             (None, Some(first)) => is_percent(first).then_some(value),

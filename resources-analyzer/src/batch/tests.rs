@@ -4,12 +4,12 @@ use std::num::NonZeroU16;
 use futures_util::future::{join_all, lazy};
 
 use super::*;
-use crate::ThresholdRules;
+use crate::LevelRules;
 
 const INTERVAL: Duration = Duration::from_millis(25);
 
 fn settings() -> Settings {
-    Settings::new(ThresholdRules::default())
+    Settings::new(LevelRules::default())
 }
 
 /// Measures how long a batch of `count` items waits.

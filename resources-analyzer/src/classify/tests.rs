@@ -2,7 +2,7 @@ use proptest::prelude::*;
 use resources_core::contract::{
     Analysis, Disk, HostName, Inodes, Memory, ReceivedMeasure, Rejection, System, Thresholds, Usage,
 };
-use resources_rules::levels::Table;
+use resources_rules::levels::LevelTable;
 
 use super::*;
 
@@ -21,7 +21,7 @@ fn disk(mount_point: &str, total_bytes: u64, used_bytes: u64) -> Disk {
 }
 
 /// The body of the analysis for a measure that was received on `key`.
-fn analysed(key: &str, body: &str, rules: &ThresholdRules) -> Result<String, Rejection> {
+fn analysed(key: &str, body: &str, rules: &LevelRules) -> Result<String, Rejection> {
     let received = ReceivedMeasure::decode(key, body.as_bytes(), NOW_MS)?;
     let analysis = received.analysis(&classify(received.measure(), rules))?;
     Ok(String::from_utf8(analysis).unwrap())
@@ -29,7 +29,7 @@ fn analysed(key: &str, body: &str, rules: &ThresholdRules) -> Result<String, Rej
 
 #[test]
 fn the_smallest_measure_has_one_resource() {
-    let levels = classify(&measure(80.0), &ThresholdRules::default());
+    let levels = classify(&measure(80.0), &LevelRules::default());
     assert_eq!((levels.cpu_result, levels.level), (Level::High, Level::High));
     let names: Vec<_> = levels.resources.iter().map(|r| &*r.name).collect();
     assert_eq!(names, ["cpu"]);
@@ -38,10 +38,10 @@ fn the_smallest_measure_has_one_resource() {
 #[test]
 fn a_cpu_with_unknown_usage_is_low_and_not_listed() {
     let measure = Measure { memory: Some(memory(100, 95)), ..measure(f64::NAN) };
-    let levels = classify(&measure, &ThresholdRules::default());
+    let levels = classify(&measure, &LevelRules::default());
     assert_eq!((levels.cpu_result, levels.level), (Level::Low, Level::High));
     let body = serde_json::to_string(&measure).unwrap();
-    let analysis = analysed("web.measure", &body, &ThresholdRules::default()).unwrap();
+    let analysis = analysed("web.measure", &body, &LevelRules::default()).unwrap();
     let analysis = Analysis::decode("web.analysis", analysis.as_bytes()).unwrap();
     assert!(analysis.cpu_percentage.is_nan());
     assert_eq!(analysis.resources.len(), 1);
@@ -56,7 +56,7 @@ fn a_resource_of_size_0_has_no_level() {
         ..measure(f64::NAN)
     };
     let body = serde_json::to_string(&measure).unwrap();
-    let analysis = analysed("web.measure", &body, &ThresholdRules::default()).unwrap();
+    let analysis = analysed("web.measure", &body, &LevelRules::default()).unwrap();
     assert_eq!(Analysis::decode("web.analysis", analysis.as_bytes()).unwrap().resources, []);
 }
 
@@ -69,7 +69,7 @@ fn every_resource_has_its_level_and_the_host_the_highest() {
             disks: vec![disk("/", 100, 90)],
             ..measure(12.345_6)
         },
-        &ThresholdRules::default(),
+        &LevelRules::default(),
     );
     let seen: Vec<_> = levels.resources.iter().map(|r| (&*r.name, r.percentage, r.level)).collect();
     let wanted = [
@@ -86,17 +86,17 @@ fn every_resource_has_its_level_and_the_host_the_highest() {
 fn a_disk_has_the_level_of_its_inodes_when_they_are_scarcer_than_its_space() {
     let inodes = Some(Inodes { total: 1_000, used: 950 });
     let mail = Measure { disks: vec![Disk { inodes, ..disk("/mail", 100, 20) }], ..measure(5.0) };
-    let levels = classify(&mail, &ThresholdRules::default());
+    let levels = classify(&mail, &LevelRules::default());
     let mail = &levels.resources[1];
     assert_eq!((&*mail.name, mail.percentage, mail.level), ("disk:/mail", 95.0, Level::High));
 }
 
 #[test]
 fn the_thresholds_of_each_resource_come_with_system() {
-    let rules = ThresholdRules::uniform(Table {
+    let rules = LevelRules::uniform(LevelTable {
         memory: Some(Thresholds::new(60.0, 90.0).unwrap()),
         disks: [("/".into(), Thresholds::new(1.0, 2.0).unwrap())].into(),
-        ..Table::default()
+        ..LevelTable::default()
     });
     let without =
         Measure { memory: Some(memory(3, 1)), disks: vec![disk("/", 100, 75)], ..measure(5.0) };
@@ -111,11 +111,11 @@ fn the_thresholds_of_each_resource_come_with_system() {
 #[test]
 fn the_golden_measure_gives_the_golden_analysis() {
     let thresholds = Some(Thresholds::new(25.0, 75.0).unwrap());
-    let rules = ThresholdRules::uniform(Table {
+    let rules = LevelRules::uniform(LevelTable {
         memory: thresholds,
         swap: thresholds,
         disk: thresholds,
-        ..Table::default()
+        ..LevelTable::default()
     });
     for (key, measure, analysis) in [
         (
@@ -137,7 +137,7 @@ fn the_golden_measure_gives_the_golden_analysis() {
 #[test]
 fn unknown_fields_of_a_newer_tracker_are_passed_on_byte_for_byte() {
     let body = r#" { "invented_later" : [1.10, {"a": null}],"cpu_percentage":1e1 } "#;
-    let given = analysed("web.measure", body, &ThresholdRules::default()).unwrap();
+    let given = analysed("web.measure", body, &LevelRules::default()).unwrap();
     assert!(given.contains(r#""invented_later" : [1.10, {"a": null}],"#), "{given}");
     assert_eq!(Analysis::decode("web.analysis", given.as_bytes()).unwrap().cpu_percentage, 10.0);
 }
@@ -152,7 +152,7 @@ fn a_measure_cannot_bring_levels_of_its_own() {
         r#""thresholds":[{"resource":"cpu","medium":99,"high":100}]"#,
     ] {
         let body = format!(r#"{{{claimed},"cpu_percentage":80,"kept":true}}"#);
-        let given = analysed("web.measure", &body, &ThresholdRules::default()).unwrap();
+        let given = analysed("web.measure", &body, &LevelRules::default()).unwrap();
         let analysis = Analysis::decode("web.analysis", given.as_bytes()).unwrap();
         assert_eq!((analysis.level, analysis.resources.len()), (Level::High, 1), "{given}");
         assert_eq!(given.matches("level").count(), 2, "{given}");
@@ -167,7 +167,7 @@ fn an_analysis_over_the_limit_is_rejected() {
         let start = r#"{"cpu_percentage":1,"more":""#;
         format!("{start}{}\"}}", "x".repeat(bytes - start.len() - 2))
     };
-    let rules = ThresholdRules::default();
+    let rules = LevelRules::default();
     assert!(analysed("web.measure", &body(limit - 512), &rules).is_ok());
     let rejection = analysed("web.measure", &body(limit), &rules).unwrap_err();
     assert!(matches!(rejection, Rejection::TooLarge { bytes } if bytes > limit), "{rejection}");
@@ -175,7 +175,7 @@ fn an_analysis_over_the_limit_is_rejected() {
 
 #[test]
 fn rounding_never_lifts_a_level() {
-    let levels = classify(&measure(74.999), &ThresholdRules::default());
+    let levels = classify(&measure(74.999), &LevelRules::default());
     assert_eq!(levels.resources[0].percentage, 75.0);
     assert_eq!(levels.cpu_result, Level::Medium);
 }
@@ -188,9 +188,9 @@ proptest! {
         disks in proptest::collection::vec((".{0,12}", 0..1u64 << 53, 0..1u64 << 53), 0..5),
         (a, b) in (0.0..=100.0f64, 0.0..=100.0f64),
     ) {
-        let rules = ThresholdRules::uniform(Table {
+        let rules = LevelRules::uniform(LevelTable {
             cpu: Some(Thresholds::new(a.min(b), a.max(b)).unwrap()),
-            ..Table::default()
+            ..LevelTable::default()
         });
         let measure = Measure {
             memory: memory_bytes.map(|(x, y)| memory(x.max(y), x.min(y))),
@@ -218,7 +218,7 @@ fn an_earlier_sample_gets_the_levels_that_it_would_get_alone() {
     use resources_core::contract::{Analysis, AnalysisMessage, Earlier};
 
     let text = "[default]\ncpu = { medium = 5, high = 30 }\ndisk = { medium = 1, high = 85 }";
-    let rules = ThresholdRules::parse("t.toml", text).unwrap();
+    let rules = LevelRules::parse("t.toml", text).unwrap();
     let full = include_str!("../../../resources-core/tests/golden/measure_full.json");
     let full: Measure = serde_json::from_str(full).unwrap();
     let plain = Measure { system: None, ..full.clone() };

@@ -5,7 +5,7 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use resources_analyzer::{Hosts, Settings, ThresholdRules};
+use resources_analyzer::{Hosts, Settings, LevelRules};
 use resources_core::bus::{Bus, Message, Source};
 use resources_core::contract::{HostName, Kind, Level, MAX_BODY_BYTES, Measure, RoutingKey};
 use resources_core::contract::{Topic, TraceParent};
@@ -66,7 +66,7 @@ async fn labels_of_the_hub_that_make_a_sample_too_large_are_left_out() {
     let mut results = analyses(&bus).await;
     let labels: Vec<_> = (0..16).map(|i| format!("l{i} = '{}'", "v".repeat(128))).collect();
     let hosts = Hosts::parse("hosts.toml", &format!("[host.web.labels]\n{}", labels.join("\n")));
-    let mut settings = Settings::new(ThresholdRules::default());
+    let mut settings = Settings::new(LevelRules::default());
     settings.hosts = Some(tokio::sync::watch::channel(hosts.unwrap()).1);
     let analyzer = Analyzer::with_settings(&bus, settings, Duration::ZERO);
     for (bytes, count) in [(0, 16), (MAX_BODY_BYTES - 1_000, 0)] {

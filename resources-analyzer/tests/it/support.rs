@@ -3,7 +3,7 @@
 use std::num::NonZeroU16;
 use std::time::Duration;
 
-use resources_analyzer::{Settings, ThresholdRules};
+use resources_analyzer::{Settings, LevelRules};
 use resources_core::bus::{Bus, BusConfig, Delivery, Message, Source, Start, Subscription};
 use resources_core::contract::{Analysis, Topic, TraceParent};
 use resources_core::service::{Failure, now_ms};
@@ -35,7 +35,7 @@ impl Analyzer {
     }
 
     pub(crate) fn with_batch_interval(bus: &Bus, interval: Duration) -> Self {
-        Self::with_settings(bus, Settings::new(ThresholdRules::default()), interval)
+        Self::with_settings(bus, Settings::new(LevelRules::default()), interval)
     }
 
     pub(crate) fn with_settings(bus: &Bus, settings: Settings, interval: Duration) -> Self {

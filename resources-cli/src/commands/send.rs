@@ -8,7 +8,7 @@ use std::io::Read as _;
 use std::time::Duration;
 
 use clap::Args;
-use resources_analyzer::{ThresholdRules, classify};
+use resources_analyzer::{LevelRules, classify};
 use resources_core::bus::{BusArgs, Message, Protocol, PublishError};
 use resources_core::contract::{
     Acknowledgement, Alert, Analysis, AnalysisMessage, Kind, MAX_BODY_BYTES, Measure,
@@ -106,7 +106,7 @@ fn check_measure(key: &str, body: &[u8]) -> Result<(), Rejection> {
         return Ok(());
     }
     let measure = received.measure();
-    let analysis = received.analysis(&classify(measure, &ThresholdRules::default()))?;
+    let analysis = received.analysis(&classify(measure, &LevelRules::default()))?;
     check_analysis(&RoutingKey::new(measure.host.clone(), Kind::Analysis).to_string(), analysis)
 }
 

@@ -13,7 +13,7 @@ use std::num::NonZeroU16;
 use std::process::Output;
 use std::time::Duration;
 
-use resources_analyzer::{Settings, ThresholdRules};
+use resources_analyzer::{Settings, LevelRules};
 use resources_core::bus::{Bus, Message, PublishError, Publisher, Source, Subscription, TlsFiles};
 use resources_core::contract::TraceParent;
 use resources_core::test_support::{
@@ -232,7 +232,7 @@ async fn add_rename_and_remove(hub: &Hub<impl Broker>) {
     let mut removals = services.subscribe(Source::Patterns(patterns), NonZeroU16::MAX);
     assert!(in_time("the subscription", removals.ready()).await);
     let stop = CancellationToken::new();
-    let settings = Settings::new(ThresholdRules::default());
+    let settings = Settings::new(LevelRules::default());
     let analyzer = tokio::spawn(resources_analyzer::run(settings, services.clone(), stop.clone()));
 
     let (add, line) = hub.start_adding(&["add", "web-01"]).await;

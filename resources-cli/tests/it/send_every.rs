@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use resources_analyzer::{ThresholdRules, classify};
+use resources_analyzer::{LevelRules, classify};
 use resources_core::contract::{
     AlertState, AnalysisMessage, Column, Coverage, Earlier, Item, ItemState, List, MeasureMessage,
     ReceivedMeasure,
@@ -92,7 +92,7 @@ fn alerts(problem: (&str, u64), send_every: Duration) -> (Vec<(String, AlertStat
             let body = Earlier::join(&std::mem::take(&mut bodies));
             let received =
                 ReceivedMeasure::decode("web.measure", &body, now_ms).expect("a measure");
-            let levels = classify(received.measure(), &ThresholdRules::default());
+            let levels = classify(received.measure(), &LevelRules::default());
             let body = received.analysis(&levels).expect("it has room");
             let message = AnalysisMessage::decode("web.analysis", &body).expect("an analysis");
             engine.observe_message(message, now_ms, &mut alerts);

@@ -8,7 +8,7 @@ use resources_core::metric::MetricName;
 use resources_core::service::now_ms;
 use resources_rules::replay::Draft;
 use resources_rules::scope::{Hosts, Scope};
-use resources_rules::thresholds::Values;
+use resources_rules::resolver::Values;
 
 use super::host_name;
 use super::query::Query;
@@ -19,7 +19,7 @@ use crate::defaults::MAX_REPLAYED_HOSTS;
 use crate::error::{ApiError, ApiResult, reader};
 #[cfg(test)]
 use crate::operation::{Operation, Parameter};
-use crate::protocol::LimitReplay;
+use crate::protocol::ThresholdReplay;
 use crate::replay::{self, Subject};
 
 /// The parameters from `raise` on are shorthands for the keys of `rule` with the same names.
@@ -41,7 +41,7 @@ const PARAMETERS: &[&str] = &[
 /// The default of `hold` and `clear_hold`.
 const HOLD: &str = "1m";
 
-pub(super) async fn replay(cx: Context) -> ApiResult<Json<LimitReplay>> {
+pub(super) async fn replay(cx: Context) -> ApiResult<Json<ThresholdReplay>> {
     let reader = reader(&cx.state.history)?;
     let query = cx.query(PARAMETERS)?;
     let (draft, known) = (draft(&query)?, cx.state.live.fleet(|fleet| fleet.labels()));
@@ -61,7 +61,7 @@ pub(super) async fn replay(cx: Context) -> ApiResult<Json<LimitReplay>> {
     let replayed = reader.read_values(move |view| {
         replay::replay(view, &subjects, &draft, (&rules, &levels), now_ms())
     });
-    Ok(Json(LimitReplay { hosts: hosts.len() as u64, ..replayed.await? }))
+    Ok(Json(ThresholdReplay { hosts: hosts.len() as u64, ..replayed.await? }))
 }
 
 /// Builds the rule to replay from `resource`, `rule` and the shorthand parameters.
@@ -136,6 +136,6 @@ pub(super) fn describe() -> Operation {
                 text("clear_hold", "How long that must be over.", "1m").default(HOLD),
             ],
         )
-        .json::<LimitReplay>(200, "The count, and how much history it rests on.")
+        .json::<ThresholdReplay>(200, "The count, and how much history it rests on.")
         .reads_history()
 }

@@ -5,8 +5,8 @@ use axum::Json;
 use axum::extract::Path;
 use resources_core::editing::{Change, Part, EditError};
 use resources_core::metric::MetricName;
-use resources_rules::thresholds::{
-    Resolver, Tables, Threshold, ThresholdDetail, ThresholdTarget, Values,
+use resources_rules::resolver::{
+    Resolver, Tables, EffectiveThreshold, ThresholdDetail, ThresholdTarget, Values,
 };
 use serde::{Deserialize, Serialize};
 use serde_json::Value;

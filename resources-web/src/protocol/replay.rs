@@ -5,7 +5,8 @@ use serde::{Deserialize, Serialize};
 /// The alerts that a threshold would have raised, and how much history that count rests on.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
-pub struct LimitReplay {
+#[cfg_attr(test, schemars(rename = "LimitReplay"))]
+pub struct ThresholdReplay {
     /// The start of the replayed time.
     pub from_ms: u64,
     /// Its end.

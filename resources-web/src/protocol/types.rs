@@ -123,7 +123,7 @@ fn files() -> BTreeMap<String, String> {
     super::NextRuns::export_all(&config).unwrap();
     super::Machines::export_all(&config).unwrap();
     super::RemovedMachine::export_all(&config).unwrap();
-    super::LimitReplay::export_all(&config).unwrap();
+    super::ThresholdReplay::export_all(&config).unwrap();
     Uptime::export_all(&config).unwrap();
     Login::export_all(&config).unwrap();
     super::NewTotpKey::export_all(&config).unwrap();
@@ -133,7 +133,7 @@ fn files() -> BTreeMap<String, String> {
     super::AccountEdited::export_all(&config).unwrap();
     super::FirstAdmin::export_all(&config).unwrap();
     super::SettingsOverview::export_all(&config).unwrap();
-    resources_rules::thresholds::ThresholdDetail::export_all(&config).unwrap();
+    resources_rules::resolver::ThresholdDetail::export_all(&config).unwrap();
     super::PartSettings::export_all(&config).unwrap();
     super::NewChange::export_all(&config).unwrap();
     super::Tried::export_all(&config).unwrap();

@@ -6,7 +6,7 @@
 use std::hint::black_box;
 use std::time::Instant;
 
-use resources_analyzer::{ThresholdRules, classify};
+use resources_analyzer::{LevelRules, classify};
 use resources_core::contract::{ReceivedMeasure, RoutingKey};
 
 const ROUNDS: u32 = 15;
@@ -15,7 +15,7 @@ const MESSAGES: u32 = 10_000;
 const FULL: &[u8] = include_bytes!("../../../resources-core/tests/golden/measure_full.json");
 
 fn main() {
-    let plain = ThresholdRules::default();
+    let plain = LevelRules::default();
     let groups: String = (0..20)
         .map(|i| {
             format!(
@@ -24,7 +24,7 @@ fn main() {
             )
         })
         .collect();
-    let many = ThresholdRules::parse("bench", &format!("{groups}[[group]]\nhosts = \"*.com\"\n"))
+    let many = LevelRules::parse("bench", &format!("{groups}[[group]]\nhosts = \"*.com\"\n"))
         .expect("the rules parse");
     let value: serde_json::Value = serde_json::from_slice(FULL).expect("the golden file is JSON");
     let host = value["host"].as_str().expect("the golden file names its host");

@@ -32,14 +32,15 @@ pub struct RuleText {
     pub text: Box<str>,
     /// The threshold, if the rule is about a metric.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub limit: Option<RuleLimit>,
+    pub limit: Option<RuleThreshold>,
 }
 
 /// The threshold of a rule, to be drawn in a chart. A disabled rule has only its `resource`.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(optional_fields))]
 #[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
-pub struct RuleLimit {
+#[cfg_attr(feature = "json-schema", schemars(rename = "RuleLimit"))]
+pub struct RuleThreshold {
     /// The resource as in an alert, such as `cpu` or `disk:/var`. `disk` stands for each disk
     /// without a rule of its own.
     pub resource: Box<str>,

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use resources_model::contract::{AlertKind, ItemState, RuleLimit};
+use resources_model::contract::{AlertKind, ItemState, RuleThreshold};
 use resources_model::metric::MetricName;
 use resources_model::quantity::amount;
 
@@ -227,13 +227,13 @@ fn remarks(findings: &Findings, rules: &Entries, text: &str) -> String {
 }
 
 /// The threshold of `rule`, as the chart of `resource` draws it.
-fn chart_threshold(rule: &ThresholdRule, resource: &str) -> RuleLimit {
-    let plain = RuleLimit { resource: resource.into(), ..RuleLimit::default() };
+fn chart_threshold(rule: &ThresholdRule, resource: &str) -> RuleThreshold {
+    let plain = RuleThreshold { resource: resource.into(), ..RuleThreshold::default() };
     match rule.threshold.filter(|_| rule.enabled) {
         Some(Threshold::Values { upper, lower }) => {
-            RuleLimit { from: upper.map(|it| it.raise), below: lower.map(|it| it.raise), ..plain }
+            RuleThreshold { from: upper.map(|it| it.raise), below: lower.map(|it| it.raise), ..plain }
         }
-        Some(Threshold::Levels { raise, .. }) => RuleLimit { from_level: Some(raise), ..plain },
+        Some(Threshold::Levels { raise, .. }) => RuleThreshold { from_level: Some(raise), ..plain },
         _ => plain,
     }
 }

@@ -8,15 +8,15 @@ use serde::Deserialize;
 use toml::Spanned;
 use toml::de::{DeString, DeTable, DeValue, Deserializer};
 
-use super::Table;
+use super::LevelTable;
 
 /// The whole file.
 #[derive(Debug, Default, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub(super) struct LevelsFile {
-    pub(super) default: Table,
+    pub(super) default: LevelTable,
     pub(super) group: Vec<Spanned<Group>>,
-    pub(super) host: BTreeMap<HostName, Table>,
+    pub(super) host: BTreeMap<HostName, LevelTable>,
     /// Groups in the notation of version 0.1. See [`translate`].
     #[serde(rename = "[[host]]")]
     old_group: Vec<Spanned<Group>>,
@@ -39,9 +39,9 @@ pub(super) struct Group {
 }
 
 impl Group {
-    pub(super) fn into_table(self) -> Table {
+    pub(super) fn into_table(self) -> LevelTable {
         let Self { cpu, memory, swap, disk, disks, .. } = self;
-        Table { cpu, memory, swap, disk, disks }
+        LevelTable { cpu, memory, swap, disk, disks }
     }
 }
 
@@ -108,15 +108,15 @@ fn translate_disks(table: &mut DeTable<'_>) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::levels::ThresholdRules;
+    use crate::levels::LevelRules;
 
     fn error(text: &str) -> String {
-        ThresholdRules::parse("t.toml", text).expect_err(text).to_string()
+        LevelRules::parse("t.toml", text).expect_err(text).to_string()
     }
 
     #[test]
     fn an_empty_file_changes_nothing() {
-        assert_eq!(read("").unwrap().default, Table::default());
+        assert_eq!(read("").unwrap().default, LevelTable::default());
     }
 
     #[test]

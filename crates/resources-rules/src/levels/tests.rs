@@ -1,12 +1,12 @@
 use super::*;
 
-fn high(rules: &ThresholdRules, host: &str, resource: Resource<'_>) -> f64 {
+fn high(rules: &LevelRules, host: &str, resource: Resource<'_>) -> f64 {
     rules.for_host(&HostName::new(host).unwrap()).of(resource).high()
 }
 
 #[test]
 fn defaults_are_25_and_75_for_the_cpu_and_80_and_90_for_memory_swap_and_disks() {
-    let rules = ThresholdRules::default();
+    let rules = LevelRules::default();
     let host = HostName::new("web").unwrap();
     let of = |resource| {
         let thresholds = rules.for_host(&host).of(resource);
@@ -21,14 +21,14 @@ fn defaults_are_25_and_75_for_the_cpu_and_80_and_90_for_memory_swap_and_disks() 
 #[test]
 fn the_example_file_can_be_used() {
     let example = include_str!("../../../../resources-analyzer/thresholds.example.toml");
-    let rules = ThresholdRules::parse("example", example).unwrap();
+    let rules = LevelRules::parse("example", example).unwrap();
     assert!(rules.default.cpu.is_some() && !rules.default.disks.is_empty());
     assert!(rules.groups.len() >= 2 && !rules.hosts.is_empty());
 }
 
 #[test]
 fn a_host_counts_before_its_groups_and_these_before_the_default() {
-    let rules = ThresholdRules::parse(
+    let rules = LevelRules::parse(
         "t.toml",
         r#"
             [default]
@@ -58,7 +58,7 @@ fn a_host_counts_before_its_groups_and_these_before_the_default() {
 
 #[test]
 fn the_notation_of_0_1_has_the_same_precedence() {
-    let rules = ThresholdRules::parse(
+    let rules = LevelRules::parse(
         "t.toml",
         r#"
             default = { cpu = { medium = 1, high = 10 }, disk = { medium = 1, high = 11 } }
@@ -92,7 +92,7 @@ fn a_single_disk_counts_before_all_disks_of_the_same_table_only() {
             "[default]\ndisk = {{ medium = 1, high = 10 }}\n{var} = {{ medium = 1, high = 20 }}\n\
                  [[group]]\nhosts = \"db\"\ndisk = {{ medium = 1, high = 30 }}\n"
         );
-        let rules = ThresholdRules::parse("t.toml", &text).unwrap();
+        let rules = LevelRules::parse("t.toml", &text).unwrap();
         assert_eq!(high(&rules, "web", Resource::Disk("/")), 10.0);
         assert_eq!(high(&rules, "web", Resource::Disk("/var")), 20.0);
         assert_eq!(high(&rules, "db", Resource::Disk("/var")), 30.0);

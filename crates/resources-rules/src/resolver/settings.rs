@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 use super::types::{SettingSource, ThresholdTarget, Values};
 use crate::entries::Entries;
 use crate::entry::Entry;
-use crate::levels::{self, Resource, ThresholdRules};
+use crate::levels::{self, Resource, LevelRules};
 use crate::scope::{HostGroup, Scope};
 use crate::selector::Selector;
 use crate::threshold::{Keys, Threshold, ThresholdRule};
@@ -99,13 +99,13 @@ fn built_in(entry: &Entry) -> Setting {
 pub(super) fn read_levels(
     operator: &Value,
     dashboard: &Value,
-) -> Result<(ThresholdRules, Vec<Setting>), EditError> {
+) -> Result<(LevelRules, Vec<Setting>), EditError> {
     let joined = join::levels(to_toml(operator)?, to_toml(dashboard)?)?;
-    let rules = ThresholdRules::parse("levels", &joined.to_string()).map_err(wrong)?;
+    let rules = LevelRules::parse("levels", &joined.to_string()).map_err(wrong)?;
     let [cpu, memory, swap, disk] =
         [Resource::Cpu, Resource::Memory, Resource::Swap, Resource::Disk("")]
             .map(|it| Some(it.default_thresholds()));
-    let defaults = levels::Table { cpu, memory, swap, disk, ..Default::default() };
+    let defaults = levels::LevelTable { cpu, memory, swap, disk, ..Default::default() };
     let built_in =
         |(entry, values)| Setting::new(Scope::All, Entry { path: Vec::new(), ..entry }, &values);
     let mut all: Vec<_> = entries_of(&defaults).map(built_in).collect();
@@ -118,7 +118,7 @@ pub(super) fn read_levels(
     Ok((rules, all))
 }
 
-fn entries_of(table: &levels::Table) -> impl Iterator<Item = (Entry, Value)> {
+fn entries_of(table: &levels::LevelTable) -> impl Iterator<Item = (Entry, Value)> {
     let general = [
         ("cpu", table.cpu),
         ("memory", table.memory),

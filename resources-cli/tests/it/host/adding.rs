@@ -4,7 +4,7 @@ use std::fs;
 use std::os::unix::fs::PermissionsExt as _;
 
 use clap::Parser;
-use resources_analyzer::{Settings, ThresholdRules};
+use resources_analyzer::{Settings, LevelRules};
 use resources_core::bus::{Bus, BusConfig};
 use resources_core::test_support::{free_port, in_time, open_bus};
 use resources_web::WebArgs;
@@ -29,7 +29,7 @@ impl Hub<Server> {
         let (stop, bus) =
             (CancellationToken::new(), open_bus(&self.broker.services_url(), "resources"));
         in_time("a confirm", publish(&bus.publisher(), "hub", 0)).await.expect("a stream");
-        let settings = Settings::new(ThresholdRules::default());
+        let settings = Settings::new(LevelRules::default());
         tokio::spawn(resources_analyzer::run(settings, bus, stop.clone()));
         stop.drop_guard()
     }

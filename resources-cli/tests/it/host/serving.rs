@@ -7,7 +7,7 @@ use clap::Parser;
 use reqwest::header::{HeaderMap, HeaderName};
 use reqwest::{Client, Method};
 use resources_accounts::{AccountKind, HashedPassword, Role, Secret, Users};
-use resources_analyzer::{Settings, ThresholdRules};
+use resources_analyzer::{Settings, LevelRules};
 use resources_core::bus::{Bus, Message, Source};
 use resources_core::contract::{Alert, TraceParent};
 use resources_core::editing::exchange::Changes;
@@ -125,7 +125,7 @@ impl<B: Broker> Hub<B> {
 
     async fn routes_with(&self, arguments: &[&str], stop: &CancellationToken) -> Routes {
         let bus = open_bus(&self.broker.services_url(), "resources");
-        let settings = Settings::new(ThresholdRules::default());
+        let settings = Settings::new(LevelRules::default());
         tokio::spawn(resources_analyzer::run(settings, bus.clone(), stop.clone()));
         let dir = self.path("settings");
         let args = ["web", "--listen=127.0.0.1:0", "--history=off", "--settings-dir", &dir];

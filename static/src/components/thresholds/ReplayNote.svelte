@@ -1,6 +1,6 @@
 <!-- How often a threshold would have raised an alert in the last week, and what that count rests on. -->
 <script lang="ts">
-  import type { LimitReplay } from '../../lib/generated';
+  import type { ThresholdReplay } from '../../lib/generated';
   import type { Loader } from '../../lib/loader.svelte';
   import { failure } from '../../lib/messages/settings';
   import {
@@ -11,7 +11,7 @@
   } from '../../lib/messages/thresholds';
 
   interface Props {
-    replay: Loader<LimitReplay>;
+    replay: Loader<ThresholdReplay>;
     hasThreshold: boolean;
     leftOut: LeftOutHosts;
   }

@@ -1,7 +1,7 @@
 <!-- Edits the threshold of a metric for a host, a label or all hosts. -->
 <script lang="ts">
   import { untrack } from 'svelte';
-  import type { LimitReplay } from '../../lib/generated';
+  import type { ThresholdReplay } from '../../lib/generated';
   import { MAX_HISTORY_NAMES } from '../../lib/generated/constants';
   import { FORM } from '../../lib/messages/settings';
   import * as messages from '../../lib/messages/thresholds';
@@ -60,7 +60,7 @@
       isIncomplete: has_overridden_items || hosts.length > MAX_HISTORY_NAMES,
     };
   });
-  const replay = whileTyping<LimitReplay>('limit-replay', () => {
+  const replay = whileTyping<ThresholdReplay>('limit-replay', () => {
     if (detail.response === undefined) return false;
     const rule = { ...valuesOf(draft) };
     for (const { key, isTime } of FIELDS) if (isTime) rule[key] ??= before[key];

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { RuleLimit } from '../generated';
+import type { RuleThreshold } from '../generated';
 import { CHART_NAMES, thresholdLine } from '../messages/host-page';
 import { chartsOf, plainChart } from './charts';
 import { valueRange } from './plot-options';
@@ -11,7 +11,7 @@ const PLAIN = ['figure:free', 'service:db:memory'].map((name) =>
   plainChart(name, name, '', 'other'),
 );
 
-function legends(series: string[], thresholds: RuleLimit[], more: Partial<ActiveRules> = {}) {
+function legends(series: string[], thresholds: RuleThreshold[], more: Partial<ActiveRules> = {}) {
   const rules = thresholds.map((threshold) => ({ name: '', text: '', limit: threshold }));
   const activeRules = { rules, levelThresholds: [], cores: 4, duplicates: [], ...more };
   return [...chartsFrom(...series), ...PLAIN].flatMap((chart) =>

@@ -12,7 +12,7 @@ import type {
   HostRules,
   Inodes,
   Memory,
-  RuleLimit,
+  RuleThreshold,
   UnreadableSource,
 } from '../generated';
 import type { HostTab } from '../host-page/tabs';
@@ -370,7 +370,7 @@ const SUMMARISED: Readonly<Partial<Record<string, readonly [name: string, unit: 
   temperature: ['temperature', '°C'],
 };
 
-function summarisedThreshold({ resource, from, from_level }: RuleLimit): string[] {
+function summarisedThreshold({ resource, from, from_level }: RuleThreshold): string[] {
   const [name, unit] = SUMMARISED[resource] ?? [];
   const value = from === undefined ? from_level?.toLowerCase() : format.amount(from, unit);
   return name === undefined || value === undefined ? [] : [`${name} from ${value}`];

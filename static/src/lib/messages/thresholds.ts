@@ -3,7 +3,7 @@
 import { hostTitle } from '../fleet/display-names.svelte';
 import { labelText } from '../fleet/label';
 import * as format from '../format';
-import type { LimitReplay, Threshold, ThresholdTarget } from '../generated';
+import type { ThresholdReplay, Threshold, ThresholdTarget } from '../generated';
 import { familyUnit } from '../metrics';
 import type { SettingsTable } from '../settings/values';
 import type { ThresholdPart } from '../thresholds/api';
@@ -160,12 +160,12 @@ export const REPLAY = {
   failed: (message: string) => `No preview for the last week. ${message}`,
 } as const;
 
-const isWholeWeek = ({ covered_ms, from_ms, to_ms }: LimitReplay) =>
+const isWholeWeek = ({ covered_ms, from_ms, to_ms }: ThresholdReplay) =>
   covered_ms > 0.98 * (to_ms - from_ms);
 
 /** The count, or why there is none. */
 export function replayHeadline(
-  replay: LimitReplay,
+  replay: ThresholdReplay,
   hasThreshold: boolean,
   leftOut: LeftOutHosts,
 ): string {
@@ -195,7 +195,7 @@ export function replayHeadline(
 }
 
 /** What the count rests on. */
-export function replayDetails(replay: LimitReplay, leftOut: LeftOutHosts): string {
+export function replayDetails(replay: ThresholdReplay, leftOut: LeftOutHosts): string {
   const { hosts_read, hosts_with_data, lowest, highest, unit, brief_peaks } = replay;
   if (hosts_with_data === 0) return '';
   const [max] = replay.most;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { LimitReplay } from '../generated';
+import type { ThresholdReplay } from '../generated';
 import { replayDetails, replayHeadline } from '../messages/thresholds';
 import { draftOf, levelsWithHigh, valuesOf } from './draft';
 import { metricsOfSeries, readScope } from './target';
@@ -44,7 +44,7 @@ describe('the form', () => {
 
 describe('the count', () => {
   const leftOut = (...hosts: string[]) => ({ hosts, isIncomplete: false });
-  const NONE: LimitReplay = {
+  const NONE: ThresholdReplay = {
     ...{ from_ms: 0, to_ms: 1, step_ms: 1, alerts: 0, raised_ms: 0, brief_peaks: 0, most: [] },
     ...{ hosts: 0, hosts_read: 0, hosts_with_data: 0, covered_ms: 0, misfits: 0 },
     ...{ truncated: false, is_coarse: false, is_estimated: false, lacks_history: false },

@@ -4,7 +4,7 @@ use std::time::{Duration, Instant};
 
 use anyhow::Context as _;
 use futures_util::stream::{self, FuturesUnordered, StreamExt as _, TryStreamExt as _};
-use resources_analyzer::{ThresholdRules, classify};
+use resources_analyzer::{LevelRules, classify};
 use resources_core::bus::{Message, Publisher};
 use resources_core::contract::{
     HostName, Kind, Labels, Measure, ReceivedMeasure, RoutingKey, Topic, TraceParent,
@@ -38,7 +38,7 @@ pub(crate) fn messages_of(
     count: usize,
     change: impl Fn(usize, &mut Measure),
 ) -> anyhow::Result<Vec<Message>> {
-    let rules = ThresholdRules::default();
+    let rules = LevelRules::default();
     let (begun_ms, trace) = (now_ms(), TraceParent::begin());
     let message = |number: usize| {
         let (host, sequence) = (format!("{HOST_PREFIX}{}", number % hosts), number / hosts);

@@ -1,4 +1,4 @@
-use resources_analyzer::{ThresholdRules, classify};
+use resources_analyzer::{LevelRules, classify};
 use resources_core::contract::Level;
 
 use super::*;
@@ -35,7 +35,7 @@ fn metrics_depend_on_the_seed_and_the_number() {
 #[test]
 fn all_day_most_hosts_are_low_some_medium_and_a_few_high() {
     let interval = Duration::from_secs(10);
-    let rules = ThresholdRules::default();
+    let rules = LevelRules::default();
     for seed in 1..=3 {
         let mut hosts: Vec<_> = (1..=200).map(|number| host(seed, number, interval)).collect();
         for sample in 0..60 {

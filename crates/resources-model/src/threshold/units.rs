@@ -89,7 +89,7 @@ impl Unit {
 
     /// The conversion from this unit to the unit of another threshold; `None` if they are
     /// incompatible.
-    pub fn to_limit(&self, other: &Self) -> Option<Conversion> {
+    pub fn to_threshold(&self, other: &Self) -> Option<Conversion> {
         if self == other {
             return Some(Conversion::NONE);
         }
