@@ -28,7 +28,7 @@ pub struct CommandLine {
         long,
         value_name = "DIR",
         env = "RESOURCES_CHECKER_DIR",
-        default_value = resources_model::checks::DEFAULT_FOLDER
+        default_value = resources_model::checks::DEFAULT_DIR
     )]
     pub output_dir: PathBuf,
 

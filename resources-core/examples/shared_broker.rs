@@ -9,7 +9,7 @@ fn main() -> io::Result<()> {
     let nodes =
         [SHARED_BROKER_DIRECTORY, EXCLUSIVE_BROKER_DIRECTORY].map(|name| (name, RabbitMq::start()));
     for (variable, node) in &nodes {
-        writeln!(io::stdout(), "{variable}={}", node.folder().display())?;
+        writeln!(io::stdout(), "{variable}={}", node.dir().display())?;
     }
     writeln!(io::stdout())?;
     io::copy(&mut io::stdin(), &mut io::sink()).map(drop)

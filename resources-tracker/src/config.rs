@@ -229,7 +229,7 @@ pub struct TrackerArgs {
         long,
         value_name = "DIR",
         env = "RESOURCES_CHECKER_DIR",
-        default_value = checks::DEFAULT_FOLDER
+        default_value = checks::DEFAULT_DIR
     )]
     pub checker_dir: PathBuf,
 
@@ -434,8 +434,8 @@ impl TrackerArgs {
             inspector_dir: self.inspector_dir()?,
             checker_dir: match self.checker_dir.to_str().and_then(Word::of) {
                 Some(Word::Off) => None,
-                word if is_unix_default(word, &self.checker_dir, checks::DEFAULT_FOLDER) => None,
-                Some(Word::On) => Some(checks::DEFAULT_FOLDER.into()),
+                word if is_unix_default(word, &self.checker_dir, checks::DEFAULT_DIR) => None,
+                Some(Word::On) => Some(checks::DEFAULT_DIR.into()),
                 _ => Some(self.checker_dir.clone()),
             },
             processes,

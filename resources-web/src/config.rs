@@ -349,7 +349,7 @@ pub struct StatusPageArgs {
 pub struct EditingArgs {
     /// The directory of the dashboard's settings.
     #[command(flatten)]
-    pub folder: SettingsDir,
+    pub dir: SettingsDir,
 
     /// `off` makes settings, hosts and users read-only in the dashboard and the API. Existing
     /// settings stay active.

@@ -123,7 +123,7 @@ impl Server {
         Box::pin(async move {
             let status_file = resources_status::watch_settings(
                 settings.args.status.status_page.as_deref(),
-                &settings.args.edit.folder,
+                &settings.args.edit.dir,
             )?;
             Self::bind_with(settings, bus, status_file).await
         })

@@ -12,7 +12,7 @@ use crate::contract::{CheckRule, Column, Item, ItemState, List};
 use crate::glob::Glob;
 
 /// The default directory in which the checker leaves its list for the tracker.
-pub const DEFAULT_FOLDER: &str = "/run/resources-checker";
+pub const DEFAULT_DIR: &str = "/run/resources-checker";
 
 /// The name of the list's file in that directory.
 pub const FILE: &str = "check.json";

@@ -122,7 +122,7 @@ fn any_checker(dir: Arg) -> Arg {
     dir.default_value(ANY_CHECKER).help(format!(
         "The directory in which another checker writes its results, or `off`. With `auto` that is \
          {} if it has results; otherwise this program runs the dashboard's checks",
-        checks::DEFAULT_FOLDER
+        checks::DEFAULT_DIR
     ))
 }
 
@@ -169,7 +169,7 @@ pub(crate) async fn run(mut args: UpArgs, stop: CancellationToken) -> Result<(),
     service::survive_hangup_signal(stop.clone()).map_err(Failure::failed)?;
     let dirs = Directories::new(&args.web)?;
     let settings = dirs.settings();
-    args.web.edit.folder = settings.clone();
+    args.web.edit.dir = settings.clone();
     // Do this before the other parts create their directories, which would hide a mistyped path of
     // the users file.
     let web = args.web.settings()?.personal().with_temporary_settings(dirs.is_temporary());
@@ -184,9 +184,9 @@ pub(crate) async fn run(mut args: UpArgs, stop: CancellationToken) -> Result<(),
     let needs_last_sample = is_standalone && args.observer.location()? != Location::Memory;
     let observer =
         if args.no_observer { None } else { Some(args.observer.editable(None, &settings)?) };
-    let checker = open_checker(&args, &dirs, Path::new(checks::DEFAULT_FOLDER))?;
+    let checker = open_checker(&args, &dirs, Path::new(checks::DEFAULT_DIR))?;
     if args.tracker.checker_dir == Path::new(ANY_CHECKER) {
-        args.tracker.checker_dir = checks::DEFAULT_FOLDER.into();
+        args.tracker.checker_dir = checks::DEFAULT_DIR.into();
     }
     // Do this last, as it may log a warning. An error in another setting must be the only line of
     // output.

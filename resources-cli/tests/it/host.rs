@@ -379,7 +379,7 @@ async fn a_host_is_added_for_the_dashboard_and_only_at_a_broker_that_it_can_use(
     // minutes.
     for (new, file) in [("certificate.pem", "certfile"), ("key.pem", "keyfile")] {
         let new = fs::read(hub.path("other/broker/") + new).expect("a PEM file");
-        fs::write(hub.broker.folder().join(file), new).expect("written");
+        fs::write(hub.broker.dir().join(file), new).expect("written");
     }
     hub.installer(&print, &other).await;
 

@@ -44,7 +44,7 @@ impl ExclusiveNode {
     pub fn acquire() -> Self {
         static NODE: OnceLock<RabbitMq> = OnceLock::new();
         let node = NODE.get_or_init(|| RabbitMq::attach_or_start(EXCLUSIVE_BROKER_DIRECTORY));
-        let lock = File::create(node.folder().join("lock")).expect("the node's directory");
+        let lock = File::create(node.dir().join("lock")).expect("the node's directory");
         lock.lock().expect("a file that can be locked");
         node.thaw();
         node.evaluate(RESET.trim());

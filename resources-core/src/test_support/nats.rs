@@ -148,7 +148,7 @@ impl Nats {
     }
 
     /// The directory with its data and its configuration, `nats.conf`.
-    pub fn folder(&self) -> &Path {
+    pub fn dir(&self) -> &Path {
         &self.dir
     }
 

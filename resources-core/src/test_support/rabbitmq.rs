@@ -167,7 +167,7 @@ impl RabbitMq {
     }
 
     /// The node's directory, with which other processes [`attach`](Self::attach).
-    pub fn folder(&self) -> &Path {
+    pub fn dir(&self) -> &Path {
         &self.dir
     }
 

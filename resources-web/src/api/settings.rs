@@ -42,7 +42,7 @@ static WAITING: Semaphore = Semaphore::const_new(16);
 
 fn editing(state: &AppState) -> Editing {
     let args = &state.settings.args.edit;
-    match (args.editing, &args.folder.settings_dir) {
+    match (args.editing, &args.dir.settings_dir) {
         (false, _) => Editing::Locked,
         (true, None) => Editing::Off,
         (true, Some(_)) => Editing::On,
@@ -50,7 +50,7 @@ fn editing(state: &AppState) -> Editing {
 }
 
 fn part_dir(state: &AppState, part: Part) -> Option<std::path::PathBuf> {
-    state.settings.args.edit.folder.of(part.name())
+    state.settings.args.edit.dir.of(part.name())
 }
 
 /// Whether the service of `part` is running, and shares the settings directory.
@@ -252,7 +252,7 @@ async fn call_service(
                 part.service()
             ),
         ),
-        Unanswered::Folder(error) => ApiError::unavailable(format!(
+        Unanswered::Directory(error) => ApiError::unavailable(format!(
             "nothing was changed, as the web server cannot use {}: {error}",
             dir.display()
         )),

@@ -70,7 +70,7 @@ pub struct MachineMove {
 
 impl MachineRequest {
     /// The directory for these requests, within `--settings-dir`.
-    pub const FOLDER: &str = "machines";
+    pub const DIR: &str = "machines";
 
     /// How long a response waits for the next step of an install command. It is less than browsers
     /// and proxies wait.

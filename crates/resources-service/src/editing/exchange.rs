@@ -42,7 +42,7 @@ pub enum Unanswered {
     Late,
     /// The directory cannot be used.
     #[error("{0}")]
-    Folder(#[from] io::Error),
+    Directory(#[from] io::Error),
 }
 
 /// Waits for changes of the files in a directory.

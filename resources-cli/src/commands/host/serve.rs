@@ -49,7 +49,7 @@ pub(crate) async fn run(
     tls_dir: &Path,
     stop: CancellationToken,
 ) -> Result<(), Failure> {
-    let dir = args.dir.of(MachineRequest::FOLDER).ok_or_else(|| {
+    let dir = args.dir.of(MachineRequest::DIR).ok_or_else(|| {
         settings_failure!("--settings-dir is missing; name the directory that the web server has")
     })?;
     // Watch the change log, because terminal commands also write it.

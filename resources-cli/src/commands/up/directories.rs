@@ -24,7 +24,7 @@ impl Directories {
     /// Settings are persistent whenever history is, just like users.
     pub(super) fn new(web: &WebArgs) -> Result<Self, Failure> {
         let beside_history = web.history.file()?.map(|file| file.with_file_name(SETTINGS));
-        let lasting = web.edit.folder.settings_dir.clone().or(beside_history);
+        let lasting = web.edit.dir.settings_dir.clone().or(beside_history);
         let mut builder = tempfile::Builder::new();
         #[cfg(unix)]
         builder.permissions(std::os::unix::fs::PermissionsExt::from_mode(0o700));

@@ -99,7 +99,7 @@ async fn no_checker_runs_beside_one_that_is_named_or_has_results() {
         open_checker(&args, &dirs, installed.path()).unwrap().is_some()
     };
     assert!(runs_own(&[]));
-    assert!(!runs_own(&["--checker-dir", checks::DEFAULT_FOLDER]));
+    assert!(!runs_own(&["--checker-dir", checks::DEFAULT_DIR]));
     std::fs::write(installed.path().join(checks::FILE), "{}").unwrap();
     assert!(!runs_own(&[]));
 }

@@ -268,7 +268,7 @@ fn is_named_as_database(path: &Path) -> bool {
 /// Whether `path` is in a directory that the web server shares with a service. Services can write
 /// there, so root copies only regular files with known names from it.
 fn is_in_shared_dir(path: &Path) -> bool {
-    let mut names = Part::ALL.map(Part::name).into_iter().chain([MachineRequest::FOLDER]);
+    let mut names = Part::ALL.map(Part::name).into_iter().chain([MachineRequest::DIR]);
     let dir = path.parent().unwrap_or(path);
     names.any(|name| dir.ends_with(Path::new(DASHBOARD_SETTINGS).join(name)))
 }

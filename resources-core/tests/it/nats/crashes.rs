@@ -27,7 +27,7 @@ async fn no_measure_is_skipped_after_the_server_forgot_its_sequence() {
         before.close().await;
         server.stop();
         // Imitate a kill between removing the last block of a queue and writing the next one.
-        let blocks = server.folder().join("data/jetstream/$G/streams/resources_measures/msgs");
+        let blocks = server.dir().join("data/jetstream/$G/streams/resources_measures/msgs");
         std::fs::remove_dir_all(blocks).unwrap();
         server.start_again();
 
@@ -50,7 +50,7 @@ async fn a_named_listener_gets_new_events_after_the_server_forgot_its_sequence()
     before.close().await;
     server.stop();
     std::fs::remove_dir_all(
-        server.folder().join("data/jetstream/$G/streams/resources_events/msgs"),
+        server.dir().join("data/jetstream/$G/streams/resources_events/msgs"),
     )
     .unwrap();
     server.start_again();

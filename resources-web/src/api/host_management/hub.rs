@@ -39,7 +39,7 @@ pub(super) async fn try_call_hub<T: DeserializeOwned>(
     state: &AppState,
     request: &MachineRequest,
 ) -> ApiResult<Option<T>> {
-    let Some(dir) = state.settings.args.edit.folder.of(MachineRequest::FOLDER) else {
+    let Some(dir) = state.settings.args.edit.dir.of(MachineRequest::DIR) else {
         return Ok(None);
     };
     let (permits, timeout) = match request {
@@ -60,7 +60,7 @@ pub(super) async fn try_call_hub<T: DeserializeOwned>(
             StatusCode::GATEWAY_TIMEOUT,
             "`resources hub serve` did not respond in time; check whether the change was made",
         )),
-        Err(Unanswered::Folder(error)) => Err(ApiError::unavailable(format!(
+        Err(Unanswered::Directory(error)) => Err(ApiError::unavailable(format!(
             "the web server cannot use {}: {error}",
             dir.display()
         ))),

@@ -36,7 +36,7 @@ const GONE_AFTER_MS: u64 = 600_000;
 
 /// Applies the moves that the hub publishes, until the server stops.
 pub(crate) async fn run_host_moves(state: Arc<AppState>) {
-    if let Some(dir) = state.settings.args.edit.folder.of(MachineRequest::FOLDER) {
+    if let Some(dir) = state.settings.args.edit.dir.of(MachineRequest::DIR) {
         state.closing.run_until_cancelled(watch_open_moves(&state, &dir)).await;
     }
     state.closing.cancelled().await;

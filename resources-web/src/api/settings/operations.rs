@@ -146,7 +146,7 @@ pub(in crate::api) async fn update_references(
     moved: Moved<'_>,
 ) -> ApiResult<()> {
     let found = published(state, part).await?;
-    let file = state.settings.args.edit.folder.of(part.name()).map(|it| it.join(part.file_name()));
+    let file = state.settings.args.edit.dir.of(part.name()).map(|it| it.join(part.file_name()));
     let is_empty = found.page.as_object().is_none_or(Map::is_empty);
     let is_unread = found.error.is_some() || found.page.is_null();
     if is_empty && is_unread && file.is_some_and(|file| file.exists()) {

@@ -29,7 +29,7 @@ pub(crate) enum Reader {
 impl Broker {
     /// A node that its owner keeps running.
     pub(crate) fn of(node: &RabbitMq) -> Self {
-        Self::RabbitMq(RabbitMq::attach(node.folder()))
+        Self::RabbitMq(RabbitMq::attach(node.dir()))
     }
 
     pub(crate) fn url(&self) -> String {
