@@ -4,7 +4,7 @@
 use libfuzzer_sys::fuzz_target;
 
 fuzz_target!(|bytes: &[u8]| {
-    if let Some(item) = resources_inspector::fuzz::engine_answer(bytes) {
+    if let Some(item) = resources_inspector::fuzz::engine_response(bytes) {
         assert!(!item.name.is_empty() && !item.name.contains(char::is_control));
     }
 });

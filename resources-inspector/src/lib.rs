@@ -31,7 +31,7 @@ pub mod fuzz {
     use resources_model::contract::{Item, List, LogLines};
 
     /// Parses arbitrary bytes as an engine's event, and as its response about a container.
-    pub fn engine_answer(bytes: &[u8]) -> Option<Item> {
+    pub fn engine_response(bytes: &[u8]) -> Option<Item> {
         crate::jobs::container::fuzz(bytes)
     }
 

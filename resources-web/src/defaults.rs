@@ -187,19 +187,19 @@ pub(crate) const MAX_USUAL_DAYS: u64 = 32;
 pub(crate) const MAX_PROCESSES_DAYS: u64 = 3;
 
 /// The number of alerts in a response without `limit`.
-pub(crate) const ALERTS_IN_ANSWER: usize = 100;
+pub(crate) const DEFAULT_ALERTS_IN_RESPONSE: usize = 100;
 
 /// The maximum number of alerts in a response.
-pub(crate) const MAX_ALERTS_IN_ANSWER: u64 = 1_000;
+pub(crate) const MAX_ALERTS_IN_RESPONSE: u64 = 1_000;
 
 /// The number of items in a response without `limit`.
-pub(crate) const ITEMS_IN_ANSWER: usize = 500;
+pub(crate) const DEFAULT_ITEMS_IN_RESPONSE: usize = 500;
 
 /// The maximum number of items in a response.
-pub(crate) const MAX_ITEMS_IN_ANSWER: usize = 10_000;
+pub(crate) const MAX_ITEMS_IN_RESPONSE: usize = 10_000;
 
 /// The number of metric names in a response without `limit`.
-pub(crate) const METRIC_NAMES_IN_ANSWER: usize = 1_000;
+pub(crate) const DEFAULT_METRIC_NAMES_IN_RESPONSE: usize = 1_000;
 
 /// The maximum number of words in a search.
 pub(crate) const MAX_SEARCH_WORDS: usize = 8;

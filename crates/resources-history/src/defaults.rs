@@ -86,7 +86,7 @@ pub const MAX_ALLOWANCE_MS: u64 = 3 * 24 * 3_600_000;
 pub const ITEMS_IN_STACK: usize = 10;
 
 /// The maximum number of names of metrics or series in a response.
-pub const MAX_METRIC_NAMES_IN_ANSWER: usize = 10_000;
+pub const MAX_METRIC_NAMES_IN_RESPONSE: usize = 10_000;
 
 /// How many of its newest runs each job keeps. It keeps as many of its pings to `/log`.
 pub const MAX_JOB_RUNS: usize = 50;

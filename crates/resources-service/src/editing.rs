@@ -37,7 +37,7 @@ pub use editable::{Editable, Trial, overlay};
 pub use files::{read_shared, write_shared};
 pub use log::LOG_FILE;
 pub use messages::{
-    Answer, Change, Changed, Edit, Part, EditError, EditErrorKind, Request, SettingsOperation, State,
+    EditResponse, Change, Changed, Edit, Part, EditError, EditErrorKind, Request, SettingsOperation, State,
 };
 pub use secrets::fill_in_hints;
 

@@ -14,7 +14,7 @@ use super::host_name;
 use super::query::Query;
 use super::request::{Body, Context};
 use super::spreadsheet::{Format, Sheet, number, optional, text, utc, variant_name};
-use crate::defaults::{ALERTS_IN_ANSWER, MAX_ALERTS_IN_ANSWER};
+use crate::defaults::{DEFAULT_ALERTS_IN_RESPONSE, MAX_ALERTS_IN_RESPONSE};
 use crate::error::{ApiError, ApiResult};
 #[cfg(test)]
 use crate::operation::{Operation, Parameter};
@@ -212,8 +212,8 @@ impl AlertQuery {
             from_ms: query.time("from")?,
             to_ms: query.time("to")?,
         };
-        let limit = query.number("limit", 1..=MAX_ALERTS_IN_ANSWER)?;
-        let limit = limit.and_then(|limit| usize::try_from(limit).ok()).unwrap_or(ALERTS_IN_ANSWER);
+        let limit = query.number("limit", 1..=MAX_ALERTS_IN_RESPONSE)?;
+        let limit = limit.and_then(|limit| usize::try_from(limit).ok()).unwrap_or(DEFAULT_ALERTS_IN_RESPONSE);
         let before = query.value("before").map(Cursor::read).transpose()?;
         Ok(Self { active, cleared, filter, limit, before })
     }
@@ -270,8 +270,8 @@ pub(super) fn describe() -> Operation {
         Parameter::of::<AlertKind>("kind", "Only alerts of this kind.", "level"),
         Parameter::from("Only alerts that were active at this time or later."),
         Parameter::time("to", "Only alerts that began before this time.", 4_102_444_800_000),
-        Parameter::count("limit", "Most alerts in the response.", MAX_ALERTS_IN_ANSWER, 50)
-            .default(ALERTS_IN_ANSWER),
+        Parameter::count("limit", "Most alerts in the response.", MAX_ALERTS_IN_RESPONSE, 50)
+            .default(DEFAULT_ALERTS_IN_RESPONSE),
         Parameter::text(
             "before",
             "`next` of the previous response: continues after it.",

@@ -11,7 +11,7 @@ use super::query::{Query, SearchTerms};
 use super::request::Context;
 use super::run_blocking;
 use super::spreadsheet::{Format, Sheet, metric, optional, text, utc, variant_name};
-use crate::defaults::{ITEMS_IN_ANSWER, MAX_ITEMS_IN_ANSWER};
+use crate::defaults::{DEFAULT_ITEMS_IN_RESPONSE, MAX_ITEMS_IN_RESPONSE};
 use crate::error::{ApiError, ApiResult};
 use crate::fleet::{Fleet, Held};
 use crate::live::Live;
@@ -124,7 +124,7 @@ impl Search {
                 Some("desc") | None => false,
                 Some(_) => return Err(ApiError::bad_request("order must be asc or desc")),
             },
-            limit: query.limit(ITEMS_IN_ANSWER, MAX_ITEMS_IN_ANSWER)?,
+            limit: query.limit(DEFAULT_ITEMS_IN_RESPONSE, MAX_ITEMS_IN_RESPONSE)?,
             format: Format::from_query(query)?,
         })
     }
@@ -344,7 +344,7 @@ pub(super) fn describe() -> Operation {
         Parameter::text("sort", sort, "column:memory").default("state"),
         Parameter::word("order", "The direction of `sort`.", &["asc", "desc"], "asc")
             .default("desc"),
-        Parameter::limit("Most items in the response.", ITEMS_IN_ANSWER, MAX_ITEMS_IN_ANSWER),
+        Parameter::limit("Most items in the response.", DEFAULT_ITEMS_IN_RESPONSE, MAX_ITEMS_IN_RESPONSE),
         Format::describe(),
     ];
     Operation::new("The items of the lists of all hosts, such as all failed services.")

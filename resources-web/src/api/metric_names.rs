@@ -5,11 +5,11 @@ use std::collections::HashMap;
 use std::fmt::Write as _;
 
 use axum::Json;
-use resources_history::defaults::MAX_METRIC_NAMES_IN_ANSWER;
+use resources_history::defaults::MAX_METRIC_NAMES_IN_RESPONSE;
 
 use super::query::SearchTerms;
 use super::request::Context;
-use crate::defaults::METRIC_NAMES_IN_ANSWER;
+use crate::defaults::DEFAULT_METRIC_NAMES_IN_RESPONSE;
 use crate::error::ApiResult;
 use crate::live::Live;
 #[cfg(test)]
@@ -24,7 +24,7 @@ const MAX_COUNTED: usize = 50_000;
 
 pub(super) async fn metric_names(cx: Context) -> ApiResult<Json<FleetMetrics>> {
     let query = cx.query(PARAMETERS)?;
-    let limit = query.limit(METRIC_NAMES_IN_ANSWER, MAX_METRIC_NAMES_IN_ANSWER)?;
+    let limit = query.limit(DEFAULT_METRIC_NAMES_IN_RESPONSE, MAX_METRIC_NAMES_IN_RESPONSE)?;
     Ok(Json(search(&cx.state.live, &query.terms("text")?.with_exclusions(), limit).await))
 }
 
@@ -72,8 +72,8 @@ pub(super) fn describe() -> Operation {
         Parameter::words("text", "the name", "cpu").with_exclusions(),
         Parameter::limit(
             "Most metrics in the response.",
-            METRIC_NAMES_IN_ANSWER,
-            MAX_METRIC_NAMES_IN_ANSWER,
+            DEFAULT_METRIC_NAMES_IN_RESPONSE,
+            MAX_METRIC_NAMES_IN_RESPONSE,
         ),
     ];
     Operation::new("The names and units of the metrics that the hosts have now.")

@@ -18,8 +18,8 @@ use axum::http::StatusCode;
 use axum::http::header::{CONTENT_DISPOSITION, CONTENT_TYPE};
 use axum::response::IntoResponse;
 use resources_accounts::Role;
-use resources_core::editing::exchange::{self, Unanswered};
-use resources_core::editing::{self, Answer, Change, Edit, Part, EditError, EditErrorKind, Request};
+use resources_core::editing::exchange::{self, ExchangeError};
+use resources_core::editing::{self, EditResponse, Change, Edit, Part, EditError, EditErrorKind, Request};
 use serde_json::{Value, json};
 use tokio::sync::Semaphore;
 
@@ -239,13 +239,13 @@ async fn call_service(
     part: Part,
     request: &Request,
     timeout: Duration,
-) -> ApiResult<Answer> {
+) -> ApiResult<EditResponse> {
     let dir = part_dir(state, part).ok_or_else(|| service_unavailable(part))?;
     let busy = |_| ApiError::unavailable("too many changes are in progress; try again");
     let _waiting = WAITING.try_acquire().map_err(busy)?;
-    exchange::ask(&dir, request, timeout).await.map_err(|error| match error {
-        Unanswered::Nobody => service_unavailable(part),
-        Unanswered::Late => ApiError::new(
+    exchange::send_request(&dir, request, timeout).await.map_err(|error| match error {
+        Unanswered::NotAccepted => service_unavailable(part),
+        Unanswered::TimedOut => ApiError::new(
             StatusCode::GATEWAY_TIMEOUT,
             format!(
                 "{} did not respond in time; check whether the change was made",
@@ -259,7 +259,7 @@ async fn call_service(
     })
 }
 
-fn into_change(response: Answer) -> ApiResult<Change> {
+fn into_change(response: EditResponse) -> ApiResult<Change> {
     match response {
         Answer::Changed(change) => Ok(change),
         Answer::Refused(error) => Err(edit_error(error)),

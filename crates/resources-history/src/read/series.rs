@@ -5,7 +5,7 @@ use rusqlite::{Connection, OptionalExtension as _};
 
 use super::statements;
 use crate::database::host_id;
-use crate::defaults::MAX_METRIC_NAMES_IN_ANSWER;
+use crate::defaults::MAX_METRIC_NAMES_IN_RESPONSE;
 use crate::encoding::unless_damaged;
 use crate::series::{INTERNAL, unit_of_family};
 use crate::values::View;
@@ -28,9 +28,9 @@ pub(super) fn describe(
 pub fn series_of_host(view: View<'_>, host: HostName) -> rusqlite::Result<Option<HostSeries>> {
     let connection = view.connection.unchecked_transaction()?;
     let Some(host_id) = host_id(&connection, host.as_str())? else { return Ok(None) };
-    let mut ids = catalog::newest(&connection, host_id, MAX_METRIC_NAMES_IN_ANSWER + 1)?;
+    let mut ids = catalog::newest(&connection, host_id, MAX_METRIC_NAMES_IN_RESPONSE + 1)?;
     let mut last = 0;
-    while ids.len() <= MAX_METRIC_NAMES_IN_ANSWER
+    while ids.len() <= MAX_METRIC_NAMES_IN_RESPONSE
         && let Some(Some(id)) =
             unless_damaged(legacy::next_resource(&connection, (host_id, last)), view.on_damage)?
     {
@@ -39,9 +39,9 @@ pub fn series_of_host(view: View<'_>, host: HostName) -> rusqlite::Result<Option
         }
         last = id;
     }
-    let truncated = ids.len() > MAX_METRIC_NAMES_IN_ANSWER;
+    let truncated = ids.len() > MAX_METRIC_NAMES_IN_RESPONSE;
     let mut series = Vec::new();
-    for id in ids.into_iter().take(MAX_METRIC_NAMES_IN_ANSWER) {
+    for id in ids.into_iter().take(MAX_METRIC_NAMES_IN_RESPONSE) {
         if let Some(name) = resource_name(&connection, id)? {
             let last_hour_ms = catalog::last_hour_ms(&connection, (host_id, id))?;
             let described = describe(&connection, (host_id, id), &name)?;

@@ -11,7 +11,7 @@ use super::series::describe;
 use super::statements;
 use crate::StoredSeries;
 use crate::database::resource_id;
-use crate::defaults::{ITEMS_IN_STACK, MAX_METRIC_NAMES_IN_ANSWER};
+use crate::defaults::{ITEMS_IN_STACK, MAX_METRIC_NAMES_IN_RESPONSE};
 use crate::rollup::{Rollup, Steps};
 use crate::series::periods_of;
 use crate::spans::host_spans;
@@ -34,7 +34,7 @@ pub fn stack(
     let Some(host_id) = values.host_id else { return Ok(Vec::new()) };
     let others_name = format!("{kind}:*:{column}");
     let mut statement = view.connection.prepare_cached(statements::SERIES_LIKE)?;
-    let wanted = (host_id, hour_s(grid.start_ms), &others_name, MAX_METRIC_NAMES_IN_ANSWER);
+    let wanted = (host_id, hour_s(grid.start_ms), &others_name, MAX_METRIC_NAMES_IN_RESPONSE);
     let found = statement.query_map(wanted, |row| row.try_into())?;
     let mut found: Vec<(i64, Box<str>)> = found.collect::<Result<_, _>>()?;
     // Among equal peaks the older name wins, so that a new item changes no chart.

@@ -13,12 +13,12 @@ use serde_json::Value;
 use tokio::sync::{Semaphore, watch};
 
 use super::editable::Editable;
-use super::exchange::{Desk, Reply};
+use super::exchange::{Desk, ResponseWriter};
 use super::files::{self, write_shared};
 use super::joined::{OperatorFile, OperatorFormat, without};
 use super::log::Log;
 use super::messages::{
-    Answer, Change, Edit, EditError, EditErrorKind, Request, SettingsOperation, State,
+    EditResponse, Change, Edit, EditError, EditErrorKind, Request, SettingsOperation, State,
 };
 use super::{draft, secrets, tree};
 use crate::reload::Source;
@@ -287,7 +287,7 @@ impl<F: Editable> Editor<F> {
     fn handle_request(
         &mut self,
         request: Request,
-        reply: Reply,
+        reply: ResponseWriter,
         settings: &watch::Sender<F::Settings>,
     ) {
         let changed = match request {
@@ -372,7 +372,7 @@ impl<F: Editable> Editor<F> {
         Ok(log)
     }
 
-    fn trial(&self, name: &str, edits: &[Edit], reply: Reply) {
+    fn trial(&self, name: &str, edits: &[Edit], reply: ResponseWriter) {
         let begun = self.stored().and_then(|dashboard| {
             let permit = Arc::clone(&self.trials).try_acquire_owned();
             let permit = permit.map_err(|_| failed("other tests are running; try again"))?;

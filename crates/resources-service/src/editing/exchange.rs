@@ -1,7 +1,7 @@
 //! Carries requests and responses through a shared directory. Neither side knows the other, and
 //! neither polls.
 //!
-//! A request is the file `.ask-ID`. Whoever removes that file owns the request: either a service,
+//! A request is the file `.send_request-ID`. Whoever removes that file owns the request: either a service,
 //! which then handles it, or the client, which gives up. The response is the file `.answer-ID`. A
 //! service holds a shared lock on `.desk` while it accepts requests, and publishes its state in
 //! `.state`.
@@ -33,13 +33,13 @@ const RESTORE_AFTER: Duration = Duration::from_secs(1);
 
 /// Why a request got no response.
 #[derive(Debug, thiserror::Error)]
-pub enum Unanswered {
+pub enum ExchangeError {
     /// No service accepted the request, so nothing was done.
     #[error("no service is accepting requests there")]
-    Nobody,
+    NotAccepted,
     /// A service accepted the request, and may have carried it out.
     #[error("the service accepted the request but did not respond in time")]
-    Late,
+    TimedOut,
     /// The directory cannot be used.
     #[error("{0}")]
     Directory(#[from] io::Error),
@@ -94,13 +94,13 @@ pub fn state<T: DeserializeOwned>(dir: &Path) -> io::Result<Option<T>> {
 ///
 /// # Errors
 /// If there is no response within `timeout`, or immediately if no service is listening.
-pub async fn ask<A: DeserializeOwned>(
+pub async fn send_request<A: DeserializeOwned>(
     dir: &Path,
     request: &(impl Serialize + Sync),
     timeout: Duration,
-) -> Result<A, Unanswered> {
+) -> Result<A, ExchangeError> {
     if !is_attended(dir) {
-        return Err(Unanswered::Nobody);
+        return Err(Unanswered::NotAccepted);
     }
     let changes = Changes::new(dir)?;
     let id = format!("{:016x}", fastrand::u64(..));
@@ -116,7 +116,7 @@ pub async fn ask<A: DeserializeOwned>(
         }
     };
     tokio::time::timeout(timeout, response).await.unwrap_or_else(|_| {
-        Err(fs::remove_file(&request_file.0).map_or(Unanswered::Late, |()| Unanswered::Nobody))
+        Err(fs::remove_file(&request_file.0).map_or(Unanswered::TimedOut, |()| Unanswered::NotAccepted))
     })
 }
 
@@ -194,7 +194,7 @@ impl Desk {
     }
 
     /// Waits for the next request. This is cancel safe: no request is lost.
-    pub async fn next<R: DeserializeOwned>(&self) -> (R, Reply) {
+    pub async fn next<R: DeserializeOwned>(&self) -> (R, ResponseWriter) {
         loop {
             let opened = Arc::clone(&lock(&self.opened));
             match self.take() {
@@ -228,7 +228,7 @@ impl Desk {
         self.attend()
     }
 
-    fn take<R: DeserializeOwned>(&self) -> Option<(R, Reply)> {
+    fn take<R: DeserializeOwned>(&self) -> Option<(R, ResponseWriter)> {
         fs::read_dir(&self.dir).ok()?.flatten().find_map(|entry| {
             let name = entry.file_name().into_string().ok()?;
             let age = entry.metadata().and_then(|found| found.modified()).ok()?.elapsed();
@@ -243,16 +243,16 @@ impl Desk {
             let request = read_json(&entry.path());
             fs::remove_file(entry.path()).ok()?;
             let request = request.inspect_err(|error| tracing::warn!("skipped a request: {error}"));
-            Some((request.ok()??, Reply(self.dir.join(format!("{RESPONSE_PREFIX}{id}")))))
+            Some((request.ok()??, ResponseWriter(self.dir.join(format!("{RESPONSE_PREFIX}{id}")))))
         })
     }
 }
 
 /// A handle for responding to one request.
 #[derive(Debug)]
-pub struct Reply(PathBuf);
+pub struct ResponseWriter(PathBuf);
 
-impl Reply {
+impl ResponseWriter {
     /// Writes the response. A failure is only logged.
     pub fn send(self, response: &impl Serialize) {
         if let Err(error) = write_json(&self.0, response) {

@@ -124,7 +124,7 @@ pub enum Request {
 /// A service's response to a [`Request`].
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
-pub enum Answer {
+pub enum EditResponse {
     /// The change is stored and active.
     Changed(Change),
     /// The result of a trial, in a few words.

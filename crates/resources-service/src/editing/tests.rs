@@ -11,7 +11,7 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
-use super::exchange::{self, Desk, Unanswered};
+use super::exchange::{self, Desk, ExchangeError};
 use super::*;
 use crate::reload::Format;
 use crate::test_support::eventually;
@@ -119,7 +119,7 @@ impl Service {
     }
 
     async fn ask(&self, request: Request) -> Result<Change, EditError> {
-        match exchange::ask(&self.dir(), &request, PATIENCE).await.unwrap() {
+        match exchange::send_request(&self.dir(), &request, PATIENCE).await.unwrap() {
             Answer::Changed(change) => Ok(change),
             Answer::Refused(error) => Err(error),
             Answer::Tried(result) => panic!("{result:?}"),
@@ -361,7 +361,7 @@ async fn a_trial_stores_nothing() {
     let service = Service::start("");
     let request =
         Request::Trial { name: "a".into(), edits: vec![edit("hook.a.server", json!("s"))] };
-    let response: Answer = exchange::ask(&service.dir(), &request, PATIENCE).await.unwrap();
+    let response: EditResponse = exchange::send_request(&service.dir(), &request, PATIENCE).await.unwrap();
     assert_eq!(response, Answer::Tried(Ok("s".into())));
     assert!(service.settings.borrow().hook.is_empty());
     assert_eq!(service.state().page, json!({}));
@@ -370,15 +370,15 @@ async fn a_trial_stores_nothing() {
 #[tokio::test]
 async fn a_request_that_nobody_takes_is_withdrawn() {
     let dir = tempfile::tempdir().unwrap();
-    let ask = |limit| exchange::ask::<Value>(dir.path(), &"hello", limit);
-    assert!(matches!(ask(PATIENCE).await, Err(Unanswered::Nobody)));
+    let ask = |limit| exchange::send_request::<Value>(dir.path(), &"hello", limit);
+    assert!(matches!(ask(PATIENCE).await, Err(Unanswered::NotAccepted)));
     let requests = Desk::open(dir.path()).unwrap();
     requests.attend().unwrap();
-    assert!(matches!(ask(Duration::ZERO).await, Err(Unanswered::Nobody)));
+    assert!(matches!(ask(Duration::ZERO).await, Err(Unanswered::NotAccepted)));
     assert_eq!(fs::read_dir(dir.path()).unwrap().count(), 1, "only the desk");
     let taken = async { drop(requests.next::<String>().await) };
     let (response, ()) = tokio::join!(biased; ask(Duration::from_millis(1)), taken);
-    assert!(matches!(response, Err(Unanswered::Late)), "{response:?}");
+    assert!(matches!(response, Err(Unanswered::TimedOut)), "{response:?}");
 }
 
 #[test]

@@ -4,7 +4,7 @@
 use std::time::Duration;
 
 use axum::http::StatusCode;
-use resources_core::editing::exchange::{self, Unanswered};
+use resources_core::editing::exchange::{self, ExchangeError};
 use serde::de::DeserializeOwned;
 use tokio::sync::Semaphore;
 
@@ -51,12 +51,12 @@ pub(super) async fn try_call_hub<T: DeserializeOwned>(
     };
     let busy = |_| ApiError::unavailable("too many requests wait for the hub; try again");
     let _waiting = permits.try_acquire().map_err(busy)?;
-    let calling = exchange::ask::<Result<T, HostRequestError>>(&dir, request, timeout + MARGIN);
+    let calling = exchange::send_request::<Result<T, HostRequestError>>(&dir, request, timeout + MARGIN);
     let stopping = || ApiError::unavailable("the server is stopping; try again in a moment");
     match state.closing.run_until_cancelled(calling).await.ok_or_else(stopping)? {
         Ok(response) => response.map(Some).map_err(to_api_error),
-        Err(Unanswered::Nobody) => Ok(None),
-        Err(Unanswered::Late) => Err(ApiError::new(
+        Err(Unanswered::NotAccepted) => Ok(None),
+        Err(Unanswered::TimedOut) => Err(ApiError::new(
             StatusCode::GATEWAY_TIMEOUT,
             "`resources hub serve` did not respond in time; check whether the change was made",
         )),
