@@ -55,7 +55,7 @@ fn part_dir(state: &AppState, part: Part) -> Option<std::path::PathBuf> {
 
 /// Whether the service of `part` is running, and shares the settings directory.
 fn is_present(state: &AppState, part: Part) -> bool {
-    part_dir(state, part).is_some_and(|dir| exchange::is_attended(&dir))
+    part_dir(state, part).is_some_and(|dir| exchange::is_accepting_requests(&dir))
 }
 
 fn parse_part(name: &str) -> ApiResult<Part> {

@@ -13,7 +13,7 @@ use serde_json::Value;
 use tokio::sync::{Semaphore, watch};
 
 use super::editable::Editable;
-use super::exchange::{Desk, ResponseWriter};
+use super::exchange::{RequestDirectory, ResponseWriter};
 use super::files::{self, write_shared};
 use super::joined::{OperatorFile, OperatorFormat, without};
 use super::log::Log;
@@ -50,7 +50,7 @@ pub(super) fn start<F: Editable>(
             dir.display()
         );
     };
-    let requests = Desk::open(&dir).inspect_err(cannot_edit).ok();
+    let requests = RequestDirectory::open(&dir).inspect_err(cannot_edit).ok();
     let mut editor = Editor {
         format,
         file: dir.join(F::PART.file_name()),
@@ -69,7 +69,7 @@ pub(super) fn start<F: Editable>(
         None => editor.format.parse(&editor.operator.path, &editor.operator.text)?,
     };
     editor.publish();
-    editor.requests.take_if(|requests| requests.attend().inspect_err(cannot_edit).is_err());
+    editor.requests.take_if(|requests| requests.start_accepting().inspect_err(cannot_edit).is_err());
     let (sender, settings) = watch::channel(first);
     tokio::spawn(editor.run(operator, sender));
     Ok(settings)
@@ -99,7 +99,7 @@ struct Editor<F> {
     listed_error: ListedError,
     warnings: Vec<String>,
     /// `None` if the directory is read-only.
-    requests: Option<Desk>,
+    requests: Option<RequestDirectory>,
     trials: Arc<Semaphore>,
 }
 

@@ -70,7 +70,7 @@ impl Changes {
 }
 
 /// Whether a service is accepting requests in `dir`.
-pub fn is_attended(dir: &Path) -> bool {
+pub fn is_accepting_requests(dir: &Path) -> bool {
     // Probe one at a time, or one caller would mistake another caller's lock for a service's.
     static PROBING: Mutex<()> = Mutex::new(());
     let _alone = PROBING.lock().unwrap_or_else(PoisonError::into_inner);
@@ -99,7 +99,7 @@ pub async fn send_request<A: DeserializeOwned>(
     request: &(impl Serialize + Sync),
     timeout: Duration,
 ) -> Result<A, ExchangeError> {
-    if !is_attended(dir) {
+    if !is_accepting_requests(dir) {
         return Err(Unanswered::NotAccepted);
     }
     let changes = Changes::new(dir)?;
@@ -132,7 +132,7 @@ impl Drop for RemoveOnDrop {
 /// A service's end of a request directory. Several services may share a directory, and each request
 /// goes to one of them.
 #[derive(Debug)]
-pub struct Desk {
+pub struct RequestDirectory {
     dir: PathBuf,
     opened: Mutex<Arc<OpenDirectory>>,
     /// The last published state, kept to restore its file.
@@ -158,9 +158,9 @@ impl OpenDirectory {
     }
 }
 
-impl Desk {
+impl RequestDirectory {
     /// Opens `dir` for requests, and creates it if it is missing. Clients notice the service
-    /// only after [`attend`](Self::attend), so it can publish its state first.
+    /// only after [`start_accepting`](Self::start_accepting), so it can publish its state first.
     ///
     /// # Errors
     /// If the directory cannot be written or watched.
@@ -178,7 +178,7 @@ impl Desk {
     ///
     /// # Errors
     /// If the file system does not support locks.
-    pub fn attend(&self) -> io::Result<()> {
+    pub fn start_accepting(&self) -> io::Result<()> {
         lock(&self.opened).lock.lock_shared()
     }
 
@@ -225,7 +225,7 @@ impl Desk {
             write_volatile(&self.dir.join(STATE_FILE), state)?;
         }
         *lock(&self.opened) = opened;
-        self.attend()
+        self.start_accepting()
     }
 
     fn take<R: DeserializeOwned>(&self) -> Option<(R, ResponseWriter)> {

@@ -11,7 +11,7 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
-use super::exchange::{self, Desk, ExchangeError};
+use super::exchange::{self, RequestDirectory, ExchangeError};
 use super::*;
 use crate::reload::Format;
 use crate::test_support::eventually;
@@ -372,8 +372,8 @@ async fn a_request_that_nobody_takes_is_withdrawn() {
     let dir = tempfile::tempdir().unwrap();
     let ask = |limit| exchange::send_request::<Value>(dir.path(), &"hello", limit);
     assert!(matches!(ask(PATIENCE).await, Err(Unanswered::NotAccepted)));
-    let requests = Desk::open(dir.path()).unwrap();
-    requests.attend().unwrap();
+    let requests = RequestDirectory::open(dir.path()).unwrap();
+    requests.start_accepting().unwrap();
     assert!(matches!(ask(Duration::ZERO).await, Err(Unanswered::NotAccepted)));
     assert_eq!(fs::read_dir(dir.path()).unwrap().count(), 1, "only the desk");
     let taken = async { drop(requests.next::<String>().await) };
@@ -464,7 +464,7 @@ async fn saving_works_after_the_directory_was_emptied() {
     for file in fs::read_dir(service.dir()).unwrap() {
         fs::remove_file(file.unwrap().path()).unwrap();
     }
-    eventually("the service is back", async || exchange::is_attended(&service.dir())).await;
+    eventually("the service is back", async || exchange::is_accepting_requests(&service.dir())).await;
     service.set("limit.cpu", json!(5)).await.unwrap();
     assert_eq!(service.limit("cpu"), Some(5));
 }

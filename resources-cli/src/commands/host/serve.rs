@@ -16,7 +16,7 @@ use std::sync::Arc;
 use clap::Args;
 use resources_core::bus::BusArgs;
 use resources_core::editing::SettingsDir;
-use resources_core::editing::exchange::{Changes, Desk};
+use resources_core::editing::exchange::{Changes, RequestDirectory};
 use resources_core::service::Failure;
 use resources_web::protocol::{HostRequestError, MachineRequest};
 use tokio::sync::Mutex;
@@ -56,7 +56,7 @@ pub(crate) async fn run(
     let log_dir = tls_dir.with_file_name(record::RECORD_DIR);
     create_dir(&log_dir)?;
     let logged = Changes::new(&log_dir).map_err(|error| cannot_read(&log_dir, &error))?;
-    let request_dir = Desk::open(&dir).and_then(|opened| opened.attend().map(|()| opened));
+    let request_dir = RequestDirectory::open(&dir).and_then(|opened| opened.start_accepting().map(|()| opened));
     let request_dir = request_dir.map_err(|error| cannot_write(&dir, &error))?;
     publish_moves(&request_dir, tls_dir);
     tracing::info!("handling the dashboard's requests in {}", dir.display());
@@ -98,7 +98,7 @@ pub(crate) async fn run(
 
 /// Tells the web server about the renames and removals for which it still has to update its
 /// settings.
-fn publish_moves(request_dir: &Desk, tls_dir: &Path) {
+fn publish_moves(request_dir: &RequestDirectory, tls_dir: &Path) {
     let published = ChangeLog::read(tls_dir)
         .and_then(|log| request_dir.publish(&log.open_moves()).map_err(Failure::failed));
     if let Err(failure) = published {
