@@ -5,7 +5,7 @@
 //!
 //! # The WebSocket
 //! Both sides of `/ws` send text frames of JSON, distinguished by `type`: the server sends a
-//! [`Message`], and the dashboard a [`PageMessage`]. Readers ignore unknown fields, and unknown
+//! [`Message`], and the dashboard a [`DashboardMessage`]. Readers ignore unknown fields, and unknown
 //! bits of a [`Row`], whose values come last. The bits are the [`Field`]s, from 0.
 //!
 //! - The first message is a [`Snapshot`], followed by all [`Alerts`]. A new snapshot is sent when
@@ -78,7 +78,7 @@ pub use lists::{
     FleetItem, FleetItems, HeldList, ItemCounts, ItemGroup, KindCounts, UnknownList, UnknownReason,
 };
 pub use login::{Lack, Login, LoginState, Remedy};
-pub use look::{Look, LookError, MAX_LOOK_BYTES, PageMessage};
+pub use look::{Look, LookError, MAX_LOOK_BYTES, DashboardMessage};
 pub use machine_requests::{MachineMove, HostRequestError, MachineRequest};
 pub use machines::{
     MachineChange, MachineChanges, MachineLogin, Machines, NewOffer, NewRemoval, Offer, OfferLines,

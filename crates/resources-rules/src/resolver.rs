@@ -27,19 +27,19 @@ use crate::threshold_table::BOUNDS;
 /// The tables of the operator's file and of the dashboard's.
 #[derive(Debug, Clone)]
 pub struct Tables {
-    pub own: Value,
-    pub page: Value,
+    pub operator: Value,
+    pub dashboard: Value,
 }
 
 impl Tables {
     /// The rules that the observer reads from the two files.
     pub fn rules(&self) -> Result<Rules, EditError> {
-        Ok(settings::read_rules(&self.own, &self.page)?.0)
+        Ok(settings::read_rules(&self.operator, &self.dashboard)?.0)
     }
 
     /// The levels that the analyzer reads from the two files.
     pub fn levels(&self) -> Result<LevelRules, EditError> {
-        Ok(settings::read_levels(&self.own, &self.page)?.0)
+        Ok(settings::read_levels(&self.operator, &self.dashboard)?.0)
     }
 }
 
@@ -57,8 +57,8 @@ pub struct Resolver<'a> {
 impl<'a> Resolver<'a> {
     pub fn new(part: Part, tables: Tables, hosts: &'a Hosts) -> Result<Self, EditError> {
         let settings = match part {
-            Part::Levels => settings::read_levels(&tables.own, &tables.page)?.1,
-            _ => settings::read_rules(&tables.own, &tables.page)?.1,
+            Part::Levels => settings::read_levels(&tables.operator, &tables.dashboard)?.1,
+            _ => settings::read_rules(&tables.operator, &tables.dashboard)?.1,
         };
         Ok(Self { part, tables, hosts, index: Index::new(&settings), settings })
     }
@@ -183,7 +183,7 @@ impl<'a> Resolver<'a> {
     /// `values`.
     fn with_entry(&self, target: &ThresholdTarget, values: Value) -> Result<Self, EditError> {
         let mut tables = self.tables.clone();
-        self.edit_of(target, values)?.apply(&mut tables.page)?;
+        self.edit_of(target, values)?.apply(&mut tables.dashboard)?;
         Self::new(self.part, tables, self.hosts)
     }
 
@@ -243,7 +243,7 @@ impl<'a> Resolver<'a> {
         let sibling =
             existing.or_else(|| self.settings.iter().rfind(|it| it.target.scope == target.scope));
         let stored =
-            sibling.and_then(|it| self.tables.page["group"].get(it.dashboard_group?)).cloned();
+            sibling.and_then(|it| self.tables.dashboard["group"].get(it.dashboard_group?)).cloned();
         let mut table = stored.clone().unwrap_or_else(|| {
             let keys = [("hosts", json!(group.hosts)), ("labels", json!(group.labels))];
             keys.into_iter().filter(|(_, it)| *it != json!([]) && *it != json!({})).collect()

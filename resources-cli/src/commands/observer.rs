@@ -9,7 +9,7 @@ use resources_core::bus::{BusArgs, BusConfig};
 use resources_core::contract::{HostName, Labels};
 use resources_core::editing::SettingsDir;
 use resources_core::service::Failure;
-use resources_observer::{Checked, check_rules_with_page};
+use resources_observer::{Checked, check_rules_with_dashboard};
 use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
 
@@ -97,12 +97,12 @@ pub(crate) async fn run(args: ObserverArgs, stop: CancellationToken) -> Result<(
 /// systemd unit that names the file, so its fixed paths are used.
 fn read_rules(named: Option<&Path>, dashboard_settings: &SettingsDir) -> Result<Checked, Failure> {
     if named.is_some() || !is_all_in_one() {
-        return check_rules_with_page(named, None, dashboard_settings);
+        return check_rules_with_dashboard(named, None, dashboard_settings);
     }
     let settings_dir =
         dashboard_settings.settings_dir.clone().or_else(|| Some(DASHBOARD_SETTINGS_DIR.into()));
     let file = Path::new(SETTINGS_DIR).join("rules.toml");
-    let mut checked = check_rules_with_page(None, Some(&file), &SettingsDir { settings_dir })?;
+    let mut checked = check_rules_with_dashboard(None, Some(&file), &SettingsDir { settings_dir })?;
     checked.is_of_service = true;
     Ok(checked)
 }

@@ -96,10 +96,10 @@ pub(super) async fn show(cx: Context, Path(part): Path<String>) -> ApiResult<Jso
         service: part.service().to_owned(),
         is_present: is_present(&cx.state, part),
         revision: found.revision(),
-        own: permissions::visible(cx.visitor.role, part, found.own),
-        own_file: found.own_file,
-        page: permissions::visible(cx.visitor.role, part, found.page),
-        page_file: Some(found.page_file).filter(|path| !path.is_empty()),
+        own: permissions::visible(cx.visitor.role, part, found.operator),
+        own_file: found.operator_file,
+        page: permissions::visible(cx.visitor.role, part, found.dashboard),
+        page_file: Some(found.dashboard_file).filter(|path| !path.is_empty()),
         mistake: error,
         warnings: if cx.visitor.role >= Role::Operator { found.warnings } else { Vec::new() },
     }))
@@ -109,7 +109,7 @@ pub(super) async fn show(cx: Context, Path(part): Path<String>) -> ApiResult<Jso
 pub(super) async fn text(cx: Context, Path(part): Path<String>) -> ApiResult {
     let part = parse_part(&part)?;
     let mut table =
-        permissions::visible(cx.visitor.role, part, published(&cx.state, part).await?.page);
+        permissions::visible(cx.visitor.role, part, published(&cx.state, part).await?.dashboard);
     if part == Part::Checks {
         editing::fill_in_hints(&mut table);
     }

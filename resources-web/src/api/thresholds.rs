@@ -94,7 +94,7 @@ fn parse_part(name: &str) -> ApiResult<Part> {
 pub(super) async fn tables(state: &AppState, part: Part) -> ApiResult<Tables> {
     let found = published(state, part).await?;
     let or_empty = |table: Value| if table.is_null() { Values::new().into() } else { table };
-    Ok(Tables { own: or_empty(found.own), page: or_empty(found.fallback.unwrap_or(found.page)) })
+    Ok(Tables { operator: or_empty(found.operator), dashboard: or_empty(found.fallback.unwrap_or(found.dashboard)) })
 }
 
 /// Runs `work` with a resolver for the active settings of `part`, on a blocking thread.

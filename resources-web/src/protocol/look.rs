@@ -18,7 +18,8 @@ pub(super) const MAX_METRICS: usize = 16;
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "type", rename_all = "lowercase")]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
-pub enum PageMessage {
+#[cfg_attr(test, schemars(rename = "PageMessage"))]
+pub enum DashboardMessage {
     /// The hosts that the dashboard shows now.
     Look(Look),
 }
@@ -60,7 +61,7 @@ impl Look {
     /// # Errors
     /// When it is not a `look`, or names too many hosts or metrics.
     pub fn read(text: &str) -> Result<Self, LookError> {
-        let PageMessage::Look(look) =
+        let DashboardMessage::Look(look) =
             serde_json::from_str(text).map_err(|error| LookError::Unreadable(error.to_string()))?;
         if look.rows.len() > MAX_ROWS
             || look.detail.len() > MAX_DETAILS
@@ -86,7 +87,7 @@ mod tests {
     }
 
     fn read(look: &Look) -> Result<Look, LookError> {
-        Look::read(&serde_json::to_string(&PageMessage::Look(look.clone())).unwrap())
+        Look::read(&serde_json::to_string(&DashboardMessage::Look(look.clone())).unwrap())
     }
 
     #[test]

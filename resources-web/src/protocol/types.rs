@@ -14,7 +14,7 @@ use ts_rs::{Config, TS};
 use super::{
     AlertList, CLOSEST_MS, Checks, Field, FleetItems, FleetMetrics, HistoryExtent, HostRules,
     HostSeries, Login, MAX_ACTIVE, Message, NewAcknowledgement, NewLabelSilence, NewSilence,
-    POINTS_KEPT, PROTOCOL, PageMessage, Silences, Uptime, look,
+    POINTS_KEPT, PROTOCOL, DashboardMessage, Silences, Uptime, look,
 };
 use crate::defaults::{MAX_CHECK_RESULTS, MAX_HISTORY_VALUES, MAX_NAMES};
 
@@ -105,7 +105,7 @@ fn files() -> BTreeMap<String, String> {
     let written = tempfile::tempdir().unwrap();
     let config = Config::new().with_large_int("number").with_out_dir(written.path());
     Message::<Analysis>::export_all(&config).unwrap();
-    PageMessage::export_all(&config).unwrap();
+    DashboardMessage::export_all(&config).unwrap();
     super::AlertReport::export_all(&config).unwrap();
     super::HostChanges::export_all(&config).unwrap();
     AlertList::export_all(&config).unwrap();

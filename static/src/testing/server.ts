@@ -6,7 +6,7 @@ import type {
   Detail,
   Info,
   Message,
-  PageMessage,
+  DashboardMessage,
   Row,
   Silence,
   Snapshot,
@@ -56,7 +56,7 @@ export class Server {
     const socket: Socket & Pick<WebSocket, 'send' | 'close'> = {
       send: (text) => {
         queueMicrotask(() => {
-          this.#sendDetails(JSON.parse(text as string) as PageMessage);
+          this.#sendDetails(JSON.parse(text as string) as DashboardMessage);
         });
       },
       close: () => {
@@ -112,7 +112,7 @@ export class Server {
     };
   }
 
-  #sendDetails(look: PageMessage): void {
+  #sendDetails(look: DashboardMessage): void {
     for (const name of look.detail) {
       const host = this.#state.hosts?.find((one) => one.host === name);
       const server_time_ms = Date.now();

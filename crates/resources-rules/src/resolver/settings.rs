@@ -50,7 +50,7 @@ impl Setting {
 
     pub(super) fn source(&self) -> SettingSource {
         match &self.dashboard_values {
-            Some(values) if sets_threshold(values) => SettingSource::Page,
+            Some(values) if sets_threshold(values) => SettingSource::Dashboard,
             _ if self.entry.path.is_empty() => SettingSource::Default,
             _ => SettingSource::File,
         }

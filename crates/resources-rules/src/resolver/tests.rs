@@ -11,7 +11,7 @@ fn hosts() -> Hosts {
 }
 
 fn tables(operator: &str, dashboard: &str) -> Tables {
-    Tables { own: toml::from_str(operator).unwrap(), page: toml::from_str(dashboard).unwrap() }
+    Tables { operator: toml::from_str(operator).unwrap(), dashboard: toml::from_str(dashboard).unwrap() }
 }
 
 fn target(metric: &str, scope: Scope) -> ThresholdTarget {
@@ -21,7 +21,7 @@ fn target(metric: &str, scope: Scope) -> ThresholdTarget {
 fn saved(resolver: &Resolver<'_>, target: &ThresholdTarget, changed: &Value) -> Tables {
     let mut tables = resolver.tables.clone();
     if let Some(edit) = resolver.edit(target, changed.as_object().cloned()).unwrap() {
-        edit.apply(&mut tables.page).unwrap();
+        edit.apply(&mut tables.dashboard).unwrap();
     }
     tables
 }
@@ -53,7 +53,7 @@ fn a_detail_names_what_is_inherited_and_what_still_wins() {
     let detail = resolver.detail(&target("disk:*", Scope::All)).unwrap();
     assert_eq!(
         (detail.effective.source, &detail.inherited["raise"]),
-        (SettingSource::Page, &json!(70))
+        (SettingSource::Dashboard, &json!(70))
     );
     assert_eq!(Vec::from_iter(detail.overrides.iter().map(|it| &it.values["raise"])), [60, 50]);
     assert_eq!(
@@ -93,12 +93,12 @@ fn a_group_gets_only_the_changed_keys_and_is_removed_with_its_last_entry() {
     ] {
         now = saved(&Resolver::new(Part::Rules, now, &hosts).unwrap(), &target, &changed);
         assert_eq!(
-            now.page,
+            now.dashboard,
             json!({"group": [{"labels": {"role": "db"}, "rules": {"cpu": expected}}]})
         );
     }
     assert_eq!(
-        saved(&Resolver::new(Part::Rules, now, &hosts).unwrap(), &target, &Value::Null).page,
+        saved(&Resolver::new(Part::Rules, now, &hosts).unwrap(), &target, &Value::Null).dashboard,
         json!({})
     );
 }
@@ -156,7 +156,7 @@ fn random_rules_resolve_as_in_the_observer_and_saving_them_unchanged_changes_not
             let target = target(metric, Scope::Host { host: host.clone() });
             let shown = json!(resolver.effective(&target).values);
             let alone =
-                Tables { own: json!({"default": {"metrics": {metric: shown}}}), page: json!({}) };
+                Tables { operator: json!({"default": {"metrics": {metric: shown}}}), dashboard: json!({}) };
             for tables in [alone, saved(&resolver, &target, &shown)] {
                 assert_eq!(
                     observed(&tables.rules().unwrap(), host, metric),

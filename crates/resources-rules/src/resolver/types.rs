@@ -29,7 +29,8 @@ pub enum SettingSource {
     /// In the operator's file, or in a flag.
     File,
     /// In the dashboard's file.
-    Page,
+    #[serde(rename = "page")]
+Dashboard,
 }
 
 /// The threshold that applies to a target.

@@ -266,10 +266,10 @@ impl<F: Editable> Editor<F> {
         let state = State {
             fallback: self.listed_error.get().map(|_| secrets::hide::<F>(&self.active, &[])),
             warnings: self.warnings.clone(),
-            own_file: self.operator_path.clone(),
-            own: secrets::hide::<F>(&tree::from_toml(operator.into()), &[]),
-            page_file: self.file.display().to_string(),
-            page: secrets::hide::<F>(&dashboard, &[]),
+            operator_file: self.operator_path.clone(),
+            operator: secrets::hide::<F>(&tree::from_toml(operator.into()), &[]),
+            dashboard_file: self.file.display().to_string(),
+            dashboard: secrets::hide::<F>(&dashboard, &[]),
             error: self.listed_error.get().map(|error| {
                 format!("{}. {}", error.cause.as_deref().unwrap_or_default(), error.effect)
             }),

@@ -241,13 +241,17 @@ impl fmt::Debug for Changed {
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct State {
     /// The path of the operator's file, if there is one.
-    pub own_file: Option<String>,
+    #[serde(rename = "own_file")]
+pub operator_file: Option<String>,
     /// The operator's table.
-    pub own: Value,
+    #[serde(rename = "own")]
+pub operator: Value,
     /// The path of the dashboard's file.
-    pub page_file: String,
+    #[serde(rename = "page_file")]
+pub dashboard_file: String,
     /// The dashboard's table.
-    pub page: Value,
+    #[serde(rename = "page")]
+pub dashboard: Value,
     /// The error that keeps the dashboard's table from being active.
     #[serde(rename = "mistake")]
 pub error: Option<String>,

@@ -167,11 +167,11 @@ async fn a_change_is_active_before_its_response_and_leaves_the_operators_file_al
     assert_eq!([service.limit("cpu"), service.limit("disk")], [Some(70), Some(80)]);
     assert_eq!(fs::read_to_string(service.root.path().join("own.toml")).unwrap(), operator);
     let state = service.state();
-    assert_eq!(state.own, json!({"limit": {"cpu": 90, "disk": 80}}));
-    assert_eq!(state.page, json!({"limit": {"cpu": 70}}));
+    assert_eq!(state.operator, json!({"limit": {"cpu": 90, "disk": 80}}));
+    assert_eq!(state.dashboard, json!({"limit": {"cpu": 70}}));
 
     service.set("limit.cpu", Value::Null).await.unwrap();
-    assert_eq!((service.limit("cpu"), service.state().page), (Some(90), json!({})));
+    assert_eq!((service.limit("cpu"), service.state().dashboard), (Some(90), json!({})));
 
     service.undo(2).await.unwrap();
     assert_eq!(watch_in(service.root.path()).borrow().limit["cpu"], 70, "after a restart");
@@ -364,7 +364,7 @@ async fn a_trial_stores_nothing() {
     let response: EditResponse = exchange::send_request(&service.dir(), &request, PATIENCE).await.unwrap();
     assert_eq!(response, Answer::Tried(Ok("s".into())));
     assert!(service.settings.borrow().hook.is_empty());
-    assert_eq!(service.state().page, json!({}));
+    assert_eq!(service.state().dashboard, json!({}));
 }
 
 #[tokio::test]
@@ -437,7 +437,7 @@ async fn a_missing_secret_turns_off_only_its_entry_until_it_is_entered() {
         service.state().warnings,
         ["b is off, as its token is missing; edit it and enter that"]
     );
-    assert_eq!(service.state().page["hook"]["b"]["token"]["is_missing"], true);
+    assert_eq!(service.state().dashboard["hook"]["b"]["token"]["is_missing"], true);
 }
 
 #[tokio::test]
@@ -498,5 +498,5 @@ async fn only_changes_of_the_same_entry_conflict() {
         EditErrorKind::Conflict
     );
     service.undo(1).await.unwrap();
-    assert_eq!(service.state().page, json!({"route": [{"b": 1}]}));
+    assert_eq!(service.state().dashboard, json!({"route": [{"b": 1}]}));
 }

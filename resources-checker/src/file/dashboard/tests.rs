@@ -78,7 +78,7 @@ async fn the_dashboard_names_no_file_and_changes_none_of_the_operators_checks() 
     ] {
         assert_eq!(files.set(path, value).await, Err(field.to_owned()), "{path}");
     }
-    assert_eq!(files.state().page, json!({}));
+    assert_eq!(files.state().dashboard, json!({}));
 }
 
 #[tokio::test]
@@ -94,7 +94,7 @@ async fn secrets_are_not_shown_and_stay_with_their_address() {
     files.set("check.db", json!({"url": "tls://db.test:1", "send": "hunter2"})).await.unwrap();
     let state = files.state();
     assert!(!serde_json::to_string(&state).unwrap().contains("hunter2"), "{state:?}");
-    let hint = |name: &str| state.page["check"][name]["url"]["hint"].as_str();
+    let hint = |name: &str| state.dashboard["check"][name]["url"]["hint"].as_str();
     assert_eq!((hint("web"), hint("db")), (Some("https://a.test/…"), Some("tls://db.test:1")));
 
     for (key, value) in [

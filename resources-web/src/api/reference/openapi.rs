@@ -10,7 +10,7 @@ use crate::access::Requirement;
 use crate::api::routes::{Route, is_ping};
 use crate::error::ErrorBody;
 use crate::operation::{JSON, Operation, Parameter, Response, Type};
-use crate::protocol::{Message, PageMessage};
+use crate::protocol::{Message, DashboardMessage};
 
 /// An error that the middleware or many handlers return, with the test for the routes that can have
 /// it.
@@ -84,7 +84,7 @@ pub(super) fn document(routes: &[Route]) -> Value {
     }
     // OpenAPI cannot describe WebSocket messages, so they are only listed among the schemas.
     generator.subschema_for::<Message>();
-    generator.subschema_for::<PageMessage>();
+    generator.subschema_for::<DashboardMessage>();
     json!({
         "openapi": "3.1.0",
         "info": {

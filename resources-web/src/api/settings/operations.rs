@@ -131,7 +131,7 @@ async fn gone_checks(
         });
     let gone = before.filter(|(name, table)| {
         let on_hub = usize::from(table["enabled"] != false);
-        [&now.page, &now.own].iter().all(|file| file["check"][name].is_null())
+        [&now.dashboard, &now.operator].iter().all(|file| file["check"][name].is_null())
             && locations.check(name).is_none_or(|check| check.places.len() <= on_hub)
     });
     Ok(gone.map(|(name, _)| name.clone()).collect())
@@ -147,12 +147,12 @@ pub(in crate::api) async fn update_references(
 ) -> ApiResult<()> {
     let found = published(state, part).await?;
     let file = state.settings.args.edit.dir.of(part.name()).map(|it| it.join(part.file_name()));
-    let is_empty = found.page.as_object().is_none_or(Map::is_empty);
-    let is_unread = found.error.is_some() || found.page.is_null();
+    let is_empty = found.dashboard.as_object().is_none_or(Map::is_empty);
+    let is_unread = found.error.is_some() || found.dashboard.is_null();
     if is_empty && is_unread && file.is_some_and(|file| file.exists()) {
         return Err(ApiError::unavailable(format!("{} has not read that file", part.service())));
     }
-    let edits = moved.edits(&found.page);
+    let edits = moved.edits(&found.dashboard);
     if edits.is_empty() {
         return Ok(());
     }

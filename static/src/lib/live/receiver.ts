@@ -5,7 +5,7 @@
  */
 
 import { parseJson, restoreMarks } from '../bidi';
-import type { Message, PageMessage } from '../generated';
+import type { Message, DashboardMessage } from '../generated';
 import {
   MAX_LOOK_DETAILS,
   MAX_LOOK_METRICS,
@@ -210,7 +210,7 @@ export class Receiver {
 
   /** Sends the server what is on the screen, if that changed. */
   #sendSubscription(): void {
-    const look: PageMessage = {
+    const look: DashboardMessage = {
       type: 'look',
       rows: this.#rows.slice(0, MAX_LOOK_ROWS),
       detail: this.#detail.slice(0, MAX_LOOK_DETAILS),
