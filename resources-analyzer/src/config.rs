@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 use clap::builder::TypedValueParser as _;
-use resources_core::editing::{SettingsDir, follow};
+use resources_core::editing::{SettingsDir, watch_settings};
 use resources_core::service::Failure;
 use resources_core::service::reload::Source;
 use resources_rules::levels::LevelRules;
@@ -113,7 +113,7 @@ impl AnalyzerArgs {
         settings_dir: &SettingsDir,
     ) -> Result<(Settings, watch::Receiver<LevelRules>), Failure> {
         let source = self.thresholds.file.as_deref().map(|path| source(path, "thresholds.toml"));
-        let mut thresholds = follow(self.thresholds.clone(), source, settings_dir)?;
+        let mut thresholds = watch_settings(self.thresholds.clone(), source, settings_dir)?;
         let rules = thresholds.borrow_and_update().clone();
         let hosts = self.watch_hosts(settings_dir)?;
         Ok((Settings { rules, hosts, prefetch: self.prefetch, window: self.window }, thresholds))
@@ -131,7 +131,7 @@ impl AnalyzerArgs {
     ) -> Result<Option<watch::Receiver<Hosts>>, Failure> {
         let source = self.hosts_source();
         let is_used = source.is_some() || settings_dir.settings_dir.is_some();
-        is_used.then(|| follow(HostsFile, source, settings_dir)).transpose()
+        is_used.then(|| watch_settings(HostsFile, source, settings_dir)).transpose()
     }
 }
 

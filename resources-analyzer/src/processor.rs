@@ -94,7 +94,7 @@ impl Processor {
             Err(rejection) => {
                 span.end_process(&delivery, Some(rejection.kind().into()));
                 delivery.trace = Some(span.trace());
-                rejections.note(&mut delivery, &rejection, Instant::now());
+                rejections.record(&mut delivery, &rejection, Instant::now());
                 Outcome::Rejected(Box::new((delivery, rejection)))
             }
         }

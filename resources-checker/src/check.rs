@@ -79,7 +79,7 @@ mod tests {
     #[test]
     fn only_a_pass_above_the_threshold_is_slow() {
         let slow = Some(Duration::from_millis(500));
-        let check = Check { slow, ..Check::of_url("ping://h").unwrap() };
+        let check = Check { slow, ..Check::from_url("ping://h").unwrap() };
         let (warning, failure) =
             (|it: &str| Status::Degraded(it.into()), Status::Failed("x".into()));
         for (status, ms, expected) in [

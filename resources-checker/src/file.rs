@@ -70,7 +70,7 @@ impl Check {
     ///
     /// # Errors
     /// Says what is wrong with the URL.
-    pub fn of_url(url: &str) -> Result<Self, String> {
+    pub fn from_url(url: &str) -> Result<Self, String> {
         let target = Target::parse(url)?;
         let name = target.host.to_string();
         let name = name.replace(|c| !is_in_name(c), "_").chars().take(MAX_NAME_CHARS).collect();

@@ -105,7 +105,7 @@ mod tests {
 
     #[test]
     fn a_failed_item_has_its_cause_times_and_certificate() {
-        let check = Check::of_url("https://shop.test/secret?key=1").unwrap();
+        let check = Check::from_url("https://shop.test/secret?key=1").unwrap();
         let item = item(&check, Some(&confirmed(Status::Failed("status 503".into()))), START_MS);
         assert_eq!(
             (item.state, item.text.as_deref()),
@@ -135,7 +135,7 @@ mod tests {
 
     #[test]
     fn a_thousand_long_failures_fit_into_a_measure() {
-        let mut check = Check::of_url(&format!("https://{0}.{0}.test", "a".repeat(60))).unwrap();
+        let mut check = Check::from_url(&format!("https://{0}.{0}.test", "a".repeat(60))).unwrap();
         let result = confirmed(Status::Failed("long ".repeat(40).into()));
         let mut list = outline();
         for i in 0..List::MOST_CHECKS {

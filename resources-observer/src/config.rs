@@ -149,7 +149,7 @@ impl ObserverArgs {
         let active_config = if self.dry_run && settings_dir.settings_dir.is_some() {
             watch::channel(editing::read(&RulesFile, source.as_ref(), settings_dir)?).1
         } else {
-            editing::follow(RulesFile, source, settings_dir)?
+            editing::watch_settings(RulesFile, source, settings_dir)?
         };
         Ok(ReloadingSettings { active_config, state, dry_run: self.dry_run })
     }

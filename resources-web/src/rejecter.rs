@@ -45,7 +45,7 @@ impl Rejecter {
     /// Begins to reject a message; [`progress`](Self::progress) completes it.
     pub(crate) fn reject(&mut self, delivery: &Delivery, rejection: Rejection) {
         let mut delivery = delivery.clone();
-        self.log.note(&mut delivery, &rejection, Instant::now());
+        self.log.record(&mut delivery, &rejection, Instant::now());
         if self.in_flight.len() >= MAX_IN_FLIGHT {
             self.left_in_stream += 1;
             return;

@@ -13,7 +13,7 @@ use resources_core::service::now_ms;
 use resources_history::alerts::Maintenance;
 use resources_model::jobs;
 use resources_service::atomic_file;
-use resources_status::{Followed, News, Observed, Published, Rendered, Shown, StatusFile, Window};
+use resources_status::{StatusSettingsReceiver, News, Observed, Published, Rendered, Shown, StatusFile, Window};
 use tokio::task::spawn_blocking;
 use tokio::time::{Instant, sleep, sleep_until, timeout};
 use tokio_util::sync::CancellationToken;
@@ -66,7 +66,7 @@ struct Feed {
 }
 
 /// Renders until `stop`.
-pub(crate) async fn run(state: Arc<AppState>, files: Followed, stop: CancellationToken) {
+pub(crate) async fn run(state: Arc<AppState>, files: StatusSettingsReceiver, stop: CancellationToken) {
     let (failures, missing, planned, outages) = Default::default();
     let history_file = state.settings.args.history.file().ok().flatten();
     let published_file = history_file.map(|file| file.with_extension("status.json"));
@@ -80,7 +80,7 @@ pub(crate) async fn run(state: Arc<AppState>, files: Followed, stop: Cancellatio
 }
 
 impl Feed {
-    async fn keep_current(mut self, mut files: Followed) {
+    async fn keep_current(mut self, mut files: StatusSettingsReceiver) {
         let mut events = self.state.live.changes();
         let started = Instant::now();
         let mut is_reloaded = false;
@@ -223,7 +223,7 @@ impl Feed {
             Shown::Check(name) => Some((&**name, locations.hold_ms(name))),
             Shown::Host(_) => None,
         });
-        let (holds, locations) = (self.published.follow_holds(listed), Arc::new(locations));
+        let (holds, locations) = (self.published.update_holds(listed), Arc::new(locations));
         let numbers = move |subject: &Subject, timeline: &Timeline| {
             let hold_ms = match subject {
                 Subject::Host(_) => HOST_HOLD_MS,

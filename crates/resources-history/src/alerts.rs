@@ -131,7 +131,7 @@ impl AlertStore {
 
     /// Deletes old alerts and silences, and cleared alerts above the limit.
     pub fn delete_old(&mut self, now_ms: u64) -> rusqlite::Result<()> {
-        let now_ms = self.clock.follow(now_ms);
+        let now_ms = self.clock.advance(now_ms);
         let transaction = begin_write(&mut self.connection)?;
         rules::delete_old(&transaction, now_ms)?;
         jobs::delete_old(&transaction, now_ms)?;

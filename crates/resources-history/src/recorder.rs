@@ -283,7 +283,7 @@ impl Recorder {
     /// This is our clock, unless that has jumped or is far ahead of every sample. Such a clock may
     /// be wrong, and would delete all of history.
     fn retention_now_ms(&mut self, now_ms: u64) -> Option<u64> {
-        Some(self.clock.follow(now_ms).min(self.newest_ms?.saturating_add(MAX_AHEAD_MS)))
+        Some(self.clock.advance(now_ms).min(self.newest_ms?.saturating_add(MAX_AHEAD_MS)))
     }
 
     /// Whether a sample's time is plausible: not far in the future, and within the retention of
@@ -508,7 +508,7 @@ impl Recorder {
     /// values that have not expired is the last resort, because packing and migrating free most of
     /// the space of their rows and lose nothing.
     pub(crate) fn shrink(&mut self, reason: EvictionReason, now_ms: u64) -> rusqlite::Result<bool> {
-        let by_ms = self.retention_now_ms(now_ms).unwrap_or_else(|| self.clock.limit(now_ms));
+        let by_ms = self.retention_now_ms(now_ms).unwrap_or_else(|| self.clock.cap(now_ms));
         let (connection, on_damage) =
             (&mut self.connection, &|error: &_| self.database.record_damage(error));
         if reason != EvictionReason::SizeLimit {

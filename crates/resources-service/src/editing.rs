@@ -59,24 +59,24 @@ impl SettingsDir {
     }
 }
 
-/// Watches the operator's file `source` as [`Source::follow`] does, joins it with the dashboard's
+/// Watches the operator's file `source` as [`Source::watch`] does, joins it with the dashboard's
 /// settings in `settings_dir`, and applies changes from the dashboard. Needs a Tokio runtime.
 ///
 /// # Errors
-/// As for [`Source::follow`]. An error in the dashboard's file is reported, but stops nothing.
-pub fn follow<F: Editable>(
+/// As for [`Source::watch`]. An error in the dashboard's file is reported, but stops nothing.
+pub fn watch_settings<F: Editable>(
     format: F,
     source: Option<Source>,
     settings_dir: &SettingsDir,
 ) -> Result<watch::Receiver<F::Settings>, Failure> {
     match (settings_dir.of(F::PART.name()), source) {
         (Some(dir), source) => editor::start(format, source, dir),
-        (None, Some(source)) => source.follow(format),
+        (None, Some(source)) => source.watch(format),
         (None, None) => Ok(watch::channel(format.parse(F::FILE, "")?).1),
     }
 }
 
-/// Reads the settings once, as [`follow`] would activate them.
+/// Reads the settings once, as [`watch`] would activate them.
 ///
 /// # Errors
 /// If one of the two files cannot be read or is invalid.

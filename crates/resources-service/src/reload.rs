@@ -95,7 +95,7 @@ impl Source {
     ///
     /// # Errors
     /// If a required file cannot be used, and there is no copy of an earlier good one.
-    pub fn follow<F: Format>(self, format: F) -> Result<watch::Receiver<F::Settings>, Failure> {
+    pub fn watch<F: Format>(self, format: F) -> Result<watch::Receiver<F::Settings>, Failure> {
         let hangups = Hangups::new().map_err(Failure::failed)?;
         // A pipe, as from `<(command)`, can be read only once.
         if self.path.metadata().is_ok_and(|found| !found.is_file()) {

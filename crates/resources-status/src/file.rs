@@ -27,7 +27,7 @@ const MAX_NAME: usize = 100;
 const MAX_TEXT: usize = 4_000;
 
 /// Receives the active settings; `None` while the status page is off.
-pub type Followed = watch::Receiver<Option<Arc<StatusFile>>>;
+pub type StatusSettingsReceiver = watch::Receiver<Option<Arc<StatusFile>>>;
 
 /// The validated settings of a status page, which have at least one entry.
 #[derive(Debug, Clone, PartialEq)]

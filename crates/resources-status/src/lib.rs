@@ -20,7 +20,7 @@ mod published;
 mod render;
 
 pub use cache::{Cache, Document, Rendered};
-pub use file::{Followed, Shown, StatusFile, logo_file, slug, watch_settings};
+pub use file::{StatusSettingsReceiver, Shown, StatusFile, logo_file, slug, watch_settings};
 pub use model::StatusPage;
 pub use model::{News, Observed, Window};
 pub use published::Published;

@@ -76,7 +76,7 @@ impl Published {
     /// Records and returns the hold time of each of `checks`. A check that no location lists keeps
     /// its last hold time. Otherwise its short outages would become incidents whenever its checker
     /// stops.
-    pub fn follow_holds<'a>(
+    pub fn update_holds<'a>(
         &mut self,
         checks: impl Iterator<Item = (&'a str, Option<u64>)>,
     ) -> BTreeMap<Box<str>, u64> {

@@ -29,7 +29,7 @@ impl SteadyClock {
     }
 
     /// Takes a reading of the system clock, and returns the steady time.
-    pub fn follow(&mut self, now_ms: u64) -> u64 {
+    pub fn advance(&mut self, now_ms: u64) -> u64 {
         let step_ms = now_ms.saturating_sub(std::mem::replace(&mut self.read_ms, now_ms));
         if self.steady_ms == 0 {
             self.steady_ms = now_ms;
@@ -38,11 +38,11 @@ impl SteadyClock {
             // in 1970.
             self.steady_ms = self.steady_ms.max(now_ms.min(self.steady_ms + 2 * step_ms));
         }
-        self.limit(now_ms)
+        self.cap(now_ms)
     }
 
     /// `time_ms`, or the steady time if that is earlier.
-    pub fn limit(&self, time_ms: u64) -> u64 {
+    pub fn cap(&self, time_ms: u64) -> u64 {
         if self.steady_ms == 0 { time_ms } else { time_ms.min(self.steady_ms) }
     }
 }
@@ -58,17 +58,17 @@ mod tests {
     fn a_jump_in_either_direction_and_its_correction_leave_no_trace() {
         for wrong_ms in [NOW_MS + 3_650 * DAY_MS, 5] {
             let mut clock = SteadyClock::at(NOW_MS);
-            assert!(clock.follow(wrong_ms) <= NOW_MS);
-            assert!(clock.follow(wrong_ms + 1_000) <= NOW_MS + 2_000);
-            clock.follow(NOW_MS + 2_000);
-            assert_eq!(clock.follow(NOW_MS + 9_000), NOW_MS + 9_000);
+            assert!(clock.advance(wrong_ms) <= NOW_MS);
+            assert!(clock.advance(wrong_ms + 1_000) <= NOW_MS + 2_000);
+            clock.advance(NOW_MS + 2_000);
+            assert_eq!(clock.advance(NOW_MS + 9_000), NOW_MS + 9_000);
         }
     }
 
     #[test]
     fn catching_up_after_a_downtime_takes_as_long_as_the_downtime() {
         let mut clock = SteadyClock::at(NOW_MS);
-        let days = (10..=21).map(|day| (clock.follow(NOW_MS + day * DAY_MS) - NOW_MS) / DAY_MS);
+        let days = (10..=21).map(|day| (clock.advance(NOW_MS + day * DAY_MS) - NOW_MS) / DAY_MS);
         assert!(days.eq([0, 2, 4, 6, 8, 10, 12, 14, 16, 18, 20, 21]));
     }
 }

@@ -43,7 +43,7 @@ impl Editable for ChecksFile {
         Ok(operator)
     }
 
-    fn give_way(operator: &Table, dashboard: &mut Table) {
+    fn remove_conflicts(operator: &Table, dashboard: &mut Table) {
         if let Some(Value::Table(checks)) = dashboard.get_mut(CHECK) {
             checks.retain(|name, _| !has_check(operator, name));
         }

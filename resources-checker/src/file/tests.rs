@@ -116,7 +116,7 @@ fn a_target_has_only_scheme_host_port_and_the_asked_name() {
         ("dns://ns:53/_dmarc.Example.com.", "dns://ns/_dmarc.example.com", "ns"),
         ("dns://ns:5353/10.0.0.1", "dns://ns:5353/10.0.0.1", "ns"),
     ] {
-        let check = Check::of_url(url).unwrap();
+        let check = Check::from_url(url).unwrap();
         assert_eq!((&*check.target, &*check.name), (target, name));
     }
 }
@@ -200,7 +200,7 @@ fn a_wrong_url_is_refused_without_being_quoted() {
         ("dns://h/hidden?type=MX", "is a key of its own"),
     ] {
         assert_rejected(&format!("[check.a]\nurl = '{url}'"), 2, words);
-        assert!(!Check::of_url(url).unwrap_err().contains("hidden"), "{url}");
+        assert!(!Check::from_url(url).unwrap_err().contains("hidden"), "{url}");
     }
 }
 
@@ -289,7 +289,7 @@ async fn named_files_begin_at_the_directory_of_the_file_and_a_change_of_one_chan
     write("checks.toml", text);
     write("ca.pem", &pem());
     write("key", "one\n");
-    let mut checks = Source::new(dir.path().join("checks.toml")).follow(ChecksFile).unwrap();
+    let mut checks = Source::new(dir.path().join("checks.toml")).watch(ChecksFile).unwrap();
     for (name, text) in [("key", "two".to_owned()), ("ca.pem", pem())] {
         let before = checks.borrow_and_update().clone();
         write(name, &text);

@@ -17,7 +17,7 @@ struct Rig<F> {
 
 fn checks(count: usize) -> Vec<Check> {
     let check = |i| {
-        let mut check = Check::of_url(&format!("tcp://host-{i}.test:1")).unwrap();
+        let mut check = Check::from_url(&format!("tcp://host-{i}.test:1")).unwrap();
         (check.name, check.every) = (format!("c{i}").into(), Duration::from_secs(10));
         check
     };

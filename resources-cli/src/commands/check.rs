@@ -89,7 +89,7 @@ fn select(
     CheckArgs { target, names, settings_dir, .. }: &CheckArgs,
 ) -> Result<Vec<Check>, Failure> {
     let mut checks = if target.contains("://") {
-        vec![Check::of_url(target).map_err(Failure::settings)?]
+        vec![Check::from_url(target).map_err(Failure::settings)?]
     } else if target != DEFAULT_FILE && Path::new(target).try_exists().is_ok_and(|exists| !exists) {
         // Do not print the target if it may be a URL without a scheme that contains a secret.
         let file = target.split(['?', '@']).next().filter(|file| file == target);

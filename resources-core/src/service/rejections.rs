@@ -49,7 +49,7 @@ impl RejectionLog {
     ///
     /// A delivery without a trace gets one here, so that the log line and the rejected message have
     /// the same id.
-    pub fn note(&mut self, delivery: &mut Delivery, rejection: &Rejection, now: Instant) {
+    pub fn record(&mut self, delivery: &mut Delivery, rejection: &Rejection, now: Instant) {
         let trace = *delivery.trace.get_or_insert_with(TraceParent::begin);
         if self.is_first(&delivery.topic, rejection.kind(), now) {
             // Escape the routing key, which may contain control characters.

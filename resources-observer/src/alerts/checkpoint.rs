@@ -157,7 +157,7 @@ impl Checkpoint {
         let removed = self.state.write(|connection| {
             connection.pragma_update(None, "synchronous", synchronous)?;
             let transaction = begin_write(connection)?;
-            hours::exchange(&transaction, engine)?;
+            hours::store_and_load_ranges(&transaction, engine)?;
             write_engine(&transaction, engine, position)?;
             if added > 0 {
                 continue_numbers(&transaction, self.last_number.get())?;

@@ -318,19 +318,19 @@ impl Engine {
     }
 
     /// Records whether the link that receives events is up.
-    pub(super) fn events_link(&mut self, is_up: bool, now_ms: u64) {
+    pub(super) fn set_events_link(&mut self, is_up: bool, now_ms: u64) {
         self.fleet.events_up_ms = self.fleet.events_up_ms.or(Some(now_ms)).filter(|_| is_up);
     }
 
     /// Records whether the broker refuses messages, as under a disk or memory alarm.
-    pub(super) fn broker(&mut self, is_failing: bool, now_ms: u64) {
+    pub(super) fn set_broker_failing(&mut self, is_failing: bool, now_ms: u64) {
         pipeline::set_broker_failing(is_failing, &self.hosts, &mut self.fleet, now_ms);
     }
 
     /// Records a reading of the system clock. Once this is called, a jump of that clock no longer
     /// makes the engine forget hosts as old.
     pub(super) fn record_system_time(&mut self, now_ms: u64) {
-        self.fleet.steady.follow(now_ms);
+        self.fleet.steady.advance(now_ms);
     }
 
     /// Takes over `alert` from an earlier engine whose state is lost, to clear it when its problem
@@ -394,7 +394,7 @@ impl Engine {
 
     /// The latest time that may be used to decide what is old, whatever the system clock says.
     pub(super) fn steady_ms(&self) -> u64 {
-        self.fleet.steady.limit(u64::MAX)
+        self.fleet.steady.cap(u64::MAX)
     }
 
     /// The time of the newest message among the adopted alerts, or 0. Older samples cannot show

@@ -159,14 +159,14 @@ impl Evaluator {
         self.judge.set_rules(config.rules.clone());
         // Reports are published only if there is a notifier, and once the state is up to date.
         if let Some(notifier) = self.notifier.as_mut().filter(|_| self.has_caught_up) {
-            self.judge.follow_jobs(config.channels.as_ref(), now.ms);
+            self.judge.reload_jobs(config.channels.as_ref(), now.ms);
             notifier.has_summaries = config.channels.as_ref().is_some_and(Channels::has_summaries);
             notifier.status = None;
         }
     }
 
     pub(crate) fn tick(&mut self, broker: &BrokerState, now: Now) {
-        self.judge.engine.broker(matches!(broker, BrokerState::Problem(_)), now.ms);
+        self.judge.engine.set_broker_failing(matches!(broker, BrokerState::Problem(_)), now.ms);
         let absence_ms = self.judge.engine.absence_ms(now.ms);
         self.judge.tick(now.ms);
         let Some(notifier) = &mut self.notifier else { return };
@@ -193,7 +193,7 @@ impl Evaluator {
         link_is_up: bool,
         now: Now,
     ) -> bool {
-        self.judge.engine.events_link(link_is_up, now.ms);
+        self.judge.engine.set_events_link(link_is_up, now.ms);
         events.iter().for_each(|event| self.judge.judge_event(event, now.ms));
         // The web server's heartbeats are not stored at once, as that would wear out the disk.
         self.has_alerts() || events.iter().any(|event| &*event.topic != PING_KEY)

@@ -11,7 +11,7 @@ use super::engine::{Engine, NewHour};
 
 /// Stores the hours that have ended, and gives `engine` the usual ranges for the hours that have
 /// begun. A renamed host keeps its hours.
-pub(super) fn exchange(connection: &Connection, engine: &mut Engine) -> rusqlite::Result<()> {
+pub(super) fn store_and_load_ranges(connection: &Connection, engine: &mut Engine) -> rusqlite::Result<()> {
     let mut put =
         connection.prepare_cached("REPLACE INTO hours VALUES (?1, ?2, ?3, ?4, ?5, ?6)")?;
     let mut delete_old = connection

@@ -193,7 +193,7 @@ impl Judge {
 
     /// Reloads the jobs from the rules, and reports them. Their tokens are among the secrets of
     /// `channels`.
-    pub(super) fn follow_jobs(&mut self, channels: Option<&Channels>, now_ms: u64) {
+    pub(super) fn reload_jobs(&mut self, channels: Option<&Channels>, now_ms: u64) {
         let mut alerts = Vec::new();
         self.engine.reload_jobs(|job| channels?.job_token(job), now_ms, &mut alerts);
         self.add(alerts, None);

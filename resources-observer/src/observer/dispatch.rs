@@ -182,7 +182,7 @@ impl Dispatcher {
         redelivery: &CancellationToken,
     ) -> bool {
         let reason = Rejection::Unhandled(cause);
-        self.rejections().note(delivery, &reason, Instant::now());
+        self.rejections().record(delivery, &reason, Instant::now());
         let is_settled = if self.name.is_none() {
             DROPPED.inc();
             true

@@ -117,7 +117,7 @@ fn a_name_clash_with_the_operator_removes_only_that_channel() {
         "{PHONE}reaction.ops.type = 'log'\nroute = [{{ to = ['ops'] }}, {{ to = ['ops', 'phone'] }}]"
     );
     let mut dashboard = dashboard.parse().unwrap();
-    RulesFile::give_way(&"reaction.ops.type = 'log'".parse().unwrap(), &mut dashboard);
+    RulesFile::remove_conflicts(&"reaction.ops.type = 'log'".parse().unwrap(), &mut dashboard);
     assert_eq!(
         dashboard,
         format!("{PHONE}route = [{{ to = ['phone'] }}]").parse::<toml::Table>().unwrap()

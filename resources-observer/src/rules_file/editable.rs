@@ -57,7 +57,7 @@ impl Editable for RulesFile {
         Ok(join::rules(operator, dashboard))
     }
 
-    fn give_way(operator: &Table, dashboard: &mut Table) {
+    fn remove_conflicts(operator: &Table, dashboard: &mut Table) {
         allowed::remove_clashes(operator, dashboard);
     }
 

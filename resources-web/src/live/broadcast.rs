@@ -62,7 +62,7 @@ pub(super) async fn run(live: &Live, forget_after: Duration, stop: CancellationT
                 Some(Message::Pipeline { number, server_time_ms: now_ms(), pipeline })
             }),
             _ = forget.tick() => {
-                live.forget_unseen_since(clock.follow(now_ms()).saturating_sub(forget_after_ms));
+                live.forget_unseen_since(clock.advance(now_ms()).saturating_sub(forget_after_ms));
             }
         }
     }

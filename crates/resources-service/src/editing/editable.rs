@@ -29,7 +29,7 @@ pub trait Editable: Format + Sync {
     /// Removes the entries of the dashboard's table that conflict with the operator's table. An
     /// edit of the operator's file then disables only those entries, not all of the dashboard's
     /// settings.
-    fn give_way(_operator: &Table, _dashboard: &mut Table) {}
+    fn remove_conflicts(_operator: &Table, _dashboard: &mut Table) {}
 
     /// Whether the value at `path` is a secret, which is never shown. This applies to both files.
     fn is_secret(_path: &[&str]) -> bool {

@@ -39,7 +39,7 @@ pub(super) fn start<F: Editable>(
     let format = Arc::new(format);
     let operator_path = source.as_ref().map(|source| source.path.display().to_string());
     let mut operator = match source {
-        Some(source) => source.follow(OperatorFormat(Arc::clone(&format)))?,
+        Some(source) => source.watch(OperatorFormat(Arc::clone(&format)))?,
         None => watch::channel(OperatorFile::read(&*format, None)?).1,
     };
     let cannot_edit = |error: &io::Error| {
@@ -246,7 +246,7 @@ impl<F: Editable> Editor<F> {
     /// `dashboard` without the entries that conflict with the operator's file.
     fn without_conflicts(&self, dashboard: &Value) -> Option<Value> {
         let mut dashboard = tree::to_toml(dashboard).ok()?;
-        F::give_way(&self.operator.table(), &mut dashboard);
+        F::remove_conflicts(&self.operator.table(), &mut dashboard);
         Some(tree::from_toml(dashboard.into()))
     }
 

@@ -92,7 +92,7 @@ pub(super) fn without<F: Editable>(
     }
     // Remove the dependent entries in the same way as if the operator had taken these names.
     let mut rest = tree::to_toml(&rest)?;
-    F::give_way(&tree::to_toml(&removed)?, &mut rest);
+    F::remove_conflicts(&tree::to_toml(&removed)?, &mut rest);
     Ok(tree::from_toml(rest.into()))
 }
 

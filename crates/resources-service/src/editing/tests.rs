@@ -59,7 +59,7 @@ impl Editable for HooksFile {
         dashboard: toml::Table,
     ) -> Result<toml::Table, EditError> {
         let mut rest = dashboard.clone();
-        Self::give_way(&operator, &mut rest);
+        Self::remove_conflicts(&operator, &mut rest);
         if rest != dashboard {
             return Err(EditError::at(&["hook"], "the name is taken"));
         }
@@ -67,7 +67,7 @@ impl Editable for HooksFile {
         Ok(operator)
     }
 
-    fn give_way(operator: &toml::Table, dashboard: &mut toml::Table) {
+    fn remove_conflicts(operator: &toml::Table, dashboard: &mut toml::Table) {
         if let Some(toml::Value::Table(hooks)) = dashboard.get_mut("hook") {
             hooks.retain(|name, _| {
                 operator.get("hook").is_none_or(|operator| operator.get(name).is_none())
@@ -100,7 +100,7 @@ fn edit(path: &str, value: Value) -> Edit {
 
 fn watch_in(root: &Path) -> watch::Receiver<Hooks> {
     let dir = SettingsDir { settings_dir: Some(root.join("settings")) };
-    follow(HooksFile, Some(Source::new(root.join("own.toml"))), &dir).unwrap()
+    watch_settings(HooksFile, Some(Source::new(root.join("own.toml"))), &dir).unwrap()
 }
 
 impl Service {

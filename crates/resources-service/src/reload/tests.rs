@@ -52,7 +52,7 @@ async fn a_file_is_reloaded_however_it_is_replaced() {
     let path = |name: &str| dir.path().join(name);
     let file = path("later/file");
     let source = Source { is_optional: true, ..Source::new(&file) };
-    let mut settings = source.follow(Number).unwrap();
+    let mut settings = source.watch(Number).unwrap();
     assert_eq!(*settings.borrow(), 0);
     fs::create_dir(path("later")).unwrap();
     fs::write(&file, "1").unwrap();
@@ -89,7 +89,7 @@ async fn a_file_is_reloaded_however_it_is_replaced() {
 #[tokio::test]
 async fn a_half_written_file_is_not_read() {
     let file = tempfile::NamedTempFile::new().unwrap();
-    let mut settings = Source::new(file.path()).follow(Number).unwrap();
+    let mut settings = Source::new(file.path()).watch(Number).unwrap();
     let mut writer = fs::File::create(file.path()).unwrap();
     writer.write_all(b"1").unwrap();
     assert!(tokio::time::timeout(Duration::from_secs(1), settings.changed()).await.is_err());
@@ -103,7 +103,7 @@ async fn an_invalid_or_deleted_file_changes_nothing_and_is_listed_until_it_is_fi
     let dir = tempfile::tempdir().unwrap();
     let file = dir.path().join("file");
     fs::write(&file, "1").unwrap();
-    let settings = Source { is_optional: true, ..Source::new(&file) }.follow(Number).unwrap();
+    let settings = Source { is_optional: true, ..Source::new(&file) }.watch(Number).unwrap();
     fs::write(&file, "one").unwrap();
     let error = error_of(&file, Some("line 1")).await.unwrap();
     assert_eq!(&*error.effect, "The previous numbers stay active");
@@ -120,7 +120,7 @@ async fn a_start_with_an_invalid_file_uses_its_last_good_text() {
     let [file, other, copy] = ["file", "other", "copy"].map(|name| dir.path().join(name));
     let start = |path: &Path, is_optional| {
         let source = Source { path: path.to_owned(), is_optional, copy: Some(copy.clone()) };
-        source.follow(Number)
+        source.watch(Number)
     };
     fs::write(&file, "1").unwrap();
     drop(start(&file, false).unwrap());

@@ -9,7 +9,7 @@ use resources_service::editing::{self, Editable, Part, EditError, SettingsDir, o
 use resources_service::reload::{Format, Source};
 use toml::{Table, Value};
 
-use super::{Followed, StatusFile, logo_file, slug};
+use super::{StatusSettingsReceiver, StatusFile, logo_file, slug};
 
 /// Tells `resources-service` how to parse, reload and edit the status page's settings.
 pub(super) struct StatusFormat;
@@ -52,7 +52,7 @@ impl Editable for StatusFormat {
 
     /// Resolves conflicts in the operator's favour. It drops the dashboard's entries whose names
     /// the operator's file uses too, and its notes about entries that no longer exist.
-    fn give_way(operator: &Table, dashboard: &mut Table) {
+    fn remove_conflicts(operator: &Table, dashboard: &mut Table) {
         let mut shown = slugs(operator);
         if let Some(Value::Array(entries)) = dashboard.get_mut("show") {
             entries.retain(|entry| slug_of(entry).is_none_or(|slug| !shown.contains(&slug)));
@@ -81,8 +81,8 @@ fn slugs(file: &Table) -> Vec<String> {
 ///
 /// An operator's file that is missing or invalid at startup does not stop the web server. It then
 /// counts as empty, unless the last good copy is in systemd's `STATE_DIRECTORY`.
-pub fn watch_settings(path: Option<&Path>, dir: &SettingsDir) -> Result<Followed, Failure> {
-    editing::follow(StatusFormat, path.map(source), dir)
+pub fn watch_settings(path: Option<&Path>, dir: &SettingsDir) -> Result<StatusSettingsReceiver, Failure> {
+    editing::watch_settings(StatusFormat, path.map(source), dir)
 }
 
 fn source(path: &Path) -> Source {
@@ -125,7 +125,7 @@ mod tests {
                                 { at = '2026-02-01T11:00:00Z', text = 'stays', about = 'data' }]"
                 .parse()
                 .unwrap();
-        StatusFormat::give_way(&OPERATOR_FILE.parse().unwrap(), &mut dashboard);
+        StatusFormat::remove_conflicts(&OPERATOR_FILE.parse().unwrap(), &mut dashboard);
         let file = joined(dashboard);
         let texts: Vec<_> = file.notes.iter().map(|note| &*note.text).collect();
         assert_eq!((file.entries.len(), texts), (2, vec!["of the file", "stays"]));

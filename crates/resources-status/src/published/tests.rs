@@ -103,7 +103,7 @@ fn a_check_that_is_not_listed_keeps_its_hold() {
     for (listed, expected) in
         [(None, None), (Some(9), Some(9)), (None, Some(9)), (Some(0), Some(0))]
     {
-        let holds = published.follow_holds([("shop", listed)].into_iter());
+        let holds = published.update_holds([("shop", listed)].into_iter());
         assert_eq!(holds.get("shop").copied(), expected);
     }
 }

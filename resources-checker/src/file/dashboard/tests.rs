@@ -25,7 +25,7 @@ impl Files {
         std::fs::write(dir.path().join("own.toml"), OPERATOR_FILE).unwrap();
         let source = Source::new(dir.path().join("own.toml"));
         let page = SettingsDir { settings_dir: Some(dir.path().to_owned()) };
-        Self { checks: editing::follow(ChecksFile, Some(source), &page).unwrap(), dir }
+        Self { checks: editing::watch_settings(ChecksFile, Some(source), &page).unwrap(), dir }
     }
 
     /// Sets a value. The error is the path of the rejected field.

@@ -189,7 +189,7 @@ impl Checks {
             location.review(absent_ms, resumed_ms, self.last_outage_ms, now_ms);
             let stale_ms =
                 location.received_ms.max(resumed_ms).saturating_add(location.stale_after_ms);
-            let is_old = fleet.steady.limit(now_ms).saturating_sub(stale_ms) >= FORGET_AFTER_MS;
+            let is_old = fleet.steady.cap(now_ms).saturating_sub(stale_ms) >= FORGET_AFTER_MS;
             if location.has_ended || host.is_none() || (is_old && absent_ms.is_none()) {
                 gone.push(name.clone());
             }

@@ -272,7 +272,7 @@ impl Host {
     /// has an alert or is about to get one. A host without a tracker stays while it must send
     /// events, or while it has a list, which may arrive only once a month.
     pub(in super::super) fn is_forgotten(&mut self, fleet: &Fleet, now_ms: u64) -> bool {
-        let quiet_ms = fleet.steady.limit(now_ms).saturating_sub(self.received_ms);
+        let quiet_ms = fleet.steady.cap(now_ms).saturating_sub(self.received_ms);
         if quiet_ms < FORGET_AFTER_MS || self.needs_no_tracker() || self.has_script_lists() {
             return false;
         }

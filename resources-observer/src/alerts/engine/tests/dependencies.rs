@@ -90,7 +90,7 @@ fn stopped_missing_and_cut_off_alerts_are_suppressed_too() {
     let rules = "[host.db]\ndepends_on = { host = 'gw' }\nevents.done.every = '100s'\n\
                  [host.hub]\ndepends_on = [{ host = 'web' }, { host = 'gw' }]";
     let mut world = World::new(rules, SITE);
-    world.stage.engine.events_link(true, world.now_ms());
+    world.stage.engine.set_events_link(true, world.now_ms());
     (world.at("gw").is_stopping, world.at("db").is_stopping) = (true, true);
     world.fail("hub", "*", DISCONNECTED);
     assert_eq!(world.run(400), ["+gw stopped"]);

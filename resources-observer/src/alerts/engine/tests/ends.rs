@@ -103,7 +103,7 @@ fn the_value_of_a_script_is_gone_after_a_week() {
 fn alerts_of_a_dead_host_end_with_their_rules_at_a_restart() {
     let rules = format!("{QUICK}figures.queue.raise = 1\nevents.done.every = '1s'\n");
     let mut stage = Stage::new(&rules);
-    stage.engine.events_link(true, START_MS);
+    stage.engine.set_events_link(true, START_MS);
     let mut fields =
         json!({"failed_services": [{"name": "a"}], "figures": [{"name": "queue", "value": 5}]});
     for problem in problems().into_iter().skip(1) {

@@ -15,7 +15,7 @@ impl Stage {
 #[test]
 fn an_event_is_missing_after_its_time_and_grace_also_without_a_tracker() {
     let mut stage = Stage::new(RULES);
-    stage.engine.events_link(true, START_MS);
+    stage.engine.set_events_link(true, START_MS);
     stage.wait(0, 50);
     assert!(stage.event("backup.done", 50, 50) && !stage.event("other", 50, 50));
     stage.wait(50, 159);
@@ -36,7 +36,7 @@ fn an_event_is_missing_after_its_time_and_grace_also_without_a_tracker() {
 fn an_event_is_not_missing_while_it_may_wait_in_its_queue() {
     let mut stage = Stage::new(RULES);
     stage.wait(0, 500);
-    stage.engine.events_link(true, START_MS + 500_000);
+    stage.engine.set_events_link(true, START_MS + 500_000);
     stage.wait(500, 502);
     stage.event("backup.done", 450, 502);
     stage.wait(502, 559);
@@ -48,7 +48,7 @@ fn an_event_is_not_missing_while_it_may_wait_in_its_queue() {
 #[test]
 fn an_event_stays_missing_when_the_tracker_is_long_dead() {
     let mut stage = Stage::new(&format!("default.expected_offline = true\n{RULES}"));
-    stage.engine.events_link(true, START_MS);
+    stage.engine.set_events_link(true, START_MS);
     stage.observe(&sample("web", 0, 0, 1.0), 0);
     stage.wait(0, 200);
     stage.take();
@@ -63,7 +63,7 @@ fn an_event_stays_missing_when_the_tracker_is_long_dead() {
 fn an_event_stays_missing_when_our_clock_is_set_back_and_not_with_a_more_patient_rule() {
     let missing = || {
         let mut stage = Stage::new(RULES);
-        stage.engine.events_link(true, START_MS);
+        stage.engine.set_events_link(true, START_MS);
         stage.wait(0, 200);
         stage.event("backup.done", 50, 200);
         assert_eq!(stage.take_ends(), [(AlertKind::Missing, None)]);
@@ -106,7 +106,7 @@ fn a_renamed_host_misses_its_event_on_time_whenever_its_rule_follows() {
             }
         };
         let mut stage = Stage::new(&format!("default.expected_offline = true\n{before}"));
-        stage.engine.events_link(true, START_MS);
+        stage.engine.set_events_link(true, START_MS);
         stage.wait(0, 50);
         stage.event("backup.done", 50, 50);
         come(&mut stage, 70);

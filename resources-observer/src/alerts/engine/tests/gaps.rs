@@ -86,7 +86,7 @@ fn an_absence_of_the_observer_raises_no_alert() {
                  events.done = { every = '5s', grace = '0s' }\n[pipeline]\nafter = '5s'";
     for (hosts, away_s) in [(1, 8), (1, 600), (3, 8), (3, 600)] {
         let mut stage = Stage::new(rules);
-        stage.engine.events_link(true, START_MS);
+        stage.engine.set_events_link(true, START_MS);
         let send = |stage: &mut Stage, second: u64, at_ms: u64| {
             for name in ["a", "b", "c"].into_iter().take(hosts) {
                 stage.observe(&sample(name, second, second * SECOND_MS, 1.0), at_ms);

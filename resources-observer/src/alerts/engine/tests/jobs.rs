@@ -28,7 +28,7 @@ impl Hub {
     fn new(keys: &str) -> Self {
         let engine = Engine::new(Rules::default());
         let mut hub = Self { engine, alerts: Vec::new(), now_s: 0, receiving_since_s: Some(0) };
-        hub.engine.events_link(true, START_MS);
+        hub.engine.set_events_link(true, START_MS);
         hub.reload(rules(keys));
         hub
     }

@@ -247,7 +247,7 @@ fn alone(
         if second <= 10 || second >= back {
             stage.observe(&sent("r", second, 1.0), at_ms);
         }
-        stage.engine.broker(has_probed && fails(second), START_MS + at_ms);
+        stage.engine.set_broker_failing(has_probed && fails(second), START_MS + at_ms);
         stage.tick(at_ms);
         has_probed |= stage.engine.suspects_broker(START_MS + at_ms);
     }

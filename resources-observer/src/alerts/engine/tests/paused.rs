@@ -37,7 +37,7 @@ fn a_pause_ends_the_alert_about_a_metric_and_it_is_raised_again_afterwards() {
 fn a_paused_host_is_neither_offline_nor_restarted_and_misses_no_event() {
     let rules = "default.events.done.every = '20s'";
     let mut stage = Stage::new(rules);
-    stage.engine.events_link(true, START_MS);
+    stage.engine.set_events_link(true, START_MS);
     stage.observe(&sample("web", 0, 0, 1.0), 0);
     stage.wait(0, 100);
     let mut raised = stage.take();

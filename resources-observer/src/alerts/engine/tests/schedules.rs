@@ -23,13 +23,13 @@ impl Week {
     fn new(keys: &str, at: &str) -> Self {
         let mut engine = Engine::new(Rules::parse("r.toml", &rules(keys)).unwrap());
         engine.evaluate_time(ms(at), &mut Vec::new());
-        engine.events_link(true, ms(at));
+        engine.set_events_link(true, ms(at));
         Self { engine, now_ms: ms(at) }
     }
 
     fn restart(&mut self, keys: &str) {
         self.engine = properties::restored(&self.engine, &rules(keys));
-        self.engine.events_link(true, self.now_ms);
+        self.engine.set_events_link(true, self.now_ms);
     }
 
     /// The times of the alerts until `to`.
@@ -119,7 +119,7 @@ fn an_event_waits_in_its_queue_while_observer_or_broker_is_down() {
     for has_come in [true, false] {
         let mut week = Week::new(WEEKDAYS, "01-15T00:00");
         week.restart(WEEKDAYS);
-        week.engine.events_link(false, week.now_ms);
+        week.engine.set_events_link(false, week.now_ms);
         assert_eq!(week.wait("01-15T08:00").len(), 0);
         week.restart(WEEKDAYS);
         if has_come {
