@@ -33,4 +33,4 @@ mod stored_credential;
 pub(crate) mod system;
 pub(crate) mod variables;
 
-pub(crate) use resources_service::hub_kind::Place as HubLayout;
+pub(crate) use resources_service::hub_layout::HubLayout;

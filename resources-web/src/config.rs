@@ -16,7 +16,7 @@ use resources_core::service::{Failure, file_parser, parse_duration};
 use resources_core::text::{parse_listen_address, parse_switch};
 use resources_history::defaults::MAX_HOSTS;
 use resources_history::{Location, Retention};
-use resources_service::hub_kind::Place;
+use resources_service::hub_layout::HubLayout;
 
 use crate::base_path::BasePath;
 use crate::defaults::{
@@ -312,7 +312,7 @@ impl WebArgs {
             users,
             tls: self.login.tls(),
             is_personal: false,
-            hub_layout: Place::find(),
+            hub_layout: HubLayout::detect(),
             has_temporary_settings: false,
             history,
         })
@@ -383,7 +383,7 @@ pub struct Settings {
     /// See [`personal`](Self::personal).
     pub(crate) is_personal: bool,
     /// How this server's hub is installed, which decides the remedies that it suggests.
-    pub(crate) hub_layout: Option<Place>,
+    pub(crate) hub_layout: Option<HubLayout>,
     /// See [`with_temporary_settings`](Self::with_temporary_settings).
     pub(crate) has_temporary_settings: bool,
 }

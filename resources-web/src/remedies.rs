@@ -4,7 +4,7 @@
 use axum::http::StatusCode;
 use axum::http::header::CONTENT_SECURITY_POLICY;
 use axum::response::{Html, IntoResponse as _, Response};
-use resources_service::hub_kind::Place;
+use resources_service::hub_layout::HubLayout;
 
 use crate::access::ConnectionInfo;
 use crate::config::NAME_IN_COMPOSE;
@@ -19,7 +19,7 @@ const POLICY: &str = "default-src 'none'; style-src 'unsafe-inline'; frame-ances
 /// A request that was rejected for its host name or its transport.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct RejectedRequest<'a> {
-    pub(crate) hub_layout: Option<Place>,
+    pub(crate) hub_layout: Option<HubLayout>,
     /// The name by which the request addresses the server.
     pub(crate) host: &'a str,
     pub(crate) connection: ConnectionInfo,
@@ -143,7 +143,7 @@ mod tests {
     use crate::access::Peer;
 
     fn rejected<'a>(
-        hub_layout: Option<Place>,
+        hub_layout: Option<HubLayout>,
         host: &'a str,
         peer: &str,
         is_proxy: bool,

@@ -11,7 +11,7 @@ mod failure_key;
 mod file_lock;
 mod file_watch;
 mod hidden;
-pub mod hub_kind;
+pub mod hub_layout;
 mod journal;
 mod logs;
 pub mod lookup;

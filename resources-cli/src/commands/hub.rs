@@ -91,7 +91,7 @@ enum Action {
 
 pub(crate) async fn run(args: HubArgs, stop: CancellationToken) -> Result<(), Failure> {
     let config = || broker::config(&args.bus);
-    let (tls_dir, is_package) = (&args.tls_dir, HubLayout::find() == Some(HubLayout::Package));
+    let (tls_dir, is_package) = (&args.tls_dir, HubLayout::detect() == Some(HubLayout::Package));
     let work = async {
         match &args.action {
             Action::Prepare if is_package && tls_dir == Path::new(TLS_DIR) => {

@@ -15,7 +15,7 @@ use rcgen::{
 };
 use resources_core::bus::inspect::certificate_ends_ms;
 use resources_core::service::{Failure, now_ms};
-use resources_service::hub_kind::ISSUED_CERTIFICATES;
+use resources_service::hub_layout::ISSUED_CERTIFICATES;
 use ring::digest::{SHA256, digest};
 use rustls::client::verify_server_name;
 use rustls::pki_types::pem::PemObject as _;

@@ -46,7 +46,7 @@ pub(crate) struct RestoreLocks {
 impl LocalHub {
     /// Detects the layout. Fails if this host is not a hub, or if the user is not root.
     pub(crate) fn find() -> Result<Self, Failure> {
-        let layout = HubLayout::find().ok_or_else(|| {
+        let layout = HubLayout::detect().ok_or_else(|| {
             failure!(
                 "this host is not a hub; install the package `resources` first, or see \
                  docs/compose.md for Docker Compose"
@@ -301,12 +301,12 @@ impl LocalHub {
 /// Whether this program runs in the all-in-one image. Unlike [`LocalHub::find`], this needs no
 /// root.
 pub(crate) fn is_all_in_one() -> bool {
-    HubLayout::find() == Some(HubLayout::Container)
+    HubLayout::detect() == Some(HubLayout::Container)
 }
 
 /// Opens the hub's RabbitMQ to other hosts, unless that would disturb other programs that use it.
 pub(crate) async fn open_rabbitmq(tls_dir: &Path) -> Result<(), Failure> {
-    match HubLayout::find().filter(|_| tls_dir == Path::new(TLS_DIR)) {
+    match HubLayout::detect().filter(|_| tls_dir == Path::new(TLS_DIR)) {
         Some(HubLayout::Package) => {
             let _lock = prepare::lock_preparation()?;
             rabbitmq::open(Opening::IfUnshared).await

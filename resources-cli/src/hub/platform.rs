@@ -85,7 +85,7 @@ impl Platform {
                 "the hub has no tracker for {self}; build one, and name it with --tracker on the hub"
             );
         }
-        let layout = HubLayout::find();
+        let layout = HubLayout::detect();
         if self.system() == "linux" {
             return format!(
                 "the hub has no tracker for {self}; {}",
@@ -157,7 +157,7 @@ mod tests {
             assert!(guide.contains(command), "{command}");
         }
         let advice = Platform::released("linux-armv6").advice(Path::new("resources"));
-        assert!(advice.ends_with(static_trackers_advice(HubLayout::find())), "{advice}");
+        assert!(advice.ends_with(static_trackers_advice(HubLayout::detect())), "{advice}");
     }
 
     #[test]

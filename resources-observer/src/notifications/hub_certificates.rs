@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use std::time::{Duration, UNIX_EPOCH};
 
 use resources_core::bus::inspect::certificate_ends_ms;
-use resources_service::hub_kind::RENEWAL_OVERDUE;
+use resources_service::hub_layout::RENEWAL_OVERDUE;
 
 /// How often the file is read, and so how long a renewal may take to clear the alert.
 const READ_EVERY_MS: u64 = 60_000;

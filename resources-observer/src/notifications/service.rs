@@ -8,7 +8,7 @@ use resources_core::contract::{AlertMessage, Kind, RoutingKey, Heartbeat};
 use resources_core::service::Failure;
 use resources_core::telemetry::begin_trace;
 use resources_rules::Rules;
-use resources_service::hub_kind::ISSUED_CERTIFICATES;
+use resources_service::hub_layout::ISSUED_CERTIFICATES;
 use resources_store::{Chunk, Disk, Location, Stopped, StreamReader};
 use tokio::sync::{mpsc, watch};
 use tokio::time::sleep_until;

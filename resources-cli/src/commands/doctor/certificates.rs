@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use resources_core::bus::inspect::{Inspector, certificate_end_ms, certificate_ends_ms};
 use resources_core::bus::{BusConfig, Protocol};
-use resources_service::hub_kind::RENEWAL_OVERDUE;
+use resources_service::hub_layout::RENEWAL_OVERDUE;
 
 use super::findings::{Findings, format_duration};
 #[cfg(unix)]

@@ -219,7 +219,7 @@ impl Provisioner<'_> {
             tls,
             ..BusConfig::in_memory(crate::NAME)
         };
-        let layout = HubLayout::find();
+        let layout = HubLayout::detect();
         let is_renewed =
             is_all_in_one() && all_in_one::certify_url(via, self.args.is_via_from_dashboard)?;
         let reloaded = Instant::now() + RELOAD_TIMEOUT;

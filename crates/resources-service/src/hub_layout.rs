@@ -24,7 +24,7 @@ const COMPOSE_VARIABLE: &str = "RESOURCES_HUB_IN_COMPOSE";
 /// The way in which a hub is installed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
-pub enum Place {
+pub enum HubLayout {
     /// The Debian package.
     Package,
     /// Docker Compose.
@@ -33,9 +33,9 @@ pub enum Place {
     Container,
 }
 
-impl Place {
+impl HubLayout {
     /// Detects how this host's hub is installed; `None` if the host is not a hub.
-    pub fn find() -> Option<Self> {
+    pub fn detect() -> Option<Self> {
         if std::env::var_os(COMPOSE_VARIABLE).is_some() {
             Some(Self::Compose)
         } else if Path::new(ALL_IN_ONE).exists() {
