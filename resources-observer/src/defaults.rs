@@ -19,9 +19,9 @@ pub(crate) const UNUSUAL_CONSTANT_HOLD_MS: u64 = 15 * MINUTE_MS;
 
 /// How long to wait for the other locations when a check is new, or when one of several locations
 /// returns.
-pub(crate) const PLACE_WAIT_MS: u64 = 30 * SECOND_MS;
+pub(crate) const LOCATION_WAIT_MS: u64 = 30 * SECOND_MS;
 /// The shortest wait for a location after an outage of the broker or the observer.
-pub(crate) const PLACE_RETURN_WAIT_MS: u64 = MINUTE_MS;
+pub(crate) const LOCATION_RETURN_WAIT_MS: u64 = MINUTE_MS;
 /// How long to wait for the next result of a check.
 pub(crate) const CHECK_RESULT_WAIT_MS: u64 = 5 * MINUTE_MS;
 /// The order of two times from different hosts is only known if they differ by more than this.

@@ -20,14 +20,14 @@ pub(crate) use self::jobs::{ReportedJobs, result_of_run};
 pub(crate) use self::results::LatestResults;
 use crate::defaults::LOCATION_WAIT_MS;
 use crate::fleet::LocationState;
-use crate::protocol::{Check, CheckPlace, UnknownReason};
+use crate::protocol::{Check, CheckLocation, UnknownReason};
 
 /// The cause of a failure that has no text.
 pub(crate) const NO_CAUSE: &str = "failed";
 
 /// A snapshot of everything that decides the verdicts. It shares the lists with the fleet.
 #[derive(Debug, Clone, Default)]
-pub(crate) struct Places {
+pub(crate) struct Locations {
     /// Sorted by host.
     pub(crate) all: Vec<LocationState>,
     pub(crate) quorums: Arc<Quorums>,
@@ -39,7 +39,7 @@ pub(crate) struct Places {
     pub(crate) now_ms: u64,
 }
 
-impl Places {
+impl Locations {
     /// Why `location` has no vote; `None` while it has one.
     pub(crate) fn no_vote_reason<'a>(&self, location: &'a LocationState) -> Option<&'a str> {
         let is_late =
@@ -143,7 +143,7 @@ impl Places {
     }
 
     fn join(&self, is_wanted: impl Fn(&str) -> bool) -> Vec<Check> {
-        let mut by_name: BTreeMap<&str, (Vec<CheckPlace>, Vec<&Item>)> = BTreeMap::new();
+        let mut by_name: BTreeMap<&str, (Vec<CheckLocation>, Vec<&Item>)> = BTreeMap::new();
         for location in &self.all {
             let (list, no_vote_reason) = (&*location.cached.list, self.no_vote_reason(location));
             let reach = Reach::of(list);
@@ -177,7 +177,7 @@ fn result(
     item: &Item,
     reach: Reach,
     no_vote_reason: Option<&str>,
-) -> CheckPlace {
+) -> CheckLocation {
     let list: &List = &location.cached.list;
     let known = no_vote_reason.is_none().then_some(item);
     let number = |number: Number| number.of(list, known?);
@@ -187,7 +187,7 @@ fn result(
         }
         (text, _) => text.clone(),
     };
-    CheckPlace {
+    CheckLocation {
         host: location.host.clone(),
         vote: known.map_or(Vote::Unknown, |item| Vote::of(item, reach)),
         text: no_vote_reason.map(Into::into).or(text),
@@ -210,7 +210,7 @@ fn result(
 /// Combines the results of all locations. `awaited` more locations may still vote that it is up.
 fn joined(
     name: &str,
-    locations: Vec<CheckPlace>,
+    locations: Vec<CheckLocation>,
     awaited: usize,
     needed: Option<NonZeroU16>,
 ) -> Check {
@@ -241,7 +241,7 @@ fn joined(
 
 /// Shows a location as cut off only on evidence: its own report, or another location that reaches
 /// the target.
-fn as_shown(mut locations: Vec<CheckPlace>) -> Vec<CheckPlace> {
+fn as_shown(mut locations: Vec<CheckLocation>) -> Vec<CheckLocation> {
     let passes = locations.iter().any(|location| location.vote == Vote::Up);
     for location in &mut locations {
         location.vote = match location.vote {
@@ -259,13 +259,13 @@ pub(crate) const fn is_failure(vote: Vote) -> bool {
 
 /// Why a check with this `verdict` is not up.
 fn cause(
-    locations: &[CheckPlace],
+    locations: &[CheckLocation],
     verdict: Verdict,
     needed: Option<NonZeroU16>,
 ) -> Option<Box<str>> {
     let failing = locations.iter().filter(|location| is_failure(location.vote));
     let first = failing.min_by_key(|location| (location.vote == Vote::CutOff, location.since_ms));
-    let text = |location: &CheckPlace| location.text.clone().unwrap_or_else(|| NO_CAUSE.into());
+    let text = |location: &CheckLocation| location.text.clone().unwrap_or_else(|| NO_CAUSE.into());
     match (verdict, first) {
         (Verdict::Up, _) => None,
         (Verdict::Down, _) => first.map(text),
@@ -282,7 +282,7 @@ fn cause(
 
 /// Since when the current votes give `verdict`: the time of the newest change without which they
 /// would not.
-fn since_ms(locations: &[CheckPlace], verdict: Verdict, needed: Option<NonZeroU16>) -> Option<u64> {
+fn since_ms(locations: &[CheckLocation], verdict: Verdict, needed: Option<NonZeroU16>) -> Option<u64> {
     let (agrees, opposite): (fn(Vote) -> bool, _) = match verdict {
         Verdict::Up => (|vote| vote == Vote::Up, Vote::Down),
         Verdict::Down => (is_failure, Vote::Up),

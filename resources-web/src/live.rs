@@ -34,7 +34,7 @@ use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 
 use crate::alerts::Board;
-use crate::checks::{LatestResults, Places, ReportedJobs};
+use crate::checks::{LatestResults, Locations, ReportedJobs};
 use crate::defaults::MAX_SEARCHES;
 use crate::fleet::{Applied, Current, Fleet, HostWithStatus, Hosts, ReceiveTime};
 use crate::protocol::{
@@ -321,7 +321,7 @@ impl Live {
     // Checks
 
     /// A snapshot of all locations at `now_ms`, from which verdicts are computed without the lock.
-    pub(crate) fn places(&self, now_ms: u64) -> Places {
+    pub(crate) fn locations(&self, now_ms: u64) -> Locations {
         let linked_ms = self.states.link.borrow().up_since_ms();
         let (blocked_reason, state) = (self.blocked_reason(), self.state());
         let (all, quorums) = (state.fleet.locations(), state.alerts.quorums());
@@ -332,7 +332,7 @@ impl Live {
                 .filter(|_| linked_ms.is_none())
                 .or(is_off.then_some("the observer is down")),
         };
-        Places {
+        Locations {
             all,
             quorums,
             jobs,

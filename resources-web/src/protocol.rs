@@ -102,7 +102,7 @@ pub use settings::{
 pub use storage::{StorageProblem, StorageProblemKind};
 pub(crate) use tracker::SERVER_VERSION;
 pub use tracker::Tracker;
-pub use uptime::{Check, CheckCounts, CheckPlace, CheckResult, Checks, Outage, Uptime};
+pub use uptime::{Check, CheckCounts, CheckLocation, CheckResult, Checks, Outage, Uptime};
 
 /// How many sparkline points are kept for each host. They cover at least two minutes, because any
 /// two points with one between them are at least [`CLOSEST_MS`] apart.

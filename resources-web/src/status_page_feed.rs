@@ -144,7 +144,7 @@ impl Feed {
                 self.failures.warn("the status page lacks new maintenance", &error.to_string());
             }
         }
-        let locations = self.state.live.places(now_ms);
+        let locations = self.state.live.locations(now_ms);
         let observe = |shown| {
             let subject = subject(shown);
             let verdict = uptime::current(&self.state, &subject, now_ms);
@@ -218,7 +218,7 @@ impl Feed {
     ) -> Result<BTreeMap<Subject, Uptimes>, ApiError> {
         let distinct = BTreeSet::from_iter(file.shown().map(subject)).into_iter().collect();
         let mut pages = Pages::new(&self.state, distinct, Period::Year, now_ms()).await?;
-        let locations = self.state.live.places(now_ms());
+        let locations = self.state.live.locations(now_ms());
         let listed = file.shown().filter_map(|shown| match shown {
             Shown::Check(name) => Some((&**name, locations.hold_ms(name))),
             Shown::Host(_) => None,
@@ -251,7 +251,7 @@ impl Feed {
     /// Logs each unknown check or host once, until it becomes known.
     fn log_missing(&mut self, file: &StatusFile) {
         let live = &self.state.live;
-        let locations = live.places(now_ms());
+        let locations = live.locations(now_ms());
         let is_missing = |shown: &&Shown| match shown {
             Shown::Check(name) => locations.check(name).is_none(),
             Shown::Host(host) => !live.fleet(|fleet| fleet.has(host.as_str())),

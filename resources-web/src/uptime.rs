@@ -39,7 +39,7 @@ pub(crate) fn current(state: &AppState, subject: &Subject, now_ms: u64) -> Verdi
     let live = &state.live;
     match subject {
         Subject::Check(name) => {
-            live.places(now_ms).check(name).map_or(Verdict::Unknown, |check| check.verdict)
+            live.locations(now_ms).check(name).map_or(Verdict::Unknown, |check| check.verdict)
         }
         Subject::Host(host) if last_sample(live, host, now_ms).is_some() => Verdict::Up,
         Subject::Host(host) if live.alerts(|board| board.is_silent(host)) => Verdict::Down,
@@ -83,7 +83,7 @@ pub(crate) async fn report(
 /// Every check and host that has spans or is sending now: first the checks, then the hosts, each
 /// sorted by name.
 pub(crate) async fn all_subjects(state: &AppState, now_ms: u64) -> Result<Vec<Subject>, ApiError> {
-    let locations = state.live.places(now_ms);
+    let locations = state.live.locations(now_ms);
     let shown: Vec<HostName> =
         state.live.fleet(|fleet| fleet.hosts().map(|host| host.name().clone()).collect());
     let all = reader(&state.history)?.read(move |connection| {
@@ -119,7 +119,7 @@ impl<'a> Pages<'a> {
     ) -> Result<Self, ApiError> {
         let reader = reader(&state.history)?;
         reader.refresh().await;
-        let (from_ms, mut locations) = (period.start_ms(now_ms), state.live.places(now_ms));
+        let (from_ms, mut locations) = (period.start_ms(now_ms), state.live.locations(now_ms));
         let checks = subjects.iter().filter(|subject| matches!(subject, Subject::Check(_)));
         let checks: HashSet<Box<str>> = checks.map(|check| check.name().into()).collect();
         locations.all.retain(|_| !checks.is_empty());

@@ -28,7 +28,7 @@ const CHECK_PARAMETERS: &[&str] = LIST_PARAMETERS.split_at(3).0;
 pub(super) async fn checks(cx: Context) -> ApiResult {
     let query = cx.query(LIST_PARAMETERS)?;
     let (period, format) = (uptime::period(&query)?, Format::from_query(&query)?);
-    let (now_ms, locations) = (now_ms(), cx.state.live.places(now_ms()));
+    let (now_ms, locations) = (now_ms(), cx.state.live.locations(now_ms()));
     let mut checks = run_blocking(move || locations.checks()).await?;
     let only = query.names("only")?;
     checks.retain(|check| only.is_empty() || only.contains(&check.name));
@@ -119,7 +119,7 @@ pub(super) async fn check(cx: Context, NamePath(name): NamePath) -> ApiResult {
     let query = cx.query(CHECK_PARAMETERS)?;
     let (period, format) = (uptime::period(&query)?, Format::from_query(&query)?);
     let now_ms = now_ms();
-    let check = cx.state.live.places(now_ms).check(&name);
+    let check = cx.state.live.locations(now_ms).check(&name);
     let mut check = check.ok_or_else(|| Subject::Check(name).unknown())?;
     add_results(&cx.state, slice::from_mut(&mut check), &query).await?;
     add_details(&cx.state, slice::from_mut(&mut check), period, now_ms).await?;

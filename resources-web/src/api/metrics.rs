@@ -18,7 +18,7 @@ use tokio::sync::{Semaphore, SemaphorePermit, mpsc};
 use tokio::time::timeout;
 
 use super::request::Context;
-use crate::checks::Places;
+use crate::checks::Locations;
 use crate::error::{ApiError, ApiResult};
 use crate::fleet::Fleet;
 #[cfg(test)]
@@ -86,7 +86,7 @@ pub(super) async fn metrics(cx: Context) -> ApiResult<impl IntoResponse> {
         Vec::new()
     };
     let pages = std::iter::once(process_metrics)
-        .chain(check_verdicts(&cx.state.live.places(now_ms)))
+        .chain(check_verdicts(&cx.state.live.locations(now_ms)))
         .chain(hosts::pages(hosts));
     Ok(([(CONTENT_TYPE, metrics::CONTENT_TYPE)], stream(pages, permit)))
 }
@@ -106,7 +106,7 @@ fn update_gauges(state: &AppState, now_ms: u64) {
 }
 
 /// Returns a line with the verdict of each check; `None` if there are no checks.
-fn check_verdicts(locations: &Places) -> Option<String> {
+fn check_verdicts(locations: &Locations) -> Option<String> {
     let lines = locations.checks().into_iter().map(|check| {
         let verdict = match check.verdict {
             Verdict::Up => "up",

@@ -13,7 +13,7 @@ use resources_service::atomic_file;
 use tokio::time::sleep;
 
 use super::Live;
-use crate::checks::{LatestResults, Places};
+use crate::checks::{LatestResults, Locations};
 use crate::protocol::{Check, CheckCounts, Message};
 
 /// The minimum time between two messages about checks.
@@ -24,10 +24,10 @@ pub(super) async fn watch(live: &Live) {
     // Whatever changes a vote also sends browsers a message, except for a location that becomes
     // late, which has a timer below.
     let mut messages = live.end.subscribe();
-    let (mut known, mut sent) = (Places::default(), fingerprint(&[]));
+    let (mut known, mut sent) = (Locations::default(), fingerprint(&[]));
     loop {
         messages.mark_unchanged();
-        let locations = live.places(now_ms());
+        let locations = live.locations(now_ms());
         if !locations.is_same(&known) {
             let checks = locations.checks();
             live.results().record(&checks, locations.now_ms);

@@ -58,7 +58,7 @@ pub struct Check {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub places_needed: Option<u16>,
     /// Sorted by host.
-    pub places: Vec<CheckPlace>,
+    pub places: Vec<CheckLocation>,
     /// Its uptime in the period that was asked for; absent without `period` or history.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub uptime: Option<PeriodUptime>,
@@ -87,7 +87,8 @@ pub struct CheckResult {
 /// The last result of a check at one location.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
-pub struct CheckPlace {
+#[cfg_attr(test, schemars(rename = "CheckPlace"))]
+pub struct CheckLocation {
     /// The location. Its metrics `check:<name>:<column>` have the history of the numbers.
     pub host: HostName,
     /// What it says.

@@ -15,7 +15,7 @@ use rusqlite::Connection;
 use super::subject::{Planned, Subject};
 use super::timeline::{Downtime, Segment, Timeline};
 use super::{check, host};
-use crate::checks::{NO_CAUSE, Places};
+use crate::checks::{NO_CAUSE, Locations};
 use crate::fleet::LastSample;
 
 /// The data about one subject from the live view and the database of alerts.
@@ -51,7 +51,7 @@ impl Sources {
     pub(super) fn new(
         time: Range<u64>,
         planned: Planned,
-        locations: &Places,
+        locations: &Locations,
         is_wanted: impl Fn(&str) -> bool,
     ) -> Self {
         let mut live: HashMap<Box<str>, BTreeMap<_, _>> = HashMap::new();

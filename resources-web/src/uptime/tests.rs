@@ -17,7 +17,7 @@ use tempfile::TempDir;
 use super::sources::{Sources, SubjectInput};
 use super::subject::{Planned, Subject};
 use super::timeline::{Downtime, Segment, Timeline};
-use crate::checks::Places;
+use crate::checks::Locations;
 use crate::fleet::LastSample;
 use crate::protocol::{Outage, Period, Times};
 
@@ -116,7 +116,7 @@ impl Stored {
     /// `None` for an unknown subject.
     fn read(&self, input: SubjectInput, period: Period) -> Option<(Times, Vec<Outage>)> {
         let time = period.start_ms(at(self.now_s))..at(self.now_s);
-        let sources = Sources::new(time, Planned::default(), &Places::default(), |_| true);
+        let sources = Sources::new(time, Planned::default(), &Locations::default(), |_| true);
         let mut found = None;
         let read = |_, it: &Timeline| found = Some((it.total(period), it.outages(period)));
         sources.each_timeline(&self.connect(), vec![input], read).unwrap();

@@ -24,7 +24,7 @@ pub(super) use self::tally::Tally;
 use super::hosts::Hosts;
 use super::sample::ReceivedSample;
 use super::step::{CHECKS_HOST, Step};
-use crate::defaults::{FORGET_AFTER_MS, MAX_CHECKS, MAX_LOCATIONS, PLACE_WAIT_MS};
+use crate::defaults::{FORGET_AFTER_MS, MAX_CHECKS, MAX_LOCATIONS, LOCATION_WAIT_MS};
 
 /// The subject of the alert that a location is cut off.
 pub(super) const CUT_OFF: Subject<'static> = Subject::of(AlertMessage::CUT_OFF);
@@ -201,7 +201,7 @@ impl Checks {
 
     /// Counts the votes on `check`, and the locations whose vote is still awaited.
     pub(super) fn tally<'a>(&self, check: &'a Check, now_ms: u64) -> Tally<'a> {
-        let is_new = now_ms < check.new_since_ms + PLACE_WAIT_MS;
+        let is_new = now_ms < check.new_since_ms + LOCATION_WAIT_MS;
         let mut tally = Tally { check, votes: Vec::new(), awaited: 0 };
         let listing = check.readings.keys().filter_map(|name| self.locations.get(name));
         let reporting = listing.filter(|location| location.status == LocationStatus::Reporting);
@@ -231,7 +231,7 @@ impl Checks {
             tally.awaited += usize::from(is_awaited);
         }
         // An engine that starts without a state does not know yet how many locations there are.
-        if check.new_since_ms > 0 && now_ms < self.first_list_ms + PLACE_WAIT_MS {
+        if check.new_since_ms > 0 && now_ms < self.first_list_ms + LOCATION_WAIT_MS {
             tally.awaited = MAX_LOCATIONS;
         }
         tally

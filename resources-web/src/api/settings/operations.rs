@@ -14,7 +14,7 @@ use serde_json::Map;
 use super::references::Moved;
 use super::{CHANGE_TIMEOUT, call_service, into_change, published};
 use crate::api::silences;
-use crate::checks::Places;
+use crate::checks::Locations;
 use crate::error::{ApiError, ApiResult};
 use crate::state::AppState;
 
@@ -73,7 +73,7 @@ async fn change_all_parts(
     request: &Request,
     to_undo: Vec<(Part, Change)>,
 ) -> ApiResult<Change> {
-    let locations_before = state.live.places(now_ms());
+    let locations_before = state.live.locations(now_ms());
     let mut change = into_change(call_service(state, part, request, CHANGE_TIMEOUT).await?)?;
     let operation = operation_of(part, &change);
     let mut failures = Vec::new();
@@ -120,7 +120,7 @@ fn gone_jobs(change: &Change) -> Vec<String> {
 async fn gone_checks(
     state: &AppState,
     change: &Change,
-    locations: &Places,
+    locations: &Locations,
 ) -> ApiResult<Vec<String>> {
     let now = published(state, Part::Checks).await?;
     let before =

@@ -1,11 +1,11 @@
 <!-- The time until the certificate at these locations expires, marked when it needs renewal. -->
 <script lang="ts">
   import { certificateOf } from '../../lib/checks/checks';
-  import type { CheckPlace } from '../../lib/generated';
+  import type { CheckLocation } from '../../lib/generated';
   import { certificateLeft, RENEW } from '../../lib/messages/checks';
   import Badge from '../../ui/Badge.svelte';
 
-  const { locations }: { locations: readonly CheckPlace[] } = $props();
+  const { locations }: { locations: readonly CheckLocation[] } = $props();
 
   const certificate = $derived(certificateOf(locations));
 </script>

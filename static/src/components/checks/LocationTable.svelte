@@ -5,7 +5,7 @@
   import { clock } from '../../lib/clock.svelte';
   import { hostTitle } from '../../lib/fleet/display-names.svelte';
   import * as format from '../../lib/format';
-  import type { Check, CheckPlace } from '../../lib/generated';
+  import type { Check, CheckLocation } from '../../lib/generated';
   import * as messages from '../../lib/messages/checks';
   import { link } from '../../lib/route.svelte';
   import Table, { type Column } from '../../ui/Table.svelte';
@@ -20,7 +20,7 @@
     loss: locations.every(({ loss }) => loss === undefined),
     certificate: certificateOf(locations) === undefined,
   });
-  const columns: Column<CheckPlace>[] = $derived([
+  const columns: Column<CheckLocation>[] = $derived([
     { id: 'state', heading: messages.HEADINGS.state, kind: 'state' },
     { id: 'place', heading: messages.HEADINGS.location, kind: 'name' },
     ...(['since', 'response', 'loss', 'certificate'] as const)
@@ -33,11 +33,11 @@
   caption={messages.ONE.locationsCaption}
   {columns}
   rows={locations}
-  key={({ host }: CheckPlace) => host}
-  attributes={({ host, vote }: CheckPlace) => ({ 'data-place': host, 'data-vote': vote })}
+  key={({ host }: CheckLocation) => host}
+  attributes={({ host, vote }: CheckLocation) => ({ 'data-place': host, 'data-vote': vote })}
   hasCards
 >
-  {#snippet cell(location: CheckPlace, column: string)}
+  {#snippet cell(location: CheckLocation, column: string)}
     {#if column === 'state'}
       <VoteBadge vote={location.vote} locations={[location]} />
     {:else if column === 'place'}

@@ -1,7 +1,7 @@
 <!-- The verdict of a check, or the vote of a location, as word, shape and colour. -->
 <script lang="ts">
   import { isSlow, VOTE_TONES } from '../../lib/checks/checks';
-  import type { CheckPlace, Vote } from '../../lib/generated';
+  import type { CheckLocation, Vote } from '../../lib/generated';
   import { SLOW, VOTE_NAMES } from '../../lib/messages/checks';
   import { PAUSED } from '../../lib/messages/common';
   import Badge from '../../ui/Badge.svelte';
@@ -9,7 +9,7 @@
   interface Props {
     vote: Vote;
     /** The locations behind `vote`, which may be slow. */
-    locations?: readonly CheckPlace[];
+    locations?: readonly CheckLocation[];
     isPaused?: boolean | undefined;
   }
   const { vote, locations = [], isPaused }: Props = $props();

@@ -3,7 +3,7 @@
 import type { Tone } from '../../ui/tone';
 import { wordsTest } from '../filter/search-words';
 import { sortByName } from '../fleet/names';
-import type { Check, CheckPlace, Verdict, Vote } from '../generated';
+import type { Check, CheckLocation, Verdict, Vote } from '../generated';
 
 /** The worst first. */
 export const VERDICTS = ['down', 'unknown', 'up'] as const satisfies Verdict[];
@@ -18,7 +18,7 @@ export const VOTE_TONES: Readonly<Record<Vote, Tone>> = {
 
 /** The check as the page may show it while no results arrive: bad news still counts, good news does not. */
 export function lastKnown(check: Check): Check {
-  const locations = check.places.map((location): CheckPlace =>
+  const locations = check.places.map((location): CheckLocation =>
     location.vote === 'up' ? { ...withoutSince(location), vote: 'unknown' } : location,
   );
   return check.verdict === 'up'
@@ -34,11 +34,11 @@ function withoutSince<T extends { since_ms?: number }>(dated: T): T {
 
 export const titleOf = (check: Check): string => check.display_name ?? check.name;
 
-export const passing = ({ places: locations }: Check): CheckPlace[] =>
+export const passing = ({ places: locations }: Check): CheckLocation[] =>
   locations.filter(({ vote }) => vote === 'up');
 
 /** The places that do not simply pass, the worst first. One that passes with a text has a warning. */
-export function locationsWithProblems({ places: locations }: Check): CheckPlace[] {
+export function locationsWithProblems({ places: locations }: Check): CheckLocation[] {
   const order = Object.keys(VOTE_TONES);
   return locations
     .filter(({ vote, text }) => vote !== 'up' || text !== undefined)
@@ -46,7 +46,7 @@ export function locationsWithProblems({ places: locations }: Check): CheckPlace[
 }
 
 /** Whether at least half of the passing places are slow. The checker begins that warning with these words. */
-export function isSlow(locations: readonly CheckPlace[]): boolean {
+export function isSlow(locations: readonly CheckLocation[]): boolean {
   const up = locations.filter(({ vote }) => vote === 'up');
   const slow = up.filter(({ text }) => text?.startsWith('slower than ')).length;
   return slow > 0 && 2 * slow >= up.length;
@@ -67,7 +67,7 @@ export interface Certificate {
 }
 
 /** The certificate that expires first. Places see different ones during a roll-out. */
-export function certificateOf(locations: readonly CheckPlace[]): Certificate | undefined {
+export function certificateOf(locations: readonly CheckLocation[]): Certificate | undefined {
   const days = locations.flatMap(({ certificate_days }) => certificate_days ?? []);
   const needsRenewal = locations.some((location) => location.needs_renewal);
   return days.length === 0 ? undefined : { days: Math.min(...days), needsRenewal };

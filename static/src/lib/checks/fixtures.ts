@@ -1,9 +1,9 @@
 /** Checks and times that tests share; not part of the page. */
 
-import type { Check, CheckPlace, Times } from '../generated';
+import type { Check, CheckLocation, Times } from '../generated';
 
 /** Its places are called `p1`, `p2`… and pass, unless they say otherwise. */
-export function sampleCheck(locations: Partial<CheckPlace>[], more: Partial<Check> = {}): Check {
+export function sampleCheck(locations: Partial<CheckLocation>[], more: Partial<Check> = {}): Check {
   return {
     name: 'shop',
     verdict: 'up',

@@ -3,7 +3,7 @@
 import { passing, locationsWithProblems, VERDICTS, type Certificate } from '../checks/checks';
 import { hostTitle } from '../fleet/display-names.svelte';
 import * as format from '../format';
-import type { Check, CheckPlace, CheckResult, Vote } from '../generated';
+import type { Check, CheckLocation, CheckResult, Vote } from '../generated';
 import { withoutStop } from './common';
 
 export const VOTE_NAMES: Readonly<Record<Vote, string>> = {
@@ -34,7 +34,7 @@ export const locationsPassing = (check: Check) =>
   `${passing(check).length} of ${check.places.length} up`;
 
 /** `Down from fra: refused` */
-function describeLocation({ host, vote, text }: CheckPlace): string {
+function describeLocation({ host, vote, text }: CheckLocation): string {
   const location = hostTitle(host);
   if (vote === 'cut_off') return `${location} has no connectivity`;
   const what = vote === 'down' ? 'Down' : vote === 'up' ? 'Warning' : 'No result';

@@ -6,7 +6,7 @@ use resources_core::contract::List;
 use resources_rules::condition::Condition;
 use serde::{Deserialize, Serialize};
 
-use crate::defaults::{CHECK_RESULT_WAIT_MS, PLACE_RETURN_WAIT_MS, PLACE_WAIT_MS};
+use crate::defaults::{CHECK_RESULT_WAIT_MS, LOCATION_RETURN_WAIT_MS, LOCATION_WAIT_MS};
 
 /// A list whose delay differs from the usual one by more than this is taken to be part of a
 /// backlog.
@@ -163,13 +163,13 @@ impl Location {
         let is_stale = now_ms.saturating_sub(self.received_ms) > self.stale_after_ms;
         let status = match self.lag {
             _ if self.received_ms < resumed_ms && absent_ms.is_none_or(|it| it >= resumed_ms) => {
-                let wait_ms = self.stale_after_ms.clamp(PLACE_RETURN_WAIT_MS, CHECK_RESULT_WAIT_MS);
+                let wait_ms = self.stale_after_ms.clamp(LOCATION_RETURN_WAIT_MS, CHECK_RESULT_WAIT_MS);
                 awaited_until(resumed_ms + wait_ms)
             }
             // Locations that were lost together return one by one.
             _ if absent_ms.is_some() || is_stale => {
-                let is_same_outage = self.received_ms.abs_diff(began_ms) <= PLACE_RETURN_WAIT_MS;
-                awaited_until(if is_same_outage { ended_ms + PLACE_WAIT_MS } else { 0 })
+                let is_same_outage = self.received_ms.abs_diff(began_ms) <= LOCATION_RETURN_WAIT_MS;
+                awaited_until(if is_same_outage { ended_ms + LOCATION_WAIT_MS } else { 0 })
             }
             _ if self.has_error || self.received_ms < resumed_ms => LocationStatus::Absent,
             Some(lag) => awaited_until(lag.began_ms + CHECK_RESULT_WAIT_MS),
