@@ -13,7 +13,7 @@ use resources_core::service::now_ms;
 use resources_history::alerts::Maintenance;
 use resources_model::jobs;
 use resources_service::atomic_file;
-use resources_status::{StatusSettingsReceiver, News, Observed, Published, Rendered, Shown, StatusFile, Window};
+use resources_status::{StatusSettingsReceiver, ResultFlow, Observed, Published, Rendered, Shown, StatusFile, Window};
 use tokio::task::spawn_blocking;
 use tokio::time::{Instant, sleep, sleep_until, timeout};
 use tokio_util::sync::CancellationToken;
@@ -40,7 +40,7 @@ const HOST_HOLD_MS: u64 = 5 * 60_000;
 #[derive(Debug, Clone, PartialEq)]
 struct CurrentStates {
     file: Arc<StatusFile>,
-    news: News,
+    news: ResultFlow,
     /// One for each entry, without uptime and outages.
     observed: Vec<Observed>,
 }
@@ -104,7 +104,7 @@ impl Feed {
             let began = Instant::now();
             let current = self.current_states(file).await;
             // After startup, locations and hosts need a moment to report.
-            if current.news != News::Away && (is_reloaded || began >= started + MAX_RENDER_INTERVAL)
+            if current.news != News::Interrupted && (is_reloaded || began >= started + MAX_RENDER_INTERVAL)
             {
                 self.log_missing(&current.file);
             }
@@ -156,7 +156,7 @@ impl Feed {
             }
         };
         let news =
-            if self.state.live.blocked_reason().is_some() { News::Away } else { News::Arriving };
+            if self.state.live.blocked_reason().is_some() { News::Interrupted } else { News::Arriving };
         CurrentStates { news, observed: file.shown().map(observe).collect(), file }
     }
 

@@ -110,12 +110,12 @@ pub struct JobsMessage {
     #[serde(flatten)]
     pub report: Report,
     /// The update about jobs.
-    pub jobs: JobNews,
+    pub jobs: JobUpdate,
 }
 
 impl JobsMessage {
     /// The message that carries `jobs`.
-    pub fn new(jobs: JobNews, timestamp_ms: u64) -> Self {
+    pub fn new(jobs: JobUpdate, timestamp_ms: u64) -> Self {
         let (hosts, rules, notifications) = (Vec::new(), Vec::new(), Vec::new());
         Self {
             report: Report { hosts, rules, notifications, known_since_ms: 0, timestamp_ms },
@@ -127,7 +127,7 @@ impl JobsMessage {
 /// What the observer reports about jobs.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum JobNews {
+pub enum JobUpdate {
     /// The names of all jobs. A job that is not listed was removed.
     Names(Vec<Box<str>>),
     /// An update of one job.

@@ -22,7 +22,7 @@ mod render;
 pub use cache::{Cache, Document, Rendered};
 pub use file::{StatusSettingsReceiver, Shown, StatusFile, logo_file, slug, watch_settings};
 pub use model::StatusPage;
-pub use model::{News, Observed, Window};
+pub use model::{ResultFlow, Observed, Window};
 pub use published::Published;
 pub use render::DEFAULT_PERIOD;
 
@@ -33,6 +33,6 @@ pub fn render_any(text: &str) -> bool {
         return false;
     };
     let observed = vec![Observed::UNKNOWN; file.entries.len()];
-    Rendered::new(&mut Published::default(), &file, &observed, News::Away, 1_800_000_000_000);
+    Rendered::new(&mut Published::default(), &file, &observed, News::Interrupted, 1_800_000_000_000);
     true
 }

@@ -18,11 +18,11 @@ pub(super) use events::StatusMaintenance;
 
 /// Whether the results of checks and hosts currently reach the web server.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum News {
+pub enum ResultFlow {
     /// Nothing is known to interrupt them.
     Arriving,
     /// The broker or the analyzers are down.
-    Away,
+    Interrupted,
 }
 
 /// What the hub knows about one entry.
@@ -151,7 +151,7 @@ pub(super) struct StatusUptime {
 
 impl StatusPage {
     #[cfg(test)]
-    pub(super) fn new(file: &StatusFile, observed: &[Observed], flow: News, now_ms: u64) -> Self {
+    pub(super) fn new(file: &StatusFile, observed: &[Observed], flow: ResultFlow, now_ms: u64) -> Self {
         Self::build(&mut Published::default(), file, observed, flow, now_ms)
     }
 
@@ -161,7 +161,7 @@ impl StatusPage {
         published: &mut Published,
         file: &StatusFile,
         observed: &[Observed],
-        flow: News,
+        flow: ResultFlow,
         now_ms: u64,
     ) -> Self {
         let both = || file.entries.iter().zip(observed);
@@ -239,7 +239,7 @@ impl StatusUptime {
     }
 }
 
-const fn state_of(verdict: Verdict, flow: News) -> StatusState {
+const fn state_of(verdict: Verdict, flow: ResultFlow) -> StatusState {
     match (verdict, flow) {
         (Verdict::Up, News::Arriving) => StatusState::Up,
         (Verdict::Down, News::Arriving) => StatusState::Down,

@@ -9,7 +9,7 @@ use resources_core::alerts::{ActiveAlerts, Raised};
 use resources_core::bus::{Bus, CatchUp, Delivery, Link, Source, Start, Subscription};
 use resources_core::contract::{Alert, AlertMessage, AlertState, Removal, Report, ReportMessage};
 use resources_core::service::{Failure, now_ms};
-use resources_model::jobs::{JobNews, JobsMessage, RunOutcome};
+use resources_model::jobs::{JobUpdate, JobsMessage, RunOutcome};
 use tokio::sync::watch;
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
@@ -119,7 +119,7 @@ impl Past {
             self.receive_removal(removal);
         } else if message.sign_of_life.is_some() {
             self.later.last_ms = self.later.last_ms.max(message.report.timestamp_ms);
-        } else if let Ok(JobsMessage { jobs: JobNews::Job { status, runs }, .. }) =
+        } else if let Ok(JobsMessage { jobs: JobUpdate::Job { status, runs }, .. }) =
             serde_json::from_slice(body)
         {
             let mut outcomes = runs.iter().map(|run| run.outcome);

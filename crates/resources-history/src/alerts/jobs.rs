@@ -2,7 +2,7 @@
 //! verdicts.
 
 use resources_core::checks::Verdict;
-use resources_model::jobs::{JobNews, JobRun, JobStatus, JobsMessage, Output, RunOutcome};
+use resources_model::jobs::{JobUpdate, JobRun, JobStatus, JobsMessage, Output, RunOutcome};
 use resources_store::Json;
 use rusqlite::{Connection, OptionalExtension as _, Row};
 
@@ -22,11 +22,11 @@ pub struct JobSpan {
 
 pub(super) fn write(connection: &Connection, message: &JobsMessage) -> rusqlite::Result<()> {
     match &message.jobs {
-        JobNews::Job { status, runs } => {
+        JobUpdate::Job { status, runs } => {
             write_status(connection, status, message.report.timestamp_ms)?;
             runs.iter().try_for_each(|run| write_run(connection, &status.name, run))
         }
-        JobNews::Names(names) => {
+        JobUpdate::Names(names) => {
             for JobStatus { name, .. } in read_all(connection)? {
                 if !names.contains(&name) {
                     connection.execute("DELETE FROM job WHERE name = ?1", [&name])?;

@@ -54,7 +54,7 @@ fn nothing_is_up_without_current_results() {
         (&up, &paused, News::Arriving, (true, Maintenance, [Up, Maintenance])),
         (&switched_off, &switched_off, News::Arriving, (true, Maintenance, [Maintenance; 2])),
         (&unknown, &unknown, News::Arriving, (false, Unknown, [Unknown; 2])),
-        (&up, &paused, News::Away, (false, Unknown, [Unknown; 2])),
+        (&up, &paused, News::Interrupted, (false, Unknown, [Unknown; 2])),
     ] {
         let page = StatusPage::new(&file(""), &[one.clone(), other.clone()], flow, NOW);
         let states = [page.entries[0].state, page.entries[1].state];

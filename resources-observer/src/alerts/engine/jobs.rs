@@ -8,7 +8,7 @@ use resources_core::checks::Verdict;
 use resources_core::contract::{AlertItem, AlertKind, AlertMessage, EndReason, Labels, Level};
 use resources_model::alert_subject::AlertSubject;
 use resources_model::jobs::{
-    HEARTBEAT_MS, JobNews, JobRun, JobStatus, JobsMessage, PREFIX, PingMessage, RunOutcome, Signal,
+    HEARTBEAT_MS, JobUpdate, JobRun, JobStatus, JobsMessage, PREFIX, PingMessage, RunOutcome, Signal,
     TokenDigest,
 };
 use resources_rules::alert_slot::{AlertContext, ConditionRule, RaisedAlert, Subject};
@@ -64,7 +64,7 @@ impl Jobs {
             add_display_name(&mut context.alerts[first..], rule);
             self.report(name, rule, Vec::new(), now_ms);
         }
-        let names = JobNews::Names(rules.keys().cloned().collect());
+        let names = JobUpdate::Names(rules.keys().cloned().collect());
         self.reports.push(JobsMessage::new(names, now_ms));
     }
 
@@ -151,7 +151,7 @@ impl Jobs {
     fn report(&mut self, name: &str, rule: &JobRule, runs: Vec<JobRun>, now_ms: u64) {
         let Some(job) = self.all.get(name) else { return };
         let status = job.status(name, rule).into();
-        self.reports.push(JobsMessage::new(JobNews::Job { status, runs }, now_ms));
+        self.reports.push(JobsMessage::new(JobUpdate::Job { status, runs }, now_ms));
         self.changed.insert(name.into());
     }
 

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use resources_core::checks::Quorums;
 use resources_core::contract::{CheckRule, HostName};
-use resources_model::jobs::{JobNews, JobStatus};
+use resources_model::jobs::{JobUpdate, JobStatus};
 
 /// The maximum number of paused hosts that dashboards learn of. Further ones keep their levels.
 const MAX_PAUSED: usize = 10_000;
@@ -57,15 +57,15 @@ impl Reported {
         has_changed
     }
 
-    pub(super) fn update_jobs(&mut self, update: &JobNews) -> bool {
+    pub(super) fn update_jobs(&mut self, update: &JobUpdate) -> bool {
         match update {
-            JobNews::Names(names) if self.jobs.keys().all(|name| names.contains(name)) => {
+            JobUpdate::Names(names) if self.jobs.keys().all(|name| names.contains(name)) => {
                 return false;
             }
-            JobNews::Names(names) => {
+            JobUpdate::Names(names) => {
                 Arc::make_mut(&mut self.jobs).retain(|name, _| names.contains(name));
             }
-            JobNews::Job { status, .. } => {
+            JobUpdate::Job { status, .. } => {
                 Arc::make_mut(&mut self.jobs).insert(status.name.clone(), status.clone().into());
             }
         }

@@ -1,7 +1,7 @@
 //! Tests of jobs, which report their runs to a ping URL.
 
 use resources_core::checks::Verdict;
-use resources_model::jobs::{JobNews, JobStatus, Output, Ping, PingMessage, Signal};
+use resources_model::jobs::{JobUpdate, JobStatus, Output, Ping, PingMessage, Signal};
 
 use super::*;
 
@@ -77,8 +77,8 @@ impl Hub {
 
     fn status(&self) -> JobStatus {
         let last = self.engine.jobs.reports.iter().rev().find_map(|report| match &report.jobs {
-            JobNews::Job { status, .. } => Some(status),
-            JobNews::Names(_) => None,
+            JobUpdate::Job { status, .. } => Some(status),
+            JobUpdate::Names(_) => None,
         });
         *last.unwrap().clone()
     }
@@ -87,7 +87,7 @@ impl Hub {
     fn runs(&self) -> String {
         let mut all = BTreeMap::new();
         for report in &self.engine.jobs.reports {
-            let JobNews::Job { runs, .. } = &report.jobs else { continue };
+            let JobUpdate::Job { runs, .. } = &report.jobs else { continue };
             for run in runs {
                 let took =
                     run.duration_ms.map(|it| format!(" {}s", it / 1_000)).unwrap_or_default();
