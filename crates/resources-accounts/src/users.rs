@@ -16,7 +16,7 @@ mod sso;
 
 use std::path::{Path, PathBuf};
 
-use resources_store::{Location, OpenError, SharedFormat, lacks_room, open_shared};
+use resources_store::{Location, OpenError, SharedFormat, is_out_of_space, open_shared};
 use rusqlite::{Connection, ErrorCode, OpenFlags, OptionalExtension as _, Row};
 
 pub use self::change_log::{AccountChange, ChangeLog};
@@ -97,7 +97,7 @@ impl Users {
     /// disk is full, is copied into memory instead.
     pub fn open_or_copy(path: &Path) -> Result<Self, OpenError> {
         Self::open(path).or_else(|error| {
-            let is_unwritable = error.lacks_room()
+            let is_unwritable = error.is_out_of_space()
                 || matches!(&error, OpenError::Sqlite { source, .. } if is_read_only(source));
             is_unwritable.then(|| Self::copy_format_1(path).ok()).flatten().ok_or(error)
         })
@@ -203,7 +203,7 @@ impl Users {
 
     /// Whether a write failed because the disk is full, or because this is a copy.
     pub fn cannot_write(&self, error: &rusqlite::Error) -> bool {
-        lacks_room(error, &self.path) || (self.is_copy && is_read_only(error))
+        is_out_of_space(error, &self.path) || (self.is_copy && is_read_only(error))
     }
 
     /// The number of sessions that began or ended, and of users who used a 2FA code, that are

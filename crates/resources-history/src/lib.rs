@@ -257,7 +257,7 @@ impl Recording {
     /// Opens the database, or creates it.
     pub fn open(location: &Location, limits: Limits) -> Result<(Self, History), OpenError> {
         let recorder = Recorder::open(location, limits).or_else(|error| match location {
-            Location::File(file) if error.lacks_room() && Reserve::of(file).release() => {
+            Location::File(file) if error.is_out_of_space() && Reserve::of(file).release() => {
                 Recorder::open(location, limits)
             }
             _ => Err(error),

@@ -10,7 +10,7 @@ use std::time::Duration;
 
 use resources_core::service::now_ms;
 use resources_store::{
-    COMMIT_INTERVAL, CommitRequests, Disk, Stopped, batch_time, lacks_room, retry,
+    COMMIT_INTERVAL, CommitRequests, Disk, Stopped, batch_time, is_out_of_space, retry,
 };
 use rusqlite::ErrorCode;
 use tokio::sync::{mpsc, watch};
@@ -248,7 +248,7 @@ impl Writer {
                 Err(error) => {
                     recorder.database().record_damage(error);
                     let is_full = match recorder.database().file() {
-                        Some(file) => lacks_room(error, file),
+                        Some(file) => is_out_of_space(error, file),
                         None => error.sqlite_error_code() == Some(ErrorCode::DiskFull),
                     };
                     let reason = reason(error, is_full, recorder.is_in_memory()).into();
@@ -422,7 +422,7 @@ fn shrink(
         let database = recorder.database();
         database.record_damage(&error);
         tracing::debug!(%error, "no room could be made");
-        database.file().is_some_and(|file| lacks_room(&error, file) && Reserve::of(file).release())
+        database.file().is_some_and(|file| is_out_of_space(&error, file) && Reserve::of(file).release())
     })
 }
 

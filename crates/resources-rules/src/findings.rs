@@ -27,7 +27,7 @@ pub struct Findings {
     /// time to send.
     pub(super) awaited: Option<Vec<Box<str>>>,
     /// Whether the host has more problems or lists than the observer keeps.
-    pub is_crowded: bool,
+    pub is_over_capacity: bool,
     /// Whether the report has to be published again.
     pub has_changed: bool,
 }
@@ -36,7 +36,7 @@ impl Findings {
     /// Whether there are no findings, so that the host's report equals that of others with the same
     /// rules.
     pub fn is_empty(&self) -> bool {
-        self.matched.is_empty() && self.awaited.is_none() && !self.is_crowded
+        self.matched.is_empty() && self.awaited.is_none() && !self.is_over_capacity
     }
 
     pub fn add_metric(&mut self, rules: &HostRules, metric: &Metric<'_>, now_ms: u64) {
@@ -123,7 +123,7 @@ impl Findings {
     }
 
     /// The warning for a host that is [over capacity](Self::is_crowded).
-    pub fn crowded() -> String {
+    pub fn over_capacity_message() -> String {
         format!(
             "only {MAX_PROBLEMS} problems and {} lists of a host are followed, and further ones raise no \
              alert; turn off the rules or lists that are not needed",
@@ -133,7 +133,7 @@ impl Findings {
 
     /// A report line for each of the observer's limits that the host has reached.
     pub(super) fn lines(&self) -> impl Iterator<Item = RuleText> {
-        let crowded = self.is_crowded.then(|| RuleText::new("too many", Self::crowded()));
+        let crowded = self.is_over_capacity.then(|| RuleText::new("too many", Self::over_capacity_message()));
         let undrawn = (self.metrics.len() >= MAX_REPORTED_METRICS).then(|| {
             let text = format!(
                 "only {MAX_REPORTED_METRICS} metrics that match a pattern are listed and have \

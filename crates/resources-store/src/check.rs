@@ -9,7 +9,7 @@ use std::time::Duration;
 use rusqlite::config::DbConfig;
 use rusqlite::{Connection, OpenFlags};
 
-use crate::{Format, Location, OpenError, lacks_room};
+use crate::{Format, Location, OpenError, is_out_of_space};
 
 /// Every page is checked in files up to this size, which takes less than a second.
 const FULL_CHECK_BYTES: u64 = 64 << 20;
@@ -67,7 +67,7 @@ pub(crate) fn check_content(path: &Path, format: &Format) -> Result<(), OpenErro
     match damage {
         Ok(None) => Ok(()),
         Ok(Some(damage)) => Err(damaged(path, damage)),
-        Err(source) if lacks_room(&source, path) => {
+        Err(source) if is_out_of_space(&source, path) => {
             Err(OpenError::Sqlite { location: Location::File(path.to_owned()), source })
         }
         Err(error) => Err(damaged(path, error.to_string())),

@@ -19,7 +19,7 @@ pub fn broker_limit(bus: &Bus) -> u64 {
 
 /// Whether `error` occurred because the disk of `path` is full. SQLite reports other error codes
 /// when it cannot create or map a file, so the disk is examined for those.
-pub fn lacks_room(error: &rusqlite::Error, path: &Path) -> bool {
+pub fn is_out_of_space(error: &rusqlite::Error, path: &Path) -> bool {
     match error.sqlite_error_code() {
         Some(ErrorCode::DiskFull) => true,
         Some(ErrorCode::SystemIoFailure | ErrorCode::CannotOpen) => {

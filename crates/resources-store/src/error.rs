@@ -7,7 +7,7 @@ use std::path::PathBuf;
 use resources_core::service::Failure;
 use rusqlite::ErrorCode;
 
-use crate::{Location, lacks_room};
+use crate::{Location, is_out_of_space};
 
 /// Whether SQLite found that a file is damaged.
 pub fn is_damage(error: &rusqlite::Error) -> bool {
@@ -100,12 +100,12 @@ impl OpenError {
 
     /// Whether the disk is full, so that the database can be opened once space is freed.
     #[must_use]
-    pub fn lacks_room(&self) -> bool {
+    pub fn is_out_of_space(&self) -> bool {
         match self {
             Self::Io { source, .. } => {
                 matches!(source.kind(), io::ErrorKind::StorageFull | io::ErrorKind::QuotaExceeded)
             }
-            Self::Sqlite { location: Location::File(path), source } => lacks_room(source, path),
+            Self::Sqlite { location: Location::File(path), source } => is_out_of_space(source, path),
             _ => false,
         }
     }

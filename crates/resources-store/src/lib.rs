@@ -37,7 +37,7 @@ pub use clock::SteadyClock;
 pub use commit::{COMMIT_INTERVAL, CommitRequests};
 pub use copy::{copy_database, is_database, open_beside};
 pub use database::{Database, begin_write};
-pub use disk::{Disk, broker_limit, lacks_room};
+pub use disk::{Disk, broker_limit, is_out_of_space};
 pub use error::{OpenError, is_damage};
 pub use format::Format;
 pub use json::Json;

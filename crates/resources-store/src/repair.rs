@@ -109,7 +109,7 @@ impl Kind {
         remove(&new).and_then(|()| create_like(&new, &old)).map_err(io_error)?;
         let report = self.save(path, &new).map_err(|source| {
             drop(remove(&new));
-            match Disk::of(path, 0).filter(|_| crate::lacks_room(&source, path)) {
+            match Disk::of(path, 0).filter(|_| crate::is_out_of_space(&source, path)) {
                 Some(disk) => io_error(io::Error::other(format!(
                     "the repaired copy needs about {}, and {disk}; free some disk space, then run \
                      this again",

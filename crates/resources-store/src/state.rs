@@ -10,7 +10,7 @@ use crate::check::{damaged, open_unchanged};
 use crate::database::update_tables;
 use crate::error::is_disk_failure;
 use crate::{
-    Database, Disk, Format, Location, OpenError, begin_write, is_damage, lacks_room, salvage,
+    Database, Disk, Format, Location, OpenError, begin_write, is_damage, is_out_of_space, salvage,
 };
 
 /// The pause after a failed attempt to write the state back. Each attempt reads the file, from a
@@ -88,13 +88,13 @@ impl State {
             (Ok((database, connection)), _) => Ok(new(connection, Some(database))),
             // A read-only directory without the file is a configuration error, not a failing disk.
             (Err(error), Location::File(path))
-                if error.lacks_room() || (error.is_disk_failure() && path.is_file()) =>
+                if error.is_out_of_space() || (error.is_disk_failure() && path.is_file()) =>
             {
                 let file = open_without_writing(path, format);
                 let (memory, is_complete) =
                     in_memory(file.as_ref(), format, large).map_err(failed)?;
                 let mut state = new(memory, None);
-                if error.lacks_room() {
+                if error.is_out_of_space() {
                     state.displace(Displaced::DiskFull);
                 } else {
                     state.is_complete = is_complete;
@@ -140,7 +140,7 @@ impl State {
         };
         let cause = if is_damage(&error) {
             Displaced::Damaged(damaged(path, error.to_string()).to_string())
-        } else if lacks_room(&error, path) {
+        } else if is_out_of_space(&error, path) {
             Displaced::DiskFull
         } else if is_disk_failure(&error) {
             Displaced::unwritable(&OpenError::of(self.location.clone(), error))

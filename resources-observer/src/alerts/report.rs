@@ -70,8 +70,8 @@ fn reports(hosts: Vec<Reported>, channels: &Channels, known_since_ms: u64) -> Ve
     let mut lines: HashMap<*const HostRules, Vec<RuleText>> = HashMap::new();
     let mut reports: Vec<Report> = Vec::new();
     for Reported { host, labels, rules, findings } in &hosts {
-        if findings.is_crowded {
-            tracing::warn!(%host, "{host}: {}", Findings::crowded());
+        if findings.is_over_capacity {
+            tracing::warn!(%host, "{host}: {}", Findings::over_capacity_message());
         }
         let notifications = channels.lines_of_host(host, labels, rules);
         let rules = match findings.is_empty() {

@@ -156,7 +156,7 @@ impl Kind {
 /// An invalid item keeps its name, state and problem, and its text describes the error. If the
 /// list's own fields are invalid, it is replaced by a list with that error.
 fn repair(list: &mut List) -> Option<String> {
-    list.keep_items(list.room());
+    list.keep_items(list.max_items());
     let error = list.validate().err()?.to_string();
     let items = std::mem::take(&mut list.items);
     if list.validate().is_err() {

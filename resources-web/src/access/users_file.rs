@@ -76,7 +76,7 @@ impl UsersFile {
                 Some(opened)
             }
             // Start anyway: each request tries to open the file again.
-            Err(error) if matches!(error, OpenError::Damaged { .. }) || error.lacks_room() => {
+            Err(error) if matches!(error, OpenError::Damaged { .. }) || error.is_out_of_space() => {
                 tracing::error!("cannot use the users file, {error}");
                 None
             }
@@ -158,7 +158,7 @@ impl UsersFile {
                 // This is a first start on a full disk, so act as if there were no users. The gate
                 // knows whether there were users before.
                 Err(error)
-                    if error.lacks_room()
+                    if error.is_out_of_space()
                         && !self.path.metadata().is_ok_and(|file| file.len() > 0) =>
                 {
                     let mut empty = Users::empty(&self.path)?;

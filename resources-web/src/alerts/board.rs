@@ -435,7 +435,7 @@ impl Board {
     }
 
     /// How many more silences can be added.
-    pub(crate) fn room_for_silences(&self) -> usize {
+    pub(crate) fn remaining_silence_capacity(&self) -> usize {
         self.silences.remaining_capacity()
     }
 

@@ -138,7 +138,7 @@ fn new_id() -> Box<str> {
 }
 
 fn check_capacity(state: &AppState, needed: usize) -> ApiResult<()> {
-    match state.live.alerts(|board| board.room_for_silences()) {
+    match state.live.alerts(|board| board.remaining_silence_capacity()) {
         0 => Err(ApiError::unavailable("there are too many silences; end one first")),
         capacity if capacity < needed => Err(ApiError::unavailable(format!(
             "{needed} hosts have this label, and there is room for {capacity} more silences; end some \

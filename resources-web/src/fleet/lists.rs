@@ -349,7 +349,7 @@ fn services(failed: &[FailedService], interval_ms: u64) -> List {
         item.since_ms = unit.since_ms;
         list.items.push(item);
     }
-    list.keep_items(list.room());
+    list.keep_items(list.max_items());
     list
 }
 
@@ -366,7 +366,7 @@ fn keep_unlisted(list: &mut List, before: &List) {
     if list.is_whole() {
         return;
     }
-    let mut remaining = list.room().saturating_sub(list.items.len());
+    let mut remaining = list.max_items().saturating_sub(list.items.len());
     if list.error.is_none() {
         remaining = remaining.min(list.omitted as usize);
     } else if list.title.is_none() && list.columns.is_empty() {

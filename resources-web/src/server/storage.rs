@@ -83,7 +83,7 @@ pub(super) fn open_history(settings: &Settings) -> Result<Opened, Failure> {
             tracing::info!("storing history in {location}");
             return Ok(opened);
         }
-        Err(error) if error.lacks_room() => {
+        Err(error) if error.is_out_of_space() => {
             tracing::error!(
                 "the disk is full, so history in {location} is opened once there is free space"
             );

@@ -158,7 +158,7 @@ impl List {
 
     /// The maximum number of items in a list of this kind.
     #[must_use]
-    pub fn room(&self) -> usize {
+    pub fn max_items(&self) -> usize {
         if &*self.kind == Self::CHECKS { Self::MOST_CHECKS } else { Self::MOST_ITEMS }
     }
 
@@ -224,7 +224,7 @@ impl List {
             kind: Box<str>,
         }
         let read = object::<Self>(json.as_bytes()).and_then(|mut list| {
-            list.keep_items(list.room());
+            list.keep_items(list.max_items());
             list.validate()?;
             // The items of a list with an error are unknown, whatever the host sent.
             list.items.retain(|_| list.error.is_none());
@@ -267,7 +267,7 @@ impl List {
         check(is_period, "every_ms", self.every_ms, "from 1 ms to 31 days")?;
         let (columns, items) = (self.columns.len(), self.items.len());
         check(columns <= Self::MOST_COLUMNS, "columns", columns, "a count of at most 16")?;
-        check(items <= self.room(), "items", items, "a count of at most 256, or 1,000 checks")?;
+        check(items <= self.max_items(), "items", items, "a count of at most 256, or 1,000 checks")?;
         for (i, Column { name, unit, part_of }) in self.columns.iter().enumerate() {
             let field = format_args!("columns[{i}].name");
             word(name, field)?;

@@ -494,13 +494,13 @@ proptest! {
 #[test]
 fn silences_that_have_ended_are_evicted_for_new_ones() {
     let mut board = Board::default();
-    for number in 0..board.room_for_silences() {
+    for number in 0..board.remaining_silence_capacity() {
         let on = format!("web-{number}");
         board.apply(Event::Silence(silence(&on, &on, 0, 100).into()), 0);
     }
-    assert_eq!(board.room_for_silences(), 0);
+    assert_eq!(board.remaining_silence_capacity(), 0);
     board.tick(100);
-    assert_eq!(board.room_for_silences(), 10_000);
+    assert_eq!(board.remaining_silence_capacity(), 10_000);
     board.apply(Event::Silence(silence("new", "web", 100, 200).into()), 100);
     assert_eq!(board.running_silences().len(), 1);
 }

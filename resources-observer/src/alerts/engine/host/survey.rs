@@ -51,7 +51,7 @@ impl Survey {
 
     pub(super) const fn mark_over_capacity(&mut self, now_ms: u64) {
         self.over_capacity_ms = now_ms;
-        self.findings.has_changed |= !std::mem::replace(&mut self.findings.is_crowded, true);
+        self.findings.has_changed |= !std::mem::replace(&mut self.findings.is_over_capacity, true);
     }
 
     pub(super) fn add_fields(
@@ -101,7 +101,7 @@ impl Survey {
             lists.kinds().filter(|kind| rules.needs_survey && !self.lists.contains_key(*kind));
         self.findings.settle(awaited.map(Into::into).collect(), now_ms);
         if now_ms.abs_diff(self.over_capacity_ms) >= OVER_CAPACITY_FOR_MS {
-            self.findings.has_changed |= std::mem::take(&mut self.findings.is_crowded);
+            self.findings.has_changed |= std::mem::take(&mut self.findings.is_over_capacity);
         }
     }
 }

@@ -103,7 +103,7 @@ impl Watched {
             self.unknown.clear();
         }
         for key in unknown.iter().copied().map(key) {
-            if self.unknown.len() < list.room() && !self.unknown.contains(&key) {
+            if self.unknown.len() < list.max_items() && !self.unknown.contains(&key) {
                 self.unknown.push(key);
             }
         }
