@@ -5,7 +5,7 @@ use libfuzzer_sys::fuzz_target;
 use resources_core::contract::{Analysis, Coverage};
 
 fuzz_target!(|body: &[u8]| {
-    assert!(Coverage::of_body(body).unreadable.len() <= Coverage::MOST_UNREADABLE);
+    assert!(Coverage::of_body(body).unreadable.len() <= Coverage::MAX_UNREADABLE);
     let Ok(message) = Analysis::decode("web.analysis", body) else { return };
     // It reads back the same after it was written. An unknown figure does not equal itself, its text
     // does.

@@ -119,8 +119,8 @@ fn read(text: &str, dir: &Path) -> Result<Vec<Check>, SpannedError> {
             let reason = format!("check {name} has no url; add url = \"https://example.com\"");
             return Err(SpannedError::of(key, reason));
         };
-        if checks.len() == List::MOST_CHECKS {
-            let max = List::MOST_CHECKS;
+        if checks.len() == List::MAX_CHECKS {
+            let max = List::MAX_CHECKS;
             let reason = format!("more than {max} checks; move some to another host");
             return Err(SpannedError::of(key, reason));
         }

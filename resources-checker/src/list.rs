@@ -138,7 +138,7 @@ mod tests {
         let mut check = Check::from_url(&format!("https://{0}.{0}.test", "a".repeat(60))).unwrap();
         let result = confirmed(Status::Failed("long ".repeat(40).into()));
         let mut list = outline();
-        for i in 0..List::MOST_CHECKS {
+        for i in 0..List::MAX_CHECKS {
             check.name = format!("{i:064}").into();
             list.items.push(item(&check, Some(&result), START_MS));
         }
@@ -149,6 +149,6 @@ mod tests {
             json.len()
         );
         let list: List = serde_json::from_slice(&json).unwrap();
-        assert_eq!((list.validate(), list.items.len()), (Ok(()), List::MOST_CHECKS));
+        assert_eq!((list.validate(), list.items.len()), (Ok(()), List::MAX_CHECKS));
     }
 }

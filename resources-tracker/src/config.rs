@@ -304,7 +304,7 @@ impl TrackerArgs {
                 spool: self.spool_dir.as_ref().map(spool),
                 ..OutboxSettings::new(usize::try_from(capacity).map_err(Failure::settings)?)
             }
-            .sending_every(send_every.longest()),
+            .sending_every(send_every.max_period()),
             collect: self.collect_settings()?,
         })
     }

@@ -126,7 +126,7 @@ impl<'a> Parser<'a> {
         let name = item_name(series.name, series);
         // Like Prometheus, keep the first of a repeated series.
         let Err(at) = self.reading.find(&name) else { return };
-        if self.reading.series.len() == List::MOST_ITEMS {
+        if self.reading.series.len() == List::MAX_ITEMS {
             self.reading.omitted = self.reading.omitted.saturating_add(1);
             return;
         }
@@ -198,7 +198,7 @@ fn item_name(name: &str, series: &Series<'_>) -> Box<str> {
 /// The wanted series of one text.
 #[derive(Debug, Default)]
 pub(crate) struct SeriesSet {
-    /// The series, sorted by name; at most [`List::MOST_ITEMS`].
+    /// The series, sorted by name; at most [`List::MAX_ITEMS`].
     series: Vec<KeptSeries>,
     omitted: u32,
     /// For each wanted pattern, whether a series matched it.
@@ -247,7 +247,7 @@ impl SeriesSet {
         }
         list.columns = vec![value_column()];
         list.omitted = self.omitted;
-        list.keep_items(List::MOST_ITEMS);
+        list.keep_items(List::MAX_ITEMS);
     }
 
     fn find(&self, name: &str) -> Result<usize, usize> {

@@ -45,7 +45,7 @@ impl SendEvery {
     }
 
     /// The longest period that this setting can result in.
-    pub const fn longest(self) -> Duration {
+    pub const fn max_period(self) -> Duration {
         match self {
             Self::Fixed(period) => period,
             Self::Auto => Duration::from_millis(congestion::MAX_PERIOD_MS),

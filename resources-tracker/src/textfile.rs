@@ -225,7 +225,7 @@ impl Textfiles {
         if self.taken.iter().any(|taken| **taken == *kind) {
             return Err(format!("the tracker has a list `{kind}` of its own; rename the file"));
         }
-        let capacity = List::MOST.saturating_sub(self.taken.len());
+        let capacity = List::MAX_LISTS.saturating_sub(self.taken.len());
         let kinds = || self.entries.iter().filter_map(|entry| entry.kind.as_deref());
         if kinds().count() >= capacity && !kinds().any(|other| other == kind) {
             return Err(format!("this host can report {capacity} files at most; merge some"));

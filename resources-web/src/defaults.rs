@@ -18,23 +18,23 @@ pub(crate) const LOGIN_LENGTH: Duration = Duration::from_secs(30 * 24 * 3_600);
 pub(crate) type AttemptLimit = (u32, Duration);
 
 /// Attempts through one TCP peer, which may be a reverse proxy.
-pub(crate) const ATTEMPTS_OF_PEER: AttemptLimit = (1_000, Duration::from_secs(10));
+pub(crate) const ATTEMPTS_PER_PEER: AttemptLimit = (1_000, Duration::from_secs(10));
 
 /// Attempts from one client address.
-pub(crate) const ATTEMPTS_OF_ADDRESS: AttemptLimit = (100, Duration::from_secs(15));
+pub(crate) const ATTEMPTS_PER_ADDRESS: AttemptLimit = (100, Duration::from_secs(15));
 
 /// Attempts from one address at names that it has not tried before.
-pub(crate) const NEW_NAMES_OF_ADDRESS: AttemptLimit = (20, Duration::from_secs(15));
+pub(crate) const NEW_NAMES_PER_ADDRESS: AttemptLimit = (20, Duration::from_secs(15));
 
 /// Attempts at one name from one address, before they count against the name itself.
-pub(crate) const ATTEMPTS_OF_NAME_AND_ADDRESS: AttemptLimit = (5, Duration::from_secs(5 * 3_600));
+pub(crate) const ATTEMPTS_PER_NAME_AND_ADDRESS: AttemptLimit = (5, Duration::from_secs(5 * 3_600));
 
 /// Attempts at one name from all addresses.
-pub(crate) const ATTEMPTS_OF_NAME: AttemptLimit = (10, Duration::from_secs(30));
+pub(crate) const ATTEMPTS_PER_NAME: AttemptLimit = (10, Duration::from_secs(30));
 
 /// Attempts at one user's two-factor code from all addresses. Only somebody with the password can
 /// use them up.
-pub(crate) const CODES_OF_USER: AttemptLimit = (10, Duration::from_secs(15 * 60));
+pub(crate) const CODES_PER_USER: AttemptLimit = (10, Duration::from_secs(15 * 60));
 
 /// How long a browser stays signed in through single sign-on. Only a new sign-in reveals that a
 /// person has left the company or a group.
@@ -63,7 +63,7 @@ pub(crate) const MAX_CONNECTIONS: usize = 256;
 
 /// How long a client may take to send the head of a request, including each further request on the
 /// same connection.
-pub(crate) const HEAD_LIMIT: Duration = Duration::from_secs(10);
+pub(crate) const HEAD_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// How long a connection may last, so that a client that reads its response byte by byte eventually
 /// loses its slot. A WebSocket may last longer.
@@ -129,10 +129,10 @@ pub(crate) const MAX_RENDER_INTERVAL: Duration = Duration::from_secs(30);
 // History
 
 /// The minimum of `--history-max-size`.
-pub(crate) const LEAST_HISTORY_BYTES: u64 = 10_000_000;
+pub(crate) const MIN_HISTORY_BYTES: u64 = 10_000_000;
 
 /// The maximum retention of a tier: 100 years.
-pub(crate) const MOST_KEPT: Duration = Duration::from_secs(36_525 * 24 * 3_600);
+pub(crate) const MAX_RETENTION: Duration = Duration::from_secs(36_525 * 24 * 3_600);
 
 // Uptime
 
@@ -230,6 +230,6 @@ pub(crate) const OUTPUT_BURST_BYTES: u32 = 1_000_000;
 pub(crate) const OUTPUT_TIME_PER_BYTE: Duration = Duration::from_millis(6);
 /// How much of a ping's body is read, and for how long.
 pub(crate) const MAX_PING_BYTES: usize = 16 << 20;
-pub(crate) const PING_BODY_LIMIT: Duration = Duration::from_secs(10);
+pub(crate) const PING_BODY_TIMEOUT: Duration = Duration::from_secs(10);
 /// How long storing a ping may take. runitor gives up after 5 s.
 pub(crate) const PING_STORE_TIMEOUT: Duration = Duration::from_secs(4);

@@ -25,7 +25,7 @@ pub struct LatestCustomMetric {
 /// is older by more, the clock was set back, and it replaces the known value.
 const LATE_MS: u64 = 3_600_000;
 
-/// At most [`CustomMetric::MOST`] custom metrics, sorted by name. The oldest is evicted.
+/// At most [`CustomMetric::MAX_COUNT`] custom metrics, sorted by name. The oldest is evicted.
 #[derive(Debug, Clone, Default)]
 pub struct LatestCustomMetrics(Vec<LatestCustomMetric>);
 
@@ -53,7 +53,7 @@ impl LatestCustomMetrics {
             }
             Err(at) => self.0.insert(at, metric),
         }
-        if self.0.len() > CustomMetric::MOST {
+        if self.0.len() > CustomMetric::MAX_COUNT {
             let oldest = self.0.iter().enumerate().min_by_key(|(_, metric)| metric.timestamp_ms);
             self.0.remove(oldest.map_or(0, |(at, _)| at));
         }

@@ -38,7 +38,7 @@ pub const ALERT_MINUTES_MS: u64 = 600_000;
 pub(crate) const ALERTS_WITH_MINUTES_PER_DAY: u32 = 4;
 
 /// The shortest retention that a tier may have.
-pub const LEAST_KEPT: Duration = Duration::from_secs(3_600);
+pub const MIN_RETENTION: Duration = Duration::from_secs(3_600);
 
 /// The maximum number of values of one sample, not counting custom metrics and lists. Network
 /// interfaces get whatever the other values leave.

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use crate::defaults::{HISTORY_DAYS, LEAST_KEPT};
+use crate::defaults::{HISTORY_DAYS, MIN_RETENTION};
 
 pub(super) const HOUR_S: u64 = 3_600;
 
@@ -99,7 +99,7 @@ impl Retention {
 
     /// Shortens every tier by a fifth, down to the minimum retention.
     pub(super) fn shortened(&self) -> Self {
-        Self(self.0.map(|time| (time * 4 / 5).max(LEAST_KEPT)))
+        Self(self.0.map(|time| (time * 4 / 5).max(MIN_RETENTION)))
     }
 
     /// Start of the oldest bucket that any tier keeps.

@@ -17,7 +17,7 @@ pub(crate) const REJECTED: &str = "the converted file is refused";
 pub(crate) const MAX_ENTRIES: usize = 5_000;
 
 /// The checker's limits on the number of checks and on the length of a name.
-const MAX_CHECKS: usize = List::MOST_CHECKS;
+const MAX_CHECKS: usize = List::MAX_CHECKS;
 const MAX_NAME: usize = 64;
 
 /// The file name for a trial, which is a test parse of converted entries. Its errors begin with it.

@@ -127,7 +127,7 @@ impl Findings {
         format!(
             "only {MAX_PROBLEMS} problems and {} lists of a host are followed, and further ones raise no \
              alert; turn off the rules or lists that are not needed",
-            List::MOST
+            List::MAX_LISTS
         )
     }
 

@@ -273,7 +273,7 @@ fn a_wrong_key_or_value_is_refused_with_its_line_and_a_remedy() {
 #[test]
 fn the_check_after_the_last_that_fits_the_list_is_refused() {
     let checks = |count| (0..count).map(|n| format!("[check.c{n}]\nurl = 'ping://h'\n"));
-    let most = List::MOST_CHECKS;
+    let most = List::MAX_CHECKS;
     assert_eq!(parse(&checks(most).collect::<String>()).unwrap().len(), most);
     assert_rejected(&checks(most + 1).collect::<String>(), 2 * most + 1, "more than 1000 checks");
 }

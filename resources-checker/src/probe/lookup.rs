@@ -18,7 +18,7 @@ use crate::outcome::Status;
 
 /// The maximum number of names in flight. It is high enough for every check to hang without
 /// affecting another. Further lookups make their checks unknown.
-const MAX_NAMES: usize = 2 * List::MOST_CHECKS;
+const MAX_NAMES: usize = 2 * List::MAX_CHECKS;
 
 /// A thread exits after being idle for this long.
 const IDLE_TIME: Duration = Duration::from_secs(20);

@@ -137,7 +137,7 @@ async fn test(args: &TestArgs) -> Result<(), Failure> {
     };
     let broker = Broker::open(config);
     let publisher = broker.bus.isolated_publisher();
-    let limit = reactions.longest_try(&args.name).map_or(DEFAULT_TIMEOUT, |own| own + SLACK);
+    let limit = reactions.max_test_time(&args.name).map_or(DEFAULT_TIMEOUT, |own| own + SLACK);
     let outcome = timeout(limit, reactions.test(&args.name, &publisher)).await;
     let result = outcome.unwrap_or_else(|_| {
         let problem = broker::problem(&publisher.link().borrow().state);

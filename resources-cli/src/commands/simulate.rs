@@ -203,7 +203,7 @@ fn outbox_settings(args: &SimulateArgs) -> OutboxSettings {
     OutboxSettings {
         replay_rate: NonZeroU32::new(replay_rate).unwrap_or(args.replay_rate),
         window: usize::from(args.window),
-        ..single_tracker.sending_every(args.send_every.unwrap_or(SendEvery::SAMPLE).longest())
+        ..single_tracker.sending_every(args.send_every.unwrap_or(SendEvery::SAMPLE).max_period())
     }
 }
 

@@ -43,11 +43,11 @@ pub(super) fn host_page() -> Page {
         |state: ItemState| state.availability().map_or("none".into(), |value| format!("{value} %"));
     page.table(["state", "value"], states.map(|state| [word(state), value(state)]));
     let limits = [
-        ("lists of a host", List::MOST),
-        ("items of a list", List::MOST_ITEMS),
-        ("checks of a host", List::MOST_CHECKS),
-        ("columns of a list", List::MOST_COLUMNS),
-        ("facts of an item", Item::MOST_FACTS),
+        ("lists of a host", List::MAX_LISTS),
+        ("items of a list", List::MAX_ITEMS),
+        ("checks of a host", List::MAX_CHECKS),
+        ("columns of a list", List::MAX_COLUMNS),
+        ("facts of an item", Item::MAX_FACTS),
         ("characters of an item's name or text", Item::MAX_TEXT),
     ];
     page.table(["limit", "at most"], limits.map(|(what, max)| [what.into(), max.to_string()]));

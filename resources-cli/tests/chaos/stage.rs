@@ -106,7 +106,7 @@ impl Stage {
             stalls,
             episodes,
             episodes_end,
-            send_every: settings.send_every.longest(),
+            send_every: settings.send_every.max_period(),
             hook,
             dashboard,
             dir,

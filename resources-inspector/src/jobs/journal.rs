@@ -107,7 +107,7 @@ impl FailedRun {
         // `--unit` would add systemd's own lines, which crowd out the program's in a restart loop.
         let (unit, until) =
             (format!("_SYSTEMD_UNIT={unit}"), format!("--until=@{}", at_ms / 1000 + 3));
-        let mut entries = query(journalctl, 2 * LogLines::MOST, &[&until, &unit])?;
+        let mut entries = query(journalctl, 2 * LogLines::MAX_COUNT, &[&until, &unit])?;
         entries.retain(|entry| match entry["_SYSTEMD_INVOCATION_ID"].as_str() {
             Some(id) => id == invocation,
             // An entry has no id if its process had exited before the journal could look it up.
@@ -118,7 +118,7 @@ impl FailedRun {
             // systemd says why.
             let [from_unit, about_unit] =
                 ["_SYSTEMD_", ""].map(|it| format!("{it}INVOCATION_ID={invocation}"));
-            entries = query(journalctl, LogLines::MOST, &[&from_unit, "+", &about_unit, "_UID=0"])?;
+            entries = query(journalctl, LogLines::MAX_COUNT, &[&from_unit, "+", &about_unit, "_UID=0"])?;
         }
         Ok(lines(&entries))
     }

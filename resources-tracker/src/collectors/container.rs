@@ -152,7 +152,7 @@ impl Container {
         let mut stopped: Vec<Item> = items.extract_if(.., |item| is_stopped(item)).collect();
         stopped.sort_by_key(|item| Reverse(item.since_ms.unwrap_or(u64::MAX)));
         items.sort_by(|one, other| one.name.cmp(&other.name));
-        items.extend(stopped.into_iter().take(List::MOST_ITEMS.saturating_sub(items.len())));
+        items.extend(stopped.into_iter().take(List::MAX_ITEMS.saturating_sub(items.len())));
         match inspection.and_then(|it| it.list.error) {
             Some(error) if items.is_empty() => Err(ReadError::Failed(error.into())),
             _ => Ok(items),

@@ -72,7 +72,7 @@ impl Kinds {
     /// Takes the lists for a sample. Lists beyond the limit of one measure wait for the next
     /// sample.
     pub(super) fn take_due(&mut self) -> Vec<List> {
-        let rest = self.due.split_off(self.due.len().min(List::MOST));
+        let rest = self.due.split_off(self.due.len().min(List::MAX_LISTS));
         std::mem::replace(&mut self.due, rest)
     }
 
@@ -82,7 +82,7 @@ impl Kinds {
         let others = || self.known.iter().filter(|kind| kind.source != source);
         let is_taken = |name: &str| others().any(|kind| &*kind.outline.kind == name);
         // One slot stays free for the list `invalid`.
-        let capacity = (List::MOST - 1).saturating_sub(others().count());
+        let capacity = (List::MAX_LISTS - 1).saturating_sub(others().count());
         let mut error = None;
         for list in std::mem::take(lists) {
             let kind = &*list.kind;
@@ -109,7 +109,7 @@ impl Kinds {
 
     fn queue_if_due(&mut self, source: usize, mut list: List, period: Duration, now: Instant) {
         let period_ms = period.as_millis().try_into().unwrap_or(u64::MAX);
-        list.every_ms = list.every_ms.max(period_ms).min(List::LONGEST_PERIOD_MS);
+        list.every_ms = list.every_ms.max(period_ms).min(List::MAX_PERIOD_MS);
         let error = repair(&mut list);
         let hash = hash_of_items(&list);
         let items = std::mem::take(&mut list.items);

@@ -52,8 +52,8 @@ fn add(line: &str, list: &mut List) -> Result<(), &'static str> {
         return Err("repeats a name; replace the file with `>`, and do not append with `>>`");
     }
     // Trim the list early to bound the search above. The items in the worst states are kept.
-    if list.items.len() >= 2 * List::MOST_ITEMS {
-        list.keep_items(List::MOST_ITEMS);
+    if list.items.len() >= 2 * List::MAX_ITEMS {
+        list.keep_items(List::MAX_ITEMS);
     }
     Ok(())
 }

@@ -183,7 +183,7 @@ fn files_that_can_have_no_list_are_named_with_a_remedy() {
 fn a_new_file_displaces_no_other_and_gets_the_next_free_slot() {
     let mut dir = Fixture::new();
     // The kinds `service`, `textfile` and `invalid` take three slots.
-    let capacity = List::MOST - 3;
+    let capacity = List::MAX_LISTS - 3;
     (0..capacity).for_each(|n| dir.write(&format!("b{n}.txt"), "a 1\n"));
     dir.after(0);
     dir.write("a.txt", "a 1\n");

@@ -19,8 +19,8 @@ use resources_accounts::{Digest, digest};
 
 use super::connection::client_network;
 use crate::defaults::{
-    ATTEMPTS_OF_ADDRESS, ATTEMPTS_OF_NAME, ATTEMPTS_OF_NAME_AND_ADDRESS, ATTEMPTS_OF_PEER,
-    AttemptLimit, CODES_OF_USER, NEW_NAMES_OF_ADDRESS,
+    ATTEMPTS_PER_ADDRESS, ATTEMPTS_PER_NAME, ATTEMPTS_PER_NAME_AND_ADDRESS, ATTEMPTS_PER_PEER,
+    AttemptLimit, CODES_PER_USER, NEW_NAMES_PER_ADDRESS,
 };
 
 /// The maximum number of counters, at about 100 bytes each. Beyond it, the counter that expires
@@ -44,12 +44,12 @@ enum Key {
 impl Key {
     const fn limit(&self) -> AttemptLimit {
         match self {
-            Self::Peer(_) => ATTEMPTS_OF_PEER,
-            Self::Address(_) => ATTEMPTS_OF_ADDRESS,
-            Self::NewName(_) => NEW_NAMES_OF_ADDRESS,
-            Self::Name(_) => ATTEMPTS_OF_NAME,
-            Self::NameFromAddress(..) => ATTEMPTS_OF_NAME_AND_ADDRESS,
-            Self::Code(_) => CODES_OF_USER,
+            Self::Peer(_) => ATTEMPTS_PER_PEER,
+            Self::Address(_) => ATTEMPTS_PER_ADDRESS,
+            Self::NewName(_) => NEW_NAMES_PER_ADDRESS,
+            Self::Name(_) => ATTEMPTS_PER_NAME,
+            Self::NameFromAddress(..) => ATTEMPTS_PER_NAME_AND_ADDRESS,
+            Self::Code(_) => CODES_PER_USER,
         }
     }
 }

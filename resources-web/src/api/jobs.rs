@@ -20,7 +20,7 @@ use tokio::time::timeout;
 
 use super::request::Context;
 use super::run_blocking;
-use crate::defaults::{MAX_PING_BYTES, PING_BODY_LIMIT, PING_BURST};
+use crate::defaults::{MAX_PING_BYTES, PING_BODY_TIMEOUT, PING_BURST};
 use crate::error::{ApiError, ApiResult};
 #[cfg(test)]
 use crate::operation::{Operation, Parameter};
@@ -74,7 +74,7 @@ async fn read_body_end(body: Body) -> BodyEnd {
             end.push(&chunk);
         }
     };
-    timeout(PING_BODY_LIMIT, reading).await.ok();
+    timeout(PING_BODY_TIMEOUT, reading).await.ok();
     end
 }
 

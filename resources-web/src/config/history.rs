@@ -9,10 +9,10 @@ use std::time::Duration;
 use clap::Args;
 use resources_core::service::{Failure, parse_duration};
 use resources_core::text::{Word, parse_size};
-use resources_history::defaults::LEAST_KEPT;
+use resources_history::defaults::MIN_RETENTION;
 use resources_history::{Location, Retention, Tier};
 
-use crate::defaults::{LEAST_HISTORY_BYTES, MOST_KEPT};
+use crate::defaults::{MIN_HISTORY_BYTES, MAX_RETENTION};
 
 /// The name of the database in the default directory.
 const FILE_NAME: &str = "history.sqlite";
@@ -133,9 +133,9 @@ impl HistoryArgs {
         let mut retention = Retention::DEFAULT;
         for ((tier, given), kept) in Tier::ALL.into_iter().zip(given).zip(&mut retention.0) {
             *kept = given.unwrap_or(*kept);
-            if !(LEAST_KEPT..=MOST_KEPT).contains(kept) {
+            if !(MIN_RETENTION..=MAX_RETENTION).contains(kept) {
                 let [kept, min, max] =
-                    [*kept, LEAST_KEPT, MOST_KEPT].map(humantime::format_duration);
+                    [*kept, MIN_RETENTION, MAX_RETENTION].map(humantime::format_duration);
                 return Err(Failure::settings(format!(
                     "--history-keep-{} {kept} cannot be used; write {min} to {max}",
                     tier.name()
@@ -147,7 +147,7 @@ impl HistoryArgs {
 }
 
 fn parse_max_size(text: &str) -> Result<u64, String> {
-    let bytes = Some(parse_size(text)?).filter(|bytes| *bytes >= LEAST_HISTORY_BYTES);
+    let bytes = Some(parse_size(text)?).filter(|bytes| *bytes >= MIN_HISTORY_BYTES);
     bytes.ok_or_else(|| "history needs at least 10MB; write a size such as 20GB".to_owned())
 }
 

@@ -35,7 +35,7 @@ impl IntermediateSamples {
             return;
         }
         let is_old = |old: &Analysis| timestamp_ms.abs_diff(old.timestamp_ms) > span_ms;
-        while self.samples.len() > Earlier::MOST
+        while self.samples.len() > Earlier::MAX_SAMPLES
             || self.samples.front().is_some_and(|(_, oldest)| is_old(oldest))
         {
             self.samples.pop_front();

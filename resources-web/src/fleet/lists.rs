@@ -169,7 +169,7 @@ impl Lists {
                 return;
             }
             let reason =
-                format!("the host has more than {} lists; {} is left out", List::MOST, list.kind);
+                format!("the host has more than {} lists; {} is left out", List::MAX_LISTS, list.kind);
             list = List::new(List::INVALID, list.every_ms).with_error(&reason);
         }
         // Remove log lines, because every viewer gets the lists. Operators get the log lines with
@@ -217,7 +217,7 @@ impl Lists {
         let all = self.by_host.get(host).into_iter().flatten();
         let counted =
             all.filter(|cached| !cached.is_derived && &*cached.list.kind != List::INVALID);
-        if counted.clone().count() < List::MOST {
+        if counted.clone().count() < List::MAX_LISTS {
             return true;
         }
         let unused = counted.filter(|cached| cached.list.ended || cached.is_stale);
@@ -341,7 +341,7 @@ fn expiry_ms(cached: &Held) -> u64 {
 
 /// The list of services that `failed_services` implies.
 fn services(failed: &[FailedService], interval_ms: u64) -> List {
-    let mut list = List::new(SERVICE, interval_ms.clamp(DERIVED_EVERY_MS, List::LONGEST_PERIOD_MS));
+    let mut list = List::new(SERVICE, interval_ms.clamp(DERIVED_EVERY_MS, List::MAX_PERIOD_MS));
     list.title = Some("Services".into());
     let mut names = BTreeSet::new();
     for unit in failed.iter().filter(|unit| names.insert(&unit.name)) {

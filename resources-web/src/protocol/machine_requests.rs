@@ -74,10 +74,10 @@ impl MachineRequest {
 
     /// How long a response waits for the next step of an install command. It is less than browsers
     /// and proxies wait.
-    pub const HOLD_LIMIT: Duration = Duration::from_secs(10);
+    pub const HOLD_TIMEOUT: Duration = Duration::from_secs(10);
 
     /// How long a removal may take. RabbitMQ needs seconds for each step.
-    pub const REMOVAL_LIMIT: Duration = Duration::from_secs(45);
+    pub const REMOVAL_TIMEOUT: Duration = Duration::from_secs(45);
 }
 
 /// Why the hub did not do what was asked.

@@ -23,7 +23,7 @@ use tokio_util::task::TaskTracker;
 
 use super::tls::Acceptors;
 use crate::access::Peer;
-use crate::defaults::{CONNECTION_LIFETIME, HEAD_LIMIT, MAX_CONNECTIONS};
+use crate::defaults::{CONNECTION_LIFETIME, HEAD_TIMEOUT, MAX_CONNECTIONS};
 use crate::security::TLS_HANDSHAKE;
 
 /// The maximum size of a request's head.
@@ -93,14 +93,14 @@ async fn accept(
         return serve(stream, Peer { address, is_tls: false }, router, stop).await;
     };
     let mut first = [0];
-    let peek = stop.run_until_cancelled(timeout(HEAD_LIMIT, stream.peek(&mut first))).await;
+    let peek = stop.run_until_cancelled(timeout(HEAD_TIMEOUT, stream.peek(&mut first))).await;
     if !matches!(peek, Some(Ok(Ok(1)))) {
         return;
     }
     if first[0] != TLS_HANDSHAKE {
         return serve(stream, Peer { address, is_tls: false }, router, stop).await;
     }
-    let handshake = timeout(HEAD_LIMIT, tls.acceptor().accept(stream));
+    let handshake = timeout(HEAD_TIMEOUT, tls.acceptor().accept(stream));
     match stop.run_until_cancelled(handshake).await {
         Some(Ok(Ok(stream))) => serve(stream, Peer { address, is_tls: true }, router, stop).await,
         Some(Ok(Err(error))) => tracing::debug!(%error, "a TLS handshake failed"),
@@ -118,7 +118,7 @@ pub(super) async fn serve(
 ) {
     let mut http = http1::Builder::new();
     http.timer(TokioTimer::new())
-        .header_read_timeout(HEAD_LIMIT)
+        .header_read_timeout(HEAD_TIMEOUT)
         .max_buf_size(MAX_HEAD_BYTES)
         .max_headers(MAX_HEADERS);
     let router = TowerToHyperService::new(router);

@@ -17,7 +17,7 @@ use crate::{LatestCustomMetrics, SkippedValues};
 
 /// The maximum number of list kinds that are stored for a host: as many as it may have, plus as
 /// many that have ended.
-pub(super) const MAX_KINDS: usize = 2 * List::MOST;
+pub(super) const MAX_KINDS: usize = 2 * List::MAX_LISTS;
 
 /// A host with its series, and the tracker runs from which it sent samples.
 #[derive(Debug, Default)]

@@ -170,7 +170,7 @@ pub(super) fn latest(
         for LatestCustomMetric { name, value, unit, timestamp_ms } in host.custom_metrics.all() {
             put.execute((host.id, name, timestamp_ms, value, unit, now_ms))?;
         }
-        delete_oldest.execute((host.id, CustomMetric::MOST))?;
+        delete_oldest.execute((host.id, CustomMetric::MAX_COUNT))?;
     }
     put_newest(transaction, "latest", in_batch().map(|host| (host.id, &host.latest)), now_ms)?;
     put_newest(transaction, "facts", in_batch().map(|host| (host.id, &host.facts)), now_ms)

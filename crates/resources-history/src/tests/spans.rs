@@ -125,7 +125,7 @@ fn every_value_of_a_thousand_checks_is_stored() {
     use resources_core::checks::{Number, outline};
     use resources_core::contract::{Item, ItemState, List};
     let mut list = outline(10_000);
-    list.items.extend((0..List::MOST_CHECKS).map(|number| {
+    list.items.extend((0..List::MAX_CHECKS).map(|number| {
         let item = Item::new(&format!("c{number}")).with_state(ItemState::Ok);
         Number::ALL.iter().fold(item, |item, _| item.with_value(1.0))
     }));

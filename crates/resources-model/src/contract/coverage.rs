@@ -21,13 +21,13 @@ pub struct Coverage {
 
 impl Coverage {
     /// The maximum number of unreadable sources in a sample. Further ones are dropped.
-    pub const MOST_UNREADABLE: usize = 16;
+    pub const MAX_UNREADABLE: usize = 16;
 
-    /// A coverage with the first [`MOST_UNREADABLE`](Self::MOST_UNREADABLE) sources of
+    /// A coverage with the first [`MAX_UNREADABLE`](Self::MAX_UNREADABLE) sources of
     /// `unreadable`.
     #[must_use]
     pub fn new(unreadable: impl IntoIterator<Item = Unreadable>, shared_load: bool) -> Self {
-        let unreadable = unreadable.into_iter().take(Self::MOST_UNREADABLE).collect();
+        let unreadable = unreadable.into_iter().take(Self::MAX_UNREADABLE).collect();
         Self { unreadable, shared_load }
     }
 

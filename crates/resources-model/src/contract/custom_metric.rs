@@ -24,7 +24,7 @@ pub struct CustomMetric {
 
 impl CustomMetric {
     /// The maximum number of custom metrics in one measure, and of one host on the dashboard.
-    pub const MOST: usize = 64;
+    pub const MAX_COUNT: usize = 64;
 
     /// Describes the valid names, for error messages.
     pub const NAMES: &str = "a name of 1–64 letters, digits, '_', '-' and '.'";
@@ -48,7 +48,7 @@ impl CustomMetric {
 
     pub(super) fn validate_all(metrics: &[Self]) -> Result<(), Rejection> {
         let count = format_args!("a list of {}", metrics.len());
-        check(metrics.len() <= Self::MOST, "figures", count, "a list of at most 64")?;
+        check(metrics.len() <= Self::MAX_COUNT, "figures", count, "a list of at most 64")?;
         metrics.iter().enumerate().try_for_each(|(i, metric)| {
             metric.validate(format_args!("figures[{i}]"))?;
             let is_first = metrics[..i].iter().all(|other| other.name != metric.name);

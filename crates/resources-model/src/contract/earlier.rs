@@ -22,16 +22,16 @@ pub struct Earlier;
 
 impl Earlier {
     /// The maximum number of earlier samples in one message.
-    pub const MOST: usize = 255;
+    pub const MAX_SAMPLES: usize = 255;
 
     /// The recommended maximum size of all samples in one message, in bytes. Within it, the levels
     /// and thresholds of the analysis always fit.
-    pub const MOST_BYTES: usize = 64 * 1024;
+    pub const MAX_BYTES: usize = 64 * 1024;
 
     /// Whether a message may have this many samples, the newest included, of this total size.
     #[must_use]
     pub const fn fits(samples: usize, bytes: usize) -> bool {
-        samples <= Self::MOST + 1 && bytes <= Self::MOST_BYTES
+        samples <= Self::MAX_SAMPLES + 1 && bytes <= Self::MAX_BYTES
     }
 
     /// Joins the bodies of single measures, oldest first, into the body of one message.
@@ -88,9 +88,9 @@ pub(super) fn read(
         let (entry, after) = entries.split_at(bytes);
         rest = after;
         let taken = match parsed {
-            _ if i >= Earlier::MOST => Err(Rejection::Malformed(format!(
+            _ if i >= Earlier::MAX_SAMPLES => Err(Rejection::Malformed(format!(
                 "a message has at most {} earlier samples",
-                Earlier::MOST
+                Earlier::MAX_SAMPLES
             ))),
             Some(sample) => take(sample, host, &mut each),
             None => take_incomplete(entry, host, &mut each),

@@ -84,22 +84,22 @@ pub struct Column {
 
 impl List {
     /// The maximum number of lists in one measure, and of one host.
-    pub const MOST: usize = 48;
+    pub const MAX_LISTS: usize = 48;
 
     /// The maximum number of items in one list.
-    pub const MOST_ITEMS: usize = 256;
+    pub const MAX_ITEMS: usize = 256;
 
     /// The kind of the list of [checks](crate::checks).
     pub const CHECKS: &str = "check";
 
     /// The maximum number of items in the list of checks.
-    pub const MOST_CHECKS: usize = 1_000;
+    pub const MAX_CHECKS: usize = 1_000;
 
     /// The maximum number of columns in one list.
-    pub const MOST_COLUMNS: usize = 16;
+    pub const MAX_COLUMNS: usize = 16;
 
     /// The maximum of [`every_ms`](Self::every_ms): 31 days.
-    pub const LONGEST_PERIOD_MS: u64 = 31 * 24 * 3_600_000;
+    pub const MAX_PERIOD_MS: u64 = 31 * 24 * 3_600_000;
 
     /// The kind that replaces the missing or invalid kind of a received list.
     pub const INVALID: &str = "invalid";
@@ -159,7 +159,7 @@ impl List {
     /// The maximum number of items in a list of this kind.
     #[must_use]
     pub fn max_items(&self) -> usize {
-        if &*self.kind == Self::CHECKS { Self::MOST_CHECKS } else { Self::MOST_ITEMS }
+        if &*self.kind == Self::CHECKS { Self::MAX_CHECKS } else { Self::MAX_ITEMS }
     }
 
     /// The value of `item` in the column `name`.
@@ -202,7 +202,7 @@ impl List {
             return vec![Self::invalid("`lists` is not one array")];
         };
         let mut lists: Vec<Self> = Vec::new();
-        for entry in entries.iter().take(Self::MOST) {
+        for entry in entries.iter().take(Self::MAX_LISTS) {
             let list = Self::received(entry.get());
             match lists.iter_mut().find(|other| other.kind == list.kind) {
                 Some(other) if other.error.is_some() => {}
@@ -210,9 +210,9 @@ impl List {
                 None => lists.push(list),
             }
         }
-        if entries.len() > Self::MOST {
+        if entries.len() > Self::MAX_LISTS {
             lists.retain(|list| &*list.kind != Self::INVALID);
-            lists.truncate(Self::MOST - 1);
+            lists.truncate(Self::MAX_LISTS - 1);
             lists.push(Self::invalid("the measure has more than 48 lists"));
         }
         lists
@@ -263,10 +263,10 @@ impl List {
         one_line(self.error.as_deref(), MAX_ERROR, "error", "a line of at most 512 characters")?;
         one_line(self.hint.as_deref(), MAX_ERROR, "hint", "a line of at most 512 characters")?;
         self.group_by.as_deref().map_or(Ok(()), |name| word(name, "group_by"))?;
-        let is_period = (1..=Self::LONGEST_PERIOD_MS).contains(&self.every_ms);
+        let is_period = (1..=Self::MAX_PERIOD_MS).contains(&self.every_ms);
         check(is_period, "every_ms", self.every_ms, "from 1 ms to 31 days")?;
         let (columns, items) = (self.columns.len(), self.items.len());
-        check(columns <= Self::MOST_COLUMNS, "columns", columns, "a count of at most 16")?;
+        check(columns <= Self::MAX_COLUMNS, "columns", columns, "a count of at most 16")?;
         check(items <= self.max_items(), "items", items, "a count of at most 256, or 1,000 checks")?;
         for (i, Column { name, unit, part_of }) in self.columns.iter().enumerate() {
             let field = format_args!("columns[{i}].name");

@@ -15,7 +15,7 @@ pub struct LogLines(Box<[Box<str>]>);
 
 impl LogLines {
     /// The maximum number of lines.
-    pub const MOST: usize = 10;
+    pub const MAX_COUNT: usize = 10;
     /// The maximum length of a line, in characters.
     pub const MAX_LINE: usize = 200;
 
@@ -24,7 +24,7 @@ impl LogLines {
     pub fn tail(text: &str) -> Self {
         let cut = |line: &str| plain_line(&line.chars().take(Self::MAX_LINE).collect::<String>());
         let newest = text.lines().rev().map(cut).filter(|line| !line.trim().is_empty());
-        let mut lines: Box<[_]> = newest.take(Self::MOST).map(Box::from).collect();
+        let mut lines: Box<[_]> = newest.take(Self::MAX_COUNT).map(Box::from).collect();
         lines.reverse();
         Self(lines)
     }

@@ -316,7 +316,7 @@ pub struct FailedService {
 impl FailedService {
     /// The maximum number of failed services that a tracker lists, and that raise alerts for one
     /// host.
-    pub const MOST: usize = 32;
+    pub const MAX_COUNT: usize = 32;
 
     /// The sort key of a tracker's list. Instances of a template unit come last, because they fail
     /// by the dozen and must not crowd out other services.
@@ -328,7 +328,7 @@ impl FailedService {
     /// Whether `name` may be missing from `list` only because the list is full.
     #[must_use]
     pub fn is_beyond(list: &[Self], name: &str) -> bool {
-        list.get(Self::MOST - 1).is_some_and(|last| Self::order(&last.name) < Self::order(name))
+        list.get(Self::MAX_COUNT - 1).is_some_and(|last| Self::order(&last.name) < Self::order(name))
     }
 
     pub(super) fn validate(

@@ -13,7 +13,7 @@ const CHECK_LINES: usize = 4;
 /// Reads the log lines. Errors are ignored, since some log drivers cannot be read and the failure
 /// must be reported anyway.
 pub(super) fn read(api: &mut Api<'_>, id: &str, is_unhealthy: bool) -> LogLines {
-    let path = format!("/containers/{id}/logs?stdout=1&stderr=1&tail={}", 2 * LogLines::MOST);
+    let path = format!("/containers/{id}/logs?stdout=1&stderr=1&tail={}", 2 * LogLines::MAX_COUNT);
     let log = api.request(&path).ok().filter(|it| it.status == 200);
     let mut output = log.map(|it| unframed(&it.body)).unwrap_or_default();
     if is_unhealthy

@@ -98,6 +98,6 @@ impl Services {
         let failed = systemd.units.iter().flatten().filter(|unit| unit.has_problem());
         let service =
             |unit: &Unit| FailedService { name: (*unit.name).into(), since_ms: unit.since_ms };
-        failed.take(FailedService::MOST).map(service).collect()
+        failed.take(FailedService::MAX_COUNT).map(service).collect()
     }
 }

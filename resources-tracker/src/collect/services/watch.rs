@@ -214,7 +214,7 @@ fn with_details(
         }
     }
     // Instances of a template may fail by the thousand, and details cost four calls for each.
-    for (unit, path) in unique.iter_mut().take(FailedService::MOST + wanted_count) {
+    for (unit, path) in unique.iter_mut().take(FailedService::MAX_COUNT + wanted_count) {
         add_details(bus, unit, path)?;
     }
     Ok(unique.into_iter().unzip())

@@ -285,7 +285,7 @@ fn stopped_containers_fill_only_the_remaining_capacity() {
         (3..400).map(|number| stopped(&format!("a{number}"), number)).chain([running("z", 2)]),
     );
     let items = stage.read();
-    assert_eq!((items.len(), &*items[0].name), (List::MOST_ITEMS, "z"));
+    assert_eq!((items.len(), &*items[0].name), (List::MAX_ITEMS, "z"));
 }
 
 #[test]

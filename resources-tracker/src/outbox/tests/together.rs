@@ -106,7 +106,7 @@ async fn waiting_neither_overfills_memory_nor_a_message() {
     assert_eq!(messages(&mut measures).await, [Vec::from_iter(0..65), Vec::from_iter(65..130)]);
     for number in 0..3 {
         let mut large = sample("me.measure", number, number < 2);
-        let text = "x".repeat(Earlier::MOST_BYTES / 3);
+        let text = "x".repeat(Earlier::MAX_BYTES / 3);
         large.message.body = json!({ "number": number, "text": text }).to_string().into();
         outbox.push(large);
     }

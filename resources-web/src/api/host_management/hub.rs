@@ -43,11 +43,11 @@ pub(super) async fn try_call_hub<T: DeserializeOwned>(
         return Ok(None);
     };
     let (permits, timeout) = match request {
-        MachineRequest::Look { after: Some(_) } => (&WATCHING, MachineRequest::HOLD_LIMIT),
+        MachineRequest::Look { after: Some(_) } => (&WATCHING, MachineRequest::HOLD_TIMEOUT),
         MachineRequest::Remove { .. } => {
-            (&ACTING, MachineRequest::HOLD_LIMIT + MachineRequest::REMOVAL_LIMIT)
+            (&ACTING, MachineRequest::HOLD_TIMEOUT + MachineRequest::REMOVAL_TIMEOUT)
         }
-        _ => (&ACTING, MachineRequest::HOLD_LIMIT),
+        _ => (&ACTING, MachineRequest::HOLD_TIMEOUT),
     };
     let busy = |_| ApiError::unavailable("too many requests wait for the hub; try again");
     let _waiting = permits.try_acquire().map_err(busy)?;

@@ -198,7 +198,7 @@ fn lists_follow_a_renamed_host_and_leave_with_a_removed_one() {
 #[test]
 fn a_kind_beyond_the_limit_is_named_until_another_one_ends() {
     let mut fleet = Fleet::new(9);
-    for at in 0..=List::MOST as u64 {
+    for at in 0..=List::MAX_LISTS as u64 {
         fleet.receive_list(at, list(&format!("k{at}"), ""));
     }
     let refused = fleet.current("a").unwrap().lists.remove(0);

@@ -81,7 +81,7 @@ fn an_invalid_earlier_sample_is_reported_and_the_others_are_kept() {
 #[test]
 fn samples_beyond_the_limit_are_counted() {
     let message = with_earlier(&format!("[{}]", vec![sample(1); 300].join(",")));
-    assert_eq!((message.earlier.len(), message.skipped.unwrap().count), (Earlier::MOST, 45));
+    assert_eq!((message.earlier.len(), message.skipped.unwrap().count), (Earlier::MAX_SAMPLES, 45));
 }
 
 #[test]
@@ -133,7 +133,7 @@ fn the_newest_body_lacks_only_the_earlier_samples() {
 #[test]
 fn levels_and_thresholds_fit_beside_samples_of_the_maximum_size() {
     let disk = json!({"mount_point": "/", "total_bytes": 3, "used_bytes": 1});
-    let count = Earlier::MOST_BYTES / (disk.to_string().len() + 1) - 3;
+    let count = Earlier::MAX_BYTES / (disk.to_string().len() + 1) - 3;
     let newest = json!({"host": "web", "timestamp_ms": 2, "disks": vec![disk; count]});
     let samples = [sample(1), newest.to_string()];
     assert!(Earlier::fits(2, samples.iter().map(String::len).sum()));

@@ -61,7 +61,7 @@ proptest! {
     fn any_list_is_cut_to_its_limits(names in prop::collection::vec(".{0,150}", 0..40)) {
         let sent = names.iter().map(|name| json!({"code": "disk_hangs", "name": name}));
         let read = of(&json!({ "unreadable": sent.collect::<Vec<_>>() })).unreadable;
-        prop_assert_eq!(read.len(), names.len().min(Coverage::MOST_UNREADABLE));
+        prop_assert_eq!(read.len(), names.len().min(Coverage::MAX_UNREADABLE));
         for (source, sent) in read.iter().zip(&names) {
             let name = source.name.as_deref().unwrap();
             prop_assert!(sent.starts_with(name) && name.chars().count() <= Unreadable::MAX_NAME);

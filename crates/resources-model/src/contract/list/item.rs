@@ -117,7 +117,7 @@ impl Item {
     pub const MAX_TEXT: usize = 256;
 
     /// The maximum number of facts of one item.
-    pub const MOST_FACTS: usize = 8;
+    pub const MAX_FACTS: usize = 8;
 
     /// An item with only a name. This function and the `with_` methods turn each text into one
     /// line, and truncate it to the maximum length.
@@ -200,7 +200,7 @@ impl Item {
             check(value.abs() <= MAX_INTEGER as f64, values, value, "a number within ±2^53")?;
         }
         let (facts, count) = (format_args!("items[{i}].facts"), self.facts.len());
-        check(count <= Self::MOST_FACTS, facts, count, "a count of at most 8")?;
+        check(count <= Self::MAX_FACTS, facts, count, "a count of at most 8")?;
         self.facts.iter().try_for_each(|(name, text)| {
             word(name, facts)?;
             one_line(Some(text), Self::MAX_TEXT, facts, LINE)

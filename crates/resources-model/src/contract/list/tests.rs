@@ -57,11 +57,11 @@ fn an_invalid_list_gets_an_error_and_the_others_are_kept() {
 #[test]
 fn lists_without_a_usable_kind_are_reported_as_invalid() {
     let many: Vec<_> =
-        (0..=List::MOST).map(|i| json!({"kind": format!("k{i}"), "every_ms": 1})).collect();
+        (0..=List::MAX_LISTS).map(|i| json!({"kind": format!("k{i}"), "every_ms": 1})).collect();
     for lists in [json!(7), json!([7, 8]), json!([{"kind": "disk", "every_ms": 1}]), json!(many)] {
         let lists = read(&lists);
         let last = lists.last().unwrap();
-        assert!(&*last.kind == List::INVALID && last.error.is_some() && lists.len() <= List::MOST);
+        assert!(&*last.kind == List::INVALID && last.error.is_some() && lists.len() <= List::MAX_LISTS);
     }
 }
 

@@ -46,7 +46,7 @@ impl Board {
         &self,
         condition: impl FnMut(&BoardState) -> bool,
     ) -> BoardState {
-        timeout(MachineRequest::HOLD_LIMIT, self.0.subscribe().wait_for(condition)).await.ok();
+        timeout(MachineRequest::HOLD_TIMEOUT, self.0.subscribe().wait_for(condition)).await.ok();
         self.now()
     }
 

@@ -187,7 +187,7 @@ impl RequestHandler {
         check_open(&self.jobs.tls_dir)?;
         // The web server waits only for this timeout plus the removal's own.
         let _lock =
-            timeout(MachineRequest::HOLD_LIMIT, self.lock_for_removal(host)).await.map_err(
+            timeout(MachineRequest::HOLD_TIMEOUT, self.lock_for_removal(host)).await.map_err(
                 |_| failure!("nothing was removed, as the hub is busy with a host; try again"),
             )?;
         let had_credentials = self.jobs.clone().remove(host.clone(), self.stop.clone()).await?;
@@ -259,7 +259,7 @@ mod tests {
             stop: CancellationToken::new(),
         };
         let (_other, host) = (handler.removing.lock().await, HostName::new("a").unwrap());
-        let response = timeout(MachineRequest::HOLD_LIMIT * 2, handler.remove("ada", &host)).await;
+        let response = timeout(MachineRequest::HOLD_TIMEOUT * 2, handler.remove("ada", &host)).await;
         assert!(response.unwrap().unwrap_err().to_string().contains("nothing was removed"));
     }
 }

@@ -71,7 +71,7 @@ impl JobRunner {
             let credentials = CredentialStore::beside(&self.tls_dir, &config);
             let removing = remove(&config, &credentials, &host, &stop);
             let late = |_| failure!("the broker did not respond in time; remove it again");
-            let removed = timeout(MachineRequest::REMOVAL_LIMIT, removing).await.map_err(late)?;
+            let removed = timeout(MachineRequest::REMOVAL_TIMEOUT, removing).await.map_err(late)?;
             removed.map(|removed| removed.had_credentials)
         })
         .await

@@ -171,7 +171,7 @@ impl Lists {
         for former in former.0 {
             if let Some(current) = self.0.iter_mut().find(|current| current.kind == former.kind) {
                 current.watched.inherit(&former.watched);
-            } else if self.0.len() < List::MOST {
+            } else if self.0.len() < List::MAX_LISTS {
                 self.0.push(former);
             }
         }
@@ -209,7 +209,7 @@ impl Lists {
             }
             new.watched = std::mem::take(&mut latest.watched);
             *latest = new;
-        } else if self.0.len() < List::MOST {
+        } else if self.0.len() < List::MAX_LISTS {
             if problems.has_unknown_list(&list.kind) {
                 new.watched = Watched::for_adopted_alert(list);
             }
@@ -242,7 +242,7 @@ impl Lists {
     ) {
         self.0.retain_mut(|latest| latest.review(evaluation, problems));
         let failed = evaluation.sample.map(|sample| &*sample.failed_services);
-        for unit in failed.unwrap_or_default().iter().take(FailedService::MOST) {
+        for unit in failed.unwrap_or_default().iter().take(FailedService::MAX_COUNT) {
             if evaluation.rules.item_rule(SERVICE, &unit.name).is_some() {
                 problems.get_or_add(About::Item, MetricName::new(SERVICE, Some(&unit.name), None));
             }

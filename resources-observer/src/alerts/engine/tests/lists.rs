@@ -440,7 +440,7 @@ fn the_report_says_when_there_are_too_many_problems_or_lists() {
         list(&format!("kind{kind}"), items)
     };
     for (kinds, items, raised) in
-        [(3, List::MOST_ITEMS, MAX_PROBLEMS), (List::MOST + 1, 1, List::MOST)]
+        [(3, List::MAX_ITEMS, MAX_PROBLEMS), (List::MAX_LISTS + 1, 1, List::MAX_LISTS)]
     {
         let mut stage = Stage::new("default.states.'*'.hold = '0s'");
         stage.send(0..1, &[]);

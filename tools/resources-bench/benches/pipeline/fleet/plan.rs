@@ -99,7 +99,7 @@ impl Choice {
         };
         let hosts = words.next()?.parse::<NonZeroUsize>().ok()?.get();
         let send_every = SendEvery::parse(words.next()?).ok()?;
-        let send_seconds = NonZeroU64::new(send_every.longest().as_secs())?.get();
+        let send_seconds = NonZeroU64::new(send_every.max_period().as_secs())?.get();
         let is_auto = send_every == SendEvery::Auto;
         let senders = match words.next() {
             None => Senders::Aligned,
