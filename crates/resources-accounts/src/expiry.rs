@@ -10,7 +10,7 @@ const DAY_MS: u64 = 24 * 3_600 * 1_000;
 ///
 /// # Errors
 /// If `text` is none of these, or is not in the future.
-pub fn parse_end(text: &str) -> Result<u64, String> {
+pub fn parse_expiry(text: &str) -> Result<u64, String> {
     let ends_ms = read(text, now_ms()).ok_or_else(|| {
         format!("{text:?} is no time; write 2027-01-31, 2027-01-31T18:00:00Z or 30d")
     })?;
@@ -62,8 +62,8 @@ mod tests {
     #[test]
     fn an_expiry_is_in_the_future() {
         for text in ["2020-01-31", "0s", "99999y"] {
-            assert!(parse_end(text).is_err(), "{text:?}");
+            assert!(parse_expiry(text).is_err(), "{text:?}");
         }
-        assert!(parse_end("1h").is_ok());
+        assert!(parse_expiry("1h").is_ok());
     }
 }

@@ -22,7 +22,7 @@ mod users;
 
 pub use account::{Account, AccountKind, Role, check_name, folded_name};
 pub use error::UserEditError;
-pub use expiry::parse_end;
+pub use expiry::parse_expiry;
 pub use login_marker::LoginMarker;
 pub use password::{HashedPassword, PasswordError};
 pub use repair::REPAIR;

@@ -9,7 +9,7 @@ use std::path::PathBuf;
 use clap::{Args, Subcommand};
 use resources_accounts::{
     Account, AccountChange, AccountKind, Edit, Editor, HashedPassword, PasswordError, Role, Secret,
-    Users, check_name, parse_end,
+    Users, check_name, parse_expiry,
 };
 use resources_core::service::{Failure, file_parser, now_ms};
 use resources_web::{check_users_path, default_users};

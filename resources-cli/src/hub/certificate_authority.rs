@@ -13,7 +13,7 @@ use rcgen::{
     BasicConstraints, CertificateParams, DistinguishedName, DnType, ExtendedKeyUsagePurpose, IsCa,
     Issuer, KeyPair, KeyUsagePurpose, SerialNumber,
 };
-use resources_core::bus::inspect::certificate_ends_ms;
+use resources_core::bus::inspect::certificate_expiries_ms;
 use resources_core::service::{Failure, now_ms};
 use resources_service::hub_layout::ISSUED_CERTIFICATES;
 use ring::digest::{SHA256, digest};
@@ -114,7 +114,7 @@ impl CertificateAuthority {
         // Write the names last, because a name in this file is assumed to be in the certificate.
         let names: String = certificate.names.iter().map(|name| format!("{name}\n")).collect();
         write(&dir.join(NAMES_FILE), &names, 0o644)?;
-        certificate.expires_ms = certificate_ends_ms(signed.pem().as_bytes()).first().copied();
+        certificate.expires_ms = certificate_expiries_ms(signed.pem().as_bytes()).first().copied();
         certificate.pem = signed.pem();
         self.list_issued()
     }
@@ -143,7 +143,7 @@ impl Certificate {
         let pem = read(&dir.join(CERTIFICATE_FILE))?.unwrap_or_default();
         Ok(Self {
             names: names.map(str::to_owned).collect(),
-            expires_ms: certificate_ends_ms(pem.as_bytes()).first().copied(),
+            expires_ms: certificate_expiries_ms(pem.as_bytes()).first().copied(),
             pem,
             dir,
         })

@@ -13,7 +13,7 @@ pub use super::findings::{
     Right,
 };
 use super::session::SessionError;
-pub use super::tls::{certificate_end_ms, certificate_ends_ms};
+pub use super::tls::{certificate_expiry_ms, certificate_expiries_ms};
 use super::topology::Queue;
 use super::{BusConfig, ListenerName, Protocol, amqp, nats};
 

@@ -85,16 +85,16 @@ pub(super) fn holds_certificates(pem: &[u8]) -> bool {
 /// When the certificate `der` expires, in milliseconds since the Unix epoch; `None` if it cannot be
 /// parsed.
 #[must_use]
-pub fn certificate_end_ms(der: &[u8]) -> Option<u64> {
+pub fn certificate_expiry_ms(der: &[u8]) -> Option<u64> {
     let end = Certificate::from_der(der).ok()?.tbs_certificate.validity.not_after;
     u64::try_from(end.to_unix_duration().as_millis()).ok()
 }
 
 /// When each certificate in `pem` expires, in milliseconds since the Unix epoch.
 #[must_use]
-pub fn certificate_ends_ms(pem: &[u8]) -> Vec<u64> {
+pub fn certificate_expiries_ms(pem: &[u8]) -> Vec<u64> {
     let certificates = CertificateDer::pem_slice_iter(pem).filter_map(Result::ok);
-    certificates.filter_map(|certificate| certificate_end_ms(&certificate)).collect()
+    certificates.filter_map(|certificate| certificate_expiry_ms(&certificate)).collect()
 }
 
 /// Whether `pem` holds a private key without a passphrase.

@@ -4,7 +4,7 @@
 use std::path::PathBuf;
 use std::time::{Duration, UNIX_EPOCH};
 
-use resources_core::bus::inspect::certificate_ends_ms;
+use resources_core::bus::inspect::certificate_expiries_ms;
 use resources_service::hub_layout::RENEWAL_OVERDUE;
 
 /// How often the file is read, and so how long a renewal may take to clear the alert.
@@ -33,7 +33,7 @@ impl HubCertificates {
                 Duration::from_millis(end_ms.saturating_sub(now_ms)) < RENEWAL_OVERDUE
             };
             self.problem =
-                certificate_ends_ms(&pem).into_iter().min().filter(is_overdue).map(describe);
+                certificate_expiries_ms(&pem).into_iter().min().filter(is_overdue).map(describe);
         }
         self.problem.as_deref()
     }

@@ -4,7 +4,7 @@
 use std::path::Path;
 use std::time::Duration;
 
-use resources_core::bus::inspect::{Inspector, certificate_end_ms, certificate_ends_ms};
+use resources_core::bus::inspect::{Inspector, certificate_expiry_ms, certificate_expiries_ms};
 use resources_core::bus::{BusConfig, Protocol};
 use resources_service::hub_layout::RENEWAL_OVERDUE;
 
@@ -35,7 +35,7 @@ pub(super) fn check_files(config: &BusConfig, now_ms: u64, findings: &mut Findin
     if !may_use_tls(config) {
         return;
     }
-    let ends = |pem: &[u8]| certificate_ends_ms(pem).into_iter();
+    let ends = |pem: &[u8]| certificate_expiries_ms(pem).into_iter();
     // One valid CA certificate is enough, as the file may also contain its predecessors and
     // successors.
     let authorities = config.tls.authorities.as_ref().and_then(|pem| ends(pem.as_bytes()).max());
@@ -55,7 +55,7 @@ pub(super) fn check_files(config: &BusConfig, now_ms: u64, findings: &mut Findin
 /// this does nothing elsewhere.
 pub(super) fn check_hub_file(file: &Path, now_ms: u64, findings: &mut Findings) {
     let Ok(pem) = std::fs::read(file) else { return };
-    if let Some(expires_ms) = certificate_ends_ms(&pem).into_iter().min() {
+    if let Some(expires_ms) = certificate_expiries_ms(&pem).into_iter().min() {
         check_expiry("the hub's certificate for other hosts", expires_ms, now_ms, findings);
     }
 }
@@ -78,7 +78,7 @@ pub(super) async fn check_broker(config: &BusConfig, now_ms: u64, findings: &mut
 
 /// Checks the expiry of a certificate that a server has presented.
 pub(super) fn check_presented(name: &str, der: &[u8], now_ms: u64, findings: &mut Findings) {
-    if let Some(expires_ms) = certificate_end_ms(der) {
+    if let Some(expires_ms) = certificate_expiry_ms(der) {
         check_expiry(name, expires_ms, now_ms, findings);
     }
 }

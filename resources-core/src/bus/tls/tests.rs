@@ -24,10 +24,10 @@ fn the_expiry_of_a_certificate_is_read() {
         params.self_signed(&rcgen::KeyPair::generate().unwrap()).unwrap()
     };
     let (first, second) = (ends_in(2031), ends_in(2030));
-    assert_eq!(certificate_end_ms(first.der()), Some(1_924_992_000_000));
+    assert_eq!(certificate_expiry_ms(first.der()), Some(1_924_992_000_000));
     let both = first.pem() + &second.pem();
-    assert_eq!(certificate_ends_ms(both.as_bytes()), [1_924_992_000_000, 1_893_456_000_000]);
-    assert_eq!((certificate_end_ms(b"x"), certificate_ends_ms(b"x")), (None, vec![]));
+    assert_eq!(certificate_expiries_ms(both.as_bytes()), [1_924_992_000_000, 1_893_456_000_000]);
+    assert_eq!((certificate_expiry_ms(b"x"), certificate_expiries_ms(b"x")), (None, vec![]));
 }
 
 #[test]

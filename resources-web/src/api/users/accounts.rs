@@ -3,7 +3,7 @@
 //! A request that carries a password or returns a secret is rejected over plain HTTP.
 
 use axum::Json;
-use resources_accounts::{Edit, Role, Secret, parse_end};
+use resources_accounts::{Edit, Role, Secret, parse_expiry};
 use serde::Deserialize;
 
 use super::{as_admin, new_password};
@@ -180,7 +180,7 @@ fn seen_revision(query: &Query) -> ApiResult<Option<u64>> {
 }
 
 fn parse_until(until: &str) -> ApiResult<u64> {
-    parse_end(until).map_err(|message| ApiError::bad_request(message).at_field(["until"]))
+    parse_expiry(until).map_err(|message| ApiError::bad_request(message).at_field(["until"]))
 }
 
 #[cfg(test)]
