@@ -124,7 +124,7 @@ pub struct Fault {
 
 /// Whether this user may do something.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Right {
+pub enum Permission {
     /// The user has the permission.
     Granted,
     /// The user lacks the permission. Contains the broker's reason.

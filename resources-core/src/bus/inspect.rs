@@ -10,7 +10,7 @@ use super::broker_url::ServerUrl;
 use super::findings::Greeting;
 pub use super::findings::{
     Backlog, Declaration, Fault, Flow, Glimpse, InspectError, Part, PartState, Presence, Product,
-    Right,
+    Permission,
 };
 use super::session::SessionError;
 pub use super::tls::{certificate_expiry_ms, certificate_expiries_ms};
@@ -136,7 +136,7 @@ impl Inspector {
     ///
     /// # Errors
     /// When the connection breaks.
-    pub async fn may_publish(&mut self) -> Result<Right, InspectError> {
+    pub async fn may_publish(&mut self) -> Result<Permission, InspectError> {
         over_client!(&self.0, inspector => inspector.may_publish().await)
     }
 

@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use resources_core::bus::inspect::{
     Backlog, Declaration, Fault, Flow, Glimpse, InspectError, Inspector, Part, PartState, Presence,
-    Product, Right,
+    Product, Permission,
 };
 use resources_core::bus::{BrokerUrl, BusConfig, ListenerName, Protocol};
 use resources_core::service::now_ms;
@@ -284,7 +284,7 @@ fn check_topology(
     }
 }
 
-fn check_publishing(right: &Right, findings: &mut Findings) {
+fn check_publishing(right: &Permission, findings: &mut Findings) {
     match right {
         Right::Granted => findings.ok("permissions", "this user has permission to publish"),
         Right::Denied(reason) => findings.wrong(

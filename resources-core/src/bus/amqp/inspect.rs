@@ -19,7 +19,7 @@ use super::declare::{declare_exchange, named_arguments, queues, table, text};
 use super::delivery::received;
 use crate::bus::broker_url::ServerUrl;
 use crate::bus::findings::{
-    Backlog, Declaration, Flow, Glimpse, InspectError, Part, PartState, Presence, Right,
+    Backlog, Declaration, Flow, Glimpse, InspectError, Part, PartState, Presence, Permission,
 };
 use crate::bus::session::SessionError;
 use crate::bus::settings::BusConfig;
@@ -157,7 +157,7 @@ impl Inspector {
 
     /// Whether this user may publish to the exchange. It deletes a binding that does not exist,
     /// which needs the same permission. Permissions for individual routing keys are not checked.
-    pub(in crate::bus) async fn may_publish(&self) -> Result<Right, InspectError> {
+    pub(in crate::bus) async fn may_publish(&self) -> Result<Permission, InspectError> {
         let (exchange, rejected) = (self.names.exchange(), self.names.rejected());
         let channel = self.channel().await?;
         // The broker checks write permission on `exchange` before read permission on `rejected`,

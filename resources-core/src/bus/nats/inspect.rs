@@ -23,7 +23,7 @@ use super::subjects::{Stream, consumer_name, stored_key};
 use super::{declare, headers};
 use crate::bus::broker_url::ServerUrl;
 use crate::bus::findings::{
-    Backlog, Declaration, Fault, Flow, Glimpse, InspectError, Part, PartState, Presence, Right,
+    Backlog, Declaration, Fault, Flow, Glimpse, InspectError, Part, PartState, Presence, Permission,
 };
 use crate::bus::session::SessionError;
 use crate::bus::topology::Queue;
@@ -160,7 +160,7 @@ impl Inspector {
     }
 
     /// NATS only has permissions for individual subjects, which show when a message is published.
-    pub(in crate::bus) async fn may_publish(&self) -> Result<Right, InspectError> {
+    pub(in crate::bus) async fn may_publish(&self) -> Result<Permission, InspectError> {
         Ok(Right::Granted)
     }
 
