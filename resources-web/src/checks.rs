@@ -58,9 +58,9 @@ impl Locations {
     /// to return than the others.
     fn awaited_until_ms(&self, location: &LocationState) -> Option<u64> {
         let late_ms = location.last_sample?.late_ms;
-        let is_silent = location.cached.unknown() == Some(UnknownReason::Silent);
+        let is_offline = location.cached.unknown() == Some(UnknownReason::Silent);
         let until_ms = late_ms.max(self.linked_ms).saturating_add(LOCATION_WAIT_MS);
-        (!is_silent && (late_ms..until_ms).contains(&self.now_ms)).then_some(until_ms)
+        (!is_offline && (late_ms..until_ms).contains(&self.now_ms)).then_some(until_ms)
     }
 
     /// The locations that are awaited. As for alerts, a check is not down while their votes could

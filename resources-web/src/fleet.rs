@@ -418,9 +418,9 @@ impl Fleet {
     }
 
     /// Sets whether the observer reports `host` as offline. Its metrics and items are then unknown.
-    pub(crate) fn set_offline(&mut self, host: &HostName, is_silent: bool) {
+    pub(crate) fn set_offline(&mut self, host: &HostName, is_offline: bool) {
         let revision = self.revision + 1;
-        if self.lists.set_offline(host, is_silent, revision) {
+        if self.lists.set_offline(host, is_offline, revision) {
             self.lists_changed(host, revision);
         }
     }

@@ -265,7 +265,7 @@ impl Live {
         let hosts = fleet.hosts().map(|host| HostWithStatus {
             host,
             display_name: fleet.display_name(host.name()),
-            silent: alerts.is_silent(host.name()),
+            silent: alerts.is_offline(host.name()),
             tracker: fleet.tracker(host.name()),
         });
         serde_json::to_vec(&Hosts {

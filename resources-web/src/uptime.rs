@@ -42,7 +42,7 @@ pub(crate) fn current(state: &AppState, subject: &Subject, now_ms: u64) -> Verdi
             live.locations(now_ms).check(name).map_or(Verdict::Unknown, |check| check.verdict)
         }
         Subject::Host(host) if last_sample(live, host, now_ms).is_some() => Verdict::Up,
-        Subject::Host(host) if live.alerts(|board| board.is_silent(host)) => Verdict::Down,
+        Subject::Host(host) if live.alerts(|board| board.is_offline(host)) => Verdict::Down,
         Subject::Host(_) => Verdict::Unknown,
     }
 }

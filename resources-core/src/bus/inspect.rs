@@ -74,7 +74,7 @@ impl Inspector {
 
     /// If the URL has several hosts, lists those that do not respond, each with the reason. This
     /// connects to each host, and does not log in.
-    pub async fn silent_hosts(config: &BusConfig) -> Vec<(String, String)> {
+    pub async fn unreachable_hosts(config: &BusConfig) -> Vec<(String, String)> {
         let several = access(config).await.filter(|access| access.url.hosts.len() > 1);
         let Some(Access { url, tls }) = several else { return Vec::new() };
         let hosts = url.hosts.iter().map(async |host| {

@@ -77,7 +77,7 @@ async fn a_link_moves_on_to_the_host_that_works() {
     let url = url(&[stopped_port, mute_port, broker_port().await]);
 
     let config = bus_config(&url, &unique_exchange());
-    let silent = in_time("each host is tried", Inspector::silent_hosts(&config)).await;
+    let silent = in_time("each host is tried", Inspector::unreachable_hosts(&config)).await;
     let hosts: Vec<&str> = silent.iter().map(|(host, _)| host.as_str()).collect();
     let expected = [stopped_port, mute_port].map(|port| format!("127.0.0.1:{port}"));
     assert_eq!(hosts, expected, "{silent:?}");

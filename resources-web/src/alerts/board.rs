@@ -396,8 +396,8 @@ impl Board {
     }
 
     /// Whether the observer reports `host` as offline. The server has no rule of its own for that.
-    pub(crate) fn is_silent(&self, host: &HostName) -> bool {
-        self.active.is_silent(host)
+    pub(crate) fn is_offline(&self, host: &HostName) -> bool {
+        self.active.is_offline(host)
     }
 
     /// Whether the observer found two hosts that send under the name `host`.
@@ -502,7 +502,7 @@ impl Board {
     fn fill_hosts(&self, hosts: impl IntoIterator<Item = HostName>, message: &mut Alerts) {
         message.hosts = self.active.counts(hosts);
         let names = message.hosts.iter().map(|(host, _)| host);
-        message.silent = names.filter(|host| self.is_silent(host)).cloned().collect();
+        message.silent = names.filter(|host| self.is_offline(host)).cloned().collect();
     }
 
     // Writes to the database

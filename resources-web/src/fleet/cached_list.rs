@@ -17,7 +17,7 @@ pub(crate) struct Held {
     /// When the list becomes stale, by the server's clock.
     pub(super) stale_at_ms: u64,
     pub(super) is_stale: bool,
-    pub(super) is_silent: bool,
+    pub(super) is_offline: bool,
     /// Whether the server derived the list from `failed_services`.
     pub(super) is_derived: bool,
     /// The fleet's revision when the list last changed.
@@ -29,7 +29,7 @@ pub(crate) struct Held {
 impl Held {
     /// Why the items are unknown; `None` while they are known.
     pub(crate) fn unknown(&self) -> Option<UnknownReason> {
-        if self.is_silent {
+        if self.is_offline {
             Some(UnknownReason::Silent)
         } else if self.is_stale {
             Some(UnknownReason::Stale)

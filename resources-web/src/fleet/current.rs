@@ -25,7 +25,7 @@ pub(crate) struct Current {
     pub(crate) labels: Option<Arc<Labels>>,
     pub(crate) level: Option<Level>,
     /// Whether the observer reports the host as offline. Its level and metrics are then unknown.
-    pub(crate) is_silent: bool,
+    pub(crate) is_offline: bool,
     /// Sorted by kind.
     pub(crate) lists: Vec<Held>,
     /// The newest analysis, as it arrived.
@@ -83,7 +83,7 @@ impl Fields {
 impl Current {
     /// Parses the newest analysis; `None` while the host is offline.
     pub(crate) fn fields(&self) -> Option<Fields> {
-        (!self.is_silent).then(|| self.last_fields()).flatten()
+        (!self.is_offline).then(|| self.last_fields()).flatten()
     }
 
     /// The newest analysis, with the newest processes and custom metrics, even while the host is

@@ -119,7 +119,7 @@ impl Entry {
             interval_ms: self.latest.interval_ms,
             labels: self.facts.labels.clone(),
             level,
-            is_silent: lists.is_silent(host.as_str()),
+            is_offline: lists.is_offline(host.as_str()),
             lists: lists.of(host.as_str()).cloned().collect(),
             body: self.body.clone(),
             cores: if shared_load { Some(0) } else { cores },

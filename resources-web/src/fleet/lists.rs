@@ -196,7 +196,7 @@ impl Lists {
             timestamp_ms: arrival.timestamp_ms,
             stale_at_ms,
             is_stale: stale_at_ms <= arrival.live_ms.unwrap_or(self.now_ms),
-            is_silent: self.offline.contains(host),
+            is_offline: self.offline.contains(host),
             is_derived,
             revision: arrival.revision,
         };
@@ -276,16 +276,16 @@ impl Lists {
         true
     }
 
-    pub(super) fn is_silent(&self, host: &str) -> bool {
+    pub(super) fn is_offline(&self, host: &str) -> bool {
         self.offline.contains(host)
     }
 
     /// Sets whether the observer reports `host` as offline. Returns whether that changed.
-    pub(super) fn set_offline(&mut self, host: &HostName, is_silent: bool, revision: u64) -> bool {
+    pub(super) fn set_offline(&mut self, host: &HostName, is_offline: bool, revision: u64) -> bool {
         let has_changed =
-            if is_silent { self.offline.insert(host.clone()) } else { self.offline.remove(host) };
+            if is_offline { self.offline.insert(host.clone()) } else { self.offline.remove(host) };
         for cached in self.by_host.get_mut(host).filter(|_| has_changed).into_iter().flatten() {
-            (cached.is_silent, cached.revision) = (is_silent, revision);
+            (cached.is_offline, cached.revision) = (is_offline, revision);
             self.have_items_changed = true;
         }
         has_changed

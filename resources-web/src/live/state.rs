@@ -41,7 +41,7 @@ pub(super) struct Opening {
 impl State {
     pub(super) fn new(max_hosts: usize, alerts: Board) -> Self {
         let mut fleet = Fleet::new(max_hosts);
-        alerts.hosts().for_each(|host| fleet.set_offline(host, alerts.is_silent(host)));
+        alerts.hosts().for_each(|host| fleet.set_offline(host, alerts.is_offline(host)));
         let (checks, journal) = (CheckCounts::default(), Journal::default());
         let mut state = Self { fleet, alerts, checks, journal, snapshot: None };
         state.update_fleet_from_board();
@@ -52,7 +52,7 @@ impl State {
     /// of the observer's last reports.
     pub(super) fn update_fleet_from_board(&mut self) {
         let Self { fleet, alerts, .. } = self;
-        alerts.changed_hosts().for_each(|host| fleet.set_offline(host, alerts.is_silent(host)));
+        alerts.changed_hosts().for_each(|host| fleet.set_offline(host, alerts.is_offline(host)));
         alerts.dismissed.drain(..).for_each(|(host, items)| fleet.dismiss(&host, items));
         alerts.display_names.drain(..).for_each(|(host, name)| fleet.set_display_name(host, name));
     }

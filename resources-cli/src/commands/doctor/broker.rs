@@ -74,7 +74,7 @@ pub(super) async fn check(
         }
     };
     findings.ok("broker", format!("{url} responds and accepts the credentials"));
-    for (host, reason) in Inspector::silent_hosts(config).await {
+    for (host, reason) in Inspector::unreachable_hosts(config).await {
         findings.warning(
             "broker",
             format!("its host {host} does not respond: {reason}"),

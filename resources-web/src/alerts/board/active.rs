@@ -124,7 +124,7 @@ impl Active {
     }
 
     /// Whether `host` has an alert that it is offline or stopped, and is not between two episodes.
-    pub(super) fn is_silent(&self, host: &HostName) -> bool {
+    pub(super) fn is_offline(&self, host: &HostName) -> bool {
         self.of_host(host)
             .any(|entry| entry.kind.slot() == AlertKind::Silent && !entry.is_dormant())
     }

@@ -78,7 +78,7 @@ pub(super) fn metrics_sheet(detail: &Detail<RawAnalysis>) -> Sheet {
 
 fn cells(host: &Current, now_ms: u64) -> Vec<String> {
     let is_late = now_ms.saturating_sub(host.received_ms) > lateness_allowance_ms(host.interval_ms);
-    let (state, level) = match (host.is_silent, is_late) {
+    let (state, level) = match (host.is_offline, is_late) {
         (true, _) => ("offline", None),
         (false, true) => ("late", None),
         (false, false) => ("fresh", host.level),

@@ -96,11 +96,11 @@ impl Lines<'_> {
                 known_lists.for_each(|cached| self.add([&*cached.list.kind], cached.list.omitted));
             }
             (Source::Level, _) => {
-                if let Some(level) = host.level.filter(|_| !host.is_silent) {
+                if let Some(level) = host.level.filter(|_| !host.is_offline) {
                     self.add([], level as u8);
                 }
             }
-            (Source::Offline, _) => self.add([], u8::from(host.is_silent)),
+            (Source::Offline, _) => self.add([], u8::from(host.is_offline)),
             (Source::LastSeen, _) => self.add([], seconds_between(0, host.received_ms)),
         }
     }

@@ -32,7 +32,7 @@ async fn uptime_and_history_get_every_episode_however_they_are_batched_or_repeat
                     1,
                 );
             }
-            assert_eq!(board.is_silent(&host("web")), !has_ended);
+            assert_eq!(board.is_offline(&host("web")), !has_ended);
             if revision % batch == 0 || revision == 20 {
                 store.write(board.pending(), None).unwrap();
                 board.mark_written();
