@@ -1,5 +1,5 @@
 //! Reads the host's built-in metrics: CPU, memory, disks, network, temperatures, load and
-//! processes. Each resource has a module, and [`Machine`] combines them into a measure. Lists, such
+//! processes. Each resource has a module, and [`HostReader`] combines them into a measure. Lists, such
 //! as containers and drives, come from [`crate::collectors`] instead.
 //!
 //! A value that is not finite or is out of range is skipped without affecting other metrics. Where
@@ -137,7 +137,7 @@ const MAX_CPU_GAP: Duration = Duration::from_secs(3);
 /// Disk space is read at most once a second, and load and temperatures every five seconds; readings
 /// in between repeat the last values. A measure lists processes only if they were read for it.
 #[derive(Debug)]
-pub struct Machine {
+pub struct HostReader {
     backend: Box<dyn Backend>,
     /// When the CPU usage was last known.
     cpu_read: Instant,
@@ -150,7 +150,7 @@ pub struct Machine {
     system: System,
 }
 
-impl Machine {
+impl HostReader {
     /// Reads the counters, so that the first [`read`](Self::read) covers the time since now.
     pub fn new(settings: &CollectSettings) -> Self {
         let mut backend: Box<dyn Backend> = match settings.backend {
@@ -321,7 +321,7 @@ mod tests {
     use super::*;
 
     /// Takes readings until the kernel's counters have moved.
-    fn measure(host_reader: &mut Machine) -> Measure {
+    fn measure(host_reader: &mut HostReader) -> Measure {
         let host = HostName::new("me").unwrap();
         loop {
             if let Some(measure) = host_reader.read(&host, 1) {
@@ -334,7 +334,7 @@ mod tests {
     #[test]
     fn every_reading_of_this_host_is_a_valid_measure() {
         for backend in [BackendKind::default(), BackendKind::Sysinfo] {
-            let mut host_reader = Machine::new(&CollectSettings {
+            let mut host_reader = HostReader::new(&CollectSettings {
                 backend,
                 processes: Some(ProcessSettings { above_percentage: 0.0, count: 5 }),
                 ..CollectSettings::default()
@@ -359,7 +359,7 @@ mod tests {
         let file = tempfile::NamedTempFile::new().unwrap();
         std::fs::write(file.path(), "cpu 1 2 3 4\n").unwrap();
         let path: &'static str = file.path().to_str().unwrap().to_owned().leak();
-        let mut host_reader = Machine::new(&CollectSettings::default());
+        let mut host_reader = HostReader::new(&CollectSettings::default());
         host_reader.backend = native::Native::with_cpu_file(path);
         let (host, begun) = (HostName::new("me").unwrap(), Instant::now());
         assert!(host_reader.read_at(&host, 1, begun).is_none(), "it may be a short moment");
@@ -372,7 +372,7 @@ mod tests {
     fn reset_cpu_counters_omit_only_the_cpu_usage() {
         let file = tempfile::NamedTempFile::new().unwrap();
         std::fs::write(file.path(), "cpu 900 0 0 900\ncpu0 900 0 0 900\n").unwrap();
-        let mut host_reader = Machine::new(&CollectSettings::default());
+        let mut host_reader = HostReader::new(&CollectSettings::default());
         host_reader.backend =
             native::Native::with_cpu_file(file.path().to_str().unwrap().to_owned().leak());
         host_reader.backend.cpu(Instant::now());
@@ -387,8 +387,8 @@ mod tests {
     fn a_cpu_without_counters_is_named_as_unreadable() {
         use resources_core::contract::UnreadableCode;
 
-        let mut host_reader = Machine::new(&CollectSettings::default());
-        let is_named = |host_reader: &mut Machine| {
+        let mut host_reader = HostReader::new(&CollectSettings::default());
+        let is_named = |host_reader: &mut HostReader| {
             let measure = measure(host_reader);
             host_reader.coverage(&measure).unreadable.contains(&UnreadableCode::CpuMissing.into())
         };

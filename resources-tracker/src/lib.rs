@@ -1,6 +1,6 @@
 //! The tracker samples one host, and publishes each sample as `<host>.measure`.
 //!
-//! At each tick of the wall clock, the sampler reads the built-in metrics through [`Machine`] and
+//! At each tick of the wall clock, the sampler reads the built-in metrics through [`HostReader`] and
 //! adds the collectors' lists. The [`Outbox`] keeps each sample until the broker confirms it, so a
 //! broken link or a broker restart loses none. When the outbox is full, the oldest samples are
 //! dropped and counted. With a spool, which is a directory on disk, samples also survive a restart
@@ -39,7 +39,7 @@ use tokio_util::sync::CancellationToken;
 
 use self::sampler::Sampler;
 
-pub use self::collect::{BackendKind, CollectSettings, CollectorArgs, Machine, ProcessSettings};
+pub use self::collect::{BackendKind, CollectSettings, CollectorArgs, HostReader, ProcessSettings};
 pub use self::collectors::{collector_descriptions, collector_outlines};
 pub use self::command_line::CommandLine;
 pub use self::config::{Settings, TrackerArgs};

@@ -14,7 +14,7 @@ use resources_core::telemetry::begin_trace;
 use tokio::sync::watch;
 
 use self::timer::Timer;
-use crate::collect::Machine;
+use crate::collect::HostReader;
 use crate::config::Settings;
 use crate::lists::{self, Lists};
 use crate::sample::Sample;
@@ -136,7 +136,7 @@ impl Identity {
 /// Takes samples at the ticks of its grid.
 #[derive(Debug)]
 pub(crate) struct Sampler {
-    host_reader: Machine,
+    host_reader: HostReader,
     lists: Lists,
     identity: Identity,
     grid: Grid,
@@ -158,7 +158,7 @@ pub(crate) struct Sampler {
 
 impl Sampler {
     pub(crate) fn new(settings: &Settings, link: watch::Receiver<Link>) -> Self {
-        let host_reader = Machine::new(&settings.collect);
+        let host_reader = HostReader::new(&settings.collect);
         Self {
             lists: sources::lists(settings, &host_reader, &store(settings)),
             host_reader,
@@ -402,7 +402,7 @@ pub fn measure_once(settings: &Settings) -> Option<Measure> {
 pub fn message_once(settings: &Settings) -> Option<MeasureMessage> {
     let wait = Duration::from_millis(settings.interval_ms).min(Duration::from_secs(1));
     let identity = Identity::new(settings);
-    let mut host_reader = Machine::new(&settings.collect);
+    let mut host_reader = HostReader::new(&settings.collect);
     let mut lists = sources::lists(settings, &host_reader, &store(settings).read_only());
     lists.prepare(Instant::now());
     let mut measure = loop {

@@ -3,7 +3,7 @@
 use std::path::Path;
 use std::sync::Arc;
 
-use crate::collect::Machine;
+use crate::collect::HostReader;
 use crate::config::Settings;
 use crate::lists::{CollectorSource, Host, Lists, Source, Store};
 use crate::textfile::Textfiles;
@@ -15,7 +15,7 @@ const NO_ROOT: &str = "/|";
 
 /// Creates the [`Lists`] with all sources of a tracker. Lists that are turned off are reported as
 /// ended.
-pub(crate) fn lists(settings: &Settings, host_reader: &Machine, store: &Store) -> Lists {
+pub(crate) fn lists(settings: &Settings, host_reader: &HostReader, store: &Store) -> Lists {
     let collect = &settings.collect;
     let root = if cfg!(windows) { Path::new(NO_ROOT) } else { collect.root() };
     let mut sources: Vec<Box<dyn Source>> = Vec::new();

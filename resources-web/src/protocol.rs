@@ -44,8 +44,8 @@ mod jobs;
 mod lists;
 mod login;
 mod look;
-mod machine_requests;
-mod machines;
+mod host_requests;
+mod enrollment;
 mod metrics;
 mod people;
 mod replay;
@@ -79,10 +79,10 @@ pub use lists::{
 };
 pub use login::{Lack, Login, LoginState, Remedy};
 pub use look::{Look, LookError, MAX_LOOK_BYTES, DashboardMessage};
-pub use machine_requests::{MachineMove, HostRequestError, MachineRequest};
-pub use machines::{
-    MachineChange, MachineChanges, MachineLogin, Machines, NewOffer, NewRemoval, Offer, OfferLines,
-    OfferStage, RemovedMachine,
+pub use host_requests::{HostMove, HostRequestError, HostRequest};
+pub use enrollment::{
+    EnrollmentChange, EnrollmentChanges, EnrolledHost, EnrolledHosts, NewInstallCommand, NewRemoval, InstallCommand, InstallCommandLines,
+    InstallStage, RemovedHost,
 };
 pub use metrics::{FleetMetric, FleetMetrics, MetricColumns, MetricValue, Metrics, SampleValues};
 pub use people::{AccountChanges, AccountEdited, FirstAdmin, FirstAdminState, People, Person};

@@ -43,7 +43,7 @@ fn checked([one, five, fifteen]: [f64; 3]) -> Option<[f64; 3]> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::collect::{CollectSettings, Machine};
+    use crate::collect::{CollectSettings, HostReader};
 
     #[test]
     fn the_load_has_all_three_averages_or_none() {
@@ -56,7 +56,7 @@ mod tests {
 
     #[test]
     fn this_host_has_a_load_and_an_uptime_that_goes_on_between_readings() {
-        let mut backend = Machine::new(&CollectSettings::default()).backend;
+        let mut backend = HostReader::new(&CollectSettings::default()).backend;
         let mut load = Load::default();
         let begun = Instant::now();
         assert_eq!(load.uptime_seconds(begun), None);

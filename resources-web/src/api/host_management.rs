@@ -26,16 +26,16 @@ use super::request::{Body, Context};
 use crate::access::Transport;
 use crate::error::{ApiError, ApiResult};
 use crate::protocol::{
-    MachineChanges, MachineRequest, Machines, NewOffer, NewRemoval, Offer, RemovedMachine,
+    EnrollmentChanges, HostRequest, EnrolledHosts, NewOffer, NewRemoval, Offer, RemovedHost,
 };
 use crate::state::AppState;
 
 const PARAMETERS: &[&str] = &["after"];
 
 /// Lists the hosts that have credentials, and the newest install command.
-pub(super) async fn list(cx: Context) -> ApiResult<Json<Machines>> {
+pub(super) async fn list(cx: Context) -> ApiResult<Json<EnrolledHosts>> {
     let after = cx.query(PARAMETERS)?.number("after", 0..=u64::MAX)?;
-    let found: Option<Machines> = try_call_hub(&cx.state, &MachineRequest::Look { after }).await?;
+    let found: Option<EnrolledHosts> = try_call_hub(&cx.state, &HostRequest::Look { after }).await?;
     let mut hosts = found.unwrap_or_default();
     hosts.has_relay = cx.state.settings.args.relay.relay.is_some();
     hosts.settings_problem.clone_from(&cx.state.moves.problem.borrow());
@@ -72,18 +72,18 @@ async fn request_command(
     let via = address.via(&asked, args.relay.relay.is_some(), &args.base_path)?;
     let (by, page_host) = (cx.author()?, address.host().map(str::to_owned));
     let command: Offer =
-        call_hub(&cx.state, &MachineRequest::Offer { by, asked, page_host, via }).await?;
+        call_hub(&cx.state, &HostRequest::Offer { by, asked, page_host, via }).await?;
     Ok((StatusCode::CREATED, Json(command)))
 }
 
 pub(super) async fn cancel(cx: Context, Path(id): Path<String>) -> ApiResult<Json<Offer>> {
     let id = id.parse().map_err(|_| ApiError::missing(format!("there is no offer {id:?}")))?;
-    let request = MachineRequest::Cancel { by: cx.author()?, id };
+    let request = HostRequest::Cancel { by: cx.author()?, id };
     let command: Offer = call_hub(&cx.state, &request).await?;
     Ok(Json(Offer { lines: None, ..command }))
 }
 
-pub(super) async fn remove(cx: Context, body: Body<NewRemoval>) -> ApiResult<Json<RemovedMachine>> {
+pub(super) async fn remove(cx: Context, body: Body<NewRemoval>) -> ApiResult<Json<RemovedHost>> {
     cx.require_editing()?;
     let NewRemoval { host } = body.parse()?;
     // A separate task is not cancelled halfway when the browser disconnects.
@@ -94,8 +94,8 @@ pub(super) async fn remove(cx: Context, body: Body<NewRemoval>) -> ApiResult<Jso
 
 /// Removes `host` through the hub. Without a hub it publishes the removal itself, and the host
 /// keeps its credentials.
-async fn removal(state: Arc<AppState>, by: String, host: HostName) -> ApiResult<RemovedMachine> {
-    let request = MachineRequest::Remove { by: by.clone(), host: host.clone() };
+async fn removal(state: Arc<AppState>, by: String, host: HostName) -> ApiResult<RemovedHost> {
+    let request = HostRequest::Remove { by: by.clone(), host: host.clone() };
     let had_login: Option<bool> = try_call_hub(&state, &request).await?;
     let settings_problem = if had_login.is_some() {
         moves::catch_up(&state).await
@@ -106,11 +106,11 @@ async fn removal(state: Arc<AppState>, by: String, host: HostName) -> ApiResult<
         tracing::info!("{by} removed the history and the alerts of {host}");
         moves::drop_settings(&state, &by, &host).await
     };
-    Ok(RemovedMachine { has_lost_login: had_login == Some(true), settings_problem })
+    Ok(RemovedHost { has_lost_login: had_login == Some(true), settings_problem })
 }
 
-pub(super) async fn changes(cx: Context) -> ApiResult<Json<MachineChanges>> {
-    let found: Option<MachineChanges> = try_call_hub(&cx.state, &MachineRequest::Changes).await?;
+pub(super) async fn changes(cx: Context) -> ApiResult<Json<EnrollmentChanges>> {
+    let found: Option<EnrollmentChanges> = try_call_hub(&cx.state, &HostRequest::Changes).await?;
     Ok(Json(found.unwrap_or_default()))
 }
 
@@ -120,7 +120,7 @@ pub(super) async fn undo(
     address: DashboardAddress,
     Path(id): Path<String>,
 ) -> ApiResult<(StatusCode, Json<Offer>)> {
-    let log: MachineChanges = call_hub(&cx.state, &MachineRequest::Changes).await?;
+    let log: EnrollmentChanges = call_hub(&cx.state, &HostRequest::Changes).await?;
     let change = log.changes.into_iter().find(|change| change.id.to_string() == id);
     let change = change.ok_or_else(|| {
         ApiError::missing(format!("the change log of hosts has no change {id:?}"))

@@ -121,8 +121,8 @@ fn files() -> BTreeMap<String, String> {
     Checks::export_all(&config).unwrap();
     super::JobRuns::export_all(&config).unwrap();
     super::NextRuns::export_all(&config).unwrap();
-    super::Machines::export_all(&config).unwrap();
-    super::RemovedMachine::export_all(&config).unwrap();
+    super::EnrolledHosts::export_all(&config).unwrap();
+    super::RemovedHost::export_all(&config).unwrap();
     super::ThresholdReplay::export_all(&config).unwrap();
     Uptime::export_all(&config).unwrap();
     Login::export_all(&config).unwrap();

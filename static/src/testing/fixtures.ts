@@ -10,7 +10,7 @@ import type {
   Labels,
   Level,
   Login,
-  Machines,
+  EnrolledHosts,
   MetricValue,
   PartSettings,
   Role,
@@ -152,6 +152,6 @@ export function settingsOf(more: Partial<PartSettings> = {}): PartSettings {
   return { editing: 'on', service, is_present: true, revision: 1, own: {}, page: {}, ...more };
 }
 
-export function enrollmentOf(more: Partial<Machines> = {}): Machines {
+export function enrollmentOf(more: Partial<EnrolledHosts> = {}): EnrolledHosts {
   return { revision: 1, is_served: true, has_relay: false, logins: [], ...more };
 }

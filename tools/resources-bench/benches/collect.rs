@@ -7,7 +7,7 @@ use std::io::{Read as _, Seek as _};
 use std::time::{Duration, Instant};
 
 use resources_core::contract::HostName;
-use resources_tracker::{CollectSettings, Machine, ProcessSettings};
+use resources_tracker::{CollectSettings, HostReader, ProcessSettings};
 
 const ROUNDS: u32 = 1_000;
 
@@ -43,7 +43,7 @@ fn main() {
     // The clock advances a second per round, so that disks, sensors and processes are read as often
     // as at the default interval.
     let host = HostName::new("bench").expect("a host name");
-    let mut machine = Machine::new(&CollectSettings {
+    let mut machine = HostReader::new(&CollectSettings {
         processes: Some(ProcessSettings { above_percentage: 75.0, count: 5 }),
         ..CollectSettings::default()
     });

@@ -94,7 +94,7 @@ pub(super) async fn check_editing(client: &ApiClient, web: Option<&Unit>, findin
     #[cfg(unix)]
     if let Some(dir) = web.and_then(|unit| unit.running()?.path(SETTINGS_DIR_VARIABLE)) {
         let names = Part::ALL.map(Part::name).into_iter();
-        for name in names.chain([resources_web::protocol::MachineRequest::DIR]) {
+        for name in names.chain([resources_web::protocol::HostRequest::DIR]) {
             check_shared_dir(&dir.join(name), findings);
         }
     }

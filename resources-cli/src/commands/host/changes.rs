@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 
 use resources_core::contract::HostName;
 use resources_core::service::{Failure, now_ms};
-use resources_web::protocol::{MachineChange, MachineChanges, MachineMove};
+use resources_web::protocol::{EnrollmentChange, EnrollmentChanges, HostMove};
 use serde::{Deserialize, Serialize};
 
 use crate::hub::files::{create_dir, lock, read, write};
@@ -109,8 +109,8 @@ impl ChangeLog {
 
     /// The renames and removals for which the dashboard's settings have not been updated yet,
     /// oldest first.
-    pub(super) fn open_moves(&self) -> Vec<MachineMove> {
-        let as_move = |entry: &Entry| MachineMove {
+    pub(super) fn open_moves(&self) -> Vec<HostMove> {
+        let as_move = |entry: &Entry| HostMove {
             id: entry.id,
             at_ms: entry.at_ms,
             by: entry.by.clone(),
@@ -122,12 +122,12 @@ impl ChangeLog {
 
     /// The log as the dashboard shows it. A rename can be undone unless a later change involves one
     /// of its names.
-    pub(super) fn shown(&self) -> MachineChanges {
+    pub(super) fn shown(&self) -> EnrollmentChanges {
         let show = |(index, entry): (usize, &Entry)| {
             let is_overtaken = |name: &HostName| {
                 self.changes[..index].iter().flat_map(Entry::names).any(|later| later == name)
             };
-            MachineChange {
+            EnrollmentChange {
                 id: entry.id,
                 at_ms: entry.at_ms,
                 by: entry.by.clone(),
@@ -137,7 +137,7 @@ impl ChangeLog {
                 former_host: entry.former().cloned(),
             }
         };
-        MachineChanges { changes: self.changes.iter().enumerate().map(show).collect() }
+        EnrollmentChanges { changes: self.changes.iter().enumerate().map(show).collect() }
     }
 }
 

@@ -18,7 +18,7 @@ use resources_core::bus::BusArgs;
 use resources_core::editing::SettingsDir;
 use resources_core::editing::exchange::{Changes, RequestDirectory};
 use resources_core::service::Failure;
-use resources_web::protocol::{HostRequestError, MachineRequest};
+use resources_web::protocol::{HostRequestError, HostRequest};
 use tokio::sync::Mutex;
 use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
@@ -49,7 +49,7 @@ pub(crate) async fn run(
     tls_dir: &Path,
     stop: CancellationToken,
 ) -> Result<(), Failure> {
-    let dir = args.dir.of(MachineRequest::DIR).ok_or_else(|| {
+    let dir = args.dir.of(HostRequest::DIR).ok_or_else(|| {
         settings_failure!("--settings-dir is missing; name the directory that the web server has")
     })?;
     // Watch the change log, because terminal commands also write it.
@@ -76,7 +76,7 @@ pub(crate) async fn run(
                 publish_moves(&request_dir, tls_dir);
                 continue;
             }
-            received = request_dir.next::<MachineRequest>() => received,
+            received = request_dir.next::<HostRequest>() => received,
         };
         while waiting.try_join_next().is_some() {}
         if waiting.len() >= MAX_WAITING {

@@ -10,7 +10,7 @@ use resources_checker::{ChecksFile, DEFAULT_FILE};
 use resources_core::editing::{LOG_FILE, Part, read_shared};
 use resources_core::service::reload::Format as _;
 use resources_core::service::{Failure, Unit, read_text};
-use resources_web::protocol::MachineRequest;
+use resources_web::protocol::HostRequest;
 
 use super::{Entry, Kind, Manifest, Owner};
 use crate::hub::files::{cannot_read, list, name};
@@ -268,7 +268,7 @@ fn is_named_as_database(path: &Path) -> bool {
 /// Whether `path` is in a directory that the web server shares with a service. Services can write
 /// there, so root copies only regular files with known names from it.
 fn is_in_shared_dir(path: &Path) -> bool {
-    let mut names = Part::ALL.map(Part::name).into_iter().chain([MachineRequest::DIR]);
+    let mut names = Part::ALL.map(Part::name).into_iter().chain([HostRequest::DIR]);
     let dir = path.parent().unwrap_or(path);
     names.any(|name| dir.ends_with(Path::new(DASHBOARD_SETTINGS).join(name)))
 }

@@ -2,7 +2,7 @@
 
 use super::PARAMETERS;
 use crate::operation::{Operation, Parameter};
-use crate::protocol::{MachineChanges, Machines, NewOffer, NewRemoval, Offer, RemovedMachine};
+use crate::protocol::{EnrollmentChanges, EnrolledHosts, NewOffer, NewRemoval, Offer, RemovedHost};
 
 const LOCKED: &str = "Editing is locked with `--editing off`.";
 const NOT_SERVED: &str = "`resources hub serve` does not take this server's requests.";
@@ -25,7 +25,7 @@ pub(in crate::api) fn list() -> Operation {
     Operation::new("The hosts that have credentials, and the newest offer.")
         .details("The install commands of the offer are left out where others could read the connection.")
         .query(PARAMETERS, [Parameter::count("after", after, (1 << 53) - 1, 1)])
-        .json::<Machines>(200, "Also without `resources hub serve`; `is_served` is false then.")
+        .json::<EnrolledHosts>(200, "Also without `resources hub serve`; `is_served` is false then.")
         .status(503, "The hub's record cannot be read, or too many requests wait.")
         .status(504, LATE)
 }
@@ -59,7 +59,7 @@ pub(in crate::api) fn remove() -> Operation {
     Operation::new("Removes a host, with its credentials, history and alerts.")
         .details(details)
         .body::<NewRemoval>()
-        .json::<RemovedMachine>(200, "Also for a name that the hub does not know.")
+        .json::<RemovedHost>(200, "Also for a name that the hub does not know.")
         .status(423, LOCKED)
         .status(503, "The broker did not revoke the credentials, or did not confirm the removal.")
         .status(504, LATE)
@@ -67,7 +67,7 @@ pub(in crate::api) fn remove() -> Operation {
 
 pub(in crate::api) fn changes() -> Operation {
     Operation::new("The last 500 hosts that were added, renamed or removed by these routes, or renamed or removed in a terminal.")
-        .json::<MachineChanges>(200, "Empty without `resources hub serve`.")
+        .json::<EnrollmentChanges>(200, "Empty without `resources hub serve`.")
         .status(503, "The log cannot be read.")
         .status(504, LATE)
 }

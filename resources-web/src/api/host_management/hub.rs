@@ -9,7 +9,7 @@ use serde::de::DeserializeOwned;
 use tokio::sync::Semaphore;
 
 use crate::error::{ApiError, ApiResult};
-use crate::protocol::{HostRequestError, MachineRequest};
+use crate::protocol::{HostRequestError, HostRequest};
 use crate::state::AppState;
 
 /// Extra time for a response, on top of the time for which the hub may hold it back.
@@ -24,7 +24,7 @@ static ACTING: Semaphore = Semaphore::const_new(12);
 /// Returns the hub's response, and fails with 503 if no hub is running.
 pub(super) async fn call_hub<T: DeserializeOwned>(
     state: &AppState,
-    request: &MachineRequest,
+    request: &HostRequest,
 ) -> ApiResult<T> {
     try_call_hub(state, request).await?.ok_or_else(|| {
         ApiError::unavailable(
@@ -37,17 +37,17 @@ pub(super) async fn call_hub<T: DeserializeOwned>(
 /// Returns the hub's response; `None` if no hub took the request.
 pub(super) async fn try_call_hub<T: DeserializeOwned>(
     state: &AppState,
-    request: &MachineRequest,
+    request: &HostRequest,
 ) -> ApiResult<Option<T>> {
-    let Some(dir) = state.settings.args.edit.dir.of(MachineRequest::DIR) else {
+    let Some(dir) = state.settings.args.edit.dir.of(HostRequest::DIR) else {
         return Ok(None);
     };
     let (permits, timeout) = match request {
-        MachineRequest::Look { after: Some(_) } => (&WATCHING, MachineRequest::HOLD_TIMEOUT),
-        MachineRequest::Remove { .. } => {
-            (&ACTING, MachineRequest::HOLD_TIMEOUT + MachineRequest::REMOVAL_TIMEOUT)
+        HostRequest::Look { after: Some(_) } => (&WATCHING, HostRequest::HOLD_TIMEOUT),
+        HostRequest::Remove { .. } => {
+            (&ACTING, HostRequest::HOLD_TIMEOUT + HostRequest::REMOVAL_TIMEOUT)
         }
-        _ => (&ACTING, MachineRequest::HOLD_TIMEOUT),
+        _ => (&ACTING, HostRequest::HOLD_TIMEOUT),
     };
     let busy = |_| ApiError::unavailable("too many requests wait for the hub; try again");
     let _waiting = permits.try_acquire().map_err(busy)?;

@@ -20,7 +20,7 @@ use tokio::time::{Instant, sleep_until};
 use super::hub::call_hub;
 use crate::api::settings::{Moved, operations};
 use crate::error::{ApiError, ApiResult};
-use crate::protocol::{MachineMove, MachineRequest};
+use crate::protocol::{HostMove, HostRequest};
 use crate::state::AppState;
 
 /// The parts of the settings that can name a host.
@@ -36,7 +36,7 @@ const GONE_AFTER_MS: u64 = 600_000;
 
 /// Applies the moves that the hub publishes, until the server stops.
 pub(crate) async fn run_host_moves(state: Arc<AppState>) {
-    if let Some(dir) = state.settings.args.edit.dir.of(MachineRequest::DIR) {
+    if let Some(dir) = state.settings.args.edit.dir.of(HostRequest::DIR) {
         state.closing.run_until_cancelled(watch_open_moves(&state, &dir)).await;
     }
     state.closing.cancelled().await;
@@ -46,13 +46,13 @@ pub(crate) async fn run_host_moves(state: Arc<AppState>) {
 async fn watch_open_moves(state: &AppState, dir: &Path) {
     // The hub may create the directory later, so watch its nearest ancestor that exists.
     let nearest = || dir.ancestors().find(|path| path.is_dir()).unwrap_or(Path::new("."));
-    let mut seen: Vec<MachineMove> = Vec::new();
+    let mut seen: Vec<HostMove> = Vec::new();
     let (mut retry_at, mut wait) = (None, FIRST_RETRY_DELAY);
     loop {
         let watched = nearest();
         let changes = Changes::new(watched).ok();
         while nearest() == watched {
-            let open: Vec<MachineMove> = exchange::state(dir).ok().flatten().unwrap_or_default();
+            let open: Vec<HostMove> = exchange::state(dir).ok().flatten().unwrap_or_default();
             if open != seen || retry_at.is_some_and(|at| at <= Instant::now()) {
                 if open.is_empty() || catch_up(state).await.is_none() {
                     state.moves.problem.send_replace(None);
@@ -94,8 +94,8 @@ async fn move_open(
     state: &AppState,
     done: &mut BTreeMap<u64, Vec<Part>>,
 ) -> ApiResult<Option<String>> {
-    let open: Vec<MachineMove> =
-        call_hub(state, &MachineRequest::Moves { done: Vec::new() }).await?;
+    let open: Vec<HostMove> =
+        call_hub(state, &HostRequest::Moves { done: Vec::new() }).await?;
     done.retain(|id, _| open.iter().any(|one| one.id == *id));
     let mut problem = None;
     for part in PARTS {
@@ -105,7 +105,7 @@ async fn move_open(
     let finished = done.iter().filter(|(_, parts)| parts.len() == PARTS.len());
     let finished: Vec<u64> = finished.map(|(id, _)| *id).collect();
     if !finished.is_empty() {
-        call_hub::<Vec<MachineMove>>(state, &MachineRequest::Moves { done: finished }).await?;
+        call_hub::<Vec<HostMove>>(state, &HostRequest::Moves { done: finished }).await?;
     }
     Ok(problem)
 }
@@ -115,13 +115,13 @@ async fn move_open(
 async fn move_in_part(
     state: &AppState,
     part: Part,
-    open: &[MachineMove],
+    open: &[HostMove],
     done: &mut BTreeMap<u64, Vec<Part>>,
 ) -> Option<String> {
     let mut problem = None;
     // The host names in moves that failed or wait. A later move of such a name must wait too.
     let mut blocked: Vec<&HostName> = Vec::new();
-    for host_move @ MachineMove { id, from, to, .. } in open {
+    for host_move @ HostMove { id, from, to, .. } in open {
         if done.get(id).is_some_and(|parts| parts.contains(&part)) {
             continue;
         }
@@ -144,11 +144,11 @@ async fn move_in_part(
     problem
 }
 
-async fn apply_move(state: &AppState, part: Part, host_move: &MachineMove) -> ApiResult<()> {
+async fn apply_move(state: &AppState, part: Part, host_move: &HostMove) -> ApiResult<()> {
     if is_name_reused(state, host_move) {
         return Ok(());
     }
-    let MachineMove { id, at_ms, by, from, to } = host_move;
+    let HostMove { id, at_ms, by, from, to } = host_move;
     let operation =
         SettingsOperation { id: format!("machines/{id}/{at_ms}"), is_rename: to.is_some() };
     let moved = Moved { kind: "host", from: from.as_str(), to: to.as_ref().map(HostName::as_str) };
@@ -156,7 +156,7 @@ async fn apply_move(state: &AppState, part: Part, host_move: &MachineMove) -> Ap
 }
 
 /// Whether the former name now belongs to another host, whose settings must stay.
-fn is_name_reused(state: &AppState, MachineMove { at_ms, from, .. }: &MachineMove) -> bool {
+fn is_name_reused(state: &AppState, HostMove { at_ms, from, .. }: &HostMove) -> bool {
     now_ms().saturating_sub(*at_ms) > GONE_AFTER_MS
         && state.live.fleet(|fleet| fleet.has(from.as_str()))
 }

@@ -2,7 +2,7 @@
 <script lang="ts">
   import { untrack } from 'svelte';
   import { hostTitle } from '../../lib/fleet/display-names.svelte';
-  import type { RemovedMachine } from '../../lib/generated';
+  import type { RemovedHost } from '../../lib/generated';
   import { hostCommand } from '../../lib/hosts/commands';
   import { hubHosts } from '../../lib/hosts/hub-hosts.svelte';
   import { connection } from '../../lib/live/connection.svelte';
@@ -18,7 +18,7 @@
   /** Kept, as the display name is removed with the host. */
   const title = untrack(() => hostTitle(host));
   const form = new Form();
-  let removed: RemovedMachine | undefined = $state.raw();
+  let removed: RemovedHost | undefined = $state.raw();
   let wasCluster = $state(false);
 
   void hubHosts.load();

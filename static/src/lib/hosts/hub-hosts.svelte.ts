@@ -1,6 +1,6 @@
 /** The hub's credentials and its install command (the offer) as reactive state, and their changes. */
 
-import type { Machines, NewOffer, Offer, RemovedMachine } from '../generated';
+import type { EnrolledHosts, NewOffer, Offer, RemovedHost } from '../generated';
 import { Loader } from '../loader.svelte';
 import { failure } from '../messages/settings';
 import { apiAddress, request, RequestError, send } from '../request';
@@ -17,7 +17,7 @@ export const isOpen = (command: Offer): boolean =>
 
 class HubHosts {
   /** `undefined` until it is read. */
-  state: Machines | undefined = $state.raw();
+  state: EnrolledHosts | undefined = $state.raw();
   /** Why it could not be read. */
   problem = $state('');
 
@@ -57,7 +57,7 @@ class HubHosts {
     // With its cache, a browser sends equal requests one after the other, and the second times out.
     const options: RequestInit = { signal, cache: 'no-store' };
     try {
-      const state = (await request(apiAddress(path), options, fetch)) as Machines;
+      const state = (await request(apiAddress(path), options, fetch)) as EnrolledHosts;
       // Responses may overtake each other.
       if (!state.is_served || state.revision >= (this.state?.revision ?? 0)) this.state = state;
       this.problem = '';
@@ -76,7 +76,7 @@ class HubHosts {
     return this.#changing(send('DELETE', `machines/offers/${id}`));
   }
 
-  remove(host: string): Promise<RemovedMachine> {
+  remove(host: string): Promise<RemovedHost> {
     return this.#changing(send('POST', 'machines/removals', { host }, REMOVAL_TIMEOUT_MS));
   }
 

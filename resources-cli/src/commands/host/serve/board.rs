@@ -2,7 +2,7 @@
 //! progress event.
 
 use resources_core::service::{Failure, now_ms};
-use resources_web::protocol::{MachineRequest, Offer, OfferStage};
+use resources_web::protocol::{HostRequest, Offer, OfferStage};
 use tokio::sync::watch;
 use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
@@ -46,7 +46,7 @@ impl Board {
         &self,
         condition: impl FnMut(&BoardState) -> bool,
     ) -> BoardState {
-        timeout(MachineRequest::HOLD_TIMEOUT, self.0.subscribe().wait_for(condition)).await.ok();
+        timeout(HostRequest::HOLD_TIMEOUT, self.0.subscribe().wait_for(condition)).await.ok();
         self.now()
     }
 

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use resources_core::contract::HostName;
 use resources_core::service::{Failure, now_ms};
 use resources_web::protocol::{
-    MachineLogin, HostRequestError, MachineRequest, Machines, NewOffer, Offer, OfferStage,
+    EnrolledHost, HostRequestError, HostRequest, EnrolledHosts, NewOffer, Offer, OfferStage,
 };
 use serde_json::{Value, json};
 use tokio::sync::{Mutex, MutexGuard};
@@ -43,16 +43,16 @@ fn failed(failure: Failure) -> HostRequestError {
 impl RequestHandler {
     pub(super) async fn handle(
         self: &Arc<Self>,
-        request: MachineRequest,
+        request: HostRequest,
     ) -> Result<Value, HostRequestError> {
         Ok(match request {
-            MachineRequest::Look { after } => json!(self.status(after).await?),
-            MachineRequest::Offer { by, asked, page_host, via } => {
+            HostRequest::Look { after } => json!(self.status(after).await?),
+            HostRequest::Offer { by, asked, page_host, via } => {
                 check_by(&by)?;
                 let id = self.begin(by, asked, page_host.as_deref(), via.as_deref())?;
                 json!(self.wait_for_stage(id, |stage| stage != OfferStage::Preparing).await?)
             }
-            MachineRequest::Cancel { by, id } => {
+            HostRequest::Cancel { by, id } => {
                 check_by(&by)?;
                 let state = self.board.now();
                 if state.open_command().is_some_and(|command| command.id == id) {
@@ -61,14 +61,14 @@ impl RequestHandler {
                 }
                 json!(self.wait_for_stage(id, |stage| !stage.is_open()).await?)
             }
-            MachineRequest::Remove { by, host } => {
+            HostRequest::Remove { by, host } => {
                 check_by(&by)?;
                 json!(self.remove(&by, &host).await.map_err(failed)?)
             }
-            MachineRequest::Changes => {
+            HostRequest::Changes => {
                 json!(ChangeLog::read(&self.jobs.tls_dir).map_err(failed)?.shown())
             }
-            MachineRequest::Moves { done } => {
+            HostRequest::Moves { done } => {
                 if !done.is_empty() {
                     ChangeLog::close_moves(&self.jobs.tls_dir, &done).map_err(failed)?;
                 }
@@ -79,22 +79,22 @@ impl RequestHandler {
 
     /// Lists the hosts and the newest install command. It first waits for a revision other than
     /// `after`.
-    async fn status(&self, after: Option<u64>) -> Result<Machines, HostRequestError> {
+    async fn status(&self, after: Option<u64>) -> Result<EnrolledHosts, HostRequestError> {
         let BoardState { revision, command, .. } =
             self.board.wait_until(|state| Some(state.revision) != after).await;
         let record = Record::read(&self.jobs.tls_dir).map_err(failed)?;
-        let credentials = record.credentials.iter().map(|(host, credential)| MachineLogin {
+        let credentials = record.credentials.iter().map(|(host, credential)| EnrolledHost {
             host: host.clone(),
             is_cluster: credential.is_shared(),
         });
         let (credentials, hub) = (credentials.collect(), hub_hostname());
-        Ok(Machines {
+        Ok(EnrolledHosts {
             revision,
             is_served: true,
             hub,
             logins: credentials,
             offer: command,
-            ..Machines::default()
+            ..EnrolledHosts::default()
         })
     }
 
@@ -187,7 +187,7 @@ impl RequestHandler {
         check_open(&self.jobs.tls_dir)?;
         // The web server waits only for this timeout plus the removal's own.
         let _lock =
-            timeout(MachineRequest::HOLD_TIMEOUT, self.lock_for_removal(host)).await.map_err(
+            timeout(HostRequest::HOLD_TIMEOUT, self.lock_for_removal(host)).await.map_err(
                 |_| failure!("nothing was removed, as the hub is busy with a host; try again"),
             )?;
         let had_credentials = self.jobs.clone().remove(host.clone(), self.stop.clone()).await?;
@@ -259,7 +259,7 @@ mod tests {
             stop: CancellationToken::new(),
         };
         let (_other, host) = (handler.removing.lock().await, HostName::new("a").unwrap());
-        let response = timeout(MachineRequest::HOLD_TIMEOUT * 2, handler.remove("ada", &host)).await;
+        let response = timeout(HostRequest::HOLD_TIMEOUT * 2, handler.remove("ada", &host)).await;
         assert!(response.unwrap().unwrap_err().to_string().contains("nothing was removed"));
     }
 }

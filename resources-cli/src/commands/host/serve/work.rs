@@ -9,7 +9,7 @@ use std::path::PathBuf;
 use resources_core::bus::BusArgs;
 use resources_core::contract::HostName;
 use resources_core::service::Failure;
-use resources_web::protocol::MachineRequest;
+use resources_web::protocol::HostRequest;
 use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
 
@@ -71,7 +71,7 @@ impl JobRunner {
             let credentials = CredentialStore::beside(&self.tls_dir, &config);
             let removing = remove(&config, &credentials, &host, &stop);
             let late = |_| failure!("the broker did not respond in time; remove it again");
-            let removed = timeout(MachineRequest::REMOVAL_TIMEOUT, removing).await.map_err(late)?;
+            let removed = timeout(HostRequest::REMOVAL_TIMEOUT, removing).await.map_err(late)?;
             removed.map(|removed| removed.had_credentials)
         })
         .await

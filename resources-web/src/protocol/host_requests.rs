@@ -6,13 +6,13 @@ use std::time::Duration;
 use resources_core::contract::HostName;
 use serde::{Deserialize, Serialize};
 
-use super::machines::NewOffer;
+use super::enrollment::NewInstallCommand;
 
 /// A request. Its response is a `Result` of the type that the variant names, or a
 /// [`HostRequestError`].
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case", deny_unknown_fields)]
-pub enum MachineRequest {
+pub enum HostRequest {
     /// Reads the state. The response is `Machines`.
     Look {
         /// Delays the response for as long as the revision is this one.
@@ -43,9 +43,9 @@ pub enum MachineRequest {
         /// The host.
         host: HostName,
     },
-    /// Reads the log of changes. The response is `MachineChanges`.
+    /// Reads the log of changes. The response is `EnrollmentChanges`.
     Changes,
-    /// Reads the moves that are still open, as a list of `MachineMove`, the oldest first. The hub
+    /// Reads the moves that are still open, as a list of `HostMove`, the oldest first. The hub
     /// also publishes that list as its state.
     Moves {
         /// The moves that the web server has carried out.
@@ -55,7 +55,7 @@ pub enum MachineRequest {
 
 /// A rename or removal of a host, which must still be applied to the dashboard's settings.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct MachineMove {
+pub struct HostMove {
     /// The id of the change.
     pub id: u64,
     /// When it was made.
@@ -68,7 +68,7 @@ pub struct MachineMove {
     pub to: Option<HostName>,
 }
 
-impl MachineRequest {
+impl HostRequest {
     /// The directory for these requests, within `--settings-dir`.
     pub const DIR: &str = "machines";
 

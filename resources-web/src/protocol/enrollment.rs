@@ -8,7 +8,8 @@ use serde::{Deserialize, Serialize};
 /// `GET /api/v1/machines`: the hosts with credentials, and the install command for a new one.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
-pub struct Machines {
+#[cfg_attr(test, schemars(rename = "Machines"))]
+pub struct EnrolledHosts {
     /// Changes with each step of an offer, and with each removal.
     pub revision: u64,
     /// Whether `resources hub serve` takes the requests of this server. Without it there are no
@@ -20,7 +21,7 @@ pub struct Machines {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub hub: Option<String>,
     /// The hosts that were added to the hub, by name.
-    pub logins: Vec<MachineLogin>,
+    pub logins: Vec<EnrolledHost>,
     /// The newest offer, also after its end.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub offer: Option<Offer>,
@@ -32,7 +33,8 @@ pub struct Machines {
 /// A host that has credentials at the broker.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
-pub struct MachineLogin {
+#[cfg_attr(test, schemars(rename = "MachineLogin"))]
+pub struct EnrolledHost {
     /// Its name.
     pub host: String,
     /// Whether it is a cluster, whose nodes `HOST.NODE` share the login.
@@ -179,7 +181,8 @@ pub struct NewRemoval {
 /// What a removal did, besides deleting history and alerts.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
-pub struct RemovedMachine {
+#[cfg_attr(test, schemars(rename = "RemovedMachine"))]
+pub struct RemovedHost {
     /// Whether it had a login, which has ended now. If not, it comes back unless its tracker is
     /// stopped.
     pub has_lost_login: bool,
@@ -191,15 +194,17 @@ pub struct RemovedMachine {
 /// `GET /api/v1/machines/changes`: the hosts that were added, renamed and removed.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
-pub struct MachineChanges {
+#[cfg_attr(test, schemars(rename = "MachineChanges"))]
+pub struct EnrollmentChanges {
     /// The newest first.
-    pub changes: Vec<MachineChange>,
+    pub changes: Vec<EnrollmentChange>,
 }
 
 /// One host was added, renamed or removed.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
-pub struct MachineChange {
+#[cfg_attr(test, schemars(rename = "MachineChange"))]
+pub struct EnrollmentChange {
     /// Names it in `POST /api/v1/machines/changes/{id}/undo`.
     pub id: u64,
     /// When it was made.
