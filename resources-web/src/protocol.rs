@@ -80,7 +80,7 @@ pub use lists::{
 pub use login::{Lack, Login, LoginState, Remedy};
 pub use look::{Look, LookError, MAX_LOOK_BYTES, DashboardMessage};
 pub use host_requests::{HostMove, HostRequestError, HostRequest};
-pub use enrollment::{
+pub use machines::{
     EnrollmentChange, EnrollmentChanges, EnrolledHost, EnrolledHosts, NewInstallCommand, NewRemoval, InstallCommand, InstallCommandLines,
     InstallStage, RemovedHost,
 };

@@ -20,7 +20,7 @@ use hyper::Uri;
 use hyper::body::Incoming;
 use hyper::header::HOST;
 use resources_core::service::Failure;
-use resources_web::protocol::OfferLines;
+use resources_web::protocol::InstallCommandLines;
 use tokio::sync::{mpsc, oneshot, watch};
 use tokio::time::timeout;
 use tokio_util::task::AbortOnDropHandle;
@@ -192,10 +192,10 @@ impl InstallServer {
     }
 
     /// The command for each kind of host. Without a relay, it connects to the address `hub`.
-    pub(crate) fn commands(&self, hub: &str) -> OfferLines {
+    pub(crate) fn commands(&self, hub: &str) -> InstallCommandLines {
         // The upgrade script detects by itself whether the tracker runs in Docker.
         let is_upgrade = self.handler.purpose == Purpose::Upgrade;
-        OfferLines {
+        InstallCommandLines {
             systemd: self.command(hub, Runner::Linux),
             docker: self.command(hub, if is_upgrade { Runner::Linux } else { Runner::Docker }),
             launchd: self.command(hub, Runner::Launchd),

@@ -26,7 +26,7 @@ use super::request::{Body, Context};
 use crate::access::Transport;
 use crate::error::{ApiError, ApiResult};
 use crate::protocol::{
-    EnrollmentChanges, HostRequest, EnrolledHosts, NewOffer, NewRemoval, Offer, RemovedHost,
+    EnrollmentChanges, HostRequest, EnrolledHosts, NewInstallCommand, NewRemoval, InstallCommand, RemovedHost,
 };
 use crate::state::AppState;
 
@@ -51,8 +51,8 @@ pub(super) async fn list(cx: Context) -> ApiResult<Json<EnrolledHosts>> {
 pub(super) async fn create_command(
     cx: Context,
     address: DashboardAddress,
-    body: Body<NewOffer>,
-) -> ApiResult<(StatusCode, Json<Offer>)> {
+    body: Body<NewInstallCommand>,
+) -> ApiResult<(StatusCode, Json<InstallCommand>)> {
     request_command(&cx, &address, body.parse()?).await
 }
 
@@ -60,8 +60,8 @@ pub(super) async fn create_command(
 async fn request_command(
     cx: &Context,
     address: &DashboardAddress,
-    asked: NewOffer,
-) -> ApiResult<(StatusCode, Json<Offer>)> {
+    asked: NewInstallCommand,
+) -> ApiResult<(StatusCode, Json<InstallCommand>)> {
     cx.require_editing()?;
     if address.transport == Transport::Plain {
         let message = "the command contains a secret, and others could read this connection; \
@@ -71,16 +71,16 @@ async fn request_command(
     let args = &cx.state.settings.args;
     let via = address.via(&asked, args.relay.relay.is_some(), &args.base_path)?;
     let (by, page_host) = (cx.author()?, address.host().map(str::to_owned));
-    let command: Offer =
+    let command: InstallCommand =
         call_hub(&cx.state, &HostRequest::Offer { by, asked, page_host, via }).await?;
     Ok((StatusCode::CREATED, Json(command)))
 }
 
-pub(super) async fn cancel(cx: Context, Path(id): Path<String>) -> ApiResult<Json<Offer>> {
+pub(super) async fn cancel(cx: Context, Path(id): Path<String>) -> ApiResult<Json<InstallCommand>> {
     let id = id.parse().map_err(|_| ApiError::missing(format!("there is no offer {id:?}")))?;
     let request = HostRequest::Cancel { by: cx.author()?, id };
-    let command: Offer = call_hub(&cx.state, &request).await?;
-    Ok(Json(Offer { lines: None, ..command }))
+    let command: InstallCommand = call_hub(&cx.state, &request).await?;
+    Ok(Json(InstallCommand { lines: None, ..command }))
 }
 
 pub(super) async fn remove(cx: Context, body: Body<NewRemoval>) -> ApiResult<Json<RemovedHost>> {
@@ -119,7 +119,7 @@ pub(super) async fn undo(
     cx: Context,
     address: DashboardAddress,
     Path(id): Path<String>,
-) -> ApiResult<(StatusCode, Json<Offer>)> {
+) -> ApiResult<(StatusCode, Json<InstallCommand>)> {
     let log: EnrollmentChanges = call_hub(&cx.state, &HostRequest::Changes).await?;
     let change = log.changes.into_iter().find(|change| change.id.to_string() == id);
     let change = change.ok_or_else(|| {
@@ -131,5 +131,5 @@ pub(super) async fn undo(
         return Err(ApiError::new(StatusCode::CONFLICT, message));
     }
     let (host, former_host) = (change.former_host, Some(change.host));
-    request_command(&cx, &address, NewOffer { host, former_host, ..NewOffer::default() }).await
+    request_command(&cx, &address, NewInstallCommand { host, former_host, ..NewInstallCommand::default() }).await
 }

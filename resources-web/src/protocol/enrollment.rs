@@ -24,7 +24,7 @@ pub struct EnrolledHosts {
     pub logins: Vec<EnrolledHost>,
     /// The newest offer, also after its end.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub offer: Option<Offer>,
+    pub offer: Option<InstallCommand>,
     /// Why settings of a renamed or removed host still have its former name. The server retries.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub settings_problem: Option<String>,
@@ -45,7 +45,8 @@ pub struct EnrolledHost {
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
-pub struct NewOffer {
+#[cfg_attr(test, schemars(rename = "NewOffer"))]
+pub struct NewInstallCommand {
     /// The name of the host; by default what it calls itself.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub host: Option<HostName>,
@@ -86,20 +87,21 @@ pub struct NewOffer {
 /// The install command for one host, and how far that host has come.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
-pub struct Offer {
+#[cfg_attr(test, schemars(rename = "Offer"))]
+pub struct InstallCommand {
     /// Names it in `DELETE /api/v1/machines/offers/{id}`.
     pub id: u64,
     /// What was asked for.
-    pub asked: NewOffer,
+    pub asked: NewInstallCommand,
     /// Who asked for it.
     pub by: String,
     /// When its install command stops working.
     pub ends_ms: u64,
     /// How far the host has come.
-    pub stage: OfferStage,
+    pub stage: InstallStage,
     /// Secrets, while they work.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub lines: Option<OfferLines>,
+    pub lines: Option<InstallCommandLines>,
     /// The hub's address in the install commands. If it is unknown, they have `HUB` instead.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub address: Option<String>,
@@ -120,7 +122,8 @@ pub struct Offer {
 /// One install command for each way to run the tracker.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
-pub struct OfferLines {
+#[cfg_attr(test, schemars(rename = "OfferLines"))]
+pub struct InstallCommandLines {
     /// For Linux, with systemd, OpenRC or neither.
     pub systemd: String,
     /// For Linux with Docker. An upgrade has the same command as for `systemd`.
@@ -131,7 +134,7 @@ pub struct OfferLines {
     pub powershell: String,
 }
 
-impl fmt::Debug for OfferLines {
+impl fmt::Debug for InstallCommandLines {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("OfferLines").finish_non_exhaustive()
     }
@@ -141,7 +144,8 @@ impl fmt::Debug for OfferLines {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
-pub enum OfferStage {
+#[cfg_attr(test, schemars(rename = "OfferStage"))]
+pub enum InstallStage {
     /// The hub checks the name and its broker.
     Preparing,
     /// The install commands work.
@@ -162,7 +166,7 @@ pub enum OfferStage {
     Cancelled,
 }
 
-impl OfferStage {
+impl InstallStage {
     /// Whether the install command has not reached a final stage.
     pub const fn is_open(self) -> bool {
         matches!(self, Self::Preparing | Self::Ready | Self::Fetched | Self::Starting)

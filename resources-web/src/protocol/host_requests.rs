@@ -6,7 +6,7 @@ use std::time::Duration;
 use resources_core::contract::HostName;
 use serde::{Deserialize, Serialize};
 
-use super::enrollment::NewInstallCommand;
+use super::machines::NewInstallCommand;
 
 /// A request. Its response is a `Result` of the type that the variant names, or a
 /// [`HostRequestError`].
@@ -23,7 +23,7 @@ pub enum HostRequest {
         /// Who asks.
         by: String,
         /// What was asked for.
-        asked: NewOffer,
+        asked: NewInstallCommand,
         /// The name by which the browser reached the dashboard, unless that is a loopback name.
         page_host: Option<String>,
         /// The address of the dashboard, if the host is to use its relay.

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { NewOffer, Offer, PartSettings, Tried } from '../lib/generated';
+import type { NewInstallCommand, InstallCommand, PartSettings, Tried } from '../lib/generated';
 import type { Api } from '../testing/api';
 import { button, click, dialog, field, names, one, open, screen, text } from '../testing/dashboard';
 import { enrollmentOf, hostOf, HOUR_MS, LOGINS, NOW_MS, settingsOf } from '../testing/fixtures';
@@ -42,9 +42,9 @@ describe('adding a host', () => {
 
   /** A hub that has one command at a time. */
   function makeCommands(api: Api) {
-    let installCommand: Offer | undefined;
+    let installCommand: InstallCommand | undefined;
     let revision = 1;
-    const change = (next: Offer) => {
+    const change = (next: InstallCommand) => {
       revision += 1;
       return (installCommand = next);
     };
@@ -53,7 +53,7 @@ describe('adding a host', () => {
         ? new Promise<never>(() => undefined)
         : enrollmentOf({ revision, ...(installCommand && { offer: installCommand }) }),
     );
-    api.on<Offer>('POST machines/offers', ({ body }) => {
+    api.on<InstallCommand>('POST machines/offers', ({ body }) => {
       const lines = { systemd: 'curl', docker: 'curl', launchd: 'curl', powershell: 'irm' };
       const state = {
         by: 'ada',
@@ -61,7 +61,7 @@ describe('adding a host', () => {
         stage: 'ready',
         is_relayed: false,
       } as const;
-      return change({ id: revision, asked: body as NewOffer, address: 'hub', lines, ...state });
+      return change({ id: revision, asked: body as NewInstallCommand, address: 'hub', lines, ...state });
     });
     api.on(
       'DELETE machines/offers/*',
@@ -77,7 +77,7 @@ describe('adding a host', () => {
     await click(field(/^Send the last log lines of failures/));
     await click(button('Get command'));
     expect(text(dialog())).toContain('Waiting for the host');
-    const requests = api.sent('POST machines/offers') as NewOffer[];
+    const requests = api.sent('POST machines/offers') as NewInstallCommand[];
     expect(requests.map(({ failure_logs }) => failure_logs === true)).toEqual([false, true]);
     await click(button('Revoke command'));
     expect(names('button')).toContain('Get command');

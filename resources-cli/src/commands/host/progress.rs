@@ -3,7 +3,7 @@
 
 use resources_core::contract::HostName;
 use resources_core::service::Failure;
-use resources_web::protocol::OfferLines;
+use resources_web::protocol::InstallCommandLines;
 
 use crate::hub::install_command::Purpose;
 
@@ -23,7 +23,7 @@ pub(super) enum Progress<'a> {
         address: Option<&'a str>,
         /// The ports of the installer and of the broker, or `None` through the relay.
         ports: Option<[u16; 2]>,
-        commands: OfferLines,
+        commands: InstallCommandLines,
     },
     /// A host was denied an installer for this reason. The commands remain valid.
     Refused(&'a str),

@@ -6,7 +6,7 @@ use std::net::IpAddr;
 
 use resources_core::contract::HostName;
 use resources_core::service::Failure;
-use resources_web::protocol::OfferLines;
+use resources_web::protocol::InstallCommandLines;
 use tokio::signal::unix::{SignalKind, signal};
 use tokio_util::sync::CancellationToken;
 
@@ -17,7 +17,7 @@ use crate::output::print;
 pub(super) fn show(progress: Progress<'_>) -> Result<(), Failure> {
     match progress {
         Progress::Commands { purpose, current_name, address, commands, .. } => {
-            let OfferLines { systemd, docker, launchd, powershell } = commands;
+            let InstallCommandLines { systemd, docker, launchd, powershell } = commands;
             let others = format!(
                 "On macOS:\n\n    {launchd}\n\nOn Windows, in PowerShell as administrator:\n\n    {powershell}\n\n"
             );

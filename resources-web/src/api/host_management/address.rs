@@ -11,7 +11,7 @@ use axum::http::uri::Authority;
 use crate::access::{ConnectionInfo, Transport};
 use crate::base_path::BasePath;
 use crate::error::{ApiError, ApiResult};
-use crate::protocol::NewOffer;
+use crate::protocol::NewInstallCommand;
 use crate::security::{is_loopback, single_header};
 
 /// The host and port at which the browser reached the dashboard, and the transport that it used.
@@ -48,7 +48,7 @@ impl DashboardAddress {
     /// validates the URL.
     pub(super) fn via(
         &self,
-        request: &NewOffer,
+        request: &NewInstallCommand,
         has_relay: bool,
         base_path: &BasePath,
     ) -> ApiResult<Option<String>> {

@@ -2,7 +2,7 @@
 
 use super::PARAMETERS;
 use crate::operation::{Operation, Parameter};
-use crate::protocol::{EnrollmentChanges, EnrolledHosts, NewOffer, NewRemoval, Offer, RemovedHost};
+use crate::protocol::{EnrollmentChanges, EnrolledHosts, NewInstallCommand, NewRemoval, InstallCommand, RemovedHost};
 
 const LOCKED: &str = "Editing is locked with `--editing off`.";
 const NOT_SERVED: &str = "`resources hub serve` does not take this server's requests.";
@@ -10,7 +10,7 @@ const LATE: &str = "`resources hub serve` took the request, and did not respond 
 
 fn creates_command(operation: Operation) -> Operation {
     operation
-        .json::<Offer>(
+        .json::<InstallCommand>(
             201,
             "The offer. It has no install commands yet if preparing takes over 10 s.",
         )
@@ -39,7 +39,7 @@ pub(in crate::api) fn create_command() -> Operation {
         "Creates the command that adds or renames a host, or upgrades trackers.",
     ))
     .details(details)
-    .body::<NewOffer>()
+    .body::<NewInstallCommand>()
     .status(400, "A field is wrong; `field` names it.")
     .status(409, "Another offer is open.")
 }
@@ -47,7 +47,7 @@ pub(in crate::api) fn create_command() -> Operation {
 pub(in crate::api) fn cancel() -> Operation {
     Operation::new("Cancels an offer, so that its install commands stop working.")
         .path("id", "The id of the offer.", "1790000000000")
-        .json::<Offer>(200, "The offer. One that had ended stays as it was.")
+        .json::<InstallCommand>(200, "The offer. One that had ended stays as it was.")
         .status(404, "This is not the newest offer.")
         .status(503, NOT_SERVED)
         .status(504, LATE)

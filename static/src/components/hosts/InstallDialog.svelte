@@ -2,7 +2,7 @@
 <script lang="ts">
   import { onMount } from 'svelte';
   import { readHostName } from '../../lib/fleet/host-name';
-  import type { NewOffer, Offer } from '../../lib/generated';
+  import type { NewInstallCommand, InstallCommand } from '../../lib/generated';
   import { MAX_HOST_BYTES } from '../../lib/generated/constants';
   import { canAddHosts } from '../../lib/hosts/commands';
   import { hubHosts, isInstalling, isOpen } from '../../lib/hosts/hub-hosts.svelte';
@@ -39,9 +39,9 @@
   let isLoaded = $state(false);
   let fields = $state(fieldsOf(undefined));
   /** The offer of this dialog as it was made; `hubHosts` has its steps. */
-  let created: Offer | undefined = $state.raw();
+  let created: InstallCommand | undefined = $state.raw();
   /** The unused offer that this dialog has cancelled. */
-  let replaced: Offer | undefined = $state.raw();
+  let replaced: InstallCommand | undefined = $state.raw();
   /** Whether another offer has kept the last request from being sent. */
   let isWaiting = $state(false);
   let wantsDisplayName = false;
@@ -70,7 +70,7 @@
     return isLoaded && !created && hubHosts.state?.is_served === false ? BY_COMMAND.notServed : '';
   });
 
-  function fieldsOf(installCommand: Offer | undefined) {
+  function fieldsOf(installCommand: InstallCommand | undefined) {
     return {
       name: installCommand?.asked.host ?? '',
       address: installCommand?.address ?? installCommand?.asked.address ?? '',
@@ -83,7 +83,7 @@
     };
   }
 
-  function requestedCommand(): NewOffer {
+  function requestedCommand(): NewInstallCommand {
     const [host, address] = [readHostName(fields.name), fields.address.trim()];
     if (host === undefined && (former !== undefined || fields.name.trim() !== '')) {
       throw validationError(['host'], WRONG_NAME);
@@ -112,7 +112,7 @@
   /** The address that the hub has put into the field. */
   let shownAddress = '';
 
-  function show(installCommand: Offer) {
+  function show(installCommand: InstallCommand) {
     created = installCommand;
     isWaiting = false;
     fields = fieldsOf(installCommand);
@@ -129,7 +129,7 @@
   });
 
   /** Hosts may be using an upgrade command, and a look at that dialog must not revoke an install command. */
-  const needsConsent = (open: Offer) =>
+  const needsConsent = (open: InstallCommand) =>
     isInstalling(open) || (open.id !== created?.id && (isUpgrade || open.asked.upgrade === true));
 
   /** The hub has one offer at a time, so the open one is replaced. */

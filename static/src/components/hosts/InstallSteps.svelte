@@ -1,7 +1,7 @@
 <!-- The command of an offer, and how far its host has come. -->
 <script lang="ts">
   import { clock } from '../../lib/clock.svelte';
-  import type { Offer, OfferLines } from '../../lib/generated';
+  import type { InstallCommand, InstallCommandLines } from '../../lib/generated';
   import { isOpen } from '../../lib/hosts/hub-hosts.svelte';
   import { manualLink } from '../../lib/manual/link';
   import { stage, STEPS } from '../../lib/messages/hosts';
@@ -12,9 +12,9 @@
   import Shape from '../../ui/Shape.svelte';
   import ManualLink from '../ManualLink.svelte';
 
-  const { installCommand }: { installCommand: Offer } = $props();
+  const { installCommand }: { installCommand: InstallCommand } = $props();
 
-  let variant: keyof OfferLines = $state('systemd');
+  let variant: keyof InstallCommandLines = $state('systemd');
 
   const isUpgrade = $derived(installCommand.asked.upgrade === true);
   /** The upgrade command for Linux finds out whether the tracker runs in Docker. */

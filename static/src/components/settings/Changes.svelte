@@ -1,7 +1,7 @@
 <!-- The log of all changes, each of which can be undone. -->
 <script lang="ts">
   import * as format from '../../lib/format';
-  import type { Offer, SettingsOverview } from '../../lib/generated';
+  import type { InstallCommand, SettingsOverview } from '../../lib/generated';
   import { Loader } from '../../lib/loader.svelte';
   import { CHANGES } from '../../lib/messages/changes';
   import { SAVED, SECTIONS, SETTINGS } from '../../lib/messages/settings';
@@ -27,7 +27,7 @@
   async function undo({ route }: LogEntry) {
     tried = route;
     await form.run(async () => {
-      const response = await send<Partial<Offer>>('POST', route);
+      const response = await send<Partial<InstallCommand>>('POST', route);
       log.reload();
       head.focus();
       // Renaming a host back needs a command on that host.

@@ -1,6 +1,6 @@
 /** The hub's credentials and its install command (the offer) as reactive state, and their changes. */
 
-import type { EnrolledHosts, NewOffer, Offer, RemovedHost } from '../generated';
+import type { EnrolledHosts, NewInstallCommand, InstallCommand, RemovedHost } from '../generated';
 import { Loader } from '../loader.svelte';
 import { failure } from '../messages/settings';
 import { apiAddress, request, RequestError, send } from '../request';
@@ -9,10 +9,10 @@ import { apiAddress, request, RequestError, send } from '../request';
 const REMOVAL_TIMEOUT_MS = 65_000;
 
 /** Whether a host has run the command, so that cancelling the offer would break its installation. */
-export const isInstalling = ({ stage }: Offer): boolean =>
+export const isInstalling = ({ stage }: InstallCommand): boolean =>
   stage === 'fetched' || stage === 'starting';
 
-export const isOpen = (command: Offer): boolean =>
+export const isOpen = (command: InstallCommand): boolean =>
   command.stage === 'preparing' || command.stage === 'ready' || isInstalling(command);
 
 class HubHosts {
@@ -68,11 +68,11 @@ class HubHosts {
   }
 
   /** These three throw `RequestError`. */
-  offer(wanted: NewOffer): Promise<Offer> {
+  offer(wanted: NewInstallCommand): Promise<InstallCommand> {
     return this.#changing(send('POST', 'machines/offers', wanted));
   }
 
-  cancel({ id }: Offer): Promise<Offer> {
+  cancel({ id }: InstallCommand): Promise<InstallCommand> {
     return this.#changing(send('DELETE', `machines/offers/${id}`));
   }
 

@@ -1,7 +1,7 @@
 /** The words for adding a host, and for managing one. */
 
 import * as format from '../format';
-import type { Offer, OfferStage, Tracker } from '../generated';
+import type { InstallCommand, InstallStage, Tracker } from '../generated';
 import type { TrackerHosts } from '../hosts/trackers';
 import { hosts } from './common';
 
@@ -42,11 +42,11 @@ export const INSTALL_COMMAND = {
   get: 'Get command',
   another: 'Add another host',
   revoke: 'Revoke command',
-  replaced: (command: Offer) => `The unused command for ${subjectOf(command)} no longer works.`,
-  busy: (command: Offer) =>
+  replaced: (command: InstallCommand) => `The unused command for ${subjectOf(command)} no longer works.`,
+  busy: (command: InstallCommand) =>
     `The installer is running on ${subjectOf(command)}, and only one command is valid at a time. Try again when it has finished.`,
   takeOver: 'Cancel that installation',
-  stillValid: (command: Offer) =>
+  stillValid: (command: InstallCommand) =>
     command.asked.upgrade
       ? 'The upgrade command is still valid, and only one command is valid at a time. If you revoke it, a host that is being upgraded right now rolls back.'
       : `The install command for ${subjectOf(command)} is still valid, and only one command is valid at a time.`,
@@ -54,11 +54,11 @@ export const INSTALL_COMMAND = {
   lost: 'This command no longer works: the hub was restarted, or a newer command replaced it.',
 } as const;
 
-const subjectOf = ({ host, asked }: Offer) =>
+const subjectOf = ({ host, asked }: InstallCommand) =>
   asked.former_host ?? host ?? asked.host ?? 'a new host';
 
 export const STEPS = {
-  run: ({ asked }: Offer) =>
+  run: ({ asked }: InstallCommand) =>
     `Run this on ${asked.upgrade ? 'each host' : (asked.former_host ?? asked.host ?? 'the new host')}:`,
   variants: 'How the tracker runs',
   systemd: 'Linux',
@@ -85,7 +85,7 @@ export const STEPS = {
   open: (host: string) => `Open ${host}`,
 } as const;
 
-const STAGES: Readonly<Record<OfferStage, (host: string) => string>> = {
+const STAGES: Readonly<Record<InstallStage, (host: string) => string>> = {
   preparing: () => 'Creating the command…',
   ready: () => 'Waiting for the host…',
   fetched: (host) => `${host} has downloaded the installer…`,
@@ -97,7 +97,7 @@ const STAGES: Readonly<Record<OfferStage, (host: string) => string>> = {
   cancelled: () => 'The command was revoked.',
 };
 
-export const stage = (command: Pick<Offer, 'stage' | 'host'>): string =>
+export const stage = (command: Pick<InstallCommand, 'stage' | 'host'>): string =>
   STAGES[command.stage](command.host ?? '');
 
 export const BY_COMMAND = {

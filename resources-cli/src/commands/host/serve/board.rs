@@ -2,7 +2,7 @@
 //! progress event.
 
 use resources_core::service::{Failure, now_ms};
-use resources_web::protocol::{HostRequest, Offer, OfferStage};
+use resources_web::protocol::{HostRequest, InstallCommand, InstallStage};
 use tokio::sync::watch;
 use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
@@ -13,11 +13,11 @@ use crate::commands::host::progress::Progress;
 #[derive(Debug, Clone)]
 pub(super) struct BoardState {
     pub(super) revision: u64,
-    pub(super) command: Option<Offer>,
+    pub(super) command: Option<InstallCommand>,
     /// Cancels the install command.
     pub(super) cancel: CancellationToken,
     /// The final stage that the install command will get, once the reason for its end is known.
-    ending: Option<OfferStage>,
+    ending: Option<InstallStage>,
 }
 
 /// The state that the request handler shares with the install command's thread.
@@ -25,7 +25,7 @@ pub(super) struct BoardState {
 pub(super) struct Board(watch::Sender<BoardState>);
 
 impl BoardState {
-    pub(super) fn open_command(&self) -> Option<&Offer> {
+    pub(super) fn open_command(&self) -> Option<&InstallCommand> {
         self.command.as_ref().filter(|command| command.stage.is_open())
     }
 }
@@ -60,7 +60,7 @@ impl Board {
         self.0.send_modify(|state| state.revision += 1);
     }
 
-    pub(super) fn begin(&self, command: Offer, cancel: CancellationToken) {
+    pub(super) fn begin(&self, command: InstallCommand, cancel: CancellationToken) {
         self.0.send_modify(|state| {
             let revision = state.revision + 1;
             *state = BoardState { revision, command: Some(command), cancel, ending: None };
@@ -73,25 +73,25 @@ impl Board {
             state.revision += 1;
             match progress {
                 Progress::Commands { address, ports, commands, .. } => {
-                    command.stage = OfferStage::Ready;
+                    command.stage = InstallStage::Ready;
                     (command.address, command.ports) = (address.map(str::to_owned), ports);
                     command.lines = Some(commands);
                 }
                 Progress::Refused(reason) => command.problem = Some(reason.to_owned()),
                 Progress::Fetched(host) => {
-                    command.stage = OfferStage::Fetched;
+                    command.stage = InstallStage::Fetched;
                     (command.host, command.problem) = (Some(host.clone()), None);
                 }
                 Progress::Waiting(host) => {
-                    command.stage = OfferStage::Starting;
+                    command.stage = InstallStage::Starting;
                     (command.host, command.problem, command.lines) =
                         (Some(host.clone()), None, None);
                 }
                 Progress::Upgraded { host, .. } => {
                     (command.host, command.problem) = (Some(host.clone()), None);
                 }
-                Progress::NameRefused => state.ending = Some(OfferStage::NameRefused),
-                Progress::Expired => state.ending = Some(OfferStage::Expired),
+                Progress::NameRefused => state.ending = Some(InstallStage::NameRefused),
+                Progress::Expired => state.ending = Some(InstallStage::Expired),
                 // `end` shows this stage, once the port is free for the next install command.
                 Progress::Live(_) => {}
             }
@@ -103,15 +103,15 @@ impl Board {
             let Some(command) = &mut state.command else { return };
             state.revision += 1;
             // If the host was interrupted halfway, show the failure with its advice instead.
-            let is_cancelled = state.cancel.is_cancelled() && command.stage != OfferStage::Starting;
+            let is_cancelled = state.cancel.is_cancelled() && command.stage != InstallStage::Starting;
             (command.stage, command.problem) = match outcome {
                 Ok(()) if command.asked.upgrade == Some(true) => {
-                    (state.ending.unwrap_or(OfferStage::Cancelled), None)
+                    (state.ending.unwrap_or(InstallStage::Cancelled), None)
                 }
-                Ok(()) => (OfferStage::Live, None),
-                Err(_) if is_cancelled => (OfferStage::Cancelled, None),
+                Ok(()) => (InstallStage::Live, None),
+                Err(_) if is_cancelled => (InstallStage::Cancelled, None),
                 Err(failure) => {
-                    (state.ending.unwrap_or(OfferStage::Failed), Some(failure.to_string()))
+                    (state.ending.unwrap_or(InstallStage::Failed), Some(failure.to_string()))
                 }
             };
             command.lines = None;
@@ -121,7 +121,7 @@ impl Board {
 
 #[cfg(test)]
 mod tests {
-    use resources_web::protocol::{NewOffer, OfferLines};
+    use resources_web::protocol::{NewInstallCommand, InstallCommandLines};
 
     use super::*;
     use crate::hub::install_command::Purpose;
@@ -129,12 +129,12 @@ mod tests {
     #[test]
     fn an_expired_install_command_is_shown_as_expired_without_its_text() {
         let board = Board::new();
-        let command = Offer {
+        let command = InstallCommand {
             id: 1,
-            asked: NewOffer::default(),
+            asked: NewInstallCommand::default(),
             by: "ada".into(),
             ends_ms: 0,
-            stage: OfferStage::Preparing,
+            stage: InstallStage::Preparing,
             lines: None,
             address: None,
             ports: None,
@@ -149,7 +149,7 @@ mod tests {
             current_name: None,
             address: None,
             ports: Some([1, 2]),
-            commands: OfferLines { systemd, docker, launchd, powershell },
+            commands: InstallCommandLines { systemd, docker, launchd, powershell },
         });
         let ready = board.now();
         assert!(ready.open_command().unwrap().lines.is_some());
@@ -159,7 +159,7 @@ mod tests {
         board.end(Err(failure!("an hour is over")));
         let BoardState { revision, command, .. } = board.now();
         let command = command.unwrap();
-        assert_eq!((command.stage, command.lines), (OfferStage::Expired, None));
+        assert_eq!((command.stage, command.lines), (InstallStage::Expired, None));
         assert!(revision > ready.revision);
     }
 }

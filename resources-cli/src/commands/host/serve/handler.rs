@@ -6,7 +6,7 @@ use std::sync::Arc;
 use resources_core::contract::HostName;
 use resources_core::service::{Failure, now_ms};
 use resources_web::protocol::{
-    EnrolledHost, HostRequestError, HostRequest, EnrolledHosts, NewOffer, Offer, OfferStage,
+    EnrolledHost, HostRequestError, HostRequest, EnrolledHosts, NewInstallCommand, InstallCommand, InstallStage,
 };
 use serde_json::{Value, json};
 use tokio::sync::{Mutex, MutexGuard};
@@ -50,7 +50,7 @@ impl RequestHandler {
             HostRequest::Offer { by, asked, page_host, via } => {
                 check_by(&by)?;
                 let id = self.begin(by, asked, page_host.as_deref(), via.as_deref())?;
-                json!(self.wait_for_stage(id, |stage| stage != OfferStage::Preparing).await?)
+                json!(self.wait_for_stage(id, |stage| stage != InstallStage::Preparing).await?)
             }
             HostRequest::Cancel { by, id } => {
                 check_by(&by)?;
@@ -103,8 +103,8 @@ impl RequestHandler {
     async fn wait_for_stage(
         &self,
         id: u64,
-        wanted: impl Fn(OfferStage) -> bool,
-    ) -> Result<Offer, HostRequestError> {
+        wanted: impl Fn(InstallStage) -> bool,
+    ) -> Result<InstallCommand, HostRequestError> {
         let is_done = |state: &BoardState| {
             state.command.as_ref().is_none_or(|command| command.id != id || wanted(command.stage))
         };
@@ -117,7 +117,7 @@ impl RequestHandler {
     fn begin(
         self: &Arc<Self>,
         by: String,
-        asked: NewOffer,
+        asked: NewInstallCommand,
         page_host: Option<&str>,
         via: Option<&str>,
     ) -> Result<u64, HostRequestError> {
@@ -143,12 +143,12 @@ impl RequestHandler {
         tracing::info!("{by} requested {description}");
         let length_ms = u64::try_from(COMMAND_VALIDITY.as_millis()).unwrap_or_default();
         let (id, cancel) = (state.revision, self.stop.child_token());
-        let command = Offer {
+        let command = InstallCommand {
             id,
             asked,
             by,
             ends_ms: now_ms() + length_ms,
-            stage: OfferStage::Preparing,
+            stage: InstallStage::Preparing,
             lines: None,
             address: None,
             ports: None,
@@ -170,7 +170,7 @@ impl RequestHandler {
             (Err(failure), _) if is_upgrade => {
                 tracing::info!("the upgrade command ended: {failure}");
             }
-            (Ok(()), Some(Offer { by, asked, host: Some(host), address, is_relayed, .. })) => {
+            (Ok(()), Some(InstallCommand { by, asked, host: Some(host), address, is_relayed, .. })) => {
                 let action =
                     asked.former_host.map_or(Action::Added, |from| Action::Renamed { from });
                 let address = address.filter(|_| !is_relayed);
@@ -202,7 +202,7 @@ impl RequestHandler {
     async fn lock_for_removal(&self, host: &HostName) -> MutexGuard<'_, ()> {
         let guard = self.removing.lock().await;
         let state = self.board.now();
-        let is_about_it = |command: &Offer| {
+        let is_about_it = |command: &InstallCommand| {
             let names = [&command.host, &command.asked.host, &command.asked.former_host];
             command.asked.upgrade != Some(true)
                 && names.into_iter().flatten().any(|name| name == host)
@@ -215,7 +215,7 @@ impl RequestHandler {
     }
 }
 
-fn conflict(open: &Offer) -> HostRequestError {
+fn conflict(open: &InstallCommand) -> HostRequestError {
     if open.asked.upgrade == Some(true) {
         return HostRequestError::Conflict(format!(
             "the upgrade command that {} requested is still valid, and only one command is valid at \

@@ -4,7 +4,7 @@
 //! address, and never a file, a port on the hub or a header.
 
 use resources_core::bus::Via;
-use resources_web::protocol::{HostRequestError, NewOffer};
+use resources_web::protocol::{HostRequestError, NewInstallCommand};
 
 use crate::commands::host::add::AddRequest;
 use crate::commands::host::install_args::InstallArgs;
@@ -35,7 +35,7 @@ pub(super) struct Addresses<'a> {
 impl Plan {
     /// `operator_args` holds the operator's flags, whose relay and switches apply to every request.
     pub(super) fn new(
-        options: &NewOffer,
+        options: &NewInstallCommand,
         via: Option<&str>,
         addresses: Addresses<'_>,
         operator_args: &InstallArgs,
@@ -50,8 +50,8 @@ impl Plan {
         };
         check_names(&request)?;
         let is_upgrade = is_on(options.upgrade);
-        let others = NewOffer { upgrade: None, address: None, relay: None, ..options.clone() };
-        if is_upgrade && others != NewOffer::default() {
+        let others = NewInstallCommand { upgrade: None, address: None, relay: None, ..options.clone() };
+        if is_upgrade && others != NewInstallCommand::default() {
             let message =
                 "the upgrade command is the same for all hosts; give only address and relay";
             return Err(invalid("upgrade", message));
