@@ -102,7 +102,7 @@ impl AlertsFeed {
         let mut summary = interval(SUMMARY_EVERY);
         loop {
             let was_full = is_full;
-            is_full = live.alerts(|board| board.unwritten_count()) >= MAX_PENDING;
+            is_full = live.alerts(|board| board.pending_count()) >= MAX_PENDING;
             if is_full != was_full {
                 log_full(is_full);
             }

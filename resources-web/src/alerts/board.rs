@@ -517,12 +517,12 @@ impl Board {
     }
 
     /// About how many rows are waiting to be written.
-    pub(crate) fn unwritten_count(&self) -> usize {
+    pub(crate) fn pending_count(&self) -> usize {
         self.pending.row_count()
     }
 
     /// The ended alerts that are not in the database yet.
-    pub(crate) fn unwritten_cleared(&self) -> impl Iterator<Item = &AlertEntry> {
+    pub(crate) fn pending_cleared(&self) -> impl Iterator<Item = &AlertEntry> {
         self.pending.entries.values().filter(|entry| entry.cleared_ms.is_some())
     }
 

@@ -56,7 +56,7 @@ impl SimulatedWeb {
         }
         self.board.finish_catch_up();
         // A new position alone need not be written, just as while the real writer is busy.
-        self.has_changes |= self.board.unwritten_count() > 0;
+        self.has_changes |= self.board.pending_count() > 0;
     }
 
     /// Receives a removal. Returns whether history has stored it; if not, pass it in again.

@@ -114,7 +114,7 @@ async fn cleared_alerts(state: &AppState, page: Page) -> ApiResult<Vec<AlertEntr
     // Read these before the database. An alert that is written in between is then found twice,
     // instead of not at all.
     let mut found: Vec<AlertEntry> =
-        state.live.alerts(|board| board.unwritten_cleared().filter(is_in_page).cloned().collect());
+        state.live.alerts(|board| board.pending_cleared().filter(is_in_page).cloned().collect());
     let limit = page.limit;
     let stored = state.alerts.read(move |connection| read_cleared(connection, &page)).await?;
     for entry in stored {

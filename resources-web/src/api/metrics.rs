@@ -96,7 +96,7 @@ fn update_gauges(state: &AppState, now_ms: u64) {
     let count = |count: usize| i64::try_from(count).unwrap_or(i64::MAX);
     HOSTS.set(count(state.live.fleet(Fleet::len)));
     SOCKETS.set(count(state.sockets.len()));
-    PENDING_ALERTS.set(count(state.live.alerts(|board| board.unwritten_count())));
+    PENDING_ALERTS.set(count(state.live.alerts(|board| board.pending_count())));
     let Alerting { state: alerting, targets, .. } =
         state.live.alerts(|board| board.alerting().clone());
     ALERTING_ON.set((alerting == AlertingState::On).into());

@@ -76,7 +76,7 @@ fn a_cleared_alert_is_not_raised_again_by_a_duplicate() {
     board.apply(event(alert.clone()), 30);
     board.apply(event(cleared(&alert, 40)), 40);
     assert_eq!((board.snapshot(0).count, board.snapshot(0).total), (0, 0));
-    let ended: Vec<_> = board.unwritten_cleared().collect();
+    let ended: Vec<_> = board.pending_cleared().collect();
     assert_eq!(
         (ended.len(), ended[0].cleared_ms, ended[0].level),
         (1, Some(20), Some(Level::High))
@@ -100,7 +100,7 @@ fn a_reminder_changes_the_entry_once() {
 fn an_alert_may_lack_its_raised_or_its_cleared_message() {
     let mut board = Board::default();
     board.apply(event(cleared(&raised("a", "web", 5), 9)), 10);
-    assert_eq!(board.unwritten_cleared().next().unwrap().cleared_ms, Some(9));
+    assert_eq!(board.pending_cleared().next().unwrap().cleared_ms, Some(9));
     board.apply(event(raised("b", "web", 20)), 20);
     board.apply(event(raised("c", "web", 30)), 30);
     assert_eq!(ids(&board), ["c"]);
@@ -134,7 +134,7 @@ fn a_newer_alert_ends_the_one_it_supersedes() {
         assert_eq!(ids(&board), ["b", "z", "y", "x"], "{kind:?} {other:?}");
         let update = board.take_update(2, 20);
         assert_eq!((update.changed.len(), update.cleared), (1, vec!["a".into()]));
-        let ended: Vec<_> = board.unwritten_cleared().map(|entry| &*entry.id).collect();
+        let ended: Vec<_> = board.pending_cleared().map(|entry| &*entry.id).collect();
         assert_eq!(ended, ["a"]);
         // A reminder from the old observer does not raise the superseded alert again.
         let reminder = Alert { repeat: Some(1), ..of("a", kind, 10) };
