@@ -101,7 +101,7 @@ pub struct OutboxCounts {
     /// Samples the broker confirmed.
     pub confirmed: u64,
     /// Samples that are waiting in memory or on disk, or are in flight.
-    pub held: u64,
+    pub buffered: u64,
     /// Samples that were dropped because the buffer was full. If they were in flight, the broker
     /// may still have received them.
     pub dropped: u64,
@@ -285,7 +285,7 @@ impl Outbox {
         self.buffer.log_dropped();
         let on_disk = self.buffer.write_all();
         let counts = self.counts();
-        match (counts.held, &self.buffer.spool) {
+        match (counts.buffered, &self.buffer.spool) {
             (0, _) => tracing::info!("every sample was confirmed by the broker"),
             (unconfirmed, None) => tracing::warn!(
                 unconfirmed,

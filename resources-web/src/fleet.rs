@@ -32,7 +32,7 @@ use resources_core::contract::{AnalysedSample, Analysis, DisplayName, HostName, 
 
 use crate::protocol::{Changes, Detail, Info, LatestCustomMetric, RawAnalysis, Row, Series, Tracker};
 pub(crate) use arrival::{Applied, ReceiveTime};
-pub(crate) use cached_list::Held;
+pub(crate) use cached_list::CachedList;
 pub(crate) use current::{Current, Fields};
 use entry::Entry;
 pub(crate) use host::{Host, HostWithStatus, Hosts, LastSample};
@@ -58,7 +58,7 @@ pub(crate) struct Fleet {
 #[derive(Debug, Clone)]
 pub(crate) struct LocationState {
     pub(crate) host: HostName,
-    pub(crate) cached: Held,
+    pub(crate) cached: CachedList,
     pub(crate) last_sample: Option<LastSample>,
 }
 
@@ -447,7 +447,7 @@ impl Fleet {
     }
 
     /// The lists of all hosts, sorted by host and kind.
-    pub(crate) fn all_lists(&self) -> Vec<(HostName, Held)> {
+    pub(crate) fn all_lists(&self) -> Vec<(HostName, CachedList)> {
         let lists = self.hosts().map(Host::name).flat_map(|host| {
             self.lists.of(host.as_str()).map(move |cached| (host.clone(), cached.clone()))
         });
@@ -480,7 +480,7 @@ impl Fleet {
 
     /// The hosts that run checks, sorted by name. This does not visit other hosts.
     pub(crate) fn locations(&self) -> Vec<LocationState> {
-        let location = |(host, cached): (&HostName, &Held)| LocationState {
+        let location = |(host, cached): (&HostName, &CachedList)| LocationState {
             host: host.clone(),
             cached: cached.clone(),
             last_sample: self.last_sample(host.as_str()),

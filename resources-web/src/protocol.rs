@@ -75,7 +75,7 @@ pub use diagnosis::{AlertReport, HostChanges};
 pub use host_metrics::{Field, HostMetrics};
 pub use jobs::{CheckJob, JobRuns, NextRuns};
 pub use lists::{
-    FleetItem, FleetItems, HeldList, ItemCounts, ItemGroup, KindCounts, UnknownList, UnknownReason,
+    FleetItem, FleetItems, HostList, ItemCounts, ItemGroup, KindCounts, UnknownList, UnknownReason,
 };
 pub use login::{Lack, Login, LoginState, Remedy};
 pub use look::{Look, LookError, MAX_LOOK_BYTES, DashboardMessage};
@@ -423,7 +423,7 @@ pub struct Detail<A = Analysis> {
     pub list_kinds: Option<Vec<Box<str>>>,
     /// Its lists that changed since the last `detail` of this host. The first one has them all.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub lists: Option<Vec<HeldList>>,
+    pub lists: Option<Vec<HostList>>,
 }
 
 /// A source that a tracker cannot read, in the words of this server.

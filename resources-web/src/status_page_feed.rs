@@ -150,7 +150,7 @@ impl Feed {
             let verdict = uptime::current(&self.state, &subject, now_ms);
             Observed {
                 verdict,
-                is_held: matches!(&subject, Subject::Check(name) if locations.is_pending(name)),
+                is_within_hold: matches!(&subject, Subject::Check(name) if locations.is_pending(name)),
                 maintenance: self.planned.covering(&subject).map(window).collect(),
                 ..Observed::UNKNOWN
             }

@@ -30,7 +30,7 @@ pub enum ResultFlow {
 pub struct Observed {
     pub verdict: Verdict,
     /// Whether the entry is down, but still within the hold time of its alert.
-    pub is_held: bool,
+    pub is_within_hold: bool,
     /// Running and planned maintenance.
     pub maintenance: Vec<Window>,
     /// The uptime in each period; empty without history.
@@ -45,7 +45,7 @@ pub struct Observed {
 impl Observed {
     pub const UNKNOWN: Self = Self {
         verdict: Verdict::Unknown,
-        is_held: false,
+        is_within_hold: false,
         maintenance: Vec::new(),
         periods: Vec::new(),
         since_first: None,
@@ -175,7 +175,7 @@ impl StatusPage {
             group: entry.group.clone(),
             state: if has_results && is_maintained(observed, now_ms) {
                 StatusState::Maintenance
-            } else if observed.is_held && observed.outages.iter().all(|(_, end)| end.is_some()) {
+            } else if observed.is_within_hold && observed.outages.iter().all(|(_, end)| end.is_some()) {
                 // Within the hold time this is not an outage yet, but it is not healthy either.
                 StatusState::Unknown
             } else {

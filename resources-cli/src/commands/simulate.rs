@@ -184,7 +184,7 @@ pub(crate) async fn run(args: SimulateArgs, stop: CancellationToken) -> Result<(
     let problem = broker.problem();
     broker.close().await;
     outcome?;
-    match (counts.held + counts.dropped, problem) {
+    match (counts.buffered + counts.dropped, problem) {
         (0, _) => Ok(()),
         (count, None) => Err(failure!("{count} measures were not confirmed")),
         (count, Some(reason)) => Err(failure!(

@@ -84,7 +84,7 @@ impl Buffer {
 
     pub(super) fn counts(&self) -> OutboxCounts {
         let held = self.queue.len() as u64;
-        OutboxCounts { confirmed: self.confirmed, held, dropped: self.dropped }
+        OutboxCounts { confirmed: self.confirmed, buffered: held, dropped: self.dropped }
     }
 
     /// Adds a sample. If memory is full, the oldest sample is moved to disk or dropped.

@@ -45,7 +45,7 @@ impl OutboxMetrics {
     }
 
     pub(super) fn update(&mut self, counts: &OutboxCounts) {
-        let buffered = i64::try_from(counts.held).unwrap_or(i64::MAX);
+        let buffered = i64::try_from(counts.buffered).unwrap_or(i64::MAX);
         METRICS.buffered.add(buffered - self.buffered);
         METRICS.dropped.inc_by(counts.dropped - self.dropped);
         (self.buffered, self.dropped) = (buffered, counts.dropped);

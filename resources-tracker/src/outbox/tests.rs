@@ -68,7 +68,7 @@ async fn a_stop_publishes_everything_at_once_the_newest_first() {
     (0..100).for_each(|number| outbox.push(message(number)));
     let begun = Instant::now();
     let counts = outbox.finish().await;
-    assert_eq!(counts, OutboxCounts { confirmed: 100, held: 0, dropped: 0 });
+    assert_eq!(counts, OutboxCounts { confirmed: 100, buffered: 0, dropped: 0 });
     assert!(begun.elapsed() < Duration::from_secs(2), "{:?}", begun.elapsed());
     assert!(arrived(&mut measures).await.into_iter().eq(std::iter::once(99).chain(0..99)));
 }
@@ -117,7 +117,7 @@ async fn an_unroutable_sample_waits_until_a_queue_accepts_it() {
     let mut outbox = outbox(&bus);
     outbox.push(unroutable(1));
     drive_for(&mut outbox, Duration::from_secs(60)).await;
-    assert_eq!((outbox.counts().held, outbox.problem), (1, Some(PublishProblem::Unroutable)));
+    assert_eq!((outbox.counts().buffered, outbox.problem), (1, Some(PublishProblem::Unroutable)));
 
     let mut received = subscribe_to_all(&bus);
     while outbox.buffer.queue.len() > 0 {
@@ -153,7 +153,7 @@ async fn a_stop_waits_for_a_queue_no_longer_than_its_timeout() {
     let mut outbox = outbox(&bus);
     outbox.push(unroutable(1));
     let begun = Instant::now();
-    assert_eq!(outbox.finish().await.held, 1);
+    assert_eq!(outbox.finish().await.buffered, 1);
     assert!(begun.elapsed() <= FINISH_TIMEOUT + Duration::from_millis(10));
 }
 
@@ -164,7 +164,7 @@ async fn a_closed_bus_ends_the_outbox() {
     outbox.push(message(1));
     bus.close().await;
     assert_eq!(outbox.drive().await, BusClosed);
-    assert_eq!(outbox.counts().held, 1, "it still counts as unconfirmed");
+    assert_eq!(outbox.counts().buffered, 1, "it still counts as unconfirmed");
 }
 
 #[tokio::test]
@@ -177,7 +177,7 @@ async fn a_bus_closed_with_a_sample_in_flight_ends_the_outbox() {
     outbox.publish_due(Instant::now());
     bus.close().await;
     assert_eq!(outbox.drive().await, BusClosed);
-    assert_eq!(outbox.counts().held, 1);
+    assert_eq!(outbox.counts().buffered, 1);
 }
 
 /// Pushes `count` samples as the tracker does, each reporting those dropped before it.
@@ -197,7 +197,7 @@ async fn the_samples_that_arrive_report_every_dropped_one() {
     let bus = in_memory();
     let mut outbox = outbox(&bus);
     push_reporting(&mut outbox, 1000);
-    assert_eq!(outbox.counts(), OutboxCounts { confirmed: 0, held: 128, dropped: 872 });
+    assert_eq!(outbox.counts(), OutboxCounts { confirmed: 0, buffered: 128, dropped: 872 });
     let mut received = subscribe_to_all(&bus);
     push_reporting(&mut outbox, 1);
     let unreported = outbox.unreported_drops();
@@ -231,11 +231,11 @@ async fn samples_unconfirmed_for_two_seconds_survive_a_crash() {
     drop(outbox);
 
     let outbox = with_spool(&bus, dir.path(), 128);
-    assert_eq!(outbox.counts().held, 50);
+    assert_eq!(outbox.counts().buffered, 50);
     let mut received = subscribe_to_all(&bus);
-    assert_eq!(outbox.finish().await, OutboxCounts { confirmed: 50, held: 0, dropped: 0 });
+    assert_eq!(outbox.finish().await, OutboxCounts { confirmed: 50, buffered: 0, dropped: 0 });
     assert!(arrived(&mut received).await.into_iter().eq(std::iter::once(49).chain(0..49)));
-    assert_eq!(with_spool(&bus, dir.path(), 128).counts().held, 0, "confirmed samples are deleted");
+    assert_eq!(with_spool(&bus, dir.path(), 128).counts().buffered, 0, "confirmed samples are deleted");
 }
 
 #[tokio::test(start_paused = true)]
@@ -243,8 +243,8 @@ async fn a_stop_stores_unconfirmed_samples_for_the_next_start() {
     let (bus, dir) = (in_memory(), TempDir::new().unwrap());
     let mut outbox = with_spool(&bus, dir.path(), 128);
     (0..5).for_each(|number| outbox.push(unroutable(number)));
-    assert_eq!(outbox.finish().await.held, 5);
-    assert_eq!(with_spool(&bus, dir.path(), 128).counts().held, 5);
+    assert_eq!(outbox.finish().await.buffered, 5);
+    assert_eq!(with_spool(&bus, dir.path(), 128).counts().buffered, 5);
 }
 
 #[tokio::test(start_paused = true)]
@@ -275,10 +275,10 @@ async fn with_a_spool_more_samples_fit_than_in_memory() {
     let (bus, dir) = (in_memory(), TempDir::new().unwrap());
     let mut outbox = with_spool(&bus, dir.path(), 128);
     push_reporting(&mut outbox, 2000);
-    assert_eq!(outbox.counts(), OutboxCounts { confirmed: 0, held: 2000, dropped: 0 });
+    assert_eq!(outbox.counts(), OutboxCounts { confirmed: 0, buffered: 2000, dropped: 0 });
     let mut received = subscribe_to_all(&bus);
     let counts = outbox.finish().await;
-    assert_eq!(counts, OutboxCounts { confirmed: 2000, held: 0, dropped: 0 });
+    assert_eq!(counts, OutboxCounts { confirmed: 2000, buffered: 0, dropped: 0 });
     let expected = std::iter::once(1999).chain(0..1999);
     let all = arrived_all(&mut received, 2000).await;
     assert!(all.into_iter().eq(expected), "from disk and from memory, in order");
@@ -296,7 +296,7 @@ async fn a_large_sample_waits_on_disk_only() {
     let in_memory = |id| outbox.buffer.queue.get(id).unwrap().sample.is_some();
     assert_eq!([in_memory(0), in_memory(1)], [false, true]);
     let mut received = subscribe_to_all(&bus);
-    assert_eq!(outbox.finish().await, OutboxCounts { confirmed: 2, held: 0, dropped: 0 });
+    assert_eq!(outbox.finish().await, OutboxCounts { confirmed: 2, buffered: 0, dropped: 0 });
     let mut numbers = arrived_all(&mut received, 2).await;
     numbers.sort_unstable();
     assert_eq!(numbers, [0, 1]);
@@ -317,12 +317,12 @@ async fn a_full_spool_drops_the_oldest_samples_and_later_ones_report_them() {
     let mut outbox = with_spool(&bus, dir.path(), 128);
     push_reporting(&mut outbox, 20_000);
     let counts = outbox.counts();
-    assert_eq!(counts.held + counts.dropped, 20_000);
+    assert_eq!(counts.buffered + counts.dropped, 20_000);
     assert!(counts.dropped > 1000, "1 MiB does not hold them: {counts:?}");
     let unreported = outbox.unreported_drops();
     let mut received = subscribe_to_all(&bus);
     let sent = outbox.finish().await;
-    assert_eq!((sent.confirmed, sent.held, sent.dropped), (counts.held, 0, counts.dropped));
+    assert_eq!((sent.confirmed, sent.buffered, sent.dropped), (counts.buffered, 0, counts.dropped));
     let all = arrived_all(&mut received, usize::try_from(sent.confirmed).unwrap()).await;
     let reported: u64 = all.iter().map(|number| number / 1_000_000).sum();
     assert_eq!(reported + unreported, counts.dropped);
@@ -337,14 +337,14 @@ async fn without_a_writable_disk_samples_stay_in_memory_until_it_is_back() {
     std::fs::rename(&spool, dir.path().join("away")).unwrap();
     (0..200).for_each(|number| outbox.push(unroutable(number)));
     drive_for(&mut outbox, Duration::from_secs(10)).await;
-    assert_eq!(outbox.counts(), OutboxCounts { confirmed: 0, held: 128, dropped: 72 });
+    assert_eq!(outbox.counts(), OutboxCounts { confirmed: 0, buffered: 128, dropped: 72 });
     assert_eq!(outbox.buffer.pending_writes(), 128);
 
     std::fs::rename(dir.path().join("away"), &spool).unwrap();
     drive_for(&mut outbox, Duration::from_secs(10)).await;
     assert_eq!(outbox.buffer.pending_writes(), 0, "all are on disk, although none was added");
     (0..200).for_each(|number| outbox.push(unroutable(number)));
-    assert_eq!(outbox.counts(), OutboxCounts { confirmed: 0, held: 328, dropped: 72 });
+    assert_eq!(outbox.counts(), OutboxCounts { confirmed: 0, buffered: 328, dropped: 72 });
 }
 
 /// This test uses real time, because a paused clock would give both attempts the same instant.
@@ -361,7 +361,7 @@ async fn a_stop_retries_a_disk_that_failed_a_moment_ago() {
     std::fs::rename(dir.path().join("away"), &spool).unwrap();
     assert_eq!(outbox.buffer.write_all(), 5);
     drop(outbox);
-    assert_eq!(with_spool(&bus, &spool, 128).counts().held, 5);
+    assert_eq!(with_spool(&bus, &spool, 128).counts().buffered, 5);
 }
 
 #[tokio::test(start_paused = true)]
@@ -375,7 +375,7 @@ async fn samples_lost_from_the_disk_count_as_dropped() {
         std::fs::remove_file(entry.unwrap().path()).unwrap();
     }
     let _received = subscribe_to_all(&bus);
-    assert_eq!(outbox.finish().await, OutboxCounts { confirmed: 0, held: 0, dropped: 5 });
+    assert_eq!(outbox.finish().await, OutboxCounts { confirmed: 0, buffered: 0, dropped: 5 });
 }
 
 #[tokio::test(start_paused = true)]
@@ -397,7 +397,7 @@ async fn a_disk_that_cannot_be_read_for_a_while_loses_no_sample() {
     std::fs::remove_dir(&segment).unwrap();
     std::fs::rename(&away, &segment).unwrap();
     drive_for(&mut outbox, Duration::from_secs(10)).await;
-    assert_eq!(outbox.counts(), OutboxCounts { confirmed: 6, held: 0, dropped: 0 });
+    assert_eq!(outbox.counts(), OutboxCounts { confirmed: 6, buffered: 0, dropped: 0 });
     assert_eq!(arrived(&mut received).await, [0, 1, 2, 3, 4]);
 }
 
@@ -444,11 +444,11 @@ proptest! {
                         outbox = with_spool(&bus, dir.path(), 128);
                     }
                 }
-                assert_eq!(outbox.counts().held, pushed);
+                assert_eq!(outbox.counts().buffered, pushed);
             }
             let mut received = subscribe_to_all(&bus);
             let counts = outbox.finish().await;
-            assert_eq!((counts.confirmed, counts.held, counts.dropped), (pushed, 0, 0));
+            assert_eq!((counts.confirmed, counts.buffered, counts.dropped), (pushed, 0, 0));
             arrived_all(&mut received, usize::try_from(pushed).unwrap()).await;
         });
     }

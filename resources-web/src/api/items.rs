@@ -13,7 +13,7 @@ use super::run_blocking;
 use super::spreadsheet::{Format, Sheet, metric, optional, text, utc, variant_name};
 use crate::defaults::{DEFAULT_ITEMS_IN_RESPONSE, MAX_ITEMS_IN_RESPONSE};
 use crate::error::{ApiError, ApiResult};
-use crate::fleet::{Fleet, Held};
+use crate::fleet::{Fleet, CachedList};
 use crate::live::Live;
 #[cfg(test)]
 use crate::operation::{Operation, Parameter};
@@ -130,7 +130,7 @@ impl Search {
     }
 
     /// Searches `lists`, which are sorted by host.
-    fn run(&self, lists: &[(HostName, Held)], server_time_ms: u64) -> FleetItems {
+    fn run(&self, lists: &[(HostName, CachedList)], server_time_ms: u64) -> FleetItems {
         let is_among = |names: &[Box<str>], name: &str| {
             names.is_empty() || names.iter().any(|one| &**one == name)
         };
@@ -231,7 +231,7 @@ impl Search {
         }
     }
 
-    fn matches_terms(&self, host: &HostName, cached: &Held, item: &Item) -> bool {
+    fn matches_terms(&self, host: &HostName, cached: &CachedList, item: &Item) -> bool {
         let state = item.text.as_deref().filter(|_| cached.unknown().is_none());
         let texts = [host.as_str(), &cached.list.kind, &item.name].into_iter().chain(state);
         let texts = texts.chain(self.display_names.get(host).map(DisplayName::as_str));
@@ -252,7 +252,7 @@ fn state(word: Box<str>) -> ApiResult<Option<ItemState>> {
 }
 
 /// An item that matches the search, with its host and its list.
-type Found<'a> = (&'a HostName, &'a Held, &'a Item);
+type Found<'a> = (&'a HostName, &'a CachedList, &'a Item);
 
 /// The sort key that breaks ties: the worst state first, then kind, host and name.
 fn default_order<'a>(&(host, cached, item): &Found<'a>) -> impl Ord + use<'a> {
@@ -261,7 +261,7 @@ fn default_order<'a>(&(host, cached, item): &Found<'a>) -> impl Ord + use<'a> {
 
 /// Counts a list in the summary of its kind, and takes the titles and columns that the summary
 /// still lacks.
-fn count_list(counts: &mut KindCounts, cached: &Held) {
+fn count_list(counts: &mut KindCounts, cached: &CachedList) {
     counts.lists += 1;
     counts.unknown_lists += u64::from(cached.unknown().is_some());
     counts.omitted += u64::from(cached.list.omitted);
@@ -289,7 +289,7 @@ const fn count_of(counts: &mut KindCounts, state: Option<ItemState>) -> &mut u64
     }
 }
 
-fn unknown_list(host: &HostName, cached: &Held) -> Option<UnknownList> {
+fn unknown_list(host: &HostName, cached: &CachedList) -> Option<UnknownList> {
     Some(UnknownList {
         reason: cached.unknown()?,
         host: host.clone(),

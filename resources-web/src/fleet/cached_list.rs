@@ -5,11 +5,11 @@ use std::sync::Arc;
 use resources_core::contract::{Item, ItemState, List};
 use resources_core::metric::Metric;
 
-use crate::protocol::{HeldList, MetricValue, Metrics, UnknownReason};
+use crate::protocol::{HostList, MetricValue, Metrics, UnknownReason};
 
 /// The newest list of one kind. Cloning is cheap.
 #[derive(Debug, Clone)]
-pub(crate) struct Held {
+pub(crate) struct CachedList {
     /// The list as it arrived, plus the earlier items that it says nothing about.
     pub(crate) list: Arc<List>,
     /// When the list's sample was taken, by the host's clock.
@@ -26,7 +26,7 @@ pub(crate) struct Held {
     pub(super) bytes: usize,
 }
 
-impl Held {
+impl CachedList {
     /// Why the items are unknown; `None` while they are known.
     pub(crate) fn unknown(&self) -> Option<UnknownReason> {
         if self.is_offline {
@@ -51,14 +51,14 @@ impl Held {
     }
 
     /// The list as the dashboard gets it.
-    pub(super) fn message(&self) -> HeldList {
+    pub(super) fn message(&self) -> HostList {
         let mut list = Arc::clone(&self.list);
         if self.unknown().is_some() {
             Arc::make_mut(&mut list).items.iter_mut().for_each(|item| *item = unknown(item));
         }
         let mut metrics = Metrics::new();
         self.each_metric(|metric| insert(&mut metrics, metric));
-        HeldList {
+        HostList {
             list,
             timestamp_ms: self.timestamp_ms,
             unknown: self.unknown(),

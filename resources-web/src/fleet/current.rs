@@ -10,7 +10,7 @@ use bytes::Bytes;
 use resources_core::contract::{Analysis, CustomMetric, HostName, Labels, Level, Process};
 use resources_core::metric::{Metric, Sample};
 
-use super::cached_list::{Held, insert};
+use super::cached_list::{CachedList, insert};
 use super::row_metrics::row_metrics;
 use crate::protocol::{Detail, HostMetrics, LatestCustomMetric, Metrics, SampleValues};
 
@@ -27,7 +27,7 @@ pub(crate) struct Current {
     /// Whether the observer reports the host as offline. Its level and metrics are then unknown.
     pub(crate) is_offline: bool,
     /// Sorted by kind.
-    pub(crate) lists: Vec<Held>,
+    pub(crate) lists: Vec<CachedList>,
     /// The newest analysis, as it arrived.
     pub(super) body: Bytes,
     /// The number of cores to which the load average refers; `None` to use the sample's own.
@@ -126,7 +126,7 @@ impl Current {
         });
         let kinds: Vec<_> = self.lists.iter().map(|cached| cached.list.kind.clone()).collect();
         let changed = self.lists.iter().filter(|cached| Some(cached.revision) > known);
-        let changed: Vec<_> = changed.map(Held::message).collect();
+        let changed: Vec<_> = changed.map(CachedList::message).collect();
         detail.list_kinds = (!kinds.is_empty()).then_some(kinds);
         detail.lists = (!changed.is_empty()).then_some(changed);
     }

@@ -9,7 +9,7 @@ use std::sync::Arc;
 use resources_core::contract::{Column, FailedService, HostName, Item, ItemState, List, LogLines};
 use resources_history::defaults::LIST_DELAY_MS;
 
-use super::cached_list::{Held, unknown};
+use super::cached_list::{CachedList, unknown};
 use crate::defaults::{
     MAX_FLEET_LIST_BYTES, MAX_HOST_LIST_BYTES, MIN_LIST_BYTES, UNKNOWN_LIST_KEPT_MS,
 };
@@ -30,7 +30,7 @@ const EXPIRY_STEP_MS: u64 = 1_000;
 pub(super) struct Lists {
     /// Each host's lists, sorted by kind. An ended list stays, so that a late sample does not bring
     /// its kind back.
-    by_host: BTreeMap<HostName, Vec<Held>>,
+    by_host: BTreeMap<HostName, Vec<CachedList>>,
     /// The hosts that the observer reports as offline.
     offline: BTreeSet<HostName>,
     /// The `<kind>:<item>` of each item that a user dismissed, because it was removed on purpose.
@@ -67,12 +67,12 @@ pub(super) struct Arrival {
 
 impl Lists {
     /// The lists of `host`, sorted by kind.
-    pub(super) fn of(&self, host: &str) -> impl Iterator<Item = &Held> {
+    pub(super) fn of(&self, host: &str) -> impl Iterator<Item = &CachedList> {
         self.by_host.get(host).into_iter().flatten().filter(|cached| !cached.list.ended)
     }
 
     /// The lists of checks, sorted by host.
-    pub(super) fn of_checks(&self) -> impl Iterator<Item = (&HostName, &Held)> {
+    pub(super) fn of_checks(&self) -> impl Iterator<Item = (&HostName, &CachedList)> {
         let lists =
             self.locations.iter().filter_map(|host| Some((host, self.find(host, List::CHECKS)?)));
         lists.filter(|(_, cached)| !cached.list.ended)
@@ -121,7 +121,7 @@ impl Lists {
         arrival: Arrival,
     ) -> bool {
         let cached = self.find(host, SERVICE);
-        let is_sent = |cached: &Held| !cached.is_derived && !cached.is_stale && !cached.list.ended;
+        let is_sent = |cached: &CachedList| !cached.is_derived && !cached.is_stale && !cached.list.ended;
         if cached.is_some_and(is_sent) {
             return false;
         }
@@ -141,12 +141,12 @@ impl Lists {
         !is_current
     }
 
-    fn find(&self, host: &HostName, kind: &str) -> Option<&Held> {
+    fn find(&self, host: &HostName, kind: &str) -> Option<&CachedList> {
         self.by_host.get(host)?.iter().find(|cached| &*cached.list.kind == kind)
     }
 
     /// Removes and returns the list of `kind`.
-    fn take(&mut self, host: &HostName, kind: &str) -> Option<Held> {
+    fn take(&mut self, host: &HostName, kind: &str) -> Option<CachedList> {
         let all = self.by_host.get_mut(host)?;
         let cached = all.remove(all.iter().position(|cached| &*cached.list.kind == kind)?);
         if all.is_empty() {
@@ -190,7 +190,7 @@ impl Lists {
         let patience_ms = list.stale_after_ms().saturating_add(arrival.interval_ms);
         let stale_at_ms =
             arrival.taken_ms.saturating_add(patience_ms).saturating_add(LIST_DELAY_MS);
-        let cached = Held {
+        let cached = CachedList {
             bytes: bytes_of(&list),
             list: Arc::new(list),
             timestamp_ms: arrival.timestamp_ms,
@@ -236,9 +236,9 @@ impl Lists {
     }
 
     /// Removes and returns the lists that `host` sampled until `until_ms`.
-    pub(super) fn forget(&mut self, host: &HostName, until_ms: u64) -> Vec<Held> {
+    pub(super) fn forget(&mut self, host: &HostName, until_ms: u64) -> Vec<CachedList> {
         let Some(all) = self.by_host.get_mut(host) else { return Vec::new() };
-        let old: Vec<Held> = all.extract_if(.., |cached| cached.timestamp_ms <= until_ms).collect();
+        let old: Vec<CachedList> = all.extract_if(.., |cached| cached.timestamp_ms <= until_ms).collect();
         if all.is_empty() {
             self.by_host.remove(host);
         }
@@ -248,7 +248,7 @@ impl Lists {
     }
 
     /// Gives `lists` to `successor`, except where it has newer ones.
-    pub(super) fn inherit(&mut self, successor: &HostName, lists: Vec<Held>, revision: u64) {
+    pub(super) fn inherit(&mut self, successor: &HostName, lists: Vec<CachedList>, revision: u64) {
         for cached in lists.into_iter().filter(|cached| !cached.is_derived) {
             let patience_ms = cached.list.stale_after_ms().saturating_add(LIST_DELAY_MS);
             let arrival = Arrival {
@@ -318,7 +318,7 @@ impl Lists {
             !all.is_empty()
         });
         let has_checks =
-            |all: &Vec<Held>| all.iter().any(|cached| &*cached.list.kind == List::CHECKS);
+            |all: &Vec<CachedList>| all.iter().any(|cached| &*cached.list.kind == List::CHECKS);
         self.locations.retain(|host| self.by_host.get(host).is_some_and(has_checks));
         self.next_expiry_ms = self.by_host.values().flatten().map(expiry_ms).min();
         self.have_items_changed |= !changed.is_empty();
@@ -333,7 +333,7 @@ fn drop_dismissed(list: &mut List, dismissed: &[Box<str>]) {
 }
 
 /// When `cached` becomes stale or, if it already is, when it is forgotten.
-fn expiry_ms(cached: &Held) -> u64 {
+fn expiry_ms(cached: &CachedList) -> u64 {
     let kept_ms = if cached.is_stale { UNKNOWN_LIST_KEPT_MS } else { 0 };
     let at_ms = cached.stale_at_ms.saturating_add(kept_ms);
     at_ms.checked_next_multiple_of(EXPIRY_STEP_MS).unwrap_or(u64::MAX)
@@ -382,11 +382,11 @@ fn keep_unlisted(list: &mut List, before: &List) {
 }
 
 /// Whether two lists differ only in values and facts.
-fn has_same_items(a: &Held, b: &Held) -> bool {
+fn has_same_items(a: &CachedList, b: &CachedList) -> bool {
     fn outline(item: &Item) -> (&str, Option<ItemState>, Option<&str>) {
         (&item.name, item.state, item.text.as_deref())
     }
-    let head = |cached: &Held| (cached.unknown(), cached.list.omitted, cached.list.ended);
+    let head = |cached: &CachedList| (cached.unknown(), cached.list.omitted, cached.list.ended);
     head(a) == head(b)
         && a.list.error == b.list.error
         && a.list.items.iter().map(outline).eq(b.list.items.iter().map(outline))
@@ -418,7 +418,7 @@ fn bytes_of(list: &List) -> usize {
     let column = |column: &Column| {
         size_of::<Column>() + text(Some(&column.name)) + text(column.unit.as_deref())
     };
-    size_of::<(Held, List)>()
+    size_of::<(CachedList, List)>()
         + text(list.error.as_deref())
         + text(list.hint.as_deref())
         + list.columns.iter().map(column).sum::<usize>()

@@ -11,7 +11,8 @@ use super::metrics::Metrics;
 /// The newest list of one kind of a host.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
-pub struct HeldList {
+#[cfg_attr(test, schemars(rename = "HeldList"))]
+pub struct HostList {
     /// The list in its current state. The items of an unknown list, and those that a shortened list
     /// left out, have no values and the state `unknown`.
     pub list: Arc<List>,

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Analysis, HeldList } from '../lib/generated';
+import type { Analysis, HostList } from '../lib/generated';
 import { hostListOf } from '../lib/lists/fixtures';
 import { failure, historyOf, type ApiRequest } from '../testing/api';
 import {
@@ -180,7 +180,7 @@ describe('the history of a host', () => {
 });
 
 describe('the page of a host', () => {
-  function openWith(address: string, ...lists: HeldList[]) {
+  function openWith(address: string, ...lists: HostList[]) {
     const detail = { lists, list_kinds: lists.map(({ list }) => list.kind) };
     return open(address, { hosts: [hostOf('web-1', { detail })] });
   }

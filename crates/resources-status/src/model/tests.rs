@@ -65,7 +65,7 @@ fn nothing_is_up_without_current_results() {
 #[test]
 fn a_failure_within_its_hold_is_neither_up_nor_down() {
     for (outages, expected) in [(&[(9, Some(8))], Unknown), (&[(9, None)], Down)] {
-        let held = Observed { verdict: Verdict::Down, is_held: true, ..down(outages) };
+        let held = Observed { verdict: Verdict::Down, is_within_hold: true, ..down(outages) };
         let page = page("", &[held, Observed::UNKNOWN]);
         assert_eq!((page.has_results, page.entries[0].state), (true, expected));
     }

@@ -52,7 +52,7 @@ async fn a_sample_that_cannot_wait_is_sent_with_its_hosts_deferred_samples() {
     drive_for(&mut outbox, PERIOD / 2 + MOMENT).await;
     assert_eq!(messages(&mut measures).await, [[1, 5]], "no later sample came");
     outbox.push(sample("a.measure", 6, true));
-    assert_eq!(outbox.finish().await, OutboxCounts { confirmed: 7, held: 0, dropped: 0 });
+    assert_eq!(outbox.finish().await, OutboxCounts { confirmed: 7, buffered: 0, dropped: 0 });
 }
 
 #[tokio::test(start_paused = true)]
@@ -69,7 +69,7 @@ async fn deferred_samples_are_on_disk_after_two_seconds_and_are_replayed_togethe
     assert_eq!(messages(&mut measures).await, [vec![25], (0..10).collect()]);
     drive_for(&mut outbox, Duration::from_millis(1_500)).await;
     assert_eq!(messages(&mut measures).await, [Vec::from_iter(10..20)], "ten samples a second");
-    assert_eq!(outbox.finish().await, OutboxCounts { confirmed: 26, held: 0, dropped: 0 });
+    assert_eq!(outbox.finish().await, OutboxCounts { confirmed: 26, buffered: 0, dropped: 0 });
 }
 
 #[tokio::test(start_paused = true)]

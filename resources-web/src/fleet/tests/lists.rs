@@ -40,7 +40,7 @@ impl Fleet {
     /// The lists of `host` as the dashboard gets them.
     fn shown(&self, host: &str) -> String {
         let mut lines = Vec::new();
-        for cached in self.current(host).unwrap().lists.iter().map(Held::message) {
+        for cached in self.current(host).unwrap().lists.iter().map(CachedList::message) {
             let unknown = cached.unknown.map(|reason| format!(" {reason:?}")).unwrap_or_default();
             let items = cached.list.items.iter();
             let items =

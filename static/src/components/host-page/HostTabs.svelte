@@ -1,6 +1,6 @@
 <!-- The tabs of a host's page. Each kind of things that the host has gets one, by its own title. -->
 <script lang="ts">
-  import type { HeldList } from '../../lib/generated';
+  import type { HostList } from '../../lib/generated';
   import type { HostTab } from '../../lib/host-page/tabs';
   import { titleOf } from '../../lib/lists/kinds';
   import { kindLink, tabLink } from '../../lib/lists/links';
@@ -16,13 +16,13 @@
     kind: string | undefined;
     /** The parts of Metrics that have charts. */
     topics: readonly HostTab[];
-    tabLists: readonly HeldList[];
+    tabLists: readonly HostList[];
     /** The lists under System; `undefined` without a live host. */
-    facts: readonly HeldList[] | undefined;
+    facts: readonly HostList[] | undefined;
   }
   const { current, kind, topics, tabLists, facts }: Props = $props();
 
-  function markOf(lists: readonly HeldList[] = []) {
+  function markOf(lists: readonly HostList[] = []) {
     const state = worstOf(lists);
     const count = lists.flatMap(({ list }) =>
       list.items.filter((one) => one.state === state),

@@ -1,6 +1,6 @@
 <!-- The lists that are facts about a host, such as a pending reboot, in one panel. -->
 <script lang="ts">
-  import type { HeldList } from '../../lib/generated';
+  import type { HostList } from '../../lib/generated';
   import { titleOf } from '../../lib/lists/kinds';
   import { itemLink } from '../../lib/lists/links';
   import { rowsOf } from '../../lib/lists/rows';
@@ -14,7 +14,7 @@
 
   interface Props {
     host: string;
-    lists: readonly HeldList[];
+    lists: readonly HostList[];
     isFresh: boolean;
     /** By the host's clock. */
     nowMs: number;
@@ -24,7 +24,7 @@
   const kind = $derived(lists.map(({ list }) => list.kind).join());
 
   /** Items that only say OK share one line. */
-  function linesOf(hostList: HeldList) {
+  function linesOf(hostList: HostList) {
     const all = rowsOf(host, hostList, isFresh);
     const informative = all.filter(
       ({ state, text, values }) =>

@@ -2,7 +2,7 @@
 <script lang="ts">
   import { onDestroy, tick } from 'svelte';
   import { CHECK, partsOf } from '../../lib/alerts/kinds';
-  import type { HeldList } from '../../lib/generated';
+  import type { HostList } from '../../lib/generated';
   import { hasParts } from '../../lib/lists/kinds';
   import { itemLink, kindLink } from '../../lib/lists/links';
   import { lastDayOf, type RemovedItem } from '../../lib/lists/removed';
@@ -20,7 +20,7 @@
     host: string;
     /** Such as `container:db`. */
     item: string;
-    hostList: HeldList | undefined;
+    hostList: HostList | undefined;
     removed: RemovedItem | undefined;
     /** Of the tab that it is on. */
     tabTitle: string;

@@ -1,10 +1,10 @@
 <!-- Why the items of a list are unknown or incomplete, and how to see more. -->
 <script lang="ts">
-  import type { HeldList } from '../../lib/generated';
+  import type { HostList } from '../../lib/generated';
   import * as messages from '../../lib/messages/lists';
 
   /** `nowMs` is by the host's clock. */
-  const { hostList, nowMs }: { hostList: HeldList; nowMs: number } = $props();
+  const { hostList, nowMs }: { hostList: HostList; nowMs: number } = $props();
 
   const { list, unknown, timestamp_ms } = $derived(hostList);
 </script>

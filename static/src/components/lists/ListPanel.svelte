@@ -3,7 +3,7 @@
   import { flushSync } from 'svelte';
   import type { CsvFile } from '../../lib/csv';
   import { wordsTest } from '../../lib/filter/search-words';
-  import type { AlertEntry, HeldList } from '../../lib/generated';
+  import type { AlertEntry, HostList } from '../../lib/generated';
   import { hasParts, titleOf } from '../../lib/lists/kinds';
   import { itemLink } from '../../lib/lists/links';
   import type { RemovedItem } from '../../lib/lists/removed';
@@ -22,7 +22,7 @@
 
   interface Props {
     host: string;
-    hostList: HeldList;
+    hostList: HostList;
     /** Those of the host, of any kind. */
     removed: readonly RemovedItem[];
     alerts: readonly AlertEntry[];

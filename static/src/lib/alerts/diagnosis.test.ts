@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { AlertEntry, HeldList } from '../generated';
+import type { AlertEntry, HostList } from '../generated';
 import * as messages from '../messages/alerts';
 import { formatHash, parseHash } from '../route';
 import { Alerts } from './alerts.svelte';
@@ -85,7 +85,7 @@ describe('the view of an alert', () => {
     const list = { kind: 'pump', columns: [{ name: 'noise' }, { name: 'flow' }], items };
     const series = stored.map((name) => ({ resource: name }));
     const alert = alertOf({ kind: 'failed', resource: 'pump:a' });
-    const charts = chartsOfAlert(alert, new Map(), [{ list } as HeldList], series);
+    const charts = chartsOfAlert(alert, new Map(), [{ list } as HostList], series);
     expect(charts.map(({ id }) => id)).toEqual(['pump-a:state', 'pump-a:flow']);
   });
 

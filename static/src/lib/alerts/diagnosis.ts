@@ -8,7 +8,7 @@ import {
   type Chart,
 } from '../charts/charts';
 import { between, type Span, type TimeRange } from '../charts/range';
-import type { AlertEntry, HeldList, StoredSeries } from '../generated';
+import type { AlertEntry, HostList, StoredSeries } from '../generated';
 import { ALERT_MINUTES_MS } from '../generated/constants';
 import { chartsOfItem, itemOfResource } from '../lists/item-charts';
 import { CHART_NAMES } from '../messages/host-page';
@@ -36,7 +36,7 @@ export const changesSpan = (startMs: number): Span => ({
 export function chartsOfAlert(
   alert: AlertEntry,
   liveUnits: ReadonlyMap<string, string>,
-  lists: readonly HeldList[],
+  lists: readonly HostList[],
   stored: readonly StoredSeries[],
 ): Chart[] {
   const units = new Map([

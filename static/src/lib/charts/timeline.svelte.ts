@@ -3,7 +3,7 @@
 import { untrack } from 'svelte';
 import { SvelteMap } from 'svelte/reactivity';
 import { sampleIntervalMs, type Detail } from '../fleet/detail';
-import type { HeldList, LatestCustomMetric } from '../generated';
+import type { HostList, LatestCustomMetric } from '../generated';
 import { duplicatesIn } from '../host-page/analysis';
 import type { BusySample } from '../host-page/busy-samples';
 import { valuesOfStack } from '../lists/stacks';
@@ -70,7 +70,7 @@ export class Timeline {
   readonly series: readonly string[] = $derived([...this.units.keys()]);
   /** Values of scripts and lists since the page was opened, by series: each comes at its own times. */
   readonly sparseTails = new SvelteMap<string, readonly TailSample[]>();
-  #lists: readonly HeldList[] = $state.raw([]);
+  #lists: readonly HostList[] = $state.raw([]);
   /** Interfaces whose traffic others count, too. */
   duplicates: readonly string[] = $state.raw([]);
   /** Grows when history has to be loaded again. */
@@ -145,7 +145,7 @@ export class Timeline {
       : joinedStack(lines, response, mergedTails(tails), everyMs);
   }
 
-  #listOf(series: string): HeldList | undefined {
+  #listOf(series: string): HostList | undefined {
     return this.#lists.find(({ list }) => series.startsWith(`${list.kind}:`));
   }
 

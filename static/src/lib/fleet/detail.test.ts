@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { HeldList } from '../generated';
+import type { HostList } from '../generated';
 import { hostListOf } from '../lists/fixtures';
 import { readDetail, withLists } from './detail';
 
@@ -29,11 +29,11 @@ it('has no detail of a host that the server does not know', () => {
 
 it('keeps the lists that did not change, and drops those that ended', () => {
   const [a, b, newA] = ['a', 'b', 'a'].map((kind) => hostListOf([], {}, { kind })) as [
-    HeldList,
-    HeldList,
-    HeldList,
+    HostList,
+    HostList,
+    HostList,
   ];
-  const detailOf = (list_kinds: string[], ...lists: HeldList[]) =>
+  const detailOf = (list_kinds: string[], ...lists: HostList[]) =>
     readDetail({ server_time_ms: 9, host: 'web', analysis, list_kinds, lists });
   const first = withLists(undefined, detailOf(['a', 'b'], a, b));
   expect(withLists(first, detailOf(['a', 'b']))?.lists).toBe(first?.lists);

@@ -3,7 +3,7 @@
 import { LIST, partsOf } from '../alerts/kinds';
 import type { Chart } from '../charts/charts';
 import { chartOfResource } from '../charts/thresholds';
-import type { HeldList } from '../generated';
+import type { HostList } from '../generated';
 import { itemOfResource } from '../lists/item-charts';
 import type { Query } from '../route';
 
@@ -44,7 +44,7 @@ export function kindOf({ item, kind, resource = '' }: Query): string | undefined
 export function queryForResource(
   resource: string,
   charts: readonly Chart[],
-  lists: readonly HeldList[],
+  lists: readonly HostList[],
 ): Query | undefined {
   const chart = chartOfResource(charts, resource);
   if (chart) return IN_OVERVIEW.includes(chart.id) ? undefined : { tab: chart.topic };

@@ -1,15 +1,15 @@
 /** Values that tests share; not part of the page. */
 
-import type { HeldList, Item, List } from '../generated';
+import type { HostList, Item, List } from '../generated';
 
 export function hostListOf(
   items: Item[],
-  hostList: Partial<HeldList> = {},
+  hostList: Partial<HostList> = {},
   list: Partial<List> = {},
-): HeldList {
+): HostList {
   const columns = [{ name: 'memory', unit: 'B' }];
   const whole: List = { kind: 'container', every_ms: 1_000, columns, items, ...list };
-  const metrics: HeldList['metrics'] = {};
+  const metrics: HostList['metrics'] = {};
   for (const { name, values } of items) {
     for (const [position, { name: column, unit = '' }] of (whole.columns ?? []).entries()) {
       const value = values?.[position];

@@ -2,16 +2,16 @@
 
 import { LIST, partsOf } from '../alerts/kinds';
 import { plainChart, type Chart } from '../charts/charts';
-import type { HeldList, StoredSeries } from '../generated';
+import type { HostList, StoredSeries } from '../generated';
 import { WHILE_FAILED } from '../messages/lists';
 import { columnName } from '../messages/metrics';
 import { readMetric, STATE_COLUMN } from '../metrics';
 
-export const listOf = (kind: string, lists: readonly HeldList[]): HeldList | undefined =>
+export const listOf = (kind: string, lists: readonly HostList[]): HostList | undefined =>
   lists.find(({ list }) => list.kind === kind);
 
 /** The item that the resource of an alert belongs to, also one that is gone. */
-export function itemOfResource(resource: string, lists: readonly HeldList[]): string | undefined {
+export function itemOfResource(resource: string, lists: readonly HostList[]): string | undefined {
   const [kind, rest] = partsOf(resource);
   if (kind === 'failed') return `service:${rest}`;
   // The name of an item may end like that of a metric.
@@ -24,7 +24,7 @@ export function itemOfResource(resource: string, lists: readonly HeldList[]): st
 /** A chart for the state and each column. Of an item that is gone, those that history has. */
 export function chartsOfItem(
   item: string,
-  lists: readonly HeldList[],
+  lists: readonly HostList[],
   stored: readonly StoredSeries[],
 ): Chart[] {
   const [kind, name] = partsOf(item);

@@ -1,7 +1,7 @@
 /** Decides from the description of a list whether it gets a tab of its own. Pure. */
 
 import { CHECK } from '../alerts/kinds';
-import type { HeldList, KindCounts } from '../generated';
+import type { HostList, KindCounts } from '../generated';
 
 /** What a list and the counts of its kind both tell. */
 type Description = Pick<KindCounts, 'kind' | 'title' | 'item_title' | 'columns'>;
@@ -43,14 +43,14 @@ export const fleetKinds = (kinds: readonly KindCounts[]): KindCounts[] =>
     .sort(inTabOrder);
 
 /** A host's lists of things, which get tabs, and of facts. An empty list is neither. */
-export function splitLists(lists: readonly HeldList[], removed: readonly { kind: string }[]) {
+export function splitLists(lists: readonly HostList[], removed: readonly { kind: string }[]) {
   const filled = lists.filter(
     ({ list, unknown }) =>
       list.items.length > 0 ||
       (unknown ?? list.omitted ?? list.hint) !== undefined ||
       (hasParts(list) && removed.some(({ kind }) => kind === list.kind)),
   );
-  const hasTab = ({ list, list: { items } }: HeldList) =>
+  const hasTab = ({ list, list: { items } }: HostList) =>
     needsTab(list, items.length === 0 || items.some(({ state }) => state), items.length);
   return {
     tabLists: filled.filter(hasTab).sort((a, b) => inTabOrder(a.list, b.list)),

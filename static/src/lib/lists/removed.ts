@@ -1,7 +1,7 @@
 /** The items that history has and their host no longer lists, such as removed containers. Pure. */
 
 import { between, HOUR_MS, type TimeRange } from '../charts/range';
-import type { HeldList, StoredSeries } from '../generated';
+import type { HostList, StoredSeries } from '../generated';
 import { isOfList, readMetric } from '../metrics';
 import { listOf } from './item-charts';
 
@@ -14,7 +14,7 @@ export interface RemovedItem {
 
 /** The latest first. What an unknown or shortened list lacks may still be there. */
 export function removedOf(
-  lists: readonly HeldList[],
+  lists: readonly HostList[],
   stored: readonly StoredSeries[],
 ): RemovedItem[] {
   const listed = new Set(

@@ -4,7 +4,7 @@ import type { Sort } from '../../ui/sort';
 import { LIST } from '../alerts/kinds';
 import { wordsTest } from '../filter/search-words';
 import { sortByName } from '../fleet/names';
-import type { AlertEntry, Column, FleetItem, HeldList, ItemState } from '../generated';
+import type { AlertEntry, Column, FleetItem, HostList, ItemState } from '../generated';
 import type { Query } from '../route';
 import { itemOfResource } from './item-charts';
 import { ITEM_STATES, shownState } from './states';
@@ -34,7 +34,7 @@ export function readSort({ sort = '', order }: Query): Sort | undefined {
 }
 
 /** The items of a list by name, with the states to show. */
-export function rowsOf(host: string, { list, metrics }: HeldList, isFresh: boolean): ItemRow[] {
+export function rowsOf(host: string, { list, metrics }: HostList, isFresh: boolean): ItemRow[] {
   return sortByName(list.items, ({ name }) => name).map((item) => {
     const values = (list.columns ?? []).flatMap(({ name }) => {
       const metric = metrics[`${list.kind}:${item.name}:${name}`];
@@ -92,8 +92,8 @@ export function commonFacts([first, ...others]: readonly ItemRow[]): Record<stri
 }
 
 /** The worst state in lists; `undefined` when nothing needs attention. */
-export function worstOf(lists: readonly HeldList[]): ItemState | undefined {
-  const has = ({ list, unknown }: HeldList, wanted: ItemState) =>
+export function worstOf(lists: readonly HostList[]): ItemState | undefined {
+  const has = ({ list, unknown }: HostList, wanted: ItemState) =>
     list.items.some(({ state }) => state === wanted) ||
     (wanted === 'unknown' && (unknown !== undefined || Boolean(list.omitted)));
   return ITEM_STATES.find(
@@ -102,13 +102,13 @@ export function worstOf(lists: readonly HeldList[]): ItemState | undefined {
 }
 
 /** The lists with only the problems that no alert names, the worst first. */
-export function unalerted(lists: readonly HeldList[], alerts: readonly AlertEntry[]): HeldList[] {
+export function unalerted(lists: readonly HostList[], alerts: readonly AlertEntry[]): HostList[] {
   const named = new Set(
     alerts.flatMap(({ kind, resource = '' }) =>
       kind === 'failed' ? [resource, itemOfResource(resource, lists)] : [],
     ),
   );
-  const rank = (hostList: HeldList) => ITEM_STATES.indexOf(worstOf([hostList]) ?? 'ok');
+  const rank = (hostList: HostList) => ITEM_STATES.indexOf(worstOf([hostList]) ?? 'ok');
   return lists
     .filter(({ list, unknown }) => unknown === undefined || !named.has(`${LIST}:${list.kind}`))
     .map(({ list, ...hostList }) => {

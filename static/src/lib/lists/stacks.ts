@@ -4,12 +4,12 @@ import { MAX_LINES, plainChart, type Chart, type Line } from '../charts/charts';
 import type { HistoryResponse } from '../charts/history';
 import type { TailSample } from '../charts/live-tail';
 import { sortByName } from '../fleet/names';
-import type { HeldList, StoredSeries } from '../generated';
+import type { HostList, StoredSeries } from '../generated';
 import { STACK } from '../messages/lists';
 import { columnPattern, readMetric } from '../metrics';
 
 /** A chart for each column that is part of something, if it has items now or had some. */
-export function stacksOf(lists: readonly HeldList[], stored: readonly StoredSeries[]): Chart[] {
+export function stacksOf(lists: readonly HostList[], stored: readonly StoredSeries[]): Chart[] {
   return lists.flatMap(({ list }) => {
     const isStored = ({ resource }: StoredSeries) => resource.startsWith(`${list.kind}:`);
     return (list.columns ?? []).flatMap(({ name, unit = '', part_of: partOf }) => {
@@ -22,7 +22,7 @@ export function stacksOf(lists: readonly HeldList[], stored: readonly StoredSeri
 }
 
 /** The values of a list that a stack draws, by their series. */
-export function valuesOfStack(pattern: string, { list }: HeldList): Map<string, number> {
+export function valuesOfStack(pattern: string, { list }: HostList): Map<string, number> {
   const { column } = readMetric(pattern);
   const position = list.columns?.findIndex(({ name }) => name === column) ?? -1;
   return new Map(

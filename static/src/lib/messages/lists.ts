@@ -1,7 +1,7 @@
 /** The words for containers, services, drives and other kinds, on a host's page and in the fleet. */
 
 import * as format from '../format';
-import type { HeldList, ItemState, UnknownReason } from '../generated';
+import type { HostList, ItemState, UnknownReason } from '../generated';
 import { titleOf } from '../lists/kinds';
 import { hosts, withoutStop } from './common';
 import { columnName } from './metrics';
@@ -109,7 +109,7 @@ export const PROBLEMS_LABEL = 'Problems without an alert';
 const MAX_NAMED = 3;
 
 /** `Failed: mail, queue. Warning: db.` */
-export function problemsOf({ list, unknown }: HeldList): string {
+export function problemsOf({ list, unknown }: HostList): string {
   if (unknown !== undefined) return UNKNOWN_REASONS[unknown];
   const sentences = (['failed', 'warning', 'unknown'] as const).flatMap((wanted) => {
     const names = list.items.filter(({ state }) => state === wanted).map(({ name }) => name);

@@ -39,7 +39,7 @@ pub(in crate::alerts) struct NewHour {
     pub(in crate::alerts) ended: Option<(u64, [f32; 3])>,
     /// The rule's hold time in hours. These latest hours are left out of the usual range, as
     /// otherwise nothing could stay unusual for so long.
-    pub(in crate::alerts) held_hours: u64,
+    pub(in crate::alerts) hold_hours: u64,
 }
 
 /// The metrics of one host that are compared with earlier weeks.
@@ -162,7 +162,7 @@ impl Unusual {
                     metric: name.clone(),
                     hour,
                     ended,
-                    held_hours: rules.unusual.hold_ms / HOUR_MS,
+                    hold_hours: rules.unusual.hold_ms / HOUR_MS,
                 });
             }
             compared.evaluate((metric.value, metric.unit), rules, context);
