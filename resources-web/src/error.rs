@@ -59,7 +59,7 @@ impl ApiError {
         self.status
     }
 
-    pub(crate) fn sentence(&self) -> &str {
+    pub(crate) fn message(&self) -> &str {
         &self.message
     }
 

@@ -170,7 +170,7 @@ impl Feed {
                 Ok(read) => uptime = read,
                 Err(error) => self
                     .failures
-                    .warn("the status page lacks uptime and new incidents", error.sentence()),
+                    .warn("the status page lacks uptime and new incidents", error.message()),
             }
         }
         let current = self.current_states(file).await;

@@ -51,7 +51,7 @@ impl AlertText {
 }
 
 /// Describes a raised or cleared `alert` in one line. `time` formats a timestamp.
-pub fn sentence(alert: &AlertMessage, time: impl Fn(u64) -> String) -> String {
+pub fn one_line(alert: &AlertMessage, time: impl Fn(u64) -> String) -> String {
     let phrases = Phrases::of(alert);
     let Phrases { subject, name, at, causes, .. } = &phrases;
     let progress = alert.progress();

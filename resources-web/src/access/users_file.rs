@@ -290,7 +290,7 @@ mod tests {
             file.with(move |users| users.sessions().start(&proof, &[1; 32], 2, 9)).await;
         assert!(principal.unwrap().is_some());
         let failed = file.with(|users| users.set_role("ada", Role::Viewer)).await.unwrap_err();
-        assert!(failed.sentence().contains("nothing was saved"), "{}", failed.sentence());
+        assert!(failed.message().contains("nothing was saved"), "{}", failed.message());
 
         set_write_version(1);
         file.opened.lock().await.as_mut().unwrap().since -= MIGRATE_AGAIN_AFTER;

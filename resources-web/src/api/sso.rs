@@ -108,7 +108,7 @@ async fn sign_in(
     pending: &PendingSignIn,
 ) -> Result<String, SsoError> {
     let SsoUser { identity, groups, role } = identify(cx, provider, pending).await?;
-    let failed = |error: ApiError| SsoError::Invalid(error.sentence().to_owned());
+    let failed = |error: ApiError| SsoError::Invalid(error.message().to_owned());
     let users = session::users_of(&cx.state).map_err(failed)?;
     let claim = &provider.settings.args.oidc_groups_claim;
     let mut groups = match groups {

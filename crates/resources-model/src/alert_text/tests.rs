@@ -23,7 +23,7 @@ fn titles_and_sentences_use_the_display_name() {
         }))
         .unwrap();
         assert_eq!(title(&alert), expected);
-        let line = sentence(&alert, |_| String::new());
+        let line = one_line(&alert, |_| String::new());
         assert_eq!(line.contains("nas"), expected.contains("nas"), "{line}");
     }
 }
@@ -58,7 +58,7 @@ fn a_summary_has_the_wording_of_the_notification() {
             AlertText::of(&alert),
             AlertText { summary: summary.into(), cause: "why; full in 1 min".into() }
         );
-        let line = sentence(&alert, |_| String::new());
+        let line = one_line(&alert, |_| String::new());
         assert!(line.contains(&summary[1..]) && !line.contains("resources."), "{line}");
     }
 }

@@ -11,7 +11,7 @@ use resources_core::contract::{
     Heartbeat, ChannelStatus,
 };
 use resources_core::service::now_ms;
-use resources_model::alert_text::sentence;
+use resources_model::alert_text::one_line;
 use resources_model::time_text::in_table;
 use resources_web::protocol::{Alerting, AlertingState};
 use tokio::time::timeout;
@@ -104,7 +104,7 @@ fn report_newest(
 }
 
 fn describe(alert: &AlertMessage) -> String {
-    sentence(alert, |time_ms| in_table(time_ms / 1_000) + " UTC")
+    one_line(alert, |time_ms| in_table(time_ms / 1_000) + " UTC")
 }
 
 /// The observer's newest heartbeat among `messages`.

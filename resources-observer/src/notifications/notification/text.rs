@@ -2,7 +2,7 @@
 //! comes from `resources_model::alert_text`.
 
 use resources_core::contract::AlertMessage;
-use resources_model::alert_text::{duration, sentence};
+use resources_model::alert_text::{duration, one_line};
 use resources_model::zone::Zone;
 
 const MINUTE_MS: u64 = 60_000;
@@ -51,7 +51,7 @@ pub(super) fn line_of(alert: &AlertMessage, clock: &Clock) -> String {
 }
 
 pub(super) fn line_without_delay(alert: &AlertMessage, clock: &Clock) -> String {
-    sentence(alert, |time_ms| clock.time(time_ms))
+    one_line(alert, |time_ms| clock.time(time_ms))
 }
 
 #[cfg(test)]

@@ -80,7 +80,7 @@ async fn watch_open_moves(state: &AppState, dir: &Path) {
 pub(super) async fn catch_up(state: &AppState) -> Option<String> {
     let mut done = state.moves.done.lock().await;
     let outcome = move_open(state, &mut done).await;
-    let problem = outcome.unwrap_or_else(|error| Some(error.sentence().to_owned()));
+    let problem = outcome.unwrap_or_else(|error| Some(error.message().to_owned()));
     let before = state.moves.problem.send_replace(problem.clone());
     if let Some(problem) = problem.as_ref().filter(|_| before != problem) {
         tracing::warn!("settings of a renamed or removed host are left; will retry: {problem}");
@@ -178,5 +178,5 @@ pub(super) async fn drop_settings(state: &AppState, by: &str, host: &HostName) -
 }
 
 fn describe_failure(part: Part, host: &HostName, error: &ApiError) -> String {
-    format!("{host} in {}: {}", part.file_name(), error.sentence())
+    format!("{host} in {}: {}", part.file_name(), error.message())
 }

@@ -94,11 +94,11 @@ async fn change_all_parts(
             failures.extend(updated.err().map(|error| (other, error)));
         }
         if let Err(error) = silences::end_for_check(state, check, &change.by).await {
-            change.warnings.push(format!("{check} is still silenced: {}", error.sentence()));
+            change.warnings.push(format!("{check} is still silenced: {}", error.message()));
         }
     }
     for (other, error) in failures {
-        change.warnings.push(format!("{} did not follow: {}", other.file_name(), error.sentence()));
+        change.warnings.push(format!("{} did not follow: {}", other.file_name(), error.message()));
     }
     Ok(change)
 }

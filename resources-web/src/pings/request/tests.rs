@@ -7,7 +7,7 @@ fn read(url: &str, body: &[u8]) -> Result<Ping, u16> {
     let jobs = example_jobs(&[("a", "secret-of-a"), ("b", "shared-key"), ("c", "shared-key")]);
     let (path, query) = url.split_once('?').unwrap_or((url, ""));
     let request = PingRequest::read(path, query, &jobs).map_err(|error| {
-        assert!(!error.sentence().contains("secret-of-a"));
+        assert!(!error.message().contains("secret-of-a"));
         error.status().as_u16()
     })?;
     let mut end = BodyEnd::default();
