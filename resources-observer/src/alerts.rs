@@ -14,7 +14,7 @@ mod engine;
 mod evaluator;
 mod events;
 mod hours;
-mod judge;
+mod persistent_engine;
 mod publish;
 mod raised;
 mod report;

@@ -14,8 +14,8 @@ use resources_store::{COMMIT_INTERVAL, Chunk, Displaced, Location, OpenError, ba
 use tokio::time::Instant;
 
 use super::checkpoint::StoredAlert;
-use super::judge::Judge;
-use super::raised::Past;
+use super::persistent_engine::PersistentEngine;
+use super::past_alerts::PastAlerts;
 use super::report;
 use crate::broker::BrokerState;
 use crate::engine_event::{EngineEvent, EngineStatus};
@@ -39,7 +39,7 @@ const BATCH_TIME: RangeInclusive<Duration> = Duration::from_millis(100)..=Durati
 /// Evaluates messages, stores what follows, and then hands out the alerts.
 #[derive(Debug)]
 pub(crate) struct Evaluator {
-    judge: Judge,
+    persistent: PersistentEngine,
     /// Whether the engine has read what the stream of alerts says about the time before
     /// `started_ms`.
     has_caught_up: bool,
@@ -81,11 +81,11 @@ impl Cursor {
     const START: Self = Self { last_number: 0, may_have_more: true };
 
     /// Reads up to `limit` further alerts.
-    fn read(&mut self, judge: &Judge, limit: usize) -> rusqlite::Result<Vec<StoredAlert>> {
+    fn read(&mut self, persistent: &PersistentEngine, limit: usize) -> rusqlite::Result<Vec<StoredAlert>> {
         if !self.may_have_more || limit == 0 {
             return Ok(Vec::new());
         }
-        let alerts = judge.checkpoint.alerts(self.last_number, limit)?;
+        let alerts = persistent.checkpoint.alerts(self.last_number, limit)?;
         self.may_have_more = alerts.len() == limit;
         self.last_number = alerts.last().map_or(self.last_number, |alert| alert.number);
         Ok(alerts)
@@ -101,10 +101,10 @@ impl Evaluator {
     ) -> Result<Self, OpenError> {
         let notifier =
             ToNotifier { alerts: Cursor::START, status: None, absence_ms: 0, has_summaries: false };
-        let mut judge = Judge::open(config.rules.clone(), state)?;
-        judge.set_link(judge.checkpoint.is_new, now.ms);
+        let mut persistent = PersistentEngine::open(config.rules.clone(), state)?;
+        persistent.set_link(persistent.checkpoint.is_new, now.ms);
         Ok(Self {
-            judge,
+            persistent,
             has_caught_up: false,
             started_ms: now.ms,
             is_publishing_removal: false,
@@ -120,7 +120,7 @@ impl Evaluator {
     }
 
     pub(super) const fn is_new(&self) -> bool {
-        self.judge.checkpoint.is_new
+        self.persistent.checkpoint.is_new
     }
 
     /// Creates the [`Past`] that the caller fills from the stream of alerts, and then gives to
@@ -129,8 +129,8 @@ impl Evaluator {
         if self.is_new() {
             Past::default()
         } else {
-            let engine = &self.judge.engine;
-            Past::after(engine.stored_ms(), engine.unconnected(), self.started_ms)
+            let engine = &self.persistent.engine;
+            PastAlerts::after(engine.stored_ms(), engine.unconnected(), self.started_ms)
         }
     }
 
@@ -143,37 +143,37 @@ impl Evaluator {
     /// lacks.
     pub(crate) fn catch_up(&mut self, past: &Past, config: &ActiveConfig, now: Now) {
         if self.is_new() {
-            self.judge.engine.set_known_since_ms(past.since_ms.unwrap_or(u64::MAX).min(now.ms));
+            self.persistent.engine.set_known_since_ms(past.since_ms.unwrap_or(u64::MAX).min(now.ms));
         }
-        self.judge.catch_up(past, now.ms);
+        self.persistent.catch_up(past, now.ms);
         self.has_caught_up = true;
         self.reload(config, now);
     }
 
     pub(crate) fn start_of_analyses(&self, now: Now) -> Start {
-        self.judge.start(now.ms)
+        self.persistent.start(now.ms)
     }
 
     /// Applies `config`, and causes all hosts and jobs to be reported again.
     pub(crate) fn reload(&mut self, config: &ActiveConfig, now: Now) {
-        self.judge.set_rules(config.rules.clone());
+        self.persistent.set_rules(config.rules.clone());
         // Reports are published only if there is a notifier, and once the state is up to date.
         if let Some(notifier) = self.notifier.as_mut().filter(|_| self.has_caught_up) {
-            self.judge.reload_jobs(config.channels.as_ref(), now.ms);
+            self.persistent.reload_jobs(config.channels.as_ref(), now.ms);
             notifier.has_summaries = config.channels.as_ref().is_some_and(Channels::has_summaries);
             notifier.status = None;
         }
     }
 
     pub(crate) fn tick(&mut self, broker: &BrokerState, now: Now) {
-        self.judge.engine.set_broker_failing(matches!(broker, BrokerState::Problem(_)), now.ms);
-        let absence_ms = self.judge.engine.absence_ms(now.ms);
-        self.judge.tick(now.ms);
+        self.persistent.engine.set_broker_failing(matches!(broker, BrokerState::Problem(_)), now.ms);
+        let absence_ms = self.persistent.engine.absence_ms(now.ms);
+        self.persistent.tick(now.ms);
         let Some(notifier) = &mut self.notifier else { return };
         notifier.absence_ms += absence_ms.unwrap_or(0);
         // Only publishing reveals that the broker blocks, and the next regular heartbeat may come
         // too late. A new status makes the notifier send a heartbeat at once.
-        let is_suspected = self.judge.engine.suspects_broker(now.ms);
+        let is_suspected = self.persistent.engine.suspects_broker(now.ms);
         if !std::mem::replace(&mut self.has_probed, is_suspected) && is_suspected {
             notifier.status = None;
         }
@@ -181,8 +181,8 @@ impl Evaluator {
 
     pub(crate) fn receive_analyses(&mut self, chunk: &Chunk, now: Now) {
         self.is_reading = chunk.link_is_up;
-        self.judge.set_link(chunk.link_is_up, now.ms);
-        chunk.deliveries.iter().for_each(|delivery| self.judge.judge(delivery, now.ms));
+        self.persistent.set_link(chunk.link_is_up, now.ms);
+        chunk.deliveries.iter().for_each(|delivery| self.persistent.evaluate(delivery, now.ms));
     }
 
     /// Receives awaited events and pings. Returns whether they must be stored before they are
@@ -193,15 +193,15 @@ impl Evaluator {
         link_is_up: bool,
         now: Now,
     ) -> bool {
-        self.judge.engine.set_events_link(link_is_up, now.ms);
-        events.iter().for_each(|event| self.judge.judge_event(event, now.ms));
+        self.persistent.engine.set_events_link(link_is_up, now.ms);
+        events.iter().for_each(|event| self.persistent.evaluate_event(event, now.ms));
         // The web server's heartbeats are not stored at once, as that would wear out the disk.
         self.has_alerts() || events.iter().any(|event| &*event.topic != PING_KEY)
     }
 
     /// Whether alerts wait to be stored.
     pub(crate) const fn has_alerts(&self) -> bool {
-        self.judge.has_alerts()
+        self.persistent.has_alerts()
     }
 
     /// Whether alerts wait to be stored, or to be taken.
@@ -215,7 +215,7 @@ impl Evaluator {
         // crashing still makes progress. The state is stored even without messages, so that the
         // next start knows how long no observer ran.
         let routine = (self.stored_at - self.started_at).clamp(self.batch_time, COMMIT_INTERVAL);
-        let due = if self.judge.has_pressing_changes() { self.batch_time } else { routine };
+        let due = if self.persistent.has_pressing_changes() { self.batch_time } else { routine };
         self.has_alerts() || now.instant - self.stored_at >= due
     }
 
@@ -223,15 +223,15 @@ impl Evaluator {
     pub(crate) fn store(&mut self, now: Now) -> rusqlite::Result<()> {
         let to_notifier = self.notifier.as_mut().map(|notifier| &mut notifier.alerts);
         for cursor in to_notifier.into_iter().chain([&mut self.published]) {
-            cursor.may_have_more |= self.judge.has_alerts();
+            cursor.may_have_more |= self.persistent.has_alerts();
         }
         if self.has_caught_up {
-            self.judge.engine.set_stored_ms(now.ms);
-        } else if self.judge.has_alerts() {
-            self.judge.engine.add_unconnected(self.started_ms, now.ms);
+            self.persistent.engine.set_stored_ms(now.ms);
+        } else if self.persistent.has_alerts() {
+            self.persistent.engine.add_unconnected(self.started_ms, now.ms);
         }
-        self.judge.checkpoint.return_to_file(now.instant.into_std());
-        self.judge.store()?;
+        self.persistent.checkpoint.return_to_file(now.instant.into_std());
+        self.persistent.store()?;
         self.stored_at = now.instant;
         Ok(())
     }
@@ -246,7 +246,7 @@ impl Evaluator {
         if self.is_publishing_removal && self.unconfirmed > 0 {
             return Ok(Vec::new());
         }
-        let mut alerts = self.published.read(&self.judge, MAX_PUBLISHING - self.unconfirmed)?;
+        let mut alerts = self.published.read(&self.persistent, MAX_PUBLISHING - self.unconfirmed)?;
         // The alerts of different hosts are published concurrently. A rename concerns two hosts, so
         // a removal is published on its own.
         let removal = alerts.iter().position(|alert| &*alert.host == StoredAlert::REMOVAL);
@@ -263,7 +263,7 @@ impl Evaluator {
     /// Records that the broker has confirmed an alert, which the next write then deletes. If the
     /// process is killed before that, the alert is published again, and readers drop the duplicate.
     pub(crate) fn confirm(&mut self, number: i64) {
-        self.judge.confirm(number);
+        self.persistent.confirm(number);
         self.unconfirmed -= 1;
     }
 
@@ -281,10 +281,10 @@ impl Evaluator {
         let Some(notifier) = self.notifier.as_mut().filter(|_| limit > 0) else {
             return Ok(Vec::new());
         };
-        let engine = &self.judge.engine;
+        let engine = &self.persistent.engine;
         let mut events = Vec::new();
         // One slot is kept free for the status.
-        for stored in notifier.alerts.read(&self.judge, limit - 1)? {
+        for stored in notifier.alerts.read(&self.persistent, limit - 1)? {
             let alert = serde_json::from_slice(&stored.body).ok();
             events.extend(alert.map(|alert| EngineEvent::Alert(Box::new((alert, stored.trace)))));
         }
@@ -292,7 +292,7 @@ impl Evaluator {
             known_since_ms: engine.known_since_ms(),
             is_reading: self.is_reading,
             has_pipeline_alert: engine.has_pipeline_alert(),
-            displaced: self.judge.checkpoint.displaced().cloned(),
+            displaced: self.persistent.checkpoint.displaced().cloned(),
         };
         let is_known =
             |(sent, at): &(_, Instant)| *sent == status && now.instant - *at < STATUS_EVERY;
@@ -307,19 +307,19 @@ impl Evaluator {
 
     /// Returns hosts whose rules have not been reported to the dashboard yet.
     pub(super) fn take_unreported(&mut self) -> report::UnreportedHosts {
-        let hosts = self.judge.engine.take_unreported(report::MAX_HOSTS);
-        report::UnreportedHosts { hosts, known_since_ms: self.judge.engine.known_since_ms() }
+        let hosts = self.persistent.engine.take_unreported(report::MAX_HOSTS);
+        report::UnreportedHosts { hosts, known_since_ms: self.persistent.engine.known_since_ms() }
     }
 
     pub(super) fn host_count(&self) -> usize {
-        self.judge.engine.host_count()
+        self.persistent.engine.host_count()
     }
 
-    pub(super) const fn displaced(&self) -> Option<&Displaced> {
-        self.judge.checkpoint.displaced()
+    pub(super) const fn displaced(&self) -> Option<&FallbackReason> {
+        self.persistent.checkpoint.displaced()
     }
 
     pub(super) fn log_summary(&mut self) {
-        self.judge.log_summary();
+        self.persistent.log_summary();
     }
 }

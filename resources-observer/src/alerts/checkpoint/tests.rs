@@ -6,18 +6,18 @@ use resources_rules::Rules;
 use rusqlite::Connection;
 
 use super::*;
-use crate::alerts::judge::Judge;
+use crate::alerts::persistent_engine::PersistentEngine;
 
 const RULES: &str = "default.cpu = { raise = 90, clear = 50, hold = \"0s\", clear_hold = \"0s\" }\n\
      default.flapping.enabled = false";
 
-fn open(path: &Path) -> Judge {
+fn open(path: &Path) -> PersistentEngine {
     let rules = Rules::parse("r.toml", RULES).unwrap();
-    Judge::open(rules, &Location::File(path.to_owned())).unwrap()
+    PersistentEngine::open(rules, &Location::File(path.to_owned())).unwrap()
 }
 
 fn refused(path: &Path) -> String {
-    Judge::open(Rules::default(), &Location::File(path.to_owned())).unwrap_err().to_string()
+    PersistentEngine::open(Rules::default(), &Location::File(path.to_owned())).unwrap_err().to_string()
 }
 
 /// Analyses of one host whose CPU crosses its threshold with every third sample.
@@ -69,11 +69,11 @@ async fn a_kill_at_any_moment_loses_no_alert_and_raises_none_twice() {
         let dir = tempfile::tempdir().unwrap();
         let path = dir.path().join("state.sqlite");
         let mut published: Vec<Vec<u8>> = Vec::new();
-        let (mut judge, mut next, mut round) = (open(&path), 0, 0_usize);
+        let (mut persistent, mut next, mut round) = (open(&path), 0, 0_usize);
         while next < deliveries.len() {
             let end = (next + 5).min(deliveries.len());
             for delivery in &deliveries[next..end] {
-                judge.judge(delivery, 2_000 + delivery.offset.unwrap() * 1_000);
+                persistent.evaluate(delivery, 2_000 + delivery.offset.unwrap() * 1_000);
             }
             round += 1;
             // Every second process is killed.
@@ -82,32 +82,32 @@ async fn a_kill_at_any_moment_loses_no_alert_and_raises_none_twice() {
                 if dies(Kill::BeforeStoring) {
                     break 'round false;
                 }
-                judge.store().unwrap();
+                persistent.store().unwrap();
                 if dies(Kill::BeforePublishing) {
                     break 'round false;
                 }
-                let batch = judge.checkpoint.alerts(0, 100).unwrap();
+                let batch = persistent.checkpoint.alerts(0, 100).unwrap();
                 published.extend(batch.iter().map(|alert| alert.body.clone()));
                 if dies(Kill::BeforeTheConfirm) {
                     break 'round false;
                 }
-                batch.iter().for_each(|alert| judge.confirm(alert.number));
+                batch.iter().for_each(|alert| persistent.confirm(alert.number));
                 if dies(Kill::BeforeDeleting) {
                     break 'round false;
                 }
-                judge.store().unwrap();
+                persistent.store().unwrap();
                 !dies(Kill::AfterDeleting)
             };
             if !survived {
-                drop(judge);
-                judge = open(&path);
+                drop(persistent);
+                persistent = open(&path);
             }
-            next = match judge.start(2_000) {
+            next = match persistent.start(2_000) {
                 Start::After(position) => usize::try_from(position.offset).unwrap() + 1,
                 _ => 0,
             };
         }
-        let batch = judge.checkpoint.alerts(0, 100).unwrap();
+        let batch = persistent.checkpoint.alerts(0, 100).unwrap();
         published.extend(batch.into_iter().map(|alert| alert.body));
         // A duplicate is identical byte for byte, so that a reader can drop it.
         published.dedup();
@@ -138,21 +138,21 @@ async fn a_removed_host_is_ignored_after_a_restart_too() {
         body: r#"{"host":"web","timestamp_ms":2000}"#.into(),
         ..deliveries[0].clone()
     };
-    let mut judge = open(&path);
-    judge.judge(&deliveries[0], 2_000);
-    judge.judge(&removal, 2_500);
-    judge.store().unwrap();
-    let mut stored = judge.checkpoint.alerts(0, 10).unwrap();
+    let mut persistent = open(&path);
+    persistent.evaluate(&deliveries[0], 2_000);
+    persistent.evaluate(&removal, 2_500);
+    persistent.store().unwrap();
+    let mut stored = persistent.checkpoint.alerts(0, 10).unwrap();
     assert_eq!(&*stored.remove(1).host, StoredAlert::REMOVAL, "before the ends that it causes");
     let states: Vec<AlertState> =
         stored.iter().map(|alert| Alert::decode("web.alert", &alert.body).unwrap().state).collect();
     assert_eq!(states, [AlertState::Raised, AlertState::Cleared]);
     assert!(stored[1].body.ends_with(br#""reason":"host_removed"}"#));
-    drop(judge);
+    drop(persistent);
 
-    let mut judge = open(&path);
-    judge.judge(&deliveries[1], 3_000);
-    assert_eq!(judge.engine.host_count(), 0);
+    let mut persistent = open(&path);
+    persistent.evaluate(&deliveries[1], 3_000);
+    assert_eq!(persistent.engine.host_count(), 0);
 }
 
 #[test]
@@ -238,17 +238,17 @@ fn of_unconfirmed_reminders_only_the_last_one_is_stored() {
 async fn a_database_of_version_1_is_emptied() {
     let dir = tempfile::tempdir().unwrap();
     let path = dir.path().join("state.sqlite");
-    let mut judge = open(&path);
-    assert!(judge.checkpoint.is_new);
-    judge.judge(&stream(1).await[0], 2_000);
-    judge.store().unwrap();
-    drop(judge);
+    let mut persistent = open(&path);
+    assert!(persistent.checkpoint.is_new);
+    persistent.evaluate(&stream(1).await[0], 2_000);
+    persistent.store().unwrap();
+    drop(persistent);
     assert!(!open(&path).checkpoint.is_new);
     let version_1 = "DROP TABLE hours; DROP TABLE jobs; PRAGMA user_version = 1";
     Connection::open(&path).unwrap().execute_batch(version_1).unwrap();
-    let judge = open(&path);
-    assert!(judge.checkpoint.is_new);
-    assert_eq!(judge.checkpoint.alerts(0, 10).unwrap(), []);
+    let persistent = open(&path);
+    assert!(persistent.checkpoint.is_new);
+    assert_eq!(persistent.checkpoint.alerts(0, 10).unwrap(), []);
 }
 
 #[test]
@@ -260,9 +260,9 @@ fn an_unreadable_state_is_reported_as_damaged() {
         .unwrap()
         .execute_batch("REPLACE INTO fleet (id, state) VALUES (1, x'6e6f')")
         .unwrap();
-    let judge = open(&path);
-    assert!(matches!(judge.checkpoint.displaced(), Some(Displaced::Damaged(_))));
-    drop(judge);
+    let persistent = open(&path);
+    assert!(matches!(persistent.checkpoint.displaced(), Some(FallbackReason::Damaged(_))));
+    drop(persistent);
     assert!(REPAIR.examine(&path).unwrap().is_some());
     REPAIR.repair(&path, "now").unwrap();
     assert_eq!(open(&path).checkpoint.displaced(), None);
@@ -271,12 +271,12 @@ fn an_unreadable_state_is_reported_as_damaged() {
 #[tokio::test]
 async fn alerts_are_raised_while_the_disk_is_full() {
     let dir = tempfile::tempdir().unwrap();
-    let mut judge = open(&dir.path().join("state.sqlite"));
-    judge.checkpoint.state.connection().execute_batch("PRAGMA max_page_count = 1").unwrap();
-    stream(300).await.iter().for_each(|delivery| judge.judge(delivery, 2_000));
-    judge.store().unwrap();
-    assert_eq!(judge.checkpoint.displaced(), Some(&Displaced::DiskFull));
-    assert_eq!(judge.checkpoint.alerts(0, 1_000).unwrap().len(), 100);
+    let mut persistent = open(&dir.path().join("state.sqlite"));
+    persistent.checkpoint.state.connection().execute_batch("PRAGMA max_page_count = 1").unwrap();
+    stream(300).await.iter().for_each(|delivery| persistent.evaluate(delivery, 2_000));
+    persistent.store().unwrap();
+    assert_eq!(persistent.checkpoint.displaced(), Some(&FallbackReason::DiskFull));
+    assert_eq!(persistent.checkpoint.alerts(0, 1_000).unwrap().len(), 100);
 }
 
 #[tokio::test]
@@ -285,15 +285,15 @@ async fn a_clock_years_ahead_forgets_no_host_also_after_a_restart() {
     let dir = tempfile::tempdir().unwrap();
     let location = Location::File(dir.path().join("state.sqlite"));
     let rules = || Rules::parse("r.toml", "default.expected_offline = true").unwrap();
-    let mut judge = Judge::open(rules(), &location).unwrap();
-    judge.judge(&stream(4).await[3], 5_000);
-    judge.tick(5_000);
+    let mut persistent = PersistentEngine::open(rules(), &location).unwrap();
+    persistent.evaluate(&stream(4).await[3], 5_000);
+    persistent.tick(5_000);
     for year in [10, 20] {
-        (0..60).for_each(|second| judge.tick(year * YEAR_MS + second * 1_000));
-        assert_eq!(judge.engine.host_count(), 1);
-        judge.store().unwrap();
-        drop(judge);
-        judge = Judge::open(rules(), &location).unwrap();
+        (0..60).for_each(|second| persistent.tick(year * YEAR_MS + second * 1_000));
+        assert_eq!(persistent.engine.host_count(), 1);
+        persistent.store().unwrap();
+        drop(persistent);
+        persistent = PersistentEngine::open(rules(), &location).unwrap();
     }
 }
 
@@ -306,8 +306,8 @@ fn a_new_state_starts_after_the_newest_adopted_alert() {
         Start::Ago(look_back) => look_back.as_secs(),
         start => panic!("{start:?}"),
     });
-    let mut judge = open(&path);
-    assert_eq!(looks_back(judge.start(now_ms)), 60);
+    let mut persistent = open(&path);
+    assert_eq!(looks_back(persistent.start(now_ms)), 60);
     // The newest alert decides. An alert from the future counts as raised now.
     for (raised_s_ago, look_back_s) in [(3_600, 60), (20, 18), (40, 18), (2, 0), (-5, 0)] {
         let timestamp_ms = now_ms.saturating_add_signed(-raised_s_ago * 1_000);
@@ -324,11 +324,11 @@ fn a_new_state_starts_after_the_newest_adopted_alert() {
             since_ms: timestamp_ms,
             timestamp_ms,
         };
-        judge.engine.adopt(&raised.into(), now_ms);
-        assert_eq!(looks_back(judge.start(now_ms)), look_back_s, "{raised_s_ago}");
+        persistent.engine.adopt(&raised.into(), now_ms);
+        assert_eq!(looks_back(persistent.start(now_ms)), look_back_s, "{raised_s_ago}");
     }
-    judge.store().unwrap();
-    drop(judge);
+    persistent.store().unwrap();
+    drop(persistent);
     // That also holds if no message was evaluated before the restart.
     assert_eq!(looks_back(open(&path).start(now_ms + 10_000)), 8);
 }

@@ -31,7 +31,7 @@ const LOOK_BACK_ERROR: Duration = Duration::from_secs(2);
 
 /// The engine with its database. Alerts are stored here before they are published.
 #[derive(Debug)]
-pub(super) struct Judge {
+pub(super) struct PersistentEngine {
     pub(super) engine: Engine,
     pub(super) checkpoint: Checkpoint,
     /// The names of the events that the rules expect.
@@ -86,7 +86,7 @@ static DROPPED: LazyLock<metrics::Counter> = LazyLock::new(|| {
     )
 });
 
-impl Judge {
+impl PersistentEngine {
     pub(super) fn open(rules: Rules, location: &Location) -> Result<Self, OpenError> {
         // Register the counters now, so that they are exported before they count anything.
         LazyLock::force(&ALERTS);
@@ -144,7 +144,7 @@ impl Judge {
     }
 
     /// Evaluates one message from the stream of analyses: an analysis or a removal.
-    pub(super) fn judge(&mut self, delivery: &Delivery, now_ms: u64) {
+    pub(super) fn evaluate(&mut self, delivery: &Delivery, now_ms: u64) {
         let (begun, span) = (Instant::now(), Span::after(delivery.trace));
         let mut alerts = Vec::new();
         let (topic, body) = (&*delivery.topic, &*delivery.body);
@@ -209,7 +209,7 @@ impl Judge {
     }
 
     /// Evaluates an event that a rule may expect, or a ping.
-    pub(super) fn judge_event(&mut self, delivery: &Delivery, now_ms: u64) {
+    pub(super) fn evaluate_event(&mut self, delivery: &Delivery, now_ms: u64) {
         if &*delivery.topic == PING_KEY {
             return self.evaluate_ping(delivery, now_ms);
         }

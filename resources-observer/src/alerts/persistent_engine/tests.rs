@@ -6,7 +6,7 @@ use super::*;
 
 /// Whether a load of 40 on one core raises an alert within 20 minutes.
 fn raises_load(shared_load: bool) -> bool {
-    let mut judge = Judge::open(Rules::default(), &Location::Memory).unwrap();
+    let mut persistent = PersistentEngine::open(Rules::default(), &Location::Memory).unwrap();
     for sequence in 0..120 {
         let now_ms = 1_800_000_000_000_u64 + sequence * 10_000;
         let body = json!({
@@ -17,15 +17,15 @@ fn raises_load(shared_load: bool) -> bool {
         });
         let topic = "guest.analysis".parse().unwrap();
         let message = Message::json(topic, &body, now_ms, TraceParent::begin()).unwrap();
-        judge.judge(&Delivery::from(&message), now_ms);
+        persistent.evaluate(&Delivery::from(&message), now_ms);
     }
-    judge.alerts.iter().any(|(alert, _)| alert.resource.as_deref() == Some("load"))
+    persistent.alerts.iter().any(|(alert, _)| alert.resource.as_deref() == Some("load"))
 }
 
 #[test]
 fn the_lists_in_the_body_of_an_analysis_are_evaluated() {
     let rules = Rules::parse("r.toml", "default.states.container.hold = '0s'").unwrap();
-    let mut judge = Judge::open(rules, &Location::Memory).unwrap();
+    let mut persistent = PersistentEngine::open(rules, &Location::Memory).unwrap();
     let now_ms = 1_800_000_000_000_u64;
     let body = json!({
         "host": "web", "timestamp_ms": now_ms, "cpu_percentage": 1, "cpu_result": "LOW", "level": "LOW",
@@ -33,15 +33,15 @@ fn the_lists_in_the_body_of_an_analysis_are_evaluated() {
     });
     let message =
         Message::json("web.analysis".parse().unwrap(), &body, now_ms, TraceParent::begin());
-    judge.judge(&Delivery::from(&message.unwrap()), now_ms);
-    assert_eq!(judge.alerts[0].0.resource.as_deref(), Some("container:db"));
+    persistent.evaluate(&Delivery::from(&message.unwrap()), now_ms);
+    assert_eq!(persistent.alerts[0].0.resource.as_deref(), Some("container:db"));
 }
 
 #[test]
 fn alerts_carry_the_display_name_of_their_host_or_check() {
     let rules = "default.states.container.hold = '0s'\nhost.web.display_name = 'Büro'\n\
                  host.'resources.checks'.display_name = 'Not a host'";
-    let mut judge = Judge::open(Rules::parse("r.toml", rules).unwrap(), &Location::Memory).unwrap();
+    let mut persistent = PersistentEngine::open(Rules::parse("r.toml", rules).unwrap(), &Location::Memory).unwrap();
     for second in 0..60 {
         let now_ms = 1_800_000_000_000_u64 + second * 1_000;
         let item = json!({"name": "db", "state": "failed", "facts": {"display_name": "My Shop"}});
@@ -53,18 +53,18 @@ fn alerts_carry_the_display_name_of_their_host_or_check() {
         });
         let message =
             Message::json("web.analysis".parse().unwrap(), &body, now_ms, TraceParent::begin());
-        judge.judge(&Delivery::from(&message.unwrap()), now_ms);
-        judge.tick(now_ms);
+        persistent.evaluate(&Delivery::from(&message.unwrap()), now_ms);
+        persistent.tick(now_ms);
     }
-    let titles = judge.alerts.iter().map(|(alert, _)| resources_model::alert_text::title(alert));
+    let titles = persistent.alerts.iter().map(|(alert, _)| resources_model::alert_text::title(alert));
     assert_eq!(titles.collect::<Vec<_>>(), ["Container db failed on Büro", "My Shop is down"]);
-    assert_eq!(judge.alerts[1].0.note.as_deref(), Some("fails from Büro"));
+    assert_eq!(persistent.alerts[1].0.note.as_deref(), Some("fails from Büro"));
 }
 
 #[test]
 fn earlier_samples_are_evaluated_and_wrong_ones_are_counted() {
     let rules = Rules::parse("r.toml", "default.cpu.hold = '2s'").unwrap();
-    let mut judge = Judge::open(rules, &Location::Memory).unwrap();
+    let mut persistent = PersistentEngine::open(rules, &Location::Memory).unwrap();
     let now_ms = 1_800_000_000_000_u64;
     let busy = |ago_ms: u64| json!({"timestamp_ms": now_ms - ago_ms, "cpu_percentage": 99});
     let body = json!({
@@ -73,9 +73,9 @@ fn earlier_samples_are_evaluated_and_wrong_ones_are_counted() {
     });
     let message =
         Message::json("web.analysis".parse().unwrap(), &body, now_ms, TraceParent::begin());
-    judge.judge(&Delivery::from(&message.unwrap()), now_ms);
-    assert_eq!(judge.alerts[0].0.since_ms, now_ms - 3_000);
-    assert_eq!(judge.skipped.unwrap().0.count, 2);
+    persistent.evaluate(&Delivery::from(&message.unwrap()), now_ms);
+    assert_eq!(persistent.alerts[0].0.since_ms, now_ms - 3_000);
+    assert_eq!(persistent.skipped.unwrap().0.count, 2);
 }
 
 #[test]
