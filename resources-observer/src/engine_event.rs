@@ -29,7 +29,7 @@ pub(crate) enum EngineEvent {
         /// How long the observer was down since the previous status.
         absence_ms: u64,
         /// Present if any channel gets a summary.
-        summary_input: Option<Box<Outlook>>,
+        summary_input: Option<Box<SummaryInput>>,
     },
 }
 
@@ -48,7 +48,7 @@ pub(crate) struct EngineStatus {
 
 /// The engine's input to a daily or weekly summary.
 #[derive(Debug, Clone, Default)]
-pub(crate) struct Outlook {
+pub(crate) struct SummaryInput {
     /// How many hosts and checks are monitored, which means that they raise an alert when down.
     pub(crate) hosts: usize,
     pub(crate) checks: usize,

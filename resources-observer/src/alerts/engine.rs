@@ -53,7 +53,7 @@ pub(super) use self::outdated::LaterMessages;
 use self::sample::ReceivedSample;
 use self::step::{HUB_HOST, Step};
 use crate::defaults::MAX_HOSTS;
-use crate::engine_event::Outlook;
+use crate::engine_event::SummaryInput;
 
 /// The most new hours that wait to be stored. Further ones are dropped.
 const MAX_NEW_HOURS: usize = 10 * MAX_HOSTS;
@@ -415,14 +415,14 @@ impl Engine {
     }
 
     /// The data for a summary notification.
-    pub(super) fn outlook(&self) -> Outlook {
+    pub(super) fn summary_input(&self) -> SummaryInput {
         let watched = self.hosts.values().filter(|it| it.has_tracker() && it.has_offline_rule());
         let disks = self.hosts.iter().flat_map(|(name, host)| {
             host.disks().map(move |(disk, used)| (name.clone(), disk.into(), used))
         });
         let certificates = (self.checks.all())
             .filter_map(|(name, check)| Some((check.title(name).into(), check.days_to_renew()?)));
-        Outlook {
+        SummaryInput {
             hosts: watched.count(),
             checks: self.checks.all().filter(|(_, check)| check.rule.enabled).count(),
             disks: disks.collect(),

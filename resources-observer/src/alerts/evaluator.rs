@@ -298,7 +298,7 @@ impl Evaluator {
             |(sent, at): &(_, Instant)| *sent == status && now.instant - *at < STATUS_EVERY;
         if !notifier.status.as_ref().is_some_and(is_known) {
             notifier.status = Some((status.clone(), now.instant));
-            let summary_input = notifier.has_summaries.then(|| engine.outlook().into());
+            let summary_input = notifier.has_summaries.then(|| engine.summary_input().into());
             let absence_ms = std::mem::take(&mut notifier.absence_ms);
             events.push(EngineEvent::Status { status, absence_ms, summary_input });
         }

@@ -22,7 +22,7 @@ use super::delivery::{DeliveryEvent, DeliveryPool, Transport};
 use super::notifier::Notifier;
 use super::{ActiveConfig, Channels};
 use crate::broker::BrokerState;
-use crate::engine_event::{ALERT_DELAY, EngineEvent, EngineStatus, MAX_WAITING, Outlook, Traced};
+use crate::engine_event::{ALERT_DELAY, EngineEvent, EngineStatus, MAX_WAITING, SummaryInput, Traced};
 use crate::now::Now;
 
 /// The longest time between two ticks. The wall clock may be set meanwhile, and the health check
@@ -208,7 +208,7 @@ impl<T: Transport> Dispatcher<T> {
         }
         self.notifier.tick(now.ms);
         if self.engine.is_none() {
-            self.notifier.summarize(Some(&Outlook::default()), 0, now.ms);
+            self.notifier.summarize(Some(&SummaryInput::default()), 0, now.ms);
         }
     }
 

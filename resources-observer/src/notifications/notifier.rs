@@ -48,7 +48,7 @@ use super::metrics::SKIPPED_SILENCES;
 use super::outbox::InFlight;
 use super::triage::{MAX_SILENCES, NotifiedAlert, Triage};
 use crate::broker::BrokerState;
-use crate::engine_event::{Outlook, Traced};
+use crate::engine_event::{SummaryInput, Traced};
 
 /// The most reports that are read again after a restart: ten minutes of heartbeats. A report that
 /// changes nothing is not worth a synchronous write.
@@ -280,7 +280,7 @@ impl Notifier {
 
     /// Sends the summaries that are due. The observer was down for `absence_ms` since the last
     /// call.
-    pub(super) fn summarize(&mut self, input: Option<&Outlook>, absence_ms: u64, now_ms: u64) {
+    pub(super) fn summarize(&mut self, input: Option<&SummaryInput>, absence_ms: u64, now_ms: u64) {
         let summaries = &mut self.hub.summaries;
         summaries.update_ledgers(&self.config, absence_ms, now_ms);
         let Some(input) = input else { return };

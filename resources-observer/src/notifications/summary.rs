@@ -16,7 +16,7 @@ use resources_rules::TimeOfDay;
 use serde::{Deserialize, Serialize};
 
 use super::triage::Silences;
-use crate::engine_event::{DiskUsage, Outlook};
+use crate::engine_event::{DiskUsage, SummaryInput};
 
 /// The most problems, and the most disks, in a ledger. Further problems mark it as incomplete. Of
 /// the disks, the fullest are kept.
@@ -114,7 +114,7 @@ impl Problem {
 }
 
 impl Ledger {
-    pub(super) fn new(input: &Outlook, since_ms: u64) -> Self {
+    pub(super) fn new(input: &SummaryInput, since_ms: u64) -> Self {
         let mut disks = input.disks.clone();
         disks.sort_by(|one, other| other.2.total_cmp(&one.2));
         disks.truncate(MAX_ENTRIES);
@@ -173,7 +173,7 @@ impl Ledger {
         schedule: Schedule,
         mut open: Vec<AlertMessage>,
         silences: &Silences,
-        input: &Outlook,
+        input: &SummaryInput,
         now_ms: u64,
     ) -> Summary {
         let period_ms = now_ms.saturating_sub(self.since_ms).max(1);
@@ -251,7 +251,7 @@ impl Ledger {
         if lines.is_empty() { vec!["no outages".to_owned()] } else { lines }
     }
 
-    fn filling(&self, input: &Outlook, period_ms: u64) -> Vec<String> {
+    fn filling(&self, input: &SummaryInput, period_ms: u64) -> Vec<String> {
         let period_days =
             Duration::from_millis(period_ms).div_duration_f64(Duration::from_millis(DAY_MS));
         let filling = input.disks.iter().filter_map(|(host, disk, used)| {
@@ -284,7 +284,7 @@ fn open_line(mut alert: AlertMessage, now_ms: u64) -> String {
     format!("{} ({lasted})", title(&alert))
 }
 
-fn certificates(input: &Outlook) -> Vec<String> {
+fn certificates(input: &SummaryInput) -> Vec<String> {
     let line = |(check, days): &(Box<str>, f64)| match days {
         2.0.. => (*days, format!("{check}: expires in {} days", days.floor())),
         0.0.. => (*days, format!("{check}: expires in {} h", (days * 24.0).floor())),

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use resources_core::contract::Removal;
 use serde::{Deserialize, Serialize};
 
-use crate::engine_event::Outlook;
+use crate::engine_event::SummaryInput;
 use crate::notifications::config::Config;
 use crate::notifications::notification::Notification;
 use crate::notifications::summary::Ledger;
@@ -56,7 +56,7 @@ impl Summaries {
     pub(super) fn take_due(
         &mut self,
         config: &Config,
-        input: &Outlook,
+        input: &SummaryInput,
         triage: &Triage,
         started_ms: u64,
         now_ms: u64,

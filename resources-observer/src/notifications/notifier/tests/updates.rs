@@ -84,7 +84,7 @@ fn only_a_channel_that_asks_gets_log_lines() {
 #[test]
 fn a_summary_reports_its_period_once_also_after_a_restart() {
     let rules = "reaction.mail = { type = 'log', summary = 'daily', summary_at = '00:00' }";
-    let summary_input = |used| Outlook {
+    let summary_input = |used| SummaryInput {
         hosts: 2,
         checks: 1,
         disks: [("/", 95.0), ("/var", used)]
@@ -135,7 +135,7 @@ fn a_summary_reports_its_period_once_also_after_a_restart() {
 fn uptime_after_an_outage(maintenance: &[[u64; 2]], then: impl FnOnce(&mut Stage)) -> String {
     let mut stage =
         Stage::new("reaction.mail = { type = 'log', summary = 'daily', summary_at = '00:00' }");
-    stage.notifier.summarize(Some(&Outlook::default()), 0, 0);
+    stage.notifier.summarize(Some(&SummaryInput::default()), 0, 0);
     for (id, minutes) in maintenance.iter().enumerate() {
         let [from_ms, until_ms] = minutes.map(|minute| minute * MINUTE_MS);
         let silence = json!({
@@ -153,7 +153,7 @@ fn uptime_after_an_outage(maintenance: &[[u64; 2]], then: impl FnOnce(&mut Stage
         );
     }
     then(&mut stage);
-    stage.notifier.summarize(Some(&Outlook::default()), 0, DAY_MS);
+    stage.notifier.summarize(Some(&SummaryInput::default()), 0, DAY_MS);
     stage.notifier.take_notifications()[0].1.notification.lines(true).pop().unwrap()
 }
 
