@@ -16,7 +16,7 @@ mod events;
 mod hours;
 mod persistent_engine;
 mod publish;
-mod raised;
+mod past_alerts;
 mod report;
 mod service;
 

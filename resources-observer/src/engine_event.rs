@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use resources_core::contract::{AlertMessage, HostName, TraceParent};
 use resources_rules::Rules;
-use resources_store::Displaced;
+use resources_store::FallbackReason;
 
 /// The most events in the queue, and the most alerts that wait in the notifier. Further alerts wait
 /// in the engine's database.
@@ -43,7 +43,7 @@ pub(crate) struct EngineStatus {
     /// later, and must not raise a second one meanwhile.
     pub(crate) has_pipeline_alert: bool,
     /// Why the engine's state is in memory instead of its file.
-    pub(crate) displaced: Option<Displaced>,
+    pub(crate) displaced: Option<FallbackReason>,
 }
 
 /// The engine's input to a daily or weekly summary.

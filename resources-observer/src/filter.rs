@@ -41,7 +41,7 @@ use serde_json::Value;
 
 pub(crate) use fields::ALERT;
 #[cfg(test)]
-pub(crate) use fields::Values;
+pub(crate) use fields::FieldType;
 pub use parse::FilterError;
 #[doc(hidden)]
 pub use reflection::field_names;

@@ -52,7 +52,7 @@ pub use service::{run, run_reloading};
 
 /// How `resources repair` repairs the engine's database and the notifier's.
 #[doc(hidden)]
-pub const DATABASES: [&resources_store::repair::Kind; 2] =
+pub const DATABASES: [&resources_store::repair::DatabaseKind; 2] =
     [&alerts::REPAIR, &notifications::REPAIR];
 
 /// For fuzzing only; may change at any time.

@@ -7,7 +7,7 @@ use resources_core::service::PartHealth;
 use resources_core::telemetry::metrics::{
     Counter, Counters, Gauge, Gauges, counters_by, gauges_by,
 };
-use resources_store::{Displaced, Stopped, retry};
+use resources_store::{FallbackReason, Stopped, retry};
 use tokio_util::sync::CancellationToken;
 
 static FAILURES: LazyLock<Counters> = LazyLock::new(|| {
@@ -48,10 +48,10 @@ impl StateWriter {
 
     /// Tells the health check that the worker runs and, if its state is only in memory, why. Call
     /// this at least every few seconds.
-    pub(crate) fn alive(&self, displaced: Option<&Displaced>) {
+    pub(crate) fn alive(&self, displaced: Option<&FallbackReason>) {
         self.health.show(displaced.map(|cause| match cause {
-            Displaced::DiskFull => "the disk is full, so the state is only in memory".to_owned(),
-            Displaced::Unwritable(cause) | Displaced::Damaged(cause) => cause.clone(),
+            FallbackReason::DiskFull => "the disk is full, so the state is only in memory".to_owned(),
+            FallbackReason::Unwritable(cause) | FallbackReason::Damaged(cause) => cause.clone(),
         }));
     }
 

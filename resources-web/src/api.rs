@@ -62,7 +62,7 @@ fn host_name(name: &str) -> ApiResult<HostName> {
 
 /// The 404 for a host that history does not know.
 fn unknown_host(host: &str) -> ApiError {
-    ApiError::missing(format!("history has no host {host}"))
+    ApiError::not_found(format!("history has no host {host}"))
 }
 
 #[cfg(test)]

@@ -11,7 +11,7 @@ use std::time::Duration;
 // Signing in
 
 /// How long a browser stays signed in with a password.
-pub(crate) const LOGIN_LENGTH: Duration = Duration::from_secs(30 * 24 * 3_600);
+pub(crate) const SESSION_LENGTH: Duration = Duration::from_secs(30 * 24 * 3_600);
 
 /// A rate limit for sign-in attempts: the burst, and the time after which one more attempt is
 /// allowed.
@@ -38,7 +38,7 @@ pub(crate) const CODES_PER_USER: AttemptLimit = (10, Duration::from_secs(15 * 60
 
 /// How long a browser stays signed in through single sign-on. Only a new sign-in reveals that a
 /// person has left the company or a group.
-pub(crate) const SSO_LOGIN_LENGTH: Duration = Duration::from_secs(24 * 3_600);
+pub(crate) const SSO_SESSION_LENGTH: Duration = Duration::from_secs(24 * 3_600);
 
 /// How long a sign-in at the identity provider may take.
 pub(crate) const SSO_PENDING_LENGTH: Duration = Duration::from_secs(15 * 60);

@@ -69,7 +69,7 @@ impl ApiError {
     }
 
     /// 404: the host, alert or other object does not exist.
-    pub(crate) fn missing(message: impl ToString) -> Self {
+    pub(crate) fn not_found(message: impl ToString) -> Self {
         Self::new(StatusCode::NOT_FOUND, message)
     }
 
@@ -102,7 +102,7 @@ impl ApiError {
 ///
 /// # Errors
 /// 503 when history is off, or cannot be opened.
-pub(crate) fn reader(history: &History) -> ApiResult<&Reader> {
+pub(crate) fn history_reader(history: &History) -> ApiResult<&Reader> {
     let off = || match &*history.state().borrow() {
         HistoryState::Lagging { reason } => {
             ApiError::unavailable(format!("history cannot be opened: {reason}"))

@@ -33,7 +33,7 @@ use resources_core::contract::{AnalysedSample, Analysis, DisplayName, HostName, 
 use crate::protocol::{Changes, Detail, Info, LatestCustomMetric, RawAnalysis, Row, Series, Tracker};
 pub(crate) use arrival::{Applied, ReceiveTime};
 pub(crate) use cached_list::CachedList;
-pub(crate) use current::{Current, Fields};
+pub(crate) use current::{HostSnapshot, ParsedSample};
 use entry::Entry;
 pub(crate) use host::{Host, HostWithStatus, Hosts, LastSample};
 use lists::{Arrival, Lists};
@@ -192,12 +192,12 @@ impl Fleet {
     }
 
     /// A copy of the current state of each host after `after`, sorted by name.
-    pub(crate) fn current_after(&self, after: Option<&HostName>) -> impl Iterator<Item = Current> {
+    pub(crate) fn current_after(&self, after: Option<&HostName>) -> impl Iterator<Item = HostSnapshot> {
         self.table.after(after).map(|entry| entry.current(&self.lists))
     }
 
     /// A copy of the current state of `host`.
-    pub(crate) fn current(&self, host: &str) -> Option<Current> {
+    pub(crate) fn current(&self, host: &str) -> Option<HostSnapshot> {
         Some(self.table.get(host)?.current(&self.lists))
     }
 

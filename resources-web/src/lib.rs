@@ -47,7 +47,7 @@ mod relay;
 mod remedies;
 mod replay;
 mod security;
-mod seldom_log;
+mod throttled_log;
 mod server;
 mod service_metrics;
 mod state;

@@ -36,7 +36,7 @@ use tokio_util::sync::CancellationToken;
 use crate::alerts::Board;
 use crate::checks::{LatestResults, Locations, ReportedJobs};
 use crate::defaults::MAX_SEARCHES;
-use crate::fleet::{Applied, Current, Fleet, HostWithStatus, Hosts, ReceiveTime};
+use crate::fleet::{Applied, HostSnapshot, Fleet, HostWithStatus, Hosts, ReceiveTime};
 use crate::protocol::{
     AlertingState, Detail, LatestCustomMetric, Message, PROTOCOL, Pipeline, PipelineState, RawAnalysis,
     Resumed, SERVER_VERSION, Snapshot,
@@ -215,10 +215,10 @@ impl Live {
     }
 
     /// Calls `each` with every host, sorted by name, without delaying the live view.
-    pub(crate) async fn each_host(&self, mut each: impl FnMut(Current)) {
+    pub(crate) async fn each_host(&self, mut each: impl FnMut(HostSnapshot)) {
         let mut after = None;
         loop {
-            let hosts: Vec<Current> =
+            let hosts: Vec<HostSnapshot> =
                 self.fleet(|fleet| fleet.current_after(after.as_ref()).take(HOSTS_READ).collect());
             after = hosts.get(HOSTS_READ - 1).map(|last| last.host.clone());
             hosts.into_iter().for_each(&mut each);

@@ -23,7 +23,7 @@ use crate::defaults::{
 };
 use crate::live::Live;
 use crate::protocol::AlertsStatus;
-use crate::seldom_log::SeldomLog;
+use crate::throttled_log::ThrottledLog;
 
 /// The rate limits of all jobs, and the publisher of their pings.
 #[derive(Debug, Default)]
@@ -159,7 +159,7 @@ async fn until(changed: &Notify, is_met: impl Fn() -> bool) {
 pub(crate) async fn send_heartbeats(pings: &Pings, bus: &Bus, live: &Live) {
     let mut ticks = interval(Duration::from_millis(HEARTBEAT_MS));
     ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
-    let failures = SeldomLog::default();
+    let failures = ThrottledLog::default();
     loop {
         ticks.tick().await;
         match live.alerts(|board| (board.status(), board.jobs().is_empty())) {

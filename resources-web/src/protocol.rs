@@ -97,7 +97,7 @@ pub use row::{DEFAULT_INTERVAL_MS, Row};
 pub(crate) use second_factor::{NewTotpKey, RecoveryCodes, SecondFactorStatus};
 pub use settings::{
     CheckImport, Editing, ImportedEntry, NewChange, NewTrial, PartSettings, SettingsChanges,
-    SettingsOverview, Tried,
+    SettingsOverview, TrialResult,
 };
 pub use storage::{StorageProblem, StorageProblemKind};
 pub(crate) use tracker::SERVER_VERSION;

@@ -23,7 +23,7 @@ use self::slots::{Full, Slot, Slots};
 use crate::access::ConnectionInfo;
 use crate::config::{RelayArgs, RelayTarget};
 use crate::error::{ApiError, ApiResult};
-use crate::seldom_log::SeldomLog;
+use crate::throttled_log::ThrottledLog;
 
 /// The timeout for connecting to the broker or the installer, including the DNS lookup.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
@@ -78,8 +78,8 @@ impl Metrics {
 #[derive(Debug)]
 pub(crate) struct Relay {
     pub(crate) slots: Arc<Slots>,
-    full_log: SeldomLog,
-    broker_log: SeldomLog,
+    full_log: ThrottledLog,
+    broker_log: ThrottledLog,
 }
 
 impl Relay {
@@ -90,8 +90,8 @@ impl Relay {
         }
         Self {
             slots: Arc::new(Slots::new(args.relay_max_connections, args.relay_max_per_address)),
-            full_log: SeldomLog::default(),
-            broker_log: SeldomLog::default(),
+            full_log: ThrottledLog::default(),
+            broker_log: ThrottledLog::default(),
         }
     }
 

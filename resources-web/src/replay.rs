@@ -14,13 +14,13 @@ use resources_core::metric::MetricName;
 use resources_history::read::{self, Grid, Series};
 use resources_history::{Tier, View};
 use resources_rules::levels::{HostLevelRules, Resource, LevelRules};
-use resources_rules::replay::{Draft, Outcome, Replay, Step};
+use resources_rules::replay::{Draft, Outcome, Replay, ReplayStep};
 use resources_rules::{HostRules, Rules};
 
 use self::sources::{Found, Source, sources};
 use self::steps::FINEST_MS;
 use crate::defaults::{MAX_REFINED_HOURS, MAX_REPLAYED_SERIES, REPLAYED_DAYS};
-use crate::fleet::Current;
+use crate::fleet::HostSnapshot;
 use crate::protocol::{ThresholdReplay, ReplayedMetric};
 
 const STEP_MS: u64 = Tier::Minute.width_ms();
@@ -39,7 +39,7 @@ pub(crate) struct Subject {
     pub(crate) host: HostName,
     pub(crate) labels: Labels,
     /// `None` for a host that only history knows.
-    pub(crate) current: Option<Current>,
+    pub(crate) current: Option<HostSnapshot>,
 }
 
 /// At most `limit` elements of `all`, evenly spread, so that no group of names is left out as a
@@ -194,13 +194,13 @@ impl<'a> Replayer<'a> {
     }
 
     /// The host's memory usage, for a threshold that applies only while memory is high.
-    fn read_memory(&self, host: &ReplayedHost<'_>) -> rusqlite::Result<Vec<Step>> {
+    fn read_memory(&self, host: &ReplayedHost<'_>) -> rusqlite::Result<Vec<ReplayStep>> {
         let source = Source::stored("memory");
         Ok(steps::of(&source, &self.read_minutes(host, &source.parts)?, self.grid))
     }
 
     /// Adds the outcome of one metric to the total.
-    fn add(&mut self, host: &HostName, source: &Source, steps: &[Step], outcome: &Outcome) {
+    fn add(&mut self, host: &HostName, source: &Source, steps: &[ReplayStep], outcome: &Outcome) {
         let total = &mut self.total;
         total.is_estimated |= source.is_estimated();
         total.alerts += outcome.alerts;

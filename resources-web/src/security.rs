@@ -15,7 +15,7 @@ use axum::http::uri::Authority;
 use axum::http::{HeaderMap, HeaderName, HeaderValue};
 
 use crate::error::{ApiError, ApiResult};
-use crate::seldom_log::SeldomLog;
+use crate::throttled_log::ThrottledLog;
 pub(crate) use headers::add_headers;
 pub use network::Network;
 
@@ -98,8 +98,8 @@ const NO_UPGRADE: &str = "a reverse proxy between browser and server does not pa
 /// Logs the likely reverse proxy problem when a dashboard cannot connect.
 #[derive(Debug, Default)]
 pub(crate) struct ProxyWarnings {
-    origin: SeldomLog,
-    upgrade: SeldomLog,
+    origin: ThrottledLog,
+    upgrade: ThrottledLog,
 }
 
 impl ProxyWarnings {
@@ -121,7 +121,7 @@ impl ProxyWarnings {
     }
 }
 
-fn log(log: &SeldomLog, message: &str) {
+fn log(log: &ThrottledLog, message: &str) {
     log.warn("a page cannot connect", message);
 }
 

@@ -13,7 +13,7 @@ use resources_core::service::now_ms;
 use resources_history::alerts::Maintenance;
 use resources_model::jobs;
 use resources_service::atomic_file;
-use resources_status::{StatusSettingsReceiver, ResultFlow, Observed, Published, Rendered, Shown, StatusFile, Window};
+use resources_status::{StatusSettingsReceiver, ResultFlow, Observed, Published, Rendered, EntrySource, StatusFile, MaintenanceWindow};
 use tokio::task::spawn_blocking;
 use tokio::time::{Instant, sleep, sleep_until, timeout};
 use tokio_util::sync::CancellationToken;
@@ -21,9 +21,9 @@ use tokio_util::sync::CancellationToken;
 use crate::defaults::{MAX_RENDER_INTERVAL, MIN_RENDER_INTERVAL, STATUS_PLANNED_MS};
 use crate::error::ApiError;
 use crate::protocol::{Period, PeriodUptime};
-use crate::seldom_log::SeldomLog;
+use crate::throttled_log::ThrottledLog;
 use crate::state::AppState;
-use crate::uptime::{self, Pages, Planned, Subject, Timeline};
+use crate::uptime::{self, TimelinePages, MaintenanceWindows, Subject, Timeline};
 
 /// States are shown without uptime when history takes longer.
 const READ_TIMEOUT: Duration = Duration::from_secs(15);
@@ -51,12 +51,12 @@ type Uptimes = (Vec<PeriodUptime>, Option<PeriodUptime>);
 /// The state that the rendering task keeps between two renderings.
 struct Feed {
     state: Arc<AppState>,
-    failures: SeldomLog,
+    failures: ThrottledLog,
     /// The checks and hosts that were already logged as unknown.
-    missing: BTreeSet<Shown>,
+    missing: BTreeSet<EntrySource>,
     /// The maintenance and the outages that were last read. They are used while history cannot be
     /// read, so that no incident or maintenance leaves the page and then returns as new.
-    planned: Planned,
+    planned: MaintenanceWindows,
     outages: BTreeMap<Subject, Vec<(u64, Option<u64>)>>,
     published: Published,
     /// The file in which `published` is stored; `None` without a history file.
@@ -137,7 +137,7 @@ impl Feed {
         let now_ms = now_ms();
         let coming = now_ms..now_ms + STATUS_PLANNED_MS;
         let subjects: Vec<Subject> = file.shown().map(subject).collect();
-        let read = self.state.alerts.read(move |file| Planned::read(file, coming, &subjects));
+        let read = self.state.alerts.read(move |file| MaintenanceWindows::read(file, coming, &subjects));
         match read.await {
             Ok(planned) => self.planned = planned,
             Err(error) => {
@@ -217,7 +217,7 @@ impl Feed {
         file: &StatusFile,
     ) -> Result<BTreeMap<Subject, Uptimes>, ApiError> {
         let distinct = BTreeSet::from_iter(file.shown().map(subject)).into_iter().collect();
-        let mut pages = Pages::new(&self.state, distinct, Period::Year, now_ms()).await?;
+        let mut pages = TimelinePages::new(&self.state, distinct, Period::Year, now_ms()).await?;
         let locations = self.state.live.locations(now_ms());
         let listed = file.shown().filter_map(|shown| match shown {
             Shown::Check(name) => Some((&**name, locations.hold_ms(name))),
@@ -252,11 +252,11 @@ impl Feed {
     fn log_missing(&mut self, file: &StatusFile) {
         let live = &self.state.live;
         let locations = live.locations(now_ms());
-        let is_missing = |shown: &&Shown| match shown {
+        let is_missing = |shown: &&EntrySource| match shown {
             Shown::Check(name) => locations.check(name).is_none(),
             Shown::Host(host) => !live.fleet(|fleet| fleet.has(host.as_str())),
         };
-        let missing: BTreeSet<Shown> = file.shown().filter(is_missing).cloned().collect();
+        let missing: BTreeSet<EntrySource> = file.shown().filter(is_missing).cloned().collect();
         for shown in missing.difference(&self.missing) {
             let (kind, name) = match shown {
                 Shown::Check(name) => ("check", &**name),
@@ -271,14 +271,14 @@ impl Feed {
     }
 }
 
-fn subject(shown: &Shown) -> Subject {
+fn subject(shown: &EntrySource) -> Subject {
     match shown {
         Shown::Check(name) => Subject::Check(name.clone()),
         Shown::Host(host) => Subject::Host(host.clone()),
     }
 }
 
-fn window(maintenance: &Maintenance) -> Window {
+fn window(maintenance: &Maintenance) -> MaintenanceWindow {
     let Maintenance { from_ms, until_ms, ref notice, repeats, .. } = *maintenance;
-    Window { from_ms, until_ms, notice: notice.as_deref().map(str::to_owned), repeats }
+    MaintenanceWindow { from_ms, until_ms, notice: notice.as_deref().map(str::to_owned), repeats }
 }

@@ -21,13 +21,13 @@ use resources_history::spans::{check_names, host_names};
 use resources_model::jobs::PREFIX;
 
 use crate::defaults::MAX_REPORTED_OUTAGES;
-use crate::error::{ApiError, reader};
+use crate::error::{ApiError, history_reader};
 use crate::fleet::LastSample;
 use crate::live::Live;
 use crate::protocol::{Period, Uptime};
 use crate::state::AppState;
 use sources::{Sources, SubjectInput};
-pub(crate) use subject::{Planned, Subject};
+pub(crate) use subject::{MaintenanceWindows, Subject};
 pub(crate) use timeline::Timeline;
 
 /// How many subjects are read at a time. Between two such pages, other requests get their turn.
@@ -75,7 +75,7 @@ pub(crate) async fn report(
         }
     };
     let subjects = vec![subject.clone()];
-    let mut pages = Pages::new(state, subjects, Period::Year, now_ms).await?;
+    let mut pages = TimelinePages::new(state, subjects, Period::Year, now_ms).await?;
     let found = pages.next(report).await?.and_then(|mut page| page.pop());
     found.map(|(_, uptime)| uptime).ok_or_else(|| subject.unknown())
 }
@@ -86,7 +86,7 @@ pub(crate) async fn all_subjects(state: &AppState, now_ms: u64) -> Result<Vec<Su
     let locations = state.live.locations(now_ms);
     let shown: Vec<HostName> =
         state.live.fleet(|fleet| fleet.hosts().map(|host| host.name().clone()).collect());
-    let all = reader(&state.history)?.read(move |connection| {
+    let all = history_reader(&state.history)?.read(move |connection| {
         let listed = locations.all.iter().flat_map(|location| &location.cached.list.items);
         let checks = check_names(connection)?.into_iter().chain(listed.map(|it| it.name.clone()));
         let checks = checks.chain(locations.jobs.names());
@@ -100,7 +100,7 @@ pub(crate) async fn all_subjects(state: &AppState, now_ms: u64) -> Result<Vec<Su
 
 /// Reads the timelines of many subjects, a few at a time.
 #[derive(Debug)]
-pub(crate) struct Pages<'a> {
+pub(crate) struct TimelinePages<'a> {
     state: &'a AppState,
     reader: &'a Reader,
     subjects: std::vec::IntoIter<Subject>,
@@ -109,7 +109,7 @@ pub(crate) struct Pages<'a> {
     now_ms: u64,
 }
 
-impl<'a> Pages<'a> {
+impl<'a> TimelinePages<'a> {
     /// Prepares to read timelines that are valid for `period` and shorter periods.
     pub(crate) async fn new(
         state: &'a AppState,
@@ -117,7 +117,7 @@ impl<'a> Pages<'a> {
         period: Period,
         now_ms: u64,
     ) -> Result<Self, ApiError> {
-        let reader = reader(&state.history)?;
+        let reader = history_reader(&state.history)?;
         reader.refresh().await;
         let (from_ms, mut locations) = (period.start_ms(now_ms), state.live.locations(now_ms));
         let checks = subjects.iter().filter(|subject| matches!(subject, Subject::Check(_)));
@@ -125,7 +125,7 @@ impl<'a> Pages<'a> {
         locations.all.retain(|_| !checks.is_empty());
         let wanted = subjects.clone();
         let sources = state.alerts.read(move |connection| {
-            let planned = Planned::read(connection, from_ms..now_ms, &wanted)?;
+            let planned = MaintenanceWindows::read(connection, from_ms..now_ms, &wanted)?;
             Ok(Sources::new(from_ms..now_ms, planned, &locations, |name| checks.contains(name)))
         });
         let sources = Arc::new(sources.await?);

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { sampleCheck } from './lib/checks/fixtures';
-import type { Check, Checks, HostRules, Threshold } from './lib/generated';
+import type { Check, Checks, HostRules, EffectiveThreshold } from './lib/generated';
 import type { Api } from './testing/api';
 import { button, click, dialog, go, names, one, open, screen, text } from './testing/dashboard';
 import { LOGINS, NOW_MS, settingsOf } from './testing/fixtures';
@@ -10,7 +10,7 @@ import { LOGINS, NOW_MS, settingsOf } from './testing/fixtures';
 const CHECK = sampleCheck([{}], { name: 'api' });
 
 const TARGET = { metric: 'cpu', scope: { kind: 'host', host: 'web-2' } } as const;
-const THRESHOLD: Threshold = {
+const THRESHOLD: EffectiveThreshold = {
   target: TARGET,
   origin: TARGET,
   values: { raise: 98 },

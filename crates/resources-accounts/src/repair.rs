@@ -1,14 +1,14 @@
 //! Tells `resources repair` how to salvage a damaged users file.
 
 use resources_store::Format;
-use resources_store::repair::{Kind, Saved};
+use resources_store::repair::{DatabaseKind, SalvagedTable};
 use rusqlite::Connection;
 
 use super::users::FORMAT;
 
 /// How the users file is repaired. Sessions are not salvaged, because one that was ended must not
 /// come back.
-pub const REPAIR: Kind = Kind {
+pub const REPAIR: DatabaseKind = DatabaseKind {
     name: "users",
     format: &Format {
         program: "server",
@@ -24,7 +24,7 @@ pub const REPAIR: Kind = Kind {
 };
 
 /// Makes the salvaged rows safe to use, and returns the lines of the report.
-fn finish(new: &Connection, _: &Connection, saved: &[Saved]) -> rusqlite::Result<Vec<String>> {
+fn finish(new: &Connection, _: &Connection, saved: &[SalvagedTable]) -> rusqlite::Result<Vec<String>> {
     // A later change may be lost, and an undo would then overwrite it.
     new.execute("UPDATE change SET undo = NULL", [])?;
     // A token whose creator is lost must not pass to a new user of that name. The creator may have

@@ -386,7 +386,7 @@ impl Users {
         password: &HashedPassword,
         now_ms: u64,
     ) -> Result<AccountChange, UserEditError> {
-        let by = Editor::at_terminal(&format!("{name} (with the code from the log)"), now_ms);
+        let by = Editor::command_line(&format!("{name} (with the code from the log)"), now_ms);
         let change = self.atomically(|users| match users.has_user()? {
             true => Err(UserEditError::HasUser),
             false => {

@@ -70,7 +70,7 @@ impl Draft {
 
 /// One sample, or a bucket of samples from history.
 #[derive(Debug, Clone, Copy)]
-pub struct Step {
+pub struct ReplayStep {
     pub start_ms: u64,
     /// The time from its first to its last sample.
     pub width_ms: u64,
@@ -101,19 +101,19 @@ pub struct Replay<'a> {
     /// The level thresholds, for a rule that names a level.
     pub levels: Option<Thresholds>,
     /// The host's memory usage, for a rule with `memory_above`.
-    pub memory: &'a [Step],
+    pub memory: &'a [ReplayStep],
     /// The current time between two values. It may have been longer in the past.
     pub period_ms: u64,
 }
 
 impl Replay<'_> {
     /// Whether a sample of `step` could raise an alert, or keep one raised.
-    pub fn matters(&self, step: &Step) -> bool {
+    pub fn matters(&self, step: &ReplayStep) -> bool {
         self.exceeds(true, step.lowest) || self.exceeds(true, step.highest)
     }
 
     /// Replays `steps`, which must be in chronological order.
-    pub fn run(&self, steps: &[Step]) -> Outcome {
+    pub fn run(&self, steps: &[ReplayStep]) -> Outcome {
         let rule =
             ConditionRule::of(AlertKind::Level, Subject::default(), &self.rule, self.host_rules);
         let (mut condition, mut outcome, mut alerts) =
@@ -152,7 +152,7 @@ impl Replay<'_> {
 
     /// Whether the threshold is exceeded in `step`. With samples on both sides, its average
     /// decides.
-    fn is_met(&self, was_exceeded: bool, step: &Step) -> bool {
+    fn is_met(&self, was_exceeded: bool, step: &ReplayStep) -> bool {
         let extremes = [step.lowest, step.highest];
         // One sample beyond `raise` is enough, if no sample of the step returns to `clear`.
         let stays = || extremes.iter().all(|value| self.exceeds(true, *value));

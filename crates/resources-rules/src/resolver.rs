@@ -16,7 +16,7 @@ use serde_json::{Value, json};
 
 use self::index::Index;
 use self::settings::{Setting, sets_threshold};
-pub use self::types::{SettingSource, Threshold, ThresholdDetail, ThresholdTarget, Values};
+pub use self::types::{SettingSource, EffectiveThreshold, ThresholdDetail, ThresholdTarget, Values};
 use crate::Rules;
 use crate::file::METRIC_ALIASES;
 use crate::levels::LevelRules;
@@ -65,12 +65,12 @@ impl<'a> Resolver<'a> {
 
     /// The effective threshold of each target that has an entry. They are grouped by scope, with
     /// CPU, memory and swap first.
-    pub fn all(&self) -> Vec<Threshold> {
+    pub fn all(&self) -> Vec<EffectiveThreshold> {
         let is_shown =
             |it: &&Setting| sets_threshold(&it.values) || it.source() != SettingSource::Default;
         let mut all = self.distinct_thresholds(self.settings.iter().filter(is_shown));
         for same_scope in all.chunk_by_mut(|one, next| one.target.scope == next.target.scope) {
-            same_scope.sort_by_cached_key(|Threshold { target, .. }| {
+            same_scope.sort_by_cached_key(|EffectiveThreshold { target, .. }| {
                 (!matches!(&*target.metric, "cpu" | "memory" | "swap"), target.metric.clone())
             });
         }
@@ -78,7 +78,7 @@ impl<'a> Resolver<'a> {
     }
 
     /// Merges all settings that apply to `target`.
-    pub fn effective(&self, target: &ThresholdTarget) -> Threshold {
+    pub fn effective(&self, target: &ThresholdTarget) -> EffectiveThreshold {
         let (mut values, mut origin, mut source) = (Values::new(), target, SettingSource::Default);
         let family =
             MetricName::of_resource(&target.metric).family().filter(|it| it.kind != "figure");
@@ -100,7 +100,7 @@ impl<'a> Resolver<'a> {
             }
             values.extend(written);
         }
-        Threshold {
+        EffectiveThreshold {
             target: target.clone(),
             values,
             origin: origin.clone(),
@@ -153,7 +153,7 @@ impl<'a> Resolver<'a> {
     fn distinct_thresholds<'s>(
         &self,
         settings: impl Iterator<Item = &'s Setting>,
-    ) -> Vec<Threshold> {
+    ) -> Vec<EffectiveThreshold> {
         // A scope cannot be hashed, but equal scopes have equal JSON.
         let mut seen = HashSet::new();
         settings

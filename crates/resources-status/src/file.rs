@@ -49,14 +49,14 @@ pub struct StatusFile {
 
 /// The check or host behind an entry. Its internal name is never shown to visitors.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Shown {
+pub enum EntrySource {
     Check(Box<str>),
     Host(HostName),
 }
 
 #[derive(Debug, Clone, PartialEq)]
 pub(super) struct Entry {
-    pub(super) shown: Shown,
+    pub(super) shown: EntrySource,
     pub(super) name: String,
     pub(super) slug: String,
     pub(super) group: Option<String>,
@@ -123,7 +123,7 @@ impl StatusFile {
     }
 
     /// The check or host of each entry.
-    pub fn shown(&self) -> impl Iterator<Item = &Shown> {
+    pub fn shown(&self) -> impl Iterator<Item = &EntrySource> {
         self.entries.iter().map(|entry| &entry.shown)
     }
 }

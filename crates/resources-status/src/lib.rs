@@ -20,9 +20,9 @@ mod published;
 mod render;
 
 pub use cache::{Cache, Document, Rendered};
-pub use file::{StatusSettingsReceiver, Shown, StatusFile, logo_file, slug, watch_settings};
+pub use file::{StatusSettingsReceiver, EntrySource, StatusFile, logo_file, slug, watch_settings};
 pub use model::StatusPage;
-pub use model::{ResultFlow, Observed, Window};
+pub use model::{ResultFlow, Observed, MaintenanceWindow};
 pub use published::Published;
 pub use render::DEFAULT_PERIOD;
 

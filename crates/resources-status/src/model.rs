@@ -11,7 +11,7 @@ use resources_model::uptime::{Period, PeriodUptime, Times};
 use resources_model::zone::Zone;
 use serde::Serialize;
 
-use super::file::{Entry, Shown, StatusFile};
+use super::file::{Entry, EntrySource, StatusFile};
 pub(super) use super::incident::{StatusIncident, StatusNote};
 use super::published::Published;
 pub(super) use events::StatusMaintenance;
@@ -32,7 +32,7 @@ pub struct Observed {
     /// Whether the entry is down, but still within the hold time of its alert.
     pub is_within_hold: bool,
     /// Running and planned maintenance.
-    pub maintenance: Vec<Window>,
+    pub maintenance: Vec<MaintenanceWindow>,
     /// The uptime in each period; empty without history.
     pub periods: Vec<PeriodUptime>,
     /// The uptime since the entry's first result. The page shows it instead of any longer period.
@@ -55,7 +55,7 @@ impl Observed {
 
 /// One occurrence of maintenance.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Window {
+pub struct MaintenanceWindow {
     pub from_ms: u64,
     pub until_ms: u64,
     pub notice: Option<String>,

@@ -45,5 +45,5 @@ pub use location::Location;
 pub use position::{is_new_stream, position_from_columns, position_to_columns};
 pub use retry::{Stopped, batch_time, retry};
 pub use shared::{SharedFormat, open_shared};
-pub use state::{Displaced, State};
+pub use state::{FallbackReason, State};
 pub use stream::{Chunk, StreamReader, run_worker};

@@ -13,7 +13,7 @@ use rusqlite::{Connection, OpenFlags};
 use crate::check::{check_pages, find_damage, with_suffix};
 use crate::database::{lock, lock_path, update_tables};
 use crate::disk::size;
-pub use crate::salvage::{Gap, Key, Saved};
+pub use crate::salvage::{Gap, Key, SalvagedTable};
 use crate::{Disk, Format, Location, OpenError, salvage};
 
 /// The suffixes of the other files that belong to a database.
@@ -24,7 +24,7 @@ const BUSY_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// How one kind of database is repaired.
 #[derive(Debug)]
-pub struct Kind {
+pub struct DatabaseKind {
     /// What the database holds, such as `history`.
     pub name: &'static str,
     /// The database's schema.
@@ -37,7 +37,7 @@ pub struct Kind {
     pub read: fn(&Connection) -> rusqlite::Result<()>,
     /// Makes the saved rows consistent, and returns the report of what was saved and lost. It gets
     /// the new database first, and the damaged one second.
-    pub finish: fn(&Connection, &Connection, &[Saved]) -> rusqlite::Result<Vec<String>>,
+    pub finish: fn(&Connection, &Connection, &[SalvagedTable]) -> rusqlite::Result<Vec<String>>,
 }
 
 /// The outcome of a repair.
@@ -49,7 +49,7 @@ pub struct Repaired {
     pub report: Vec<String>,
 }
 
-impl Kind {
+impl DatabaseKind {
     /// Whether the header of the file at `path` has the application id of this kind.
     pub fn is_kind_of(&self, path: &Path) -> bool {
         let mut header = [0; 72];

@@ -11,7 +11,7 @@ pub type Key = Vec<Value>;
 
 /// The result of copying one table.
 #[derive(Debug, Default)]
-pub struct Saved {
+pub struct SalvagedTable {
     /// The name of the table.
     pub table: String,
     /// How many rows were copied.
@@ -38,7 +38,7 @@ pub(crate) fn tables(connection: &Connection) -> rusqlite::Result<Vec<String>> {
 
 /// Copies the readable rows of `table`, replacing rows with the same key. Errors of `from` become
 /// gaps; only an error of `to` makes this function fail.
-pub(crate) fn copy(from: &Connection, to: &Connection, table: &str) -> rusqlite::Result<Saved> {
+pub(crate) fn copy(from: &Connection, to: &Connection, table: &str) -> rusqlite::Result<SalvagedTable> {
     let names = |connection: &Connection, which: &str| -> rusqlite::Result<Vec<String>> {
         let sql = format!(r#"SELECT '"' || name || '"' FROM pragma_table_info(?1) {which}"#);
         connection.prepare(&sql)?.query_map([table], |row| row.get(0))?.collect()
@@ -46,9 +46,9 @@ pub(crate) fn copy(from: &Connection, to: &Connection, table: &str) -> rusqlite:
     // An older version of the table has fewer columns.
     let (mut columns, old) = (names(to, "")?, names(from, "").unwrap_or_default());
     columns.retain(|column| old.contains(column));
-    let saved = Saved { table: table.to_owned(), ..Saved::default() };
+    let saved = SalvagedTable { table: table.to_owned(), ..SalvagedTable::default() };
     if columns.is_empty() {
-        return Ok(Saved { gaps: vec![Gap { after: None, before: None }], ..saved });
+        return Ok(SalvagedTable { gaps: vec![Gap { after: None, before: None }], ..saved });
     }
     let has_rowid = to.prepare(&format!("SELECT rowid FROM {table}")).is_ok();
     let key =
@@ -71,13 +71,13 @@ struct Copier<'a> {
     insert: Statement<'a>,
     key: Vec<String>,
     columns: String,
-    saved: Saved,
+    saved: SalvagedTable,
 }
 
 impl Copier<'_> {
     /// Reads forward until it meets damage, jumps to a readable row after the damage, and reads
     /// backwards from there to the other edge of the gap. Then it continues forward.
-    fn run(mut self) -> rusqlite::Result<Saved> {
+    fn run(mut self) -> rusqlite::Result<SalvagedTable> {
         let mut last: Option<Key> = None;
         loop {
             let start = last.clone();

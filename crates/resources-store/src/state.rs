@@ -19,7 +19,7 @@ const RETRY_EVERY: Duration = Duration::from_secs(20);
 
 /// Why a [`State`] is in memory instead of its file.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Displaced {
+pub enum FallbackReason {
     /// The disk is full. The state is written back once there is free space.
     DiskFull,
     /// The disk is read-only or failing. The state is written back once the disk works, provided
@@ -29,7 +29,7 @@ pub enum Displaced {
     Damaged(String),
 }
 
-impl Displaced {
+impl FallbackReason {
     fn unwritable(error: &OpenError) -> Self {
         Self::Unwritable(format!(
             "{error}; check that disk and the kernel's log, and then restart the hub"
@@ -49,7 +49,7 @@ pub struct State {
     /// Tables that are too large for memory. They begin empty there, and their new rows are added
     /// to the file later.
     large: &'static [&'static str],
-    displaced: Option<Displaced>,
+    displaced: Option<FallbackReason>,
     /// Whether the copy in memory has all rows of the file. An incomplete copy must not be written
     /// back.
     is_complete: bool,
@@ -95,10 +95,10 @@ impl State {
                     in_memory(file.as_ref(), format, large).map_err(failed)?;
                 let mut state = new(memory, None);
                 if error.is_out_of_space() {
-                    state.displace(Displaced::DiskFull);
+                    state.displace(FallbackReason::DiskFull);
                 } else {
                     state.is_complete = is_complete;
-                    state.displace(Displaced::unwritable(&error));
+                    state.displace(FallbackReason::unwritable(&error));
                 }
                 Ok(state)
             }
@@ -110,7 +110,7 @@ impl State {
         });
         let Err(damage @ OpenError::Damaged { .. }) = restored else { return restored };
         let mut state = new(in_memory(None, format, large).map_err(failed)?.0, None);
-        state.displace(Displaced::Damaged(damage.to_string()));
+        state.displace(FallbackReason::Damaged(damage.to_string()));
         let restored = restore(&state.connection).map_err(failed)?;
         Ok((state, restored))
     }
@@ -121,7 +121,7 @@ impl State {
     }
 
     /// Why the state is in memory although it has a file.
-    pub const fn displaced(&self) -> Option<&Displaced> {
+    pub const fn fallback_reason(&self) -> Option<&FallbackReason> {
         self.displaced.as_ref()
     }
 
@@ -139,27 +139,27 @@ impl State {
             (written, ..) => return written,
         };
         let cause = if is_damage(&error) {
-            Displaced::Damaged(damaged(path, error.to_string()).to_string())
+            FallbackReason::Damaged(damaged(path, error.to_string()).to_string())
         } else if is_out_of_space(&error, path) {
-            Displaced::DiskFull
+            FallbackReason::DiskFull
         } else if is_disk_failure(&error) {
-            Displaced::unwritable(&OpenError::of(self.location.clone(), error))
+            FallbackReason::unwritable(&OpenError::of(self.location.clone(), error))
         } else {
             return Err(error);
         };
         let (memory, is_complete) = in_memory(Some(&self.connection), self.format, self.large)?;
-        (self.connection, self.is_complete) = (memory, is_complete || cause == Displaced::DiskFull);
+        (self.connection, self.is_complete) = (memory, is_complete || cause == FallbackReason::DiskFull);
         self.displace(cause);
         work(&mut self.connection)
     }
 
-    fn displace(&mut self, cause: Displaced) {
+    fn displace(&mut self, cause: FallbackReason) {
         match &cause {
-            Displaced::DiskFull => tracing::error!(
+            FallbackReason::DiskFull => tracing::error!(
                 "the disk of {} is full; this state is kept in memory until there is free space",
                 self.location
             ),
-            Displaced::Unwritable(cause) | Displaced::Damaged(cause) => {
+            FallbackReason::Unwritable(cause) | FallbackReason::Damaged(cause) => {
                 tracing::error!("{cause}. Until then this state is kept in memory");
             }
         }
@@ -168,7 +168,7 @@ impl State {
 
     /// Writes the state back once its disk accepts it again. Call this every few seconds.
     pub fn return_to_file(&mut self, now: Instant) {
-        let (Some(Displaced::DiskFull | Displaced::Unwritable(_)), Location::File(path), true) =
+        let (Some(FallbackReason::DiskFull | FallbackReason::Unwritable(_)), Location::File(path), true) =
             (&self.displaced, &self.location, self.is_complete)
         else {
             return;
@@ -186,7 +186,7 @@ impl State {
                 );
             }
             Err(damage @ OpenError::Damaged { .. }) => {
-                self.displace(Displaced::Damaged(damage.to_string()));
+                self.displace(FallbackReason::Damaged(damage.to_string()));
             }
             Err(error) => tracing::debug!(%error, "the state stays in memory"),
         }

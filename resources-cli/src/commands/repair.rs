@@ -9,7 +9,7 @@ use clap::Args;
 use resources_core::service::{Failure, Unit};
 use resources_core::text::Word;
 use resources_store::OpenError;
-use resources_store::repair::{Kind, Repaired};
+use resources_store::repair::{DatabaseKind, Repaired};
 
 use crate::output::print;
 
@@ -39,7 +39,7 @@ pub(crate) struct RepairArgs {
 #[derive(Debug, Clone)]
 struct Database {
     path: PathBuf,
-    kind: &'static Kind,
+    kind: &'static DatabaseKind,
     service: Option<&'static str>,
 }
 

@@ -200,7 +200,7 @@ pub(crate) async fn run(args: UserArgs, stop: CancellationToken) -> Result<(), F
         Action::Remove { name, last, keep_tokens } => {
             let kind = open()?.account(&name, now_ms()).map_err(Failure::failed)?.kind;
             let made = open()?.dependents(&name).map_err(unusable)?.join(", ");
-            edit(&name, Edit::Remove { even_last: last, keep_made: keep_tokens })?;
+            edit(&name, Edit::Remove { even_last: last, keep_dependents: keep_tokens })?;
             let ended = match made.is_empty() || keep_tokens {
                 true => String::new(),
                 false => format!(" The links and tokens that it created were revoked: {made}."),
@@ -264,7 +264,7 @@ pub(super) fn edit(
         .find(|name| check_name(name).is_ok());
     let by =
         person.map_or_else(|| "command line".to_owned(), |name| format!("{name} (command line)"));
-    users.edit(&Editor::at_terminal(&by, now_ms()), name, change, None).map_err(Failure::failed)
+    users.edit(&Editor::command_line(&by, now_ms()), name, change, None).map_err(Failure::failed)
 }
 
 pub(super) fn hash(password: &str) -> Result<HashedPassword, Failure> {

@@ -11,9 +11,9 @@ use resources_core::contract::{
 };
 use resources_core::telemetry::{begin_trace, next_of};
 use resources_rules::Rules;
-use resources_store::repair::Kind;
+use resources_store::repair::DatabaseKind;
 use resources_store::{
-    Displaced, Format, Json, Location, OpenError, State, begin_write, position_from_columns,
+    FallbackReason, Format, Json, Location, OpenError, State, begin_write, position_from_columns,
     position_to_columns,
 };
 use rusqlite::types::Type;
@@ -48,7 +48,7 @@ const FORMAT: &Format = &Format {
 /// How `resources repair` repairs this database. It saves only the hourly values. With only some of
 /// the hosts restored, the alerts of the others would stay raised, whereas an empty state adopts
 /// all alerts from the stream.
-pub(crate) const REPAIR: Kind = Kind {
+pub(crate) const REPAIR: DatabaseKind = DatabaseKind {
     name: "the observer's state of alerts",
     format: FORMAT,
     tables: Some(&["hours"]),
@@ -130,8 +130,8 @@ impl Checkpoint {
         Ok(Self { state, position, is_new, unconfirmed, last_number: Cell::new(0) })
     }
 
-    pub(super) const fn displaced(&self) -> Option<&Displaced> {
-        self.state.displaced()
+    pub(super) const fn displaced(&self) -> Option<&FallbackReason> {
+        self.state.fallback_reason()
     }
 
     /// See [`State::return_to_file`].

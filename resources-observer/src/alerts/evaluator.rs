@@ -10,11 +10,11 @@ use std::time::Duration;
 use resources_core::bus::{Delivery, Start};
 use resources_core::contract::Heartbeat;
 use resources_model::jobs::PING_KEY;
-use resources_store::{COMMIT_INTERVAL, Chunk, Displaced, Location, OpenError, batch_time};
+use resources_store::{COMMIT_INTERVAL, Chunk, FallbackReason, Location, OpenError, batch_time};
 use tokio::time::Instant;
 
 use super::checkpoint::StoredAlert;
-use super::persistent_engine::PersistentEngine;
+use super::judge::PersistentEngine;
 use super::past_alerts::PastAlerts;
 use super::report;
 use crate::broker::BrokerState;
@@ -123,13 +123,13 @@ impl Evaluator {
         self.persistent.checkpoint.is_new
     }
 
-    /// Creates the [`Past`] that the caller fills from the stream of alerts, and then gives to
+    /// Creates the [`PastAlerts`] that the caller fills from the stream of alerts, and then gives to
     /// [`catch_up`](Self::catch_up).
-    pub(crate) fn empty_past(&self) -> Past {
+    pub(crate) fn empty_past(&self) -> PastAlerts {
         if self.is_new() {
-            Past::default()
+            PastAlerts::default()
         } else {
-            let engine = &self.persistent.engine;
+            let engine = &self.judge.engine;
             PastAlerts::after(engine.stored_ms(), engine.unconnected(), self.started_ms)
         }
     }
@@ -141,7 +141,7 @@ impl Evaluator {
 
     /// Takes over the alerts that earlier observers have published, and that the stored state
     /// lacks.
-    pub(crate) fn catch_up(&mut self, past: &Past, config: &ActiveConfig, now: Now) {
+    pub(crate) fn catch_up(&mut self, past: &PastAlerts, config: &ActiveConfig, now: Now) {
         if self.is_new() {
             self.persistent.engine.set_known_since_ms(past.since_ms.unwrap_or(u64::MAX).min(now.ms));
         }
@@ -316,7 +316,7 @@ impl Evaluator {
     }
 
     pub(super) const fn displaced(&self) -> Option<&FallbackReason> {
-        self.persistent.checkpoint.displaced()
+        self.judge.checkpoint.displaced()
     }
 
     pub(super) fn log_summary(&mut self) {

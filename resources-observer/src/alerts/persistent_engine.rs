@@ -18,7 +18,7 @@ use resources_store::{Location, OpenError};
 use super::checkpoint::Checkpoint;
 use super::engine::Engine;
 use super::events::{host_of, names_of};
-use super::raised::Past;
+use super::past_alerts::PastAlerts;
 use crate::defaults::{MAX_CHECKS, MAX_LOCATIONS};
 use crate::notifications::Channels;
 
@@ -119,7 +119,7 @@ impl PersistentEngine {
     }
 
     /// Adopts the alerts and jobs that an earlier observer has published and that the state lacks.
-    pub(super) fn catch_up(&mut self, past: &Past, now_ms: u64) {
+    pub(super) fn catch_up(&mut self, past: &PastAlerts, now_ms: u64) {
         let (raised, mut alerts) = (past.active(), Vec::new());
         past.later.apply_to(&mut self.engine, &raised, now_ms, &mut alerts);
         self.add(alerts, None);

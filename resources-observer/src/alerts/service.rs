@@ -16,7 +16,7 @@ use super::checkpoint::StoredAlert;
 use super::evaluator::{Evaluator, MAX_PUBLISHING, TICK};
 use super::events::{self, EventChunk};
 use super::publish::publish;
-use super::raised::{self, Past};
+use super::past_alerts::{self, PastAlerts};
 use super::report;
 use crate::broker::Broker;
 use crate::engine_event::EngineEvent;
@@ -92,7 +92,7 @@ pub(crate) async fn run_with(
         events::subscribe_and_forward(bus.clone(), active_config.clone(), is_dry_run, to_worker);
     // These tasks end when the set is dropped.
     let mut helpers = JoinSet::new();
-    let reading = raised::read(alerts_bus.clone(), evaluator.empty_past(), stop.clone());
+    let reading = past_alerts::read(alerts_bus.clone(), evaluator.empty_past(), stop.clone());
     let (to_catch_up, past) = mpsc::channel(1);
     if evaluator.is_new() {
         let Some(past) = reading.await? else { return Ok(()) };
@@ -158,7 +158,7 @@ struct Worker {
     evaluator: Evaluator,
     commit_requests: CommitRequests,
     active_config: watch::Receiver<ActiveConfig>,
-    past: mpsc::Receiver<Past>,
+    past: mpsc::Receiver<PastAlerts>,
     events: mpsc::Receiver<EventChunk>,
     to_report: mpsc::Sender<report::UnreportedHosts>,
     writer: StateWriter,

@@ -15,7 +15,7 @@ use super::{Condition, Filter, Term};
 
 /// The values that a field can have.
 #[derive(Debug, Clone, Copy)]
-pub(crate) enum Values {
+pub(crate) enum FieldType {
     Text,
     Number,
     Percentage,
@@ -34,7 +34,7 @@ pub(crate) enum Values {
 const LEVELS: &[&str] = &["LOW", "MEDIUM", "HIGH"];
 
 /// The fields of an alert.
-pub(crate) const ALERT: [(&str, Values); 12] = [
+pub(crate) const ALERT: [(&str, FieldType); 12] = [
     ("id", Values::Text),
     ("host", Values::Host),
     ("resource", Values::Subject),
@@ -67,7 +67,7 @@ pub(crate) const ALERT: [(&str, Values); 12] = [
 
 /// The fields of a sample whose values are checked. A sample may have others, including fields that
 /// only some trackers send.
-const SAMPLE: [(&str, Values); 8] = [
+const SAMPLE: [(&str, FieldType); 8] = [
     ("host", Values::Host),
     ("cpu_percentage", Values::Percentage),
     ("cpu_result", Values::Levels),
@@ -138,7 +138,7 @@ fn unknown_fields(filter: &Filter, kind: Kind) -> Result<Vec<&str>, String> {
 pub(super) fn check_all(
     filter: &Filter,
     event: &str,
-    fields: &[(&str, Values)],
+    fields: &[(&str, FieldType)],
 ) -> Result<(), String> {
     let mut terms = filter.0.iter().filter(|term| !is_about_label(term));
     terms.try_for_each(|term| check_term(term, event, fields))
@@ -148,7 +148,7 @@ fn is_about_label(term: &Term) -> bool {
     term.field.strip_prefix("labels.").is_some_and(|name| !name.is_empty())
 }
 
-fn check_term(term: &Term, event: &str, fields: &[(&str, Values)]) -> Result<(), String> {
+fn check_term(term: &Term, event: &str, fields: &[(&str, FieldType)]) -> Result<(), String> {
     let field = &*term.field;
     let Some((_, values)) = fields.iter().find(|(name, _)| *name == field) else {
         let names: Vec<&str> = fields.iter().map(|(name, _)| *name).collect();
@@ -161,7 +161,7 @@ fn check_term(term: &Term, event: &str, fields: &[(&str, Values)]) -> Result<(),
 }
 
 /// Checks that `term` can match a field that has such `values`.
-fn check_values(term: &Term, values: Values) -> Result<(), String> {
+fn check_values(term: &Term, values: FieldType) -> Result<(), String> {
     let (can_match, allowed) = match &term.condition {
         Condition::Ordered(order, operand) => check_order(&term.field, values, *order, operand),
         Condition::Is(texts) | Condition::IsNot(texts) => {
@@ -172,7 +172,7 @@ fn check_values(term: &Term, values: Values) -> Result<(), String> {
 }
 
 /// Whether `field` can be on that side of `operand`, and the hint for the error if it cannot.
-fn check_order(field: &str, values: Values, order: Order, operand: &Operand) -> (bool, String) {
+fn check_order(field: &str, values: FieldType, order: Order, operand: &Operand) -> (bool, String) {
     match (values, operand) {
         (Values::Number, Operand::Number(_)) | (Values::Levels, Operand::Level(_)) => {
             (true, String::new())
@@ -190,7 +190,7 @@ fn check_order(field: &str, values: Values, order: Order, operand: &Operand) -> 
 }
 
 /// Whether `field` can equal each of the `texts`, and the hint for the error if it cannot.
-fn check_equality(field: &str, values: Values, texts: &[Text]) -> (bool, String) {
+fn check_equality(field: &str, values: FieldType, texts: &[Text]) -> (bool, String) {
     let all = |can_be: &dyn Fn(&Text) -> bool| texts.iter().all(can_be);
     let one_of = |words: &[&str]| {
         let is_known = |text: &Text| words.iter().any(|word| text.is(&Value::from(*word)));

@@ -13,7 +13,7 @@ use std::time::Duration;
 use resources_core::bus::Start;
 use resources_core::contract::{AlertMessage, Heartbeat};
 use resources_rules::Rules;
-use resources_store::{Chunk, Disk, Displaced, Location, OpenError};
+use resources_store::{Chunk, Disk, FallbackReason, Location, OpenError};
 use tokio::time::Instant;
 
 use self::startup::Startup;
@@ -220,7 +220,7 @@ impl<T: Transport> Dispatcher<T> {
         self.notifier.evaluate_broker(health.broker, hold_ms, now.ms);
 
         let engine_displaced = engine.and_then(|engine| engine.displaced.as_ref());
-        let displaced: Vec<Displaced> =
+        let displaced: Vec<FallbackReason> =
             engine_displaced.into_iter().chain(self.notifier.displaced()).cloned().collect();
         self.notifier.evaluate_storage(health.disk, &displaced, now.ms);
         self.notifier.evaluate_certificates(health.certificates, now.ms);
@@ -272,7 +272,7 @@ impl<T: Transport> Dispatcher<T> {
         WorkerStatus { known_since_ms, heartbeat }
     }
 
-    pub(super) const fn displaced(&self) -> Option<&Displaced> {
+    pub(super) const fn displaced(&self) -> Option<&FallbackReason> {
         self.notifier.displaced()
     }
 

@@ -35,7 +35,7 @@ use resources_core::contract::{
 };
 use resources_core::telemetry::{Span, metrics};
 use resources_model::zone::Zone;
-use resources_store::{Disk, Displaced, Location, OpenError, is_new_stream};
+use resources_store::{Disk, FallbackReason, Location, OpenError, is_new_stream};
 
 use self::catch_up::CatchUp;
 use self::receivers::Receivers;
@@ -312,7 +312,7 @@ impl Notifier {
     pub(super) fn evaluate_storage(
         &mut self,
         disk: Option<Disk>,
-        displaced: &[Displaced],
+        displaced: &[FallbackReason],
         now_ms: u64,
     ) {
         let alert = self.hub.alerts.evaluate_disk(disk, now_ms);
@@ -442,8 +442,8 @@ impl Notifier {
         self.receivers.take_heartbeat()
     }
 
-    pub(super) const fn displaced(&self) -> Option<&Displaced> {
-        self.store.state.displaced()
+    pub(super) const fn displaced(&self) -> Option<&FallbackReason> {
+        self.store.state.fallback_reason()
     }
 
     /// See [`State::return_to_file`](resources_store::State::return_to_file).

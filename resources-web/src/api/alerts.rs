@@ -137,7 +137,7 @@ pub(super) async fn find(cx: &Context, id: String) -> ApiResult<AlertEntry> {
             state.alerts.read(move |connection| read_entry(connection, &id)).await?
         }
     };
-    let mut entry = entry.ok_or_else(|| ApiError::missing(format!("there is no alert {id:?}")))?;
+    let mut entry = entry.ok_or_else(|| ApiError::not_found(format!("there is no alert {id:?}")))?;
     if !visitor.sees_causes() {
         entry.hide_cause(visitor.is_link);
     }

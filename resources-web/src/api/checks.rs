@@ -20,7 +20,7 @@ use crate::error::ApiResult;
 use crate::operation::{Operation, Parameter};
 use crate::protocol::{Check, Checks, Period};
 use crate::state::AppState;
-use crate::uptime::{Pages, Planned, Subject, Timeline};
+use crate::uptime::{TimelinePages, MaintenanceWindows, Subject, Timeline};
 
 const LIST_PARAMETERS: &[&str] = &["period", "results", "format", "only"];
 const CHECK_PARAMETERS: &[&str] = LIST_PARAMETERS.split_at(3).0;
@@ -140,11 +140,11 @@ async fn add_details(
     // busy.
     let wanted = subjects.clone();
     let planned =
-        state.alerts.read(move |connection| Planned::read(connection, now_ms..now_ms + 1, &wanted));
+        state.alerts.read(move |connection| MaintenanceWindows::read(connection, now_ms..now_ms + 1, &wanted));
     let planned = planned.await.unwrap_or_default();
     let mut uptimes = HashMap::new();
     if let Some(period) = period.filter(|_| state.history.reader().is_some()) {
-        let mut pages = Pages::new(state, subjects.clone(), period, now_ms).await?;
+        let mut pages = TimelinePages::new(state, subjects.clone(), period, now_ms).await?;
         while let Some(page) = pages.next(move |it: &Timeline| it.uptime(period)).await? {
             uptimes.extend(page);
         }

@@ -11,7 +11,7 @@ use resources_history::read::{self, MovedMetrics};
 
 use super::request::{Context, HostPath};
 use super::{alerts, unknown_host};
-use crate::error::{ApiResult, reader};
+use crate::error::{ApiResult, history_reader};
 #[cfg(test)]
 use crate::operation::{Operation, Parameter};
 use crate::protocol::{AlertReport, HostChanges};
@@ -35,7 +35,7 @@ pub(super) async fn alert(cx: Context, Path(id): Path<String>) -> ApiResult<Json
 }
 
 pub(super) async fn changes(cx: Context, HostPath(host): HostPath) -> ApiResult<Json<HostChanges>> {
-    let reader = reader(&cx.state.history)?;
+    let reader = history_reader(&cx.state.history)?;
     let query = cx.query(PARAMETERS)?;
     let (range, limit) = (
         query.short_range(DEFAULT_RANGE_MS, MAX_DAYS)?,

@@ -14,7 +14,7 @@ use resources_history::{Reader, Tier};
 
 use super::request::Context;
 use super::{host_name, unknown_host};
-use crate::error::{ApiResult, reader};
+use crate::error::{ApiResult, history_reader};
 #[cfg(test)]
 use crate::operation::{Operation, Parameter};
 use format::ExportFormat;
@@ -26,7 +26,7 @@ const PARAMETERS: &[&str] = &["host", "resource", "metric", "from", "to", "tier"
 const PAGE_ROWS: usize = 2_000;
 
 pub(super) async fn export(cx: Context) -> ApiResult<impl IntoResponse> {
-    let reader = reader(&cx.state.history)?;
+    let reader = history_reader(&cx.state.history)?;
     let query = cx.query(PARAMETERS)?;
     let tier = query.tier()?.unwrap_or(Tier::Minute);
     let format = ExportFormat::from_name(query.value("format"))?;

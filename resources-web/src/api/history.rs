@@ -16,7 +16,7 @@ use super::query::Query;
 use super::request::{Context, HostPath};
 use super::unknown_host;
 use crate::defaults::{DEFAULT_POINTS, DEFAULT_RANGE_MS, MAX_HISTORY_VALUES, MAX_POINTS};
-use crate::error::{ApiError, ApiResult, reader};
+use crate::error::{ApiError, ApiResult, history_reader};
 use crate::fleet::{self, RecentSamples};
 #[cfg(test)]
 use crate::operation::{Operation, Parameter};
@@ -93,7 +93,7 @@ struct HostHistory {
 }
 
 pub(super) async fn history(cx: Context, HostPath(host): HostPath) -> ApiResult<impl IntoResponse> {
-    let reader = reader(&cx.state.history)?;
+    let reader = history_reader(&cx.state.history)?;
     let now_ms = now_ms();
     let HistoryQuery { range, points, resources, stack } =
         HistoryQuery::read(&cx.query(PARAMETERS)?, now_ms)?;
@@ -166,7 +166,7 @@ fn add_recent_samples(series: &mut [Series], recent: &RecentSamples, grid: Grid)
 
 /// Lists the names and units of the series that history has for the host.
 pub(super) async fn series(cx: Context, HostPath(host): HostPath) -> ApiResult<Json<HostSeries>> {
-    let reader = reader(&cx.state.history)?;
+    let reader = history_reader(&cx.state.history)?;
     cx.require_no_query()?;
     let name = host.clone();
     let series = reader.read_values(move |view| read::series_of_host(view, name)).await?;
@@ -175,7 +175,7 @@ pub(super) async fn series(cx: Context, HostPath(host): HostPath) -> ApiResult<J
 
 /// Reports which samples history has counted, for each run of the host's tracker.
 pub(super) async fn runs(cx: Context, HostPath(host): HostPath) -> ApiResult<Json<Runs>> {
-    let reader = reader(&cx.state.history)?;
+    let reader = history_reader(&cx.state.history)?;
     cx.require_no_query()?;
     let name = host.clone();
     reader.refresh().await;

@@ -77,7 +77,7 @@ async fn request_command(
 }
 
 pub(super) async fn cancel(cx: Context, Path(id): Path<String>) -> ApiResult<Json<InstallCommand>> {
-    let id = id.parse().map_err(|_| ApiError::missing(format!("there is no offer {id:?}")))?;
+    let id = id.parse().map_err(|_| ApiError::not_found(format!("there is no offer {id:?}")))?;
     let request = HostRequest::Cancel { by: cx.author()?, id };
     let command: InstallCommand = call_hub(&cx.state, &request).await?;
     Ok(Json(InstallCommand { lines: None, ..command }))
@@ -123,7 +123,7 @@ pub(super) async fn undo(
     let log: EnrollmentChanges = call_hub(&cx.state, &HostRequest::Changes).await?;
     let change = log.changes.into_iter().find(|change| change.id.to_string() == id);
     let change = change.ok_or_else(|| {
-        ApiError::missing(format!("the change log of hosts has no change {id:?}"))
+        ApiError::not_found(format!("the change log of hosts has no change {id:?}"))
     })?;
     if !change.can_undo {
         let message = "only a rename can be undone, until one of its names is changed again; add, \

@@ -42,7 +42,7 @@ pub(super) async fn hosts(cx: Context) -> ApiResult {
 pub(super) async fn host(cx: Context, HostPath(host): HostPath) -> ApiResult {
     let format = Format::from_query(&cx.lenient_query(HOST_PARAMETERS)?)?;
     let known = cx.state.live.detail(host.as_str(), None, now_ms());
-    let missing = || ApiError::missing(format!("there is no host {} now", host.as_str()));
+    let missing = || ApiError::not_found(format!("there is no host {} now", host.as_str()));
     let (_, detail) = known.ok_or_else(missing)?;
     match format {
         Format::Json => Ok(Json(Message::<RawAnalysis>::Detail(detail)).into_response()),

@@ -10,7 +10,7 @@ use super::request::{Context, HostPath};
 use super::spreadsheet::{Format, Sheet, text, utc};
 use super::unknown_host;
 use crate::defaults::{DEFAULT_RANGE_MS, MAX_PROCESSES_DAYS};
-use crate::error::{ApiError, ApiResult, reader};
+use crate::error::{ApiError, ApiResult, history_reader};
 #[cfg(test)]
 use crate::operation::{Operation, Parameter};
 use crate::state::AppState;
@@ -64,7 +64,7 @@ fn sheet(HostProcesses { host, samples }: &HostProcesses) -> Sheet {
 /// Returns the host's newest processes, with the time and the CPU usage of its newest sample.
 fn now(state: &AppState, host: &HostName) -> ApiResult<Vec<Busiest>> {
     let current = state.live.fleet(|fleet| fleet.current(host.as_str()));
-    let missing = || ApiError::missing(format!("there is no host {} now", host.as_str()));
+    let missing = || ApiError::not_found(format!("there is no host {} now", host.as_str()));
     let analysis = current.ok_or_else(missing)?.last_analysis();
     let samples = analysis.into_iter().filter(|analysis| !analysis.cpu_percentage.is_nan());
     let busiest = |Analysis { timestamp_ms, cpu_percentage, processes, .. }| Busiest {
@@ -76,7 +76,7 @@ fn now(state: &AppState, host: &HostName) -> ApiResult<Vec<Busiest>> {
 }
 
 async fn past(state: &AppState, host: &HostName, query: &Query) -> ApiResult<Vec<Busiest>> {
-    let reader = reader(&state.history)?;
+    let reader = history_reader(&state.history)?;
     let range = query.short_range(DEFAULT_RANGE_MS, MAX_PROCESSES_DAYS)?;
     let name = host.clone();
     reader.refresh().await;

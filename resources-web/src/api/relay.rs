@@ -19,7 +19,7 @@ pub(super) async fn relay(
 ) -> ApiResult {
     let args = &cx.state.settings.args.relay;
     let Some(broker) = &args.relay else {
-        return Err(ApiError::missing(
+        return Err(ApiError::not_found(
             "the relay is off; on the hub, run `sudo resources setup --relay`",
         ));
     };

@@ -18,7 +18,7 @@ use super::request::{Body, PublicContext};
 use crate::access::{
     AuthError, ConnectionInfo, Credential, Transport, UsersFile, cookie_name, run_hashing,
 };
-use crate::defaults::LOGIN_LENGTH;
+use crate::defaults::SESSION_LENGTH;
 use crate::error::{ApiError, ApiResult};
 #[cfg(test)]
 use crate::operation::{Operation, Parameter};
@@ -118,7 +118,7 @@ pub(super) async fn begin(cx: PublicContext, body: Body<SignIn>) -> ApiResult {
         }
         SignIn::Link { link } => SignInProof::Link(digest(&*link)),
     };
-    let (cookie, principal) = start(&cx, proof, LOGIN_LENGTH).await?;
+    let (cookie, principal) = start(&cx, proof, SESSION_LENGTH).await?;
     let login = Login {
         can_sign_out: true,
         can_sign_out_everywhere: !principal.is_link,
@@ -309,7 +309,7 @@ pub(super) fn describe() -> Operation {
 
 #[cfg(test)]
 pub(super) fn describe_begin() -> Operation {
-    let days = LOGIN_LENGTH.as_secs() / (24 * 3_600);
+    let days = SESSION_LENGTH.as_secs() / (24 * 3_600);
     Operation::new("Signs a browser in: the response sets its cookie.")
         .details(format!("A login with a password lasts {days} days."))
         .body::<SignIn>()

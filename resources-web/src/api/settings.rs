@@ -27,7 +27,7 @@ pub(super) use self::references::Moved;
 use super::request::{Body, Context};
 use crate::error::{ApiError, ApiResult};
 use crate::protocol::{
-    Editing, NewChange, NewTrial, PartSettings, SettingsChanges, SettingsOverview, Tried,
+    Editing, NewChange, NewTrial, PartSettings, SettingsChanges, SettingsOverview, TrialResult,
 };
 use crate::state::AppState;
 
@@ -61,7 +61,7 @@ fn is_present(state: &AppState, part: Part) -> bool {
 fn parse_part(name: &str) -> ApiResult<Part> {
     Part::ALL.into_iter().find(|part| part.name() == name).ok_or_else(|| {
         let known = Part::ALL.map(Part::name).join(", ");
-        ApiError::missing(format!("there are no settings called {name:?}; there are {known}"))
+        ApiError::not_found(format!("there are no settings called {name:?}; there are {known}"))
     })
 }
 
@@ -197,7 +197,7 @@ pub(super) async fn undo(
     let part = parse_part(&part)?;
     let changes = published(&cx.state, part).await?.changes;
     let change = changes.iter().find(|change| change.id.to_string() == id).ok_or_else(|| {
-        ApiError::missing(format!("the log of the {} has no change {id:?}", part.name()))
+        ApiError::not_found(format!("the log of the {} has no change {id:?}", part.name()))
     })?;
     permissions::check(cx.visitor.role, part, change.edits.iter().map(|edit| &edit.path))?;
     cx.require_editing()?;
@@ -218,7 +218,7 @@ pub(super) async fn trial(
     cx: Context,
     Path(part): Path<String>,
     body: Body<NewTrial>,
-) -> ApiResult<Json<Tried>> {
+) -> ApiResult<Json<TrialResult>> {
     let part = parse_part(&part)?;
     let NewTrial { name, edits } = body.parse()?;
     // With edits, a test can call any address, so it counts as editing.
@@ -227,7 +227,7 @@ pub(super) async fn trial(
     }
     match call_service(&cx.state, part, &Request::Trial { name, edits }, TRIAL_TIMEOUT).await? {
         Answer::Tried(result) => {
-            Ok(Json(Tried { ok: result.is_ok(), text: result.unwrap_or_else(|text| text) }))
+            Ok(Json(TrialResult { ok: result.is_ok(), text: result.unwrap_or_else(|text| text) }))
         }
         Answer::Refused(error) => Err(edit_error(error)),
         Answer::Changed(_) => Err(ApiError::internal()),

@@ -75,7 +75,7 @@ pub(super) async fn begin_for_label(
     let hosts = cx.state.live.fleet(|fleet| fleet.labelled(name, value));
     let Some(host) = hosts.first().cloned() else {
         let label = Labels::written((name, value));
-        return Err(ApiError::missing(format!("no host has the label {label}")));
+        return Err(ApiError::not_found(format!("no host has the label {label}")));
     };
     let request = NewSilence {
         host,
@@ -150,7 +150,7 @@ fn check_capacity(state: &AppState, needed: usize) -> ApiResult<()> {
 
 pub(super) async fn end(cx: Context, Path(id): Path<String>) -> ApiResult<Json<protocol::Silence>> {
     let query = cx.query(END_PARAMETERS)?;
-    let missing = || ApiError::missing(format!("there is no silence {id:?} now"));
+    let missing = || ApiError::not_found(format!("there is no silence {id:?} now"));
     let found =
         cx.state.live.alerts(|board| board.open_silences().find(|one| *one.id == id).cloned());
     let message = found.ok_or_else(missing)?;

@@ -14,7 +14,7 @@ use url::form_urlencoded;
 use super::request::{Body, PublicContext};
 use super::session;
 use crate::access::{AuthError, cookie_name, cookie_value};
-use crate::defaults::{SSO_LOGIN_LENGTH, SSO_PENDING_LENGTH};
+use crate::defaults::{SSO_SESSION_LENGTH, SSO_PENDING_LENGTH};
 use crate::error::{ApiError, ApiResult};
 #[cfg(test)]
 use crate::operation::Operation;
@@ -142,7 +142,7 @@ async fn sign_in(
             .transpose()
     });
     let name = admitted.await.map_err(failed)?.ok_or_else(|| failed(AuthError::NoUsers.into()))?;
-    let started = session::start(cx, SignInProof::Sso(name), SSO_LOGIN_LENGTH).await;
+    let started = session::start(cx, SignInProof::Sso(name), SSO_SESSION_LENGTH).await;
     started.map(|(cookie, _)| cookie).map_err(failed)
 }
 
@@ -170,7 +170,7 @@ async fn identify(
 }
 
 fn provider(state: &AppState) -> ApiResult<&Provider> {
-    let none = || ApiError::missing("this server has no OpenID Connect provider (--oidc-issuer)");
+    let none = || ApiError::not_found("this server has no OpenID Connect provider (--oidc-issuer)");
     state.provider.as_ref().ok_or_else(none)
 }
 
@@ -208,7 +208,7 @@ pub(super) fn describe_begin() -> Operation {
 
 #[cfg(test)]
 pub(super) fn describe_callback() -> Operation {
-    let hours = SSO_LOGIN_LENGTH.as_secs() / 3_600;
+    let hours = SSO_SESSION_LENGTH.as_secs() / 3_600;
     Operation::new("The redirect URI: where the provider sends the browser back to.")
         .details(format!(
             "The provider adds `state`, and `code` or `error`. Such a login lasts {hours} hours."

@@ -78,17 +78,17 @@ pub(super) async fn uptime_badge(
 
 /// Responds with 404 to all other paths on `--status-listen`.
 pub(super) async fn nothing() -> ApiError {
-    ApiError::missing("there is nothing at this address")
+    ApiError::not_found("there is nothing at this address")
 }
 
 /// The newest rendering, or 404 while the status page is off.
 fn rendered(state: &AppState) -> ApiResult<Arc<Rendered>> {
-    state.status_page.get().ok_or_else(|| ApiError::missing("there is no status page"))
+    state.status_page.get().ok_or_else(|| ApiError::not_found("there is no status page"))
 }
 
 fn respond(rendered: &Rendered, document: &Document, request: &HeaderMap) -> ApiResult {
     rendered.respond(document, request).ok_or_else(|| {
-        ApiError::missing("the status page has no such entry; status.json has the `slug` of each")
+        ApiError::not_found("the status page has no such entry; status.json has the `slug` of each")
     })
 }
 

@@ -16,7 +16,7 @@ use super::request::Context;
 use super::settings::edit_error;
 use super::thresholds::tables;
 use crate::defaults::MAX_REPLAYED_HOSTS;
-use crate::error::{ApiError, ApiResult, reader};
+use crate::error::{ApiError, ApiResult, history_reader};
 #[cfg(test)]
 use crate::operation::{Operation, Parameter};
 use crate::protocol::ThresholdReplay;
@@ -42,7 +42,7 @@ const PARAMETERS: &[&str] = &[
 const HOLD: &str = "1m";
 
 pub(super) async fn replay(cx: Context) -> ApiResult<Json<ThresholdReplay>> {
-    let reader = reader(&cx.state.history)?;
+    let reader = history_reader(&cx.state.history)?;
     let query = cx.query(PARAMETERS)?;
     let (draft, known) = (draft(&query)?, cx.state.live.fleet(|fleet| fleet.labels()));
     let hosts = hosts(&known, &query)?;

@@ -5,7 +5,7 @@ use axum::Json;
 use axum::extract::Path;
 use resources_core::editing::{Change, Part, EditError};
 use resources_core::metric::MetricName;
-use resources_rules::resolver::{
+use resources_rules::thresholds::{
     Resolver, Tables, EffectiveThreshold, ThresholdDetail, ThresholdTarget, Values,
 };
 use serde::{Deserialize, Serialize};
@@ -26,7 +26,7 @@ const PARAMETERS: &[&str] = &["metric", "scope"];
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub(super) struct ThresholdList {
     /// One for each target that has an entry or a default.
-    thresholds: Vec<Threshold>,
+    thresholds: Vec<EffectiveThreshold>,
 }
 
 /// A change of one threshold.
@@ -87,7 +87,7 @@ pub(super) async fn change(
 
 fn parse_part(name: &str) -> ApiResult<Part> {
     let found = [Part::Rules, Part::Levels].into_iter().find(|part| part.name() == name);
-    found.ok_or_else(|| ApiError::missing("only rules and levels have thresholds"))
+    found.ok_or_else(|| ApiError::not_found("only rules and levels have thresholds"))
 }
 
 /// Returns the active settings of `part`; they are empty if its service has published none.

@@ -15,7 +15,7 @@ use crate::error::{ApiError, ApiResult};
 #[cfg(test)]
 use crate::operation::{Operation, Parameter};
 use crate::protocol::{Period, Uptime};
-use crate::uptime::{Pages, Subject, Timeline, all_subjects, report};
+use crate::uptime::{TimelinePages, Subject, Timeline, all_subjects, report};
 use table::{OutageRow, Row, Table, UptimeRow};
 
 const PARAMETERS: &[&str] = &["period", "check", "host", "format"];
@@ -61,7 +61,7 @@ async fn respond_with_table<R: Row>(cx: &Context) -> ApiResult {
     }
     let subjects =
         if named.is_empty() { all_subjects(&cx.state, now_ms).await? } else { named.clone() };
-    let mut pages = Pages::new(&cx.state, subjects, period, now_ms).await?;
+    let mut pages = TimelinePages::new(&cx.state, subjects, period, now_ms).await?;
     let mut rows = Vec::new();
     while let Some(page) = pages.next(move |it: &Timeline| R::read(it, period)).await? {
         for (subject, found) in page {

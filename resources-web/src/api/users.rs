@@ -105,7 +105,7 @@ fn to_api_error(error: &UserEditError) -> ApiError {
         UserEditError::BadName(_) => ApiError::bad_request(error).at_field(["name"]),
         UserEditError::OutlivesCreator(..) => ApiError::bad_request(error).at_field(["until"]),
         UserEditError::Taken { .. } => ApiError::new(StatusCode::CONFLICT, error).at_field(["name"]),
-        UserEditError::Missing(_) => ApiError::missing(error),
+        UserEditError::Missing(_) => ApiError::not_found(error),
         UserEditError::EditorChanged | UserEditError::OwnAccount => {
             ApiError::new(StatusCode::FORBIDDEN, error)
         }

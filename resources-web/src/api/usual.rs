@@ -8,7 +8,7 @@ use serde::Serialize;
 
 use super::request::{Context, HostPath};
 use crate::defaults::MAX_USUAL_DAYS;
-use crate::error::{ApiError, ApiResult, reader};
+use crate::error::{ApiError, ApiResult, history_reader};
 #[cfg(test)]
 use crate::operation::{Operation, Parameter};
 
@@ -26,7 +26,7 @@ pub(super) struct HostUsual {
 }
 
 pub(super) async fn usual(cx: Context, HostPath(host): HostPath) -> ApiResult<Json<HostUsual>> {
-    let reader = reader(&cx.state.history)?;
+    let reader = history_reader(&cx.state.history)?;
     let query = cx.query(PARAMETERS)?;
     let range = query.short_range(24 * HOUR_MS, MAX_USUAL_DAYS)?;
     let resource: Box<str> = match &*query.resources()? {

@@ -16,7 +16,7 @@ use crate::protocol::{Detail, HostMetrics, LatestCustomMetric, Metrics, SampleVa
 
 /// A cheap copy of one host, which can be read while the fleet keeps changing.
 #[derive(Debug)]
-pub(crate) struct Current {
+pub(crate) struct HostSnapshot {
     pub(crate) host: HostName,
     /// Changes whenever any other field does.
     pub(crate) revision: u64,
@@ -38,12 +38,12 @@ pub(crate) struct Current {
 
 /// The parsed metrics of a host, other than those in lists.
 #[derive(Debug)]
-pub(crate) struct Fields {
+pub(crate) struct ParsedSample {
     analysis: Analysis,
     cores: Option<u16>,
 }
 
-impl Fields {
+impl ParsedSample {
     fn new(mut analysis: Analysis, cores: Option<u16>) -> Self {
         if !analysis.cpu_percentage.is_nan() {
             // Drop the CPU's entry in `resources`, where the analyzer has rounded it.
@@ -80,9 +80,9 @@ impl Fields {
     }
 }
 
-impl Current {
+impl HostSnapshot {
     /// Parses the newest analysis; `None` while the host is offline.
-    pub(crate) fn fields(&self) -> Option<Fields> {
+    pub(crate) fn fields(&self) -> Option<ParsedSample> {
         (!self.is_offline).then(|| self.last_fields()).flatten()
     }
 
@@ -96,8 +96,8 @@ impl Current {
         Some(analysis)
     }
 
-    pub(crate) fn last_fields(&self) -> Option<Fields> {
-        Some(Fields::new(self.last_analysis()?, self.cores))
+    pub(crate) fn last_fields(&self) -> Option<ParsedSample> {
+        Some(ParsedSample::new(self.last_analysis()?, self.cores))
     }
 
     /// Calls `each` with every metric that is known now.
@@ -111,7 +111,7 @@ impl Current {
     /// The values of `analysis`, which is one of the host's earlier samples.
     pub(crate) fn values_of(&self, analysis: &Analysis) -> SampleValues {
         let mut metrics = Metrics::new();
-        let fields = Fields::new(analysis.clone(), self.cores);
+        let fields = ParsedSample::new(analysis.clone(), self.cores);
         fields.sample().each_metric(|metric| insert(&mut metrics, metric));
         let values = metrics.into_iter().map(|(name, metric)| (name, metric.value)).collect();
         SampleValues { timestamp_ms: analysis.timestamp_ms, sequence: analysis.sequence, values }

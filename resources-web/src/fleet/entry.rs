@@ -6,7 +6,7 @@ use resources_history::LatestCustomMetrics;
 
 use super::arrival::{Applied, Insertion, ReceiveTime};
 use super::clock::ClockOffset;
-use super::current::Current;
+use super::current::HostSnapshot;
 use super::facts::Facts;
 use super::host::{Age, Host};
 use super::intermediate::IntermediateSamples;
@@ -108,11 +108,11 @@ impl Entry {
     }
 
     /// A copy of the host's current state.
-    pub(super) fn current(&self, lists: &Lists) -> Current {
+    pub(super) fn current(&self, lists: &Lists) -> HostSnapshot {
         let Host { ref host, received_ms, level, timestamp_ms, shared_load, .. } = self.latest;
         let named = self.facts.system.as_ref().and_then(|system| system.cores);
         let cores = named.map(|cores| cores.try_into().unwrap_or(u16::MAX));
-        Current {
+        HostSnapshot {
             host: host.clone(),
             revision: self.revision,
             received_ms,

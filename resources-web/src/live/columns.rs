@@ -17,7 +17,7 @@ use tokio::time::{Instant, sleep, sleep_until};
 use super::Live;
 use super::message::{ServerMessage, text};
 use crate::defaults::{MAX_PATTERN_BYTES, MAX_WILDCARDS};
-use crate::fleet::Current;
+use crate::fleet::HostSnapshot;
 use crate::protocol::{MetricColumns, MetricValue};
 
 /// The minimum time between two messages to one dashboard.
@@ -121,7 +121,7 @@ fn pattern(name: &str) -> Option<MetricPattern> {
 }
 
 /// Returns a function that reads a host's values for a table with these columns.
-pub(crate) fn column_values(names: Vec<Box<str>>) -> impl Fn(&Current) -> Vec<Option<MetricValue>> {
+pub(crate) fn column_values(names: Vec<Box<str>>) -> impl Fn(&HostSnapshot) -> Vec<Option<MetricValue>> {
     let table = Table::new(names);
     move |current| table.values(current)
 }
@@ -190,7 +190,7 @@ impl Table {
 
     /// For each name, the highest value among the matching metrics that have the unit of the first
     /// match.
-    fn values(&self, current: &Current) -> Values {
+    fn values(&self, current: &HostSnapshot) -> Values {
         let mut values: Values = vec![None; self.names.len()];
         current.each_metric(|metric| {
             for (at, found) in values.iter_mut().enumerate() {

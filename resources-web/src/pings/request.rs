@@ -98,7 +98,7 @@ fn is_one_of(text: &str, accepted: &[&str]) -> bool {
 }
 
 fn no_job() -> ApiError {
-    ApiError::missing("no job has this URL; it may have been replaced or removed")
+    ApiError::not_found("no job has this URL; it may have been replaced or removed")
 }
 
 /// Finds the job of `token`, and the path segment with its signal. For jobs that share a token, the

@@ -88,7 +88,8 @@ pub struct NewTrial {
 /// The result of a trial.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
-pub struct Tried {
+#[cfg_attr(test, schemars(rename = "Tried"))]
+pub struct TrialResult {
     /// Whether it succeeded.
     pub ok: bool,
     /// A status and a short reason.

@@ -136,7 +136,7 @@ fn files() -> BTreeMap<String, String> {
     resources_rules::resolver::ThresholdDetail::export_all(&config).unwrap();
     super::PartSettings::export_all(&config).unwrap();
     super::NewChange::export_all(&config).unwrap();
-    super::Tried::export_all(&config).unwrap();
+    super::TrialResult::export_all(&config).unwrap();
     super::CheckImport::export_all(&config).unwrap();
     super::SettingsChanges::export_all(&config).unwrap();
     let mut files = BTreeMap::new();

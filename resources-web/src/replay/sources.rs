@@ -9,7 +9,7 @@ use resources_core::metric::{Metric, MetricName};
 use resources_history::{View, read};
 use resources_rules::replay::Draft;
 
-use crate::fleet::Current;
+use crate::fleet::HostSnapshot;
 
 /// How to compute one metric: `offset + factor ×` the largest of its `parts`.
 #[derive(Debug, PartialEq)]
@@ -75,10 +75,10 @@ pub(super) fn sources(
     draft: &Draft,
     view: View<'_>,
     host: &HostName,
-    current: Option<&Current>,
+    current: Option<&HostSnapshot>,
 ) -> rusqlite::Result<Found> {
     let mut found = Found::default();
-    let fields = current.and_then(Current::last_fields);
+    let fields = current.and_then(HostSnapshot::last_fields);
     let (mut now, mut cores) = (Vec::new(), 0);
     if let Some(fields) = &fields {
         fields.sample().each_metric(|metric| now.push(metric));

@@ -3,7 +3,7 @@
 
 use resources_history::read::{self, Grid, Series};
 use resources_history::{Tier, View};
-use resources_rules::replay::{Replay, Step};
+use resources_rules::replay::{Replay, ReplayStep};
 
 use super::sources::Source;
 
@@ -13,7 +13,7 @@ const HOUR_MS: u64 = Tier::Hour.width_ms();
 pub(super) const FINEST_MS: u64 = 1_000;
 
 /// The columns of `grid` in which `source` has values.
-pub(super) fn of(source: &Source, parts: &[Series], grid: Grid) -> Vec<Step> {
+pub(super) fn of(source: &Source, parts: &[Series], grid: Grid) -> Vec<ReplayStep> {
     let step = |(column, start_ms): (usize, u64)| {
         let cells = parts.iter().map(|part| &part.cells[column]).filter(|cell| cell.samples > 0);
         let samples = cells.clone().map(|cell| cell.samples).max()?;
@@ -21,7 +21,7 @@ pub(super) fn of(source: &Source, parts: &[Series], grid: Grid) -> Vec<Step> {
         let largest = values.reduce(|one, other| [0, 1, 2].map(|at| one[at].max(other[at])))?;
         let [one, average, other] = largest.map(|value| source.offset + source.factor * value);
         let width_ms = grid.step_ms - grid.step_ms / samples;
-        Some(Step { start_ms, width_ms, lowest: one.min(other), average, highest: one.max(other) })
+        Some(ReplayStep { start_ms, width_ms, lowest: one.min(other), average, highest: one.max(other) })
     };
     grid.starts_ms().enumerate().filter_map(step).collect()
 }
@@ -32,9 +32,9 @@ pub(super) fn refined(
     view: View<'_>,
     source: &Source,
     replay: &Replay<'_>,
-    minutes: &[Step],
+    minutes: &[ReplayStep],
     budget: &mut usize,
-) -> rusqlite::Result<Vec<Step>> {
+) -> rusqlite::Result<Vec<ReplayStep>> {
     let mut all = Vec::new();
     for hour in minutes.chunk_by(|a, b| a.start_ms / HOUR_MS == b.start_ms / HOUR_MS).rev() {
         let mut coarse = hour.to_vec();
@@ -50,7 +50,7 @@ pub(super) fn refined(
                 columns: (HOUR_MS / step_ms) as usize,
             };
             let parts = read::series(view, tier, replay.host.as_str(), &source.parts, grid)?;
-            let minute = |step: &Step| Tier::Minute.bucket_ms(step.start_ms);
+            let minute = |step: &ReplayStep| Tier::Minute.bucket_ms(step.start_ms);
             for fine in
                 of(source, &parts.unwrap_or_default(), grid).chunk_by(|a, b| minute(a) == minute(b))
             {

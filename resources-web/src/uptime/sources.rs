@@ -12,7 +12,7 @@ use resources_history::read::host_id;
 use resources_history::spans::{self, CheckSpan, HostSpan, WHOLE_LOCATION};
 use rusqlite::Connection;
 
-use super::subject::{Planned, Subject};
+use super::subject::{MaintenanceWindows, Subject};
 use super::timeline::{Downtime, Segment, Timeline};
 use super::{check, host};
 use crate::checks::{NO_CAUSE, Locations};
@@ -36,7 +36,7 @@ pub(super) struct SubjectInput {
 pub(super) struct Sources {
     /// The time for which timelines are valid, which ends now.
     time: Range<u64>,
-    planned: Planned,
+    planned: MaintenanceWindows,
     quorums: Arc<Quorums>,
     /// For each check, the locations that list it now, with the current span of those that have a
     /// vote.
@@ -50,7 +50,7 @@ impl Sources {
     /// Takes from `locations` only the checks for which `is_wanted` holds.
     pub(super) fn new(
         time: Range<u64>,
-        planned: Planned,
+        planned: MaintenanceWindows,
         locations: &Locations,
         is_wanted: impl Fn(&str) -> bool,
     ) -> Self {

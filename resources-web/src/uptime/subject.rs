@@ -27,7 +27,7 @@ impl Subject {
 
     /// The error for a subject that neither history nor the live view has.
     pub(crate) fn unknown(&self) -> ApiError {
-        ApiError::missing(match self {
+        ApiError::not_found(match self {
             Self::Check(name) => format!("there is no check {name}; /api/v1/checks lists them"),
             Self::Host(host) => format!("history has no host {host}"),
         })
@@ -55,11 +55,11 @@ fn covers(maintenance: &Maintenance, subject: &Subject) -> bool {
 
 /// The maintenance windows, by host and resource.
 #[derive(Debug, Default)]
-pub(crate) struct Planned(HashMap<Box<str>, ByResource>);
+pub(crate) struct MaintenanceWindows(HashMap<Box<str>, ByResource>);
 
 type ByResource = BTreeMap<Option<Box<str>>, Vec<Maintenance>>;
 
-impl Planned {
+impl MaintenanceWindows {
     /// Reads the maintenance windows of the subjects' hosts that overlap `time`.
     pub(crate) fn read(
         connection: &Connection,

@@ -15,7 +15,7 @@ use serde_json::{Value, json};
 use tempfile::TempDir;
 
 use super::sources::{Sources, SubjectInput};
-use super::subject::{Planned, Subject};
+use super::subject::{MaintenanceWindows, Subject};
 use super::timeline::{Downtime, Segment, Timeline};
 use crate::checks::Locations;
 use crate::fleet::LastSample;
@@ -116,7 +116,7 @@ impl Stored {
     /// `None` for an unknown subject.
     fn read(&self, input: SubjectInput, period: Period) -> Option<(Times, Vec<Outage>)> {
         let time = period.start_ms(at(self.now_s))..at(self.now_s);
-        let sources = Sources::new(time, Planned::default(), &Locations::default(), |_| true);
+        let sources = Sources::new(time, MaintenanceWindows::default(), &Locations::default(), |_| true);
         let mut found = None;
         let read = |_, it: &Timeline| found = Some((it.total(period), it.outages(period)));
         sources.each_timeline(&self.connect(), vec![input], read).unwrap();

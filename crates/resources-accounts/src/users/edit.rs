@@ -29,7 +29,7 @@ pub enum Edit<'a> {
         /// Whether even the last user may be removed.
         even_last: bool,
         /// Whether the editor takes over those links and tokens instead, so that they keep working.
-        keep_made: bool,
+        keep_dependents: bool,
     },
 }
 
@@ -46,7 +46,7 @@ pub struct Editor {
 
 impl Editor {
     /// Somebody who runs a command on the host that has the file.
-    pub fn at_terminal(name: &str, now_ms: u64) -> Self {
+    pub fn command_line(name: &str, now_ms: u64) -> Self {
         Self { name: name.into(), is_account: false, now_ms }
     }
 
@@ -96,7 +96,7 @@ impl EditTransaction<'_> {
                 if !dependents.is_empty() {
                     return Err(UserEditError::HasDependents(name, dependents.join(", ")));
                 }
-                self.apply(&name, Edit::Remove { even_last: false, keep_made: false })
+                self.apply(&name, Edit::Remove { even_last: false, keep_dependents: false })
             }
             Undo::Restore => {
                 self.users.check_free(&name)?;
@@ -169,8 +169,8 @@ impl EditTransaction<'_> {
                 let plural = if browsers == 1 { "" } else { "s" };
                 (format!("Signed {name} out in {browsers} browser{plural}"), None)
             }
-            Edit::Remove { even_last, keep_made } => {
-                return self.remove(name, even_last, keep_made);
+            Edit::Remove { even_last, keep_dependents } => {
+                return self.remove(name, even_last, keep_dependents);
             }
         };
         self.log(name, summary, undo)
@@ -198,7 +198,7 @@ impl EditTransaction<'_> {
         &mut self,
         name: &str,
         even_last: bool,
-        keep_made: bool,
+        keep_dependents: bool,
     ) -> Result<AccountChange, UserEditError> {
         let account = self.users.account(name, self.by.now_ms)?;
         let is_user = account.kind == AccountKind::User;
@@ -214,7 +214,7 @@ impl EditTransaction<'_> {
             self.check_other_admin(&account)?;
         }
         let mut revoked = self.users.dependents(name)?;
-        if keep_made {
+        if keep_dependents {
             self.take_over_all(name, &std::mem::take(&mut revoked))?;
         }
         // A link or a token is often revoked because it leaked, so an undo never brings one back.

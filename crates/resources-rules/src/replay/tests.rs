@@ -1,9 +1,9 @@
 use super::*;
 
 /// One sample for each second, from one value for each minute. A negative value is a gap.
-fn samples(minutes: &[i8]) -> Vec<Step> {
+fn samples(minutes: &[i8]) -> Vec<ReplayStep> {
     let values = minutes.iter().flat_map(|value| [f64::from(*value); 60]);
-    let step = |(start_ms, value)| Step {
+    let step = |(start_ms, value)| ReplayStep {
         start_ms,
         width_ms: 0,
         lowest: value,
@@ -13,7 +13,7 @@ fn samples(minutes: &[i8]) -> Vec<Step> {
     (0..).step_by(1_000).zip(values).map(step).filter(|step| step.lowest >= 0.0).collect()
 }
 
-fn replayed(metric: &str, keys: &str, steps: &[Step]) -> Outcome {
+fn replayed(metric: &str, keys: &str, steps: &[ReplayStep]) -> Outcome {
     let (draft, host) =
         (Draft::new(metric, toml::from_str(keys).unwrap()).unwrap(), &"web".parse().unwrap());
     let host_rules = &draft.for_host(&Rules::default(), host, &Labels::default());
@@ -61,7 +61,7 @@ fn flapping_levels_gaps_and_memory_count_as_in_the_observer() {
 
 #[test]
 fn a_peak_among_merged_samples_raises_an_alert_only_without_a_hold() {
-    let step = Step { start_ms: 0, width_ms: 59_000, lowest: 5.0, average: 10.0, highest: 99.0 };
+    let step = ReplayStep { start_ms: 0, width_ms: 59_000, lowest: 5.0, average: 10.0, highest: 99.0 };
     let alerts = |hold| replayed("cpu", &format!("raise = 90\nhold = '{hold}'"), &[step]).alerts;
     assert_eq!(["0s", "30s"].map(alerts), [1, 0]);
 }

@@ -166,7 +166,7 @@ fn random_rules_resolve_as_in_the_observer_and_saving_them_unchanged_changes_not
             }
             compared += 1;
         }
-        for Threshold { target, .. } in resolver.all() {
+        for EffectiveThreshold { target, .. } in resolver.all() {
             assert_eq!(resolver.edit(&target, Some(Values::new())), Ok(None));
         }
     }

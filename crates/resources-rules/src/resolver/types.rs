@@ -36,7 +36,8 @@ Dashboard,
 /// The threshold that applies to a target.
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[cfg_attr(feature = "schema", derive(ts_rs::TS, schemars::JsonSchema))]
-pub struct Threshold {
+#[cfg_attr(feature = "schema", schemars(rename = "Threshold"))]
+pub struct EffectiveThreshold {
     /// What it applies to.
     pub target: ThresholdTarget,
     /// Its keys, from all entries that apply.
@@ -55,12 +56,12 @@ pub struct Threshold {
 #[cfg_attr(feature = "schema", derive(ts_rs::TS, schemars::JsonSchema))]
 pub struct ThresholdDetail {
     /// What applies now.
-    pub effective: Threshold,
+    pub effective: EffectiveThreshold,
     /// Its keys without the dashboard's entry.
     #[cfg_attr(feature = "schema", ts(type = "Record<string, unknown>"))]
     pub inherited: Values,
     /// The entries that would still take precedence, on some of its hosts or metrics.
-    pub overrides: Vec<Threshold>,
+    pub overrides: Vec<EffectiveThreshold>,
     /// How many known hosts its scope has.
     pub hosts: usize,
     /// The hosts on which an override replaces it entirely.

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::Serialize;
 
-use super::{Observed, Window};
+use super::{Observed, MaintenanceWindow};
 use crate::defaults::{MAX_STATUS_EVENTS, STATUS_PAST_MS};
 use crate::file::{Note, StatusFile};
 use crate::incident::{StatusIncident, StatusNote};
@@ -135,7 +135,7 @@ pub(super) fn maintenance<'a>(
     entries: impl Iterator<Item = (&'a str, &'a Observed)>,
     now_ms: u64,
 ) -> Vec<StatusMaintenance> {
-    let mut windows = BTreeMap::<&Window, Vec<&str>>::new();
+    let mut windows = BTreeMap::<&MaintenanceWindow, Vec<&str>>::new();
     for (name, observed) in entries {
         for window in observed.maintenance.iter().filter(|window| window.until_ms > now_ms) {
             let about = windows.entry(window).or_default();
@@ -145,11 +145,11 @@ pub(super) fn maintenance<'a>(
         }
     }
     let (mut ids, mut seen) = (Ids::default(), BTreeSet::new());
-    let is_first = |(window, about): &(&'a Window, Vec<&'a str>)| {
+    let is_first = |(window, about): &(&'a MaintenanceWindow, Vec<&'a str>)| {
         !window.repeats
             || seen.insert((window.until_ms - window.from_ms, &window.notice, about.clone()))
     };
-    let public = |(window, about): (&Window, Vec<&str>)| StatusMaintenance {
+    let public = |(window, about): (&MaintenanceWindow, Vec<&str>)| StatusMaintenance {
         id: ids.next("maintenance", window.from_ms),
         from_ms: window.from_ms,
         until_ms: window.until_ms,

@@ -29,7 +29,7 @@ pub(crate) fn down(outages: &[(u64, Option<u64>)]) -> Observed {
 }
 
 pub(crate) fn maintained(verdict: Verdict, starts_ms: &[u64]) -> Observed {
-    let window = |&from_ms: &u64| Window {
+    let window = |&from_ms: &u64| MaintenanceWindow {
         from_ms,
         until_ms: from_ms + MINUTE,
         notice: None,

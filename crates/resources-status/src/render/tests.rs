@@ -4,7 +4,7 @@ use resources_model::uptime::{PeriodUptime, Times};
 use super::*;
 use crate::file::StatusFile;
 use crate::model::tests::{MINUTE, NOW, file, observed};
-use crate::model::{ResultFlow, Observed, StatusPage, Window};
+use crate::model::{ResultFlow, Observed, StatusPage, MaintenanceWindow};
 use crate::published::Published;
 
 /// The page, the feed and all badges of the first entry.
@@ -30,7 +30,7 @@ fn hostile_texts_stay_text() {
     let file = StatusFile::parse("s.toml", &file).unwrap().unwrap();
     let notice = Some("<x y='z'>\"&]]>\0\u{202e}".to_owned());
     let observed = Observed {
-        maintenance: vec![Window {
+        maintenance: vec![MaintenanceWindow {
             from_ms: NOW + 1,
             until_ms: NOW + MINUTE,
             notice,

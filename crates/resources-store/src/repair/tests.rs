@@ -16,7 +16,7 @@ const FORMAT: Format = Format {
 
 const ROWS: u64 = 5_000;
 
-const KIND: Kind = Kind {
+const KIND: DatabaseKind = DatabaseKind {
     name: "test",
     format: &FORMAT,
     tables: None,

@@ -31,14 +31,14 @@ fn a_state_on_a_full_disk_falls_back_to_memory_and_returns_to_its_file() {
     run(&mut state, "INSERT INTO queue (body) VALUES (1), (2), (3); INSERT INTO large VALUES (1)");
     run(&mut state, "DELETE FROM queue WHERE number = 3; PRAGMA max_page_count = 1");
     run(&mut state, "INSERT INTO queue (body) VALUES (zeroblob(100000))");
-    assert_eq!(state.displaced(), Some(&Displaced::DiskFull));
+    assert_eq!(state.fallback_reason(), Some(&FallbackReason::DiskFull));
     assert_eq!(numbers(state.connection(), "queue"), [1, 2, 4], "no number is used twice");
     assert_eq!(numbers(state.connection(), "large"), [0; 0]);
 
     run(&mut state, "DELETE FROM queue WHERE number IN (1, 4); INSERT INTO large VALUES (2)");
     state.return_to_file(Instant::now());
     run(&mut state, "INSERT INTO queue (body) VALUES (5)");
-    assert_eq!(state.displaced(), None);
+    assert_eq!(state.fallback_reason(), None);
     drop(state);
     let state = open(&path);
     assert_eq!(numbers(state.connection(), "queue"), [2, 5]);
@@ -55,7 +55,7 @@ fn a_damaged_state_begins_empty_in_memory_and_its_file_is_not_changed() {
         bytes[damaged].fill(0xa5);
         std::fs::write(&path, &bytes).unwrap();
         let mut state = open(&path);
-        let Some(Displaced::Damaged(message)) = state.displaced() else { panic!("{state:?}") };
+        let Some(FallbackReason::Damaged(message)) = state.fallback_reason() else { panic!("{state:?}") };
         assert!(message.contains(&format!("`resources repair {}`", path.display())), "{message}");
         run(&mut state, "INSERT INTO queue VALUES (7, 1)");
         assert_eq!(numbers(state.connection(), "queue"), [7]);

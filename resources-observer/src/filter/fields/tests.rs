@@ -1,6 +1,6 @@
 use super::*;
 
-const FIELDS: [(&str, Values); 4] = [
+const FIELDS: [(&str, FieldType); 4] = [
     ("host", Values::Text),
     ("state", Values::Words(&["raised", "cleared"])),
     ("level", Values::Levels),

@@ -1,5 +1,5 @@
 use super::*;
-use crate::filter::{ALERT, Values};
+use crate::filter::{ALERT, FieldType};
 use crate::notifications::Channels;
 use crate::notifications::notification::Notification;
 

@@ -8,7 +8,7 @@ use resources_core::contract::{
     Alert, AlertItem, AlertKind, AlertMessage, AlertState, EndReason, TraceParent,
 };
 use resources_model::alert_subject::{AlertSubject, hub_host};
-use resources_store::{Disk, Displaced};
+use resources_store::{Disk, FallbackReason};
 use serde::{Deserialize, Serialize};
 
 use super::receivers::Receivers;
@@ -153,13 +153,13 @@ impl HubAlerts {
     /// Raises or clears the alert about databases that are damaged or cannot be written.
     pub(super) fn evaluate_databases(
         &mut self,
-        displaced: &[Displaced],
+        displaced: &[FallbackReason],
         now_ms: u64,
     ) -> Option<AlertMessage> {
         let cause = displaced.iter().find_map(|displaced| match displaced {
-            Displaced::Damaged(note) => Some(Cause::of(note)),
-            Displaced::Unwritable(note) => Some(Cause { note, problem: Some("cannot be written") }),
-            Displaced::DiskFull => None,
+            FallbackReason::Damaged(note) => Some(Cause::of(note)),
+            FallbackReason::Unwritable(note) => Some(Cause { note, problem: Some("cannot be written") }),
+            FallbackReason::DiskFull => None,
         });
         self.evaluate(AlertMessage::HUB_DATABASE, cause, cause.is_some(), now_ms)
     }

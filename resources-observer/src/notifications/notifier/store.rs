@@ -6,7 +6,7 @@
 
 use resources_core::alerts::MAX_ENDED;
 use resources_core::bus::Position;
-use resources_store::repair::Kind;
+use resources_store::repair::DatabaseKind;
 use resources_store::{
     Format, Json, Location, OpenError, State, begin_write, position_from_columns,
     position_to_columns,
@@ -40,7 +40,7 @@ const FORMAT: &Format = &Format {
 
 /// How `resources repair` repairs this database. It saves only silences and incidents. The other
 /// tables date from the time of the damage, and would cause notifications to be sent again.
-pub(crate) const REPAIR: Kind = Kind {
+pub(crate) const REPAIR: DatabaseKind = DatabaseKind {
     name: "the observer's state of notifications",
     format: FORMAT,
     tables: Some(&["silences", "incidents"]),

@@ -287,7 +287,7 @@ fn people_are_notified_of_the_hubs_disk_before_the_broker_blocks_and_of_damage()
     const MB: u64 = 1_000_000;
     let dir = tempfile::tempdir().unwrap();
     let mut notifier = open(&dir.path().join("reactions.sqlite"), RULES);
-    let mut notified = |free_mb: u64, damage: Option<Displaced>| -> Vec<String> {
+    let mut notified = |free_mb: u64, damage: Option<FallbackReason>| -> Vec<String> {
         let (total_bytes, broker_limit) = (40_000 * MB, 1_000 * MB);
         let disk = Disk { total_bytes, free_bytes: free_mb * MB, broker_limit };
         notifier.evaluate_storage(Some(disk), damage.as_slice(), 1_000);
@@ -308,7 +308,7 @@ fn people_are_notified_of_the_hubs_disk_before_the_broker_blocks_and_of_damage()
     assert!(notified(2_100, None).is_empty() && notified(500, None).is_empty());
     assert!(notified(3_000, None).concat().contains("disk has room again"));
     let damage =
-        notified(3_000, Some(Displaced::Damaged("state.sqlite: run `resources repair`".into())))
+        notified(3_000, Some(FallbackReason::Damaged("state.sqlite: run `resources repair`".into())))
             .concat();
     assert!(damage.contains("is damaged") && damage.contains("resources repair"), "{damage}");
 }

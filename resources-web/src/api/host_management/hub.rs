@@ -73,7 +73,7 @@ fn to_api_error(error: HostRequestError) -> ApiError {
             ApiError::bad_request(message).at_field([field])
         }
         HostRequestError::Conflict(message) => ApiError::new(StatusCode::CONFLICT, message),
-        HostRequestError::Missing(message) => ApiError::missing(message),
+        HostRequestError::Missing(message) => ApiError::not_found(message),
         HostRequestError::Failed(message) => ApiError::unavailable(message),
     }
 }

@@ -7,7 +7,7 @@ use resources_history::lateness::lateness_allowance_ms;
 use crate::api::spreadsheet::{
     NamedCells, Sheet, metric, number, optional, text, unit_as_text, utc, variant_name,
 };
-use crate::fleet::Current;
+use crate::fleet::HostSnapshot;
 use crate::live::{Live, column_values};
 use crate::protocol::{Detail, Field, RawAnalysis};
 
@@ -76,7 +76,7 @@ pub(super) fn metrics_sheet(detail: &Detail<RawAnalysis>) -> Sheet {
     sheet
 }
 
-fn cells(host: &Current, now_ms: u64) -> Vec<String> {
+fn cells(host: &HostSnapshot, now_ms: u64) -> Vec<String> {
     let is_late = now_ms.saturating_sub(host.received_ms) > lateness_allowance_ms(host.interval_ms);
     let (state, level) = match (host.is_offline, is_late) {
         (true, _) => ("offline", None),

@@ -10,14 +10,14 @@ use resources_core::metric::{Family, Metric};
 use resources_core::telemetry::metrics::seconds_between;
 
 use super::names::{HostMetric, Source, host_metrics};
-use crate::fleet::{Current, Fields};
+use crate::fleet::{HostSnapshot, ParsedSample};
 use crate::live::Live;
 
 /// A page ends with the host that brings it to this size.
 const PAGE_BYTES: usize = 50_000;
 
 /// One host in a scrape, with its parsed analysis unless the host is offline.
-pub(super) type Scraped = (Current, Option<Fields>);
+pub(super) type Scraped = (HostSnapshot, Option<ParsedSample>);
 
 /// Every host, sorted by name.
 pub(super) async fn read(live: &Live) -> Vec<Scraped> {
@@ -58,12 +58,12 @@ pub(super) fn pages(hosts: Vec<Scraped>) -> impl Iterator<Item = String> {
 /// Writes the lines of one gauge for one host.
 struct Lines<'a> {
     gauge: &'a HostMetric,
-    host: &'a Current,
+    host: &'a HostSnapshot,
     text: &'a mut String,
 }
 
 impl Lines<'_> {
-    fn add_all(&mut self, fields: Option<&Fields>) {
+    fn add_all(&mut self, fields: Option<&ParsedSample>) {
         let host = self.host;
         let known_lists = host.lists.iter().filter(|cached| cached.unknown().is_none());
         match (self.gauge.source, fields) {
@@ -105,7 +105,7 @@ impl Lines<'_> {
         }
     }
 
-    fn add_family(&mut self, fields: &Fields, family: &'static Family, mode: Option<&str>) {
+    fn add_family(&mut self, fields: &ParsedSample, family: &'static Family, mode: Option<&str>) {
         // Two sensors may share a label, but a series must not appear twice.
         let mut seen = HashSet::new();
         fields.sample().each_of(family, |Metric { name, value, unit, .. }| {

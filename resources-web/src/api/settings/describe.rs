@@ -4,7 +4,7 @@ use resources_core::editing::Change;
 
 use crate::operation::Operation;
 use crate::protocol::{
-    NewChange, NewTrial, PartSettings, SettingsChanges, SettingsOverview, Tried,
+    NewChange, NewTrial, PartSettings, SettingsChanges, SettingsOverview, TrialResult,
 };
 
 fn for_part(summary: &'static str) -> Operation {
@@ -67,5 +67,5 @@ pub(in crate::api) fn trial() -> Operation {
     calls_service("Test a notification")
         .details("Sends a test through a notification of the part `rules`, and stores nothing.")
         .body::<NewTrial>()
-        .json::<Tried>(200, "Whether it was delivered.")
+        .json::<TrialResult>(200, "Whether it was delivered.")
 }

@@ -156,10 +156,10 @@ pub(in crate::api) async fn remove(
     NamePath(name): NamePath,
 ) -> ApiResult<Json<AccountEdited>> {
     let query = cx.query(REMOVE_PARAMETERS)?;
-    let keep_made = query.value("keep_tokens").map_or(Ok(false), str::parse::<bool>);
-    let keep_made =
-        keep_made.map_err(|_| ApiError::bad_request("keep_tokens must be true or false"))?;
-    edit(cx, name, Edit::Remove { even_last: false, keep_made }, REMOVE_PARAMETERS).await
+    let keep_dependents = query.value("keep_tokens").map_or(Ok(false), str::parse::<bool>);
+    let keep_dependents =
+        keep_dependents.map_err(|_| ApiError::bad_request("keep_tokens must be true or false"))?;
+    edit(cx, name, Edit::Remove { even_last: false, keep_dependents }, REMOVE_PARAMETERS).await
 }
 
 /// Applies `edit` to the account `name`. `known` are the parameters of the route.

@@ -1,7 +1,7 @@
 <!-- The dialog that adds or edits a notification channel, and tests it before it is saved. -->
 <script lang="ts">
   import { untrack } from 'svelte';
-  import type { Edit, Tried } from '../../lib/generated';
+  import type { Edit, TrialResult } from '../../lib/generated';
   import {
     EXTRAS,
     NOTIFICATION_FORM as MESSAGES,
@@ -53,7 +53,7 @@
   let extras = $state(extrasOf(first));
   const hasExtras = Object.values(extrasOf(first)).some(Boolean);
   let typedName = $state('');
-  let test: { of: string; result: Tried | 'sending' } | undefined = $state.raw();
+  let test: { of: string; result: TrialResult | 'sending' } | undefined = $state.raw();
 
   const tables = $derived(part.state ?? { own: {}, page: {} });
   const usualName = $derived(freeName(service.type, tables));

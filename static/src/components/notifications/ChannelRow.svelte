@@ -2,7 +2,7 @@
 <script lang="ts">
   import { clock } from '../../lib/clock.svelte';
   import * as format from '../../lib/format';
-  import type { Tried } from '../../lib/generated';
+  import type { TrialResult } from '../../lib/generated';
   import { connection } from '../../lib/live/connection.svelte';
   import { targetCondition } from '../../lib/messages/alerting';
   import { EXTRAS, NOTIFICATIONS as MESSAGES, SCOPE } from '../../lib/messages/notifications';
@@ -26,7 +26,7 @@
   const { part, channel, edit, removed }: Props = $props();
 
   const form = new Form();
-  let result: Tried | 'sending' | undefined = $state.raw();
+  let result: TrialResult | 'sending' | undefined = $state.raw();
 
   const { name, source, service, filters, delays } = $derived(channel);
   const canSendRequests = $derived(part.state?.is_present === true && !part.isLocked);

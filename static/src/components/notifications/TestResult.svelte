@@ -1,9 +1,9 @@
 <!-- How a test notification went. It is always there, so that screen readers announce its text. -->
 <script lang="ts">
-  import type { Tried } from '../../lib/generated';
+  import type { TrialResult } from '../../lib/generated';
   import { SENDING, testResult } from '../../lib/messages/notifications';
 
-  const { result }: { result: Tried | 'sending' | undefined } = $props();
+  const { result }: { result: TrialResult | 'sending' | undefined } = $props();
 
   const tried = $derived(result === 'sending' ? undefined : result);
 </script>

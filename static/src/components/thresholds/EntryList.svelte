@@ -1,7 +1,7 @@
 <!-- All thresholds, or all levels, each with its origin. -->
 <script lang="ts">
   import { untrack } from 'svelte';
-  import type { Threshold, ThresholdTarget as Target } from '../../lib/generated';
+  import type { EffectiveThreshold, ThresholdTarget as Target } from '../../lib/generated';
   import { Loader } from '../../lib/loader.svelte';
   import { failure } from '../../lib/messages/settings';
   import * as messages from '../../lib/messages/thresholds';
@@ -28,19 +28,19 @@
   const form = new Form();
   let head: { focus: () => void };
 
-  const list = new Loader<{ thresholds: Threshold[] }>(() => `settings/${topic}/thresholds`, {
+  const list = new Loader<{ thresholds: EffectiveThreshold[] }>(() => `settings/${topic}/thresholds`, {
     version: () => part.state,
     minReloadMs: 0,
     isTemporary: ({ status }) => status === undefined,
   });
   const mayChange = $derived(visitor.may('operator') && part.state !== undefined && !part.isLocked);
-  const columns: Column<Threshold>[] = $derived([
+  const columns: Column<EffectiveThreshold>[] = $derived([
     { id: 'metric', heading: messages.THRESHOLD.metric, kind: 'name' },
     {
       id: 'values',
       heading: condition,
       kind: 'state',
-      text: (one: Threshold) => messages.entryText(topic, one),
+      text: (one: EffectiveThreshold) => messages.entryText(topic, one),
     },
     ...(mayChange
       ? [{ id: 'actions', heading: messages.SECTION.actions, kind: 'state' } as const]
@@ -79,7 +79,7 @@
       key={({ target }) => JSON.stringify(target)}
       hasCards
     >
-      {#snippet cell({ target, source, is_removable }: Threshold, column: string)}
+      {#snippet cell({ target, source, is_removable }: EffectiveThreshold, column: string)}
         {#if column === 'metric'}
           <b title={target.metric}>{messages.metricTitle(target.metric)}</b>
           <bdi class:soft={target.scope.kind === 'all'}>{messages.onScope(target.scope)}</bdi>

@@ -1,7 +1,7 @@
 /** The words of notification channels. Those of each service are in services.json. */
 
 import { hostTitle } from '../fleet/display-names.svelte';
-import type { Tried } from '../generated';
+import type { TrialResult } from '../generated';
 
 export const NOTIFICATIONS = {
   heading: 'Notification channels',
@@ -101,7 +101,7 @@ export const EXTRAS = {
 
 export const SENDING = 'Sending a test…';
 
-export const testResult = ({ ok, text }: Tried): string =>
+export const testResult = ({ ok, text }: TrialResult): string =>
   ok ? `Test sent: ${text}.` : `Test failed: ${text}.`;
 
 /** The observer's error, without the name of the channel before it. */

@@ -3,7 +3,7 @@
 import { hostTitle } from '../fleet/display-names.svelte';
 import { labelText } from '../fleet/label';
 import * as format from '../format';
-import type { ThresholdReplay, Threshold, ThresholdTarget } from '../generated';
+import type { ThresholdReplay, EffectiveThreshold, ThresholdTarget } from '../generated';
 import { familyUnit } from '../metrics';
 import type { SettingsTable } from '../settings/values';
 import type { ThresholdPart } from '../thresholds/api';
@@ -141,7 +141,7 @@ export function thresholdText(values: SettingsTable, metric: string): string {
 export const redFrom = (values: SettingsTable): string => amountText(values, 'high', '%');
 
 /** A threshold, or levels as `Medium from 25%, High from 75%`. */
-export const entryText = (topic: ThresholdPart, { values, target }: Threshold): string =>
+export const entryText = (topic: ThresholdPart, { values, target }: EffectiveThreshold): string =>
   topic === 'rules'
     ? thresholdText(values, target.metric)
     : `Medium from ${amountText(values, 'medium', '%')}, High from ${redFrom(values)}`;

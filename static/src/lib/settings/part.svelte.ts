@@ -7,7 +7,7 @@ import type {
   PartSettings,
   SettingsPart,
   ThresholdTarget,
-  Tried,
+  TrialResult,
 } from '../generated';
 import { failure } from '../messages/settings';
 import { RequestError, send } from '../request';
@@ -86,7 +86,7 @@ export class Part {
   }
 
   /** Tests `name` as it would be with `edits`. Throws `RequestError`. */
-  trial(name: string, edits: readonly Edit[] = []): Promise<Tried> {
+  trial(name: string, edits: readonly Edit[] = []): Promise<TrialResult> {
     return send('POST', `settings/${this.name}/trial`, { name, edits });
   }
 

@@ -5,7 +5,7 @@ use crate::{Digest, FILE_NAME, LoginMarker, REPAIR, SignInProof};
 
 const NOW_MS: u64 = 1_000_000;
 
-const REMOVE: Edit<'static> = Edit::Remove { even_last: false, keep_made: false };
+const REMOVE: Edit<'static> = Edit::Remove { even_last: false, keep_dependents: false };
 
 fn hash(text: &str) -> HashedPassword {
     HashedPassword::stored(text.into())
@@ -16,7 +16,7 @@ fn by(name: &str) -> Editor {
 }
 
 fn root() -> Editor {
-    Editor::at_terminal("root", NOW_MS)
+    Editor::command_line("root", NOW_MS)
 }
 
 /// The admins `ada` and `bob`, and the viewer `vera`.
@@ -98,7 +98,7 @@ fn a_token_that_is_kept_gains_no_role() {
     let token = admin_token(&mut users, "bob", "script", None);
     users.edit(&by("ada"), "bob", Edit::SetRole(Role::Operator), None).unwrap();
     users
-        .edit(&by("ada"), "bob", Edit::Remove { even_last: false, keep_made: true }, None)
+        .edit(&by("ada"), "bob", Edit::Remove { even_last: false, keep_dependents: true }, None)
         .unwrap();
     assert_eq!(role_of(&users, &token), Some(Role::Operator));
     assert_eq!(users.creator("script").unwrap().as_deref(), Some("ada"));
@@ -109,7 +109,7 @@ fn no_account_frees_a_token_from_a_creator_that_it_depends_on() {
     let (mut users, _dir) = team();
     admin_token(&mut users, "bob", "first", None);
     admin_token(&mut users, "first", "second", None);
-    let keep = Edit::Remove { even_last: false, keep_made: true };
+    let keep = Edit::Remove { even_last: false, keep_dependents: true };
     for (editor, leaver) in
         [("bob", "bob"), ("first", "first"), ("first", "bob"), ("second", "bob")]
     {

@@ -33,7 +33,7 @@ const MAX_RECENT_AGE: Duration = Duration::from_secs(60);
 
 /// The alerts, removals and job reports of earlier observers that the stored state lacks.
 #[derive(Debug, Default)]
-pub(crate) struct Past {
+pub(crate) struct PastAlerts {
     /// The time between the last commit and the start of this process; `None` for a new state.
     lacking: Option<Range<u64>>,
     /// The periods within `lacking` whose messages the state does have.
@@ -44,7 +44,7 @@ pub(crate) struct Past {
     pub(super) later: LaterMessages,
 }
 
-impl Past {
+impl PastAlerts {
     /// For a state that was stored at `stored_ms`, and that also has the messages of the periods
     /// `known`.
     pub(super) fn after(stored_ms: u64, known: &[Range<u64>], now_ms: u64) -> Self {
@@ -150,9 +150,9 @@ impl Past {
 /// have others after it.
 pub(super) async fn read(
     bus: Bus,
-    past: Past,
+    past: PastAlerts,
     stop: CancellationToken,
-) -> Result<Option<Past>, Failure> {
+) -> Result<Option<PastAlerts>, Failure> {
     loop {
         let (begun, start) = (Instant::now(), past.start(now_ms()));
         let mut alerts = bus.subscribe(Source::Alerts(start), PREFETCH);
@@ -172,9 +172,9 @@ pub(super) async fn read(
 async fn read_past(
     alerts: &mut Subscription,
     mut link: watch::Receiver<Link>,
-    mut past: Past,
+    mut past: PastAlerts,
     stop: &CancellationToken,
-) -> Result<Option<Past>, Failure> {
+) -> Result<Option<PastAlerts>, Failure> {
     let mut catch_up = past.catch_up();
     loop {
         let is_up = link.borrow_and_update().state.is_up();
@@ -246,7 +246,7 @@ mod tests {
             sleep(QUIET_TIME / 2).await;
             raise(&bus, "third").await;
         };
-        let (read, ()) = tokio::join!(read_past(&mut alerts, seen, Past::default(), &stop), others);
+        let (read, ()) = tokio::join!(read_past(&mut alerts, seen, PastAlerts::default(), &stop), others);
         let mut ids: Vec<_> =
             read.unwrap().unwrap().active().into_iter().map(|it| it.alert.id).collect();
         ids.sort_unstable();
@@ -259,7 +259,7 @@ mod tests {
         let bus = Bus::open(BusConfig::in_memory("test"));
         let begun = Instant::now();
         let past =
-            read(bus.clone(), Past::default(), CancellationToken::new()).await.unwrap().unwrap();
+            read(bus.clone(), PastAlerts::default(), CancellationToken::new()).await.unwrap().unwrap();
         assert_eq!((past.since_ms, past.active()), (None, Vec::new()));
         assert!(begun.elapsed() < QUIET_TIME);
         bus.close().await;

@@ -9,9 +9,9 @@ const LOG_EVERY: Duration = Duration::from_secs(60);
 
 /// Logs one kind of warning at most once a minute.
 #[derive(Debug, Default)]
-pub(crate) struct SeldomLog(Mutex<Option<Instant>>);
+pub(crate) struct ThrottledLog(Mutex<Option<Instant>>);
 
-impl SeldomLog {
+impl ThrottledLog {
     /// Logs `problem` with `message`, its cause, unless this log wrote a warning in the last
     /// minute.
     pub(crate) fn warn(&self, problem: &str, message: &str) {
