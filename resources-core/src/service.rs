@@ -16,3 +16,6 @@ pub use resources_service::{
     within,
 };
 pub use run::ServiceArgs;
+
+// The former names, which programs of earlier versions use.
+pub use self::{config_errors as mistakes, read_config_errors as read_mistakes};

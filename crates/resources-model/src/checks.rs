@@ -13,6 +13,8 @@ use crate::glob::Glob;
 
 /// The default directory in which the checker leaves its list for the tracker.
 pub const DEFAULT_DIR: &str = "/run/resources-checker";
+/// The former name of [`DEFAULT_DIR`].
+pub const DEFAULT_FOLDER: &str = DEFAULT_DIR;
 
 /// The name of the list's file in that directory.
 pub const FILE: &str = "check.json";

@@ -81,6 +81,9 @@ pub use silence::Silence;
 pub use silence_message::{Repeat, SilenceMessage};
 pub use trace::{TRACE_HEADER, TraceIdText, TraceParent, TraceParentError};
 
+// The former names, which programs of earlier versions use.
+pub use self::{Heartbeat as SignOfLife, ConfigError as FileMistake, CustomMetric as Figure, ChannelStatus as TargetStatus, RuleThreshold as RuleLimit};
+
 /// Implements `as_str`, `FromStr` and `Display` for a string newtype whose `new` validates the
 /// text.
 #[doc(hidden)]

@@ -117,6 +117,11 @@ impl Source {
         Ok(settings)
     }
 
+    /// The former name of [`watch`](Self::watch).
+    pub fn follow<F: Format>(self, format: F) -> Result<watch::Receiver<F::Settings>, Failure> {
+        self.watch(format)
+    }
+
     fn name(&self) -> String {
         self.path.display().to_string()
     }

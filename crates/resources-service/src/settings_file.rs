@@ -41,6 +41,9 @@ pub struct SpannedError {
     pub reason: String,
 }
 
+/// The former name of [`SpannedError`].
+pub use SpannedError as Mistake;
+
 impl SpannedError {
     /// An error at the offset `byte`.
     #[must_use]

@@ -110,6 +110,11 @@ impl OpenError {
         }
     }
 
+    /// The former name of [`is_out_of_space`](Self::is_out_of_space).
+    pub fn lacks_room(&self) -> bool {
+        self.is_out_of_space()
+    }
+
     /// Whether the disk is read-only or failing. Missing permissions do not count.
     pub(crate) fn is_disk_failure(&self) -> bool {
         /// `EIO` has the same number on every Unix, and no `ErrorKind`.

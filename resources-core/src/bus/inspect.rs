@@ -14,6 +14,9 @@ pub use super::findings::{
 };
 use super::session::SessionError;
 pub use super::tls::{certificate_expiry_ms, certificate_expiries_ms};
+
+// The former names, which programs of earlier versions use.
+pub use self::{Permission as Right, certificate_expiry_ms as certificate_end_ms, certificate_expiries_ms as certificate_ends_ms};
 use super::topology::Queue;
 use super::{BusConfig, ListenerName, Protocol, amqp, nats};
 
@@ -84,6 +87,11 @@ impl Inspector {
             Some((host.to_string(), InspectError::from(error).to_string()))
         });
         join_all(hosts).await.into_iter().flatten().collect()
+    }
+
+    /// The former name of [`unreachable_hosts`](Self::unreachable_hosts).
+    pub async fn silent_hosts(config: &BusConfig) -> Vec<(String, String)> {
+        Self::unreachable_hosts(config).await
     }
 
     /// Every part of the topology, compared with what the services declare. NATS has no exchanges.

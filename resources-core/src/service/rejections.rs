@@ -64,6 +64,11 @@ impl RejectionLog {
         }
     }
 
+    /// The former name of [`record`](Self::record).
+    pub fn note(&mut self, delivery: &mut Delivery, rejection: &Rejection, now: Instant) {
+        self.record(delivery, rejection, now);
+    }
+
     /// Logs how many more messages came, for each line that is at least 10 s old. Call it every few
     /// seconds.
     pub fn log_counts(&mut self, now: Instant) {

@@ -106,6 +106,8 @@ impl AlertMessage {
     /// The `resource` prefix of the `failed` alert of [`Alert::PIPELINE`] about a notification
     /// channel that keeps failing. The channel's name follows.
     pub const FAILING_CHANNEL: &str = "notification:";
+    /// The former name of [`FAILING_CHANNEL`](Self::FAILING_CHANNEL).
+    pub const FAILING_REACTION: &str = Self::FAILING_CHANNEL;
 
     /// The `resource` of the `failed` alert of [`Alert::PIPELINE`] that is raised while the
     /// observer's disk is nearly full. The note says how much space is free.

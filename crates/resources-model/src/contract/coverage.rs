@@ -22,6 +22,8 @@ pub struct Coverage {
 impl Coverage {
     /// The maximum number of unreadable sources in a sample. Further ones are dropped.
     pub const MAX_UNREADABLE: usize = 16;
+    /// The former name of [`MAX_UNREADABLE`](Self::MAX_UNREADABLE).
+    pub const MOST_UNREADABLE: usize = Self::MAX_UNREADABLE;
 
     /// A coverage with the first [`MAX_UNREADABLE`](Self::MAX_UNREADABLE) sources of
     /// `unreadable`.

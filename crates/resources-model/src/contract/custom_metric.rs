@@ -25,6 +25,8 @@ pub struct CustomMetric {
 impl CustomMetric {
     /// The maximum number of custom metrics in one measure, and of one host on the dashboard.
     pub const MAX_COUNT: usize = 64;
+    /// The former name of [`MAX_COUNT`](Self::MAX_COUNT).
+    pub const MOST: usize = Self::MAX_COUNT;
 
     /// Describes the valid names, for error messages.
     pub const NAMES: &str = "a name of 1–64 letters, digits, '_', '-' and '.'";

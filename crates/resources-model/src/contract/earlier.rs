@@ -23,10 +23,14 @@ pub struct Earlier;
 impl Earlier {
     /// The maximum number of earlier samples in one message.
     pub const MAX_SAMPLES: usize = 255;
+    /// The former name of [`MAX_SAMPLES`](Self::MAX_SAMPLES).
+    pub const MOST: usize = Self::MAX_SAMPLES;
 
     /// The recommended maximum size of all samples in one message, in bytes. Within it, the levels
     /// and thresholds of the analysis always fit.
     pub const MAX_BYTES: usize = 64 * 1024;
+    /// The former name of [`MAX_BYTES`](Self::MAX_BYTES).
+    pub const MOST_BYTES: usize = Self::MAX_BYTES;
 
     /// Whether a message may have this many samples, the newest included, of this total size.
     #[must_use]

@@ -85,21 +85,31 @@ pub struct Column {
 impl List {
     /// The maximum number of lists in one measure, and of one host.
     pub const MAX_LISTS: usize = 48;
+    /// The former name of [`MAX_LISTS`](Self::MAX_LISTS).
+    pub const MOST: usize = Self::MAX_LISTS;
 
     /// The maximum number of items in one list.
     pub const MAX_ITEMS: usize = 256;
+    /// The former name of [`MAX_ITEMS`](Self::MAX_ITEMS).
+    pub const MOST_ITEMS: usize = Self::MAX_ITEMS;
 
     /// The kind of the list of [checks](crate::checks).
     pub const CHECKS: &str = "check";
 
     /// The maximum number of items in the list of checks.
     pub const MAX_CHECKS: usize = 1_000;
+    /// The former name of [`MAX_CHECKS`](Self::MAX_CHECKS).
+    pub const MOST_CHECKS: usize = Self::MAX_CHECKS;
 
     /// The maximum number of columns in one list.
     pub const MAX_COLUMNS: usize = 16;
+    /// The former name of [`MAX_COLUMNS`](Self::MAX_COLUMNS).
+    pub const MOST_COLUMNS: usize = Self::MAX_COLUMNS;
 
     /// The maximum of [`every_ms`](Self::every_ms): 31 days.
     pub const MAX_PERIOD_MS: u64 = 31 * 24 * 3_600_000;
+    /// The former name of [`MAX_PERIOD_MS`](Self::MAX_PERIOD_MS).
+    pub const LONGEST_PERIOD_MS: u64 = Self::MAX_PERIOD_MS;
 
     /// The kind that replaces the missing or invalid kind of a received list.
     pub const INVALID: &str = "invalid";
@@ -160,6 +170,11 @@ impl List {
     #[must_use]
     pub fn max_items(&self) -> usize {
         if &*self.kind == Self::CHECKS { Self::MAX_CHECKS } else { Self::MAX_ITEMS }
+    }
+
+    /// The former name of [`max_items`](Self::max_items).
+    pub fn room(&self) -> usize {
+        self.max_items()
     }
 
     /// The value of `item` in the column `name`.

@@ -16,6 +16,8 @@ pub struct LogLines(Box<[Box<str>]>);
 impl LogLines {
     /// The maximum number of lines.
     pub const MAX_COUNT: usize = 10;
+    /// The former name of [`MAX_COUNT`](Self::MAX_COUNT).
+    pub const MOST: usize = Self::MAX_COUNT;
     /// The maximum length of a line, in characters.
     pub const MAX_LINE: usize = 200;
 

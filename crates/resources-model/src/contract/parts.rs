@@ -317,6 +317,8 @@ impl FailedService {
     /// The maximum number of failed services that a tracker lists, and that raise alerts for one
     /// host.
     pub const MAX_COUNT: usize = 32;
+    /// The former name of [`MAX_COUNT`](Self::MAX_COUNT).
+    pub const MOST: usize = Self::MAX_COUNT;
 
     /// The sort key of a tracker's list. Instances of a template unit come last, because they fail
     /// by the dozen and must not crowd out other services.

@@ -122,6 +122,11 @@ macro_rules! sample {
                     && self.disks.is_empty()
             }
 
+            /// The former name of [`has_only_custom_metrics`](Self::has_only_custom_metrics).
+            pub const fn has_only_figures(&self) -> bool {
+                self.has_only_custom_metrics()
+            }
+
             /// Clamps each value that exceeds its bounds only by a rounding error. Returns whether
             /// any value changed.
             pub(super) fn snap_to_bounds(&mut self) -> bool {

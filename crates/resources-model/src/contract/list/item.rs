@@ -118,6 +118,8 @@ impl Item {
 
     /// The maximum number of facts of one item.
     pub const MAX_FACTS: usize = 8;
+    /// The former name of [`MAX_FACTS`](Self::MAX_FACTS).
+    pub const MOST_FACTS: usize = Self::MAX_FACTS;
 
     /// An item with only a name. This function and the `with_` methods turn each text into one
     /// line, and truncate it to the maximum length.
