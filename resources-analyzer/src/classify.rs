@@ -5,7 +5,7 @@ use resources_core::contract::{
     Level, Levels, Measure, ReceivedMeasure, ResourceLevel, ResourceThresholds,
 };
 use resources_core::metric::{Family, Sample};
-use resources_rules::levels::{HostLevelRules, Resource, LevelRules};
+use resources_rules::levels::{HostLevelRules, LevelRules, Resource};
 
 /// Gives every resource of `measure` a level, according to its host's thresholds.
 ///

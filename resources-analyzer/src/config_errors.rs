@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use resources_core::bus::{Message, Publisher};
-use resources_core::contract::{ConfigError, Report, ReportMessage, Heartbeat, Topic};
+use resources_core::contract::{ConfigError, Heartbeat, Report, ReportMessage, Topic};
 use resources_core::service::now_ms;
 use resources_core::telemetry::begin_trace;
 use tokio::sync::watch;

@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 
 use resources_core::contract::{HostName, Labels};
-use resources_core::editing::{Editable, Part, EditError, overlay};
+use resources_core::editing::{EditError, Editable, Part, overlay};
 use resources_core::service::Failure;
 use resources_core::service::reload::Format;
-use resources_core::service::settings_file::{self, SpannedError, SettingsFileError};
+use resources_core::service::settings_file::{self, SettingsFileError, SpannedError};
 use serde::Deserialize;
 use toml::{Spanned, Table};
 
@@ -67,7 +67,9 @@ fn check_note(note: &Spanned<String>) -> Result<(), SpannedError> {
         return Err(SpannedError::of(note, reason));
     }
     match text.chars().find(|it| it.is_control() && !matches!(it, '\n' | '\r' | '\t')) {
-        Some(control) => Err(SpannedError::of(note, format!("the note holds {control:?}; remove it"))),
+        Some(control) => {
+            Err(SpannedError::of(note, format!("the note holds {control:?}; remove it")))
+        }
         None => Ok(()),
     }
 }

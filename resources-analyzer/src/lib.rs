@@ -25,5 +25,5 @@ pub use config::{AnalyzerArgs, Settings};
 pub use config_errors::report_config_errors;
 pub use hosts::Hosts;
 pub use pump::{run, run_batched, run_reloading};
-pub use resources_rules::levels::{HostLevelRules, Resource, LevelTable, LevelRules};
+pub use resources_rules::levels::{HostLevelRules, LevelRules, LevelTable, Resource};
 pub use thresholds::ThresholdArgs;

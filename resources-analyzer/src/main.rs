@@ -37,7 +37,8 @@ fn start(args: &CommandLine) -> Result<(), Failure> {
         );
         Ok(async |bus: Bus, stop: CancellationToken| {
             service::survive_hangup_signal(stop.clone()).map_err(Failure::failed)?;
-            let reports = report_config_errors(service::config_errors(), || bus.isolated_publisher());
+            let reports =
+                report_config_errors(service::config_errors(), || bus.isolated_publisher());
             let work = run_reloading(settings, thresholds, args.batch_interval, bus.clone(), stop);
             tokio::select! {
                 ended = work => ended,

@@ -49,10 +49,7 @@ pub(crate) struct Processor {
 }
 
 impl Processor {
-    pub(crate) fn new(
-        settings: &Settings,
-        reloaded_rules: watch::Receiver<LevelRules>,
-    ) -> Self {
+    pub(crate) fn new(settings: &Settings, reloaded_rules: watch::Receiver<LevelRules>) -> Self {
         let mut reloaded_hosts = settings.hosts.clone();
         let hosts = reloaded_hosts.as_mut().map(|hosts| hosts.borrow_and_update().clone());
         let can_change = reloaded_hosts.is_some() || reloaded_rules.has_changed().is_ok();

@@ -7,12 +7,12 @@ use std::path::PathBuf;
 
 use clap::Args;
 use resources_core::contract::Thresholds;
-use resources_core::editing::{Editable, Part, EditError, overlay};
+use resources_core::editing::{EditError, Editable, Part, overlay};
 use resources_core::service::Failure;
 use resources_core::service::reload::{Format, Source};
 use resources_core::text::parse_percentage;
 use resources_rules::join;
-use resources_rules::levels::{Resource, LevelRules};
+use resources_rules::levels::{LevelRules, Resource};
 use serde_json::json;
 use toml::Table;
 

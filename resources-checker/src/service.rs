@@ -49,9 +49,10 @@ impl Checker {
         dir: &Path,
     ) -> Result<Self, Failure> {
         let mut dir = OutputDir::open(dir)?;
-        let checks = editing::watch_settings(ChecksFile, source, dashboard).inspect_err(|failure| {
-            dir.write(list::outline().with_error(&format!("no check runs: {failure}")));
-        })?;
+        let checks =
+            editing::watch_settings(ChecksFile, source, dashboard).inspect_err(|failure| {
+                dir.write(list::outline().with_error(&format!("no check runs: {failure}")));
+            })?;
         allow_open_files();
         Ok(Self { checks, file_errors: config_errors(), dir })
     }

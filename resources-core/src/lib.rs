@@ -24,7 +24,9 @@ pub mod test_support;
 pub use resources_model::{alerts, calendar, checks, contract, glob, metric, text, usual};
 /// Shared by the programs of Resources; may change at any time.
 #[doc(hidden)]
-pub use {resources_model::threshold as limit, resources_service::editing, resources_service::trust};
+pub use {
+    resources_model::threshold as limit, resources_service::editing, resources_service::trust,
+};
 
 /// For fuzzing only; may change at any time.
 #[cfg(fuzzing)]

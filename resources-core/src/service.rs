@@ -11,9 +11,9 @@ pub use rejections::RejectionLog;
 pub use resources_service::fuzz_unit_syntax;
 pub use resources_service::{
     EXIT_CODES, Failure, FileChanges, FileLock, FileWatch, GRACE, Hidden, LogArgs, LogFormat,
-    PartHealth, Unit, file_parser, config_errors, now_ms, parse, parse_duration, problems, read_text,
-    reload, report, settings_file, stop_on_signal, survive_hangup_signal, with_clean_variables,
-    within,
+    PartHealth, Unit, config_errors, file_parser, now_ms, parse, parse_duration, problems,
+    read_text, reload, report, settings_file, stop_on_signal, survive_hangup_signal,
+    with_clean_variables, within,
 };
 pub use run::ServiceArgs;
 

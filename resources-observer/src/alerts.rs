@@ -14,9 +14,9 @@ mod engine;
 mod evaluator;
 mod events;
 mod hours;
+mod past_alerts;
 mod persistent_engine;
 mod publish;
-mod past_alerts;
 mod report;
 mod service;
 

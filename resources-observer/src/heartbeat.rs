@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use resources_core::bus::{Message, PublishError, Publisher};
 use resources_core::contract::{
-    ConfigError, MAX_BODY_BYTES, Report, ReportMessage, Heartbeat, Topic,
+    ConfigError, Heartbeat, MAX_BODY_BYTES, Report, ReportMessage, Topic,
 };
 use resources_core::service::now_ms;
 use resources_core::telemetry::begin_trace;
@@ -101,7 +101,7 @@ pub(crate) fn message(status: WorkerStatus, timestamp_ms: u64) -> Option<Message
 #[cfg(test)]
 mod tests {
     use resources_core::bus::{Bus, BusConfig, Source, Start};
-    use resources_core::contract::{CheckRule, ChannelStatus};
+    use resources_core::contract::{ChannelStatus, CheckRule};
     use resources_rules::Rules;
     use tokio::time::timeout;
 

@@ -50,7 +50,9 @@ impl StateWriter {
     /// this at least every few seconds.
     pub(crate) fn alive(&self, displaced: Option<&FallbackReason>) {
         self.health.show(displaced.map(|cause| match cause {
-            FallbackReason::DiskFull => "the disk is full, so the state is only in memory".to_owned(),
+            FallbackReason::DiskFull => {
+                "the disk is full, so the state is only in memory".to_owned()
+            }
             FallbackReason::Unwritable(cause) | FallbackReason::Damaged(cause) => cause.clone(),
         }));
     }

@@ -9,8 +9,8 @@ mod board;
 
 use resources_core::bus::Delivery;
 use resources_core::contract::{
-    Acknowledgement, AlertMessage, Kind, Rejection, Removal, Report, ReportMessage, RoutingKey,
-    Heartbeat, SilenceMessage,
+    Acknowledgement, AlertMessage, Heartbeat, Kind, Rejection, Removal, Report, ReportMessage,
+    RoutingKey, SilenceMessage,
 };
 
 pub(crate) use board::{Board, Jobs};

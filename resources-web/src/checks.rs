@@ -282,7 +282,11 @@ fn cause(
 
 /// Since when the current votes give `verdict`: the time of the newest change without which they
 /// would not.
-fn since_ms(locations: &[CheckLocation], verdict: Verdict, needed: Option<NonZeroU16>) -> Option<u64> {
+fn since_ms(
+    locations: &[CheckLocation],
+    verdict: Verdict,
+    needed: Option<NonZeroU16>,
+) -> Option<u64> {
     let (agrees, opposite): (fn(Vote) -> bool, _) = match verdict {
         Verdict::Up => (|vote| vote == Vote::Up, Vote::Down),
         Verdict::Down => (is_failure, Vote::Up),

@@ -30,7 +30,9 @@ use std::sync::Arc;
 use bytes::Bytes;
 use resources_core::contract::{AnalysedSample, Analysis, DisplayName, HostName, List};
 
-use crate::protocol::{Changes, Detail, Info, LatestCustomMetric, RawAnalysis, Row, Series, Tracker};
+use crate::protocol::{
+    Changes, Detail, Info, LatestCustomMetric, RawAnalysis, Row, Series, Tracker,
+};
 pub(crate) use arrival::{Applied, ReceiveTime};
 pub(crate) use cached_list::CachedList;
 pub(crate) use current::{HostSnapshot, ParsedSample};
@@ -192,7 +194,10 @@ impl Fleet {
     }
 
     /// A copy of the current state of each host after `after`, sorted by name.
-    pub(crate) fn current_after(&self, after: Option<&HostName>) -> impl Iterator<Item = HostSnapshot> {
+    pub(crate) fn current_after(
+        &self,
+        after: Option<&HostName>,
+    ) -> impl Iterator<Item = HostSnapshot> {
         self.table.after(after).map(|entry| entry.current(&self.lists))
     }
 
@@ -475,7 +480,13 @@ impl Fleet {
     /// The last sample of the host's tracker; `None` for an unknown host, and for one that only
     /// scripts report.
     pub(crate) fn last_sample(&self, host: &str) -> Option<LastSample> {
-        Some(self.table.get(host).filter(|entry| !entry.has_only_custom_metrics())?.latest().last_sample())
+        Some(
+            self.table
+                .get(host)
+                .filter(|entry| !entry.has_only_custom_metrics())?
+                .latest()
+                .last_sample(),
+        )
     }
 
     /// The hosts that run checks, sorted by name. This does not visit other hosts.

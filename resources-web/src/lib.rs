@@ -47,11 +47,11 @@ mod relay;
 mod remedies;
 mod replay;
 mod security;
-mod throttled_log;
 mod server;
 mod service_metrics;
 mod state;
 mod status_page_feed;
+mod throttled_log;
 mod uptime;
 
 use resources_core::bus::Bus;

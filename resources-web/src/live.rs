@@ -36,10 +36,10 @@ use tokio_util::sync::CancellationToken;
 use crate::alerts::Board;
 use crate::checks::{LatestResults, Locations, ReportedJobs};
 use crate::defaults::MAX_SEARCHES;
-use crate::fleet::{Applied, HostSnapshot, Fleet, HostWithStatus, Hosts, ReceiveTime};
+use crate::fleet::{Applied, Fleet, HostSnapshot, HostWithStatus, Hosts, ReceiveTime};
 use crate::protocol::{
-    AlertingState, Detail, LatestCustomMetric, Message, PROTOCOL, Pipeline, PipelineState, RawAnalysis,
-    Resumed, SERVER_VERSION, Snapshot,
+    AlertingState, Detail, LatestCustomMetric, Message, PROTOCOL, Pipeline, PipelineState,
+    RawAnalysis, Resumed, SERVER_VERSION, Snapshot,
 };
 pub(crate) use columns::column_values;
 use journal::Next;

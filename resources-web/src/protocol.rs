@@ -39,13 +39,13 @@
 mod alerting;
 mod alerts;
 mod diagnosis;
+mod enrollment;
 mod host_metrics;
+mod host_requests;
 mod jobs;
 mod lists;
 mod login;
 mod look;
-mod host_requests;
-mod enrollment;
 mod metrics;
 mod people;
 mod replay;
@@ -72,21 +72,21 @@ pub use alerts::{
     Silence, Silences,
 };
 pub use diagnosis::{AlertReport, HostChanges};
+pub use enrollment::{
+    EnrolledHost, EnrolledHosts, EnrollmentChange, EnrollmentChanges, InstallCommand,
+    InstallCommandLines, InstallStage, NewInstallCommand, NewRemoval, RemovedHost,
+};
 pub use host_metrics::{Field, HostMetrics};
+pub use host_requests::{HostMove, HostRequest, HostRequestError};
 pub use jobs::{CheckJob, JobRuns, NextRuns};
 pub use lists::{
     FleetItem, FleetItems, HostList, ItemCounts, ItemGroup, KindCounts, UnknownList, UnknownReason,
 };
 pub use login::{Lack, Login, LoginState, Remedy};
-pub use look::{Look, LookError, MAX_LOOK_BYTES, DashboardMessage};
-pub use host_requests::{HostMove, HostRequestError, HostRequest};
-pub use machines::{
-    EnrollmentChange, EnrollmentChanges, EnrolledHost, EnrolledHosts, NewInstallCommand, NewRemoval, InstallCommand, InstallCommandLines,
-    InstallStage, RemovedHost,
-};
+pub use look::{DashboardMessage, Look, LookError, MAX_LOOK_BYTES};
 pub use metrics::{FleetMetric, FleetMetrics, MetricColumns, MetricValue, Metrics, SampleValues};
 pub use people::{AccountChanges, AccountEdited, FirstAdmin, FirstAdminState, People, Person};
-pub use replay::{ThresholdReplay, ReplayedMetric};
+pub use replay::{ReplayedMetric, ThresholdReplay};
 pub use resources_history::alerts::{Acknowledged, AlertEntry, HostRules};
 pub use resources_history::{
     HistoryExtent, HistoryState, LatestCustomMetric, LeftOut, LeftOutReason, TierExtent,

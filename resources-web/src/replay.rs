@@ -13,7 +13,7 @@ use resources_core::contract::{HostName, Labels};
 use resources_core::metric::MetricName;
 use resources_history::read::{self, Grid, Series};
 use resources_history::{Tier, View};
-use resources_rules::levels::{HostLevelRules, Resource, LevelRules};
+use resources_rules::levels::{HostLevelRules, LevelRules, Resource};
 use resources_rules::replay::{Draft, Outcome, Replay, ReplayStep};
 use resources_rules::{HostRules, Rules};
 
@@ -21,7 +21,7 @@ use self::sources::{Found, Source, sources};
 use self::steps::FINEST_MS;
 use crate::defaults::{MAX_REFINED_HOURS, MAX_REPLAYED_SERIES, REPLAYED_DAYS};
 use crate::fleet::HostSnapshot;
-use crate::protocol::{ThresholdReplay, ReplayedMetric};
+use crate::protocol::{ReplayedMetric, ThresholdReplay};
 
 const STEP_MS: u64 = Tier::Minute.width_ms();
 const REPLAYED_MS: u64 = REPLAYED_DAYS * 24 * 60 * STEP_MS;
@@ -114,7 +114,11 @@ impl<'a> Replayer<'a> {
             series_left: MAX_REPLAYED_SERIES,
             refinements_left: MAX_REFINED_HOURS,
             units: BTreeSet::new(),
-            total: ThresholdReplay { from_ms: start_ms, to_ms: now_ms, ..ThresholdReplay::default() },
+            total: ThresholdReplay {
+                from_ms: start_ms,
+                to_ms: now_ms,
+                ..ThresholdReplay::default()
+            },
         }
     }
 

@@ -26,7 +26,7 @@ use resources_core::bus::Bus;
 use resources_core::service::{Failure, GRACE, now_ms, within};
 use resources_history::handover::Handover;
 use resources_history::{History, OpenError, Recording};
-use resources_status::{Cache, StatusSettingsReceiver, Rendered};
+use resources_status::{Cache, Rendered, StatusSettingsReceiver};
 use tokio::net::{TcpListener, TcpSocket};
 use tokio::sync::Semaphore;
 use tokio::task::JoinSet;
@@ -338,7 +338,11 @@ fn spawn_sample_tasks(
 
 /// Starts the tasks that render the status page, send heartbeats for jobs, and move the settings
 /// of renamed hosts.
-fn spawn_background_tasks(tasks: &mut Tasks, state: &Arc<AppState>, status_file: StatusSettingsReceiver) {
+fn spawn_background_tasks(
+    tasks: &mut Tasks,
+    state: &Arc<AppState>,
+    status_file: StatusSettingsReceiver,
+) {
     let closing = &state.closing;
     tasks.spawn(status_page_feed::run(Arc::clone(state), status_file, closing.clone()).map(Ok));
     let shared = Arc::clone(state);

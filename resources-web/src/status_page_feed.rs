@@ -13,7 +13,10 @@ use resources_core::service::now_ms;
 use resources_history::alerts::Maintenance;
 use resources_model::jobs;
 use resources_service::atomic_file;
-use resources_status::{StatusSettingsReceiver, ResultFlow, Observed, Published, Rendered, EntrySource, StatusFile, MaintenanceWindow};
+use resources_status::{
+    EntrySource, MaintenanceWindow, Observed, Published, Rendered, ResultFlow, StatusFile,
+    StatusSettingsReceiver,
+};
 use tokio::task::spawn_blocking;
 use tokio::time::{Instant, sleep, sleep_until, timeout};
 use tokio_util::sync::CancellationToken;
@@ -21,9 +24,9 @@ use tokio_util::sync::CancellationToken;
 use crate::defaults::{MAX_RENDER_INTERVAL, MIN_RENDER_INTERVAL, STATUS_PLANNED_MS};
 use crate::error::ApiError;
 use crate::protocol::{Period, PeriodUptime};
-use crate::throttled_log::ThrottledLog;
 use crate::state::AppState;
-use crate::uptime::{self, TimelinePages, MaintenanceWindows, Subject, Timeline};
+use crate::throttled_log::ThrottledLog;
+use crate::uptime::{self, MaintenanceWindows, Subject, Timeline, TimelinePages};
 
 /// States are shown without uptime when history takes longer.
 const READ_TIMEOUT: Duration = Duration::from_secs(15);
@@ -66,7 +69,11 @@ struct Feed {
 }
 
 /// Renders until `stop`.
-pub(crate) async fn run(state: Arc<AppState>, files: StatusSettingsReceiver, stop: CancellationToken) {
+pub(crate) async fn run(
+    state: Arc<AppState>,
+    files: StatusSettingsReceiver,
+    stop: CancellationToken,
+) {
     let (failures, missing, planned, outages) = Default::default();
     let history_file = state.settings.args.history.file().ok().flatten();
     let published_file = history_file.map(|file| file.with_extension("status.json"));
@@ -104,7 +111,8 @@ impl Feed {
             let began = Instant::now();
             let current = self.current_states(file).await;
             // After startup, locations and hosts need a moment to report.
-            if current.news != News::Interrupted && (is_reloaded || began >= started + MAX_RENDER_INTERVAL)
+            if current.news != News::Interrupted
+                && (is_reloaded || began >= started + MAX_RENDER_INTERVAL)
             {
                 self.log_missing(&current.file);
             }
@@ -137,7 +145,8 @@ impl Feed {
         let now_ms = now_ms();
         let coming = now_ms..now_ms + STATUS_PLANNED_MS;
         let subjects: Vec<Subject> = file.shown().map(subject).collect();
-        let read = self.state.alerts.read(move |file| MaintenanceWindows::read(file, coming, &subjects));
+        let read =
+            self.state.alerts.read(move |file| MaintenanceWindows::read(file, coming, &subjects));
         match read.await {
             Ok(planned) => self.planned = planned,
             Err(error) => {
@@ -155,8 +164,11 @@ impl Feed {
                 ..Observed::UNKNOWN
             }
         };
-        let news =
-            if self.state.live.blocked_reason().is_some() { News::Interrupted } else { News::Arriving };
+        let news = if self.state.live.blocked_reason().is_some() {
+            News::Interrupted
+        } else {
+            News::Arriving
+        };
         CurrentStates { news, observed: file.shown().map(observe).collect(), file }
     }
 

@@ -24,7 +24,11 @@ pub const REPAIR: DatabaseKind = DatabaseKind {
 };
 
 /// Makes the salvaged rows safe to use, and returns the lines of the report.
-fn finish(new: &Connection, _: &Connection, saved: &[SalvagedTable]) -> rusqlite::Result<Vec<String>> {
+fn finish(
+    new: &Connection,
+    _: &Connection,
+    saved: &[SalvagedTable],
+) -> rusqlite::Result<Vec<String>> {
     // A later change may be lost, and an undo would then overwrite it.
     new.execute("UPDATE change SET undo = NULL", [])?;
     // A token whose creator is lost must not pass to a new user of that name. The creator may have

@@ -28,7 +28,9 @@ use self::sessions::PendingSessions;
 pub use self::sessions::{Sessions, SignInProof};
 pub use self::sso::{SsoAccounts, SsoIdentity};
 use crate::account::is_same_name;
-use crate::{Account, AccountKind, Digest, UserEditError, HashedPassword, LoginMarker, Role, Secret};
+use crate::{
+    Account, AccountKind, Digest, HashedPassword, LoginMarker, Role, Secret, UserEditError,
+};
 
 pub(crate) const FORMAT: SharedFormat = SharedFormat {
     // "RUse"

@@ -70,7 +70,7 @@ use resources_store::{broker_limit, run_worker};
 use tokio::sync::{mpsc, watch};
 use tokio_util::sync::CancellationToken;
 
-pub use custom_metrics::{LatestCustomMetrics, LatestCustomMetric};
+pub use custom_metrics::{LatestCustomMetric, LatestCustomMetrics};
 pub use extent::{HistoryExtent, HistoryState, LeftOut, LeftOutReason, TierExtent};
 pub use reader::{ReadError, Reader};
 pub use recorder::{Counts, Limits, Recorder};

@@ -2,7 +2,7 @@
 
 mod values;
 
-use resources_store::repair::{Gap, Key, DatabaseKind, SalvagedTable};
+use resources_store::repair::{DatabaseKind, Gap, Key, SalvagedTable};
 use rusqlite::Connection;
 use rusqlite::types::Value;
 
@@ -31,7 +31,11 @@ pub const REPAIR: DatabaseKind = DatabaseKind {
 };
 
 /// Makes the saved rows of the `new` database consistent, and returns the report.
-fn finish(new: &Connection, old: &Connection, saved: &[SalvagedTable]) -> rusqlite::Result<Vec<String>> {
+fn finish(
+    new: &Connection,
+    old: &Connection,
+    saved: &[SalvagedTable],
+) -> rusqlite::Result<Vec<String>> {
     let is_whole = |table: &str| saved.iter().all(|one| one.table != table || one.gaps.is_empty());
     let mut nameless = 0;
     for names in ["host", "resource"].into_iter().filter(|table| !is_whole(table)) {
@@ -86,7 +90,10 @@ fn finish(new: &Connection, old: &Connection, saved: &[SalvagedTable]) -> rusqli
 }
 
 /// The lines of the report about the gaps in one table.
-fn describe_losses(connection: &Connection, SalvagedTable { table, gaps, rows }: &SalvagedTable) -> Vec<String> {
+fn describe_losses(
+    connection: &Connection,
+    SalvagedTable { table, gaps, rows }: &SalvagedTable,
+) -> Vec<String> {
     let Some((tier, _)) = legacy::TABLES.into_iter().find(|(_, name)| name == table) else {
         let amount = if *rows == 0 { "all" } else { "some" };
         return Vec::from_iter(content(table).map(|content| format!("lost {amount} {content}")));

@@ -64,7 +64,8 @@ pub(super) fn each_value(
         *remaining -= usize::from(fits);
         each(SeriesValue { name, value: metric.value, unit, every_ms, fits });
     };
-    let (mut built_in, mut custom, mut failed) = (MAX_SERIES, CustomMetric::MAX_COUNT, MAX_LIST_SERIES);
+    let (mut built_in, mut custom, mut failed) =
+        (MAX_SERIES, CustomMetric::MAX_COUNT, MAX_LIST_SERIES);
     // Network interfaces come last, as there may be hundreds.
     let mut traffic = Vec::new();
     Sample::from(analysis).each_metric(|metric| match metric.family.map(|family| family.kind) {

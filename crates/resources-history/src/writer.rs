@@ -422,7 +422,9 @@ fn shrink(
         let database = recorder.database();
         database.record_damage(&error);
         tracing::debug!(%error, "no room could be made");
-        database.file().is_some_and(|file| is_out_of_space(&error, file) && Reserve::of(file).release())
+        database
+            .file()
+            .is_some_and(|file| is_out_of_space(&error, file) && Reserve::of(file).release())
     })
 }
 

@@ -55,7 +55,7 @@ pub use custom_metric::CustomMetric;
 pub use decode::object as parse_object;
 pub use display_name::{DisplayName, DisplayNameError};
 pub use earlier::{Earlier, Skipped};
-pub use heartbeat::{CheckRule, ConfigError, Heartbeat, ChannelStatus};
+pub use heartbeat::{ChannelStatus, CheckRule, ConfigError, Heartbeat};
 pub use host::{HostName, HostNameError, MAX_HOST_BYTES};
 pub use labels::{LabelError, Labels};
 pub use level::{Level, Thresholds, ThresholdsError};
@@ -70,7 +70,7 @@ pub use range::is_in_seconds;
 pub use received::ReceivedMeasure;
 pub use rejection::Rejection;
 pub use removal::Removal;
-pub use report::{Report, RuleThreshold, RuleText};
+pub use report::{Report, RuleText, RuleThreshold};
 pub use report_message::ReportMessage;
 pub use resource_levels::{Levels, NoLevels, ResourceLevel, ResourceThresholds};
 #[doc(hidden)]
@@ -82,7 +82,10 @@ pub use silence_message::{Repeat, SilenceMessage};
 pub use trace::{TRACE_HEADER, TraceIdText, TraceParent, TraceParentError};
 
 // The former names, which programs of earlier versions use.
-pub use self::{Heartbeat as SignOfLife, ConfigError as FileMistake, CustomMetric as Figure, ChannelStatus as TargetStatus, RuleThreshold as RuleLimit};
+pub use self::{
+    ChannelStatus as TargetStatus, ConfigError as FileMistake, CustomMetric as Figure,
+    Heartbeat as SignOfLife, RuleThreshold as RuleLimit,
+};
 
 /// Implements `as_str`, `FromStr` and `Display` for a string newtype whose `new` validates the
 /// text.

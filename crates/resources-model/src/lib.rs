@@ -13,12 +13,12 @@ pub mod contract;
 mod fingerprint;
 pub mod glob;
 pub mod jobs;
-pub mod threshold;
 pub mod metric;
 pub mod quantity;
 #[cfg(any(test, feature = "test-support"))]
 pub mod test_support;
 pub mod text;
+pub mod threshold;
 #[cfg(feature = "zones")]
 pub mod time_text;
 pub mod uptime;

@@ -207,7 +207,9 @@ impl CheckTables {
         Err(SpannedError::of(at, reason))
     }
 
-    pub(super) fn new(written: BTreeMap<Spanned<String>, CheckTable>) -> Result<Self, SpannedError> {
+    pub(super) fn new(
+        written: BTreeMap<Spanned<String>, CheckTable>,
+    ) -> Result<Self, SpannedError> {
         let mut tables = Vec::new();
         for (key, table) in written {
             let wrong = |reason: String| SpannedError::of(&key, reason);

@@ -8,8 +8,8 @@ use std::ops::Range;
 use std::sync::{Arc, LazyLock};
 
 use resources_model::contract::{ItemState, List, ResourceLevel};
-use resources_model::threshold::{Bound, Unit};
 use resources_model::metric::{Family, Metric, MetricName};
+use resources_model::threshold::{Bound, Unit};
 
 use super::entry::Entry;
 use super::selector::Selector;

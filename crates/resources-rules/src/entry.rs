@@ -1,8 +1,8 @@
 //! An entry is one table of the rules file, such as `disks."/var"`: a selector, and the keys that
 //! it sets for every metric, item or list that the selector matches.
 
-use resources_model::threshold::{Conversion, Unit};
 use resources_model::metric::{Family, MetricName};
+use resources_model::threshold::{Conversion, Unit};
 
 use super::selector::Selector;
 use super::threshold::{Keys, Threshold, ThresholdRule};

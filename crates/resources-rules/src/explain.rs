@@ -8,7 +8,7 @@ mod thresholds;
 
 use std::fmt::Write as _;
 
-use resources_model::contract::{HostName, Labels, RuleThreshold, RuleText};
+use resources_model::contract::{HostName, Labels, RuleText, RuleThreshold};
 
 use super::Rules;
 use super::checks::CheckRule;

@@ -133,7 +133,8 @@ impl Findings {
 
     /// A report line for each of the observer's limits that the host has reached.
     pub(super) fn lines(&self) -> impl Iterator<Item = RuleText> {
-        let crowded = self.is_over_capacity.then(|| RuleText::new("too many", Self::over_capacity_message()));
+        let crowded =
+            self.is_over_capacity.then(|| RuleText::new("too many", Self::over_capacity_message()));
         let undrawn = (self.metrics.len() >= MAX_REPORTED_METRICS).then(|| {
             let text = format!(
                 "only {MAX_REPORTED_METRICS} metrics that match a pattern are listed and have \

@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 
 use resources_model::contract::{HostName, Thresholds};
 use resources_model::metric::MetricName;
-use resources_service::settings_file::{self, SpannedError, SettingsFileError, by_mount_point};
+use resources_service::settings_file::{self, SettingsFileError, SpannedError, by_mount_point};
 use serde::Deserialize;
 
 use crate::scope::HostGroup;

@@ -27,7 +27,8 @@ impl Draft {
         keys.retain(|_, value| !value.is_null());
         keys.entry("enabled").or_insert(true.into());
         let own = json!({"default": {"paused": false, "metrics": {metric: keys}}});
-        let rules = Tables { operator: own, dashboard: json!({}) }.rules().map_err(|error| error.reason)?;
+        let rules =
+            Tables { operator: own, dashboard: json!({}) }.rules().map_err(|error| error.reason)?;
         let entry =
             rules.file.default.entries.metrics.entries().last().cloned().unwrap_or_default();
         Ok(Self { rules, entry })

@@ -11,12 +11,14 @@ mod types;
 use std::collections::HashSet;
 
 use resources_model::metric::MetricName;
-use resources_service::editing::{Edit, Part, EditError};
+use resources_service::editing::{Edit, EditError, Part};
 use serde_json::{Value, json};
 
 use self::index::Index;
 use self::settings::{Setting, sets_threshold};
-pub use self::types::{SettingSource, EffectiveThreshold, ThresholdDetail, ThresholdTarget, Values};
+pub use self::types::{
+    EffectiveThreshold, SettingSource, ThresholdDetail, ThresholdTarget, Values,
+};
 use crate::Rules;
 use crate::file::METRIC_ALIASES;
 use crate::levels::LevelRules;

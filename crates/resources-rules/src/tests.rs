@@ -1,6 +1,6 @@
 use resources_model::contract::Level;
-use resources_model::threshold::Bound;
 use resources_model::metric::MetricName;
+use resources_model::threshold::Bound;
 
 use super::threshold::Threshold;
 use super::*;

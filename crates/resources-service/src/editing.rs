@@ -37,7 +37,8 @@ pub use editable::{Editable, Trial, overlay};
 pub use files::{read_shared, write_shared};
 pub use log::LOG_FILE;
 pub use messages::{
-    EditResponse, Change, Changed, Edit, Part, EditError, EditErrorKind, Request, SettingsOperation, State,
+    Change, Changed, Edit, EditError, EditErrorKind, EditResponse, Part, Request,
+    SettingsOperation, State,
 };
 pub use secrets::fill_in_hints;
 

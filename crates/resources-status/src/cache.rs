@@ -21,7 +21,7 @@ use tokio::sync::watch;
 use tokio::time::Instant;
 
 use super::file::StatusFile;
-use super::model::{ResultFlow, Observed, StatusPage};
+use super::model::{Observed, ResultFlow, StatusPage};
 use super::published::Published;
 use super::render::{badge, feed, html};
 use crate::defaults::STATUS_OUTDATED_AFTER;
@@ -137,7 +137,8 @@ impl Rendered {
     /// no incidents.
     pub fn provisional(file: &StatusFile, now_ms: u64) -> Self {
         let observed = vec![Observed::UNKNOWN; file.entries.len()];
-        let rendered = Self::new(&mut Published::default(), file, &observed, News::Interrupted, now_ms);
+        let rendered =
+            Self::new(&mut Published::default(), file, &observed, News::Interrupted, now_ms);
         Self { is_provisional: true, ..rendered }
     }
 

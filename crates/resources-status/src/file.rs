@@ -10,7 +10,7 @@ use std::sync::Arc;
 
 use resources_model::contract::HostName;
 use resources_model::zone::Zone;
-use resources_service::settings_file::{self, SpannedError, SettingsFileError};
+use resources_service::settings_file::{self, SettingsFileError, SpannedError};
 use serde::Deserialize;
 use tokio::sync::watch;
 use toml::{Spanned, Value};

@@ -20,9 +20,9 @@ mod published;
 mod render;
 
 pub use cache::{Cache, Document, Rendered};
-pub use file::{StatusSettingsReceiver, EntrySource, StatusFile, logo_file, slug, watch_settings};
+pub use file::{EntrySource, StatusFile, StatusSettingsReceiver, logo_file, slug, watch_settings};
 pub use model::StatusPage;
-pub use model::{ResultFlow, Observed, MaintenanceWindow};
+pub use model::{MaintenanceWindow, Observed, ResultFlow};
 pub use published::Published;
 pub use render::DEFAULT_PERIOD;
 
@@ -33,6 +33,12 @@ pub fn render_any(text: &str) -> bool {
         return false;
     };
     let observed = vec![Observed::UNKNOWN; file.entries.len()];
-    Rendered::new(&mut Published::default(), &file, &observed, News::Interrupted, 1_800_000_000_000);
+    Rendered::new(
+        &mut Published::default(),
+        &file,
+        &observed,
+        News::Interrupted,
+        1_800_000_000_000,
+    );
     true
 }

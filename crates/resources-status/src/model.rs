@@ -151,7 +151,12 @@ pub(super) struct StatusUptime {
 
 impl StatusPage {
     #[cfg(test)]
-    pub(super) fn new(file: &StatusFile, observed: &[Observed], flow: ResultFlow, now_ms: u64) -> Self {
+    pub(super) fn new(
+        file: &StatusFile,
+        observed: &[Observed],
+        flow: ResultFlow,
+        now_ms: u64,
+    ) -> Self {
         Self::build(&mut Published::default(), file, observed, flow, now_ms)
     }
 
@@ -175,7 +180,9 @@ impl StatusPage {
             group: entry.group.clone(),
             state: if has_results && is_maintained(observed, now_ms) {
                 StatusState::Maintenance
-            } else if observed.is_within_hold && observed.outages.iter().all(|(_, end)| end.is_some()) {
+            } else if observed.is_within_hold
+                && observed.outages.iter().all(|(_, end)| end.is_some())
+            {
                 // Within the hold time this is not an outage yet, but it is not healthy either.
                 StatusState::Unknown
             } else {

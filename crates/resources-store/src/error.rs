@@ -105,7 +105,9 @@ impl OpenError {
             Self::Io { source, .. } => {
                 matches!(source.kind(), io::ErrorKind::StorageFull | io::ErrorKind::QuotaExceeded)
             }
-            Self::Sqlite { location: Location::File(path), source } => is_out_of_space(source, path),
+            Self::Sqlite { location: Location::File(path), source } => {
+                is_out_of_space(source, path)
+            }
             _ => false,
         }
     }

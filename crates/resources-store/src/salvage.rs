@@ -38,7 +38,11 @@ pub(crate) fn tables(connection: &Connection) -> rusqlite::Result<Vec<String>> {
 
 /// Copies the readable rows of `table`, replacing rows with the same key. Errors of `from` become
 /// gaps; only an error of `to` makes this function fail.
-pub(crate) fn copy(from: &Connection, to: &Connection, table: &str) -> rusqlite::Result<SalvagedTable> {
+pub(crate) fn copy(
+    from: &Connection,
+    to: &Connection,
+    table: &str,
+) -> rusqlite::Result<SalvagedTable> {
     let names = |connection: &Connection, which: &str| -> rusqlite::Result<Vec<String>> {
         let sql = format!(r#"SELECT '"' || name || '"' FROM pragma_table_info(?1) {which}"#);
         connection.prepare(&sql)?.query_map([table], |row| row.get(0))?.collect()

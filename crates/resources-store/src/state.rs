@@ -148,7 +148,8 @@ impl State {
             return Err(error);
         };
         let (memory, is_complete) = in_memory(Some(&self.connection), self.format, self.large)?;
-        (self.connection, self.is_complete) = (memory, is_complete || cause == FallbackReason::DiskFull);
+        (self.connection, self.is_complete) =
+            (memory, is_complete || cause == FallbackReason::DiskFull);
         self.displace(cause);
         work(&mut self.connection)
     }
@@ -168,8 +169,11 @@ impl State {
 
     /// Writes the state back once its disk accepts it again. Call this every few seconds.
     pub fn return_to_file(&mut self, now: Instant) {
-        let (Some(FallbackReason::DiskFull | FallbackReason::Unwritable(_)), Location::File(path), true) =
-            (&self.displaced, &self.location, self.is_complete)
+        let (
+            Some(FallbackReason::DiskFull | FallbackReason::Unwritable(_)),
+            Location::File(path),
+            true,
+        ) = (&self.displaced, &self.location, self.is_complete)
         else {
             return;
         };

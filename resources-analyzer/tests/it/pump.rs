@@ -5,7 +5,7 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use resources_analyzer::{Hosts, Settings, LevelRules};
+use resources_analyzer::{Hosts, LevelRules, Settings};
 use resources_core::bus::{Bus, Message, Source};
 use resources_core::contract::{HostName, Kind, Level, MAX_BODY_BYTES, Measure, RoutingKey};
 use resources_core::contract::{Topic, TraceParent};

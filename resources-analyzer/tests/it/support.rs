@@ -3,7 +3,7 @@
 use std::num::NonZeroU16;
 use std::time::Duration;
 
-use resources_analyzer::{Settings, LevelRules};
+use resources_analyzer::{LevelRules, Settings};
 use resources_core::bus::{Bus, BusConfig, Delivery, Message, Source, Start, Subscription};
 use resources_core::contract::{Analysis, Topic, TraceParent};
 use resources_core::service::{Failure, now_ms};

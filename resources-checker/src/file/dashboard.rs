@@ -1,7 +1,7 @@
 //! Defines how the dashboard may edit checks. Its checks are added to the operator's, and never
 //! change them.
 
-use resources_service::editing::{Editable, Part, EditError, overlay};
+use resources_service::editing::{EditError, Editable, Part, overlay};
 use toml::{Table, Value};
 
 use super::catalog::{self, Holds, Key};

@@ -193,7 +193,10 @@ impl Installer<'_> {
             .replace("@HAS_INSPECTOR@", has(inspector))
             .replace("@HAS_CHECKER@", has(checker))
             .replace("@HAS_LIBRARIES@", has(libraries))
-            .replace("@STATIC_TRACKERS_ADVICE@", &quoted(static_trackers_advice(HubLayout::detect())))
+            .replace(
+                "@STATIC_TRACKERS_ADVICE@",
+                &quoted(static_trackers_advice(HubLayout::detect())),
+            )
             // Replace this last, because a header may contain text that looks like another
             // placeholder.
             .replacen("@VARIABLES@", &self.variables(), 1);

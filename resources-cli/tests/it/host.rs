@@ -13,7 +13,7 @@ use std::num::NonZeroU16;
 use std::process::Output;
 use std::time::Duration;
 
-use resources_analyzer::{Settings, LevelRules};
+use resources_analyzer::{LevelRules, Settings};
 use resources_core::bus::{Bus, Message, PublishError, Publisher, Source, Subscription, TlsFiles};
 use resources_core::contract::TraceParent;
 use resources_core::test_support::{

@@ -9,14 +9,17 @@ use super::access::Access;
 use super::broker_url::ServerUrl;
 use super::findings::Greeting;
 pub use super::findings::{
-    Backlog, Declaration, Fault, Flow, Glimpse, InspectError, Part, PartState, Presence, Product,
-    Permission,
+    Backlog, Declaration, Fault, Flow, Glimpse, InspectError, Part, PartState, Permission,
+    Presence, Product,
 };
 use super::session::SessionError;
-pub use super::tls::{certificate_expiry_ms, certificate_expiries_ms};
+pub use super::tls::{certificate_expiries_ms, certificate_expiry_ms};
 
 // The former names, which programs of earlier versions use.
-pub use self::{Permission as Right, certificate_expiry_ms as certificate_end_ms, certificate_expiries_ms as certificate_ends_ms};
+pub use self::{
+    Permission as Right, certificate_expiries_ms as certificate_ends_ms,
+    certificate_expiry_ms as certificate_end_ms,
+};
 use super::topology::Queue;
 use super::{BusConfig, ListenerName, Protocol, amqp, nats};
 

@@ -13,7 +13,7 @@ use tokio::sync::watch;
 use tokio::task::JoinHandle;
 use tokio_util::sync::CancellationToken;
 
-use super::{Failure, file_parser, config_errors, now_ms, problems};
+use super::{Failure, config_errors, file_parser, now_ms, problems};
 use crate::bus::Link;
 use crate::contract::ConfigError;
 

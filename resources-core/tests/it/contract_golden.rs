@@ -6,8 +6,8 @@ use std::collections::BTreeMap;
 use bytes::Bytes;
 use proptest::prelude::*;
 use resources_core::contract::{
-    Acknowledgement, Alert, AlertMessage, Analysis, BlockDevice, CpuModes, Disk, EndReason,
-    FailedService, CustomMetric, HostName, Inodes, Labels, Level, Levels, MAX_BODY_BYTES, MAX_TIME_MS,
+    Acknowledgement, Alert, AlertMessage, Analysis, BlockDevice, CpuModes, CustomMetric, Disk,
+    EndReason, FailedService, HostName, Inodes, Labels, Level, Levels, MAX_BODY_BYTES, MAX_TIME_MS,
     Measure, Memory, Network, NoLevels, Process, ReceivedMeasure, Rejection, Removal, Report,
     ReportMessage, Silence, System, Temperature, Usage, is_in_seconds,
 };

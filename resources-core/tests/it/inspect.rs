@@ -4,7 +4,7 @@ use std::num::NonZeroU16;
 use std::time::Duration;
 
 use resources_core::bus::inspect::{
-    Declaration, Flow, Glimpse, InspectError, Inspector, Part, PartState, Presence, Permission,
+    Declaration, Flow, Glimpse, InspectError, Inspector, Part, PartState, Permission, Presence,
 };
 use resources_core::bus::{Message, Source};
 use resources_core::contract::{Topic, TraceParent};

@@ -4,7 +4,7 @@
 use std::num::NonZeroU16;
 use std::time::Duration;
 
-use resources_core::bus::inspect::{Glimpse, InspectError, Inspector, Presence, Permission};
+use resources_core::bus::inspect::{Glimpse, InspectError, Inspector, Permission, Presence};
 use resources_core::bus::{Bus, LinkState, Message, Position, PublishError, Source, Start};
 use resources_core::contract::{Topic, TraceParent};
 use resources_core::test_support::{ExclusiveNode, RabbitMq, bus_config, in_time, open_bus};

@@ -118,7 +118,8 @@ impl FailedRun {
             // systemd says why.
             let [from_unit, about_unit] =
                 ["_SYSTEMD_", ""].map(|it| format!("{it}INVOCATION_ID={invocation}"));
-            entries = query(journalctl, LogLines::MAX_COUNT, &[&from_unit, "+", &about_unit, "_UID=0"])?;
+            entries =
+                query(journalctl, LogLines::MAX_COUNT, &[&from_unit, "+", &about_unit, "_UID=0"])?;
         }
         Ok(lines(&entries))
     }

@@ -14,8 +14,8 @@ use resources_store::{COMMIT_INTERVAL, Chunk, FallbackReason, Location, OpenErro
 use tokio::time::Instant;
 
 use super::checkpoint::StoredAlert;
-use super::judge::PersistentEngine;
 use super::past_alerts::PastAlerts;
+use super::persistent_engine::PersistentEngine;
 use super::report;
 use crate::broker::BrokerState;
 use crate::engine_event::{EngineEvent, EngineStatus};
@@ -81,7 +81,11 @@ impl Cursor {
     const START: Self = Self { last_number: 0, may_have_more: true };
 
     /// Reads up to `limit` further alerts.
-    fn read(&mut self, persistent: &PersistentEngine, limit: usize) -> rusqlite::Result<Vec<StoredAlert>> {
+    fn read(
+        &mut self,
+        persistent: &PersistentEngine,
+        limit: usize,
+    ) -> rusqlite::Result<Vec<StoredAlert>> {
         if !self.may_have_more || limit == 0 {
             return Ok(Vec::new());
         }
@@ -129,7 +133,7 @@ impl Evaluator {
         if self.is_new() {
             PastAlerts::default()
         } else {
-            let engine = &self.judge.engine;
+            let engine = &self.persistent.engine;
             PastAlerts::after(engine.stored_ms(), engine.unconnected(), self.started_ms)
         }
     }
@@ -143,7 +147,9 @@ impl Evaluator {
     /// lacks.
     pub(crate) fn catch_up(&mut self, past: &PastAlerts, config: &ActiveConfig, now: Now) {
         if self.is_new() {
-            self.persistent.engine.set_known_since_ms(past.since_ms.unwrap_or(u64::MAX).min(now.ms));
+            self.persistent
+                .engine
+                .set_known_since_ms(past.since_ms.unwrap_or(u64::MAX).min(now.ms));
         }
         self.persistent.catch_up(past, now.ms);
         self.has_caught_up = true;
@@ -166,7 +172,9 @@ impl Evaluator {
     }
 
     pub(crate) fn tick(&mut self, broker: &BrokerState, now: Now) {
-        self.persistent.engine.set_broker_failing(matches!(broker, BrokerState::Problem(_)), now.ms);
+        self.persistent
+            .engine
+            .set_broker_failing(matches!(broker, BrokerState::Problem(_)), now.ms);
         let absence_ms = self.persistent.engine.absence_ms(now.ms);
         self.persistent.tick(now.ms);
         let Some(notifier) = &mut self.notifier else { return };
@@ -246,7 +254,8 @@ impl Evaluator {
         if self.is_publishing_removal && self.unconfirmed > 0 {
             return Ok(Vec::new());
         }
-        let mut alerts = self.published.read(&self.persistent, MAX_PUBLISHING - self.unconfirmed)?;
+        let mut alerts =
+            self.published.read(&self.persistent, MAX_PUBLISHING - self.unconfirmed)?;
         // The alerts of different hosts are published concurrently. A rename concerns two hosts, so
         // a removal is published on its own.
         let removal = alerts.iter().position(|alert| &*alert.host == StoredAlert::REMOVAL);
@@ -316,7 +325,7 @@ impl Evaluator {
     }
 
     pub(super) const fn displaced(&self) -> Option<&FallbackReason> {
-        self.judge.checkpoint.displaced()
+        self.persistent.checkpoint.displaced()
     }
 
     pub(super) fn log_summary(&mut self) {

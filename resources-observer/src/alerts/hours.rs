@@ -11,7 +11,10 @@ use super::engine::{Engine, NewHour};
 
 /// Stores the hours that have ended, and gives `engine` the usual ranges for the hours that have
 /// begun. A renamed host keeps its hours.
-pub(super) fn store_and_load_ranges(connection: &Connection, engine: &mut Engine) -> rusqlite::Result<()> {
+pub(super) fn store_and_load_ranges(
+    connection: &Connection,
+    engine: &mut Engine,
+) -> rusqlite::Result<()> {
     let mut put =
         connection.prepare_cached("REPLACE INTO hours VALUES (?1, ?2, ?3, ?4, ?5, ?6)")?;
     let mut delete_old = connection
@@ -22,7 +25,8 @@ pub(super) fn store_and_load_ranges(connection: &Connection, engine: &mut Engine
          FROM hours WHERE host = ?1 AND figure = ?2 AND hour >= ?3 AND hour < ?4",
     )?;
     let (mut bands, steady_hour) = (Vec::new(), engine.steady_ms() / 3_600_000);
-    for NewHour { host, metric: metric, hour, ended, hold_hours: held_hours } in engine.new_hours() {
+    for NewHour { host, metric: metric, hour, ended, hold_hours: held_hours } in engine.new_hours()
+    {
         let host = host.as_str();
         if let Some((ended, [mean, low, high])) = ended {
             put.execute((host, metric, ended, mean, low, high))?;

@@ -246,7 +246,8 @@ mod tests {
             sleep(QUIET_TIME / 2).await;
             raise(&bus, "third").await;
         };
-        let (read, ()) = tokio::join!(read_past(&mut alerts, seen, PastAlerts::default(), &stop), others);
+        let (read, ()) =
+            tokio::join!(read_past(&mut alerts, seen, PastAlerts::default(), &stop), others);
         let mut ids: Vec<_> =
             read.unwrap().unwrap().active().into_iter().map(|it| it.alert.id).collect();
         ids.sort_unstable();
@@ -258,8 +259,10 @@ mod tests {
     async fn an_empty_stream_is_read_at_once() {
         let bus = Bus::open(BusConfig::in_memory("test"));
         let begun = Instant::now();
-        let past =
-            read(bus.clone(), PastAlerts::default(), CancellationToken::new()).await.unwrap().unwrap();
+        let past = read(bus.clone(), PastAlerts::default(), CancellationToken::new())
+            .await
+            .unwrap()
+            .unwrap();
         assert_eq!((past.since_ms, past.active()), (None, Vec::new()));
         assert!(begun.elapsed() < QUIET_TIME);
         bus.close().await;

@@ -2,8 +2,8 @@
 //! is reported instead of silently matching nothing.
 
 use resources_core::contract::{
-    Acknowledgement, Alert, AlertResource, Analysis, CustomMetric, Kind, Levels, List, Measure, Removal,
-    ResourceScope, Silence,
+    Acknowledgement, Alert, AlertResource, Analysis, CustomMetric, Kind, Levels, List, Measure,
+    Removal, ResourceScope, Silence,
 };
 use resources_core::metric::{Family, MetricName};
 use resources_core::service::settings_file::is_mount_point;

@@ -198,7 +198,12 @@ impl CommonTable {
     }
 
     /// `name_at` is the position of the channel's name in the file, for errors.
-    fn limits(&self, sender: &Sender, per_alert: bool, name_at: usize) -> Result<Limits, SpannedError> {
+    fn limits(
+        &self,
+        sender: &Sender,
+        per_alert: bool,
+        name_at: usize,
+    ) -> Result<Limits, SpannedError> {
         let max_parallel = match sender {
             Sender::Preset(preset) => preset.max_parallel(),
             _ => MAX_PARALLEL,
@@ -406,15 +411,18 @@ fn parse_channel(
 fn parse_route(table: Spanned<RouteTable>, channels: &[Channel]) -> Result<Route, SpannedError> {
     let RouteTable { filter, to, group, after, stop } = table.get_ref();
     if to.is_empty() {
-        return Err(SpannedError::of(&table, "a route needs a notification channel: to = [\"NAME\"]"));
+        return Err(SpannedError::of(
+            &table,
+            "a route needs a notification channel: to = [\"NAME\"]",
+        ));
     }
     let to = to.iter().map(|name| {
         channel_index(channels, name.get_ref()).map_err(|reason| SpannedError::of(name, reason))
     });
     let to = to.collect::<Result<_, _>>()?;
-    let filter = filter
-        .as_ref()
-        .map(|text| Filter::for_alerts(text.get_ref()).map_err(|reason| SpannedError::of(text, reason)));
+    let filter = filter.as_ref().map(|text| {
+        Filter::for_alerts(text.get_ref()).map_err(|reason| SpannedError::of(text, reason))
+    });
     Ok(Route {
         to,
         filter: filter.transpose()?.unwrap_or_default(),

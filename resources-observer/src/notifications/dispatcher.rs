@@ -22,7 +22,9 @@ use super::delivery::{DeliveryEvent, DeliveryPool, Transport};
 use super::notifier::Notifier;
 use super::{ActiveConfig, Channels};
 use crate::broker::BrokerState;
-use crate::engine_event::{ALERT_DELAY, EngineEvent, EngineStatus, MAX_WAITING, SummaryInput, Traced};
+use crate::engine_event::{
+    ALERT_DELAY, EngineEvent, EngineStatus, MAX_WAITING, SummaryInput, Traced,
+};
 use crate::now::Now;
 
 /// The longest time between two ticks. The wall clock may be set meanwhile, and the health check

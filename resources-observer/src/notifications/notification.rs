@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 use std::ops::Range;
 
 use resources_core::contract::{
-    Alert, AlertKind, AlertMessage, AlertState, EndReason, CustomMetric, HostName, Level, LogLines,
+    Alert, AlertKind, AlertMessage, AlertState, CustomMetric, EndReason, HostName, Level, LogLines,
     TraceParent,
 };
 use resources_core::text::without_direction_marks;
@@ -418,8 +418,9 @@ fn link_to(dashboard_url: &Url, alerts: &[ListedAlert]) -> Box<str> {
     let mut dashboard_url = dashboard_url.clone();
     // Not every alert has a view: those of a removed host are deleted, and other publishers may use
     // ids that would need escaping.
-    let has_view =
-        |it: &&AlertMessage| it.reason != Some(EndReason::HostRemoved) && CustomMetric::is_name(&it.id);
+    let has_view = |it: &&AlertMessage| {
+        it.reason != Some(EndReason::HostRemoved) && CustomMetric::is_name(&it.id)
+    };
     let id = leading(alerts).filter(has_view).map(|alert| &alert.id);
     dashboard_url.set_fragment(Some(&id.map_or("/alerts".into(), |id| format!("/alerts/{id}"))));
     dashboard_url.as_str().into()

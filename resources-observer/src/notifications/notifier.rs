@@ -30,8 +30,8 @@ use std::time::Instant;
 
 use resources_core::bus::{Delivery, Position, Start};
 use resources_core::contract::{
-    Acknowledgement, AlertMessage, Kind, Rejection, Removal, Report, ReportMessage, RoutingKey,
-    Heartbeat, SilenceMessage, TraceParent,
+    Acknowledgement, AlertMessage, Heartbeat, Kind, Rejection, Removal, Report, ReportMessage,
+    RoutingKey, SilenceMessage, TraceParent,
 };
 use resources_core::telemetry::{Span, metrics};
 use resources_model::zone::Zone;

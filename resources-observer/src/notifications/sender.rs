@@ -109,7 +109,10 @@ impl Sender {
             other => match Preset::read(other, table)? {
                 Some(preset) => Self::Preset(preset.into()),
                 None => {
-                    return Err(SpannedError::of(kind, format!("type is {}, not {other:?}", types())));
+                    return Err(SpannedError::of(
+                        kind,
+                        format!("type is {}, not {other:?}", types()),
+                    ));
                 }
             },
         })

@@ -4,7 +4,7 @@
 use std::sync::{Arc, LazyLock};
 
 use resources_core::bus::{Bus, Message, PublishError, Source};
-use resources_core::contract::{AlertMessage, Kind, RoutingKey, Heartbeat};
+use resources_core::contract::{AlertMessage, Heartbeat, Kind, RoutingKey};
 use resources_core::service::Failure;
 use resources_core::telemetry::begin_trace;
 use resources_rules::Rules;

@@ -1,7 +1,7 @@
 //! Tests how the dashboard's rules are joined with the operator's.
 
 use resources_core::contract::Labels;
-use resources_core::editing::{Editable as _, EditError};
+use resources_core::editing::{EditError, Editable as _};
 use resources_core::service::reload::Format as _;
 use serde_json::Value;
 

@@ -1,7 +1,7 @@
 //! Makes the rules editable in the dashboard: says how its rules join the operator's, and which
 //! keys are secrets.
 
-use resources_core::editing::{Editable, Part, EditError, Trial};
+use resources_core::editing::{EditError, Editable, Part, Trial};
 use resources_rules::join;
 use toml::{Table, Value};
 use url::Url;

@@ -6,9 +6,7 @@ use std::time::Duration;
 use axum::http::StatusCode;
 use axum::response::IntoResponse as _;
 use resources_core::bus::{Bus, BusConfig, Source, Start, Subscription};
-use resources_core::contract::{
-    AlertMessage, Kind, Report, ReportMessage, Heartbeat, TraceParent,
-};
+use resources_core::contract::{AlertMessage, Heartbeat, Kind, Report, ReportMessage, TraceParent};
 use resources_core::service::now_ms;
 use resources_core::test_support::{
     Mode, Nats, Proxy, in_time, open_bus, past_reports, shared_broker, unique_exchange,

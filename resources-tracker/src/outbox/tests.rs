@@ -235,7 +235,11 @@ async fn samples_unconfirmed_for_two_seconds_survive_a_crash() {
     let mut received = subscribe_to_all(&bus);
     assert_eq!(outbox.finish().await, OutboxCounts { confirmed: 50, buffered: 0, dropped: 0 });
     assert!(arrived(&mut received).await.into_iter().eq(std::iter::once(49).chain(0..49)));
-    assert_eq!(with_spool(&bus, dir.path(), 128).counts().buffered, 0, "confirmed samples are deleted");
+    assert_eq!(
+        with_spool(&bus, dir.path(), 128).counts().buffered,
+        0,
+        "confirmed samples are deleted"
+    );
 }
 
 #[tokio::test(start_paused = true)]

@@ -137,7 +137,8 @@ pub(super) async fn find(cx: &Context, id: String) -> ApiResult<AlertEntry> {
             state.alerts.read(move |connection| read_entry(connection, &id)).await?
         }
     };
-    let mut entry = entry.ok_or_else(|| ApiError::not_found(format!("there is no alert {id:?}")))?;
+    let mut entry =
+        entry.ok_or_else(|| ApiError::not_found(format!("there is no alert {id:?}")))?;
     if !visitor.sees_causes() {
         entry.hide_cause(visitor.is_link);
     }
@@ -213,7 +214,9 @@ impl AlertQuery {
             to_ms: query.time("to")?,
         };
         let limit = query.number("limit", 1..=MAX_ALERTS_IN_RESPONSE)?;
-        let limit = limit.and_then(|limit| usize::try_from(limit).ok()).unwrap_or(DEFAULT_ALERTS_IN_RESPONSE);
+        let limit = limit
+            .and_then(|limit| usize::try_from(limit).ok())
+            .unwrap_or(DEFAULT_ALERTS_IN_RESPONSE);
         let before = query.value("before").map(Cursor::read).transpose()?;
         Ok(Self { active, cleared, filter, limit, before })
     }

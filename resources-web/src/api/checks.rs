@@ -20,7 +20,7 @@ use crate::error::ApiResult;
 use crate::operation::{Operation, Parameter};
 use crate::protocol::{Check, Checks, Period};
 use crate::state::AppState;
-use crate::uptime::{TimelinePages, MaintenanceWindows, Subject, Timeline};
+use crate::uptime::{MaintenanceWindows, Subject, Timeline, TimelinePages};
 
 const LIST_PARAMETERS: &[&str] = &["period", "results", "format", "only"];
 const CHECK_PARAMETERS: &[&str] = LIST_PARAMETERS.split_at(3).0;
@@ -139,8 +139,9 @@ async fn add_details(
     // Ignore read errors: verdicts, like hosts, are shown even while the database is damaged or
     // busy.
     let wanted = subjects.clone();
-    let planned =
-        state.alerts.read(move |connection| MaintenanceWindows::read(connection, now_ms..now_ms + 1, &wanted));
+    let planned = state
+        .alerts
+        .read(move |connection| MaintenanceWindows::read(connection, now_ms..now_ms + 1, &wanted));
     let planned = planned.await.unwrap_or_default();
     let mut uptimes = HashMap::new();
     if let Some(period) = period.filter(|_| state.history.reader().is_some()) {

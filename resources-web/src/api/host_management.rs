@@ -26,7 +26,8 @@ use super::request::{Body, Context};
 use crate::access::Transport;
 use crate::error::{ApiError, ApiResult};
 use crate::protocol::{
-    EnrollmentChanges, HostRequest, EnrolledHosts, NewInstallCommand, NewRemoval, InstallCommand, RemovedHost,
+    EnrolledHosts, EnrollmentChanges, HostRequest, InstallCommand, NewInstallCommand, NewRemoval,
+    RemovedHost,
 };
 use crate::state::AppState;
 
@@ -35,7 +36,8 @@ const PARAMETERS: &[&str] = &["after"];
 /// Lists the hosts that have credentials, and the newest install command.
 pub(super) async fn list(cx: Context) -> ApiResult<Json<EnrolledHosts>> {
     let after = cx.query(PARAMETERS)?.number("after", 0..=u64::MAX)?;
-    let found: Option<EnrolledHosts> = try_call_hub(&cx.state, &HostRequest::Look { after }).await?;
+    let found: Option<EnrolledHosts> =
+        try_call_hub(&cx.state, &HostRequest::Look { after }).await?;
     let mut hosts = found.unwrap_or_default();
     hosts.has_relay = cx.state.settings.args.relay.relay.is_some();
     hosts.settings_problem.clone_from(&cx.state.moves.problem.borrow());
@@ -131,5 +133,10 @@ pub(super) async fn undo(
         return Err(ApiError::new(StatusCode::CONFLICT, message));
     }
     let (host, former_host) = (change.former_host, Some(change.host));
-    request_command(&cx, &address, NewInstallCommand { host, former_host, ..NewInstallCommand::default() }).await
+    request_command(
+        &cx,
+        &address,
+        NewInstallCommand { host, former_host, ..NewInstallCommand::default() },
+    )
+    .await
 }

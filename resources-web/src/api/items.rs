@@ -13,7 +13,7 @@ use super::run_blocking;
 use super::spreadsheet::{Format, Sheet, metric, optional, text, utc, variant_name};
 use crate::defaults::{DEFAULT_ITEMS_IN_RESPONSE, MAX_ITEMS_IN_RESPONSE};
 use crate::error::{ApiError, ApiResult};
-use crate::fleet::{Fleet, CachedList};
+use crate::fleet::{CachedList, Fleet};
 use crate::live::Live;
 #[cfg(test)]
 use crate::operation::{Operation, Parameter};
@@ -344,7 +344,11 @@ pub(super) fn describe() -> Operation {
         Parameter::text("sort", sort, "column:memory").default("state"),
         Parameter::word("order", "The direction of `sort`.", &["asc", "desc"], "asc")
             .default("desc"),
-        Parameter::limit("Most items in the response.", DEFAULT_ITEMS_IN_RESPONSE, MAX_ITEMS_IN_RESPONSE),
+        Parameter::limit(
+            "Most items in the response.",
+            DEFAULT_ITEMS_IN_RESPONSE,
+            MAX_ITEMS_IN_RESPONSE,
+        ),
         Format::describe(),
     ];
     Operation::new("The items of the lists of all hosts, such as all failed services.")

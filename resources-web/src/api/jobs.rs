@@ -80,7 +80,9 @@ async fn read_body_end(body: Body) -> BodyEnd {
 
 pub(super) async fn runs(cx: Context, Path(job): Path<String>) -> ApiResult<Json<JobRuns>> {
     if !cx.state.live.alerts(|board| board.jobs().contains_key(&*job)) {
-        return Err(ApiError::not_found(format!("there is no job {job}; /api/v1/checks lists them")));
+        return Err(ApiError::not_found(format!(
+            "there is no job {job}; /api/v1/checks lists them"
+        )));
     }
     let with_output = cx.visitor.role >= Role::Operator;
     let mut runs = cx.state.alerts.read(move |file| job_runs(file, &job, with_output)).await?;

@@ -19,7 +19,9 @@ use axum::http::header::{CONTENT_DISPOSITION, CONTENT_TYPE};
 use axum::response::IntoResponse;
 use resources_accounts::Role;
 use resources_core::editing::exchange::{self, ExchangeError};
-use resources_core::editing::{self, EditResponse, Change, Edit, Part, EditError, EditErrorKind, Request};
+use resources_core::editing::{
+    self, Change, Edit, EditError, EditErrorKind, EditResponse, Part, Request,
+};
 use serde_json::{Value, json};
 use tokio::sync::Semaphore;
 

@@ -14,7 +14,7 @@ use url::form_urlencoded;
 use super::request::{Body, PublicContext};
 use super::session;
 use crate::access::{AuthError, cookie_name, cookie_value};
-use crate::defaults::{SSO_SESSION_LENGTH, SSO_PENDING_LENGTH};
+use crate::defaults::{SSO_PENDING_LENGTH, SSO_SESSION_LENGTH};
 use crate::error::{ApiError, ApiResult};
 #[cfg(test)]
 use crate::operation::Operation;

@@ -7,8 +7,8 @@ use resources_core::editing::Part;
 use resources_core::metric::MetricName;
 use resources_core::service::now_ms;
 use resources_rules::replay::Draft;
-use resources_rules::scope::{Hosts, Scope};
 use resources_rules::resolver::Values;
+use resources_rules::scope::{Hosts, Scope};
 
 use super::host_name;
 use super::query::Query;

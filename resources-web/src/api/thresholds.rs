@@ -3,10 +3,10 @@
 
 use axum::Json;
 use axum::extract::Path;
-use resources_core::editing::{Change, Part, EditError};
+use resources_core::editing::{Change, EditError, Part};
 use resources_core::metric::MetricName;
-use resources_rules::thresholds::{
-    Resolver, Tables, EffectiveThreshold, ThresholdDetail, ThresholdTarget, Values,
+use resources_rules::resolver::{
+    EffectiveThreshold, Resolver, Tables, ThresholdDetail, ThresholdTarget, Values,
 };
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -94,7 +94,10 @@ fn parse_part(name: &str) -> ApiResult<Part> {
 pub(super) async fn tables(state: &AppState, part: Part) -> ApiResult<Tables> {
     let found = published(state, part).await?;
     let or_empty = |table: Value| if table.is_null() { Values::new().into() } else { table };
-    Ok(Tables { operator: or_empty(found.operator), dashboard: or_empty(found.fallback.unwrap_or(found.dashboard)) })
+    Ok(Tables {
+        operator: or_empty(found.operator),
+        dashboard: or_empty(found.fallback.unwrap_or(found.dashboard)),
+    })
 }
 
 /// Runs `work` with a resolver for the active settings of `part`, on a blocking thread.

@@ -15,7 +15,7 @@ use crate::error::{ApiError, ApiResult};
 #[cfg(test)]
 use crate::operation::{Operation, Parameter};
 use crate::protocol::{Period, Uptime};
-use crate::uptime::{TimelinePages, Subject, Timeline, all_subjects, report};
+use crate::uptime::{Subject, Timeline, TimelinePages, all_subjects, report};
 use table::{OutageRow, Row, Table, UptimeRow};
 
 const PARAMETERS: &[&str] = &["period", "check", "host", "format"];

@@ -15,7 +15,7 @@ use axum::extract::Path;
 use axum::extract::rejection::PathRejection;
 use axum::http::StatusCode;
 use resources_accounts::{
-    Account, AccountChange, UserEditError, Editor, HashedPassword, PasswordError, Users,
+    Account, AccountChange, Editor, HashedPassword, PasswordError, UserEditError, Users,
 };
 use resources_core::service::now_ms;
 
@@ -104,7 +104,9 @@ fn to_api_error(error: &UserEditError) -> ApiError {
     match error {
         UserEditError::BadName(_) => ApiError::bad_request(error).at_field(["name"]),
         UserEditError::OutlivesCreator(..) => ApiError::bad_request(error).at_field(["until"]),
-        UserEditError::Taken { .. } => ApiError::new(StatusCode::CONFLICT, error).at_field(["name"]),
+        UserEditError::Taken { .. } => {
+            ApiError::new(StatusCode::CONFLICT, error).at_field(["name"])
+        }
         UserEditError::Missing(_) => ApiError::not_found(error),
         UserEditError::EditorChanged | UserEditError::OwnAccount => {
             ApiError::new(StatusCode::FORBIDDEN, error)

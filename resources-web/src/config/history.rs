@@ -12,7 +12,7 @@ use resources_core::text::{Word, parse_size};
 use resources_history::defaults::MIN_RETENTION;
 use resources_history::{Location, Retention, Tier};
 
-use crate::defaults::{MIN_HISTORY_BYTES, MAX_RETENTION};
+use crate::defaults::{MAX_RETENTION, MIN_HISTORY_BYTES};
 
 /// The name of the database in the default directory.
 const FILE_NAME: &str = "history.sqlite";

@@ -91,7 +91,8 @@ impl HostSnapshot {
     pub(crate) fn last_analysis(&self) -> Option<Analysis> {
         let mut analysis: Analysis = serde_json::from_slice(&self.body).ok()?;
         analysis.processes = self.processes.as_deref().unwrap_or_default().to_vec();
-        let to_sent_form = |LatestCustomMetric { name, value, unit, .. }| CustomMetric { name, value, unit };
+        let to_sent_form =
+            |LatestCustomMetric { name, value, unit, .. }| CustomMetric { name, value, unit };
         analysis.figures = self.custom_metrics.iter().cloned().map(to_sent_form).collect();
         Some(analysis)
     }

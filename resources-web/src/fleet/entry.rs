@@ -15,8 +15,8 @@ use super::points::Points;
 use super::recent::{Recent, RecentSamples, Sample};
 use super::row_metrics::row_metrics;
 use crate::protocol::{
-    Changes, Detail, HostMetrics, Info, ItemCounts, LatestCustomMetric, RawAnalysis, Row, SERVER_VERSION,
-    Series, Tracker,
+    Changes, Detail, HostMetrics, Info, ItemCounts, LatestCustomMetric, RawAnalysis, Row,
+    SERVER_VERSION, Series, Tracker,
 };
 
 /// A host's boot time is sent again only when it moves by more than this, because uptimes are in
@@ -168,7 +168,9 @@ impl Entry {
 
     /// Whether `analysis` and the latest sample come from different tracker runs.
     pub(super) fn is_of_other_run(&self, analysis: &Analysis) -> bool {
-        !self.has_only_custom_metrics && !analysis.has_only_custom_metrics() && analysis.run != self.latest.run
+        !self.has_only_custom_metrics
+            && !analysis.has_only_custom_metrics()
+            && analysis.run != self.latest.run
     }
 
     /// Makes `sample` the latest one.

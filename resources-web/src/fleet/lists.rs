@@ -121,7 +121,8 @@ impl Lists {
         arrival: Arrival,
     ) -> bool {
         let cached = self.find(host, SERVICE);
-        let is_sent = |cached: &CachedList| !cached.is_derived && !cached.is_stale && !cached.list.ended;
+        let is_sent =
+            |cached: &CachedList| !cached.is_derived && !cached.is_stale && !cached.list.ended;
         if cached.is_some_and(is_sent) {
             return false;
         }
@@ -168,8 +169,11 @@ impl Lists {
             if list.ended || arrival.live_ms.is_none() {
                 return;
             }
-            let reason =
-                format!("the host has more than {} lists; {} is left out", List::MAX_LISTS, list.kind);
+            let reason = format!(
+                "the host has more than {} lists; {} is left out",
+                List::MAX_LISTS,
+                list.kind
+            );
             list = List::new(List::INVALID, list.every_ms).with_error(&reason);
         }
         // Remove log lines, because every viewer gets the lists. Operators get the log lines with
@@ -238,7 +242,8 @@ impl Lists {
     /// Removes and returns the lists that `host` sampled until `until_ms`.
     pub(super) fn forget(&mut self, host: &HostName, until_ms: u64) -> Vec<CachedList> {
         let Some(all) = self.by_host.get_mut(host) else { return Vec::new() };
-        let old: Vec<CachedList> = all.extract_if(.., |cached| cached.timestamp_ms <= until_ms).collect();
+        let old: Vec<CachedList> =
+            all.extract_if(.., |cached| cached.timestamp_ms <= until_ms).collect();
         if all.is_empty() {
             self.by_host.remove(host);
         }

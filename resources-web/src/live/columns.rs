@@ -121,7 +121,9 @@ fn pattern(name: &str) -> Option<MetricPattern> {
 }
 
 /// Returns a function that reads a host's values for a table with these columns.
-pub(crate) fn column_values(names: Vec<Box<str>>) -> impl Fn(&HostSnapshot) -> Vec<Option<MetricValue>> {
+pub(crate) fn column_values(
+    names: Vec<Box<str>>,
+) -> impl Fn(&HostSnapshot) -> Vec<Option<MetricValue>> {
     let table = Table::new(names);
     move |current| table.values(current)
 }

@@ -6,7 +6,7 @@ use std::time::Duration;
 use resources_core::contract::HostName;
 use serde::{Deserialize, Serialize};
 
-use super::machines::NewInstallCommand;
+use super::enrollment::NewInstallCommand;
 
 /// A request. Its response is a `Result` of the type that the variant names, or a
 /// [`HostRequestError`].

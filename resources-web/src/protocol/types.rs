@@ -12,9 +12,9 @@ use resources_status::defaults::MAX_LOGO_BYTES;
 use ts_rs::{Config, TS};
 
 use super::{
-    AlertList, CLOSEST_MS, Checks, Field, FleetItems, FleetMetrics, HistoryExtent, HostRules,
-    HostSeries, Login, MAX_ACTIVE, Message, NewAcknowledgement, NewLabelSilence, NewSilence,
-    POINTS_KEPT, PROTOCOL, DashboardMessage, Silences, Uptime, look,
+    AlertList, CLOSEST_MS, Checks, DashboardMessage, Field, FleetItems, FleetMetrics,
+    HistoryExtent, HostRules, HostSeries, Login, MAX_ACTIVE, Message, NewAcknowledgement,
+    NewLabelSilence, NewSilence, POINTS_KEPT, PROTOCOL, Silences, Uptime, look,
 };
 use crate::defaults::{MAX_CHECK_RESULTS, MAX_HISTORY_VALUES, MAX_NAMES};
 

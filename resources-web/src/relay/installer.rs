@@ -37,7 +37,9 @@ pub(crate) async fn fetch(target: &RelayTarget, query: &str, slot: Slot) -> ApiR
         .ok()
         .flatten()
         .ok_or_else(|| {
-            ApiError::not_found("no `resources host add --via` waits on the hub; run it again there")
+            ApiError::not_found(
+                "no `resources host add --via` waits on the hub; run it again there",
+            )
         })?;
     // The body needs no timeout, because the server closes every connection after its maximum
     // lifetime.

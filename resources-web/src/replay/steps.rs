@@ -21,7 +21,13 @@ pub(super) fn of(source: &Source, parts: &[Series], grid: Grid) -> Vec<ReplaySte
         let largest = values.reduce(|one, other| [0, 1, 2].map(|at| one[at].max(other[at])))?;
         let [one, average, other] = largest.map(|value| source.offset + source.factor * value);
         let width_ms = grid.step_ms - grid.step_ms / samples;
-        Some(ReplayStep { start_ms, width_ms, lowest: one.min(other), average, highest: one.max(other) })
+        Some(ReplayStep {
+            start_ms,
+            width_ms,
+            lowest: one.min(other),
+            average,
+            highest: one.max(other),
+        })
     };
     grid.starts_ms().enumerate().filter_map(step).collect()
 }

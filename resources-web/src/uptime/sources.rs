@@ -15,7 +15,7 @@ use rusqlite::Connection;
 use super::subject::{MaintenanceWindows, Subject};
 use super::timeline::{Downtime, Segment, Timeline};
 use super::{check, host};
-use crate::checks::{NO_CAUSE, Locations};
+use crate::checks::{Locations, NO_CAUSE};
 use crate::fleet::LastSample;
 
 /// The data about one subject from the live view and the database of alerts.

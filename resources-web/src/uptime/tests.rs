@@ -116,7 +116,8 @@ impl Stored {
     /// `None` for an unknown subject.
     fn read(&self, input: SubjectInput, period: Period) -> Option<(Times, Vec<Outage>)> {
         let time = period.start_ms(at(self.now_s))..at(self.now_s);
-        let sources = Sources::new(time, MaintenanceWindows::default(), &Locations::default(), |_| true);
+        let sources =
+            Sources::new(time, MaintenanceWindows::default(), &Locations::default(), |_| true);
         let mut found = None;
         let read = |_, it: &Timeline| found = Some((it.total(period), it.outages(period)));
         sources.each_timeline(&self.connect(), vec![input], read).unwrap();

@@ -5,7 +5,7 @@ use std::time::{Duration, UNIX_EPOCH};
 
 use super::change_log::Undo;
 use super::{AccountChange, Users};
-use crate::{Account, AccountKind, UserEditError, HashedPassword, Role, Secret, check_name};
+use crate::{Account, AccountKind, HashedPassword, Role, Secret, UserEditError, check_name};
 
 /// A change to one account.
 #[derive(Debug, Clone, Copy)]
@@ -107,7 +107,11 @@ impl EditTransaction<'_> {
     }
 
     /// Checks the rules of `edit`, makes it, and logs it.
-    pub(super) fn apply(&mut self, name: &str, edit: Edit<'_>) -> Result<AccountChange, UserEditError> {
+    pub(super) fn apply(
+        &mut self,
+        name: &str,
+        edit: Edit<'_>,
+    ) -> Result<AccountChange, UserEditError> {
         let now_ms = self.by.now_ms;
         let (summary, undo) = match edit {
             Edit::AddUser(role, password) => {

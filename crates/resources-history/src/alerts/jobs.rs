@@ -2,7 +2,7 @@
 //! verdicts.
 
 use resources_core::checks::Verdict;
-use resources_model::jobs::{JobUpdate, JobRun, JobStatus, JobsMessage, Output, RunOutcome};
+use resources_model::jobs::{JobRun, JobStatus, JobUpdate, JobsMessage, Output, RunOutcome};
 use resources_store::Json;
 use rusqlite::{Connection, OptionalExtension as _, Row};
 

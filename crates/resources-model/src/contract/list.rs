@@ -282,7 +282,12 @@ impl List {
         check(is_period, "every_ms", self.every_ms, "from 1 ms to 31 days")?;
         let (columns, items) = (self.columns.len(), self.items.len());
         check(columns <= Self::MAX_COLUMNS, "columns", columns, "a count of at most 16")?;
-        check(items <= self.max_items(), "items", items, "a count of at most 256, or 1,000 checks")?;
+        check(
+            items <= self.max_items(),
+            "items",
+            items,
+            "a count of at most 256, or 1,000 checks",
+        )?;
         for (i, Column { name, unit, part_of }) in self.columns.iter().enumerate() {
             let field = format_args!("columns[{i}].name");
             word(name, field)?;

@@ -330,7 +330,8 @@ impl FailedService {
     /// Whether `name` may be missing from `list` only because the list is full.
     #[must_use]
     pub fn is_beyond(list: &[Self], name: &str) -> bool {
-        list.get(Self::MAX_COUNT - 1).is_some_and(|last| Self::order(&last.name) < Self::order(name))
+        list.get(Self::MAX_COUNT - 1)
+            .is_some_and(|last| Self::order(&last.name) < Self::order(name))
     }
 
     pub(super) fn validate(

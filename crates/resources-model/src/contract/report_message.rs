@@ -4,7 +4,7 @@
 use serde::{Deserialize, Serialize};
 
 use super::{
-    AlertMessage, AlertState, ConfigError, Rejection, Removal, Report, Heartbeat, parse_object,
+    AlertMessage, AlertState, ConfigError, Heartbeat, Rejection, Removal, Report, parse_object,
 };
 
 /// The whole message on [`Report::KEY`]. [`Report`] reads the same bytes without the other fields.

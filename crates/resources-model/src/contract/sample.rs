@@ -10,8 +10,9 @@ use super::range::{
     NOT_NEGATIVE, PERCENTAGE, integer, not_negative, percentage, snap_to_bounds, text, time_of_host,
 };
 use super::{
-    BlockDevice, CpuModes, Disk, FailedService, CustomMetric, HostName, Labels, Level, Memory, Network,
-    NoLevels, Process, Rejection, ResourceLevel, ResourceThresholds, System, Temperature, Usage,
+    BlockDevice, CpuModes, CustomMetric, Disk, FailedService, HostName, Labels, Level, Memory,
+    Network, NoLevels, Process, Rejection, ResourceLevel, ResourceThresholds, System, Temperature,
+    Usage,
 };
 
 /// Declares a message that carries a sample. The struct gets the given fields, followed by the

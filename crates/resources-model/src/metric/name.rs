@@ -78,8 +78,8 @@ impl<'a> MetricName<'a> {
     /// Whether a family or a list can have a metric of this name.
     #[must_use]
     pub fn can_exist(&self) -> bool {
-        let is_of_list =
-            List::validate_kind(self.kind).is_ok() && self.column.is_some_and(CustomMetric::is_name);
+        let is_of_list = List::validate_kind(self.kind).is_ok()
+            && self.column.is_some_and(CustomMetric::is_name);
         self.item != Some("") && (is_of_list || self.family().is_some())
     }
 }

@@ -1,8 +1,8 @@
 //! Provides one view of a measure or an analysis, from which its metrics are read.
 
 use crate::contract::{
-    Analysis, BlockDevice, CpuModes, Disk, FailedService, CustomMetric, List, Measure, Memory, Network,
-    Process, ResourceLevel, Temperature, Usage,
+    Analysis, BlockDevice, CpuModes, CustomMetric, Disk, FailedService, List, Measure, Memory,
+    Network, Process, ResourceLevel, Temperature, Usage,
 };
 
 /// The numbers of a [`Measure`] or an [`Analysis`], and the lists that came with it.

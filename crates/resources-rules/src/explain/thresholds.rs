@@ -230,9 +230,11 @@ fn remarks(findings: &Findings, rules: &Entries, text: &str) -> String {
 fn chart_threshold(rule: &ThresholdRule, resource: &str) -> RuleThreshold {
     let plain = RuleThreshold { resource: resource.into(), ..RuleThreshold::default() };
     match rule.threshold.filter(|_| rule.enabled) {
-        Some(Threshold::Values { upper, lower }) => {
-            RuleThreshold { from: upper.map(|it| it.raise), below: lower.map(|it| it.raise), ..plain }
-        }
+        Some(Threshold::Values { upper, lower }) => RuleThreshold {
+            from: upper.map(|it| it.raise),
+            below: lower.map(|it| it.raise),
+            ..plain
+        },
         Some(Threshold::Levels { raise, .. }) => RuleThreshold { from_level: Some(raise), ..plain },
         _ => plain,
     }

@@ -61,7 +61,8 @@ fn flapping_levels_gaps_and_memory_count_as_in_the_observer() {
 
 #[test]
 fn a_peak_among_merged_samples_raises_an_alert_only_without_a_hold() {
-    let step = ReplayStep { start_ms: 0, width_ms: 59_000, lowest: 5.0, average: 10.0, highest: 99.0 };
+    let step =
+        ReplayStep { start_ms: 0, width_ms: 59_000, lowest: 5.0, average: 10.0, highest: 99.0 };
     let alerts = |hold| replayed("cpu", &format!("raise = 90\nhold = '{hold}'"), &[step]).alerts;
     assert_eq!(["0s", "30s"].map(alerts), [1, 0]);
 }

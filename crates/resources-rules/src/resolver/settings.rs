@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 use super::types::{SettingSource, ThresholdTarget, Values};
 use crate::entries::Entries;
 use crate::entry::Entry;
-use crate::levels::{self, Resource, LevelRules};
+use crate::levels::{self, LevelRules, Resource};
 use crate::scope::{HostGroup, Scope};
 use crate::selector::Selector;
 use crate::threshold::{Keys, Threshold, ThresholdRule};

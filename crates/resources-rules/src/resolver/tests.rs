@@ -11,7 +11,10 @@ fn hosts() -> Hosts {
 }
 
 fn tables(operator: &str, dashboard: &str) -> Tables {
-    Tables { operator: toml::from_str(operator).unwrap(), dashboard: toml::from_str(dashboard).unwrap() }
+    Tables {
+        operator: toml::from_str(operator).unwrap(),
+        dashboard: toml::from_str(dashboard).unwrap(),
+    }
 }
 
 fn target(metric: &str, scope: Scope) -> ThresholdTarget {
@@ -155,8 +158,10 @@ fn random_rules_resolve_as_in_the_observer_and_saving_them_unchanged_changes_not
             let Some(expected) = observed(&rules, host, metric) else { continue };
             let target = target(metric, Scope::Host { host: host.clone() });
             let shown = json!(resolver.effective(&target).values);
-            let alone =
-                Tables { operator: json!({"default": {"metrics": {metric: shown}}}), dashboard: json!({}) };
+            let alone = Tables {
+                operator: json!({"default": {"metrics": {metric: shown}}}),
+                dashboard: json!({}),
+            };
             for tables in [alone, saved(&resolver, &target, &shown)] {
                 assert_eq!(
                     observed(&tables.rules().unwrap(), host, metric),

@@ -30,7 +30,7 @@ pub enum SettingSource {
     File,
     /// In the dashboard's file.
     #[serde(rename = "page")]
-Dashboard,
+    Dashboard,
 }
 
 /// The threshold that applies to a target.

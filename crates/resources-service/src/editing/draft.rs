@@ -6,7 +6,7 @@ use serde_json::Value;
 
 use super::editable::Editable;
 use super::files::read_shared;
-use super::messages::{Edit, Part, EditError, EditErrorKind};
+use super::messages::{Edit, EditError, EditErrorKind, Part};
 use super::{lists, secrets, tree};
 use crate::settings_file;
 
@@ -43,7 +43,8 @@ pub(super) fn file_text(part: Part, dashboard: &Value) -> Result<String, EditErr
 /// # Errors
 /// If the table has a value that TOML cannot represent, such as `null`.
 pub fn text_of(table: &Value) -> Result<String, EditError> {
-    toml::to_string(&tree::to_toml(table)?).map_err(|error| EditError::of(EditErrorKind::Invalid, error))
+    toml::to_string(&tree::to_toml(table)?)
+        .map_err(|error| EditError::of(EditErrorKind::Invalid, error))
 }
 
 impl Edit {
@@ -66,7 +67,10 @@ impl Edit {
         };
         let done = (self.path.len() <= MAX_DEPTH).then(|| tree::set(table, &self.path, value));
         done.flatten().ok_or_else(|| {
-            EditError::at(&self.path, "the path must lead through tables; name the `entry` of a list")
+            EditError::at(
+                &self.path,
+                "the path must lead through tables; name the `entry` of a list",
+            )
         })
     }
 }

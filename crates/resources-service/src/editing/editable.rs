@@ -3,7 +3,7 @@
 use futures_util::future::BoxFuture;
 use toml::{Table, Value};
 
-use super::messages::{Part, EditError};
+use super::messages::{EditError, Part};
 use crate::reload::Format;
 
 /// A running test of a setting, such as a test notification. It resolves to a short message about

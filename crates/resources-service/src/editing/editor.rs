@@ -18,7 +18,7 @@ use super::files::{self, write_shared};
 use super::joined::{OperatorFile, OperatorFormat, without};
 use super::log::Log;
 use super::messages::{
-    EditResponse, Change, Edit, EditError, EditErrorKind, Request, SettingsOperation, State,
+    Change, Edit, EditError, EditErrorKind, EditResponse, Request, SettingsOperation, State,
 };
 use super::{draft, secrets, tree};
 use crate::reload::Source;
@@ -69,7 +69,9 @@ pub(super) fn start<F: Editable>(
         None => editor.format.parse(&editor.operator.path, &editor.operator.text)?,
     };
     editor.publish();
-    editor.requests.take_if(|requests| requests.start_accepting().inspect_err(cannot_edit).is_err());
+    editor
+        .requests
+        .take_if(|requests| requests.start_accepting().inspect_err(cannot_edit).is_err());
     let (sender, settings) = watch::channel(first);
     tokio::spawn(editor.run(operator, sender));
     Ok(settings)

@@ -116,7 +116,8 @@ pub async fn send_request<A: DeserializeOwned>(
         }
     };
     tokio::time::timeout(timeout, response).await.unwrap_or_else(|_| {
-        Err(fs::remove_file(&request_file.0).map_or(Unanswered::TimedOut, |()| Unanswered::NotAccepted))
+        Err(fs::remove_file(&request_file.0)
+            .map_or(Unanswered::TimedOut, |()| Unanswered::NotAccepted))
     })
 }
 

@@ -150,7 +150,7 @@ pub struct EditError {
 pub enum EditErrorKind {
     /// A value is invalid, or may not be set in the dashboard.
     #[serde(rename = "wrong")]
-Invalid,
+    Invalid,
     /// Somebody else changed the same setting.
     Conflict,
     /// The service cannot handle the request now.
@@ -242,19 +242,19 @@ impl fmt::Debug for Changed {
 pub struct State {
     /// The path of the operator's file, if there is one.
     #[serde(rename = "own_file")]
-pub operator_file: Option<String>,
+    pub operator_file: Option<String>,
     /// The operator's table.
     #[serde(rename = "own")]
-pub operator: Value,
+    pub operator: Value,
     /// The path of the dashboard's file.
     #[serde(rename = "page_file")]
-pub dashboard_file: String,
+    pub dashboard_file: String,
     /// The dashboard's table.
     #[serde(rename = "page")]
-pub dashboard: Value,
+    pub dashboard: Value,
     /// The error that keeps the dashboard's table from being active.
     #[serde(rename = "mistake")]
-pub error: Option<String>,
+    pub error: Option<String>,
     /// The table that is active instead.
     #[serde(default)]
     pub fallback: Option<Value>,

@@ -11,7 +11,7 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
-use super::exchange::{self, RequestDirectory, ExchangeError};
+use super::exchange::{self, ExchangeError, RequestDirectory};
 use super::*;
 use crate::reload::Format;
 use crate::test_support::eventually;
@@ -361,7 +361,8 @@ async fn a_trial_stores_nothing() {
     let service = Service::start("");
     let request =
         Request::Trial { name: "a".into(), edits: vec![edit("hook.a.server", json!("s"))] };
-    let response: EditResponse = exchange::send_request(&service.dir(), &request, PATIENCE).await.unwrap();
+    let response: EditResponse =
+        exchange::send_request(&service.dir(), &request, PATIENCE).await.unwrap();
     assert_eq!(response, Answer::Tried(Ok("s".into())));
     assert!(service.settings.borrow().hook.is_empty());
     assert_eq!(service.state().dashboard, json!({}));
@@ -464,7 +465,8 @@ async fn saving_works_after_the_directory_was_emptied() {
     for file in fs::read_dir(service.dir()).unwrap() {
         fs::remove_file(file.unwrap().path()).unwrap();
     }
-    eventually("the service is back", async || exchange::is_accepting_requests(&service.dir())).await;
+    eventually("the service is back", async || exchange::is_accepting_requests(&service.dir()))
+        .await;
     service.set("limit.cpu", json!(5)).await.unwrap();
     assert_eq!(service.limit("cpu"), Some(5));
 }

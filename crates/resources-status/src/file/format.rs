@@ -5,11 +5,11 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use resources_service::Failure;
-use resources_service::editing::{self, Editable, Part, EditError, SettingsDir, overlay};
+use resources_service::editing::{self, EditError, Editable, Part, SettingsDir, overlay};
 use resources_service::reload::{Format, Source};
 use toml::{Table, Value};
 
-use super::{StatusSettingsReceiver, StatusFile, logo_file, slug};
+use super::{StatusFile, StatusSettingsReceiver, logo_file, slug};
 
 /// Tells `resources-service` how to parse, reload and edit the status page's settings.
 pub(super) struct StatusFormat;
@@ -81,7 +81,10 @@ fn slugs(file: &Table) -> Vec<String> {
 ///
 /// An operator's file that is missing or invalid at startup does not stop the web server. It then
 /// counts as empty, unless the last good copy is in systemd's `STATE_DIRECTORY`.
-pub fn watch_settings(path: Option<&Path>, dir: &SettingsDir) -> Result<StatusSettingsReceiver, Failure> {
+pub fn watch_settings(
+    path: Option<&Path>,
+    dir: &SettingsDir,
+) -> Result<StatusSettingsReceiver, Failure> {
     editing::watch_settings(StatusFormat, path.map(source), dir)
 }
 

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::Serialize;
 
-use super::{Observed, MaintenanceWindow};
+use super::{MaintenanceWindow, Observed};
 use crate::defaults::{MAX_STATUS_EVENTS, STATUS_PAST_MS};
 use crate::file::{Note, StatusFile};
 use crate::incident::{StatusIncident, StatusNote};

@@ -3,7 +3,7 @@ use resources_model::checks::Verdict;
 use super::*;
 use crate::file::StatusFile;
 use crate::model::tests::{MINUTE, NOW, down, file, maintained, observed};
-use crate::model::{ResultFlow, Observed, StatusPage};
+use crate::model::{Observed, ResultFlow, StatusPage};
 use crate::render::feed;
 
 /// A hub that restarts before each rendering.

@@ -4,7 +4,7 @@ use resources_model::uptime::{PeriodUptime, Times};
 use super::*;
 use crate::file::StatusFile;
 use crate::model::tests::{MINUTE, NOW, file, observed};
-use crate::model::{ResultFlow, Observed, StatusPage, MaintenanceWindow};
+use crate::model::{MaintenanceWindow, Observed, ResultFlow, StatusPage};
 use crate::published::Published;
 
 /// The page, the feed and all badges of the first entry.
@@ -50,7 +50,8 @@ fn hostile_texts_stay_text() {
 #[test]
 fn page_and_badges_say_that_there_are_no_current_results() {
     let all = [observed(Verdict::Up), observed(Verdict::Up)];
-    let [page, _, badges @ ..] = documents(&StatusPage::new(&file(""), &all, News::Interrupted, NOW));
+    let [page, _, badges @ ..] =
+        documents(&StatusPage::new(&file(""), &all, News::Interrupted, NOW));
     assert!(page.contains("No current information") && page.contains("31 Jan 2026, 18:00:00 UTC"));
     assert!(!page.contains("state up") && !page.contains("are up"));
     assert!(badges.iter().all(|badge| badge.contains(">no news<")), "{badges:?}");

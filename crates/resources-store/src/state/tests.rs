@@ -55,7 +55,9 @@ fn a_damaged_state_begins_empty_in_memory_and_its_file_is_not_changed() {
         bytes[damaged].fill(0xa5);
         std::fs::write(&path, &bytes).unwrap();
         let mut state = open(&path);
-        let Some(FallbackReason::Damaged(message)) = state.fallback_reason() else { panic!("{state:?}") };
+        let Some(FallbackReason::Damaged(message)) = state.fallback_reason() else {
+            panic!("{state:?}")
+        };
         assert!(message.contains(&format!("`resources repair {}`", path.display())), "{message}");
         run(&mut state, "INSERT INTO queue VALUES (7, 1)");
         assert_eq!(numbers(state.connection(), "queue"), [7]);

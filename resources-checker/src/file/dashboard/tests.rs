@@ -1,6 +1,6 @@
 use std::time::Duration;
 
-use resources_service::editing::{self, EditResponse, Edit, Request, SettingsDir, State, exchange};
+use resources_service::editing::{self, Edit, EditResponse, Request, SettingsDir, State, exchange};
 use resources_service::reload::Source;
 use serde_json::{Value, json};
 use tempfile::TempDir;
@@ -33,7 +33,8 @@ impl Files {
         let edits =
             vec![Edit { path: path.split('.').map(str::to_owned).collect(), value, entry: None }];
         let request = Request::Change { part_of: None, by: "ada".to_owned(), seen: None, edits };
-        match exchange::send_request(&self.dir.path().join("checks"), &request, LONG).await.unwrap() {
+        match exchange::send_request(&self.dir.path().join("checks"), &request, LONG).await.unwrap()
+        {
             Answer::Refused(refusal) => Err(refusal.field.join(".")),
             _ => Ok(()),
         }

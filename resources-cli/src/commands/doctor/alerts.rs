@@ -7,8 +7,8 @@ use std::time::Duration;
 
 use resources_core::bus::{Bus, BusConfig, Delivery, Source, Start};
 use resources_core::contract::{
-    AlertKind, AlertMessage, AlertState, ConfigError, Kind, Report, ReportMessage, RoutingKey,
-    Heartbeat, ChannelStatus,
+    AlertKind, AlertMessage, AlertState, ChannelStatus, ConfigError, Heartbeat, Kind, Report,
+    ReportMessage, RoutingKey,
 };
 use resources_core::service::now_ms;
 use resources_model::alert_text::one_line;

@@ -8,8 +8,8 @@ use std::path::Path;
 use std::time::Duration;
 
 use resources_core::bus::inspect::{
-    Backlog, Declaration, Fault, Flow, Glimpse, InspectError, Inspector, Part, PartState, Presence,
-    Product, Permission,
+    Backlog, Declaration, Fault, Flow, Glimpse, InspectError, Inspector, Part, PartState,
+    Permission, Presence, Product,
 };
 use resources_core::bus::{BrokerUrl, BusConfig, ListenerName, Protocol};
 use resources_core::service::now_ms;

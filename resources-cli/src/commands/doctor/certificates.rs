@@ -4,7 +4,7 @@
 use std::path::Path;
 use std::time::Duration;
 
-use resources_core::bus::inspect::{Inspector, certificate_expiry_ms, certificate_expiries_ms};
+use resources_core::bus::inspect::{Inspector, certificate_expiries_ms, certificate_expiry_ms};
 use resources_core::bus::{BusConfig, Protocol};
 use resources_service::hub_layout::RENEWAL_OVERDUE;
 

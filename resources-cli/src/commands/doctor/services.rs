@@ -73,8 +73,7 @@ pub(super) async fn check_units(findings: &mut Findings) {
     // Only root can read the unit's settings.
     let unit = Unit::read("resources-checker").ok().flatten();
     let dir = unit.and_then(|unit| unit.running()?.path("RESOURCES_CHECKER_DIR"));
-    if let Ok(list) = std::fs::read(dir.unwrap_or(checks::DEFAULT_DIR.into()).join(checks::FILE))
-    {
+    if let Ok(list) = std::fs::read(dir.unwrap_or(checks::DEFAULT_DIR.into()).join(checks::FILE)) {
         check_checker_list(&list, findings);
     }
 }

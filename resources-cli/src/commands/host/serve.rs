@@ -18,7 +18,7 @@ use resources_core::bus::BusArgs;
 use resources_core::editing::SettingsDir;
 use resources_core::editing::exchange::{Changes, RequestDirectory};
 use resources_core::service::Failure;
-use resources_web::protocol::{HostRequestError, HostRequest};
+use resources_web::protocol::{HostRequest, HostRequestError};
 use tokio::sync::Mutex;
 use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
@@ -56,7 +56,8 @@ pub(crate) async fn run(
     let log_dir = tls_dir.with_file_name(record::RECORD_DIR);
     create_dir(&log_dir)?;
     let logged = Changes::new(&log_dir).map_err(|error| cannot_read(&log_dir, &error))?;
-    let request_dir = RequestDirectory::open(&dir).and_then(|opened| opened.start_accepting().map(|()| opened));
+    let request_dir =
+        RequestDirectory::open(&dir).and_then(|opened| opened.start_accepting().map(|()| opened));
     let request_dir = request_dir.map_err(|error| cannot_write(&dir, &error))?;
     publish_moves(&request_dir, tls_dir);
     tracing::info!("handling the dashboard's requests in {}", dir.display());

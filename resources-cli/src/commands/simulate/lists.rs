@@ -73,8 +73,7 @@ impl SimulatedLists {
                 let mut list = outline.clone();
                 // The template's hint describes a host on which the collector has not run.
                 list.hint = None;
-                list.every_ms =
-                    samples.saturating_mul(self.interval_ms).min(List::MAX_PERIOD_MS);
+                list.every_ms = samples.saturating_mul(self.interval_ms).min(List::MAX_PERIOD_MS);
                 let mut rng = Rng::with_seed(host ^ index);
                 let item = |name: &&str| self.item(description, name, elapsed_ms, &mut rng);
                 list.items = description.examples.iter().map(item).collect();

@@ -4,7 +4,7 @@ use std::fs;
 use std::os::unix::fs::PermissionsExt as _;
 
 use clap::Parser;
-use resources_analyzer::{Settings, LevelRules};
+use resources_analyzer::{LevelRules, Settings};
 use resources_core::bus::{Bus, BusConfig};
 use resources_core::test_support::{free_port, in_time, open_bus};
 use resources_web::WebArgs;

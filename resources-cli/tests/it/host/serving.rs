@@ -7,7 +7,7 @@ use clap::Parser;
 use reqwest::header::{HeaderMap, HeaderName};
 use reqwest::{Client, Method};
 use resources_accounts::{AccountKind, HashedPassword, Role, Secret, Users};
-use resources_analyzer::{Settings, LevelRules};
+use resources_analyzer::{LevelRules, Settings};
 use resources_core::bus::{Bus, Message, Source};
 use resources_core::contract::{Alert, TraceParent};
 use resources_core::editing::exchange::Changes;

@@ -19,7 +19,7 @@ use super::declare::{declare_exchange, named_arguments, queues, table, text};
 use super::delivery::received;
 use crate::bus::broker_url::ServerUrl;
 use crate::bus::findings::{
-    Backlog, Declaration, Flow, Glimpse, InspectError, Part, PartState, Presence, Permission,
+    Backlog, Declaration, Flow, Glimpse, InspectError, Part, PartState, Permission, Presence,
 };
 use crate::bus::session::SessionError;
 use crate::bus::settings::BusConfig;

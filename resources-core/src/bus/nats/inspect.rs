@@ -23,7 +23,7 @@ use super::subjects::{Stream, consumer_name, stored_key};
 use super::{declare, headers};
 use crate::bus::broker_url::ServerUrl;
 use crate::bus::findings::{
-    Backlog, Declaration, Fault, Flow, Glimpse, InspectError, Part, PartState, Presence, Permission,
+    Backlog, Declaration, Fault, Flow, Glimpse, InspectError, Part, PartState, Permission, Presence,
 };
 use crate::bus::session::SessionError;
 use crate::bus::topology::Queue;

@@ -49,10 +49,8 @@ async fn a_named_listener_gets_new_events_after_the_server_forgot_its_sequence()
     bodies(&mut listener, 1).await;
     before.close().await;
     server.stop();
-    std::fs::remove_dir_all(
-        server.dir().join("data/jetstream/$G/streams/resources_events/msgs"),
-    )
-    .unwrap();
+    std::fs::remove_dir_all(server.dir().join("data/jetstream/$G/streams/resources_events/msgs"))
+        .unwrap();
     server.start_again();
 
     let after = bus(&server);

@@ -17,7 +17,9 @@ fn open(path: &Path) -> PersistentEngine {
 }
 
 fn refused(path: &Path) -> String {
-    PersistentEngine::open(Rules::default(), &Location::File(path.to_owned())).unwrap_err().to_string()
+    PersistentEngine::open(Rules::default(), &Location::File(path.to_owned()))
+        .unwrap_err()
+        .to_string()
 }
 
 /// Analyses of one host whose CPU crosses its threshold with every third sample.
@@ -260,9 +262,9 @@ fn an_unreadable_state_is_reported_as_damaged() {
         .unwrap()
         .execute_batch("REPLACE INTO fleet (id, state) VALUES (1, x'6e6f')")
         .unwrap();
-    let judge = open(&path);
-    assert!(matches!(judge.checkpoint.displaced(), Some(FallbackReason::Damaged(_))));
-    drop(judge);
+    let persistent = open(&path);
+    assert!(matches!(persistent.checkpoint.displaced(), Some(FallbackReason::Damaged(_))));
+    drop(persistent);
     assert!(REPAIR.examine(&path).unwrap().is_some());
     REPAIR.repair(&path, "now").unwrap();
     assert_eq!(open(&path).checkpoint.displaced(), None);
@@ -271,12 +273,12 @@ fn an_unreadable_state_is_reported_as_damaged() {
 #[tokio::test]
 async fn alerts_are_raised_while_the_disk_is_full() {
     let dir = tempfile::tempdir().unwrap();
-    let mut judge = open(&dir.path().join("state.sqlite"));
-    judge.checkpoint.state.connection().execute_batch("PRAGMA max_page_count = 1").unwrap();
-    stream(300).await.iter().for_each(|delivery| judge.evaluate(delivery, 2_000));
-    judge.store().unwrap();
-    assert_eq!(judge.checkpoint.displaced(), Some(&FallbackReason::DiskFull));
-    assert_eq!(judge.checkpoint.alerts(0, 1_000).unwrap().len(), 100);
+    let mut persistent = open(&dir.path().join("state.sqlite"));
+    persistent.checkpoint.state.connection().execute_batch("PRAGMA max_page_count = 1").unwrap();
+    stream(300).await.iter().for_each(|delivery| persistent.evaluate(delivery, 2_000));
+    persistent.store().unwrap();
+    assert_eq!(persistent.checkpoint.displaced(), Some(&FallbackReason::DiskFull));
+    assert_eq!(persistent.checkpoint.alerts(0, 1_000).unwrap().len(), 100);
 }
 
 #[tokio::test]

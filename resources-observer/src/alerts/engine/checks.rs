@@ -24,7 +24,7 @@ pub(super) use self::tally::Tally;
 use super::hosts::Hosts;
 use super::sample::ReceivedSample;
 use super::step::{CHECKS_HOST, Step};
-use crate::defaults::{FORGET_AFTER_MS, MAX_CHECKS, MAX_LOCATIONS, LOCATION_WAIT_MS};
+use crate::defaults::{FORGET_AFTER_MS, LOCATION_WAIT_MS, MAX_CHECKS, MAX_LOCATIONS};
 
 /// The subject of the alert that a location is cut off.
 pub(super) const CUT_OFF: Subject<'static> = Subject::of(AlertMessage::CUT_OFF);

@@ -327,8 +327,8 @@ impl Host {
     ) {
         let (rules, sampled_ms) = (&self.rules, analysis.timestamp_ms);
         let sampled_s = u32::try_from(sampled_ms / 1_000).unwrap_or(u32::MAX);
-        let is_due =
-            !analysis.has_only_custom_metrics() && sampled_s.abs_diff(self.trends_s) >= TRENDS_EVERY_S;
+        let is_due = !analysis.has_only_custom_metrics()
+            && sampled_s.abs_diff(self.trends_s) >= TRENDS_EVERY_S;
         if is_due {
             self.trends_s = sampled_s;
             for resource in &mut self.resources {

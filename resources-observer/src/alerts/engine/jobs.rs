@@ -8,8 +8,8 @@ use resources_core::checks::Verdict;
 use resources_core::contract::{AlertItem, AlertKind, AlertMessage, EndReason, Labels, Level};
 use resources_model::alert_subject::AlertSubject;
 use resources_model::jobs::{
-    HEARTBEAT_MS, JobUpdate, JobRun, JobStatus, JobsMessage, PREFIX, PingMessage, RunOutcome, Signal,
-    TokenDigest,
+    HEARTBEAT_MS, JobRun, JobStatus, JobUpdate, JobsMessage, PREFIX, PingMessage, RunOutcome,
+    Signal, TokenDigest,
 };
 use resources_rules::alert_slot::{AlertContext, ConditionRule, RaisedAlert, Subject};
 use resources_rules::{HostRules, JobRule, Rules};

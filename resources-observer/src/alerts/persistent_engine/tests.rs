@@ -41,7 +41,8 @@ fn the_lists_in_the_body_of_an_analysis_are_evaluated() {
 fn alerts_carry_the_display_name_of_their_host_or_check() {
     let rules = "default.states.container.hold = '0s'\nhost.web.display_name = 'Büro'\n\
                  host.'resources.checks'.display_name = 'Not a host'";
-    let mut persistent = PersistentEngine::open(Rules::parse("r.toml", rules).unwrap(), &Location::Memory).unwrap();
+    let mut persistent =
+        PersistentEngine::open(Rules::parse("r.toml", rules).unwrap(), &Location::Memory).unwrap();
     for second in 0..60 {
         let now_ms = 1_800_000_000_000_u64 + second * 1_000;
         let item = json!({"name": "db", "state": "failed", "facts": {"display_name": "My Shop"}});
@@ -56,7 +57,8 @@ fn alerts_carry_the_display_name_of_their_host_or_check() {
         persistent.evaluate(&Delivery::from(&message.unwrap()), now_ms);
         persistent.tick(now_ms);
     }
-    let titles = persistent.alerts.iter().map(|(alert, _)| resources_model::alert_text::title(alert));
+    let titles =
+        persistent.alerts.iter().map(|(alert, _)| resources_model::alert_text::title(alert));
     assert_eq!(titles.collect::<Vec<_>>(), ["Container db failed on Büro", "My Shop is down"]);
     assert_eq!(persistent.alerts[1].0.note.as_deref(), Some("fails from Büro"));
 }

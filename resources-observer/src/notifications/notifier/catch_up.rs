@@ -5,7 +5,7 @@
 //! lost. The heartbeats of that process are in the same stream, and list what it has delivered.
 //! This module takes those messages out of the outboxes again, so that nobody gets them twice.
 
-use resources_core::contract::{AlertDelivery, AlertMessage, Heartbeat, ChannelStatus};
+use resources_core::contract::{AlertDelivery, AlertMessage, ChannelStatus, Heartbeat};
 
 use super::publish_queue::PublishQueue;
 use super::receiver::listed_alert;

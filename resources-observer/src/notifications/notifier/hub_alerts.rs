@@ -158,7 +158,9 @@ impl HubAlerts {
     ) -> Option<AlertMessage> {
         let cause = displaced.iter().find_map(|displaced| match displaced {
             FallbackReason::Damaged(note) => Some(Cause::of(note)),
-            FallbackReason::Unwritable(note) => Some(Cause { note, problem: Some("cannot be written") }),
+            FallbackReason::Unwritable(note) => {
+                Some(Cause { note, problem: Some("cannot be written") })
+            }
             FallbackReason::DiskFull => None,
         });
         self.evaluate(AlertMessage::HUB_DATABASE, cause, cause.is_some(), now_ms)

@@ -3,7 +3,7 @@
 use std::ops::{Index, IndexMut};
 use std::sync::Arc;
 
-use resources_core::contract::{AlertDelivery, Heartbeat, ChannelStatus};
+use resources_core::contract::{AlertDelivery, ChannelStatus, Heartbeat};
 use serde::{Deserialize, Serialize};
 
 use super::receiver::ReceiverState;

@@ -307,9 +307,11 @@ fn people_are_notified_of_the_hubs_disk_before_the_broker_blocks_and_of_damage()
     );
     assert!(notified(2_100, None).is_empty() && notified(500, None).is_empty());
     assert!(notified(3_000, None).concat().contains("disk has room again"));
-    let damage =
-        notified(3_000, Some(FallbackReason::Damaged("state.sqlite: run `resources repair`".into())))
-            .concat();
+    let damage = notified(
+        3_000,
+        Some(FallbackReason::Damaged("state.sqlite: run `resources repair`".into())),
+    )
+    .concat();
     assert!(damage.contains("is damaged") && damage.contains("resources repair"), "{damage}");
 }
 

@@ -276,7 +276,9 @@ fn account(
             user: user.map_or_else(|| from.email.to_string(), name),
             tokens: OAuth::new(oauth.into_inner())?.into(),
         }),
-        (Some(user), Some(_), None) if tls == TlsMode::None => Err(SpannedError::of(&user, NEEDS_TLS)),
+        (Some(user), Some(_), None) if tls == TlsMode::None => {
+            Err(SpannedError::of(&user, NEEDS_TLS))
+        }
         (Some(user), Some(password), None) => {
             Ok(Account::Password { user: name(user), password: password.into_inner() })
         }

@@ -92,7 +92,11 @@ impl fmt::Debug for Endpoint {
 
 impl Endpoint {
     /// `secrets` are the channel's other secrets. Those in the URL are added here.
-    pub(crate) fn new(url: Url, access: Access, mut secrets: Secrets) -> Result<Self, SpannedError> {
+    pub(crate) fn new(
+        url: Url,
+        access: Access,
+        mut secrets: Secrets,
+    ) -> Result<Self, SpannedError> {
         secrets.add_url(&url);
         let timeout = access.timeout.map_or(TIMEOUT, DurationWithin::duration);
         let mut client = http::client(timeout)

@@ -142,7 +142,10 @@ fn content_type_of(
         return Ok((HeaderValue::from_static("application/json"), Escaping::Json));
     };
     if !has_template {
-        return Err(SpannedError::of(&given, "content_type goes with a template; without it is JSON"));
+        return Err(SpannedError::of(
+            &given,
+            "content_type goes with a template; without it is JSON",
+        ));
     }
     let text = given.get_ref().to_ascii_lowercase();
     let essence = text.split(';').next().unwrap_or_default().trim();

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use resources_core::checks::Quorums;
 use resources_core::contract::{CheckRule, HostName};
-use resources_model::jobs::{JobUpdate, JobStatus};
+use resources_model::jobs::{JobStatus, JobUpdate};
 
 /// The maximum number of paused hosts that dashboards learn of. Further ones keep their levels.
 const MAX_PAUSED: usize = 10_000;

@@ -2,7 +2,9 @@
 
 use super::PARAMETERS;
 use crate::operation::{Operation, Parameter};
-use crate::protocol::{EnrollmentChanges, EnrolledHosts, NewInstallCommand, NewRemoval, InstallCommand, RemovedHost};
+use crate::protocol::{
+    EnrolledHosts, EnrollmentChanges, InstallCommand, NewInstallCommand, NewRemoval, RemovedHost,
+};
 
 const LOCKED: &str = "Editing is locked with `--editing off`.";
 const NOT_SERVED: &str = "`resources hub serve` does not take this server's requests.";

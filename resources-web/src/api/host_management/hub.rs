@@ -9,7 +9,7 @@ use serde::de::DeserializeOwned;
 use tokio::sync::Semaphore;
 
 use crate::error::{ApiError, ApiResult};
-use crate::protocol::{HostRequestError, HostRequest};
+use crate::protocol::{HostRequest, HostRequestError};
 use crate::state::AppState;
 
 /// Extra time for a response, on top of the time for which the hub may hold it back.
@@ -51,7 +51,8 @@ pub(super) async fn try_call_hub<T: DeserializeOwned>(
     };
     let busy = |_| ApiError::unavailable("too many requests wait for the hub; try again");
     let _waiting = permits.try_acquire().map_err(busy)?;
-    let calling = exchange::send_request::<Result<T, HostRequestError>>(&dir, request, timeout + MARGIN);
+    let calling =
+        exchange::send_request::<Result<T, HostRequestError>>(&dir, request, timeout + MARGIN);
     let stopping = || ApiError::unavailable("the server is stopping; try again in a moment");
     match state.closing.run_until_cancelled(calling).await.ok_or_else(stopping)? {
         Ok(response) => response.map(Some).map_err(to_api_error),

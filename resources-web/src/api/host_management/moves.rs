@@ -94,8 +94,7 @@ async fn move_open(
     state: &AppState,
     done: &mut BTreeMap<u64, Vec<Part>>,
 ) -> ApiResult<Option<String>> {
-    let open: Vec<HostMove> =
-        call_hub(state, &HostRequest::Moves { done: Vec::new() }).await?;
+    let open: Vec<HostMove> = call_hub(state, &HostRequest::Moves { done: Vec::new() }).await?;
     done.retain(|id, _| open.iter().any(|one| one.id == *id));
     let mut problem = None;
     for part in PARTS {

@@ -10,7 +10,7 @@ use crate::access::Requirement;
 use crate::api::routes::{Route, is_ping};
 use crate::error::ErrorBody;
 use crate::operation::{JSON, Operation, Parameter, Response, Type};
-use crate::protocol::{Message, DashboardMessage};
+use crate::protocol::{DashboardMessage, Message};
 
 /// An error that the middleware or many handlers return, with the test for the routes that can have
 /// it.

@@ -217,7 +217,10 @@ fn changing_the_own_password_ends_the_other_sessions() {
     }
     users.set_own_password(&[1; 32], &hash("new"), NOW_MS).unwrap();
     assert!(users.sessions().find(&[1; 32], NOW_MS).unwrap().is_some());
-    assert_eq!(users.set_own_password(&[2; 32], &hash("x"), NOW_MS), Err(UserEditError::EditorChanged));
+    assert_eq!(
+        users.set_own_password(&[2; 32], &hash("x"), NOW_MS),
+        Err(UserEditError::EditorChanged)
+    );
     assert_eq!(users.password("vera").unwrap(), Some(hash("new")));
     let own = users.edit(&by("ada"), "ada", Edit::SetPassword(&hash("x")), None);
     assert_eq!(own, Err(UserEditError::OwnAccount));

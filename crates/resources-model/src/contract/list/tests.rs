@@ -61,7 +61,9 @@ fn lists_without_a_usable_kind_are_reported_as_invalid() {
     for lists in [json!(7), json!([7, 8]), json!([{"kind": "disk", "every_ms": 1}]), json!(many)] {
         let lists = read(&lists);
         let last = lists.last().unwrap();
-        assert!(&*last.kind == List::INVALID && last.error.is_some() && lists.len() <= List::MAX_LISTS);
+        assert!(
+            &*last.kind == List::INVALID && last.error.is_some() && lists.len() <= List::MAX_LISTS
+        );
     }
 }
 

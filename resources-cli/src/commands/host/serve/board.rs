@@ -103,7 +103,8 @@ impl Board {
             let Some(command) = &mut state.command else { return };
             state.revision += 1;
             // If the host was interrupted halfway, show the failure with its advice instead.
-            let is_cancelled = state.cancel.is_cancelled() && command.stage != InstallStage::Starting;
+            let is_cancelled =
+                state.cancel.is_cancelled() && command.stage != InstallStage::Starting;
             (command.stage, command.problem) = match outcome {
                 Ok(()) if command.asked.upgrade == Some(true) => {
                     (state.ending.unwrap_or(InstallStage::Cancelled), None)
@@ -121,7 +122,7 @@ impl Board {
 
 #[cfg(test)]
 mod tests {
-    use resources_web::protocol::{NewInstallCommand, InstallCommandLines};
+    use resources_web::protocol::{InstallCommandLines, NewInstallCommand};
 
     use super::*;
     use crate::hub::install_command::Purpose;

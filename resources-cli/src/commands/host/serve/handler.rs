@@ -6,7 +6,8 @@ use std::sync::Arc;
 use resources_core::contract::HostName;
 use resources_core::service::{Failure, now_ms};
 use resources_web::protocol::{
-    EnrolledHost, HostRequestError, HostRequest, EnrolledHosts, NewInstallCommand, InstallCommand, InstallStage,
+    EnrolledHost, EnrolledHosts, HostRequest, HostRequestError, InstallCommand, InstallStage,
+    NewInstallCommand,
 };
 use serde_json::{Value, json};
 use tokio::sync::{Mutex, MutexGuard};
@@ -170,7 +171,10 @@ impl RequestHandler {
             (Err(failure), _) if is_upgrade => {
                 tracing::info!("the upgrade command ended: {failure}");
             }
-            (Ok(()), Some(InstallCommand { by, asked, host: Some(host), address, is_relayed, .. })) => {
+            (
+                Ok(()),
+                Some(InstallCommand { by, asked, host: Some(host), address, is_relayed, .. }),
+            ) => {
                 let action =
                     asked.former_host.map_or(Action::Added, |from| Action::Renamed { from });
                 let address = address.filter(|_| !is_relayed);
@@ -186,10 +190,9 @@ impl RequestHandler {
     async fn remove(&self, by: &str, host: &HostName) -> Result<bool, Failure> {
         check_open(&self.jobs.tls_dir)?;
         // The web server waits only for this timeout plus the removal's own.
-        let _lock =
-            timeout(HostRequest::HOLD_TIMEOUT, self.lock_for_removal(host)).await.map_err(
-                |_| failure!("nothing was removed, as the hub is busy with a host; try again"),
-            )?;
+        let _lock = timeout(HostRequest::HOLD_TIMEOUT, self.lock_for_removal(host)).await.map_err(
+            |_| failure!("nothing was removed, as the hub is busy with a host; try again"),
+        )?;
         let had_credentials = self.jobs.clone().remove(host.clone(), self.stop.clone()).await?;
         let summary = ChangeLog::append(&self.jobs.tls_dir, by, host, Action::Removed, None);
         tracing::info!("{by}: {summary}");

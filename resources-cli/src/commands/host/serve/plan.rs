@@ -50,7 +50,8 @@ impl Plan {
         };
         check_names(&request)?;
         let is_upgrade = is_on(options.upgrade);
-        let others = NewInstallCommand { upgrade: None, address: None, relay: None, ..options.clone() };
+        let others =
+            NewInstallCommand { upgrade: None, address: None, relay: None, ..options.clone() };
         if is_upgrade && others != NewInstallCommand::default() {
             let message =
                 "the upgrade command is the same for all hosts; give only address and relay";

@@ -163,7 +163,8 @@ impl Location {
         let is_stale = now_ms.saturating_sub(self.received_ms) > self.stale_after_ms;
         let status = match self.lag {
             _ if self.received_ms < resumed_ms && absent_ms.is_none_or(|it| it >= resumed_ms) => {
-                let wait_ms = self.stale_after_ms.clamp(LOCATION_RETURN_WAIT_MS, CHECK_RESULT_WAIT_MS);
+                let wait_ms =
+                    self.stale_after_ms.clamp(LOCATION_RETURN_WAIT_MS, CHECK_RESULT_WAIT_MS);
                 awaited_until(resumed_ms + wait_ms)
             }
             // Locations that were lost together return one by one.

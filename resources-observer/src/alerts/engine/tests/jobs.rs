@@ -1,7 +1,7 @@
 //! Tests of jobs, which report their runs to a ping URL.
 
 use resources_core::checks::Verdict;
-use resources_model::jobs::{JobUpdate, JobStatus, Output, Ping, PingMessage, Signal};
+use resources_model::jobs::{JobStatus, JobUpdate, Output, Ping, PingMessage, Signal};
 
 use super::*;
 

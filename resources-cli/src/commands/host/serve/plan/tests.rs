@@ -91,7 +91,9 @@ fn switches_that_do_not_fit_the_names_are_refused() {
     ] {
         assert_eq!(wrong_field(options, None, &[]), field);
     }
-    assert!(serde_json::from_value::<NewInstallCommand>(json!({"tracker": "/etc/shadow"})).is_err());
+    assert!(
+        serde_json::from_value::<NewInstallCommand>(json!({"tracker": "/etc/shadow"})).is_err()
+    );
     assert!(check_by("Ada (SSO)").is_ok() && check_by("a\nb").is_err() && check_by("").is_err());
 }
 
