@@ -78,8 +78,9 @@ impl RejectedRequest<'_> {
     /// change, so the keyword for the local subnets is used there.
     fn proxy(self) -> String {
         let peer = self.connection.peer;
-        let is_in_docker = matches!(self.hub_layout, Some(Place::Compose | Place::Container))
-            && Network::local_subnets().is_ok_and(|subnets| subnets.contains(peer));
+        let is_in_docker =
+            matches!(self.hub_layout, Some(HubLayout::Compose | HubLayout::Container))
+                && Network::local_subnets().is_ok_and(|subnets| subnets.contains(peer));
         if is_in_docker { Network::LOCAL_SUBNETS.to_owned() } else { peer.to_string() }
     }
 
@@ -100,7 +101,7 @@ impl RejectedRequest<'_> {
             .and_then(|hub_layout| hub_layout.setup_command(name.unwrap_or("ADDRESS")));
         let text = match (self.hub_layout, &command) {
             (_, None) => format!("{cause}, {by_hand}."),
-            (Some(Place::Compose), _) => {
+            (Some(HubLayout::Compose), _) => {
                 format!("{cause}, run this on the hub, in the directory of docker-compose.yml:")
             }
             _ => format!("{cause}, run this on the hub:"),
@@ -111,7 +112,7 @@ impl RejectedRequest<'_> {
     /// Names the setting `flag` as this hub's operator knows it: an environment variable in a
     /// container, and otherwise the flag.
     fn setting(self, flag: &str) -> String {
-        if self.hub_layout == Some(Place::Container) {
+        if self.hub_layout == Some(HubLayout::Container) {
             let name = flag.to_ascii_uppercase().replace('-', "_");
             format!("the container's environment variable RESOURCES_{name}")
         } else {
@@ -163,13 +164,13 @@ mod tests {
     #[test]
     fn each_kind_of_hub_has_its_own_remedy_which_names_the_peer() {
         for (hub_layout, for_name, for_proxy) in [
-            (Some(Place::Compose), "./open-hub.sh nas", "nas --trusted-proxy 224.0.0.7"),
+            (Some(HubLayout::Compose), "./open-hub.sh nas", "nas --trusted-proxy 224.0.0.7"),
             (
-                Some(Place::Package),
+                Some(HubLayout::Package),
                 "sudo resources setup --address nas",
                 "--trusted-proxy 224.0.0.7",
             ),
-            (Some(Place::Container), "RESOURCES_ALLOWED_HOST.", "RESOURCES_TRUSTED_PROXY."),
+            (Some(HubLayout::Container), "RESOURCES_ALLOWED_HOST.", "RESOURCES_TRUSTED_PROXY."),
             (None, "--allowed-host.", "224.0.0.7 to the server's --trusted-proxy."),
         ] {
             let name = rejected(hub_layout, "nas", "224.0.0.7", false).unknown_name();
@@ -188,21 +189,22 @@ mod tests {
             ("224.0.0.7", "nas --trusted-proxy 224.0.0.7"),
             ("127.0.0.1", "nas --certificate proxy"),
         ] {
-            let remedy = rejected(Some(Place::Package), "nas", peer, true).unknown_name();
+            let remedy = rejected(Some(HubLayout::Package), "nas", peer, true).unknown_name();
             assert!(remedy.command.unwrap().ends_with(flags), "{peer}");
         }
     }
 
     #[test]
     fn a_trusted_proxy_lacks_only_a_header() {
-        let remedy = rejected(Some(Place::Package), "nas", "127.0.0.1", true).plain_http();
+        let remedy = rejected(Some(HubLayout::Package), "nas", "127.0.0.1", true).plain_http();
         assert!(remedy.text.contains("X-Forwarded-Proto") && remedy.command.is_none());
     }
 
     #[test]
     fn a_name_that_a_shell_would_run_or_no_host_could_use_is_in_no_command() {
         for host in ["$(id)", "a;b", "a'b", "--relay", "127.0.0.1", "[::1]", "resources-web"] {
-            let remedy = rejected(Some(Place::Compose), host, "192.0.2.7", false).unknown_name();
+            let remedy =
+                rejected(Some(HubLayout::Compose), host, "192.0.2.7", false).unknown_name();
             assert_eq!(remedy.command.unwrap(), "./open-hub.sh ADDRESS");
         }
     }

@@ -111,7 +111,7 @@ impl Feed {
             let began = Instant::now();
             let current = self.current_states(file).await;
             // After startup, locations and hosts need a moment to report.
-            if current.news != News::Interrupted
+            if current.news != ResultFlow::Interrupted
                 && (is_reloaded || began >= started + MAX_RENDER_INTERVAL)
             {
                 self.log_missing(&current.file);
@@ -165,9 +165,9 @@ impl Feed {
             }
         };
         let news = if self.state.live.blocked_reason().is_some() {
-            News::Interrupted
+            ResultFlow::Interrupted
         } else {
-            News::Arriving
+            ResultFlow::Arriving
         };
         CurrentStates { news, observed: file.shown().map(observe).collect(), file }
     }
@@ -232,8 +232,8 @@ impl Feed {
         let mut pages = TimelinePages::new(&self.state, distinct, Period::Year, now_ms()).await?;
         let locations = self.state.live.locations(now_ms());
         let listed = file.shown().filter_map(|shown| match shown {
-            Shown::Check(name) => Some((&**name, locations.hold_ms(name))),
-            Shown::Host(_) => None,
+            EntrySource::Check(name) => Some((&**name, locations.hold_ms(name))),
+            EntrySource::Host(_) => None,
         });
         let (holds, locations) = (self.published.update_holds(listed), Arc::new(locations));
         let numbers = move |subject: &Subject, timeline: &Timeline| {
@@ -265,14 +265,14 @@ impl Feed {
         let live = &self.state.live;
         let locations = live.locations(now_ms());
         let is_missing = |shown: &&EntrySource| match shown {
-            Shown::Check(name) => locations.check(name).is_none(),
-            Shown::Host(host) => !live.fleet(|fleet| fleet.has(host.as_str())),
+            EntrySource::Check(name) => locations.check(name).is_none(),
+            EntrySource::Host(host) => !live.fleet(|fleet| fleet.has(host.as_str())),
         };
         let missing: BTreeSet<EntrySource> = file.shown().filter(is_missing).cloned().collect();
         for shown in missing.difference(&self.missing) {
             let (kind, name) = match shown {
-                Shown::Check(name) => ("check", &**name),
-                Shown::Host(name) => ("host", name.as_str()),
+                EntrySource::Check(name) => ("check", &**name),
+                EntrySource::Host(name) => ("host", name.as_str()),
             };
             tracing::warn!(
                 "the status page shows the {kind} {name} as unknown, because no such {kind} \
@@ -285,8 +285,8 @@ impl Feed {
 
 fn subject(shown: &EntrySource) -> Subject {
     match shown {
-        Shown::Check(name) => Subject::Check(name.clone()),
-        Shown::Host(host) => Subject::Host(host.clone()),
+        EntrySource::Check(name) => Subject::Check(name.clone()),
+        EntrySource::Host(host) => Subject::Host(host.clone()),
     }
 }
 

@@ -138,7 +138,7 @@ impl Rendered {
     pub fn provisional(file: &StatusFile, now_ms: u64) -> Self {
         let observed = vec![Observed::UNKNOWN; file.entries.len()];
         let rendered =
-            Self::new(&mut Published::default(), file, &observed, News::Interrupted, now_ms);
+            Self::new(&mut Published::default(), file, &observed, ResultFlow::Interrupted, now_ms);
         Self { is_provisional: true, ..rendered }
     }
 

@@ -174,8 +174,8 @@ impl RawFile {
 fn entry(table: &Spanned<RawEntry>, earlier: &[Entry]) -> Result<Entry, SpannedError> {
     let RawEntry { check, host, name, group } = table.get_ref();
     let shown = match (check, host) {
-        (Some(check), None) => Shown::Check(values::check(check)?),
-        (None, Some(host)) => Shown::Host(
+        (Some(check), None) => EntrySource::Check(values::check(check)?),
+        (None, Some(host)) => EntrySource::Host(
             HostName::new(host.get_ref().trim()).map_err(|error| SpannedError::of(host, error))?,
         ),
         (Some(_), Some(host)) => {

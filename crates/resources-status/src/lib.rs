@@ -37,7 +37,7 @@ pub fn render_any(text: &str) -> bool {
         &mut Published::default(),
         &file,
         &observed,
-        News::Interrupted,
+        ResultFlow::Interrupted,
         1_800_000_000_000,
     );
     true

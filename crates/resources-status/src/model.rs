@@ -170,10 +170,10 @@ impl StatusPage {
         now_ms: u64,
     ) -> Self {
         let both = || file.entries.iter().zip(observed);
-        let has_results = observed
-            .iter()
-            .any(|one| state_of(one.verdict, flow) != StatusState::Unknown)
-            || (flow == News::Arriving && observed.iter().all(|one| is_maintained(one, now_ms)));
+        let has_results =
+            observed.iter().any(|one| state_of(one.verdict, flow) != StatusState::Unknown)
+                || (flow == ResultFlow::Arriving
+                    && observed.iter().all(|one| is_maintained(one, now_ms)));
         let entry = |(entry, observed): (&Entry, &Observed)| StatusEntry {
             name: entry.name.clone(),
             slug: entry.slug.clone(),
@@ -190,7 +190,7 @@ impl StatusPage {
             },
             uptime: observed.periods.iter().map(StatusUptime::new).collect(),
             since_first: observed.since_first.as_ref().map(StatusUptime::new),
-            is_host: matches!(entry.shown, Shown::Host(_)),
+            is_host: matches!(entry.shown, EntrySource::Host(_)),
         };
         let entries: Vec<StatusEntry> = both().map(entry).collect();
         let named = || both().map(|(entry, observed)| (entry.name.as_str(), observed));
@@ -248,8 +248,8 @@ impl StatusUptime {
 
 const fn state_of(verdict: Verdict, flow: ResultFlow) -> StatusState {
     match (verdict, flow) {
-        (Verdict::Up, News::Arriving) => StatusState::Up,
-        (Verdict::Down, News::Arriving) => StatusState::Down,
+        (Verdict::Up, ResultFlow::Arriving) => StatusState::Up,
+        (Verdict::Down, ResultFlow::Arriving) => StatusState::Down,
         _ => StatusState::Unknown,
     }
 }

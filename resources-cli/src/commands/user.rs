@@ -122,7 +122,7 @@ enum Action {
 
         /// When it expires: a date such as 2027-01-31 (UTC, that day included), a time such as
         /// 2027-01-31T18:00:00Z, or a duration such as 30d.
-        #[arg(long, value_name = "DATE|DURATION", value_parser = parse_end)]
+        #[arg(long, value_name = "DATE|DURATION", value_parser = parse_expiry)]
         until: u64,
 
         /// The dashboard's URL, as the link's recipients reach it.
@@ -151,7 +151,7 @@ enum Action {
         role: Role,
 
         /// When it expires, written as for a link; by default it never expires.
-        #[arg(long, value_name = "DATE|DURATION", value_parser = parse_end)]
+        #[arg(long, value_name = "DATE|DURATION", value_parser = parse_expiry)]
         until: Option<u64>,
     },
 }

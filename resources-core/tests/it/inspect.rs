@@ -66,7 +66,7 @@ async fn declared_queues_show_their_messages_and_consumers() {
     for part in inspector.topology().await.unwrap() {
         assert_eq!(declaration(part), Declaration::Same);
     }
-    assert_eq!(inspector.may_publish().await.unwrap(), Right::Granted);
+    assert_eq!(inspector.may_publish().await.unwrap(), Permission::Granted);
     // Older brokers count the messages of a quorum queue with a delay.
     in_time("both measures are counted", async {
         loop {
@@ -109,13 +109,13 @@ async fn missing_permissions_are_reported() {
         let found = declaration(part);
         assert!(matches!(found, Declaration::Forbidden(_)), "{found:?}");
     }
-    assert_eq!(inspector.may_publish().await.unwrap(), Right::Granted);
+    assert_eq!(inspector.may_publish().await.unwrap(), Permission::Granted);
     let glimpse = inspector.glimpse(Duration::from_secs(1), 10).await.unwrap();
     assert!(matches!(glimpse, Glimpse::Denied(_)), "{glimpse:?}");
     inspector.close().await;
 
     let mut inspector = look(&broker.url_of(&powerless, "secret"), "resources").await;
-    assert!(matches!(inspector.may_publish().await.unwrap(), Right::Denied(_)));
+    assert!(matches!(inspector.may_publish().await.unwrap(), Permission::Denied(_)));
     assert!(matches!(inspector.flow().await.unwrap(), Flow::Denied(_)));
     // The refusal closed only its channel.
     assert!(matches!(inspector.flow().await.unwrap(), Flow::Denied(_)));

@@ -154,7 +154,7 @@ async fn a_queue_that_cannot_be_inspected_is_not_reported_as_empty(url: &str) {
     }
     let backlog = inspector.backlog().await;
     assert!(matches!(backlog, Err(InspectError::Refused(_))), "{backlog:?}");
-    assert_eq!(inspector.may_publish().await.unwrap(), Right::Granted);
+    assert_eq!(inspector.may_publish().await.unwrap(), Permission::Granted);
     let glimpse = inspector.glimpse(Duration::from_secs(60), 1).await.unwrap();
     assert!(matches!(&glimpse, Glimpse::Seen(seen) if seen.len() == 1), "{glimpse:?}");
     inspector.close().await;

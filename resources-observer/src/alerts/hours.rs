@@ -25,8 +25,7 @@ pub(super) fn store_and_load_ranges(
          FROM hours WHERE host = ?1 AND figure = ?2 AND hour >= ?3 AND hour < ?4",
     )?;
     let (mut bands, steady_hour) = (Vec::new(), engine.steady_ms() / 3_600_000);
-    for NewHour { host, metric: metric, hour, ended, hold_hours: held_hours } in engine.new_hours()
-    {
+    for NewHour { host, metric, hour, ended, hold_hours: held_hours } in engine.new_hours() {
         let host = host.as_str();
         if let Some((ended, [mean, low, high])) = ended {
             put.execute((host, metric, ended, mean, low, high))?;

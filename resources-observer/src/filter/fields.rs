@@ -35,13 +35,13 @@ const LEVELS: &[&str] = &["LOW", "MEDIUM", "HIGH"];
 
 /// The fields of an alert.
 pub(crate) const ALERT: [(&str, FieldType); 12] = [
-    ("id", Values::Text),
-    ("host", Values::Host),
-    ("resource", Values::Subject),
-    ("state", Values::Words(&["raised", "cleared"])),
+    ("id", FieldType::Text),
+    ("host", FieldType::Host),
+    ("resource", FieldType::Subject),
+    ("state", FieldType::Words(&["raised", "cleared"])),
     (
         "kind",
-        Values::Words(&[
+        FieldType::Words(&[
             "level",
             "silent",
             "flapping",
@@ -56,26 +56,26 @@ pub(crate) const ALERT: [(&str, FieldType); 12] = [
             super::DOWN,
         ]),
     ),
-    ("level", Values::Levels),
-    ("percentage", Values::Percentage),
-    ("details.value", Values::Number),
-    ("repeat", Values::Number),
-    ("since_ms", Values::Number),
-    ("timestamp_ms", Values::Number),
-    ("key", Values::Key(".alert")),
+    ("level", FieldType::Levels),
+    ("percentage", FieldType::Percentage),
+    ("details.value", FieldType::Number),
+    ("repeat", FieldType::Number),
+    ("since_ms", FieldType::Number),
+    ("timestamp_ms", FieldType::Number),
+    ("key", FieldType::Key(".alert")),
 ];
 
 /// The fields of a sample whose values are checked. A sample may have others, including fields that
 /// only some trackers send.
 const SAMPLE: [(&str, FieldType); 8] = [
-    ("host", Values::Host),
-    ("cpu_percentage", Values::Percentage),
-    ("cpu_result", Values::Levels),
-    ("level", Values::Levels),
-    ("resources.name", Values::Resource),
-    ("resources.percentage", Values::Percentage),
-    ("resources.level", Values::Levels),
-    ("timestamp_ms", Values::Number),
+    ("host", FieldType::Host),
+    ("cpu_percentage", FieldType::Percentage),
+    ("cpu_result", FieldType::Levels),
+    ("level", FieldType::Levels),
+    ("resources.name", FieldType::Resource),
+    ("resources.percentage", FieldType::Percentage),
+    ("resources.level", FieldType::Levels),
+    ("timestamp_ms", FieldType::Number),
 ];
 
 /// See [`Filter::check_known_fields`].
@@ -113,9 +113,9 @@ fn unknown_fields(filter: &Filter, kind: Kind) -> Result<Vec<&str>, String> {
             return Err(format!("filter: `{term}`: a measure has no levels; an analysis has them"));
         }
         if field == "key" {
-            check_values(term, Values::Key(kind.pattern().trim_start_matches('#')))?;
+            check_values(term, FieldType::Key(kind.pattern().trim_start_matches('#')))?;
         } else if kind == Kind::Alert && is_about_label(term) {
-            check_values(term, Values::Text)?;
+            check_values(term, FieldType::Text)?;
         } else if is_sample && name == "lists" {
             let list_path = field.strip_prefix("lists.");
             unknown.extend(list_path.filter(|path| !has_field::<List>(path)).map(|_| field));
@@ -174,17 +174,19 @@ fn check_values(term: &Term, values: FieldType) -> Result<(), String> {
 /// Whether `field` can be on that side of `operand`, and the hint for the error if it cannot.
 fn check_order(field: &str, values: FieldType, order: Order, operand: &Operand) -> (bool, String) {
     match (values, operand) {
-        (Values::Number, Operand::Number(_)) | (Values::Levels, Operand::Level(_)) => {
+        (FieldType::Number, Operand::Number(_)) | (FieldType::Levels, Operand::Level(_)) => {
             (true, String::new())
         }
-        (Values::Percentage, Operand::Number(number)) => (
+        (FieldType::Percentage, Operand::Number(number)) => (
             number.as_f64().is_some_and(|number| order.has_percentage(number)),
             format!("{field} is from 0 to 100"),
         ),
-        (Values::Number | Values::Percentage, _) => {
+        (FieldType::Number | FieldType::Percentage, _) => {
             (false, format!("{field} is compared with a number"))
         }
-        (Values::Levels, _) => (false, format!("{field} is compared with {}", LEVELS.join(", "))),
+        (FieldType::Levels, _) => {
+            (false, format!("{field} is compared with {}", LEVELS.join(", ")))
+        }
         _ => (false, format!("{field} has no order; write = or !=")),
     }
 }
@@ -198,26 +200,28 @@ fn check_equality(field: &str, values: FieldType, texts: &[Text]) -> (bool, Stri
         (all(&is_known), format!("{field} is one of {words}; `|` separates several"))
     };
     match values {
-        Values::Text => (true, String::new()),
-        Values::Number => (all(&Text::can_be_number), format!("{field} is a number")),
-        Values::Percentage => (all(&is_percentage), format!("{field} is a number from 0 to 100")),
-        Values::Levels => one_of(LEVELS),
-        Values::Words(words) => one_of(words),
-        Values::Host => (
+        FieldType::Text => (true, String::new()),
+        FieldType::Number => (all(&Text::can_be_number), format!("{field} is a number")),
+        FieldType::Percentage => {
+            (all(&is_percentage), format!("{field} is a number from 0 to 100"))
+        }
+        FieldType::Levels => one_of(LEVELS),
+        FieldType::Words(words) => one_of(words),
+        FieldType::Host => (
             all(&|text| text.has_only(is_in_host_names)),
             format!(
                 "{field} has letters, digits, '-', '_' and '.', and * for any text; `|` \
                              separates several"
             ),
         ),
-        Values::Resource => (
+        FieldType::Resource => (
             all(&|text| resources(true).any(|form| can_be(text, form))),
             format!(
                 "{field} is cpu, memory, swap or a disk such as disk:/var; disk:* is every \
                              disk"
             ),
         ),
-        Values::Subject => (
+        FieldType::Subject => (
             all(&|text| {
                 AlertResource::ALL.iter().any(|form| can_be(text, form))
                     || can_be_metric_or_item(text)
@@ -230,7 +234,7 @@ fn check_equality(field: &str, values: FieldType, texts: &[Text]) -> (bool, Stri
                 AlertResource::OTHERS
             ),
         ),
-        Values::Key(end) => (
+        FieldType::Key(end) => (
             all(&|text| {
                 let last = text.suffix();
                 last.ends_with(end) || (text.literal().is_none() && end.ends_with(&last))

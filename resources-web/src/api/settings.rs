@@ -228,11 +228,11 @@ pub(super) async fn trial(
         cx.require_editing()?;
     }
     match call_service(&cx.state, part, &Request::Trial { name, edits }, TRIAL_TIMEOUT).await? {
-        Answer::Tried(result) => {
+        EditResponse::Tried(result) => {
             Ok(Json(TrialResult { ok: result.is_ok(), text: result.unwrap_or_else(|text| text) }))
         }
-        Answer::Refused(error) => Err(edit_error(error)),
-        Answer::Changed(_) => Err(ApiError::internal()),
+        EditResponse::Refused(error) => Err(edit_error(error)),
+        EditResponse::Changed(_) => Err(ApiError::internal()),
     }
 }
 
@@ -246,15 +246,15 @@ async fn call_service(
     let busy = |_| ApiError::unavailable("too many changes are in progress; try again");
     let _waiting = WAITING.try_acquire().map_err(busy)?;
     exchange::send_request(&dir, request, timeout).await.map_err(|error| match error {
-        Unanswered::NotAccepted => service_unavailable(part),
-        Unanswered::TimedOut => ApiError::new(
+        ExchangeError::NotAccepted => service_unavailable(part),
+        ExchangeError::TimedOut => ApiError::new(
             StatusCode::GATEWAY_TIMEOUT,
             format!(
                 "{} did not respond in time; check whether the change was made",
                 part.service()
             ),
         ),
-        Unanswered::Directory(error) => ApiError::unavailable(format!(
+        ExchangeError::Directory(error) => ApiError::unavailable(format!(
             "nothing was changed, as the web server cannot use {}: {error}",
             dir.display()
         )),
@@ -263,9 +263,9 @@ async fn call_service(
 
 fn into_change(response: EditResponse) -> ApiResult<Change> {
     match response {
-        Answer::Changed(change) => Ok(change),
-        Answer::Refused(error) => Err(edit_error(error)),
-        Answer::Tried(_) => Err(ApiError::internal()),
+        EditResponse::Changed(change) => Ok(change),
+        EditResponse::Refused(error) => Err(edit_error(error)),
+        EditResponse::Tried(_) => Err(ApiError::internal()),
     }
 }
 

@@ -303,9 +303,9 @@ impl<F: Editable> Editor<F> {
                 })
             }
         };
-        let response = changed.map_or_else(Answer::Refused, |(change, changed)| {
+        let response = changed.map_or_else(EditResponse::Refused, |(change, changed)| {
             settings.send_replace(changed);
-            Answer::Changed(secrets::hide_in_change::<F>(&change))
+            EditResponse::Changed(secrets::hide_in_change::<F>(&change))
         });
         self.publish();
         reply.send(&response);
@@ -390,10 +390,10 @@ impl<F: Editable> Editor<F> {
         });
         match begun {
             Ok((trial, permit)) => drop(tokio::spawn(async move {
-                reply.send(&Answer::Tried(trial.await));
+                reply.send(&EditResponse::Tried(trial.await));
                 drop(permit);
             })),
-            Err(error) => reply.send(&Answer::Refused(error)),
+            Err(error) => reply.send(&EditResponse::Refused(error)),
         }
     }
 

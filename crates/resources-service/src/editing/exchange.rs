@@ -100,7 +100,7 @@ pub async fn send_request<A: DeserializeOwned>(
     timeout: Duration,
 ) -> Result<A, ExchangeError> {
     if !is_accepting_requests(dir) {
-        return Err(Unanswered::NotAccepted);
+        return Err(ExchangeError::NotAccepted);
     }
     let changes = Changes::new(dir)?;
     let id = format!("{:016x}", fastrand::u64(..));
@@ -117,7 +117,7 @@ pub async fn send_request<A: DeserializeOwned>(
     };
     tokio::time::timeout(timeout, response).await.unwrap_or_else(|_| {
         Err(fs::remove_file(&request_file.0)
-            .map_or(Unanswered::TimedOut, |()| Unanswered::NotAccepted))
+            .map_or(ExchangeError::TimedOut, |()| ExchangeError::NotAccepted))
     })
 }
 

@@ -120,9 +120,9 @@ impl Service {
 
     async fn ask(&self, request: Request) -> Result<Change, EditError> {
         match exchange::send_request(&self.dir(), &request, PATIENCE).await.unwrap() {
-            Answer::Changed(change) => Ok(change),
-            Answer::Refused(error) => Err(error),
-            Answer::Tried(result) => panic!("{result:?}"),
+            EditResponse::Changed(change) => Ok(change),
+            EditResponse::Refused(error) => Err(error),
+            EditResponse::Tried(result) => panic!("{result:?}"),
         }
     }
 
@@ -363,7 +363,7 @@ async fn a_trial_stores_nothing() {
         Request::Trial { name: "a".into(), edits: vec![edit("hook.a.server", json!("s"))] };
     let response: EditResponse =
         exchange::send_request(&service.dir(), &request, PATIENCE).await.unwrap();
-    assert_eq!(response, Answer::Tried(Ok("s".into())));
+    assert_eq!(response, EditResponse::Tried(Ok("s".into())));
     assert!(service.settings.borrow().hook.is_empty());
     assert_eq!(service.state().dashboard, json!({}));
 }
@@ -372,14 +372,14 @@ async fn a_trial_stores_nothing() {
 async fn a_request_that_nobody_takes_is_withdrawn() {
     let dir = tempfile::tempdir().unwrap();
     let ask = |limit| exchange::send_request::<Value>(dir.path(), &"hello", limit);
-    assert!(matches!(ask(PATIENCE).await, Err(Unanswered::NotAccepted)));
+    assert!(matches!(ask(PATIENCE).await, Err(ExchangeError::NotAccepted)));
     let requests = RequestDirectory::open(dir.path()).unwrap();
     requests.start_accepting().unwrap();
-    assert!(matches!(ask(Duration::ZERO).await, Err(Unanswered::NotAccepted)));
+    assert!(matches!(ask(Duration::ZERO).await, Err(ExchangeError::NotAccepted)));
     assert_eq!(fs::read_dir(dir.path()).unwrap().count(), 1, "only the desk");
     let taken = async { drop(requests.next::<String>().await) };
     let (response, ()) = tokio::join!(biased; ask(Duration::from_millis(1)), taken);
-    assert!(matches!(response, Err(Unanswered::TimedOut)), "{response:?}");
+    assert!(matches!(response, Err(ExchangeError::TimedOut)), "{response:?}");
 }
 
 #[test]

@@ -11,7 +11,7 @@ fn all_up() -> Rendered {
         &mut Published::default(),
         &file(""),
         &[observed(Verdict::Up), observed(Verdict::Up)],
-        News::Arriving,
+        ResultFlow::Arriving,
         NOW,
     )
 }

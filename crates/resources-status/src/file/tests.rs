@@ -18,7 +18,10 @@ fn read(text: &str) -> StatusFile {
 fn the_example_is_valid() {
     let file = read(include_str!("../../../../resources-web/status.example.toml"));
     let shown: Vec<_> = file.shown().cloned().collect();
-    assert_eq!(shown, [Shown::Check("shop".into()), Shown::Host(HostName::new("mail-1").unwrap())]);
+    assert_eq!(
+        shown,
+        [EntrySource::Check("shop".into()), EntrySource::Host(HostName::new("mail-1").unwrap())]
+    );
     assert_eq!(file.frame_sites, ["https://acme.example:443"]);
     assert_eq!(file.notes[0].at_ms, EVENING_MS + 300_000);
 }

@@ -39,7 +39,7 @@ pub(crate) fn maintained(verdict: Verdict, starts_ms: &[u64]) -> Observed {
 }
 
 fn page(notes: &str, observed: &[Observed]) -> StatusPage {
-    StatusPage::new(&file(notes), observed, News::Arriving, NOW)
+    StatusPage::new(&file(notes), observed, ResultFlow::Arriving, NOW)
 }
 
 #[test]
@@ -48,13 +48,13 @@ fn nothing_is_up_without_current_results() {
     let paused = maintained(Verdict::Down, &[NOW]);
     let switched_off = maintained(Verdict::Unknown, &[NOW]);
     for (one, other, flow, expected) in [
-        (&up, &up, News::Arriving, (true, Up, [Up, Up])),
-        (&up, &unknown, News::Arriving, (true, Unknown, [Up, Unknown])),
-        (&down, &unknown, News::Arriving, (true, Down, [Down, Unknown])),
-        (&up, &paused, News::Arriving, (true, Maintenance, [Up, Maintenance])),
-        (&switched_off, &switched_off, News::Arriving, (true, Maintenance, [Maintenance; 2])),
-        (&unknown, &unknown, News::Arriving, (false, Unknown, [Unknown; 2])),
-        (&up, &paused, News::Interrupted, (false, Unknown, [Unknown; 2])),
+        (&up, &up, ResultFlow::Arriving, (true, Up, [Up, Up])),
+        (&up, &unknown, ResultFlow::Arriving, (true, Unknown, [Up, Unknown])),
+        (&down, &unknown, ResultFlow::Arriving, (true, Down, [Down, Unknown])),
+        (&up, &paused, ResultFlow::Arriving, (true, Maintenance, [Up, Maintenance])),
+        (&switched_off, &switched_off, ResultFlow::Arriving, (true, Maintenance, [Maintenance; 2])),
+        (&unknown, &unknown, ResultFlow::Arriving, (false, Unknown, [Unknown; 2])),
+        (&up, &paused, ResultFlow::Interrupted, (false, Unknown, [Unknown; 2])),
     ] {
         let page = StatusPage::new(&file(""), &[one.clone(), other.clone()], flow, NOW);
         let states = [page.entries[0].state, page.entries[1].state];

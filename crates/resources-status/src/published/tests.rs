@@ -22,7 +22,8 @@ impl Hub {
         let mut published: Published = serde_json::from_str(&self.stored).unwrap_or_default();
         let (observed, now_ms) = ([shop, observed(Verdict::Up)], NOW + self.minutes * MINUTE);
         let file = file(&self.settings);
-        let page = StatusPage::build(&mut published, &file, &observed, News::Arriving, now_ms);
+        let page =
+            StatusPage::build(&mut published, &file, &observed, ResultFlow::Arriving, now_ms);
         let feed = feed::atom(&page, &mut published);
         let dates: Vec<&str> =
             feed.match_indices(":00Z<").map(|(at, _)| &feed[at - 5..at]).collect();
@@ -115,7 +116,7 @@ fn an_outage_that_begins_after_a_withdrawal_is_a_new_incident() {
     let mut starts = |file: &StatusFile, again: &[(u64, Option<u64>)], minutes: u64| -> Vec<u64> {
         let mail = Observed { outages: [again, &[(began_ms, Some(NOW))]].concat(), ..down(&[]) };
         let (all, now_ms) = ([down(&[(1, None)]), mail], NOW + minutes * MINUTE);
-        let page = StatusPage::build(&mut published, file, &all, News::Arriving, now_ms);
+        let page = StatusPage::build(&mut published, file, &all, ResultFlow::Arriving, now_ms);
         page.incidents.iter().map(|one| one.from_ms).collect()
     };
     assert_eq!(starts(&file(""), &[], 0), [began_ms]);

@@ -39,7 +39,7 @@ fn hostile_texts_stay_text() {
         outages: vec![(NOW - MINUTE, None)],
         ..observed(Verdict::Down)
     };
-    for document in documents(&StatusPage::new(&file, &[observed], News::Arriving, NOW)) {
+    for document in documents(&StatusPage::new(&file, &[observed], ResultFlow::Arriving, NOW)) {
         assert!(document.contains("&lt;x y=&#39;z&#39;&gt;&quot;&amp;]]&gt;"), "{document}");
         for raw in ["<x", "'z'", "]]>", "'&", "\0", "\u{1b}", "\u{ffff}", "\u{202e}"] {
             assert!(!document.contains(raw), "{raw:?} in {document}");
@@ -51,7 +51,7 @@ fn hostile_texts_stay_text() {
 fn page_and_badges_say_that_there_are_no_current_results() {
     let all = [observed(Verdict::Up), observed(Verdict::Up)];
     let [page, _, badges @ ..] =
-        documents(&StatusPage::new(&file(""), &all, News::Interrupted, NOW));
+        documents(&StatusPage::new(&file(""), &all, ResultFlow::Interrupted, NOW));
     assert!(page.contains("No current information") && page.contains("31 Jan 2026, 18:00:00 UTC"));
     assert!(!page.contains("state up") && !page.contains("are up"));
     assert!(badges.iter().all(|badge| badge.contains(">no news<")), "{badges:?}");
@@ -60,7 +60,7 @@ fn page_and_badges_say_that_there_are_no_current_results() {
 #[test]
 fn a_millisecond_of_outage_shows_in_percentage_and_bar() {
     let all = [observed(Verdict::Up), observed(Verdict::Up)];
-    let [page, .., badge] = documents(&StatusPage::new(&file(""), &all, News::Arriving, NOW));
+    let [page, .., badge] = documents(&StatusPage::new(&file(""), &all, ResultFlow::Arriving, NOW));
     assert!(page.contains("<dd>99.999\u{a0}%</dd>") && badge.contains(">99.999\u{a0}%<"));
     assert!(page.contains(r#"<path class="down" d="M1 25h8v7H1"/>"#), "{page}");
 }
@@ -70,7 +70,7 @@ fn a_percentage_says_how_little_of_its_period_it_counts() {
     let mut young = observed(Verdict::Up);
     let (up_ms, unknown_ms) = (60 * MINUTE, 1_380 * MINUTE);
     young.periods[0].total = Times { up_ms, unknown_ms, percent: Some(100.0), ..Times::default() };
-    let page = StatusPage::new(&file(""), &[young.clone(), young], News::Arriving, NOW);
+    let page = StatusPage::new(&file(""), &[young.clone(), young], ResultFlow::Arriving, NOW);
     let page = html::page(&page, Period::Day).replace('\u{a0}', " ");
     assert!(page.contains("100 % <small>of 1 h</small>") && page.contains(">unknown 23 h<"));
 }
@@ -82,7 +82,7 @@ fn a_new_entry_shows_only_the_time_since_its_first_result() {
     let total = Times { up_ms, unknown_ms, percent: Some(100.0), ..Times::default() };
     let (from_ms, step_ms, bars) = (NOW - 12 * MINUTE, 12 * MINUTE, vec![total]);
     new.since_first = Some(PeriodUptime { from_ms, step_ms, total, bars, period: Period::Month });
-    let page = StatusPage::new(&file(""), &[Observed::UNKNOWN, new], News::Arriving, NOW);
+    let page = StatusPage::new(&file(""), &[Observed::UNKNOWN, new], ResultFlow::Arriving, NOW);
     let page = html::page(&page, Period::Day).replace('\u{a0}', " ");
     assert!(page.contains("<span>12 minutes ago</span> <span>unknown 2 min</span>"), "{page}");
     assert_eq!(page.matches("class=\"bars\"").count(), 1);
@@ -99,7 +99,8 @@ fn the_periods_end_with_the_time_that_has_data() {
         since_first: Some(lasting(Period::Month, 3 * day.step_ms)),
         ..observed(Verdict::Up)
     };
-    let page = StatusPage::new(&file(""), &[three_days, Observed::UNKNOWN], News::Arriving, NOW);
+    let page =
+        StatusPage::new(&file(""), &[three_days, Observed::UNKNOWN], ResultFlow::Arriving, NOW);
     let page = html::page(&page, DEFAULT_PERIOD);
     let links = r#"24h">24 hours</a><a href="?period=7d" aria-current="page">3 days</a></nav>"#;
     assert!(page.contains(links) && page.contains("None in the last 3 days"), "{page}");
@@ -122,8 +123,12 @@ fn a_bar_is_full_and_has_exactly_the_parts_that_are_not_zero() {
 fn the_feed_changes_only_when_something_happens() {
     let feed = |until_ms, now_ms| {
         let shop = Observed { outages: vec![(NOW - MINUTE, until_ms)], ..observed(Verdict::Down) };
-        let page =
-            StatusPage::new(&file(""), &[shop, observed(Verdict::Up)], News::Arriving, now_ms);
+        let page = StatusPage::new(
+            &file(""),
+            &[shop, observed(Verdict::Up)],
+            ResultFlow::Arriving,
+            now_ms,
+        );
         feed::atom(&page, &mut Published::default())
     };
     assert_eq!(feed(None, NOW), feed(None, NOW + 2_000 * MINUTE));

@@ -35,7 +35,7 @@ impl Files {
         let request = Request::Change { part_of: None, by: "ada".to_owned(), seen: None, edits };
         match exchange::send_request(&self.dir.path().join("checks"), &request, LONG).await.unwrap()
         {
-            Answer::Refused(refusal) => Err(refusal.field.join(".")),
+            EditResponse::Refused(refusal) => Err(refusal.field.join(".")),
             _ => Ok(()),
         }
     }

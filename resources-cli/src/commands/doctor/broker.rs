@@ -286,8 +286,8 @@ fn check_topology(
 
 fn check_publishing(right: &Permission, findings: &mut Findings) {
     match right {
-        Right::Granted => findings.ok("permissions", "this user has permission to publish"),
-        Right::Denied(reason) => findings.wrong(
+        Permission::Granted => findings.ok("permissions", "this user has permission to publish"),
+        Permission::Denied(reason) => findings.wrong(
             "permissions",
             format!("this user has no permission to publish: {reason}"),
             "grant it write access to the exchange: rabbitmqctl set_permissions",

@@ -173,9 +173,9 @@ impl Inspector {
             BrokerResponse::Refused(AMQPSoftError::ACCESSREFUSED, reason)
                 if reason.contains(&format!("'{exchange}'")) =>
             {
-                Right::Denied(reason)
+                Permission::Denied(reason)
             }
-            _ => Right::Granted,
+            _ => Permission::Granted,
         })
     }
 

@@ -161,7 +161,7 @@ impl Inspector {
 
     /// NATS only has permissions for individual subjects, which show when a message is published.
     pub(in crate::bus) async fn may_publish(&self) -> Result<Permission, InspectError> {
-        Ok(Right::Granted)
+        Ok(Permission::Granted)
     }
 
     pub(in crate::bus) async fn flow(&self) -> Result<Flow, InspectError> {

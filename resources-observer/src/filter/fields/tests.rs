@@ -1,10 +1,10 @@
 use super::*;
 
 const FIELDS: [(&str, FieldType); 4] = [
-    ("host", Values::Text),
-    ("state", Values::Words(&["raised", "cleared"])),
-    ("level", Values::Levels),
-    ("percentage", Values::Number),
+    ("host", FieldType::Text),
+    ("state", FieldType::Words(&["raised", "cleared"])),
+    ("level", FieldType::Levels),
+    ("percentage", FieldType::Number),
 ];
 
 fn check(text: &str) -> Result<(), String> {

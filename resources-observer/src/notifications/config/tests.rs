@@ -267,7 +267,7 @@ fn filters_know_the_fields_of_an_alert_and_their_words() {
     fields.sort_unstable();
     assert_eq!(known, fields);
     for (_, values) in ALERT {
-        if let Values::Words(words @ [_, _, _, ..]) = values {
+        if let FieldType::Words(words @ [_, _, _, ..]) = values {
             for word in words.iter().filter(|word| **word != "down") {
                 serde_json::from_value::<AlertKind>((*word).into()).unwrap();
             }

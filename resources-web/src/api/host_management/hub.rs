@@ -56,12 +56,12 @@ pub(super) async fn try_call_hub<T: DeserializeOwned>(
     let stopping = || ApiError::unavailable("the server is stopping; try again in a moment");
     match state.closing.run_until_cancelled(calling).await.ok_or_else(stopping)? {
         Ok(response) => response.map(Some).map_err(to_api_error),
-        Err(Unanswered::NotAccepted) => Ok(None),
-        Err(Unanswered::TimedOut) => Err(ApiError::new(
+        Err(ExchangeError::NotAccepted) => Ok(None),
+        Err(ExchangeError::TimedOut) => Err(ApiError::new(
             StatusCode::GATEWAY_TIMEOUT,
             "`resources hub serve` did not respond in time; check whether the change was made",
         )),
-        Err(Unanswered::Directory(error)) => Err(ApiError::unavailable(format!(
+        Err(ExchangeError::Directory(error)) => Err(ApiError::unavailable(format!(
             "the web server cannot use {}: {error}",
             dir.display()
         ))),
