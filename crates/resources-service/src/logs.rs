@@ -1,5 +1,7 @@
 //! Sets up logging to standard error, as text or as JSON, and parses the log filter.
 
+mod aliases;
+
 use std::io::{self, IsTerminal as _, Write};
 use std::str::FromStr as _;
 
@@ -141,33 +143,7 @@ fn parse_filter(text: &str) -> Result<Targets, Failure> {
         }
         directives.push(target + level);
     }
-    Targets::from_str(&directives.join(","))
-        .map(with_internal_crates)
-        .map_err(|error| unusable(&error))
-}
-
-/// Pairs of a module path that filters may name, and the module that actually logs for it.
-const ALIASES: [(&str, &str); 7] = [
-    ("resources_core::service", "resources_service"),
-    ("resources_core::editing", "resources_service::editing"),
-    ("resources_web::history", "resources_history"),
-    ("resources_web::handover", "resources_history::handover"),
-    ("resources_web::users", "resources_accounts"),
-    ("resources_web::oidc", "resources_accounts::oidc"),
-    ("resources_web::status_page", "resources_status"),
-];
-
-/// Extends each target of `filter` to the modules in [`ALIASES`]. A more specific target wins.
-fn with_internal_crates(filter: Targets) -> Targets {
-    let mut named: Vec<_> = filter.iter().collect();
-    named.sort_by_key(|(target, _)| target.len());
-    let implied = named.iter().flat_map(|&(target, level)| {
-        ALIASES.iter().filter_map(move |(alias, module)| {
-            let below = if alias.starts_with(target) { "" } else { target.strip_prefix(alias)? };
-            Some((format!("{module}{below}"), level))
-        })
-    });
-    filter.clone().with_targets(implied).with_targets(&filter)
+    Targets::from_str(&directives.join(",")).map(aliases::expand).map_err(|error| unusable(&error))
 }
 
 #[cfg(test)]
@@ -208,5 +184,18 @@ mod tests {
         let is_logged = |target| parse_filter(filter).unwrap().would_enable(target, &Level::DEBUG);
         assert!(is_logged("resources_service::reload") && is_logged("resources_history::writer"));
         assert!(!is_logged("resources_service::unit") && !is_logged("resources_history::packer"));
+    }
+
+    #[test]
+    fn a_filter_may_name_a_module_by_its_former_path() {
+        let is_logged =
+            |filter, target| parse_filter(filter).unwrap().would_enable(target, &Level::DEBUG);
+        let former = "warn,resources_observer::reactions=debug";
+        assert!(is_logged(former, "resources_observer::notifications::delivery"));
+        assert!(is_logged(former, "resources_observer::notifications::heartbeat_url"));
+        assert!(!is_logged(former, "resources_observer::alerts"));
+
+        let one_off = "resources_observer=debug,resources_observer::notifications=off";
+        assert!(!is_logged(one_off, "resources_observer::notifications::heartbeat_url"));
     }
 }
