@@ -6,7 +6,7 @@ use std::time::Duration;
 use resources_model::checks::Expiry;
 use resources_model::contract::DisplayName;
 
-use crate::outcome::{Outcome, Status};
+use crate::outcome::{Cause, CauseKind, Outcome, Status};
 use crate::probe::Probe;
 
 /// One check from the checks file. Two checks are equal if their settings, including the contents
@@ -49,15 +49,16 @@ impl Check {
         outcome
     }
 
-    /// The dashboard recognises a slow check by the start of this text.
+    /// Adds a warning to an attempt that passed, if its response time is above the threshold.
     fn mark_slow(&self, outcome: &mut Outcome) {
         let Some(slow) = self.slow.filter(|slow| outcome.duration > Some(*slow)) else { return };
-        let text = format!("slower than {}", humantime::format_duration(slow));
-        match &mut outcome.status {
-            Status::Passed => outcome.status = Status::Degraded(text),
-            Status::Degraded(flaw) => *flaw = format!("{text}; {flaw}"),
-            Status::Failed(_) | Status::Unknown(_) => {}
-        }
+        let warning = format!("slower than {}", humantime::format_duration(slow));
+        let text = match &outcome.status {
+            Status::Passed => warning,
+            Status::Degraded(other_warning) => format!("{warning}; {other_warning}"),
+            Status::Failed(_) | Status::Unknown(_) => return,
+        };
+        outcome.status = Status::Degraded(Cause::new(CauseKind::Slow, text));
     }
 
     /// The remaining lifetime of the certificate in `outcome` at `now_ms`.
@@ -92,6 +93,8 @@ mod tests {
                 Outcome { duration: Some(Duration::from_millis(ms)), ..status.into() };
             check.mark_slow(&mut outcome);
             assert_eq!(outcome.status, expected);
+            let is_slow = outcome.status.kind() == Some(CauseKind::Slow);
+            assert_eq!(is_slow, matches!(expected, Status::Degraded(_)));
         }
     }
 }

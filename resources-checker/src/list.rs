@@ -41,7 +41,10 @@ pub(crate) fn item(check: &Check, confirmed: Option<&CheckResult>, start_ms: u64
     };
     let mut item = item.with_state(outcome.status.state());
     if let Some(cause) = outcome.status.cause() {
-        item = item.with_text(cause);
+        item = match outcome.status.cause_code() {
+            Some(code) => item.with_cause(code.as_str(), cause),
+            None => item.with_text(cause),
+        };
     }
     if confirmed.is_pending(check) {
         item = item
@@ -83,14 +86,15 @@ pub(crate) fn encode(mut list: List) -> serde_json::Result<Vec<u8>> {
 }
 
 fn decides_alerts(fact: &str) -> bool {
-    [checks::FAILURES, checks::HOLD_MS, checks::RENEW_DAYS].contains(&fact)
+    [checks::FAILURES, checks::HOLD_MS, checks::RENEW_DAYS, Item::CAUSE_CODE].contains(&fact)
 }
 
 #[cfg(test)]
 mod tests {
+    use resources_model::checks::CauseCode;
+
     use super::*;
-    use crate::outcome::Certificate;
-    use crate::outcome::{Outcome, Status};
+    use crate::outcome::{Cause, CauseKind, Certificate, Outcome, Status};
 
     const START_MS: u64 = 1_790_000_000_000;
 
@@ -115,6 +119,21 @@ mod tests {
         assert_eq!(&*item.facts[checks::TARGET], "https://shop.test");
         let numbers = [Number::Duration, Number::Lookup, Number::CertificateLeft];
         assert_eq!(numbers.map(|it| it.of(&outline(), &item)), [Some(123.5), None, Some(25.0)]);
+    }
+
+    #[test]
+    fn an_item_has_the_code_of_its_cause_whatever_the_text_says() {
+        let check = Check::from_url("tcp://db.test:1").unwrap();
+        let cause = |kind| Cause::new(kind, "another wording");
+        for (status, expected) in [
+            (Status::Failed(cause(CauseKind::Refused)), Some(CauseCode::Refused)),
+            (Status::Unknown(cause(CauseKind::Disconnected)), Some(CauseCode::Disconnected)),
+            (Status::Degraded(cause(CauseKind::Slow)), Some(CauseCode::Slow)),
+            (Status::Failed(cause(CauseKind::Other)), None),
+        ] {
+            let item = item(&check, Some(&confirmed(status)), START_MS);
+            assert_eq!(CauseCode::of(&item), expected);
+        }
     }
 
     #[test]

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use resources_model::checks::{Expiry, Number, REFUSED};
+use resources_model::checks::{CauseCode, Expiry, Number};
 use resources_model::contract::ItemState;
 
 /// The result of one attempt.
@@ -53,7 +53,7 @@ impl Outcome {
         match &self.status {
             Status::Passed | Status::Degraded(_) => Some(true),
             Status::Failed(cause) => {
-                Some(connect.or(response).is_some() || cause.as_str() == REFUSED)
+                Some(connect.or(response).is_some() || cause.kind == CauseKind::Refused)
             }
             Status::Unknown(_) => None,
         }
@@ -73,7 +73,7 @@ pub enum Status {
     /// The target responded as expected.
     Passed,
     /// The attempt passed with a warning, such as lost pings.
-    Degraded(String),
+    Degraded(Cause),
     /// The target, or the network path to it, does not work.
     Failed(Cause),
     /// This host cannot run the check, so the target's state is unknown.
@@ -81,11 +81,21 @@ pub enum Status {
 }
 
 impl Status {
-    /// The kind of the cause, if the attempt did not pass.
+    /// The kind of the cause; `None` if the check passed without a warning.
     pub(crate) const fn kind(&self) -> Option<CauseKind> {
         match self {
-            Self::Passed | Self::Degraded(_) => None,
-            Self::Failed(cause) | Self::Unknown(cause) => Some(cause.kind),
+            Self::Passed => None,
+            Self::Degraded(cause) | Self::Failed(cause) | Self::Unknown(cause) => Some(cause.kind),
+        }
+    }
+
+    /// The code of the cause, if the hub bases a decision on it.
+    pub(crate) fn cause_code(&self) -> Option<CauseCode> {
+        match self.kind()? {
+            CauseKind::Refused => Some(CauseCode::Refused),
+            CauseKind::Disconnected => Some(CauseCode::Disconnected),
+            CauseKind::Slow => Some(CauseCode::Slow),
+            _ => None,
         }
     }
 
@@ -103,8 +113,9 @@ impl Status {
     pub fn cause(&self) -> Option<&str> {
         match self {
             Self::Passed => None,
-            Self::Degraded(flaw) => Some(flaw),
-            Self::Failed(cause) | Self::Unknown(cause) => Some(cause.as_str()),
+            Self::Degraded(cause) | Self::Failed(cause) | Self::Unknown(cause) => {
+                Some(cause.as_str())
+            }
         }
     }
 }
@@ -114,14 +125,14 @@ impl std::fmt::Display for Status {
     fn fmt(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
             Self::Passed => formatter.write_str("passes"),
-            Self::Degraded(flaw) => write!(formatter, "passes, but: {flaw}"),
+            Self::Degraded(cause) => write!(formatter, "passes, but: {cause}"),
             Self::Failed(cause) => write!(formatter, "fails: {cause}"),
             Self::Unknown(cause) => write!(formatter, "cannot be made: {cause}"),
         }
     }
 }
 
-/// Why an attempt did not pass: a text for people, and a kind for the checker's own decisions.
+/// Why an attempt did not pass, or has a warning: a text for people, and a kind for decisions.
 #[derive(Debug, Clone, Eq)]
 pub struct Cause {
     text: Box<str>,
@@ -164,12 +175,16 @@ impl std::fmt::Display for Cause {
     }
 }
 
-/// The causes on which the checker bases a decision.
+/// The causes on which the checker or the hub bases a decision.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum CauseKind {
     /// This host lacks the memory, address or permission to open a socket.
     LocalSocket,
+    /// This host has lost its own network link or routes.
+    Disconnected,
     NetworkUnreachable,
+    /// The target refused the connection.
+    Refused,
     ConnectionReset,
     /// The server closed the connection without a response.
     NoResponse,
@@ -180,6 +195,8 @@ pub(crate) enum CauseKind {
     NotHttp,
     /// The response has a status that the check does not accept.
     HttpStatus(u16),
+    /// The response time is above the check's threshold.
+    Slow,
     Other,
 }
 

@@ -13,11 +13,11 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use resources_model::checks::{DISCONNECTED, host_of_target};
+use resources_model::checks::host_of_target;
 use resources_model::fingerprint;
 
 use crate::check::Check;
-use crate::outcome::{Outcome, Status};
+use crate::outcome::{CauseKind, Outcome, Status};
 
 /// The gap between attempts that run ahead of schedule, such as the first ones.
 const PACE_MS: u64 = 5;
@@ -211,7 +211,7 @@ impl Schedule {
             return;
         };
         outcome.steps = Vec::new();
-        if outcome.status.cause() == Some(DISCONNECTED) {
+        if outcome.status.kind() == Some(CauseKind::Disconnected) {
             slot.due_ms = slot.due_ms.min(now_ms + DISCONNECTED_EVERY_MS);
         }
         let mut new = CheckResult {

@@ -10,7 +10,7 @@ use std::num::NonZeroU16;
 use std::sync::Arc;
 
 use resources_core::checks::{
-    DISCONNECTED, DISPLAY_NAME, Expiry, FAILURES, GROUP, HOLD_MS, Number, Quorums, Reach, TARGET,
+    CauseCode, DISPLAY_NAME, Expiry, FAILURES, GROUP, HOLD_MS, Number, Quorums, Reach, TARGET,
     Verdict, Vote, agree,
 };
 use resources_core::contract::{DisplayName, Item, ItemState, List};
@@ -191,6 +191,7 @@ fn result(
         host: location.host.clone(),
         vote: known.map_or(Vote::Unknown, |item| Vote::of(item, reach)),
         text: no_vote_reason.map(Into::into).or(text),
+        cause_code: known.and_then(CauseCode::of),
         target: item.facts.get(TARGET).cloned(),
         since_ms: known.and_then(|item| item.since_ms),
         // A script need not say when it read its result.
@@ -246,7 +247,7 @@ fn as_shown(mut locations: Vec<CheckLocation>) -> Vec<CheckLocation> {
     for location in &mut locations {
         location.vote = match location.vote {
             Vote::CutOff if !passes => Vote::Down,
-            Vote::Unknown if location.text.as_deref() == Some(DISCONNECTED) => Vote::CutOff,
+            Vote::Unknown if location.cause_code == Some(CauseCode::Disconnected) => Vote::CutOff,
             vote => vote,
         };
     }

@@ -34,15 +34,8 @@ pub const FAILURES: &str = "failures";
 /// The name of the fact that says how many days before expiry a check's certificate needs renewal.
 pub const RENEW_DAYS: &str = "renew_days";
 
-/// The text of a check whose connection was refused. A refusal counts as a response of the target.
-pub const REFUSED: &str = "refused";
-
 /// The name of the fact with a check's hold time in milliseconds. Shorter outages raise no alert.
 pub const HOLD_MS: &str = "hold_ms";
-
-/// The text of an unknown check whose location has lost its own link or routes, as its kernel
-/// reports.
-pub const DISCONNECTED: &str = "this host has no network connection";
 
 /// A certificate needs renewal when less than this percentage of its lifetime is left. Certificates
 /// are usually renewed when a third is left.
@@ -172,10 +165,66 @@ pub fn host_of_target(target: &str) -> &str {
     }
 }
 
-/// Whether the check of `item` could not run because its location is [`DISCONNECTED`].
+/// The causes of a check's state on which the hub bases a decision.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
+#[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub enum CauseCode {
+    /// The target refused the connection, which counts as a response.
+    Refused,
+    /// The check cannot run, because the location has lost its own network link or routes.
+    Disconnected,
+    /// The check passes, but its response time is above its threshold `slow`.
+    Slow,
+}
+
+/// The text by which a checker without cause codes reports [`CauseCode::Refused`].
+pub const REFUSED: &str = "refused";
+
+/// The text by which a checker without cause codes reports [`CauseCode::Disconnected`].
+pub const DISCONNECTED: &str = "this host has no network connection";
+
+/// The start of the text by which a checker without cause codes reports [`CauseCode::Slow`].
+const SLOW_PREFIX: &str = "slower than ";
+
+impl CauseCode {
+    /// The code as the value of the fact [`Item::CAUSE_CODE`].
+    #[must_use]
+    pub const fn as_str(self) -> &'static str {
+        match self {
+            Self::Refused => "refused",
+            Self::Disconnected => "disconnected",
+            Self::Slow => "slow",
+        }
+    }
+
+    /// The cause of the state of `item`; `None` for any other cause, and for a code that only a
+    /// newer version knows.
+    #[must_use]
+    pub fn of(item: &Item) -> Option<Self> {
+        let Some(code) = item.cause_code() else {
+            return Self::from_released_text(item.text.as_deref()?);
+        };
+        [Self::Refused, Self::Disconnected, Self::Slow].into_iter().find(|it| it.as_str() == code)
+    }
+
+    /// Recognises the texts of checkers that send no code. These texts must never change. The
+    /// current checker has its own copies, which may be reworded.
+    fn from_released_text(text: &str) -> Option<Self> {
+        match text {
+            REFUSED => Some(Self::Refused),
+            DISCONNECTED => Some(Self::Disconnected),
+            _ => text.starts_with(SLOW_PREFIX).then_some(Self::Slow),
+        }
+    }
+}
+
+/// Whether the check of `item` could not run because its location has no network connection.
 #[must_use]
 pub fn is_disconnected(item: &Item) -> bool {
-    item.state == Some(ItemState::Unknown) && item.text.as_deref() == Some(DISCONNECTED)
+    item.state == Some(ItemState::Unknown) && CauseCode::of(item) == Some(CauseCode::Disconnected)
 }
 
 /// What the check results of one location say about that location's connectivity.
@@ -190,7 +239,7 @@ pub enum Reach {
     /// All checks fail, on several hosts, and none of these responded. The targets may still have a
     /// common cause: only another location that reaches them proves that this one is cut off.
     CutOff,
-    /// A check says that the location is [`DISCONNECTED`].
+    /// A check says that the location has no network connection.
     Disconnected,
 }
 
@@ -208,7 +257,7 @@ impl Reach {
         }
         let has_responded = |item: &Item| {
             [Number::Connect, Number::Answer].iter().any(|number| number.of(list, item).is_some())
-                || item.text.as_deref() == Some(REFUSED)
+                || CauseCode::of(item) == Some(CauseCode::Refused)
         };
         let mut hosts = failed().map(|item| item.facts.get(TARGET).map(|it| host_of_target(it)));
         let is_one_host =

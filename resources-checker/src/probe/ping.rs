@@ -48,7 +48,11 @@ pub(super) async fn attempt(count: u8, route: &Route, trace: &mut Trace) -> Resu
     trace.outcome.phases.response =
         Some(series.round_trips.iter().sum::<Duration>() / replies as u32);
     trace.step(format!("{} replied to {replies} of {sent} pings", address.ip()));
-    if lost > 0 { Err(Status::Degraded(format!("{lost} of {sent} pings lost"))) } else { Ok(()) }
+    if lost > 0 {
+        Err(Status::Degraded(format!("{lost} of {sent} pings lost").into()))
+    } else {
+        Ok(())
+    }
 }
 
 /// The pings to one address.

@@ -106,6 +106,7 @@ async fn a_closed_port_is_refused_and_has_no_times() {
     for scheme in ["tcp", "tls", "http", "https"] {
         let outcome = attempt(&format!("{scheme}://{}", closed.local_addr().unwrap()), "").await;
         assert_eq!(outcome.status, failed("refused"));
+        assert_eq!(outcome.reaches(), Some(true), "a refusal is a response");
         assert_eq!((outcome.duration, outcome.phases), Default::default());
     }
 }

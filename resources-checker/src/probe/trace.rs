@@ -130,9 +130,14 @@ pub(super) fn unknown(cause: impl Into<Cause>) -> Status {
     Status::Unknown(cause.into())
 }
 
-/// A failure of a kind on which the checker bases a decision.
+/// A failure of a kind on which a decision is based.
 pub(super) fn failed_as(kind: CauseKind, text: impl Into<Box<str>>) -> Status {
     failed(Cause::new(kind, text))
+}
+
+/// The status if the target refuses the connection, whether it is made directly or by a proxy.
+pub(super) fn refused() -> Status {
+    failed_as(CauseKind::Refused, "refused")
 }
 
 /// The status if this host cannot open the socket that the check needs.
@@ -162,7 +167,7 @@ pub(super) fn cause(error: io::Error) -> Status {
         ErrorKind::AddrNotAvailable | ErrorKind::AddrInUse => {
             no_local_socket("this host has no address or port to call from")
         }
-        ErrorKind::ConnectionRefused => failed(resources_model::checks::REFUSED),
+        ErrorKind::ConnectionRefused => refused(),
         ErrorKind::TimedOut => failed("timed out"),
         ErrorKind::HostUnreachable => failed("host unreachable"),
         ErrorKind::NetworkUnreachable | ErrorKind::NetworkDown => {

@@ -8,10 +8,9 @@ use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, UdpSocket};
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use if_addrs::Interface;
-use resources_model::checks::DISCONNECTED;
 
 use super::trace::unknown;
-use crate::outcome::Outcome;
+use crate::outcome::{Cause, CauseKind, Outcome};
 
 /// Addresses that are reserved for documentation, so only a default route leads to them.
 const ANYWHERE: [IpAddr; 2] = [
@@ -32,7 +31,8 @@ pub(super) fn blame_lost_uplink(mut outcome: Outcome, called: &[IpAddr]) -> Outc
         HAD_DEFAULT_ROUTE.store(true, Ordering::Relaxed);
     }
     if outcome.reaches() == Some(false) && is_disconnected(called) {
-        (outcome.status, outcome.loss) = (unknown(DISCONNECTED), None);
+        let cause = Cause::new(CauseKind::Disconnected, "this host has no network connection");
+        (outcome.status, outcome.loss) = (unknown(cause), None);
     }
     outcome
 }

@@ -1,6 +1,7 @@
 use std::collections::BTreeMap;
 
 use super::*;
+use crate::outcome::Cause;
 
 /// A schedule with simulated attempts. `target` maps a check's name and the time to a status and a
 /// duration.
@@ -33,7 +34,7 @@ fn unreachable() -> (Status, u64) {
 }
 
 fn refused() -> (Status, u64) {
-    (Status::Failed("refused".into()), 1)
+    (Status::Failed(Cause::new(CauseKind::Refused, "nothing listens on the port")), 1)
 }
 
 fn hangs() -> (Status, u64) {
@@ -217,6 +218,15 @@ fn a_new_display_name_or_group_keeps_the_result() {
     assert_eq!(result.unwrap().since_ms, PACE_MS);
     let facts = crate::list::item(check, result, 0).facts;
     assert_eq!((&*facts["display_name"], &*facts["group"]), ("My Shop", "Websites"));
+}
+
+#[test]
+fn a_disconnected_host_tries_a_rare_check_again_soon() {
+    let check = Check { every: Duration::from_secs(86_400), ..checks(1).remove(0) };
+    let cause = Cause::new(CauseKind::Disconnected, "the cable is unplugged");
+    let mut rig = Rig::new(&[check], |_: &str, _| (Status::Unknown(cause.clone()), 1));
+    let attempts = &rig.until(2 * DISCONNECTED_EVERY_MS + 1_000).attempts["c0"];
+    assert!(attempts.len() >= 3, "{attempts:?}");
 }
 
 #[test]

@@ -236,7 +236,7 @@ impl Search {
         let texts = [host.as_str(), &cached.list.kind, &item.name].into_iter().chain(state);
         let texts = texts.chain(self.display_names.get(host).map(DisplayName::as_str));
         self.name.are_in([&*item.name])
-            && self.text.are_in(texts.chain(item.facts.values().map(|fact| &**fact)))
+            && self.text.are_in(texts.chain(item.visible_facts().map(|(_, text)| text)))
     }
 }
 
@@ -319,7 +319,7 @@ fn fleet_item((host, cached, item): Found<'_>) -> FleetItem {
         since_ms: known.and_then(|item| item.since_ms),
         unknown: cached.unknown(),
         values,
-        facts: item.facts.clone(),
+        facts: item.visible_facts().map(|(name, text)| (name.into(), text.into())).collect(),
     }
 }
 

@@ -55,6 +55,11 @@ impl CachedList {
         let mut list = Arc::clone(&self.list);
         if self.unknown().is_some() {
             Arc::make_mut(&mut list).items.iter_mut().for_each(|item| *item = unknown(item));
+        } else if list.items.iter().any(|item| item.cause_code().is_some()) {
+            // The dashboard displays every fact that it gets.
+            for item in &mut Arc::make_mut(&mut list).items {
+                item.facts.remove(Item::CAUSE_CODE);
+            }
         }
         let mut metrics = Metrics::new();
         self.each_metric(|metric| insert(&mut metrics, metric));
@@ -75,11 +80,11 @@ pub(super) fn insert(metrics: &mut Metrics, Metric { name, value, unit, .. }: Me
         .or_insert_with(|| MetricValue { value, unit: unit.into() });
 }
 
-/// A copy of `item` in the unknown state, with only its name, unit and facts.
+/// A copy of `item` in the unknown state, with only its name, unit and visible facts.
 pub(super) fn unknown(item: &Item) -> Item {
     let mut unknown = Item::new(&item.name);
     unknown.state = item.state.and(Some(ItemState::Unknown));
     unknown.unit.clone_from(&item.unit);
-    unknown.facts.clone_from(&item.facts);
+    unknown.facts = item.visible_facts().map(|(name, text)| (name.into(), text.into())).collect();
     unknown
 }

@@ -1,7 +1,7 @@
 //! The responses about checks, with the verdict of their locations, and about the uptime of checks
 //! and hosts.
 
-use resources_core::checks::{Verdict, Vote};
+use resources_core::checks::{CauseCode, Verdict, Vote};
 use resources_core::contract::HostName;
 use resources_model::uptime::PeriodUptime;
 use serde::{Deserialize, Serialize};
@@ -96,6 +96,9 @@ pub struct CheckLocation {
     /// The cause of a failure or a warning, or why the location has no vote.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub text: Option<Box<str>>,
+    /// The cause in `text` as a code for programs; absent for a cause that has no code.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub cause_code: Option<CauseCode>,
     /// The scheme, host and port that it calls.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub target: Option<Box<str>>,

@@ -256,3 +256,24 @@ async fn a_display_name_reaches_browsers_without_a_sample_and_survives_a_restart
     eventually("the display name is gone", is_unnamed).await;
     second.stop().await;
 }
+
+#[tokio::test]
+async fn a_location_has_its_cause_code_from_the_fact_or_else_from_a_released_text() {
+    let dashboard = Dashboard::start(&["--history", "off"]).await;
+    for (host, state, text, facts) in [
+        ("p", "unknown", "the cable is unplugged", json!({"cause_code": "disconnected"})),
+        ("q", "unknown", "this host has no network connection", json!({})),
+        ("r", "warning", "it takes its time", json!({"cause_code": "slow"})),
+        ("s", "warning", "slower than 500ms", json!({})),
+    ] {
+        let item = json!({"name": "shop", "state": state, "text": text, "facts": facts});
+        publish_checks(&dashboard, host, now_ms(), json!({"items": [item]})).await;
+    }
+    let (cut_off, slow) = (("cut_off", "disconnected"), ("up", "slow"));
+    until(&dashboard, "checks/shop", "/places/3/host", json!("s")).await;
+    let check = get(&dashboard, "checks/shop").await;
+    for (at, (vote, code)) in [cut_off, cut_off, slow, slow].into_iter().enumerate() {
+        let location = &check["places"][at];
+        assert_eq!(json!([location["vote"], location["cause_code"]]), json!([vote, code]));
+    }
+}

@@ -63,6 +63,39 @@ fn a_location_may_be_cut_off_when_several_hosts_do_not_respond() {
 }
 
 #[test]
+fn a_cause_code_decides_the_reach_whatever_the_text_says() {
+    use ItemState::{Failed, Unknown};
+    for (state, code, text, expected) in [
+        (Failed, "refused", "nothing listens on the port", Reach::AllFail),
+        (Unknown, "disconnected", "the cable is unplugged", Reach::Disconnected),
+        (Failed, "from_a_newer_checker", REFUSED, Reach::CutOff),
+    ] {
+        let mut list = list(&[("https://a", Failed), ("https://b", Failed)]);
+        list.items[0] = Item::new("c0").with_state(state).with_cause(code, text);
+        assert_eq!(Reach::of(&list), expected, "{code}");
+    }
+}
+
+#[test]
+fn the_texts_of_a_checker_without_cause_codes_keep_their_meaning() {
+    for (text, expected) in [
+        ("refused", Some(CauseCode::Refused)),
+        ("this host has no network connection", Some(CauseCode::Disconnected)),
+        ("slower than 500ms; 1 of 3 pings lost", Some(CauseCode::Slow)),
+        ("the proxy does not work: refused", None),
+    ] {
+        assert_eq!(CauseCode::of(&Item::new("c").with_text(text)), expected, "{text}");
+    }
+}
+
+#[test]
+fn a_new_text_removes_the_cause_code_of_the_former_one() {
+    let item = Item::new("c").with_cause("slow", "it takes its time");
+    assert_eq!(CauseCode::of(&item), Some(CauseCode::Slow));
+    assert_eq!(CauseCode::of(&item.with_text("timed out")), None);
+}
+
+#[test]
 fn the_host_of_a_target_has_no_port() {
     for (target, host) in [
         ("https://shop.example.com", "shop.example.com"),

@@ -7,7 +7,6 @@ use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
 use hyper::header::{HOST, HeaderValue, PROXY_AUTHORIZATION, SERVER};
 use hyper::{HeaderMap, Method};
-use resources_model::checks::REFUSED;
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _, BufReader};
 use tokio::net::TcpStream;
 use url::Host;
@@ -15,7 +14,7 @@ use url::Host;
 use super::{Protocol, Proxy, Route};
 use crate::outcome::Status;
 use crate::probe::http1::{self, Head};
-use crate::probe::trace::{Phase, Trace, cause, failed, unknown};
+use crate::probe::trace::{Phase, Trace, cause, failed, refused, unknown};
 
 const WRONG_CREDENTIALS: &str = "the proxy needs other credentials; correct them in `proxy`";
 const FORBIDDEN: &str = "the proxy does not allow this connection";
@@ -225,7 +224,7 @@ impl Tunnel<'_> {
             [_, 0, _, 1, _] => 5,
             [_, 0, _, 3, length] => usize::from(length) + 2,
             [_, 0, _, 4, _] => 17,
-            [_, 5, ..] => return Err(failed(REFUSED)),
+            [_, 5, ..] => return Err(refused()),
             [_, code @ (1 | 3 | 4 | 6), ..] => {
                 return Err(unreachable(format_args!("SOCKS error {code}")));
             }

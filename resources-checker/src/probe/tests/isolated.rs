@@ -4,11 +4,11 @@
 use std::process::Command;
 use std::time::Duration;
 
-use resources_model::checks::DISCONNECTED;
 use rustix::process::{Resource, Rlimit, setrlimit};
 
 use super::tls::Party;
 use super::*;
+use crate::outcome::CauseKind;
 
 const MARK: &str = "RESOURCES_TEST_ISOLATED";
 
@@ -113,7 +113,7 @@ async fn a_missing_name_a_missing_server_and_a_missing_route_have_their_own_caus
     }
     assert_eq!(attempt("http://none.test", "").await.status, failed("name not found"));
     assert_eq!(attempt("dns://127.0.0.1/a.test", "").await.status, failed("refused"));
-    assert_unknown(&attempt("tcp://192.0.2.1:1", "").await, DISCONNECTED);
+    assert_unknown(&attempt("tcp://192.0.2.1:1", "").await, "this host has no network connection");
     assert_unknown(&attempt("tcp://[2001:db8::1]:1", "").await, "no IPv6 route");
     run("echo 1 >/proc/sys/net/ipv6/conf/lo/disable_ipv6");
     assert_unknown(&attempt("tcp://both.test:1", "family = 'ipv6'").await, "this host has no");
@@ -195,7 +195,7 @@ async fn only_a_lost_link_or_default_route_excuses_a_target() {
         for (url, is_excused) in urls.into_iter().zip(excused) {
             let status = attempt(url, "timeout = '200ms'").await.status;
             let is_right = match &status {
-                Status::Unknown(cause) => is_excused && cause.as_str() == DISCONNECTED,
+                Status::Unknown(cause) => is_excused && cause.kind == CauseKind::Disconnected,
                 status => !is_excused && matches!(status, Status::Failed(_)),
             };
             assert!(is_right, "{change}: {url} {status}");

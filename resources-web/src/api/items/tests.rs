@@ -12,7 +12,7 @@ fn parse(sent: &str) -> ApiResult<Search> {
 fn search(sent: &str) -> FleetItems {
     let live = live(Duration::ZERO);
     let mut list = containers(&[("db", "ok", 5), ("mail", "failed", 6)]);
-    list["items"][0]["facts"] = json!({"image": "Postgres:17"});
+    list["items"][0]["facts"] = json!({"image": "Postgres:17", "cause_code": "invisible"});
     live.receive_now("a", 1, json!({"lists": [list]}));
     live.receive_now("b", 1, json!({"failed_services": [{"name": "mail.service"}]}));
     live.receive_now("c", 1, json!({"lists": [containers(&[("db", "ok", 7)])]}));
@@ -45,6 +45,12 @@ async fn items_are_found_by_kind_state_host_and_words_the_worst_first() {
     ] {
         assert_eq!(names(sent), expected, "{sent}");
     }
+}
+
+#[tokio::test]
+async fn a_cause_code_is_neither_listed_nor_searched() {
+    assert_eq!(json!(search("text=postgres").items[0].facts), json!({"image": "Postgres:17"}));
+    assert_eq!(names("text=invisible"), "");
 }
 
 #[tokio::test]

@@ -63,6 +63,18 @@ fn a_missing_list_changes_nothing_and_an_item_that_a_whole_list_lacks_is_gone() 
 }
 
 #[test]
+fn the_dashboard_gets_no_cause_code_among_the_facts() {
+    let mut fleet = Fleet::new(9);
+    let mut known = list("job", "a=failed");
+    known["items"][0]["facts"] = json!({"cause_code": "refused", "user": "ada"});
+    for (at_ms, sent) in [(1_000, known), (2_000, with(list("job", ""), "error", "no access"))] {
+        fleet.receive_list(at_ms, sent);
+        let message = fleet.current("a").unwrap().lists[0].message();
+        assert_eq!(json!(message.list.items[0].facts), json!({"user": "ada"}));
+    }
+}
+
+#[test]
 fn items_that_a_shortened_or_unreadable_list_lacks_are_unknown() {
     let mut fleet = Fleet::new(9);
     fleet.receive_list(1_000, list("job", "a=ok b=failed"));

@@ -1,5 +1,13 @@
 import { expect, it } from 'vitest';
-import { certificateOf, drawnLocations, found, lastKnown, responseMs, worstFirst } from './checks';
+import {
+  certificateOf,
+  drawnLocations,
+  found,
+  isSlow,
+  lastKnown,
+  responseMs,
+  worstFirst,
+} from './checks';
 import { sampleCheck } from './fixtures';
 
 it('checks are ordered by how bad they are, then by name', () => {
@@ -76,4 +84,11 @@ it.each([
 it('a chart of some locations has the chosen one', () => {
   expect(drawnLocations(['a', 'b', 'c'], 'a', 2)).toEqual(['a', 'b']);
   expect(drawnLocations(['a', 'b', 'c'], 'c', 2)).toEqual(['a', 'c']);
+});
+
+it('a check is slow when half of its passing locations have that cause code', () => {
+  const slow = { cause_code: 'slow', text: 'it takes its time' } as const;
+  expect(isSlow(sampleCheck([slow, {}, { vote: 'down' }]).places)).toBe(true);
+  expect(isSlow(sampleCheck([slow, {}, {}]).places)).toBe(false);
+  expect(isSlow(sampleCheck([{ text: 'slower than 500ms' }]).places)).toBe(false);
 });

@@ -45,10 +45,10 @@ export function locationsWithProblems({ places: locations }: Check): CheckLocati
     .sort((a, b) => order.indexOf(a.vote) - order.indexOf(b.vote));
 }
 
-/** Whether at least half of the passing places are slow. The checker begins that warning with these words. */
+/** Whether at least half of the passing locations are slow. */
 export function isSlow(locations: readonly CheckLocation[]): boolean {
   const up = locations.filter(({ vote }) => vote === 'up');
-  const slow = up.filter(({ text }) => text?.startsWith('slower than ')).length;
+  const slow = up.filter(({ cause_code }) => cause_code === 'slow').length;
   return slow > 0 && 2 * slow >= up.length;
 }
 

@@ -121,6 +121,11 @@ impl Item {
     /// The former name of [`MAX_FACTS`](Self::MAX_FACTS).
     pub const MOST_FACTS: usize = Self::MAX_FACTS;
 
+    /// The name of the fact that identifies the cause of an item's state for programs, as `text`
+    /// does for people. It is a fact and not a field, because an older tracker forwards all facts
+    /// of an item but drops the fields that it does not know.
+    pub const CAUSE_CODE: &str = "cause_code";
+
     /// An item with only a name. This function and the `with_` methods turn each text into one
     /// line, and truncate it to the maximum length.
     #[must_use]
@@ -148,10 +153,17 @@ impl Item {
         Self { state: Some(state), ..self }
     }
 
-    /// Sets the description of the state.
+    /// Sets the description of the state. A cause code is removed, as it stood for the former text.
     #[must_use]
-    pub fn with_text(self, text: &str) -> Self {
+    pub fn with_text(mut self, text: &str) -> Self {
+        self.facts.remove(Self::CAUSE_CODE);
         Self { text: Some(line(text, Self::MAX_TEXT)), ..self }
+    }
+
+    /// Sets the description of the state, together with its [cause code](Self::CAUSE_CODE).
+    #[must_use]
+    pub fn with_cause(self, code: &str, text: &str) -> Self {
+        self.with_text(text).with_fact(Self::CAUSE_CODE, code)
     }
 
     /// Appends the value for the next column. `None` and NaN mean unknown.
@@ -182,6 +194,18 @@ impl Item {
             investigate: Some(line(command, Self::MAX_TEXT)).filter(|it| **it == *command),
             ..self
         }
+    }
+
+    /// The item's [cause code](Self::CAUSE_CODE), if its sender gave one.
+    #[must_use]
+    pub fn cause_code(&self) -> Option<&str> {
+        self.facts.get(Self::CAUSE_CODE).map(|code| &**code)
+    }
+
+    /// The name and text of each fact that is meant for people, which is all but the cause code.
+    pub fn visible_facts(&self) -> impl Iterator<Item = (&str, &str)> {
+        let facts = self.facts.iter().map(|(name, text)| (&**name, &**text));
+        facts.filter(|(name, _)| *name != Self::CAUSE_CODE)
     }
 
     pub(super) fn validate(&self, columns: usize, i: usize) -> Result<(), Rejection> {
