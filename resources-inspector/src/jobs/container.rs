@@ -177,10 +177,9 @@ mod tests {
             (&*engine.name, &*db.name, db.state),
             ("Docker engine", "db", Some(ItemState::Unknown))
         );
-        assert_eq!(
-            job.engines[0].items(Some(&[]), now_ms() + 600_000).items[0].state,
-            Some(ItemState::Failed)
-        );
+        let failed = job.engines[0].items(Some(&[]), now_ms() + 600_000).items.remove(0);
+        assert_eq!(failed.state, Some(ItemState::Failed));
+        assert_eq!(failed.cause_code().unwrap(), db.cause_code().unwrap());
         std::fs::remove_file(host.path("/bin/dockerd")).unwrap();
         assert_eq!(job.inspect(&host), Err(JobError::Absent));
     }

@@ -91,8 +91,7 @@ impl Engine {
         known.containers.values_mut().for_each(|it| it.resume(failed_before.unwrap_or_default()));
         let prefix =
             self.socket.user.as_ref().map(|(_, name)| format!("{name}/")).unwrap_or_default();
-        // The engine and its unknown containers get the same text, which merges them into one
-        // alert.
+        let code = self.cause_code();
         let cause = match &known.error {
             Some((error, _)) => {
                 format!("{engine} does not respond on {}: {error}", self.socket.path.display())
@@ -111,7 +110,7 @@ impl Engine {
                 item = item.with_fact("uid", &uid.to_string());
             }
             if known.error.is_some() {
-                item = item.with_state(ItemState::Unknown).with_text(&cause);
+                item = item.with_state(ItemState::Unknown).with_cause(&code, &cause);
                 item.facts.remove("health");
                 item.since_ms = None;
             }
@@ -124,10 +123,16 @@ impl Engine {
             if items.iter().all(|item| item.name != *name) {
                 let item =
                     Item::new(name).with_state(ItemState::Unknown).with_fact("engine", engine);
-                items.push(item.with_text(&cause));
+                items.push(item.with_cause(&code, &cause));
             }
         }
         Listing { items, has_loop }
+    }
+
+    /// The cause code of this engine and its containers while it does not respond. Items with the
+    /// same code raise only one alert.
+    fn cause_code(&self) -> String {
+        format!("engine_down:{}", self.socket.path.display())
     }
 
     /// The item for the engine itself. It exists only while the engine does not respond, and for a
@@ -154,7 +159,9 @@ impl Engine {
                     true => ItemState::Warning,
                     false => ItemState::Failed,
                 });
-                Some(item.with_problem("is not responding", 0).with_text(cause))
+                Some(
+                    item.with_problem("is not responding", 0).with_cause(&self.cause_code(), cause),
+                )
             }
             None if !known.has_responded => {
                 Some(item.with_state(ItemState::Unknown).with_text("is slow to respond"))

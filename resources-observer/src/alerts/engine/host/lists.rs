@@ -19,7 +19,7 @@ use thin_vec::ThinVec;
 
 pub(super) use self::evaluation::Evaluation;
 use self::watched::Watched;
-use super::problems::{About, Explanation, LATE_MS, Listed, Observation, Problem, Problems};
+use super::problems::{About, Cause, Explanation, LATE_MS, Listed, Observation, Problem, Problems};
 use super::shares::{self, Share};
 use crate::alerts::engine::unreadable;
 use crate::defaults::FORGET_AFTER_MS;
@@ -270,17 +270,20 @@ impl Lists {
 /// Whether a raised alert already names the reason why the list `latest` is unknown.
 ///
 /// Exporters and the inspector's jobs are items that are named after the list they produce. Any
-/// other cause, such as a container engine that is down, gives its own text to everything that it
-/// makes unknown.
+/// other source of trouble, such as a container engine that is down, is an item with the same
+/// [`Cause`] as everything that it makes unknown.
 fn is_cause_alerted(problems: &Problems, latest: &LatestList) -> bool {
-    let cause = latest.error.as_deref().or_else(|| latest.watched.cause());
-    let raised =
+    let cause = match latest.error.as_deref() {
+        Some(error) => Cause { code: None, text: Some(error) },
+        None => latest.watched.cause(),
+    };
+    let mut raised =
         problems.0.iter().filter(|it| it.about == About::Item && it.condition.alert.is_raised());
-    raised.map(|it| (it.parts(), it.text())).any(|(name, text)| {
+    raised.any(|problem| {
+        let name = problem.parts();
         let is_source = SOURCE_KINDS.contains(&name.kind);
-        let is_cause = cause.is_some() && text == cause;
         (is_source && name.item == Some(&latest.kind))
-            || (is_cause && (is_source || name.kind == &*latest.kind))
+            || (problem.cause().is_same(cause) && (is_source || name.kind == &*latest.kind))
     })
 }
 
@@ -398,6 +401,7 @@ fn state_of(list: &List, item: &Item) -> Observation {
                 item: AlertItem::of(list, item),
                 log_lines: item.log_lines.clone(),
                 severity: item.severity,
+                cause_code: item.cause_code().map(Into::into),
             };
             Observation::State { state, text, since_ms: item.since_ms, explanation }
         }

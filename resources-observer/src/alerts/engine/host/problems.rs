@@ -148,6 +148,27 @@ pub(super) struct Explanation {
     pub(super) item: Option<Box<AlertItem>>,
     pub(super) log_lines: LogLines,
     pub(super) severity: u32,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) cause_code: Option<Box<str>>,
+}
+
+/// Why an item or a list has its state.
+#[derive(Debug, Clone, Copy, Default)]
+pub(super) struct Cause<'a> {
+    pub(super) code: Option<&'a str>,
+    pub(super) text: Option<&'a str>,
+}
+
+impl Cause<'_> {
+    /// Whether both are known to be the same cause. Without two codes the texts are compared, but
+    /// never interpreted: a tracker copies one error to all lists and items that it affects, and
+    /// older inspectors send no code.
+    pub(super) fn is_same(self, other: Cause<'_>) -> bool {
+        match self.code.zip(other.code) {
+            Some((code, other_code)) => code == other_code,
+            None => self.text.is_some() && self.text == other.text,
+        }
+    }
 }
 
 impl From<ThinVec<Problem>> for Problems {
@@ -412,11 +433,13 @@ impl Problem {
         );
     }
 
-    /// The text with which its list describes its state.
-    pub(super) fn text(&self) -> Option<&str> {
-        match &self.listed.as_ref()?.observation {
-            Observation::State { text, .. } => text.as_deref(),
-            _ => None,
+    /// The cause that its list gives for its state.
+    pub(super) fn cause(&self) -> Cause<'_> {
+        match self.listed.as_ref().map(|listed| &listed.observation) {
+            Some(Observation::State { text, explanation, .. }) => {
+                Cause { code: explanation.cause_code.as_deref(), text: text.as_deref() }
+            }
+            _ => Cause::default(),
         }
     }
 

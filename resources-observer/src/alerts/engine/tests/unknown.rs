@@ -153,3 +153,16 @@ fn unknown_items_with_the_text_of_a_failed_one_raise_no_second_alert() {
         assert_eq!(stage.take_titles().len(), count, "{kind}, {text}");
     }
 }
+
+#[test]
+fn unknown_items_with_the_cause_code_of_a_failed_one_raise_no_second_alert() {
+    let item = |name, state| Item::new(name).with_state(state);
+    for (code, text, count) in [("docker", "its engine is gone", 1), ("podman", "down", 2)] {
+        let mut stage = Stage::new("");
+        stage.send(0..10, &[list("container", [item("app", ItemState::Ok)])]);
+        let engine = item("engine", ItemState::Failed).with_cause("docker", "down");
+        let app = item("app", ItemState::Unknown).with_cause(code, text);
+        stage.send(10..900, &[list("container", [app, engine])]);
+        assert_eq!(stage.take_titles().len(), count, "{code}");
+    }
+}

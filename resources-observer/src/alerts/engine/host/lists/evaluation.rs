@@ -151,7 +151,7 @@ impl Evaluation<'_> {
         context: &mut AlertContext<'_>,
     ) {
         let Observation::State { state, text, since_ms, explanation } = observation else { return };
-        let Explanation { item, log_lines, severity } = explanation;
+        let Explanation { item, log_lines, severity, .. } = explanation;
         if problem.is_dismissed(item.as_deref(), self.rules) {
             return problem.end(EndReason::RuleRemoved, context);
         }

@@ -12,7 +12,7 @@ use resources_rules::HostRules;
 use serde::{Deserialize, Serialize};
 use thin_vec::ThinVec;
 
-use crate::alerts::engine::host::problems::{Explanation, Observation};
+use crate::alerts::engine::host::problems::{Cause, Explanation, Observation};
 use crate::alerts::engine::name_list::join_names;
 use crate::alerts::engine::unreadable;
 
@@ -35,6 +35,9 @@ pub(super) struct Watched {
     observation: Option<Box<Observation>>,
     /// The text of the unknown items, if they all have the same.
     cause: Option<Box<str>>,
+    /// The cause code of the unknown items, if they all have the same.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    cause_code: Option<Box<str>>,
 }
 
 impl Watched {
@@ -61,8 +64,9 @@ impl Watched {
         self.observation = is_gone.then(|| Observation::Gone.into());
     }
 
-    pub(super) fn cause(&self) -> Option<&str> {
-        self.cause.as_deref()
+    /// The cause that all unknown items share.
+    pub(super) fn cause(&self) -> Cause<'_> {
+        Cause { code: self.cause_code.as_deref(), text: self.cause.as_deref() }
     }
 
     pub(super) fn observation(&self) -> Observation {
@@ -112,9 +116,8 @@ impl Watched {
             (0..).zip(&self.unknown).find(|(_, key)| **key == item_key).map_or(0, |(rank, _)| rank)
         };
         unknown.sort_by_cached_key(|item| rank(item));
-        let text = unknown.first().and_then(|item| item.text.as_ref());
-        self.cause =
-            text.filter(|_| unknown.iter().all(|item| item.text.as_ref() == text)).cloned();
+        self.cause = shared(unknown.iter().map(|item| item.text.as_deref()));
+        self.cause_code = shared(unknown.iter().map(|item| item.cause_code()));
         if let Some((newest, others)) = unknown.split_last() {
             self.observation = Some(describe(list, newest, others, rank(newest)).into());
         } else {
@@ -123,6 +126,12 @@ impl Watched {
             self.observation = (!self.unknown.is_empty()).then(|| Observation::Gone.into());
         }
     }
+}
+
+/// The value that all `values` have, if they agree.
+fn shared<'a>(mut values: impl Iterator<Item = Option<&'a str>>) -> Option<Box<str>> {
+    let first = values.next()??;
+    values.all(|value| value == Some(first)).then(|| first.into())
 }
 
 fn key(item: &Item) -> u32 {
