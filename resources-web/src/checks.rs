@@ -149,7 +149,7 @@ impl Locations {
             let reach = Reach::of(list);
             for item in list.items.iter().filter(|item| is_wanted(&item.name)) {
                 let (locations, items) = by_name.entry(&item.name).or_default();
-                locations.push(result(location, item, reach, no_vote_reason));
+                locations.push(result(location, item, reach, no_vote_reason, &self.quorums));
                 items.push(item);
             }
         }
@@ -177,10 +177,12 @@ fn result(
     item: &Item,
     reach: Reach,
     no_vote_reason: Option<&str>,
+    quorums: &Quorums,
 ) -> CheckLocation {
     let list: &List = &location.cached.list;
     let known = no_vote_reason.is_none().then_some(item);
     let number = |number: Number| number.of(list, known?);
+    let expiry = known.and_then(|item| Expiry::of(list, item));
     let text = match (&item.text, item.facts.get(FAILURES)) {
         (Some(text), Some(count)) => {
             Some(format!("{text} (failure {count} before an alert)").into())
@@ -201,8 +203,7 @@ fn result(
         }),
         duration_ms: number(Number::Duration),
         loss: number(Number::Loss),
-        expiry: known.and_then(|item| Expiry::of(list, item)),
-        needs_renewal: None,
+        needs_renewal: expiry.map(|left| quorums.needs_renewal(&item.name, &left)),
         certificate_left: number(Number::CertificateLeft),
         certificate_days: number(Number::CertificateDays),
     }

@@ -338,7 +338,8 @@ pub fn agree(votes: impl IntoIterator<Item = Vote>, needed: Option<NonZeroU16>) 
     }
 }
 
-/// The observer's rules for checks: how many locations must agree on a failure, and for how long.
+/// The observer's rules for checks: how many locations must agree on a failure and for how long,
+/// and when a certificate needs renewal.
 #[derive(Debug, Clone, Default)]
 pub struct Quorums(Vec<(Glob, CheckRule)>);
 
@@ -361,6 +362,16 @@ impl Quorums {
     #[must_use]
     pub fn hold_ms(&self, check: &str) -> u64 {
         self.matching(check).find_map(|rule| rule.hold_ms).unwrap_or(0)
+    }
+
+    /// Whether the certificate of `check`, whose remaining lifetime is `left`, needs renewal.
+    #[must_use]
+    pub fn needs_renewal(&self, check: &str, left: &Expiry) -> bool {
+        let rule = self
+            .matching(check)
+            .find(|rule| rule.certificate_off || rule.certificate_percent.is_some());
+        let percent = rule.map_or(Some(CERTIFICATE_LEFT_PERCENT), |rule| rule.certificate_percent);
+        percent.is_some_and(|percent| left.margin(percent) < 1.0)
     }
 
     fn matching(&self, check: &str) -> impl Iterator<Item = &CheckRule> {

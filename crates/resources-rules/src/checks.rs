@@ -233,13 +233,17 @@ impl CheckTables {
         rule
     }
 
-    /// The quorum and hold time of each table that sets either.
+    /// The quorum, hold time and certificate threshold of each table that sets any of them.
     pub(super) fn quorums(&self) -> Vec<contract::CheckRule> {
         let quorum = |(pattern, table): &(Glob, CheckTable)| {
             let locations = table.locations.and_then(|locations| locations.0);
             let mut rule = contract::CheckRule::new(pattern.as_str(), locations);
             (rule.hold_ms, rule.only_hold) = (table.hold.map(|it| it.0), table.locations.is_none());
-            (table.locations.is_some() || table.hold.is_some()).then_some(rule)
+            if let Some(Share(percent)) = table.certificate {
+                (rule.certificate_percent, rule.certificate_off) = (percent, percent.is_none());
+            }
+            (table.locations.is_some() || table.hold.is_some() || table.certificate.is_some())
+                .then_some(rule)
         };
         self.0.iter().filter_map(quorum).collect()
     }

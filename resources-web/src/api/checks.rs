@@ -3,7 +3,6 @@
 use std::collections::HashMap;
 use std::slice;
 
-use resources_core::editing::Part;
 use resources_core::service::now_ms;
 use resources_history::alerts::job_runs;
 use resources_model::jobs::PREFIX;
@@ -11,7 +10,6 @@ use resources_model::jobs::PREFIX;
 use super::query::Query;
 use super::request::{Context, NamePath};
 use super::spreadsheet::{Format, Sheet, number, optional, text, utc, variant_name};
-use super::thresholds::tables;
 use super::{run_blocking, uptime};
 use crate::checks::result_of_run;
 use crate::defaults::MAX_CHECK_RESULTS;
@@ -66,26 +64,6 @@ async fn add_results(state: &AppState, checks: &mut [Check], query: &Query) -> A
     Ok(())
 }
 
-/// Sets `needs_renewal` for each certificate. If the rules cannot be read, the default threshold
-/// applies, so that the list still works.
-async fn evaluate_certificates(state: &AppState, checks: &mut [Check]) {
-    if checks
-        .iter()
-        .flat_map(|check| &check.places)
-        .all(|location| location.certificate_left.is_none())
-    {
-        return;
-    }
-    let rules = tables(state, Part::Rules).await.ok();
-    let rules = run_blocking(move || rules?.rules().ok()).await.ok().flatten().unwrap_or_default();
-    for check in checks {
-        let rule = rules.for_check(&check.name);
-        for location in &mut check.places {
-            location.needs_renewal = location.expiry.map(|left| rule.needs_renewal(&left));
-        }
-    }
-}
-
 /// Builds the CSV, with a row for each location of a check, and one for each job.
 fn sheet(checks: &[Check]) -> Sheet {
     let mut sheet = Sheet::new(
@@ -126,15 +104,13 @@ pub(super) async fn check(cx: Context, NamePath(name): NamePath) -> ApiResult {
     format.respond("check", &check, |check| sheet(slice::from_ref(check)))
 }
 
-/// Adds what the live state lacks: the renewal of certificates, maintenance, and the uptime in
-/// `period`.
+/// Adds what the live state lacks: maintenance, and the uptime in `period`.
 async fn add_details(
     state: &AppState,
     checks: &mut [Check],
     period: Option<Period>,
     now_ms: u64,
 ) -> ApiResult<()> {
-    evaluate_certificates(state, checks).await;
     let subjects: Vec<_> = checks.iter().map(|check| Subject::Check(check.name.clone())).collect();
     // Ignore read errors: verdicts, like hosts, are shown even while the database is damaged or
     // busy.

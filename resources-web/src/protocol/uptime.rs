@@ -117,9 +117,6 @@ pub struct CheckLocation {
     /// The percentage of its lifetime that the certificate has left.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub certificate_left: Option<f64>,
-    /// The input of `needs_renewal`, which is set once the rules are read.
-    #[serde(skip)]
-    pub expiry: Option<resources_core::checks::Expiry>,
     /// Whether that is too little, by the rule `certificate` of the check.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub needs_renewal: Option<bool>,

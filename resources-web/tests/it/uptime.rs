@@ -277,3 +277,21 @@ async fn a_location_has_its_cause_code_from_the_fact_or_else_from_a_released_tex
         assert_eq!(json!([location["vote"], location["cause_code"]]), json!([vote, code]));
     }
 }
+
+#[tokio::test]
+async fn a_certificate_needs_renewal_by_the_threshold_in_the_heartbeat() {
+    let dashboard = Dashboard::start(&["--history", "off"]).await;
+    let list = json!({
+        "columns": [{"name": "certificate_left", "unit": "%"}],
+        "items": [{"name": "shop", "state": "ok", "values": [30]}],
+    });
+    publish_checks(&dashboard, "p", now_ms(), list).await;
+    until(&dashboard, "checks/shop", "/places/0/needs_renewal", json!(false)).await;
+    let rule = json!({"checks": "s*", "only_hold": true, "certificate_percent": 50});
+    let report = json!({
+        "hosts": [], "rules": [], "notifications": [], "known_since_ms": 0,
+        "timestamp_ms": now_ms(), "sign_of_life": {"every_ms": 15_000, "check_rules": [rule]},
+    });
+    publish(&dashboard, Report::KEY, report).await;
+    until(&dashboard, "checks/shop", "/places/0/needs_renewal", json!(true)).await;
+}

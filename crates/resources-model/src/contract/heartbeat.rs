@@ -20,7 +20,7 @@ pub struct Heartbeat {
     /// The current errors in the settings files of the observer's process.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub mistakes: Vec<ConfigError>,
-    /// How many locations must agree on a check's failure. The last matching rule wins.
+    /// The rules for checks that the web server applies too. The last matching rule wins.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub check_rules: Vec<CheckRule>,
     /// The deliveries that ended since the previous heartbeat.
@@ -70,8 +70,9 @@ impl Heartbeat {
     }
 }
 
-/// A rule that says how many locations must agree that a check is down, and for how long.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+/// A rule that says how many locations must agree that a check is down and for how long, and when
+/// its certificate needs renewal.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct CheckRule {
     /// A pattern of check names.
@@ -82,16 +83,34 @@ pub struct CheckRule {
     /// How long a check must be down before its alert is raised; absent if earlier rules decide.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub hold_ms: Option<u64>,
-    /// Whether the rule sets only the hold time, so that earlier rules decide `places`.
+    /// Whether earlier rules decide `places`, because this one sets only the hold time or the
+    /// certificate threshold.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub only_hold: bool,
+    /// A certificate needs renewal when less than this percentage of its lifetime is left. Absent
+    /// if earlier rules decide, and with `certificate_off`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub certificate_percent: Option<f64>,
+    /// Whether the rule turns the certificate alert off.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub certificate_off: bool,
 }
+
+// The percentage is never NaN: the rules file rejects that, and JSON cannot express it.
+impl Eq for CheckRule {}
 
 impl CheckRule {
     /// The rule for the pattern `checks`.
     #[must_use]
     pub fn new(checks: &str, locations: Option<NonZeroU16>) -> Self {
-        Self { checks: checks.into(), places: locations, hold_ms: None, only_hold: false }
+        Self {
+            checks: checks.into(),
+            places: locations,
+            hold_ms: None,
+            only_hold: false,
+            certificate_percent: None,
+            certificate_off: false,
+        }
     }
 }
 

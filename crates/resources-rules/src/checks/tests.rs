@@ -37,6 +37,31 @@ fn the_more_exact_table_wins_here_and_at_the_web_server() {
 }
 
 #[test]
+fn the_web_server_has_the_same_certificate_thresholds() {
+    let text = r#"
+        check."sh*" = { certificate = 25, places = 2 }
+        check.shop.certificate = "off"
+        check.shed.hold = "1m"
+        check.ship.certificate = 50
+    "#;
+    let rules = Rules::parse("r.toml", text).unwrap();
+    let quorums = Quorums::new(&rules.quorums());
+    for (name, percent_left, expected) in [
+        ("db", 9.0, true),
+        ("db", 11.0, false),
+        ("shop", 1.0, false),
+        ("shed", 24.0, true),
+        ("shed", 26.0, false),
+        ("ship", 49.0, true),
+    ] {
+        let left = Expiry { percent_left, days_left: None, renew_days: None };
+        assert_eq!(rules.for_check(name).needs_renewal(&left), expected, "{name}");
+        assert_eq!(quorums.needs_renewal(name, &left), expected, "{name}");
+    }
+    assert_eq!(quorums.needed("ship"), NonZeroU16::new(2), "a threshold changes no quorum");
+}
+
+#[test]
 fn the_rules_of_checks_are_explained() {
     let text = Rules::parse("r.toml", RULES).unwrap().explain();
     for expected_text in [
