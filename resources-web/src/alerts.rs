@@ -9,8 +9,8 @@ mod board;
 
 use resources_core::bus::Delivery;
 use resources_core::contract::{
-    Acknowledgement, AlertMessage, Heartbeat, Kind, Rejection, Removal, Report, ReportMessage,
-    RoutingKey, SilenceMessage,
+    Acknowledgement, AlertMessage, Heartbeat, HostSettings, Kind, Rejection, Removal, Report,
+    ReportMessage, RoutingKey, SilenceMessage,
 };
 
 pub(crate) use board::{Board, Jobs};
@@ -24,7 +24,8 @@ pub(crate) enum Event {
     Alert(AlertMessage),
     Acknowledgement(Acknowledgement),
     Silence(SilenceMessage),
-    Report(Report),
+    /// The rules of some hosts, and their settings unless the observer is an older one.
+    Report(Report, Option<HostSettings>),
     /// A report with the observer's heartbeat, which has the rules of checks and the deliveries.
     Heartbeat(Report, Heartbeat),
     Jobs(JobsMessage),
@@ -39,7 +40,7 @@ impl Event {
             Self::Alert(alert) => alert.alert.timestamp_ms,
             Self::Acknowledgement(acknowledgement) => acknowledgement.timestamp_ms,
             Self::Silence(silence) => silence.silence.timestamp_ms,
-            Self::Report(report) | Self::Heartbeat(report, _) => report.timestamp_ms,
+            Self::Report(report, _) | Self::Heartbeat(report, _) => report.timestamp_ms,
             Self::Jobs(jobs) => jobs.report.timestamp_ms,
             Self::Removal(_, timestamp_ms) => *timestamp_ms,
         }
@@ -63,7 +64,12 @@ impl Event {
                     Ok(ReportMessage { sign_of_life: Some(heartbeat), .. }) => {
                         Self::Heartbeat(report, heartbeat)
                     }
-                    _ => serde_json::from_slice(body).map_or(Self::Report(report), Self::Jobs),
+                    Ok(ReportMessage { host_settings: Some(settings), .. }) => {
+                        Self::Report(report, Some(settings))
+                    }
+                    _ => {
+                        serde_json::from_slice(body).map_or(Self::Report(report, None), Self::Jobs)
+                    }
                 })
             }
             // Any other kind of message does not belong in this stream, and fails to decode as an

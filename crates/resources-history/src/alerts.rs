@@ -26,7 +26,7 @@ pub use self::batch::{PendingWrites, RestoredAlerts};
 pub use self::entry::{Acknowledged, AlertEntry, AlertEpisode};
 pub use self::jobs::{JobSpan, job_runs, job_spans};
 pub use self::query::{Filter, Page, read_cleared, read_entry};
-pub use self::rules::{HostRules, dismissed_items, display_name, is_paused, read_rules};
+pub use self::rules::{HostRules, host_settings, read_rules};
 pub use self::silences::{Maintenance, maintenance};
 pub use self::timeline::{read_begun, read_deliveries, read_episodes};
 pub use self::uptime::{Absence, absences};
@@ -118,7 +118,9 @@ impl AlertStore {
         for silence in pending.silences.values() {
             silences::write(&transaction, silence)?;
         }
-        pending.reports.iter().try_for_each(|report| rules::write(&transaction, report))?;
+        for (report, settings) in &pending.reports {
+            rules::write(&transaction, report, settings)?;
+        }
         pending.jobs.iter().try_for_each(|message| jobs::write(&transaction, message))?;
         if let Some(rules) = &pending.check_rules {
             uptime::write_check_rules(&transaction, rules)?;
@@ -178,9 +180,7 @@ fn restore(connection: &Connection, now_ms: u64) -> rusqlite::Result<RestoredAle
         silences: silences::read_recent(connection, now_ms)?,
         check_rules: uptime::read_check_rules(connection)?,
         jobs: jobs::read_all(connection)?,
-        paused: rules::read_paused(connection)?,
-        dismissed: rules::read_dismissed(connection)?,
-        display_names: rules::read_display_names(connection)?,
+        host_settings: rules::read_settings(connection)?,
         position: read_position(connection, "alert_position")?,
     })
 }

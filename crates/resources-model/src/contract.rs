@@ -71,7 +71,7 @@ pub use received::ReceivedMeasure;
 pub use rejection::Rejection;
 pub use removal::Removal;
 pub use report::{Report, RuleText, RuleThreshold};
-pub use report_message::ReportMessage;
+pub use report_message::{HostSettings, ReportMessage};
 pub use resource_levels::{Levels, NoLevels, ResourceLevel, ResourceThresholds};
 #[doc(hidden)]
 pub use routing_key::last_word;

@@ -8,7 +8,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use resources_core::bus::{Message, PublishError, Publisher};
-use resources_core::contract::{Report, RuleText, Topic};
+use resources_core::contract::{HostSettings, Report, ReportMessage, RuleText, Topic};
 use resources_core::service::now_ms;
 use resources_core::telemetry::begin_trace;
 use resources_rules::{Findings, HostRules};
@@ -58,32 +58,81 @@ pub(super) async fn publish(
     }
 }
 
-/// Makes one report for each set of hosts that have the same rules and notifications.
-fn reports(hosts: Vec<Reported>, channels: &Channels, known_since_ms: u64) -> Vec<Report> {
-    let report = |rules, notifications| Report {
-        hosts: Vec::new(),
-        rules,
-        notifications,
-        known_since_ms,
-        timestamp_ms: now_ms(),
-    };
+/// Makes one report for each set of hosts that have the same settings, rules and notifications.
+fn reports(hosts: Vec<Reported>, channels: &Channels, known_since_ms: u64) -> Vec<ReportMessage> {
     let mut lines: HashMap<*const HostRules, Vec<RuleText>> = HashMap::new();
-    let mut reports: Vec<Report> = Vec::new();
+    let mut messages: Vec<ReportMessage> = Vec::new();
     for Reported { host, labels, rules, findings } in &hosts {
         if findings.is_over_capacity {
             tracing::warn!(%host, "{host}: {}", Findings::over_capacity_message());
         }
+        let settings = Some(host_settings(rules));
         let notifications = channels.lines_of_host(host, labels, rules);
         let rules = match findings.is_empty() {
             true => &*lines.entry(Arc::as_ptr(rules)).or_insert_with(|| rules.lines(findings)),
             false => &rules.lines(findings),
         };
-        let is_same = |one: &Report| one.rules == *rules && one.notifications == notifications;
-        let at = reports.iter().position(is_same).unwrap_or_else(|| {
-            reports.push(report(rules.clone(), notifications));
-            reports.len() - 1
-        });
-        reports[at].hosts.push(host.clone());
+        let is_same = |message: &&mut ReportMessage| {
+            message.host_settings == settings
+                && message.report.rules == *rules
+                && message.report.notifications == notifications
+        };
+        if let Some(message) = messages.iter_mut().find(is_same) {
+            message.report.hosts.push(host.clone());
+            continue;
+        }
+        let report = Report {
+            hosts: vec![host.clone()],
+            rules: rules.clone(),
+            notifications,
+            known_since_ms,
+            timestamp_ms: now_ms(),
+        };
+        let mut message = ReportMessage::new(report, None);
+        message.host_settings = settings;
+        messages.push(message);
     }
-    reports
+    messages
+}
+
+fn host_settings(rules: &HostRules) -> HostSettings {
+    let mut settings = HostSettings::default();
+    settings.paused = rules.paused;
+    settings.display_name.clone_from(&rules.display_name);
+    // A dismissal is a rule, and no rule applies to a paused host.
+    if !rules.paused {
+        settings.dismissed = rules.dismissed.keys().cloned().collect();
+    }
+    settings
+}
+
+#[cfg(test)]
+mod tests {
+    use resources_core::contract::{HostName, Labels};
+    use resources_rules::Rules;
+    use serde_json::{Value, json};
+
+    use super::*;
+
+    #[test]
+    fn a_report_has_the_settings_of_its_hosts_as_fields() {
+        let text = "host.a = { paused = true, display_name = 'NAS' }\n\
+                    host.b.dismissed.'smart:A1' = true";
+        let rules = Rules::parse("r.toml", text).unwrap();
+        let hosts = ["a", "b", "c", "d"].map(|name| {
+            let (host, labels) = (HostName::new(name).unwrap(), Labels::default());
+            let rules = Arc::new(rules.for_host(&host, &labels));
+            Reported { host, labels, rules, findings: Findings::default() }
+        });
+        let found: Vec<Value> = reports(hosts.into(), &Channels::default(), 0)
+            .iter()
+            .map(|message| json!([message.report.hosts, message.host_settings]))
+            .collect();
+        let expected = [
+            json!([["a"], {"paused": true, "display_name": "NAS"}]),
+            json!([["b"], {"dismissed": ["smart:A1"]}]),
+            json!([["c", "d"], {}]),
+        ];
+        assert_eq!(found, expected);
+    }
 }

@@ -18,11 +18,11 @@ use resources_core::alerts::{Cleared, Raised};
 use resources_core::bus::{Message, Position};
 use resources_core::checks::Quorums;
 use resources_core::contract::{
-    Acknowledgement, AlertMessage, AlertState, DisplayName, EndReason, HostName, Removal, Report,
+    Acknowledgement, AlertMessage, AlertState, EndReason, HostName, HostSettings, Removal, Report,
     SilenceMessage,
 };
 use resources_history::alerts::{
-    Filter, MAX_AHEAD_MS, PendingWrites, RestoredAlerts, dismissed_items, display_name, is_paused,
+    Filter, MAX_AHEAD_MS, PendingWrites, RestoredAlerts, host_settings,
 };
 use resources_model::alert_subject::AlertSubject;
 use resources_store::is_new_stream;
@@ -65,10 +65,8 @@ pub(crate) struct Board {
     unsent_silences: BTreeSet<HostName>,
     pending: PendingWrites,
     outgoing: Outgoing,
-    /// The dismissed items of recently reported hosts, until the fleet takes them.
-    pub(crate) dismissed: Vec<(HostName, Vec<Box<str>>)>,
-    /// The display names of recently reported hosts, until the fleet takes them.
-    pub(crate) display_names: Vec<(HostName, Option<DisplayName>)>,
+    /// The settings of recently reported hosts, until the fleet takes them.
+    pub(crate) host_settings: Vec<(HostName, HostSettings)>,
 }
 
 impl Board {
@@ -87,8 +85,10 @@ impl Board {
             self.newest_ms = self.newest_ms.max(entry.timestamp_ms);
             self.put(entry);
         }
-        self.reported.restore(&stored.paused, &stored.check_rules, stored.jobs);
-        (self.dismissed, self.display_names) = (stored.dismissed, stored.display_names);
+        self.reported.restore(&stored.check_rules, stored.jobs);
+        for (host, settings) in stored.host_settings {
+            self.set_host_settings(host, settings);
+        }
         (self.position, self.is_catching_up) = (stored.position, stored.position.is_none());
         self.has_update = true;
     }
@@ -120,7 +120,7 @@ impl Board {
             },
             Event::Acknowledgement(acknowledgement) => self.acknowledge(acknowledgement),
             Event::Silence(silence) => self.silence(silence),
-            Event::Report(report) => self.report(report),
+            Event::Report(report, settings) => self.report(report, settings),
             Event::Removal(Removal { host, successor: Some(successor), .. }, _) => {
                 self.rename(&host, &successor);
             }
@@ -133,7 +133,7 @@ impl Board {
                 }
             }
             Event::Heartbeat(report, heartbeat) => {
-                self.report(report);
+                self.report(report, None);
                 if self.reported.set_check_rules(&heartbeat.check_rules) {
                     self.pending.check_rules = Some(heartbeat.check_rules);
                     self.has_update = true;
@@ -281,20 +281,23 @@ impl Board {
         }
     }
 
-    fn report(&mut self, report: Report) {
+    fn report(&mut self, report: Report, settings: Option<HostSettings>) {
         if self.known_since_ms != report.known_since_ms {
             self.known_since_ms = report.known_since_ms;
             self.end_forgotten(&report);
         }
         if !report.hosts.is_empty() {
-            self.has_update |= self.reported.set_paused(&report.hosts, is_paused(&report.rules));
-            let (dismissed, name) = (dismissed_items(&report.rules), display_name(&report.rules));
+            let settings = host_settings(settings, &report.rules);
             for host in &report.hosts {
-                self.dismissed.push((host.clone(), dismissed.clone()));
-                self.display_names.push((host.clone(), name.clone()));
+                self.set_host_settings(host.clone(), settings.clone());
             }
-            self.pending.reports.push(report);
+            self.pending.reports.push((report, settings));
         }
+    }
+
+    fn set_host_settings(&mut self, host: HostName, settings: HostSettings) {
+        self.has_update |= self.reported.set_paused(&host, settings.paused);
+        self.host_settings.push((host, settings));
     }
 
     /// Ends the alerts that the observer has forgotten, because it will never clear them.

@@ -53,8 +53,10 @@ impl State {
     pub(super) fn update_fleet_from_board(&mut self) {
         let Self { fleet, alerts, .. } = self;
         alerts.changed_hosts().for_each(|host| fleet.set_offline(host, alerts.is_offline(host)));
-        alerts.dismissed.drain(..).for_each(|(host, items)| fleet.dismiss(&host, items));
-        alerts.display_names.drain(..).for_each(|(host, name)| fleet.set_display_name(host, name));
+        for (host, settings) in alerts.host_settings.drain(..) {
+            fleet.dismiss(&host, settings.dismissed);
+            fleet.set_display_name(host, settings.display_name);
+        }
     }
 
     /// Whether `host` has an active alert, but is not in the fleet.

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use resources_core::bus::Position;
 use resources_core::contract::{
-    AlertDelivery, CheckRule, DisplayName, HostName, Report, SilenceMessage,
+    AlertDelivery, CheckRule, HostName, HostSettings, Report, SilenceMessage,
 };
 use resources_model::jobs::{JobStatus, JobsMessage};
 
@@ -22,7 +22,8 @@ pub struct PendingWrites {
     /// Acknowledgements of alerts that had already ended, by the alert's id.
     pub acknowledged: BTreeMap<Box<str>, (HostName, Acknowledged)>,
     pub silences: BTreeMap<Box<str>, SilenceMessage>,
-    pub reports: Vec<Report>,
+    /// Each report, with the settings of its hosts.
+    pub reports: Vec<(Report, HostSettings)>,
     pub jobs: Vec<JobsMessage>,
     /// The rules of checks, if they changed.
     pub check_rules: Option<Vec<CheckRule>>,
@@ -31,7 +32,7 @@ pub struct PendingWrites {
 impl PendingWrites {
     /// About how many rows the changes will write.
     pub fn row_count(&self) -> usize {
-        let hosts: usize = self.reports.iter().map(|report| report.hosts.len()).sum();
+        let hosts: usize = self.reports.iter().map(|(report, _)| report.hosts.len()).sum();
         self.entries.len()
             + self.acknowledged.len()
             + self.silences.len()
@@ -59,9 +60,7 @@ pub struct RestoredAlerts {
     pub silences: Vec<SilenceMessage>,
     pub check_rules: Vec<CheckRule>,
     pub jobs: Vec<JobStatus>,
-    pub paused: Vec<HostName>,
-    /// The dismissed items of each host that has any.
-    pub dismissed: Vec<(HostName, Vec<Box<str>>)>,
-    pub display_names: Vec<(HostName, Option<DisplayName>)>,
+    /// The settings of each host that has any.
+    pub host_settings: Vec<(HostName, HostSettings)>,
     pub position: Option<Position>,
 }

@@ -1,9 +1,11 @@
-//! Stores the alert rules of each host, as the observer reported them.
+//! Stores the alert rules and the settings of each host, as the observer reported them. Hosts with
+//! equal reports share one row of the table `rules`.
 
-use resources_core::contract::{DisplayName, HostName, Report, RuleText};
+use std::collections::HashMap;
+
+use resources_core::contract::{HostName, HostSettings, Report, RuleText};
 use resources_store::Json;
-use rusqlite::{Connection, OptionalExtension as _, Row, Transaction};
-
+use rusqlite::{Connection, OptionalExtension as _, Transaction};
 use serde::{Deserialize, Serialize};
 
 /// `GET /api/v1/hosts/{host}/rules`.
@@ -14,31 +16,59 @@ pub struct HostRules {
     pub rules: Vec<RuleText>,
     /// Which notification channels receive each kind of alert; empty when there is no channel.
     pub notifications: Vec<RuleText>,
+    /// Whether the host is paused, so that it raises no alert.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[cfg_attr(feature = "schema", ts(as = "Option<_>", optional))]
+    pub paused: bool,
     /// When the observer reported them; missing while none has.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub timestamp_ms: Option<u64>,
 }
 
-/// Whether the reported `rules` are those of a paused host.
-pub fn is_paused(rules: &[RuleText]) -> bool {
-    matches!(rules, [.., last] if &*last.name == "paused")
+/// The JSON in `rules.text`: an array of the rules, the notifications, and optionally the settings.
+#[derive(Serialize, Deserialize)]
+struct StoredReport(
+    Vec<RuleText>,
+    Vec<RuleText>,
+    #[serde(default, skip_serializing_if = "Option::is_none")] Option<HostSettings>,
+);
+
+/// The `reported` settings of a host. Reports of older observers and stored rows may have none, and
+/// the settings are then read from the lines of `rules`.
+pub fn host_settings(reported: Option<HostSettings>, rules: &[RuleText]) -> HostSettings {
+    reported.unwrap_or_else(|| settings_in_lines(rules))
 }
 
-/// The display name in the reported `rules` of a host.
-pub fn display_name(rules: &[RuleText]) -> Option<DisplayName> {
-    rules.first().filter(|first| &*first.name == RuleText::DISPLAY_NAME)?.text.parse().ok()
+/// Reads the settings from the lines of a report. The names are those that released observers
+/// write, so they must stay as they are when today's lines are reworded.
+fn settings_in_lines(rules: &[RuleText]) -> HostSettings {
+    let display_name = rules.first().filter(|line| &*line.name == "display_name");
+    let dismissed = rules.iter().filter(|line| &*line.name == "dismissed");
+    let mut settings = HostSettings::default();
+    settings.paused = rules.last().is_some_and(|line| &*line.name == "paused");
+    settings.display_name = display_name.and_then(|line| line.text.parse().ok());
+    settings.dismissed = dismissed.map(|line| line.text.clone()).collect();
+    settings
 }
 
 /// The observer reports each host once a day. A host that is not reported for this long is deleted.
 const RETENTION_MS: u64 = 3 * 24 * 60 * 60 * 1_000;
 
-pub(super) fn write(transaction: &Transaction<'_>, report: &Report) -> rusqlite::Result<()> {
+pub(super) fn write(
+    transaction: &Transaction<'_>,
+    report: &Report,
+    settings: &HostSettings,
+) -> rusqlite::Result<()> {
+    // An older server cannot read a row with a third element, so the settings are only stored if
+    // the lines would give other ones.
+    let settings = (*settings != settings_in_lines(&report.rules)).then(|| settings.clone());
+    let stored = StoredReport(report.rules.clone(), report.notifications.clone(), settings);
     let id: i64 = transaction
         .prepare_cached(
             "INSERT INTO rules (text) VALUES (?1)
              ON CONFLICT (text) DO UPDATE SET text = excluded.text RETURNING id",
         )?
-        .query_one([Json((&report.rules, &report.notifications))], |row| row.get(0))?;
+        .query_one([Json(stored)], |row| row.get(0))?;
     let mut put = transaction.prepare_cached("REPLACE INTO host_rules VALUES (?1, ?2, ?3)")?;
     report
         .hosts
@@ -53,52 +83,35 @@ pub(super) fn delete_old(transaction: &Transaction<'_>, now_ms: u64) -> rusqlite
     transaction.execute(unused, []).map(drop)
 }
 
-/// The `<kind>:<item>` of each item that the reported `rules` dismiss.
-pub fn dismissed_items(rules: &[RuleText]) -> Vec<Box<str>> {
-    rules
-        .iter()
-        .filter(|rule| &*rule.name == RuleText::DISMISSED)
-        .map(|rule| rule.text.clone())
-        .collect()
-}
-
-/// The hosts that were paused when they were last reported.
-pub(super) fn read_paused(connection: &Connection) -> rusqlite::Result<Vec<HostName>> {
-    let found = read_with(connection, "paused")?.into_iter();
-    Ok(found.filter(|(_, rules)| is_paused(rules)).map(|(host, _)| host).collect())
-}
-
-pub(super) fn read_dismissed(
+/// Reads the settings of each host that has any. A row that cannot be decoded is skipped.
+pub(super) fn read_settings(
     connection: &Connection,
-) -> rusqlite::Result<Vec<(HostName, Vec<Box<str>>)>> {
-    let found = read_with(connection, RuleText::DISMISSED)?.into_iter();
-    Ok(found.map(|(host, rules)| (host, dismissed_items(&rules))).collect())
+) -> rusqlite::Result<Vec<(HostName, HostSettings)>> {
+    let settings_by_id = read_settings_by_id(connection)?;
+    let mut select = connection.prepare("SELECT host, rules_id FROM host_rules")?;
+    let mut rows = select.query([])?;
+    let mut found = Vec::new();
+    while let Some(row) = rows.next()? {
+        let host = row.get::<_, String>(0).ok().and_then(|name| HostName::new(&name).ok());
+        let settings = row.get::<_, i64>(1).ok().and_then(|id| settings_by_id.get(&id));
+        found.extend(host.zip(settings.cloned()));
+    }
+    Ok(found)
 }
 
-pub(super) fn read_display_names(
-    connection: &Connection,
-) -> rusqlite::Result<Vec<(HostName, Option<DisplayName>)>> {
-    let found = read_with(connection, RuleText::DISPLAY_NAME)?.into_iter();
-    Ok(found.map(|(host, rules)| (host, display_name(&rules))).collect())
-}
-
-/// The hosts whose rules may have a line of this `name`. A row that cannot be read is skipped.
-fn read_with(
-    connection: &Connection,
-    name: &str,
-) -> rusqlite::Result<Vec<(HostName, Vec<RuleText>)>> {
-    let read = |row: &Row<'_>| {
-        let Json::<(Vec<RuleText>, Vec<RuleText>)>((rules, _)) = row.get(1).ok()?;
-        Some((HostName::new(&row.get::<_, String>(0).ok()?).ok()?, rules))
-    };
-    let mut statement = connection.prepare(
-        "SELECT host, text FROM host_rules JOIN rules ON id = rules_id
-         WHERE id IN (SELECT id FROM rules WHERE CAST(text AS TEXT) LIKE ?1)",
-    )?;
-    statement
-        .query_map([format!("%\"{name}\"%")], |row| Ok(read(row)))?
-        .filter_map(Result::transpose)
-        .collect()
+/// Decodes each row of `rules` once, however many hosts share it. Default settings are left out.
+fn read_settings_by_id(connection: &Connection) -> rusqlite::Result<HashMap<i64, HostSettings>> {
+    let mut select = connection.prepare("SELECT id, text FROM rules")?;
+    let mut rows = select.query([])?;
+    let mut found = HashMap::new();
+    while let Some(row) = rows.next()? {
+        let Ok(Json(StoredReport(rules, _, settings))) = row.get(1) else { continue };
+        let settings = host_settings(settings, &rules);
+        if settings != HostSettings::default() {
+            found.insert(row.get(0)?, settings);
+        }
+    }
+    Ok(found)
 }
 
 /// Reads the rules of one host; `None` when no observer has reported it.
@@ -108,35 +121,14 @@ pub fn read_rules(connection: &Connection, host: &str) -> rusqlite::Result<Optio
             "SELECT text, timestamp_ms FROM host_rules JOIN rules ON id = rules_id WHERE host = ?1",
         )?
         .query_row([host], |row| {
-            let Json::<(Vec<RuleText>, _)>((mut rules, notifications)) = row.get(0)?;
+            let Json(StoredReport(mut rules, notifications, settings)) = row.get(0)?;
+            let paused = host_settings(settings, &rules).paused;
+            // The display name has a line, but is not a rule.
             rules.retain(|rule| &*rule.name != RuleText::DISPLAY_NAME);
-            Ok(HostRules { rules, notifications, timestamp_ms: row.get(1)? })
+            Ok(HostRules { rules, notifications, paused, timestamp_ms: row.get(1)? })
         })
         .optional()
 }
 
 #[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn paused_hosts_are_known_after_a_restart() {
-        let mut connection = Connection::open_in_memory().unwrap();
-        let tables = "CREATE TABLE rules (id INTEGER PRIMARY KEY, text UNIQUE);
-                      CREATE TABLE host_rules (host PRIMARY KEY, rules_id, timestamp_ms)";
-        connection.execute_batch(tables).unwrap();
-        let transaction = connection.transaction().unwrap();
-        let host = |name| HostName::new(name).unwrap();
-        for (name, rule) in [("a", "paused"), ("b", "paused"), ("b", "cpu")] {
-            let report = Report {
-                hosts: vec![host(name)],
-                rules: vec![RuleText::new(rule, "paused")],
-                notifications: Vec::new(),
-                known_since_ms: 0,
-                timestamp_ms: 1,
-            };
-            write(&transaction, &report).unwrap();
-        }
-        assert_eq!(read_paused(&transaction).unwrap(), [host("a")]);
-    }
-}
+mod tests;

@@ -1,10 +1,13 @@
-//! Defines the complete report message. Besides a [`Report`] it can carry the observer's heartbeat,
-//! an alert update, an applied removal, or an analyzer's configuration errors.
+//! Defines the complete report message. Besides a [`Report`] it can carry the settings of its
+//! hosts, the observer's heartbeat, an alert update, an applied removal, or an analyzer's
+//! configuration errors.
 
 use serde::{Deserialize, Serialize};
 
+use super::decode::is_false;
 use super::{
-    AlertMessage, AlertState, ConfigError, Heartbeat, Rejection, Removal, Report, parse_object,
+    AlertMessage, AlertState, ConfigError, DisplayName, Heartbeat, Rejection, Removal, Report,
+    parse_object,
 };
 
 /// The whole message on [`Report::KEY`]. [`Report`] reads the same bytes without the other fields.
@@ -14,6 +17,10 @@ pub struct ReportMessage {
     /// The rules of some hosts. A report that carries a heartbeat has no hosts.
     #[serde(flatten)]
     pub report: Report,
+    /// The settings of the report's hosts. An older observer leaves this out, and states them only
+    /// in the lines of [`Report::rules`].
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub host_settings: Option<HostSettings>,
     /// The heartbeat, in the reports that the observer publishes regularly.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub sign_of_life: Option<Heartbeat>,
@@ -30,11 +37,33 @@ pub struct ReportMessage {
     pub removal: Option<Removal>,
 }
 
+/// The settings of a host that are in the rules file, and that the web server also applies.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct HostSettings {
+    /// Whether the host is paused, so that it raises no alert.
+    #[serde(default, skip_serializing_if = "is_false")]
+    pub paused: bool,
+    /// The name under which people see the host.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub display_name: Option<DisplayName>,
+    /// The `<kind>:<item>` of each item that is missing on purpose.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub dismissed: Vec<Box<str>>,
+}
+
 impl ReportMessage {
     /// A message with `report` and, optionally, a heartbeat.
     #[must_use]
     pub const fn new(report: Report, sign_of_life: Option<Heartbeat>) -> Self {
-        Self { report, sign_of_life, analyzer_mistakes: None, alert_update: None, removal: None }
+        Self {
+            report,
+            host_settings: None,
+            sign_of_life,
+            analyzer_mistakes: None,
+            alert_update: None,
+            removal: None,
+        }
     }
 
     /// The report that carries `update`.
@@ -62,18 +91,19 @@ impl ReportMessage {
     pub fn decode(body: &[u8]) -> Result<Self, Rejection> {
         #[derive(Deserialize)]
         struct OtherFields {
+            host_settings: Option<HostSettings>,
             sign_of_life: Option<Heartbeat>,
             analyzer_mistakes: Option<Vec<ConfigError>>,
             alert_update: Option<serde_json::Value>,
             removal: Option<Removal>,
         }
         let report = Report::decode(body)?;
-        let OtherFields { sign_of_life, analyzer_mistakes, alert_update, removal } =
+        let OtherFields { host_settings, sign_of_life, analyzer_mistakes, alert_update, removal } =
             parse_object(body)?;
         removal.as_ref().map_or(Ok(()), Removal::validate)?;
         sign_of_life.as_ref().map_or(Ok(()), Heartbeat::validate)?;
         let alert_update = alert_update.as_ref().map(decode_update).transpose()?.map(Box::new);
-        Ok(Self { report, sign_of_life, analyzer_mistakes, alert_update, removal })
+        Ok(Self { report, host_settings, sign_of_life, analyzer_mistakes, alert_update, removal })
     }
 }
 

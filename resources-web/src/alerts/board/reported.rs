@@ -27,24 +27,16 @@ pub(super) struct Reported {
 
 impl Reported {
     /// Takes the state from the database.
-    pub(super) fn restore(
-        &mut self,
-        paused: &[HostName],
-        rules: &[CheckRule],
-        jobs: Vec<JobStatus>,
-    ) {
-        self.set_paused(paused, true);
+    pub(super) fn restore(&mut self, rules: &[CheckRule], jobs: Vec<JobStatus>) {
         self.set_check_rules(rules);
         self.jobs = Arc::new(jobs.into_iter().map(|job| (job.name.clone(), job.into())).collect());
     }
 
-    pub(super) fn set_paused(&mut self, hosts: &[HostName], is_paused: bool) -> bool {
-        for host in hosts {
-            self.has_unsent_paused |= match is_paused {
-                true => self.paused.len() < MAX_PAUSED && self.paused.insert(host.clone()),
-                false => self.paused.remove(host),
-            };
-        }
+    pub(super) fn set_paused(&mut self, host: &HostName, is_paused: bool) -> bool {
+        self.has_unsent_paused |= match is_paused {
+            true => self.paused.len() < MAX_PAUSED && self.paused.insert(host.clone()),
+            false => self.paused.remove(host),
+        };
         self.has_unsent_paused
     }
 

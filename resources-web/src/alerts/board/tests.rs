@@ -398,7 +398,7 @@ fn model(events: &[Event], now_ms: u64) -> Entries {
                 active.entry(alert.id.clone()).or_insert_with(|| alert.alert.clone());
             }
             Event::Alert(_)
-            | Event::Report(_)
+            | Event::Report(..)
             | Event::Heartbeat(..)
             | Event::Jobs(_)
             | Event::Removal(..) => {}
@@ -525,7 +525,7 @@ fn every_end_has_its_reason_for_dashboards_and_history() {
         known_since_ms: 6,
         timestamp_ms: 20,
     };
-    board.apply(Event::Report(report), 20);
+    board.apply(Event::Report(report, None), 20);
     let expected = [
         ("00000000000000aa".into(), EndReason::Forgotten),
         ("a".into(), EndReason::Recovered),
@@ -560,13 +560,16 @@ fn a_host_is_offline_while_it_has_an_alert_of_kind_silent_or_stopped() {
 fn dashboards_get_the_paused_hosts_in_a_snapshot_and_when_they_change() {
     let (mut board, hosts) = (Board::default(), vec![HostName::new("web-1").unwrap()]);
     let report = |rule| {
-        Event::Report(Report {
-            hosts: hosts.clone(),
-            rules: vec![RuleText::new(rule, "")],
-            notifications: Vec::new(),
-            known_since_ms: 0,
-            timestamp_ms: 1,
-        })
+        Event::Report(
+            Report {
+                hosts: hosts.clone(),
+                rules: vec![RuleText::new(rule, "")],
+                notifications: Vec::new(),
+                known_since_ms: 0,
+                timestamp_ms: 1,
+            },
+            None,
+        )
     };
     board.apply(report("paused"), 1);
     assert!(board.has_update());

@@ -10,8 +10,12 @@ pub(crate) async fn report(bus: &Bus, hosts: &[&str], rule: &str, known_since_ms
         "notifications": [{"name": "level", "text": "phone"}],
         "known_since_ms": known_since_ms, "timestamp_ms": now_ms(),
     });
+    publish_report(bus, &body).await;
+}
+
+async fn publish_report(bus: &Bus, body: &Value) {
     let topic = Topic::new(Report::KEY).unwrap();
-    let message = Message::json(topic, &body, now_ms(), TraceParent::begin()).unwrap();
+    let message = Message::json(topic, body, now_ms(), TraceParent::begin()).unwrap();
     in_time("a confirm", bus.publisher().publish_until_confirmed(&message)).await.unwrap();
 }
 
@@ -63,5 +67,31 @@ async fn the_cause_stays_with_an_alert_that_has_ended() {
     let ended = async || dashboard.get("/api/v1/alerts?state=cleared").await.json();
     eventually("it has ended", async || ended().await["alerts"][0].is_object()).await;
     assert_eq!(ended().await["alerts"][0]["details"], details);
+    dashboard.stop().await;
+}
+
+#[tokio::test]
+async fn the_settings_in_a_report_count_whatever_its_lines_say() {
+    let dashboard = Dashboard::start(&["--history", "memory"]).await;
+    let mut browser = dashboard.connect().await;
+    for (host, line, settings) in
+        [("web", "paused", json!({})), ("db", "on hold", json!({"paused": true}))]
+    {
+        let body = json!({
+            "hosts": [host], "rules": [{"name": line, "text": ""}], "notifications": [],
+            "host_settings": settings, "known_since_ms": 0, "timestamp_ms": now_ms(),
+        });
+        publish_report(&dashboard.bus, &body).await;
+    }
+    let paused = loop {
+        let message = browser.next_of("alerts").await;
+        if message["paused"].is_array() {
+            break message["paused"].clone();
+        }
+    };
+    assert_eq!(paused, json!(["db"]));
+    let rules = async |host: &str| dashboard.get(&format!("/api/v1/hosts/{host}/rules")).await;
+    eventually("the pause is stored", async || rules("db").await.json()["paused"] == true).await;
+    assert!(rules("web").await.json()["paused"].is_null());
     dashboard.stop().await;
 }

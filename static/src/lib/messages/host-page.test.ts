@@ -18,6 +18,18 @@ describe('the summary of the rules', () => {
       'alerts for CPU from 90%, memory from high, load from 2 per core. Nobody is notified.',
     );
   });
+
+  it('says that a host is paused, whatever the lines say', () => {
+    const summary = (name: string, paused: boolean) =>
+      messages.rulesSummary({
+        rules: [{ name, text: '' }],
+        notifications: [],
+        paused,
+        timestamp_ms: 0,
+      });
+    expect(summary('on hold', true)).toBe('none, as this host is paused.');
+    expect(summary('paused', false)).not.toContain('paused');
+  });
 });
 
 describe('the clock of a host', () => {

@@ -377,9 +377,9 @@ function summarisedThreshold({ resource, from, from_level }: RuleThreshold): str
 }
 
 /** `alerts for CPU from 90%, memory from 90%. Nobody is notified.` */
-export function rulesSummary({ rules, notifications, timestamp_ms }: HostRules): string {
+export function rulesSummary({ rules, notifications, paused, timestamp_ms }: HostRules): string {
   if (timestamp_ms === undefined) return 'none reported yet.';
-  if (rules.some(({ name }) => name === 'paused')) return 'none, as this host is paused.';
+  if (paused) return 'none, as this host is paused.';
   const thresholds = rules.flatMap(({ limit: threshold }) =>
     threshold ? summarisedThreshold(threshold) : [],
   );
