@@ -26,7 +26,7 @@ const MINUTE_MS: u64 = 60_000;
 pub struct AlertText {
     /// What is wrong, such as `Disk /var at 93%`.
     pub summary: Box<str>,
-    /// The likely cause, such as `ffmpeg 81%`; may be empty.
+    /// The likely cause, such as `ffmpeg 81%`; may be empty. It does not repeat the summary.
     pub cause: Box<str>,
 }
 
@@ -44,7 +44,7 @@ impl AlertText {
             _ => {}
         }
         let summary = capitalized(phrases.problem(&phrases.at), alert);
-        let causes = [alert.note.as_deref().unwrap_or_default(), &phrases.causes];
+        let causes = [phrases.note_without_predicate(), &phrases.causes];
         let causes: Vec<_> = causes.into_iter().filter(|it| !it.is_empty()).collect();
         Self { summary: summary.into(), cause: causes.join("; ").into() }
     }
@@ -149,6 +149,18 @@ impl<'a> Phrases<'a> {
         if self.subject.is_of_host() { format!("{}: ", self.owner) } else { String::new() }
     }
 
+    /// Whether a failure of the subject is described by its name and a [`Predicate`].
+    fn has_predicate(&self) -> bool {
+        matches!(
+            self.subject,
+            Subject::Service(_)
+                | Subject::Item(..)
+                | Subject::List(_)
+                | Subject::Check(_)
+                | Subject::HubDatabase
+        )
+    }
+
     fn predicate(&self) -> Predicate<'_> {
         match (self.alert.item.as_ref().and_then(|item| item.problem.as_deref()), self.subject) {
             (Some("failed"), _) => Predicate::Failed,
@@ -159,6 +171,19 @@ impl<'a> Phrases<'a> {
             (None, Subject::HubDatabase) => Predicate::State("is damaged"),
             (None, _) => Predicate::Failed,
         }
+    }
+
+    /// The alert's note, without a first clause that only repeats the predicate. A container that
+    /// `is unhealthy` has the note `unhealthy: its health check fails`, for example.
+    fn note_without_predicate(&self) -> &'a str {
+        let note = self.alert.note.as_deref().unwrap_or_default();
+        if self.alert.kind != AlertKind::Failed || !self.has_predicate() {
+            return note;
+        }
+        let clause_end = [": ", "; "].into_iter().filter_map(|mark| note.find(mark)).min();
+        let (clause, rest) = clause_end.map_or((note, ""), |at| (&note[..at], &note[at + 2..]));
+        let is_repeated = format!(" {}", self.predicate()).ends_with(&format!(" {clause}"));
+        if is_repeated { rest } else { note }
     }
 
     /// Describes the problem. `at` is the value suffix, used by the kinds that have a value.
@@ -174,14 +199,8 @@ impl<'a> Phrases<'a> {
             AlertKind::Filling => format!("{name}{at} is filling"),
             AlertKind::Unusual => format!("{name}{at} is unusual"),
             AlertKind::Missing => format!("no {name}"),
+            AlertKind::Failed if self.has_predicate() => format!("{name} {}", self.predicate()),
             AlertKind::Failed => match subject {
-                Subject::Service(_)
-                | Subject::Item(..)
-                | Subject::List(_)
-                | Subject::Check(_)
-                | Subject::HubDatabase => {
-                    format!("{name} {}", self.predicate())
-                }
                 Subject::SharedName => "two hosts use this name".to_owned(),
                 Subject::Channel(_) => format!("{name} keep failing"),
                 Subject::HubDisk => format!("{name} is nearly full"),

@@ -62,3 +62,24 @@ fn a_summary_has_the_wording_of_the_notification() {
         assert!(line.contains(&summary[1..]) && !line.contains("resources."), "{line}");
     }
 }
+
+#[test]
+fn the_cause_does_not_repeat_the_problem() {
+    let looping = "in a restart loop: last exited with 5";
+    for (kind, problem, note, cause) in [
+        ("failed", Some("is in a restart loop"), looping, "last exited with 5"),
+        ("failed", Some("is unhealthy"), "unhealthy", ""),
+        ("failed", Some("is unhealthy"), "healthy: an hour ago", "healthy: an hour ago"),
+        ("failed", Some("wobbles badly"), "wobbles badly; fix it: now", "fix it: now"),
+        ("failed", None, "failed: exit 1", "exit 1"),
+        ("failed", None, looping, looping),
+        ("level", Some("is unhealthy"), "unhealthy", "unhealthy"),
+    ] {
+        let alert = AlertMessage::deserialize(json!({
+            "id": "1", "host": "db", "kind": kind, "resource": "container:a", "state": "raised",
+            "since_ms": 1, "timestamp_ms": 1, "note": note, "item": {"problem": problem},
+        }))
+        .unwrap();
+        assert_eq!(&*AlertText::of(&alert).cause, cause, "{problem:?}, {note}");
+    }
+}

@@ -53,17 +53,9 @@ it('a silence names its host and rule', () => {
   );
 });
 
-it.each([
-  [
-    'Container a is in a restart loop',
-    'in a restart loop: last exited with 5',
-    'last exited with 5',
-  ],
-  ['Container a is unhealthy', 'unhealthy', ''],
-  ['Container a failed', 'in a restart loop: last exited', 'in a restart loop: last exited'],
-  ['CPU at 93%', 'ffmpeg 81%', 'ffmpeg 81%'],
-])('the cause of "%s" does not repeat it', (summary, cause, shown) => {
-  expect(messages.cause(alertOf({ text: { summary, cause } }))).toBe(shown);
+it('the cause is shown as the server sends it, whatever the summary says', () => {
+  const text = { summary: 'Container a is unhealthy', cause: 'unhealthy: since its upgrade' };
+  expect(messages.cause(alertOf({ text }))).toBe(text.cause);
 });
 
 it('a recent time names its day', () => {

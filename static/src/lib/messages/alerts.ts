@@ -58,12 +58,8 @@ export function resourceName(resource: string, kind?: AlertKind): string {
 /** What is wrong, in the server’s words: `Disk /var at 93%`. */
 export const condition = (alert: AlertEntry): string => alert.text?.summary ?? rule(alert);
 
-/** What explains it: `ffmpeg 81%`; may be empty. It does not repeat the end of the condition. */
-export function cause(alert: AlertEntry): string {
-  const text = alert.text?.cause ?? '';
-  const [, lead = '', rest = ''] = /^(.*?)(?:[:;] (.*))?$/s.exec(text) ?? [];
-  return condition(alert).endsWith(` ${lead}`) ? rest : text;
-}
+/** What explains it, in the server’s words: `ffmpeg 81%`; may be empty. */
+export const cause = (alert: AlertEntry): string => alert.text?.cause ?? '';
 
 const ENDS: Readonly<Record<EndReason, string>> = {
   recovered: 'Recovered',
