@@ -83,3 +83,17 @@ fn the_cause_does_not_repeat_the_problem() {
         assert_eq!(&*AlertText::of(&alert).cause, cause, "{problem:?}, {note}");
     }
 }
+
+#[test]
+fn a_single_episode_is_not_counted() {
+    let line = |episodes: u32| {
+        let recurrence = json!({"episodes": episodes, "first_ms": 1, "latest_ms": 1});
+        let alert = AlertMessage::deserialize(json!({
+            "id": "1", "host": "db", "kind": "silent", "state": "raised", "since_ms": 1,
+            "timestamp_ms": 1, "progress": {"revision": 1, "recurrence": recurrence},
+        }))
+        .unwrap();
+        one_line(&alert, |_| "03:12".to_owned())
+    };
+    assert_eq!(line(2), format!("{} (2 times since 03:12)", line(1)));
+}

@@ -54,6 +54,18 @@ describe('a recurring alert', () => {
     expect(messages.asOf(dormant, 0)).toBe('');
   });
 
+  it('does not count a single episode', () => {
+    const first = { ...recurrence, episodes: 1 };
+    const running = { ...failing, progress: { revision: 1, recurrence: first } };
+    const ended = {
+      ...failing,
+      progress: { revision: 2, recurrence: { ...first, ended_ms: 600 } },
+    };
+    expect(messages.recurrence(running, 0)).toBe('');
+    expect(messages.BANNER.details(running, '', 0)).toMatch(/^since \d/);
+    expect(messages.BANNER.details(ended, '', 0)).toBe('not failing now');
+  });
+
   it('is drawn as its episodes, also after it has cleared', () => {
     const ended = [500, 100].map((from_ms) => ({ id: 'a', from_ms, until_ms: from_ms + 100 }));
     const cleared = { ...dormant, cleared_ms: 900 };

@@ -105,12 +105,11 @@ export function asOf(alert: AlertEntry, nowMs: number): string {
   return isKnown ? `as of ${moment(alert.timestamp_ms, nowMs)}` : '';
 }
 
-/** `12 times since 22:10`; empty unless the problem keeps returning. */
+/** `12 times since 22:10`; empty until the problem has returned, as in notifications. */
 export function recurrence({ progress }: AlertEntry, nowMs: number): string {
   if (progress?.recurrence === undefined) return '';
   const { episodes, first_ms } = progress.recurrence;
-  const count = episodes === 1 ? 'once' : `${format.count(episodes)} times`;
-  return `${count} since ${moment(first_ms, nowMs)}`;
+  return episodes > 1 ? `${format.count(episodes)} times since ${moment(first_ms, nowMs)}` : '';
 }
 
 /** Whether an active, recurring alert is in an episode; empty for other alerts. */
@@ -138,7 +137,9 @@ export const BANNER = {
   /** `since 03:12 · now 95% · ffmpeg 81%` */
   details: (alert: AlertEntry, present: string, nowMs: number) =>
     [
-      recurring(alert, nowMs) || `since ${moment(alert.since_ms, nowMs)}`,
+      isDormant(alert) || recurrence(alert, nowMs)
+        ? recurring(alert, nowMs)
+        : `since ${moment(alert.since_ms, nowMs)}`,
       present || asOf(alert, nowMs),
       cause(alert),
     ]
