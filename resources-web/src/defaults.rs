@@ -89,9 +89,6 @@ pub(crate) const MIN_FORGET_AFTER: Duration = Duration::from_secs(10);
 
 // Alerts
 
-/// The maximum number of known silences. Further ones are dropped and counted.
-pub(crate) const MAX_SILENCES: usize = 10_000;
-
 /// How far a silence may begin in the past, as the clock of a browser may be behind. It then begins
 /// now.
 pub(crate) const SILENCE_CLOCK_SLACK_MS: u64 = 5 * 60 * 1_000;

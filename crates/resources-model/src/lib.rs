@@ -15,6 +15,8 @@ pub mod glob;
 pub mod jobs;
 pub mod metric;
 pub mod quantity;
+#[cfg(feature = "zones")]
+pub mod silences;
 #[cfg(any(test, feature = "test-support"))]
 pub mod test_support;
 pub mod text;

@@ -34,6 +34,7 @@ use resources_core::contract::{
     RoutingKey, SilenceMessage, TraceParent,
 };
 use resources_core::telemetry::{Span, metrics};
+use resources_model::silences::MAX_SILENCES;
 use resources_model::zone::Zone;
 use resources_store::{Disk, FallbackReason, Location, OpenError, is_new_stream};
 
@@ -46,7 +47,7 @@ use super::config::Config;
 use super::delivery::{FailedAttempt, Undelivered};
 use super::metrics::SKIPPED_SILENCES;
 use super::outbox::InFlight;
-use super::triage::{MAX_SILENCES, NotifiedAlert, Triage};
+use super::triage::{NotifiedAlert, Triage};
 use crate::broker::BrokerState;
 use crate::engine_event::{SummaryInput, Traced};
 

@@ -26,7 +26,7 @@ use self::escalation::Escalation;
 use self::incidents::Incidents;
 use self::reboots::Reboots;
 pub(super) use self::reboots::has_recently_failed_check;
-pub(super) use self::silences::{MAX_SILENCES, Silences};
+pub(super) use self::silences::Silences;
 
 /// The longest that an alert takes to arrive. After our clock was set back, alerts that were made
 /// this long before we noticed still count as new.
@@ -268,7 +268,7 @@ impl Triage {
             return Vec::new();
         }
         let is_released = |episode: &&Episode| {
-            ended.iter().any(|silence| silence.covers(&episode.raised))
+            ended.iter().any(|silence| silences::applies_to(silence, &episode.raised))
                 && !self.silences.cover(&episode.raised, now_ms)
         };
         let mut released: Vec<Episode> = self.episodes.all().filter(is_released).cloned().collect();

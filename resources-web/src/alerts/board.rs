@@ -25,6 +25,7 @@ use resources_history::alerts::{
     Filter, MAX_AHEAD_MS, PendingWrites, RestoredAlerts, host_settings,
 };
 use resources_model::alert_subject::AlertSubject;
+use resources_model::silences::KnownSilence;
 use resources_store::is_new_stream;
 
 use super::Event;
@@ -434,7 +435,7 @@ impl Board {
 
     /// The silences that run or will run.
     pub(crate) fn open_silences(&self) -> impl Iterator<Item = &SilenceMessage> {
-        self.silences.open().map(|known| &known.message)
+        self.silences.open().map(KnownSilence::message)
     }
 
     /// How many more silences can be added.

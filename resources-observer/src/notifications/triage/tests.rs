@@ -2,6 +2,7 @@ use std::collections::HashMap;
 
 use proptest::prelude::*;
 use resources_core::contract::{Alert, Silence, SilenceMessage};
+use resources_model::silences::MAX_SILENCES;
 
 use super::AlertState::{Cleared, Raised};
 use super::*;
@@ -204,6 +205,18 @@ fn a_stored_silence_of_a_released_observer_still_holds() {
     triage.silences.restore(serde_json::from_str(stored).unwrap());
     assert_eq!(notified(&mut triage, raised("a", 20)), []);
     assert_eq!((ticked(&mut triage, 999).len(), ticked(&mut triage, 1_000).len()), (0, 1));
+}
+
+#[test]
+fn a_silence_is_stored_with_the_released_field_names() {
+    let mut triage = Triage::new(0);
+    triage.silences.receive(silence("s", 10, 1_000), 20);
+    triage.rename_host(&HostName::new("web").unwrap(), &HostName::new("shop").unwrap());
+    let expected = serde_json::json!({
+        "silence": silence("s", 10, 1_000), "forget_ms": 1_000, "over": false, "released_ms": 20,
+        "successor": "shop",
+    });
+    assert_eq!(serde_json::to_value(triage.silences.get("s")).unwrap(), expected);
 }
 
 #[test]

@@ -12,6 +12,7 @@ use resources_core::bus::{Message, fingerprint};
 use resources_core::contract::{
     Acknowledgement, HostName, Kind, RoutingKey, SilenceMessage, TraceParent,
 };
+use resources_model::silences::KnownSilence;
 use serde::Serialize;
 
 use super::active::Active;
@@ -99,7 +100,7 @@ impl Outgoing {
                 && silence.end_ms().is_none_or(|end_ms| end_ms > *until_ms)
         };
         let mut changes = Vec::new();
-        for silence in known.open_of(host).map(|open| &open.message).filter(is_orphan) {
+        for silence in known.open_of(host).map(KnownSilence::message).filter(is_orphan) {
             // Publish the copy first: after a crash in between, the next start still finds the
             // original and repeats both.
             changes.extend(successor.clone().map(|name| copy_for(name, silence, *until_ms)));

@@ -234,6 +234,17 @@ fn a_series_silences_only_during_its_occurrences() {
 }
 
 #[test]
+fn a_silence_with_the_id_of_another_hosts_silence_is_ignored() {
+    let mut board = Board::default();
+    board.apply(event(raised("a", "db", 5)), 10);
+    board.apply(Event::Silence(silence("s", "web", 10, 100).into()), 10);
+    board.apply(Event::Silence(silence("s", "db", 10, 50).into()), 10);
+    assert_eq!(board.entry("a").unwrap().silenced_until_ms, None);
+    let running = board.running_silences();
+    assert_eq!((running.len(), running[0].until_ms), (1, 100));
+}
+
+#[test]
 fn an_ended_silence_is_forgotten_after_a_day() {
     let mut board = Board::default();
     board.apply(Event::Silence(silence("s", "web", 20, 100).into()), 10);

@@ -1,0 +1,78 @@
+use serde_json::json;
+
+use super::*;
+use crate::calendar::DAY_MS;
+use crate::test_support::silences::{daily, ms, series};
+
+/// A silence that begins at 10.
+fn message(id: &str, host: &str, until_ms: u64) -> SilenceMessage {
+    let message = json!({
+        "id": id, "host": host, "from_ms": 10, "until_ms": until_ms, "by": "Ada", "timestamp_ms": 0,
+    });
+    serde_json::from_value(message).unwrap()
+}
+
+fn known(id: &str, host: &str, until_ms: u64) -> KnownSilence {
+    KnownSilence::new(message(id, host, until_ms), (), 0)
+}
+
+fn ids_of(set: &SilenceSet, host: &str) -> Vec<String> {
+    let host = HostName::new(host).unwrap();
+    set.of_host(&host).map(|silence| silence.message().id.to_string()).collect()
+}
+
+#[test]
+fn the_earliest_end_wins_in_any_order() {
+    for (first_ms, second_ms) in [(100, 50), (50, 100)] {
+        let mut set: SilenceSet = SilenceSet::default();
+        assert!(matches!(set.merge(&message("s", "web", first_ms)), Merged::New));
+        assert!(set.insert(known("s", "web", first_ms)));
+        let Merged::Known { silence, has_changed } = set.merge(&message("s", "web", second_ms))
+        else {
+            panic!("the silence is known");
+        };
+        assert_eq!((silence.occurrence(), has_changed), (Some(10..50), second_ms < first_ms));
+    }
+}
+
+#[test]
+fn a_message_about_another_host_is_ignored() {
+    let mut set: SilenceSet = SilenceSet::default();
+    set.insert(known("s", "web", 100));
+    assert!(matches!(set.merge(&message("s", "db", 20)), Merged::OtherHost));
+    assert_eq!(set.get("s").unwrap().occurrence(), Some(10..100));
+    assert!(ids_of(&set, "db").is_empty());
+}
+
+#[test]
+fn the_running_occurrence_is_found_at_any_time() {
+    let first_ms = ms("2027-01-01T10:00Z");
+    let message = series("2027-01-01T10:00Z", &daily("UTC"));
+    let silence = KnownSilence::new(message, (), first_ms + DAY_MS - 1);
+    for day in 0..3 {
+        let from_ms = first_ms + day * DAY_MS;
+        let until_ms = from_ms + 3_600_000;
+        assert_eq!(silence.is_outdated(from_ms), day != 1);
+        assert_eq!(silence.running_at(from_ms), Some(from_ms..until_ms));
+        assert_eq!((silence.running_at(from_ms - 1), silence.running_at(until_ms)), (None, None));
+    }
+}
+
+#[test]
+fn a_full_set_evicts_an_ended_silence_or_drops_the_new_one() {
+    let is_over = |silence: &KnownSilence| silence.occurrence().is_none();
+    let mut set: SilenceSet = SilenceSet::default();
+    set.insert(known("cancelled", "db", 10));
+    for number in 1..MAX_SILENCES {
+        assert_eq!(set.evict_if_full(is_over), None);
+        set.insert(known(&number.to_string(), "web", 100));
+    }
+    assert!(!set.insert(known("new", "db", 100)));
+    assert!(!set.insert(known("ended", "db", 10)));
+    assert_eq!((set.take_dropped(), set.take_dropped()), (1, 0));
+
+    assert_eq!(set.evict_if_full(is_over).as_deref(), Some("cancelled"));
+    assert!(set.insert(known("new", "db", 100)));
+    assert_eq!(ids_of(&set, "db"), ["new"]);
+    assert_eq!(set.evict_if_full(is_over), None);
+}
