@@ -5,6 +5,7 @@ use std::io;
 use std::path::PathBuf;
 
 use resources_core::service::Failure;
+use resources_model::remedy;
 use rusqlite::ErrorCode;
 
 use crate::{Location, is_out_of_space};
@@ -63,10 +64,7 @@ pub enum OpenError {
         known: u32,
     },
     /// The file's content cannot be read.
-    #[error(
-        "{location}: the database is damaged ({reason}); run `resources repair {location}` \
-         (on a hub with sudo), or restore a backup"
-    )]
+    #[error("{}", describe_damage(.location, .reason))]
     Damaged {
         /// The database.
         location: Location,
@@ -81,6 +79,13 @@ pub enum OpenError {
         /// SQLite's error.
         source: rusqlite::Error,
     },
+}
+
+fn describe_damage(location: &Location, reason: &str) -> String {
+    remedy::join(
+        &format!("{location}: the database is damaged ({reason})"),
+        &format!("run `resources repair {location}` (on a hub with sudo), or restore a backup"),
+    )
 }
 
 impl OpenError {

@@ -4,6 +4,7 @@
 use std::path::Path;
 use std::time::{Duration, Instant};
 
+use resources_model::remedy;
 use rusqlite::Connection;
 
 use crate::check::{damaged, open_unchanged};
@@ -31,9 +32,8 @@ pub enum FallbackReason {
 
 impl FallbackReason {
     fn unwritable(error: &OpenError) -> Self {
-        Self::Unwritable(format!(
-            "{error}; check that disk and the kernel's log, and then restart the hub"
-        ))
+        let remedy = "check that disk and the kernel's log, and then restart the hub";
+        Self::Unwritable(remedy::join(&error.to_string(), remedy))
     }
 }
 

@@ -7,6 +7,7 @@ use std::time::{Duration, SystemTime};
 
 use resources_core::service::{Failure, now_ms};
 use resources_history::{History, Limits, Reader, Recording};
+use resources_model::remedy;
 use resources_store::{Disk, Location, OpenError, broker_limit};
 use tokio::task::spawn_blocking;
 use tokio::time::sleep;
@@ -164,7 +165,7 @@ async fn can_open(state: Arc<AppState>) -> bool {
 
 fn disk_problem(file: &Path, disk: Disk, deleted: Option<String>) -> StorageProblem {
     let deleted = deleted.map(|deleted| format!(". Deleted from history to make room: {deleted}"));
-    let text =
-        format!("{}: {disk}{}; make room there", file.display(), deleted.unwrap_or_default());
+    let cause = format!("{}: {disk}{}", file.display(), deleted.unwrap_or_default());
+    let text = remedy::join(&cause, "make room there");
     StorageProblem { kind: if disk.is_full() { DiskFull } else { DiskLow }, text: text.into() }
 }

@@ -5,6 +5,7 @@ use reqwest::StatusCode;
 use resources_core::contract::{Alert, AlertMessage, AlertState};
 use resources_model::alert_subject::AlertSubject;
 use resources_model::quantity::size;
+use resources_model::remedy;
 use resources_web::protocol::{
     AlertList, HistoryExtent, LeftOut, LeftOutReason, StorageProblem, StorageProblemKind,
 };
@@ -69,7 +70,8 @@ fn report_alert(subject: AlertSubject<'_>, note: Option<&str>, findings: &mut Fi
 }
 
 fn report(kind: StorageProblemKind, text: &str, findings: &mut Findings) {
-    let (cause, remedy) = text.rsplit_once("; ").unwrap_or((text, "see the log of the hub"));
+    let (cause, remedy) = remedy::split(text);
+    let remedy = remedy.unwrap_or("see the log of the hub");
     match kind {
         StorageProblemKind::DiskLow => {
             findings.warning("hub disk", format!("is nearly full: {cause}"), remedy);

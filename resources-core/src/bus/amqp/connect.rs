@@ -15,6 +15,7 @@ use lapin::uri::{
     AMQPAuthority, AMQPQueryString, AMQPScheme, AMQPUri, AMQPUserInfo, SASLMechanism,
 };
 use lapin::{Connection, ConnectionProperties, ErrorKind};
+use resources_model::remedy;
 use resources_service::lock;
 use socket2::{SockRef, Socket, TcpKeepalive};
 use tokio::io::{AsyncRead, AsyncReadExt as _, AsyncWrite, AsyncWriteExt as _};
@@ -74,8 +75,8 @@ pub(super) fn reason(error: &lapin::Error) -> String {
     match error.kind() {
         ErrorKind::ProtocolError(protocol) => {
             let message = protocol.get_message().to_string();
-            match remedy(protocol.kind(), &message) {
-                Some(remedy) => format!("{message}; {remedy}"),
+            match remedy_for(protocol.kind(), &message) {
+                Some(remedy) => remedy::join(&message, remedy),
                 None => message,
             }
         }
@@ -86,7 +87,7 @@ pub(super) fn reason(error: &lapin::Error) -> String {
 }
 
 /// The remedy for a broker error. This needs the message too, because each code has several causes.
-fn remedy(kind: &AMQPErrorKind, message: &str) -> Option<&'static str> {
+fn remedy_for(kind: &AMQPErrorKind, message: &str) -> Option<&'static str> {
     match kind {
         _ if is_limit(message) && message.contains("limit in vhost") => {
             Some("raise the limit: rabbitmqctl set_vhost_limits")
@@ -319,9 +320,9 @@ mod tests {
                 "cluster_queue_limit",
             ),
         ] {
-            let remedy = remedy(kind, message).unwrap_or_default();
+            let remedy = remedy_for(kind, message).unwrap_or_default();
             assert!(remedy.contains(expected), "{message}: {remedy}");
         }
-        assert_eq!(remedy(&failed, "inequivalent arg 'x-max-length-bytes'"), None);
+        assert_eq!(remedy_for(&failed, "inequivalent arg 'x-max-length-bytes'"), None);
     }
 }

@@ -8,6 +8,7 @@ use base64::engine::general_purpose::STANDARD;
 use bytes::Bytes;
 use futures_util::StreamExt as _;
 use futures_util::stream::FuturesUnordered;
+use resources_model::remedy;
 use serde::Deserialize;
 use serde::de::{DeserializeOwned, IgnoredAny};
 use serde_json::{Value, json};
@@ -31,8 +32,14 @@ const NOT_FOUND: [u32; 3] = [10014, 10037, 10059];
 /// The server's codes for an account and a server without JetStream.
 const NOT_ENABLED: [u32; 2] = [10039, 10076];
 
-pub(super) const NO_JETSTREAM: &str = "the server runs without JetStream, which stores the messages; start it with `-js`, or add \
-     `jetstream {}` to its configuration and to the account of this user";
+/// The message that the server has no JetStream, with the remedy.
+pub(super) fn no_jetstream_reason() -> String {
+    remedy::join(
+        "the server runs without JetStream, which stores the messages",
+        "start it with `-js`, or add `jetstream {}` to its configuration and to the account of \
+         this user",
+    )
+}
 
 /// An error in a reply from JetStream.
 #[derive(Debug, Clone, Deserialize)]
@@ -142,7 +149,7 @@ pub(super) async fn call<T: DeserializeOwned>(
     let subject = format!("$JS.API.{request}");
     let body = if body.is_null() { Bytes::new() } else { body.to_string().into() };
     let reply = send_until_replied(connection, &subject, body);
-    let no_jetstream = || SessionError::Refused(NO_JETSTREAM.to_owned()).into();
+    let no_jetstream = || SessionError::Refused(no_jetstream_reason()).into();
     let body = match timeout(REPLY_TIMEOUT, reply).await {
         Ok(Ok(body)) => body,
         Ok(Err(RequestError::Broken)) => return Err(connection.reason().into()),

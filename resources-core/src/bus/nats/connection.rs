@@ -12,6 +12,7 @@ use async_nats::{
 };
 use bytes::Bytes;
 use futures_util::StreamExt as _;
+use resources_model::remedy;
 use resources_service::lock;
 use tokio::sync::{oneshot, watch};
 use tokio_util::task::AbortOnDropHandle;
@@ -299,19 +300,7 @@ impl State {
         if let Some(subject) = subject_after("Publish") {
             self.deny(subject);
         } else if let Some(subject) = subject_after("Subscription") {
-            let (user, inbox_prefix) = (self.describe_user(), &self.inbox_prefix);
-            self.end(SessionError::Refused(if subject.starts_with(inbox_prefix) {
-                format!(
-                    "{user} has no permission for its inbox, so nothing is confirmed or \
-                     delivered; allow it to subscribe to `{inbox_prefix}.>`, or name a prefix \
-                     that it has in the URL: ?inbox=_INBOX"
-                )
-            } else {
-                format!(
-                    "{user} has no permission to subscribe to `{subject}`; add it to its \
-                         permissions"
-                )
-            }));
+            self.end(SessionError::Refused(self.subscription_denial(subject)));
         } else {
             self.end(SessionError::unreachable(format_args!("the server reports: {message}")));
         }
@@ -333,10 +322,24 @@ impl State {
     fn denial(&self, subject: &str) -> String {
         // The rest of an acknowledgement's subject differs for each message.
         let subject = if subject.starts_with("$JS.ACK.") { "$JS.ACK.>" } else { subject };
-        format!(
-            "{} has no permission to publish to `{subject}`; add it to its permissions",
-            self.describe_user()
-        )
+        let cause = format!("{} has no permission to publish to `{subject}`", self.describe_user());
+        remedy::join(&cause, "add it to its permissions")
+    }
+
+    /// The message that this user may not subscribe to `subject`, with the remedy.
+    fn subscription_denial(&self, subject: &str) -> String {
+        let (user, inbox_prefix) = (self.describe_user(), &self.inbox_prefix);
+        if !subject.starts_with(inbox_prefix) {
+            let cause = format!("{user} has no permission to subscribe to `{subject}`");
+            return remedy::join(&cause, "add it to its permissions");
+        }
+        let cause =
+            format!("{user} has no permission for its inbox, so nothing is confirmed or delivered");
+        let remedy = format!(
+            "allow it to subscribe to `{inbox_prefix}.>`, or name a prefix that it has in the URL: \
+             ?inbox=_INBOX"
+        );
+        remedy::join(&cause, &remedy)
     }
 
     fn end(&self, error: SessionError) {

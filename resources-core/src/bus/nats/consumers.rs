@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use resources_model::remedy;
 use serde_json::{Value, json};
 
 use super::api::{self, ApiError, Stored, nanoseconds};
@@ -69,9 +70,9 @@ pub(super) fn check(stream: &str, name: &str, config: &Value) -> Result<(), Sess
     } else {
         return Ok(());
     };
-    Err(SessionError::Refused(format!(
-        "the consumer `{name}` of the stream `{stream}` {fault}; change it with `nats consumer edit`, \
-         or delete it and it is created again"
+    Err(SessionError::Refused(remedy::join(
+        &format!("the consumer `{name}` of the stream `{stream}` {fault}"),
+        "change it with `nats consumer edit`, or delete it and it is created again",
     )))
 }
 

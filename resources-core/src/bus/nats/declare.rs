@@ -3,6 +3,7 @@
 
 use std::time::Duration;
 
+use resources_model::remedy;
 use serde_json::{Value, json};
 use tokio::time::sleep;
 
@@ -111,6 +112,9 @@ pub(super) async fn fit_to_account(connection: &Connection, config: &mut Value) 
     is_lower
 }
 
+/// The remedy for a stream whose subjects another stream has taken.
+pub(super) const FREE_THE_SUBJECTS: &str = "change that stream, or choose another --exchange";
+
 /// The remedy for the stream `name`, which has fewer replicas than `wanted`.
 pub(super) fn more_replicas(name: &str, wanted: u8) -> String {
     format!(
@@ -130,20 +134,21 @@ pub(super) async fn create(
         Err(ApiError::Failed(_, failure)) if NO_SPACE.contains(&failure.code) => {
             let mib = |stream| max_bytes(stream) >> 20;
             let (one, all) = (mib(stream), Stream::ALL.into_iter().map(mib).sum::<i64>());
-            Err(SessionError::unreachable(format_args!(
-                "the JetStream store has no space for the {one} MiB of the stream `{name}` ({}); \
-                 all streams reserve {all} MiB: raise max_file_store, or create smaller ones first",
+            let cause = format!(
+                "the JetStream store has no space for the {one} MiB of the stream `{name}` ({})",
                 failure.description
-            ))
-            .into())
+            );
+            let remedy = format!(
+                "all streams reserve {all} MiB: raise max_file_store, or create smaller ones first"
+            );
+            Err(SessionError::Unreachable(remedy::join(&cause, &remedy)).into())
         }
         Err(ApiError::Failed(_, failure)) if failure.code == SUBJECTS_TAKEN => {
             let subjects = stream.subjects(connection.names()).join(", ");
-            Err(SessionError::Refused(format!(
-                "the stream `{name}` cannot be created, as another stream takes some of {subjects}; \
-                 change that stream, or choose another --exchange"
-            ))
-            .into())
+            let cause = format!(
+                "the stream `{name}` cannot be created, as another stream takes some of {subjects}"
+            );
+            Err(SessionError::Refused(remedy::join(&cause, FREE_THE_SUBJECTS)).into())
         }
         created => created,
     }
@@ -185,12 +190,14 @@ pub(super) fn config(stream: Stream, names: &Names) -> Value {
 pub(super) fn fault(wanted: &Value, found: &Value) -> Option<String> {
     let is_taken = |subject: &&str| texts(&found["subjects"]).any(|wide| includes(wide, subject));
     if let Some(subject) = texts(&wanted["subjects"]).find(|subject| !is_taken(subject)) {
-        return Some(format!("does not take the subject `{subject}`; add it to its subjects"));
+        let cause = format!("does not take the subject `{subject}`");
+        return Some(remedy::join(&cause, "add it to its subjects"));
     }
     let differs = |setting: &&str| found[*setting] != wanted[*setting];
     let describe = |setting: &str, value: &Value, remedy: &str| {
         let found = &found[setting];
-        format!("has {setting} {found} instead of {value}, which can lose messages; {remedy}")
+        let cause = format!("has {setting} {found} instead of {value}, which can lose messages");
+        remedy::join(&cause, remedy)
     };
     if let Some(setting) = ["retention", "storage"].into_iter().find(differs) {
         let remedy = "delete the stream once it is read, and it is created again";

@@ -12,10 +12,11 @@ use std::time::Duration;
 
 use humantime::parse_rfc3339;
 use resources_model::clock::now_ms;
+use resources_model::remedy;
 use serde_json::Value;
 use tokio::time::{Instant, timeout_at};
 
-use super::api::{self, ApiError, ConsumerInfo, NO_JETSTREAM};
+use super::api::{self, ApiError, ConsumerInfo, no_jetstream_reason};
 use super::connection::Connection;
 use super::consumers::{ACK_WAIT, ANALYZERS};
 use super::stream::{self, Begin};
@@ -61,7 +62,7 @@ impl Inspector {
         // Such a server may still forward to another server's JetStream, which only a reply proves.
         match api::run(&connection, "INFO", &Value::Null).await {
             Err(ApiError::Denied(_)) if !connection.has_jetstream() => {
-                Err(InspectError::Refused(NO_JETSTREAM.to_owned()))
+                Err(InspectError::Refused(no_jetstream_reason()))
             }
             Err(ApiError::Session(error)) => Err(error.into()),
             _ => Ok(Self { replicas: declare::replicas(&connection, url.replicas), connection }),
@@ -95,11 +96,11 @@ impl Inspector {
         let difference = declare::fault(&wanted, &found.config)
             .or_else(|| {
                 let (found, wanted) = (replicas?, self.replicas);
-                let remedy = declare::more_replicas(&stream.name(names), wanted);
-                Some(format!(
-                    "has num_replicas {found} instead of {wanted}, so the loss of a node can stop \
-                     it; {remedy}"
-                ))
+                let cause = format!(
+                    "has num_replicas {found} instead of {wanted}, so the loss of a node can \
+                     stop it"
+                );
+                Some(remedy::join(&cause, &declare::more_replicas(&stream.name(names), wanted)))
             })
             .or_else(|| declare::other_limit(&wanted, &found.config));
         let (messages, consumers) = match stream {
@@ -219,7 +220,8 @@ fn hidden_if_denied(presence: Result<Presence, ApiError>) -> Result<Presence, In
 
 /// Removes the remedy from a denial. A missing permission may be intentional, as a tracker's are.
 fn without_remedy(mut denial: String) -> String {
-    denial.truncate(denial.find("; ").unwrap_or(denial.len()));
+    let (cause, _) = remedy::split(&denial);
+    denial.truncate(cause.len());
     denial
 }
 

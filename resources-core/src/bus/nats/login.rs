@@ -8,6 +8,7 @@ use std::time::Duration;
 
 use async_nats::{Auth, AuthError, Client, ConnectErrorKind, ConnectOptions, Event};
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
+use resources_model::remedy;
 use tokio::time::{sleep, timeout};
 
 use super::headers::HEADER_BYTES;
@@ -125,9 +126,10 @@ pub(super) async fn log_in(
 }
 
 pub(super) fn refused_login() -> SessionError {
-    let reason = "authorization violation: the server does not accept this login; check the user and \
-                  password, the token or the certificate";
-    SessionError::Refused(reason.to_owned())
+    SessionError::Refused(remedy::join(
+        "authorization violation: the server does not accept this login",
+        "check the user and password, the token or the certificate",
+    ))
 }
 
 /// Rewords the library's error for users, and removes its advice for programmers.
@@ -184,10 +186,12 @@ fn check_version(version: &str) -> Result<(), SessionError> {
     match (numbers.next(), numbers.next()) {
         (Some(Ok(major)), Some(Ok(minor))) if (major, minor) < OLDEST_VERSION => {
             let (major, minor) = OLDEST_VERSION;
-            Err(SessionError::Refused(format!(
+            let cause = format!(
                 "nats-server {version} is too old: after a crash it keeps acknowledged messages \
-                 permanently; install {major}.{minor} or newer"
-            )))
+                 permanently"
+            );
+            let remedy = format!("install {major}.{minor} or newer");
+            Err(SessionError::Refused(remedy::join(&cause, &remedy)))
         }
         _ => Ok(()),
     }
@@ -198,8 +202,9 @@ fn check_max_payload(max_bytes: usize) -> Result<(), SessionError> {
     if max_bytes >= needed_bytes {
         return Ok(());
     }
-    Err(SessionError::Refused(format!(
-        "the server takes messages of only {max_bytes} bytes; raise its max_payload to {needed_bytes} or more"
+    Err(SessionError::Refused(remedy::join(
+        &format!("the server takes messages of only {max_bytes} bytes"),
+        &format!("raise its max_payload to {needed_bytes} or more"),
     )))
 }
 

@@ -9,7 +9,7 @@ use tokio::task::unconstrained;
 use tokio::time::{Instant, sleep};
 use tokio_util::sync::CancellationToken;
 
-use super::api::NO_JETSTREAM;
+use super::api::no_jetstream_reason;
 use super::connection::{Connection, RequestError};
 use super::store::{NotStored, Outgoing, confirm};
 use super::subjects::{is_plain, subject_of};
@@ -221,7 +221,7 @@ fn no_stream(connection: &Connection, subject: &str) -> String {
             "no stream takes the subject `{subject}`; start an analyzer, which creates all streams"
         )
     } else {
-        NO_JETSTREAM.to_owned()
+        no_jetstream_reason()
     }
 }
 

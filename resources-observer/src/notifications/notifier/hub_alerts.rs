@@ -8,6 +8,7 @@ use resources_core::contract::{
     Alert, AlertItem, AlertKind, AlertMessage, AlertState, EndReason, TraceParent,
 };
 use resources_model::alert_subject::{AlertSubject, hub_host};
+use resources_model::remedy;
 use resources_store::{Disk, FallbackReason};
 use serde::{Deserialize, Serialize};
 
@@ -146,7 +147,7 @@ impl HubAlerts {
         let lasts = disk.is_some_and(|disk| disk.free_bytes < disk.low_bytes() / 10 * 11);
         let low = disk
             .filter(Disk::is_low)
-            .map(|disk| format!("{disk}; make room on the observer's host"));
+            .map(|disk| remedy::join(&disk.to_string(), "make room on the observer's host"));
         self.evaluate(AlertMessage::HUB_DISK, low.as_deref().map(Cause::of), lasts, now_ms)
     }
 

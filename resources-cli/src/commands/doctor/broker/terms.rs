@@ -1,6 +1,7 @@
 //! Provides the terms and advice that differ between RabbitMQ and NATS in the doctor's findings.
 
 use resources_core::bus::{BrokerUrl, Protocol};
+use resources_model::remedy;
 
 /// One broker's terms and advice.
 #[derive(Debug)]
@@ -64,8 +65,9 @@ impl BrokerTerms {
     }
 }
 
-/// Splits an error of the form `cause; remedy`, as the NATS transport writes them. RabbitMQ's own
-/// messages have no remedy, and get `usual`.
+/// Splits a broker error into its cause and its remedy. An error without a remedy, such as most of
+/// RabbitMQ's, gets `usual`.
 pub(super) fn cause_and_remedy<'a>(reason: &'a str, usual: &'a str) -> (&'a str, &'a str) {
-    reason.split_once("; ").unwrap_or((reason, usual))
+    let (cause, remedy) = remedy::split(reason);
+    (cause, remedy.unwrap_or(usual))
 }

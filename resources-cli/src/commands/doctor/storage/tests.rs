@@ -27,6 +27,17 @@ fn raised_alerts_about_the_hub_are_findings_with_their_remedy() {
     assert_eq!(findings.lines(), [damage, disk].concat());
 }
 
+#[test]
+fn a_problem_of_any_wording_is_reported_with_its_remedy() {
+    let mut findings = Findings::default();
+    let text = remedy::join("a.sqlite is corrupt; SQLite says so", "restore it");
+    report(StorageProblemKind::Damaged, &text, &mut findings);
+    report(StorageProblemKind::Damaged, &text, &mut findings);
+    let [finding] = findings.all() else { panic!("{findings:?}") };
+    assert_eq!(finding.text, "a.sqlite is corrupt; SQLite says so");
+    assert_eq!(finding.advice.as_deref(), Some("restore it"));
+}
+
 fn history_status(response: &str) -> Status {
     history_findings(response).all()[0].status
 }

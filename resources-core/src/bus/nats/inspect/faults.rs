@@ -1,5 +1,6 @@
 //! Finds the reasons why services would refuse a NATS server's streams, or fail to create them.
 
+use resources_model::remedy;
 use serde_json::json;
 
 use crate::bus::findings::Fault;
@@ -67,10 +68,11 @@ async fn taken_subject(
         // A service may have created it meanwhile.
         let taking = api::streams_taking(connection, &subject).await?;
         if let Some(other) = taking.iter().find(|other| **other != name) {
-            return Ok(Some(format!(
+            let cause = format!(
                 "the stream `{name}` cannot be created, as the stream `{other}` takes some of \
-                 `{subject}`; change that stream, or choose another --exchange"
-            )));
+                 `{subject}`"
+            );
+            return Ok(Some(remedy::join(&cause, declare::FREE_THE_SUBJECTS)));
         }
     }
     Ok(None)

@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use async_nats::HeaderMap;
 use bytes::Bytes;
+use resources_model::remedy;
 use tokio::time::timeout;
 
 use crate::bus::findings::Flow;
@@ -32,8 +33,10 @@ pub(super) async fn check(connection: &Connection) -> Result<Flow, ApiError> {
         let name = stream.name(names);
         let Some(found) = api::stream(connection, &name).await? else { continue };
         if let Some(limit) = reached_limit(&found) {
-            let remedy = format!("start {readers}, or raise its {limit}");
-            return Ok(Flow::HeldBack(format!("the stream `{name}` is full; {remedy}")));
+            return Ok(Flow::HeldBack(remedy::join(
+                &format!("the stream `{name}` is full"),
+                &format!("start {readers}, or raise its {limit}"),
+            )));
         }
         takes_probe = stream == Stream::Events
             && declare::fault(&declare::config(stream, names), &found.config).is_none();
