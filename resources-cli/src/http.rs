@@ -11,6 +11,7 @@ use reqwest::{Client, Response, StatusCode};
 use resources_core::service::{Failure, read_text};
 use resources_core::text::clean;
 use resources_observer::http::{cause, client};
+use resources_web::protocol::ApiErrorCode;
 use serde::de::DeserializeOwned;
 use url::Url;
 
@@ -42,9 +43,10 @@ pub(crate) enum ApiError {
     /// The connection failed, or the response did not arrive in time.
     #[error("cannot reach {url}: {reason}")]
     Unreachable { url: Url, reason: String },
-    /// The response had a status other than 200.
+    /// The response had a status other than 200. Only some errors have a `code`, and none of an
+    /// older server.
     #[error("{url} responded with {status}: {text}")]
-    Status { url: Url, status: StatusCode, text: String },
+    Status { url: Url, status: StatusCode, code: Option<ApiErrorCode>, text: String },
     /// The server has no API at this address.
     #[error("there is no API of resources-web at {base}; {advice}")]
     NoApi { base: Url, advice: String },
@@ -213,7 +215,7 @@ impl ApiClient {
                 Some(target) => format!("it redirects to {target}"),
                 None => explanation(&body),
             };
-            return Err(ApiError::Status { url, status, text });
+            return Err(ApiError::Status { url, status, code: error_code(&body), text });
         }
         serde_json::from_slice(&body)
             .map_err(|error| ApiError::Malformed { url, reason: error.to_string() })
@@ -245,6 +247,12 @@ fn explanation(body: &[u8]) -> String {
         let text = String::from_utf8_lossy(body);
         text.lines().next().unwrap_or_default().chars().take(200).collect()
     })
+}
+
+/// Extracts the field `code` from an error response. A code of a newer server counts as none.
+fn error_code(body: &[u8]) -> Option<ApiErrorCode> {
+    let body: serde_json::Value = serde_json::from_slice(body).ok()?;
+    serde_json::from_value(body.get("code")?.clone()).ok()
 }
 
 #[cfg(test)]
@@ -284,6 +292,15 @@ mod tests {
         assert_eq!(explanation(br#"{"error":"history is off"}"#), "history is off");
         assert_eq!(explanation(b"Not Found\nmore"), "Not Found");
         assert_eq!(explanation(b""), "");
+    }
+
+    #[test]
+    fn an_error_has_a_code_only_if_this_version_knows_it() {
+        let known = br#"{"error":"no","code":"history_off"}"#;
+        assert_eq!(error_code(known), Some(ApiErrorCode::HistoryOff));
+        for body in [r#"{"error":"no","code":"newer"}"#, r#"{"error":"no"}"#, "Not Found"] {
+            assert_eq!(error_code(body.as_bytes()), None, "{body}");
+        }
     }
 
     #[tokio::test]

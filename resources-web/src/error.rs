@@ -7,7 +7,7 @@ use axum::http::StatusCode;
 use axum::http::header::RETRY_AFTER;
 use axum::response::{IntoResponse, Response};
 use resources_history::{History, HistoryState, ReadError, Reader};
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 /// The result of a handler, or of one of its steps.
 pub(crate) type ApiResult<T = Response> = Result<T, ApiError>;
@@ -17,6 +17,7 @@ pub(crate) type ApiResult<T = Response> = Result<T, ApiError>;
 pub(crate) struct ApiError {
     status: StatusCode,
     message: String,
+    code: Option<ApiErrorCode>,
     /// The value of the `Retry-After` header.
     retry_after_s: Option<u64>,
     /// The path of the invalid value in the request; empty if the error concerns no single value.
@@ -25,12 +26,27 @@ pub(crate) struct ApiError {
     text: Option<Box<str>>,
 }
 
+/// Identifies an error that a client must tell apart from others with the same status. Later
+/// versions may add codes.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
+pub enum ApiErrorCode {
+    /// The server does not store history.
+    HistoryOff,
+    /// The users file is damaged or cannot be read, so nobody can sign in.
+    UsersFileUnusable,
+}
+
 /// The body of every error.
 #[derive(Serialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "Error"))]
 pub(crate) struct ErrorBody<'a> {
     /// One sentence.
     error: &'a str,
+    /// Identifies some errors for programs. Unlike the sentence, it never changes.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    code: Option<ApiErrorCode>,
     /// The keys that lead to the value that is refused.
     #[serde(skip_serializing_if = "Option::is_none")]
     field: Option<&'a [String]>,
@@ -42,7 +58,12 @@ pub(crate) struct ErrorBody<'a> {
 impl ApiError {
     pub(crate) fn new(status: StatusCode, message: impl ToString) -> Self {
         let message = message.to_string();
-        Self { status, message, retry_after_s: None, field: Vec::new(), text: None }
+        Self { status, message, code: None, retry_after_s: None, field: Vec::new(), text: None }
+    }
+
+    /// Adds the code by which a client recognises this error.
+    pub(crate) fn with_code(self, code: ApiErrorCode) -> Self {
+        Self { code: Some(code), ..self }
     }
 
     /// Names the invalid value, so that a form can show the message beside it.
@@ -107,7 +128,8 @@ pub(crate) fn history_reader(history: &History) -> ApiResult<&Reader> {
         HistoryState::Lagging { reason } => {
             ApiError::unavailable(format!("history cannot be opened: {reason}"))
         }
-        _ => ApiError::unavailable("history is off; start the server with --history"),
+        _ => ApiError::unavailable("history is off; start the server with --history")
+            .with_code(ApiErrorCode::HistoryOff),
     };
     history.reader().ok_or_else(off)
 }
@@ -129,7 +151,8 @@ impl From<ReadError> for ApiError {
 impl IntoResponse for ApiError {
     fn into_response(self) -> Response {
         let field = Some(&*self.field).filter(|field| !field.is_empty());
-        let body = ErrorBody { error: &self.message, field, text: self.text.as_deref() };
+        let body =
+            ErrorBody { error: &self.message, code: self.code, field, text: self.text.as_deref() };
         let mut response = (self.status, Json(body)).into_response();
         if let Some(seconds) = self.retry_after_s {
             response.headers_mut().insert(RETRY_AFTER, seconds.into());

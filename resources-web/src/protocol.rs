@@ -65,6 +65,7 @@ use resources_core::contract::{
 };
 use serde::{Deserialize, Serialize, Serializer};
 
+pub use crate::error::ApiErrorCode;
 pub use crate::pipeline::{Pipeline, PipelineState};
 pub use alerting::{Alerting, AlertingState};
 pub use alerts::{

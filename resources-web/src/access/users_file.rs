@@ -8,11 +8,12 @@ use std::time::{Duration, Instant};
 
 use resources_accounts::Users;
 use resources_core::service::FileWatch;
+use resources_model::remedy;
 use resources_store::{Location, OpenError, is_damage};
 use tokio::sync::{Mutex, watch};
 use tokio::task::spawn_blocking;
 
-use crate::error::{ApiError, ApiResult};
+use crate::error::{ApiError, ApiErrorCode, ApiResult};
 
 /// How soon a file that could not be migrated is tried again.
 const MIGRATE_AGAIN_AFTER: Duration = Duration::from_secs(1);
@@ -58,6 +59,26 @@ enum FileError {
     Unwritable,
     #[error("{0}")]
     Panic(tokio::task::JoinError),
+}
+
+impl FileError {
+    /// The 503 response. It omits the details, because anybody can get it.
+    fn to_api_error(&self) -> ApiError {
+        let unusable = |cause: &str, remedy: &str| {
+            ApiError::unavailable(remedy::join(cause, remedy))
+                .with_code(ApiErrorCode::UsersFileUnusable)
+        };
+        match self {
+            Self::Open(OpenError::Damaged { .. }) => unusable(
+                "the users file is damaged, so nobody can sign in",
+                "run `sudo resources repair` on the hub",
+            ),
+            Self::Unwritable => ApiError::unavailable(
+                "nothing was saved, as the hub's disk is full or its users file is read-only",
+            ),
+            _ => unusable("the users file cannot be used", "the server's log says why"),
+        }
+    }
 }
 
 impl UsersFile {
@@ -125,16 +146,7 @@ impl UsersFile {
         if !self.is_failing.swap(true, Ordering::Relaxed) {
             tracing::error!("cannot use the users file, {}: {failure}", self.path.display());
         }
-        Err(ApiError::unavailable(match failure {
-            FileError::Open(OpenError::Damaged { .. }) => {
-                "the users file is damaged, so nobody can sign in; run `sudo resources repair` on \
-                 the hub"
-            }
-            FileError::Unwritable => {
-                "nothing was saved, as the hub's disk is full or its users file is read-only"
-            }
-            _ => "the users file cannot be used; the server's log says why",
-        }))
+        Err(failure.to_api_error())
     }
 
     fn with_blocking<T>(
@@ -242,6 +254,7 @@ impl FileId {
 
 #[cfg(test)]
 mod tests {
+    use axum::response::IntoResponse as _;
     use resources_accounts::{FILE_NAME, HashedPassword, Role, SignInProof};
     use resources_core::test_support::in_time;
 
@@ -309,6 +322,9 @@ mod tests {
         std::fs::rename(&copy, &path).unwrap();
         assert!(file.with(|users| users.has_user()).await.unwrap());
         std::fs::remove_file(&path).unwrap();
-        assert!(file.with(|users| users.has_user()).await.is_err());
+        let response = file.with(|users| users.has_user()).await.unwrap_err().into_response();
+        let body = axum::body::to_bytes(response.into_body(), 1_000).await.unwrap();
+        let body: serde_json::Value = serde_json::from_slice(&body).unwrap();
+        assert_eq!(body["code"], "users_file_unusable");
     }
 }

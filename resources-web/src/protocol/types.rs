@@ -106,6 +106,7 @@ fn files() -> BTreeMap<String, String> {
     let config = Config::new().with_large_int("number").with_out_dir(written.path());
     Message::<Analysis>::export_all(&config).unwrap();
     DashboardMessage::export_all(&config).unwrap();
+    super::ApiErrorCode::export_all(&config).unwrap();
     super::AlertReport::export_all(&config).unwrap();
     super::HostChanges::export_all(&config).unwrap();
     AlertList::export_all(&config).unwrap();

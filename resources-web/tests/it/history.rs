@@ -172,7 +172,10 @@ async fn without_history_its_routes_respond_with_503() {
         "/api/v1/export",
     ] {
         let response = dashboard.get(path).await;
-        let error = json!({"error": "history is off; start the server with --history"});
+        let error = json!({
+            "error": "history is off; start the server with --history",
+            "code": "history_off",
+        });
         assert_eq!((response.status, response.json()), (503, error), "{path}");
     }
     let off = json!({"state": "off", "position": null, "hosts": 0, "database_bytes": 0,

@@ -1,8 +1,10 @@
 /** Sends a request to the server over HTTP, for everything that the WebSocket does not send. */
 
 import { parseJson, restoreMarks } from './bidi';
+import type { ApiErrorCode } from './generated';
 
 interface Details {
+  readonly code?: ApiErrorCode;
   readonly field?: readonly string[];
   readonly text?: string;
 }
@@ -14,6 +16,8 @@ export class RequestError extends Error {
   readonly status: number | undefined;
   /** The error as the server put it; `undefined` when a proxy in between answered. */
   readonly serverMessage: string | undefined;
+  /** Identifies some errors. Decide by this code, never by the message. */
+  readonly code: ApiErrorCode | undefined;
   /** The keys that lead to the value that was refused. */
   readonly field: readonly string[];
   /** A change as text, for the file of a service that runs elsewhere. */
@@ -23,6 +27,7 @@ export class RequestError extends Error {
     super(message);
     this.status = status;
     this.serverMessage = serverMessage;
+    this.code = details?.code;
     this.field = details?.field ?? [];
     this.text = details?.text;
   }

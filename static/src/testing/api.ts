@@ -4,6 +4,7 @@ import OPENAPI from '../../../docs/reference/openapi.json?raw';
 import type { HistoryBody } from '../lib/charts/history';
 import type {
   AlertList,
+  ApiErrorCode,
   Checks,
   FleetItems,
   FleetMetrics,
@@ -28,8 +29,8 @@ export interface ApiRequest {
 /** Returns the body, or a whole `Response`. */
 type Handler<Body> = (request: ApiRequest) => Body | Response | Promise<Body | Response>;
 
-export const failure = (status: number, error: string): Response =>
-  Response.json({ error }, { status });
+export const failure = (status: number, error: string, code?: ApiErrorCode): Response =>
+  Response.json({ error, code }, { status });
 
 /** One sample of 37 in the middle of the range. */
 export function historyOf({ query }: ApiRequest): HistoryBody {

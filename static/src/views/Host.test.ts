@@ -129,7 +129,7 @@ describe('the history of a host', () => {
   it('may be off, fail or be behind, and the charts stay live', async () => {
     const server = await open('#/hosts/web-1', {
       routes: (api) => {
-        api.on(HISTORY, () => failure(503, 'history is off'));
+        api.on(HISTORY, () => failure(503, 'history is off', 'history_off'));
       },
     });
     expect(text()).toContain('History is off on this server');

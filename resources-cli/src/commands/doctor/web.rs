@@ -8,8 +8,9 @@ use resources_core::bus::BusConfig;
 use resources_core::contract::AlertMessage;
 use resources_core::service::{Failure, Unit, now_ms};
 use resources_core::text::parse_listen_address;
+use resources_model::remedy;
 use resources_web::BasePath;
-use resources_web::protocol::{AlertList, Login, LoginState};
+use resources_web::protocol::{AlertList, ApiErrorCode, Login, LoginState};
 use serde::de::IgnoredAny;
 
 use super::findings::Findings;
@@ -19,6 +20,11 @@ use crate::http::{ApiClient, ApiError, TokenArgs, parse_base};
 
 /// The default value of `--listen`.
 const DEFAULT_LISTEN: &str = "127.0.0.1:8888";
+
+/// The messages of an unusable users file from servers that send no error code. These are copies of
+/// the released wording, so do not reword them.
+const RELEASED_USERS_FILE_ERRORS: [&str; 2] =
+    ["the users file is damaged", "the users file cannot be used"];
 
 /// The scheme, address and base path at which the web server serves.
 #[derive(Debug, PartialEq, Eq)]
@@ -105,10 +111,10 @@ pub(super) async fn client(
 pub(super) async fn check_sign_in(client: &ApiClient, findings: &mut Findings) -> bool {
     let login = match client.get::<Login>(&["api", "v1", "session"]).await {
         Ok(login) => login,
-        Err(error) if error.to_string().contains("the users file") => {
-            let words = error.to_string();
-            let (cause, remedy) = words.rsplit_once("; ").unwrap_or((&words, "see its log"));
-            findings.wrong("sign-in", cause, remedy);
+        Err(error) if is_users_file_unusable(&error) => {
+            let message = error.to_string();
+            let (cause, remedy) = remedy::split(&message);
+            findings.wrong("sign-in", cause, remedy.unwrap_or("see its log"));
             // Root's local socket works without the users file.
             return client.get::<IgnoredAny>(&["api", "v1", "history"]).await.is_ok();
         }
@@ -117,6 +123,18 @@ pub(super) async fn check_sign_in(client: &ApiClient, findings: &mut Findings) -
     };
     report_sign_in(&login, findings);
     login.state != LoginState::NoUsers
+}
+
+/// Whether `error` means that the server cannot use its users file. The status does not tell,
+/// because a reverse proxy also responds with 503.
+fn is_users_file_unusable(error: &ApiError) -> bool {
+    match error {
+        ApiError::Status { code: Some(code), .. } => *code == ApiErrorCode::UsersFileUnusable,
+        ApiError::Status { code: None, text, .. } => {
+            RELEASED_USERS_FILE_ERRORS.into_iter().any(|start| text.starts_with(start))
+        }
+        _ => false,
+    }
 }
 
 fn report_sign_in(login: &Login, findings: &mut Findings) {
@@ -210,36 +228,4 @@ async fn check_alerts(client: &ApiClient, findings: &mut Findings) {
 }
 
 #[cfg(test)]
-mod tests {
-    use super::super::findings::Status;
-    use super::*;
-
-    #[test]
-    fn the_endpoint_of_the_server_follows_the_settings_of_its_unit() {
-        let endpoint = |variables: &str| {
-            let shown = format!("LoadState=loaded\nEnvironment={variables}");
-            let unit = Unit::from_properties("resources-web.service", &shown).unwrap().unwrap();
-            let Endpoint { scheme, listen, path } = Endpoint::of(&unit).unwrap();
-            format!("{scheme}://{listen}{path}")
-        };
-        assert_eq!(endpoint(""), "http://127.0.0.1:8888/");
-        let set = "RESOURCES_LISTEN=0.0.0.0:443 RESOURCES_BASE_PATH=/monitor RESOURCES_TLS_CERTIFICATE=/c";
-        assert_eq!(endpoint(set), "https://0.0.0.0:443/monitor/");
-    }
-
-    #[test]
-    fn a_server_that_is_open_to_others_or_lost_its_users_is_reported() {
-        for (fields, status) in [
-            (r#""state":"off""#, Status::Ok),
-            (r#""state":"needed""#, Status::Ok),
-            (r#""state":"off","open_to_others":true"#, Status::Warning),
-            (r#""state":"no_users""#, Status::Wrong),
-        ] {
-            let login =
-                format!(r#"{{{fields},"can_sign_out":false,"can_sign_out_everywhere":false}}"#);
-            let mut findings = Findings::default();
-            report_sign_in(&serde_json::from_str(&login).unwrap(), &mut findings);
-            assert_eq!(findings.all()[0].status, status, "{fields}");
-        }
-    }
-}
+mod tests;

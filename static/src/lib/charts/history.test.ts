@@ -92,11 +92,12 @@ describe('a response', () => {
 describe('a missing response', () => {
   it.each([
     [404, { error: 'no such host' }, 'unknown: no such host'],
-    [503, { error: 'history is off' }, 'off: history is off'],
+    [503, { error: 'nothing is stored', code: 'history_off' }, 'off: nothing is stored'],
+    [503, { error: 'the disk is off' }, 'busy: the disk is off'],
     [503, { error: 'too many questions' }, 'busy: too many questions'],
     [502, {}, 'unreachable: the server responded with status 502'],
     [400, { error: 'points must be a whole number' }, 'failed: points must be a whole number'],
-  ])('is classified by the words of the server: %i %o', async (status, body, expected) => {
+  ])('is classified by its status and code: %i %o', async (status, body, expected) => {
     const response = readHistory(QUERY, signal(), 'http://a/', responding(status, body));
     expect(await errorKindOf(response)).toBe(expected);
   });

@@ -147,15 +147,15 @@ async function readPart(
     const { status, serverMessage, message } = error;
     if (status === undefined) throw new HistoryError('unreachable', message);
     const reason = serverMessage ?? `the server responded with ${message}`;
-    throw new HistoryError(errorKindOf(status, serverMessage), reason);
+    throw new HistoryError(errorKindOf(error), reason);
   }
 }
 
-function errorKindOf(status: number, serverMessage: string | undefined): HistoryErrorKind {
+function errorKindOf({ status, serverMessage, code }: RequestError): HistoryErrorKind {
   // Without a sentence of the server, a proxy in between answered.
   if (status === 404) return serverMessage === undefined ? 'failed' : 'unknown';
   if (status === 502 || status === 504) return 'unreachable';
   if (status !== 503) return 'failed';
   if (serverMessage === undefined) return 'unreachable';
-  return /\boff\b/.test(serverMessage) ? 'off' : 'busy';
+  return code === 'history_off' ? 'off' : 'busy';
 }
