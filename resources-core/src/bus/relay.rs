@@ -115,7 +115,7 @@ async fn open_socket(
     let name = ServerName::try_from(via.host.name.clone()).map_err(|error| error.to_string())?;
 
     let tcp = reach(via, proxy).await;
-    let tcp = tcp.map_err(|reason| format!("{} {via}: {reason}", Via::UNREACHABLE))?;
+    let tcp = tcp.map_err(|cause| via.unreachable_reason(&cause))?;
     let handshake = TlsConnector::from(Arc::new(config)).connect(name, tcp);
     let mut socket = in_time(handshake).await.map_err(|reason| {
         let remedy = if reason.contains("UnknownIssuer") {

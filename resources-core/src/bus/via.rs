@@ -27,8 +27,8 @@ pub struct Via {
 }
 
 impl Via {
-    /// The start of a link's failure reason when no web server responded. All other reasons
-    /// describe a response.
+    /// The start of a link's failure reason when no web server responded. Use
+    /// [`is_unreachable`](Self::is_unreachable) to recognise such a reason.
     pub const UNREACHABLE: &str = "cannot reach the relay at";
 
     /// Parses the dashboard's URL, such as `https://hub.example.com/monitor`. It accepts only
@@ -66,6 +66,17 @@ impl Via {
     #[must_use]
     pub fn host(&self) -> &str {
         &self.host.name
+    }
+
+    /// The failure reason for a web server that did not respond because of `cause`.
+    pub(super) fn unreachable_reason(&self, cause: &str) -> String {
+        format!("{} {self}: {cause}", Self::UNREACHABLE)
+    }
+
+    /// Whether a connection through a relay failed with `reason` because no web server responded.
+    #[must_use]
+    pub fn is_unreachable(reason: &str) -> bool {
+        reason.contains(Self::UNREACHABLE)
     }
 
     /// The headers in the file at `path`, each as `Name: value`.

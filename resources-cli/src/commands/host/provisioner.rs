@@ -228,7 +228,7 @@ impl Provisioner<'_> {
                 Ok(_) => return Ok(()),
                 Err(error)
                     if is_renewed
-                        && !error.to_string().contains(Via::UNREACHABLE)
+                        && !Via::is_unreachable(&error.to_string())
                         && Instant::now() < reloaded =>
                 {
                     sleep(RETRY).await;
@@ -245,7 +245,7 @@ impl Provisioner<'_> {
             ));
         }
         let reason = error.to_string();
-        if !reason.contains(Via::UNREACHABLE) {
+        if !Via::is_unreachable(&reason) {
             let has_url = std::env::var_os("RESOURCES_HUB_URL").is_some_and(|url| !url.is_empty());
             return Err(failure!(
                 "hosts could not use {via}: {reason}{}",

@@ -134,6 +134,15 @@ fn each_response_of_a_web_server_has_its_remedy() {
     }
 }
 
+#[test]
+fn an_unreachable_relay_is_recognised_by_its_reason() {
+    let via = Via::parse("https://hub.example.com").unwrap();
+    let reason = via.unreachable_reason("connection refused");
+    assert!(Via::is_unreachable(&reason));
+    assert!(Via::is_unreachable(&format!("no greeting: {reason}")));
+    assert!(!Via::is_unreachable(&format!("the relay at {via} responds with 404")));
+}
+
 #[tokio::test]
 async fn the_relay_is_reached_through_a_proxy_whose_refusal_hides_the_password() {
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
