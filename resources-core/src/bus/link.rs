@@ -4,6 +4,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 
 use resources_model::clock::now_ms;
+use resources_model::remedy;
 use resources_service::lock;
 use serde::{Deserialize, Serialize};
 use tokio::sync::watch;
@@ -61,20 +62,49 @@ impl LinkState {
     #[must_use]
     pub fn refused_key(&self) -> Option<(&str, &str)> {
         let Self::Down { reason } = self else { return None };
-        // RabbitMQ writes: access to topic '…' in exchange '…' in vhost '…' refused for user '…'.
-        // `refused_key_reason` writes the same form for NATS.
-        let (_, rest) = reason.split_once("access to topic '")?;
-        let (key, rest) = rest.split_once("' ")?;
-        let (_, rest) = rest.split_once("refused for user '")?;
-        let (user, _) = rest.split_once('\'')?;
-        Some((key, user))
+        KeyRefusal::RABBITMQ.read(reason).or_else(|| KeyRefusal::NATS.read(reason))
     }
 }
 
-/// The reason for a key that NATS refused, in the form that [`LinkState::refused_key`] parses.
+/// The reason for a key that NATS refused, which [`LinkState::refused_key`] can read.
 pub(super) fn refused_key_reason(user: Option<&str>, key: &str, subject: &str) -> String {
-    let user = user.map(|user| format!(" for user '{user}'")).unwrap_or_default();
-    format!("access to topic '{key}' refused{user}; allow this user to publish to `{subject}`")
+    let cause = KeyRefusal::NATS.write(key, user);
+    remedy::join(&cause, &format!("allow this user to publish to `{subject}`"))
+}
+
+/// The wording of a message about a refused routing key: `BEFORE_KEY 'key' REFUSED BEFORE_USER
+/// 'user'`. The key and the user are read from that message, because [`LinkState`] is released and
+/// has no fields for them.
+struct KeyRefusal {
+    before_key: &'static str,
+    refused: &'static str,
+    before_user: &'static str,
+}
+
+impl KeyRefusal {
+    /// RabbitMQ's wording. It also names the exchange and the virtual host after the key.
+    const RABBITMQ: Self =
+        Self { before_key: "access to topic", refused: "refused", before_user: "for user" };
+
+    /// Our wording for NATS. It can be changed freely.
+    const NATS: Self =
+        Self { before_key: "access to topic", refused: "refused", before_user: "for user" };
+
+    fn write(&self, key: &str, user: Option<&str>) -> String {
+        let Self { before_key, refused, before_user } = self;
+        let user = user.map(|user| format!(" {before_user} '{user}'")).unwrap_or_default();
+        format!("{before_key} '{key}' {refused}{user}")
+    }
+
+    /// Returns the key and the user, if `reason` has this wording.
+    fn read<'a>(&self, reason: &'a str) -> Option<(&'a str, &'a str)> {
+        let Self { before_key, refused, before_user } = self;
+        let (_, rest) = reason.split_once(&format!("{before_key} '"))?;
+        let (key, rest) = rest.split_once("' ")?;
+        let (_, rest) = rest.split_once(&format!("{refused} {before_user} '"))?;
+        let (user, _) = rest.split_once('\'')?;
+        Some((key, user))
+    }
 }
 
 impl Link {

@@ -59,6 +59,14 @@ fn a_refused_key_is_named_with_its_user() {
 }
 
 #[test]
+fn a_refused_key_is_read_in_any_wording() {
+    let wording = KeyRefusal { before_key: "the key", refused: "is forbidden", before_user: "to" };
+    let reason = wording.write("db.measure", Some("tracker-web"));
+    assert_eq!(wording.read(&reason), Some(("db.measure", "tracker-web")));
+    assert_eq!(wording.read(&wording.write("db.measure", None)), None);
+}
+
+#[test]
 fn a_link_is_shown_flat() {
     let link = Link { state: LinkState::Down { reason: "gone".into() }, since_ms: 7 };
     let json = serde_json::to_string(&link).unwrap();
