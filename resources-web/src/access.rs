@@ -34,6 +34,7 @@ use crate::security::single_header;
 use attempts::{Attempts, Counted};
 pub(crate) use connection::{ConnectionInfo, Peer, Transport, client_network};
 use first_admin::FirstAdminCode;
+pub use first_admin::first_admin_code_in_log;
 pub(crate) use gate::{Audience, LoginGate};
 pub(crate) use hashing::run_hashing;
 pub(crate) use rules::{AccessRules, Requirement, is_read};

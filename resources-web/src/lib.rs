@@ -58,6 +58,7 @@ use resources_core::bus::Bus;
 use resources_core::service::Failure;
 use tokio_util::sync::CancellationToken;
 
+pub use access::first_admin_code_in_log;
 #[cfg(feature = "test-support")]
 #[doc(hidden)]
 pub use alerts_feed::test_support;

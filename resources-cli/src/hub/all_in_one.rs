@@ -14,6 +14,7 @@ use std::time::Duration;
 
 use resources_core::bus::Via;
 use resources_core::service::{Failure, check_health};
+use resources_web::first_admin_code_in_log;
 use serde::de::IgnoredAny;
 use tokio::io::{AsyncBufReadExt as _, BufReader};
 use tokio::net::TcpStream;
@@ -39,9 +40,6 @@ const START_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// Readiness is polled, because the parts do not signal it.
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
-
-/// The text that precedes the first admin's setup code in the web server's log.
-const BEFORE_CODE: &str = "first admin in the dashboard, use the code ";
 
 /// Prepares the volume, and runs all parts until `stop`.
 pub(crate) async fn run(stop: CancellationToken) -> Result<(), Failure> {
@@ -97,9 +95,8 @@ async fn forward_log(log: ChildStderr, code: watch::Sender<Option<String>>) {
     while let Ok(Some(line)) = lines.next_segment().await {
         let line = String::from_utf8_lossy(&line);
         say(&format!("{line}\n"));
-        if let Some((_, rest)) = line.split_once(BEFORE_CODE) {
-            let is_code_character = |one: &char| one.is_ascii_hexdigit() || *one == '-';
-            code.send_replace(Some(rest.chars().take_while(is_code_character).collect()));
+        if let Some(found) = first_admin_code_in_log(&line) {
+            code.send_replace(Some(found.to_owned()));
         }
     }
 }

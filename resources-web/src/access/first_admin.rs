@@ -10,6 +10,9 @@ const DIGITS: usize = 20;
 
 const DIGITS_IN_GROUP: usize = 4;
 
+/// The log message that precedes the code.
+const BEFORE_CODE: &str = "to add the first admin in the dashboard, use the code ";
+
 /// A code that the server printed. It is displayed as `3f9a-07c1-be52-d846-19ab`.
 #[derive(Clone)]
 pub(crate) struct FirstAdminCode(Box<str>);
@@ -17,6 +20,11 @@ pub(crate) struct FirstAdminCode(Box<str>);
 impl FirstAdminCode {
     pub(super) fn random() -> std::io::Result<Self> {
         Ok(Self(Secret::random()?.reveal()[..DIGITS].into()))
+    }
+
+    /// The log message that announces this code. [`first_admin_code_in_log`] reads it.
+    pub(super) fn log_message(&self) -> String {
+        format!("{BEFORE_CODE}{self}")
     }
 
     /// Whether somebody typed this code, in any case and with any separators.
@@ -41,9 +49,26 @@ impl fmt::Debug for FirstAdminCode {
     }
 }
 
+/// Returns the first admin's code, if this `line` of the server's log announces it. The all-in-one
+/// image repeats the code at the end of its startup log.
+pub fn first_admin_code_in_log(line: &str) -> Option<&str> {
+    let (_, rest) = line.split_once(BEFORE_CODE)?;
+    rest.split(|character: char| !character.is_ascii_hexdigit() && character != '-').next()
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_code_is_found_in_a_log_line_of_either_format() {
+        let code = FirstAdminCode::random().unwrap();
+        let (message, text) = (code.log_message(), code.to_string());
+        for line in [format!("WARN {message}"), format!(r#"{{"message":"{message}","a":1}}"#)] {
+            assert_eq!(first_admin_code_in_log(&line), Some(text.as_str()), "{line}");
+        }
+        assert_eq!(first_admin_code_in_log("WARN the disk is full"), None);
+    }
 
     #[test]
     fn a_code_matches_only_its_own_digits() {

@@ -199,7 +199,7 @@ impl LoginGate {
         let made = FirstAdminCode::random()
             .inspect_err(|error| tracing::warn!("no code for the first admin: {error}"));
         let code = made.ok()?;
-        let line = format!("to add the first admin in the dashboard, use the code {code}");
+        let line = code.log_message();
         // Use a warning, because `resources up` shows only warnings; but `--login optional` asks
         // for no warnings.
         if self.mode == LoginMode::Optional {
