@@ -23,6 +23,10 @@ pub(super) const HUB_CERTIFICATE: &str = "/etc/resources/tls/broker/certificate.
 /// The advice for a certificate that has expired, or soon will.
 const RENEW: &str = "renew it, on a hub with `resources certificate renew`";
 
+/// The advice for a certificate error that has no better one.
+const CHECK_CERTIFICATES: &str =
+    "check the server's certificate and the certificate files on this host";
+
 /// The advice for a broker whose CA is not trusted.
 pub(super) const TRUST_BROKER: &str = "name the broker's CA certificate with --broker-ca-file";
 
@@ -115,7 +119,9 @@ pub(super) fn advice(reason: &str, trust: &'static str) -> Option<&'static str> 
         ("UnknownIssuer", trust),
         ("not valid for name", "use a name in the URL that the certificate has"),
         ("NotValidForName", "use a name in the URL that the certificate has"),
-        ("certificate", "check the server's certificate and the certificate files on this host"),
+        ("invalid peer certificate", CHECK_CERTIFICATES),
+        ("invalid certificate revocation list", CHECK_CERTIFICATES),
+        ("peer sent no certificates", CHECK_CERTIFICATES),
     ];
     causes.into_iter().find_map(|(words, advice)| reason.contains(words).then_some(advice))
 }

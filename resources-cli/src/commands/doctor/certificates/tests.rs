@@ -41,6 +41,7 @@ fn each_reason_of_tls_has_its_advice() {
         (invalid("certificate not valid for name \"a\""), "a name in the URL"),
         (invalid("certificate not valid yet: 9"), "clock"),
         (invalid("BadEncoding"), "check the server's certificate"),
+        (rustls::Error::NoCertificatesPresented.to_string(), "check the server's certificate"),
         ("received fatal alert: CertificateExpired".to_owned(), "this client's certificate"),
         ("received corrupt message of type InvalidContentType".to_owned(), "has no TLS"),
     ] {
@@ -48,6 +49,12 @@ fn each_reason_of_tls_has_its_advice() {
         assert!(found.contains(expected), "{reason}: {found}");
     }
     assert_eq!(advice("cannot connect: Connection refused (os error 111)", TRUST_BROKER), None);
+}
+
+#[test]
+fn a_reason_that_only_mentions_a_certificate_gets_no_advice_about_tls() {
+    let reason = "cannot reach https://certificate.example.com/: connection refused";
+    assert_eq!(advice(reason, TRUST_WEB), None);
 }
 
 #[cfg(unix)]
