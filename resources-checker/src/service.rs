@@ -141,7 +141,7 @@ impl Checker {
     /// The cause of an error in a checks file, and which checks are active in the meantime.
     fn file_error(&self) -> Option<(Box<str>, String)> {
         let errors = self.file_errors.borrow();
-        let error = errors.iter().find(|it| &*it.settings == ChecksFile::NAME)?;
+        let error = errors.iter().find(|it| &*it.settings == ChecksFile::ID)?;
         Some((error.cause.clone()?, error.effect.to_string()))
     }
 

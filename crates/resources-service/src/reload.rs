@@ -29,7 +29,10 @@ pub trait Format: Send + 'static {
     /// The parsed content of the file.
     type Settings: Send + Sync + 'static;
 
-    /// What people call these settings, such as `rules`.
+    /// Identifies these settings for other programs, in [`ConfigError::settings`].
+    const ID: &'static str;
+
+    /// What messages for people call these settings, such as `rules`.
     const NAME: &'static str;
 
     /// What an error message calls the file, before its path.
@@ -308,11 +311,8 @@ impl<F: Format> Reloader<F> {
     }
 
     fn report_error(&mut self, failure: &Failure) {
-        if self.listed_error.set(Some(ConfigError::new(
-            F::NAME,
-            &failure.to_string(),
-            &self.effect,
-        ))) {
+        let error = ConfigError::new(F::ID, &failure.to_string(), &self.effect);
+        if self.listed_error.set(Some(error)) {
             tracing::error!("{failure}. {} until this is corrected", self.effect);
         }
     }

@@ -11,6 +11,7 @@ struct Number;
 
 impl Format for Number {
     type Settings = u32;
+    const ID: &'static str = "test-numbers";
     const NAME: &'static str = "numbers";
     const FILE: &'static str = "number file";
 
@@ -107,6 +108,7 @@ async fn an_invalid_or_deleted_file_changes_nothing_and_is_listed_until_it_is_fi
     fs::write(&file, "one").unwrap();
     let error = error_of(&file, Some("line 1")).await.unwrap();
     assert_eq!(&*error.effect, "The previous numbers stay active");
+    assert_eq!(&*error.settings, "test-numbers");
     fs::remove_file(&file).unwrap();
     error_of(&file, Some("no longer exists")).await;
     fs::write(&file, "1").unwrap();

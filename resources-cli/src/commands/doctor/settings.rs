@@ -24,17 +24,23 @@ const REPAIR: &str = "with the package, run `systemd-tmpfiles --create resources
 /// several routes, and is reported once.
 pub(super) fn report_errors(errors: &[ConfigError], findings: &mut Findings) {
     for ConfigError { settings, cause, effect, .. } in errors {
-        let check = match &**settings {
-            "thresholds" => "thresholds",
-            "labels and notes" => "labels",
-            "checks" => "checker",
-            "status page settings" => "status page",
-            _ => "rules",
-        };
+        let part = Part::ALL.into_iter().find(|part| part.id_in_errors() == &**settings);
+        let check = check_name(part.unwrap_or(Part::Rules));
         let text = format!("{}. {effect}", cause.as_deref().unwrap_or("the file has an error"));
         if !findings.has(|finding| finding.text == text) {
             findings.wrong(check, text, CORRECT);
         }
+    }
+}
+
+/// The name of the check that reports the configuration errors of `part`.
+const fn check_name(part: Part) -> &'static str {
+    match part {
+        Part::Rules => "rules",
+        Part::Checks => "checker",
+        Part::Levels => "thresholds",
+        Part::Hosts => "labels",
+        Part::Status => "status page",
     }
 }
 
@@ -132,13 +138,7 @@ fn check_part(part: Part, found: &PartSettings, runs: Option<bool>, findings: &m
         }
         return;
     }
-    let service_check = match part {
-        Part::Rules => "rules",
-        Part::Checks => "checker",
-        Part::Levels => "thresholds",
-        Part::Hosts => "labels",
-        Part::Status => "status page",
-    };
+    let service_check = check_name(part);
     let is_reported = findings.has(|it| it.check == service_check && it.status == Status::Wrong);
     if let Some(error) = found.mistake.as_ref().filter(|_| !is_reported) {
         let advice = format!("correct it; the log of {service} has the cause, too");

@@ -13,6 +13,22 @@ fn a_configuration_error_is_wrong_and_is_shown_once() {
     assert_eq!(findings.lines(), expected);
 }
 
+#[test]
+fn each_released_id_of_settings_has_its_check() {
+    for (id, check) in [
+        ("rules", "rules"),
+        ("thresholds", "thresholds"),
+        ("labels and notes", "labels"),
+        ("checks", "checker"),
+        ("status page settings", "status page"),
+        ("settings of a newer version", "rules"),
+    ] {
+        let mut findings = Findings::default();
+        report_errors(&[ConfigError::new(id, "line 3", "The old ones stay")], &mut findings);
+        assert_eq!(findings.all()[0].check, check, "{id}");
+    }
+}
+
 fn rules(is_present: bool, error: Option<&str>) -> PartSettings {
     let found = json!({
         "editing": "on", "service": "resources-observer", "is_present": is_present,
