@@ -22,8 +22,8 @@ SECTIONS {
     *(.text.unlikely.*)
     *(.text.*gimli* .text.*addr2line* .text.*rustc_demangle* .text.*miniz_oxide* .text.*backtrace_rs* .text.*libunwind*)
     *(.text.*backtrace*_print_fmt* .text.*3fmt5Debug3fmt* .text.*fmt..Debug*)
-    /* Error paths that name the invalid field of a message. */
-    *(.text.*serde_path_to_error*)
+    /* Error paths that name the invalid field of a message, and reword the parser's error. */
+    *(.text.*serde_path_to_error* .text.*resources_model*serde_error*)
     /* Help, and errors on the command line. */
     *(.text.*clap_builder*output* .text.*clap_builder*5error* .text.*clap_builder..error* .text.*strsim*)
     /* Sorting long lists. */

@@ -18,6 +18,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use resources_model::contract::List;
+use resources_model::serde_error::SerdeErrorKind;
 use resources_service::Failure;
 use resources_service::reload::Format;
 use resources_service::settings_file::{self, SpannedError};
@@ -215,12 +216,17 @@ fn nearest<'a>(word: &str, known: impl IntoIterator<Item = &'a str>) -> Option<&
 
 fn with_remedy(error: toml::de::Error) -> SpannedError {
     let mut error = SpannedError::from(error);
-    if error.reason.starts_with("duplicate key") {
-        error.reason += "; give each check its own name, and write each key once: several texts \
-                           are a list, such as [\"a\", \"b\"]";
-    } else if error.reason.contains("escape") {
-        error.reason += "; write a text with backslashes in single quotes, such as '\\d+'";
-    }
+    let remedy = match SerdeErrorKind::of(&error.reason) {
+        SerdeErrorKind::DuplicateKey => {
+            "; give each check its own name, and write each key once: several texts are a list, \
+             such as [\"a\", \"b\"]"
+        }
+        SerdeErrorKind::InvalidEscape => {
+            "; write a text with backslashes in single quotes, such as '\\d+'"
+        }
+        _ => "",
+    };
+    error.reason += remedy;
     error
 }
 

@@ -11,6 +11,8 @@ pub use values::{
     parse_duration, parse_listen_address, parse_percentage, parse_size, parse_switch, parse_traffic,
 };
 
+pub use crate::serde_error::without_types;
+
 /// The mark that some editors write before the text of a file.
 const BYTE_ORDER_MARK: char = '\u{feff}';
 
@@ -114,41 +116,6 @@ impl Word {
             "memory" => Some(Self::Memory),
             _ => None,
         }
-    }
-}
-
-/// serde's names for Rust types, and their replacements for users.
-const TYPES: [(&str, &str); 10] = [
-    ("f64", "a number"),
-    ("u64", "a whole number of at least 0"),
-    ("usize", "a whole number of at least 0"),
-    ("u32", "a whole number of at least 0"),
-    ("u16", "a whole number from 0 to 65535"),
-    ("a string", "a text"),
-    ("a borrowed string", "a text"),
-    ("a boolean", "true or false"),
-    ("a sequence", "a list"),
-    ("an array of length 3", "a list of 3"),
-];
-
-/// Replaces the Rust types in a serde error `message` with plain words. `table` is the format's
-/// term for a map, such as "an object".
-#[must_use]
-pub fn without_types(message: &str, table: &str) -> String {
-    let Some((found, expected)) = message.rsplit_once(", expected ") else {
-        return message.to_owned();
-    };
-    let plain = TYPES.into_iter().chain([("a map", table)]).find_map(|(name, words)| {
-        let rest = expected.strip_prefix(name)?;
-        (!rest.starts_with(char::is_alphanumeric)).then(|| format!("{words}{rest}"))
-    });
-    let for_struct = || {
-        let rest = expected.strip_prefix("struct ")?.trim_start_matches(char::is_alphanumeric);
-        Some(format!("{table}{rest}"))
-    };
-    match plain.or_else(for_struct) {
-        Some(expected) => format!("{found}, expected {expected}"),
-        None => message.to_owned(),
     }
 }
 

@@ -6,6 +6,7 @@ use std::io;
 use std::path::Path;
 
 use globset::Glob;
+use resources_model::serde_error::{self, SerdeErrorKind};
 use resources_model::text;
 use serde::{Deserialize, Deserializer};
 use toml::Spanned;
@@ -62,7 +63,7 @@ impl From<toml::de::Error> for SpannedError {
     fn from(error: toml::de::Error) -> Self {
         // Our errors are one line, but the parser's message may have several.
         let reason = error.message().lines().collect::<Vec<_>>().join("; ");
-        let reason = text::without_types(&reason, TABLE);
+        let reason = serde_error::without_types(&reason, TABLE);
         Self { at: error.span().map(|span| span.start), reason }
     }
 }
@@ -117,10 +118,10 @@ fn typographic_sign(line: &str) -> Option<char> {
 /// `reason` only describes the consequence.
 fn corrected_header(line: &str, reason: &str) -> Option<String> {
     let name = line.trim().strip_prefix('[')?.split(']').next()?;
-    if reason.ends_with("expected a list") && !name.starts_with('[') {
+    if serde_error::expects_list(reason) && !name.starts_with('[') {
         return Some(format!("[[{name}]]"));
     }
-    if !reason.starts_with("unknown field") {
+    if SerdeErrorKind::of(reason) != SerdeErrorKind::UnknownField {
         return None;
     }
     // Names in these tables may contain dots, which need quotes. The innermost table comes first.

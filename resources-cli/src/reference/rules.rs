@@ -51,8 +51,8 @@ fn channel_keys(page: &mut Page) {
     let mut common = String::new();
     for kind in types {
         let reason = parse_error(&format!("[reaction.a]\ntype = '{kind}'\nzzz = 1"));
-        let (own, common_keys) =
-            reason.split_once("; every notification channel takes").expect(&reason);
+        // The last clause of the error lists the keys that every type takes.
+        let (own, common_keys) = reason.rsplit_once("; ").expect(&reason);
         common = keys(common_keys);
         rows.push([code(kind), keys(own)]);
     }

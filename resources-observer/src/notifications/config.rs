@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use resources_core::service::settings_file::SpannedError;
 use resources_core::text::{Word, parse_duration};
+use resources_model::serde_error::SerdeErrorKind;
 use resources_model::zone::Zone;
 use resources_rules::TimeOfDay;
 use resources_rules::bounded::{DurationWithin, NumberWithin};
@@ -387,7 +388,7 @@ fn parse_channel(
     let common: CommonTable = read(Spanned::new(span.clone(), DeValue::Table(common)))?;
     let sender = Sender::read(&read(kind)?, Spanned::new(span, DeValue::Table(table)));
     let sender = sender.map_err(|mut error| {
-        if error.reason.starts_with("unknown field") {
+        if SerdeErrorKind::of(&error.reason) == SerdeErrorKind::UnknownField {
             let common = COMMON_KEYS.map(|key| format!("`{key}`")).join(", ");
             error.reason.push_str(&format!("; every notification channel takes {common}"));
         }

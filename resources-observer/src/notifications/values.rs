@@ -2,7 +2,7 @@
 //! quote a secret.
 
 use resources_core::service::settings_file::{SpannedError, TABLE};
-use resources_core::text::without_types;
+use resources_model::serde_error::{without_types, without_value};
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use toml::Spanned;
@@ -18,16 +18,7 @@ pub(super) fn config_error(mut error: toml::de::Error) -> SpannedError {
     error.set_input(None);
     let text = error.to_string();
     let reason = text.trim_end().lines().collect::<Vec<_>>().join(", ");
-    SpannedError { at, reason: without_types(&without_value(reason), TABLE) }
-}
-
-/// Removes the unexpected value that serde quotes in an "invalid type" error.
-fn without_value(reason: String) -> String {
-    let parts =
-        reason.strip_prefix("invalid type: ").and_then(|rest| rest.rsplit_once(", expected "));
-    let Some((found, expected)) = parts else { return reason };
-    let found = found.split(['"', '`']).next().unwrap_or_default().trim_end();
-    format!("invalid type: {found}, expected {expected}")
+    SpannedError { at, reason: without_types(&without_value(&reason), TABLE) }
 }
 
 /// Reads a value of the file as a `T`.

@@ -3,7 +3,8 @@
 
 use std::collections::BTreeMap;
 
-use resources_core::contract::{Column, Item, ItemState, List, Rejection, parse_object};
+use resources_core::contract::{Column, Item, ItemState, List, classified_object};
+use resources_model::serde_error::SerdeErrorKind;
 use serde::Deserialize;
 
 use crate::exposition::value_column;
@@ -52,13 +53,14 @@ struct WrittenItem {
 
 /// Fills `list` from `text`. Returns the script's period as the file states it.
 pub(super) fn read(text: &str, list: &mut List) -> Result<Option<String>, String> {
-    let written: Written = parse_object(text.as_bytes()).map_err(|error| match error {
-        Rejection::Malformed(reason) if reason.contains("EOF while parsing") => {
-            "it is half-written: the JSON does not end; write a temporary file and rename it".into()
-        }
-        Rejection::Malformed(reason) => reason,
-        other => other.to_string(),
-    })?;
+    let written: Written =
+        classified_object(text.as_bytes()).map_err(|error| match error.kind {
+            SerdeErrorKind::UnexpectedEnd => {
+                "it is half-written: the JSON does not end; write a temporary file and rename it"
+                    .into()
+            }
+            _ => error.reason,
+        })?;
     if written.kind.is_some_and(|kind| *kind != *list.kind) {
         return Err("`kind` is not the name of the file; leave it out, or rename the file".into());
     }

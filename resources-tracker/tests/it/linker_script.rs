@@ -3,8 +3,8 @@
 
 use std::path::Path;
 
-/// Each pattern with a name from this crate, and the file and the text that define that name.
-const PATTERNS: [(&str, &str, &str); 7] = [
+/// Each pattern with a name from our code, and the file and the text that define that name.
+const PATTERNS: [(&str, &str, &str); 8] = [
     ("*scrape_interval*", "config.rs", "fn scrape_interval("),
     ("*6scrape14status_outline*", "scrape.rs", "fn status_outline("),
     ("*6scrape*StatusSource*", "scrape.rs", "struct StatusSource("),
@@ -12,6 +12,11 @@ const PATTERNS: [(&str, &str, &str); 7] = [
     ("*resources_tracker*exposition*", "lib.rs", "mod exposition;"),
     ("*collect*portable*", "collect.rs", "mod portable;"),
     ("*textfile*content*", "textfile.rs", "mod content;"),
+    (
+        "*resources_model*serde_error*",
+        "../../crates/resources-model/src/lib.rs",
+        "mod serde_error;",
+    ),
 ];
 
 #[test]

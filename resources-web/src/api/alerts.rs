@@ -8,6 +8,7 @@ use axum::extract::Path;
 use resources_core::contract::{Acknowledgement, AlertKind, Kind, MAX_TIME_MS};
 use resources_core::service::now_ms;
 use resources_history::alerts::{Filter, Page, read_cleared, read_entry};
+use resources_model::serde_error;
 
 use super::events::publish;
 use super::host_name;
@@ -227,7 +228,7 @@ fn alert_kind(word: &str) -> ApiResult<AlertKind> {
         // Take the list of kinds from serde's error, so that it includes kinds that are added
         // later.
         let error = error.to_string().replace('`', "");
-        let kinds = error.rsplit_once(", expected ").map_or(&*error, |(_, kinds)| kinds);
+        let kinds = serde_error::expected(&error).unwrap_or(&error);
         ApiError::bad_request(format!("kind must be {kinds}, not {word:?}"))
     })
 }

@@ -6,7 +6,8 @@ use serde::{Deserialize, Deserializer};
 use serde_path_to_error::Segment;
 
 use super::{HostName, Kind, MAX_BODY_BYTES, Rejection, RoutingKey};
-use crate::text::{is_utf16, without_mark, without_types};
+use crate::serde_error::{SerdeErrorKind, without_types};
+use crate::text::{is_utf16, without_mark};
 
 /// Decodes a message of `kind`, and checks that its body names the same host as its routing key.
 pub(super) fn message<T: DeserializeOwned>(
@@ -53,10 +54,30 @@ const MAX_REASON: usize = 200;
 /// # Errors
 /// Names the field that cannot be read, and what is allowed.
 pub fn object<T: DeserializeOwned>(body: &[u8]) -> Result<T, Rejection> {
-    let text = text_of_object(body)?;
+    classified_object(body).map_err(|error| Rejection::Malformed(error.reason))
+}
+
+/// Why a body is not the expected JSON object.
+#[derive(Debug)]
+pub struct JsonError {
+    /// The kind of error, by which a caller can choose a remedy.
+    pub kind: SerdeErrorKind,
+    /// Names the field that cannot be read, and what is allowed.
+    pub reason: String,
+}
+
+/// Parses a JSON object as `parse_object` does.
+///
+/// # Errors
+/// The reason that `parse_object` would give, together with its kind.
+pub fn classified_object<T: DeserializeOwned>(body: &[u8]) -> Result<T, JsonError> {
+    let text =
+        text_of_object(body).map_err(|reason| JsonError { kind: SerdeErrorKind::Other, reason })?;
     serde_json::from_str(text).map_err(|error| {
-        let (field, reason) = (field_of::<T>(text), without_types(&error.to_string(), "an object"));
-        shortened(if field.is_empty() { reason } else { format!("{field}: {reason}") })
+        let message = error.to_string();
+        let (field, reason) = (field_of::<T>(text), without_types(&message, "an object"));
+        let reason = if field.is_empty() { reason } else { format!("{field}: {reason}") };
+        JsonError { kind: SerdeErrorKind::of(&message), reason: shortened(reason) }
     })
 }
 
@@ -66,7 +87,7 @@ pub(super) fn try_object<'a, T: Deserialize<'a>>(body: &'a [u8]) -> Option<T> {
     text_of_object(body).ok().and_then(|text| serde_json::from_str(text).ok())
 }
 
-fn text_of_object(body: &[u8]) -> Result<&str, Rejection> {
+fn text_of_object(body: &[u8]) -> Result<&str, String> {
     let reason = if is_utf16(body) {
         "it is UTF-16, not UTF-8"
     } else if without_mark(body).len() < body.len() {
@@ -74,10 +95,9 @@ fn text_of_object(body: &[u8]) -> Result<&str, Rejection> {
     } else if body.trim_ascii_start().first() != Some(&b'{') {
         "it is not a JSON object"
     } else {
-        return std::str::from_utf8(body)
-            .map_err(|error| Rejection::Malformed(format!("it is not UTF-8: {error}")));
+        return std::str::from_utf8(body).map_err(|error| format!("it is not UTF-8: {error}"));
     };
-    Err(Rejection::Malformed(reason.to_owned()))
+    Err(reason.to_owned())
 }
 
 /// The path of the field that prevents parsing `text` as a `T`, such as `disks[0].used_bytes`. It
@@ -99,16 +119,16 @@ fn field_of<T: DeserializeOwned>(text: &str) -> String {
 
 /// Converts a JSON error into a rejection.
 pub(super) fn malformed(error: &serde_json::Error) -> Rejection {
-    shortened(error.to_string())
+    Rejection::Malformed(shortened(error.to_string()))
 }
 
-/// A rejection with `reason`, truncated because it may quote the input.
-fn shortened(mut reason: String) -> Rejection {
+/// Truncates the `reason` of a rejection, because it may quote the input.
+fn shortened(mut reason: String) -> String {
     if let Some((end, _)) = reason.char_indices().nth(MAX_REASON) {
         reason.truncate(end);
         reason.push('…');
     }
-    Rejection::Malformed(reason)
+    reason
 }
 
 /// Deserializes a field that may be missing, but must not be `null`.

@@ -8,9 +8,12 @@ use serde::{Deserialize, Serialize};
 use serde_json::value::RawValue;
 use serde_json::{Map, Value};
 
-use super::decode::{host_of, malformed, not_null, object, same_host, try_object};
+use super::decode::{
+    JsonError, classified_object, host_of, malformed, not_null, object, same_host, try_object,
+};
 use super::join::joined;
 use super::{HostName, Kind, Levels, List, MAX_BODY_BYTES, Measure, Rejection};
+use crate::serde_error::SerdeErrorKind;
 
 /// A decoded measure together with its body, from which the analysis is built.
 #[derive(Debug)]
@@ -111,11 +114,11 @@ struct MinimalMeasure {
 
 /// Parses the fields that every measure needs, unless it has only custom metrics.
 fn parse_minimal(body: &[u8]) -> Result<MinimalMeasure, Rejection> {
-    object(body).map_err(|rejection| match rejection {
-        Rejection::Malformed(reason) if reason.starts_with("missing field") => {
+    classified_object(body).map_err(|JsonError { kind, reason }| match kind {
+        SerdeErrorKind::MissingField => {
             Rejection::Malformed(format!("{reason}; a measure has that, or a list `figures`"))
         }
-        other => other,
+        _ => Rejection::Malformed(reason),
     })
 }
 

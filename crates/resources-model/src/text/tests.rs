@@ -57,17 +57,3 @@ fn keywords_ignore_case() {
         assert_eq!(Word::of(text), None, "{text}");
     }
 }
-
-#[test]
-fn messages_name_no_types_of_rust() {
-    for (message, expected) in [
-        ("a, expected f64 at line 1", "a, expected a number at line 1"),
-        ("a, expected u64", "a, expected a whole number of at least 0"),
-        ("a, expected a map", "a, expected an object"),
-        ("a, expected struct Usage, in `b`", "a, expected an object, in `b`"),
-        ("a, expected `b` or `c`", "a, expected `b` or `c`"),
-        ("expected value", "expected value"),
-    ] {
-        assert_eq!(without_types(message, "an object"), expected);
-    }
-}

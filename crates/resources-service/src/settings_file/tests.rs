@@ -64,6 +64,35 @@ fn an_error_in_a_table_header_suggests_the_correct_header() {
 }
 
 #[test]
+fn the_errors_of_toml_are_classified() {
+    #[derive(Debug, PartialEq, Deserialize)]
+    #[serde(deny_unknown_fields)]
+    struct Disk {
+        sizes: Vec<u64>,
+        kind: Option<DiskKind>,
+    }
+    #[derive(Debug, PartialEq, Deserialize)]
+    enum DiskKind {
+        Flash,
+    }
+
+    for (text, kind, expects_list) in [
+        ("colour = 1", SerdeErrorKind::UnknownField, false),
+        ("", SerdeErrorKind::MissingField, false),
+        ("kind = 'Drum'", SerdeErrorKind::UnknownVariant, false),
+        ("sizes = ['a']", SerdeErrorKind::InvalidType, false),
+        ("[sizes]", SerdeErrorKind::InvalidType, true),
+        ("sizes = []\nsizes = []", SerdeErrorKind::DuplicateKey, false),
+        (r#"kind = "\d""#, SerdeErrorKind::InvalidEscape, false),
+        ("sizes = [", SerdeErrorKind::Other, false),
+    ] {
+        let reason = SpannedError::from(toml::from_str::<Disk>(text).expect_err(text)).reason;
+        assert_eq!(SerdeErrorKind::of(&reason), kind, "{reason}");
+        assert_eq!(serde_error::expects_list(&reason), expects_list, "{reason}");
+    }
+}
+
+#[test]
 fn typographic_quotes_and_spaces_are_reported() {
     for (text, line) in [("\nhosts = “db-*”", 2), ("hosts\u{a0}= \"db\"", 1)] {
         let error = parse("s.toml", text, read).unwrap_err().to_string();

@@ -16,6 +16,7 @@ use std::time::Duration;
 
 use reqwest::header::{AUTHORIZATION, HeaderMap};
 use resources_core::service::settings_file::SpannedError;
+use resources_model::serde_error::{SerdeErrorKind, without_empty_field_list};
 use serde::Deserialize;
 use toml::Spanned;
 use toml::de::DeValue;
@@ -56,8 +57,8 @@ struct CommonTable {
 }
 
 fn with_common_keys(mut error: SpannedError) -> SpannedError {
-    if error.reason.starts_with("unknown field") {
-        error.reason = error.reason.replace(", there are no fields", "");
+    if SerdeErrorKind::of(&error.reason) == SerdeErrorKind::UnknownField {
+        error.reason = without_empty_field_list(&error.reason);
         let common = COMMON_KEYS.map(|key| format!("`{key}`")).join(", ");
         error.reason.push_str(&format!("; every preset takes {common}"));
     }
