@@ -3,12 +3,11 @@
 
 use libfuzzer_sys::fuzz_target;
 use resources_checker::ChecksFile;
-use resources_core::service::reload::Format as _;
 use resources_import::Kind;
 
 fuzz_target!(|text: &str| {
     resources_import::fuzz(text, &|kind, path, text| match kind {
-        Kind::Check => ChecksFile.parse(path, text).map(drop),
+        Kind::Check => ChecksFile::parse_checks(path, text).map(drop),
         Kind::Job => Ok(()),
     });
 });

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use resources_core::contract::{HostName, Labels};
-use resources_core::editing::{EditError, Editable, Part, overlay};
+use resources_core::editing::{EditError, Editable, ParseError, Part, overlay};
 use resources_core::service::Failure;
 use resources_core::service::reload::Format;
 use resources_core::service::settings_file::{self, SettingsFileError, SpannedError};
@@ -84,12 +84,16 @@ impl Format for HostsFile {
     const FILE: &'static str = "--hosts";
 
     fn parse(&self, path: &str, text: &str) -> Result<Hosts, Failure> {
-        Hosts::parse(path, text).map_err(Failure::settings)
+        self.parse_located(path, text).map_err(Failure::settings)
     }
 }
 
 impl Editable for HostsFile {
     const PART: Part = Part::Hosts;
+
+    fn parse_located(&self, path: &str, text: &str) -> Result<Hosts, ParseError> {
+        Ok(Hosts::parse(path, text)?)
+    }
 
     fn join(&self, mut operator: Table, dashboard: Table) -> Result<Table, EditError> {
         overlay(&mut operator, dashboard);

@@ -7,7 +7,7 @@ use std::path::PathBuf;
 
 use clap::Args;
 use resources_core::contract::Thresholds;
-use resources_core::editing::{EditError, Editable, Part, overlay};
+use resources_core::editing::{EditError, Editable, ParseError, Part, overlay};
 use resources_core::service::Failure;
 use resources_core::service::reload::{Format, Source};
 use resources_core::text::parse_percentage;
@@ -123,12 +123,16 @@ impl Format for ThresholdArgs {
     const FILE: &'static str = "--thresholds";
 
     fn parse(&self, path: &str, text: &str) -> Result<LevelRules, Failure> {
-        self.with_flags(LevelRules::parse(path, text).map_err(Failure::settings)?)
+        self.parse_located(path, text).map_err(Failure::settings)
     }
 }
 
 impl Editable for ThresholdArgs {
     const PART: Part = Part::Levels;
+
+    fn parse_located(&self, path: &str, text: &str) -> Result<LevelRules, ParseError> {
+        Ok(self.with_flags(LevelRules::parse(path, text)?)?)
+    }
 
     fn join(&self, operator: Table, dashboard: Table) -> Result<Table, EditError> {
         self.reject_overridden(&dashboard)?;

@@ -21,7 +21,7 @@ use resources_model::contract::List;
 use resources_model::serde_error::SerdeErrorKind;
 use resources_service::Failure;
 use resources_service::reload::Format;
-use resources_service::settings_file::{self, SpannedError};
+use resources_service::settings_file::{self, SettingsFileError, SpannedError};
 use toml::Spanned;
 use toml::de::{DeTable, DeValue};
 
@@ -41,6 +41,17 @@ const EXAMPLE: &str = "write [check.NAME], and below it url = \"https://example.
 #[derive(Debug, Clone, Copy)]
 pub struct ChecksFile;
 
+impl ChecksFile {
+    /// Parses `text`, the content of the checks file `path`.
+    ///
+    /// # Errors
+    /// Names the file, the line and what is allowed there.
+    pub fn parse_checks(path: &str, text: &str) -> Result<Vec<Check>, SettingsFileError> {
+        let dir = Path::new(path).parent().unwrap_or(Path::new(""));
+        settings_file::parse(path, text, |text| read(text, dir))
+    }
+}
+
 impl Format for ChecksFile {
     /// The enabled checks, sorted by name.
     type Settings = Vec<Check>;
@@ -50,8 +61,7 @@ impl Format for ChecksFile {
     const PATHS_BEGIN_AT_FILE: bool = true;
 
     fn parse(&self, path: &str, text: &str) -> Result<Vec<Check>, Failure> {
-        let dir = Path::new(path).parent().unwrap_or(Path::new(""));
-        settings_file::parse(path, text, |text| read(text, dir)).map_err(Failure::settings)
+        Self::parse_checks(path, text).map_err(Failure::settings)
     }
 
     fn named_files(&self, text: &str) -> Vec<PathBuf> {

@@ -10,6 +10,7 @@ use std::path::{Path, PathBuf};
 
 use resources_core::service::Failure;
 use resources_core::service::reload::{Format, Source};
+use resources_core::service::settings_file::SettingsFileError;
 use resources_rules::Rules;
 use toml::de::{DeTable, DeValue};
 
@@ -18,15 +19,20 @@ use crate::notifications::{ActiveConfig, Channels};
 /// The format of the rules file, for reloading and editing it.
 pub(crate) struct RulesFile;
 
+impl RulesFile {
+    fn parse_config(path: &str, text: &str) -> Result<ActiveConfig, SettingsFileError> {
+        let rules = Rules::parse(path, text)?;
+        Ok(ActiveConfig { rules, channels: Some(Channels::parse(path, text)?) })
+    }
+}
+
 impl Format for RulesFile {
     type Settings = ActiveConfig;
     const NAME: &'static str = "rules";
     const FILE: &'static str = "rules file";
 
     fn parse(&self, path: &str, text: &str) -> Result<ActiveConfig, Failure> {
-        let rules = Rules::parse(path, text).map_err(Failure::settings)?;
-        let channels = Channels::parse(path, text).map_err(Failure::settings)?;
-        Ok(ActiveConfig { rules, channels: Some(channels) })
+        Self::parse_config(path, text).map_err(Failure::settings)
     }
 
     fn named_files(&self, text: &str) -> Vec<PathBuf> {

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use resources_model::contract::List;
 use resources_model::text::plain_line;
-use resources_service::Failure;
+use resources_service::settings_file::SettingsFileError;
 
 use crate::draft::Draft;
 use crate::entry::{Entry, Kind};
@@ -20,12 +20,12 @@ pub(crate) const MAX_ENTRIES: usize = 5_000;
 const MAX_CHECKS: usize = List::MAX_CHECKS;
 const MAX_NAME: usize = 64;
 
-/// The file name for a trial, which is a test parse of converted entries. Its errors begin with it.
+/// The file name for a trial, which is a test parse of converted entries.
 const TRIAL: &str = "trial";
 
 /// Parses a text, given with its path, as the service for that kind of entry does. Its errors
 /// contain no secrets.
-pub type Parser<'a> = &'a dyn Fn(Kind, &str, &str) -> Result<(), Failure>;
+pub type Parser<'a> = &'a dyn Fn(Kind, &str, &str) -> Result<(), SettingsFileError>;
 
 /// The result of an import. Its notes contain no secrets.
 #[derive(Debug)]
@@ -208,10 +208,6 @@ impl Names {
 }
 
 fn validate(parser: Parser<'_>, kind: Kind, text: &str) -> Result<(), String> {
-    parser(kind, TRIAL, text).map_err(|failure| {
-        // Drop the file name and line, which refer to a text that nobody sees.
-        let failure = failure.to_string();
-        let cause = failure.strip_prefix(TRIAL).and_then(|rest| rest.split_once(": "));
-        cause.map_or(&*failure, |(_, cause)| cause).to_owned()
-    })
+    // Leave out the file name and the line, which refer to a text that nobody sees.
+    parser(kind, TRIAL, text).map_err(|error| error.reason())
 }

@@ -3,12 +3,13 @@ use proptest::test_runner::RngSeed;
 
 use resources_checker::ChecksFile;
 use resources_service::reload::Format as _;
+use resources_service::settings_file::SettingsFileError;
 
 use super::*;
 
 /// Parses checks. The parser of jobs is covered by the tests of `resources check import`.
-pub(crate) fn parser(kind: Kind, path: &str, text: &str) -> Result<(), Failure> {
-    if kind == Kind::Check { ChecksFile.parse(path, text).map(drop) } else { Ok(()) }
+pub(crate) fn parser(kind: Kind, path: &str, text: &str) -> Result<(), SettingsFileError> {
+    if kind == Kind::Check { ChecksFile::parse_checks(path, text).map(drop) } else { Ok(()) }
 }
 
 impl Converted {

@@ -33,7 +33,7 @@ use crate::reload::Source;
 use crate::{Failure, file_parser};
 
 pub use draft::text_of;
-pub use editable::{Editable, Trial, overlay};
+pub use editable::{Editable, ParseError, Trial, overlay};
 pub use files::{read_shared, write_shared};
 pub use log::LOG_FILE;
 pub use messages::{
@@ -77,7 +77,7 @@ pub fn watch_settings<F: Editable>(
     }
 }
 
-/// Reads the settings once, as [`watch`] would activate them.
+/// Reads the settings once, as [`watch_settings`] would activate them.
 ///
 /// # Errors
 /// If one of the two files cannot be read or is invalid.

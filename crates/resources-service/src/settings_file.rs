@@ -26,11 +26,55 @@ pub fn read_text(path: &Path) -> io::Result<String> {
 
 /// Why a settings file cannot be used.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[error("{path}, line {line}: {reason}")]
+#[error("{path}, line {line}: {}", self.reason())]
 pub struct SettingsFileError {
     path: String,
     line: usize,
-    reason: String,
+    /// The entry that has the error, such as `notification channel phone`, if the message names it.
+    subject: Option<String>,
+    detail: String,
+}
+
+impl SettingsFileError {
+    /// Locates `error` in `text`, the content of the file `path`. Adds a hint, and hides secrets.
+    /// `subject` describes the entry that has the error, and is shown before the reason.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn new(path: &str, text: &str, subject: Option<&str>, error: &SpannedError) -> Self {
+        let line = text::line_at(text.as_bytes(), error.at.unwrap_or(0));
+        let written = text.lines().nth(line - 1).unwrap_or_default();
+        // Any quoted string on the line may be a secret under the wrong key.
+        let secrets = Secrets::likely(written.split(['"', '\'']).skip(1).step_by(2));
+        let mut detail = secrets.hide(&error.reason);
+        // With a subject the parser has recognised the entry, so its header is not the cause.
+        if let Some(header) = corrected_header(written, &detail).filter(|_| subject.is_none()) {
+            detail = format!("{detail}; write {header}");
+        } else if let Some(sign) = typographic_sign(written) {
+            detail = format!("{detail}; write plain quotes and spaces, not {sign:?}");
+        }
+        let subject = subject.map(|subject| secrets.hide(subject));
+        Self { path: path.to_owned(), line, subject, detail }
+    }
+
+    /// The line of the error, counted from 1.
+    #[must_use]
+    pub const fn line(&self) -> usize {
+        self.line
+    }
+
+    /// The message without the file and the line.
+    #[must_use]
+    pub fn reason(&self) -> String {
+        match &self.subject {
+            Some(subject) => format!("{subject}: {}", self.detail),
+            None => self.detail.clone(),
+        }
+    }
+
+    /// The reason without its subject; `None` if it has no subject.
+    pub(crate) fn detail(&self) -> Option<&str> {
+        self.subject.is_some().then_some(&*self.detail)
+    }
 }
 
 /// An error in the text of a settings file, before its position is converted to a line.
@@ -81,18 +125,7 @@ pub fn parse<T>(
     text: &str,
     read: impl FnOnce(&str) -> Result<T, SpannedError>,
 ) -> Result<T, SettingsFileError> {
-    read(text).map_err(|SpannedError { at, mut reason }| {
-        let line = text::line_at(text.as_bytes(), at.unwrap_or(0));
-        let written = text.lines().nth(line - 1).unwrap_or_default();
-        // Any quoted string on the line may be a secret under the wrong key.
-        reason = Secrets::likely(written.split(['"', '\'']).skip(1).step_by(2)).hide(&reason);
-        if let Some(header) = corrected_header(written, &reason) {
-            reason = format!("{reason}; write {header}");
-        } else if let Some(sign) = typographic_sign(written) {
-            reason = format!("{reason}; write plain quotes and spaces, not {sign:?}");
-        }
-        SettingsFileError { path: path.to_owned(), line, reason }
-    })
+    read(text).map_err(|error| SettingsFileError::new(path, text, None, &error))
 }
 
 /// Finds a typographic quote or a no-break space in `line`, as word processors and web pages insert

@@ -1,7 +1,7 @@
 //! Defines how the dashboard may edit checks. Its checks are added to the operator's, and never
 //! change them.
 
-use resources_service::editing::{EditError, Editable, Part, overlay};
+use resources_service::editing::{EditError, Editable, ParseError, Part, overlay};
 use toml::{Table, Value};
 
 use super::catalog::{self, Holds, Key};
@@ -12,6 +12,10 @@ const CHECK: &str = "check";
 
 impl Editable for ChecksFile {
     const PART: Part = Part::Checks;
+
+    fn parse_located(&self, path: &str, text: &str) -> Result<Self::Settings, ParseError> {
+        Ok(Self::parse_checks(path, text)?)
+    }
 
     fn join(&self, mut operator: Table, dashboard: Table) -> Result<Table, EditError> {
         if let Some(key) = dashboard.keys().find(|key| *key != CHECK) {

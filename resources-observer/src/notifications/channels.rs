@@ -7,7 +7,7 @@ use resources_core::bus::{Link, Publisher};
 use resources_core::contract::{HostName, Labels, RuleText};
 use resources_core::editing::Trial;
 use resources_core::service::Failure;
-use resources_core::service::settings_file::{self, SettingsFileError};
+use resources_core::service::settings_file::SettingsFileError;
 use resources_model::jobs::TokenDigest;
 use resources_rules::{HostRules, Rules};
 use tokio::sync::watch;
@@ -38,7 +38,7 @@ impl Channels {
     /// # Errors
     /// Names the file, the line and what is allowed there.
     pub fn parse(path: &str, text: &str) -> Result<Self, SettingsFileError> {
-        Ok(Self(settings_file::parse(path, text, config::parse)?.into()))
+        Ok(Self(config::parse(path, text)?.into()))
     }
 
     /// Describes each channel and each route for people. The text is empty if there are none.

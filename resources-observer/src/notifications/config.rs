@@ -5,7 +5,7 @@ use std::borrow::Cow;
 use std::sync::Arc;
 use std::time::Duration;
 
-use resources_core::service::settings_file::SpannedError;
+use resources_core::service::settings_file::{SettingsFileError, SpannedError};
 use resources_core::text::{Word, parse_duration};
 use resources_model::serde_error::SerdeErrorKind;
 use resources_model::zone::Zone;
@@ -323,8 +323,28 @@ fn is_name(name: &str) -> bool {
         && name.bytes().all(|byte| byte.is_ascii_alphanumeric() || matches!(byte, b'-' | b'_'))
 }
 
-/// Parses the text of a rules file.
-pub(super) fn parse(text: &str) -> Result<Config, SpannedError> {
+/// Parses `text`, the content of the rules file `path`.
+pub(super) fn parse(path: &str, text: &str) -> Result<Config, SettingsFileError> {
+    parse_text(text).map_err(|InvalidConfig { channel, error }| {
+        let subject = channel.map(|name| format!("notification channel {name}"));
+        SettingsFileError::new(path, text, subject.as_deref(), &error)
+    })
+}
+
+/// An error in the notification settings.
+struct InvalidConfig {
+    /// The name of the channel whose table has the error.
+    channel: Option<String>,
+    error: SpannedError,
+}
+
+impl From<SpannedError> for InvalidConfig {
+    fn from(error: SpannedError) -> Self {
+        Self { channel: None, error }
+    }
+}
+
+fn parse_text(text: &str) -> Result<Config, InvalidConfig> {
     let file = DeTable::parse(text).map_err(config_error)?;
     let span = file.span();
     let mut file = file.into_inner();
@@ -334,17 +354,17 @@ pub(super) fn parse(text: &str) -> Result<Config, SpannedError> {
             if !is_name(name.get_ref()) {
                 let allowed = "the name of a notification channel has 1 to 64 letters, digits, \
                                '-' and '_'";
-                return Err(SpannedError::of(&name, allowed));
+                return Err(SpannedError::of(&name, allowed).into());
             }
-            let channel = parse_channel(&name, table).map_err(|error| SpannedError {
-                reason: format!("notification channel {}: {}", name.get_ref(), error.reason),
-                ..error
+            let channel = parse_channel(&name, table).map_err(|error| InvalidConfig {
+                channel: Some(name.get_ref().to_string()),
+                error,
             });
             channels.push(channel?);
         }
     }
     if let Some(routes) = file.get("route").filter(|routes| routes.get_ref().as_array().is_none()) {
-        return Err(SpannedError::of(routes, "routes are a list of tables: write [[route]]"));
+        return Err(SpannedError::of(routes, "routes are a list of tables: write [[route]]").into());
     }
     let FileTable { page_url, time_zone, heartbeat, job: job_tokens, route: routes } =
         read(Spanned::new(span, DeValue::Table(file)))?;

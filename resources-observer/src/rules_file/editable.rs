@@ -1,7 +1,7 @@
 //! Makes the rules editable in the dashboard: says how its rules join the operator's, and which
 //! keys are secrets.
 
-use resources_core::editing::{EditError, Editable, Part, Trial};
+use resources_core::editing::{EditError, Editable, ParseError, Part, Trial};
 use resources_rules::join;
 use toml::{Table, Value};
 use url::Url;
@@ -46,6 +46,10 @@ const ADDRESSES: [&str; 8] =
 
 impl Editable for RulesFile {
     const PART: Part = Part::Rules;
+
+    fn parse_located(&self, path: &str, text: &str) -> Result<ActiveConfig, ParseError> {
+        Ok(Self::parse_config(path, text)?)
+    }
 
     fn join(&self, operator: Table, mut dashboard: Table) -> Result<Table, EditError> {
         allowed::check(&operator, &dashboard)?;

@@ -276,11 +276,11 @@ fn service_unavailable(part: Part) -> ApiError {
     ))
 }
 
-pub(super) fn edit_error(EditError { kind, field, reason }: EditError) -> ApiError {
+pub(super) fn edit_error(EditError { kind, field, reason, detail }: EditError) -> ApiError {
     let status = match kind {
         EditErrorKind::Invalid => StatusCode::BAD_REQUEST,
         EditErrorKind::Conflict => StatusCode::CONFLICT,
         EditErrorKind::Failed => StatusCode::SERVICE_UNAVAILABLE,
     };
-    ApiError::new(status, reason).at_field(field)
+    ApiError::new(status, reason).at_field(field).with_detail(detail)
 }

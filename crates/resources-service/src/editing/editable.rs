@@ -4,11 +4,24 @@ use futures_util::future::BoxFuture;
 use toml::{Table, Value};
 
 use super::messages::{EditError, Part};
+use crate::Failure;
 use crate::reload::Format;
+use crate::settings_file::SettingsFileError;
 
 /// A running test of a setting, such as a test notification. It resolves to a short message about
 /// its success or failure.
 pub type Trial = BoxFuture<'static, Result<String, String>>;
+
+/// Why a format rejects a text.
+#[derive(Debug, thiserror::Error)]
+pub enum ParseError {
+    /// The text has an error on a known line.
+    #[error(transparent)]
+    InText(#[from] SettingsFileError),
+    /// The cause is outside the text, such as a flag that contradicts it.
+    #[error(transparent)]
+    Other(#[from] Failure),
+}
 
 /// A settings format that can be edited in the dashboard.
 ///
@@ -17,6 +30,13 @@ pub type Trial = BoxFuture<'static, Result<String, String>>;
 pub trait Editable: Format + Sync {
     /// The part of the settings that this format describes.
     const PART: Part;
+
+    /// Parses `text` as [`Format::parse`] does, but keeps the line and the reason of an error
+    /// apart, so that a form can show the reason at the right field.
+    ///
+    /// # Errors
+    /// If the text is invalid.
+    fn parse_located(&self, path: &str, text: &str) -> Result<Self::Settings, ParseError>;
 
     /// Joins the operator's table and the dashboard's table into the table that is parsed.
     ///

@@ -9,7 +9,7 @@ use serde_json::Value;
 use toml::Spanned;
 use toml::de::{DeTable, DeValue};
 
-use super::editable::Editable;
+use super::editable::{Editable, ParseError};
 use super::messages::{EditError, EditErrorKind};
 use super::{secrets, tree};
 use crate::Failure;
@@ -54,24 +54,10 @@ impl OperatorFile {
             let both = format.join(self.table(), tree::to_toml(dashboard)?)?;
             toml::to_string(&both).map_err(|error| EditError::of(EditErrorKind::Invalid, error))?
         };
-        format.parse(&self.path, &text).or_else(|failure| {
+        format.parse_located(&self.path, &text).or_else(|error| {
             let part = if self.is_whole { None } else { format.parse_part(&self.path, &text) };
-            part.map(|(settings, _)| settings).ok_or_else(|| self.locate_error(&failure, &text))
+            part.map(|(settings, _)| settings).ok_or_else(|| locate_error(&error, &text))
         })
-    }
-
-    /// Converts a parse failure into an edit error. No user has seen the joined `text`, so the line
-    /// number is translated to the path of a key.
-    fn locate_error(&self, failure: &Failure, text: &str) -> EditError {
-        let message = failure.to_string();
-        let located = || {
-            let rest = message.split_once(&format!("{}, line ", self.path))?.1;
-            let (line, reason) = rest.split_once(": ")?;
-            let (line, table) = (line.parse::<usize>().ok()?, DeTable::parse(text).ok()?);
-            let is_on_line = |byte| line_at(text.as_bytes(), byte) == line;
-            Some(EditError::at(&path_in(table.get_ref(), &is_on_line).unwrap_or_default(), reason))
-        };
-        located().unwrap_or_else(|| EditError::of(EditErrorKind::Invalid, &message))
     }
 }
 
@@ -94,6 +80,17 @@ pub(super) fn without<F: Editable>(
     let mut rest = tree::to_toml(&rest)?;
     F::remove_conflicts(&tree::to_toml(&removed)?, &mut rest);
     Ok(tree::from_toml(rest.into()))
+}
+
+/// Converts an error in the joined `text` into an edit error. No user has seen that text, so the
+/// line number is translated to the path of a key.
+fn locate_error(error: &ParseError, text: &str) -> EditError {
+    let (ParseError::InText(error), Ok(table)) = (error, DeTable::parse(text)) else {
+        return EditError::of(EditErrorKind::Invalid, error);
+    };
+    let is_on_line = |byte| line_at(text.as_bytes(), byte) == error.line();
+    let field = path_in(table.get_ref(), &is_on_line).unwrap_or_default();
+    EditError { detail: error.detail().map(str::to_owned), ..EditError::at(&field, error.reason()) }
 }
 
 /// The path of the innermost key whose byte offset satisfies `is_meant`.
@@ -144,5 +141,37 @@ impl<F: Editable> Format for OperatorFormat<F> {
             OperatorFile { path: path.to_owned(), text: text.to_owned(), is_whole: false },
             effect,
         ))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::settings_file::{SettingsFileError, SpannedError};
+
+    const TEXT: &str = "[hook.a]\nserver = 1\n";
+
+    #[test]
+    fn the_field_of_an_error_does_not_depend_on_its_wording() {
+        let error = SpannedError::at(TEXT.find("server").unwrap(), "see x, line 1: y");
+        let error = SettingsFileError::new("x, line 1: z", TEXT, Some("hook a"), &error);
+        let EditError { field, reason, detail, .. } = locate_error(&error.into(), TEXT);
+        assert_eq!(field, ["hook", "a", "server"]);
+        assert_eq!(reason, "hook a: see x, line 1: y");
+        assert_eq!(detail.as_deref(), Some("see x, line 1: y"));
+    }
+
+    #[test]
+    fn an_error_outside_the_text_has_no_field() {
+        let error = locate_error(&Failure::settings("x, line 2: y").into(), TEXT);
+        assert_eq!(error, EditError::of(EditErrorKind::Invalid, "x, line 2: y"));
+    }
+
+    #[test]
+    fn an_error_without_a_detail_has_the_released_form() {
+        let json = r#"{"kind":"wrong","field":["a"],"reason":"b"}"#;
+        let error = EditError::at(&["a"], "b");
+        assert_eq!(serde_json::to_string(&error).unwrap(), json);
+        assert_eq!(serde_json::from_str::<EditError>(json).unwrap(), error);
     }
 }

@@ -142,6 +142,10 @@ pub struct EditError {
     pub field: Vec<String>,
     /// The cause and the remedy.
     pub reason: String,
+    /// If `reason` begins by naming the entry that has the error, the rest of it. The form of that
+    /// entry shows only this part.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub detail: Option<String>,
 }
 
 /// The kinds of edit error.
@@ -161,11 +165,11 @@ impl EditError {
     /// An error about the invalid value at the path `field`.
     pub fn at(field: &[impl AsRef<str>], reason: impl ToString) -> Self {
         let field = field.iter().map(|key| key.as_ref().to_owned()).collect();
-        Self { kind: EditErrorKind::Invalid, field, reason: reason.to_string() }
+        Self { field, ..Self::of(EditErrorKind::Invalid, reason) }
     }
 
     pub(super) fn of(kind: EditErrorKind, reason: impl ToString) -> Self {
-        Self { kind, field: Vec::new(), reason: reason.to_string() }
+        Self { kind, field: Vec::new(), reason: reason.to_string(), detail: None }
     }
 
     pub(super) fn in_file(&self, file: &Path) -> String {

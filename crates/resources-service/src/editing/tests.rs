@@ -45,13 +45,16 @@ impl Format for HooksFile {
     const FILE: &'static str = "file of hooks";
 
     fn parse(&self, path: &str, text: &str) -> Result<Hooks, Failure> {
-        settings_file::parse(path, text, |text| Ok(toml::from_str(text)?))
-            .map_err(Failure::settings)
+        self.parse_located(path, text).map_err(Failure::settings)
     }
 }
 
 impl Editable for HooksFile {
     const PART: Part = Part::Rules;
+
+    fn parse_located(&self, path: &str, text: &str) -> Result<Hooks, ParseError> {
+        Ok(settings_file::parse(path, text, |text| Ok(toml::from_str(text)?))?)
+    }
 
     fn join(
         &self,

@@ -93,6 +93,16 @@ fn the_errors_of_toml_are_classified() {
 }
 
 #[test]
+fn an_error_keeps_its_line_subject_and_reason_apart() {
+    let (text, error) = ("\nurl = 1", SpannedError::at(1, "a, line 7: b"));
+    let plain = SettingsFileError::new("s.toml, line 5: x", text, None, &error);
+    assert_eq!((plain.line(), &*plain.reason(), plain.detail()), (2, "a, line 7: b", None));
+    let about = SettingsFileError::new("s.toml", text, Some("hook: a"), &error);
+    assert_eq!(about.to_string(), "s.toml, line 2: hook: a: a, line 7: b");
+    assert_eq!(about.detail(), Some("a, line 7: b"));
+}
+
+#[test]
 fn typographic_quotes_and_spaces_are_reported() {
     for (text, line) in [("\nhosts = “db-*”", 2), ("hosts\u{a0}= \"db\"", 1)] {
         let error = parse("s.toml", text, read).unwrap_err().to_string();

@@ -5,7 +5,9 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use resources_service::Failure;
-use resources_service::editing::{self, EditError, Editable, Part, SettingsDir, overlay};
+use resources_service::editing::{
+    self, EditError, Editable, ParseError, Part, SettingsDir, overlay,
+};
 use resources_service::reload::{Format, Source};
 use toml::{Table, Value};
 
@@ -21,7 +23,7 @@ impl Format for StatusFormat {
     const PATHS_BEGIN_AT_FILE: bool = true;
 
     fn parse(&self, path: &str, text: &str) -> Result<Self::Settings, Failure> {
-        Ok(StatusFile::parse(path, text).map_err(Failure::settings)?.map(Arc::new))
+        self.parse_located(path, text).map_err(Failure::settings)
     }
 
     fn named_files(&self, text: &str) -> Vec<PathBuf> {
@@ -39,6 +41,10 @@ impl Format for StatusFormat {
 
 impl Editable for StatusFormat {
     const PART: Part = Part::Status;
+
+    fn parse_located(&self, path: &str, text: &str) -> Result<Self::Settings, ParseError> {
+        Ok(StatusFile::parse(path, text)?.map(Arc::new))
+    }
 
     fn join(&self, mut operator: Table, mut dashboard: Table) -> Result<Table, EditError> {
         // An empty list would replace the operator's entries or notes.

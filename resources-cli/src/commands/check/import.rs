@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 use resources_checker::ChecksFile;
 use resources_core::service::Failure;
-use resources_core::service::reload::Format as _;
+use resources_core::service::settings_file::SettingsFileError;
 use resources_import::{Converted, Kind, Targets};
 use resources_observer::alerts::Rules;
 
@@ -92,10 +92,10 @@ pub(super) fn run(args: &ImportArgs) -> Result<(), Failure> {
     Ok(())
 }
 
-fn parse(kind: Kind, path: &str, text: &str) -> Result<(), Failure> {
+fn parse(kind: Kind, path: &str, text: &str) -> Result<(), SettingsFileError> {
     match kind {
-        Kind::Check => ChecksFile.parse(path, text).map(drop),
-        Kind::Job => Rules::parse(path, text).map(drop).map_err(Failure::settings),
+        Kind::Check => ChecksFile::parse_checks(path, text).map(drop),
+        Kind::Job => Rules::parse(path, text).map(drop),
     }
 }
 

@@ -3,10 +3,10 @@
   import { untrack } from 'svelte';
   import type { Edit, TrialResult } from '../../lib/generated';
   import {
+    channelError,
     EXTRAS,
     NOTIFICATION_FORM as MESSAGES,
     NOTIFICATIONS,
-    withoutTable,
   } from '../../lib/messages/notifications';
   import { FORM } from '../../lib/messages/settings';
   import {
@@ -76,7 +76,7 @@
       if (!(error instanceof RequestError) || error.field[0] !== 'reaction') throw error;
       const [, , ...keys] = error.field;
       const isNamed = keys.length === 0 || service.fields.some(({ key }) => key === keys[0]);
-      const message = withoutTable(error.serverMessage ?? '');
+      const message = channelError(error);
       throw validationError(error.field, isNamed ? message : `${keys.join('.')}: ${message}`);
     }
   }

@@ -2,6 +2,7 @@
 
 import { hostTitle } from '../fleet/display-names.svelte';
 import type { TrialResult } from '../generated';
+import type { RequestError } from '../request';
 
 export const NOTIFICATIONS = {
   heading: 'Notification channels',
@@ -104,6 +105,9 @@ export const SENDING = 'Sending a test…';
 export const testResult = ({ ok, text }: TrialResult): string =>
   ok ? `Test sent: ${text}.` : `Test failed: ${text}.`;
 
-/** The observer's error, without the name of the channel before it. */
-export const withoutTable = (message: string): string =>
-  message.replace(/^notification channel [\w-]+: /, '');
+/** Observers that send no `detail` begin their errors like this. It must not change. */
+const RELEASED_PREFIX = /^notification channel [\w-]+: /;
+
+/** The observer's error about a channel, without the channel's name, which its form shows. */
+export const channelError = ({ detail, serverMessage = '' }: RequestError): string =>
+  detail ?? serverMessage.replace(RELEASED_PREFIX, '');
