@@ -11,6 +11,7 @@
 //! - `draft` applies edits to the dashboard's table, and `secrets` hides and restores its secrets.
 //! - `joined` parses that table together with the operator's file.
 //! - `log` records the changes, detects conflicts and undoes changes.
+//! - `tree` has the operations on tables, including the one diff.
 
 mod draft;
 mod editable;

@@ -6,8 +6,9 @@ use serde_json::Value;
 
 use super::editable::Editable;
 use super::files::read_shared;
-use super::messages::{Edit, EditError, EditErrorKind, Part};
-use super::{lists, secrets, tree};
+use super::messages::{Changed, Edit, EditError, EditErrorKind, Part};
+use super::tree::{self, Depth};
+use super::{lists, secrets};
 use crate::settings_file;
 
 /// The maximum number of keys in the path of an edit.
@@ -48,6 +49,17 @@ pub fn text_of(table: &Value) -> Result<String, EditError> {
 }
 
 impl Edit {
+    /// The edits that turn the table `before` into `after`. A list that has become empty is
+    /// removed.
+    pub fn between(before: &Value, after: &Value) -> Vec<Self> {
+        let edit = |Changed { path, after, .. }| {
+            let value =
+                if after.as_array().is_some_and(Vec::is_empty) { Value::Null } else { after };
+            Self { path, entry: None, value }
+        };
+        tree::diff(before, after, Depth::SharedTables).into_iter().map(edit).collect()
+    }
+
     /// Applies this edit to `table`.
     ///
     /// # Errors

@@ -184,8 +184,9 @@ impl<F: Editable> Editor<F> {
     /// 3. the file without its invalid entries;
     /// 4. an empty table.
     fn find_fallback(&self) -> Option<(Fallback, Value, F::Settings)> {
-        let without_conflicts =
-            draft::read(&self.file).ok().and_then(|dashboard| self.without_conflicts(&dashboard));
+        let without_conflicts = draft::read(&self.file)
+            .ok()
+            .and_then(|dashboard| self.operator.without_conflicts::<F>(&dashboard));
         let log = Log::read(&self.dir).unwrap_or_default();
         let is_set = |dashboard: &Value| *dashboard != tree::empty();
         let active = Some(self.active.clone()).filter(is_set);
@@ -236,20 +237,12 @@ impl<F: Editable> Editor<F> {
     fn wrong_entry(&self, dashboard: &Value, path: &[String]) -> Option<usize> {
         let [key, number, ..] = path else { return None };
         let (list, number) = (dashboard[key].as_array()?, number.parse::<usize>().ok()?);
-        let operator =
-            self.operator.table().get(key).and_then(toml::Value::as_array).map_or(0, Vec::len);
+        let operator = self.operator.table(&*self.format)[key].as_array().map_or(0, Vec::len);
         [number.saturating_sub(operator), number].into_iter().find(|index| {
             let mut shorter = dashboard.clone();
             shorter[key] = list.get(..=*index).unwrap_or_default().into();
             self.join(&shorter).is_err_and(|error| error.field == path)
         })
-    }
-
-    /// `dashboard` without the entries that conflict with the operator's file.
-    fn without_conflicts(&self, dashboard: &Value) -> Option<Value> {
-        let mut dashboard = tree::to_toml(dashboard).ok()?;
-        F::remove_conflicts(&self.operator.table(), &mut dashboard);
-        Some(tree::from_toml(dashboard.into()))
     }
 
     fn join(&self, dashboard: &Value) -> Result<F::Settings, EditError> {
@@ -263,13 +256,11 @@ impl<F: Editable> Editor<F> {
         let log = stored.as_ref().and_then(|dashboard| self.log(dashboard).ok());
         let log = log.or_else(|| Log::read(&self.dir).ok()).unwrap_or_default();
         let dashboard = stored.unwrap_or_else(|| self.active.clone());
-        let mut operator = self.operator.table();
-        self.format.add_flags(&mut operator);
         let state = State {
             fallback: self.listed_error.get().map(|_| secrets::hide::<F>(&self.active, &[])),
             warnings: self.warnings.clone(),
             operator_file: self.operator_path.clone(),
-            operator: secrets::hide::<F>(&tree::from_toml(operator.into()), &[]),
+            operator: secrets::hide::<F>(&self.operator.table(&*self.format), &[]),
             dashboard_file: self.file.display().to_string(),
             dashboard: secrets::hide::<F>(&dashboard, &[]),
             error: self.listed_error.get().map(|error| {
@@ -350,18 +341,15 @@ impl<F: Editable> Editor<F> {
     /// one change.
     fn join_edited(&self, before: &Value, after: &Value) -> Result<F::Settings, EditError> {
         self.join(after).or_else(|error| {
-            let former = self.conflicts(before);
-            let is_no_worse =
-                self.conflicts(after).iter().all(|conflict| former.contains(conflict));
-            self.join(&self.without_conflicts(after).filter(|_| is_no_worse).ok_or(error)?)
+            let former = self.operator.conflicts::<F>(before);
+            let is_no_worse = self
+                .operator
+                .conflicts::<F>(after)
+                .iter()
+                .all(|conflict| former.contains(conflict));
+            let rest = self.operator.without_conflicts::<F>(after).filter(|_| is_no_worse);
+            self.join(&rest.ok_or(error)?)
         })
-    }
-
-    /// The entries of `dashboard` that conflict with the operator's file, with their paths.
-    fn conflicts(&self, dashboard: &Value) -> Vec<(Vec<String>, Value)> {
-        self.without_conflicts(dashboard)
-            .map(|rest| tree::lacking(dashboard, &rest, &[]))
-            .unwrap_or_default()
     }
 
     /// Reads the log, and records any manual edits that led to the stored table `dashboard`. The
@@ -383,7 +371,7 @@ impl<F: Editable> Editor<F> {
                 |(path, _): &(Vec<String>, Value)| path.iter().any(|key| key == name);
             // Don't drop a conflicting entry here, or the trial would test the operator's entry of
             // the same name.
-            let is_left_out = self.conflicts(&after).iter().any(is_tested_entry);
+            let is_left_out = self.operator.conflicts::<F>(&after).iter().any(is_tested_entry);
             let settings =
                 if is_left_out { self.join(&after) } else { self.join_edited(&dashboard, &after) }?;
             Ok((self.format.trial(settings, name)?, permit))

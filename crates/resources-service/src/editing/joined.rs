@@ -1,5 +1,5 @@
 //! Joins the operator's file and the dashboard's table into one TOML text, and parses it with the
-//! format's own parser.
+//! format's own parser. Also finds the dashboard's entries that conflict with the operator's file.
 
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -10,8 +10,9 @@ use toml::Spanned;
 use toml::de::{DeTable, DeValue};
 
 use super::editable::{Editable, ParseError};
-use super::messages::{EditError, EditErrorKind};
-use super::{secrets, tree};
+use super::messages::{Changed, EditError, EditErrorKind};
+use super::secrets;
+use super::tree::{self, Depth};
 use crate::Failure;
 use crate::reload::{Format, Source};
 
@@ -36,8 +37,39 @@ impl OperatorFile {
         Ok(Self { path: path.to_owned(), text: text.to_owned(), is_whole: true })
     }
 
-    pub(super) fn table(&self) -> toml::Table {
+    /// The file as its format takes it. Unlike a JSON value, this table keeps dates apart from
+    /// strings.
+    fn toml(&self) -> toml::Table {
         self.text.parse().unwrap_or_default()
+    }
+
+    /// The operator's table, with the values that the service's flags override.
+    pub(super) fn table<F: Editable>(&self, format: &F) -> Value {
+        let mut table = self.toml();
+        format.add_flags(&mut table);
+        tree::from_toml(table.into())
+    }
+
+    /// `dashboard` without the entries that conflict with this file.
+    pub(super) fn without_conflicts<F: Editable>(&self, dashboard: &Value) -> Option<Value> {
+        remove_conflicts::<F>(&self.toml(), dashboard).ok()
+    }
+
+    /// The values and list entries of `dashboard` that conflict with this file, with their paths.
+    pub(super) fn conflicts<F: Editable>(&self, dashboard: &Value) -> Vec<(Vec<String>, Value)> {
+        let Some(rest) = self.without_conflicts::<F>(dashboard) else { return Vec::new() };
+        let mut conflicts = Vec::new();
+        for Changed { path, before, after } in tree::diff(dashboard, &rest, Depth::RemovedTables) {
+            let is_kept = |entry: &Value| after.as_array().is_some_and(|kept| kept.contains(entry));
+            match before {
+                Value::Array(entries) => {
+                    let removed = entries.into_iter().filter(|entry| !is_kept(entry));
+                    conflicts.extend(removed.map(|entry| (path.clone(), entry)));
+                }
+                value => conflicts.push((path, value)),
+            }
+        }
+        conflicts
     }
 
     /// The settings of this file joined with `dashboard`. Entries that lack a secret are left out.
@@ -51,7 +83,7 @@ impl OperatorFile {
         let text = if *dashboard == tree::empty() {
             self.text.clone()
         } else {
-            let both = format.join(self.table(), tree::to_toml(dashboard)?)?;
+            let both = format.join(self.toml(), tree::to_toml(dashboard)?)?;
             toml::to_string(&both).map_err(|error| EditError::of(EditErrorKind::Invalid, error))?
         };
         format.parse_located(&self.path, &text).or_else(|error| {
@@ -77,8 +109,16 @@ pub(super) fn without<F: Editable>(
         return Ok(rest);
     }
     // Remove the dependent entries in the same way as if the operator had taken these names.
-    let mut rest = tree::to_toml(&rest)?;
-    F::remove_conflicts(&tree::to_toml(&removed)?, &mut rest);
+    remove_conflicts::<F>(&tree::to_toml(&removed)?, &rest)
+}
+
+/// Calls [`Editable::remove_conflicts`] on a copy of `dashboard`.
+fn remove_conflicts<F: Editable>(
+    operator: &toml::Table,
+    dashboard: &Value,
+) -> Result<Value, EditError> {
+    let mut rest = tree::to_toml(dashboard)?;
+    F::remove_conflicts(operator, &mut rest);
     Ok(tree::from_toml(rest.into()))
 }
 

@@ -1,7 +1,6 @@
 //! Records the changes to the dashboard's table, to detect conflicts and to undo changes. For
 //! undoing, the log contains the former values, including secrets.
 
-use std::collections::BTreeSet;
 use std::io;
 use std::path::Path;
 
@@ -11,7 +10,7 @@ use serde_json::{Map, Value};
 use super::files::{read_shared, write_shared};
 use super::lists;
 use super::messages::{Change, Changed, Edit, EditError, EditErrorKind, SettingsOperation};
-use super::tree::{get, overlap, set};
+use super::tree::{Depth, diff, get, overlap, set};
 use crate::now_ms;
 
 /// The name of the log's file in the directory of a part.
@@ -119,7 +118,8 @@ impl Log {
     /// Records manual edits of the file, whose table is now `dashboard`, so that an open form does
     /// not overwrite them. Returns whether there were any.
     pub(super) fn catch_up(&mut self, dashboard: &Value) -> bool {
-        let paths = differing(&Value::Object(self.table.clone()), dashboard, Vec::new());
+        let changed = diff(&Value::Object(self.table.clone()), dashboard, Depth::Entries);
+        let paths: Vec<_> = changed.into_iter().map(|changed| changed.path).collect();
         let has_changed = !paths.is_empty();
         if has_changed {
             self.last_requested_id = Some(self.last_requested_id());
@@ -201,21 +201,6 @@ fn touches(changed: &Changed, edit: &Edit) -> bool {
 
 fn conflict(path: &[String], reason: String) -> EditError {
     EditError { kind: EditErrorKind::Conflict, ..EditError::at(path, reason) }
-}
-
-/// The paths below `path` at which two tables differ, at most two keys deep, such as `host.web-1`.
-fn differing(before: &Value, after: &Value, path: Vec<String>) -> Vec<Vec<String>> {
-    match (before, after) {
-        _ if before == after => Vec::new(),
-        (Value::Object(one), Value::Object(other)) if path.len() < 2 => {
-            let keys: BTreeSet<&String> = one.keys().chain(other.keys()).collect();
-            let below = |key: &String| {
-                differing(&before[key], &after[key], [path.clone(), vec![key.clone()]].concat())
-            };
-            keys.into_iter().flat_map(below).collect()
-        }
-        _ => vec![path],
-    }
 }
 
 #[cfg(test)]

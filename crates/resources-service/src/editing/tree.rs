@@ -1,9 +1,13 @@
-//! Works on settings tables as JSON values, the form in which the dashboard has them: gets and sets
-//! values by path, compares tables, and converts them to and from TOML.
+//! Works on settings tables: gets and sets values by path, and compares tables.
+//!
+//! Editing has one form of a table, the JSON value, which is also what the dashboard gets. A table
+//! is converted to and from TOML only to read or write a file, and to pass it to its format.
+
+use std::collections::BTreeSet;
 
 use serde_json::{Map, Value};
 
-use super::messages::EditError;
+use super::messages::{Changed, EditError};
 
 pub(super) fn empty() -> Value {
     Value::Object(Map::new())
@@ -62,23 +66,42 @@ pub(super) fn walk<E>(
     Ok(())
 }
 
-/// The keys and list entries that are in `whole`, the value at `path`, but not in `rest`.
-pub(super) fn lacking(whole: &Value, rest: &Value, path: &[String]) -> Vec<(Vec<String>, Value)> {
-    match whole {
-        _ if whole == rest => Vec::new(),
-        Value::Object(table) if !table.is_empty() => table
-            .iter()
-            .flat_map(|(key, one)| {
-                lacking(one, &rest[key], &[path, std::slice::from_ref(key)].concat())
-            })
-            .collect(),
-        Value::Array(list) => list
-            .iter()
-            .filter(|item| rest.as_array().is_none_or(|rest| !rest.contains(item)))
-            .map(|item| (path.to_vec(), item.clone()))
-            .collect(),
-        _ => vec![(path.to_vec(), whole.clone())],
+/// How far [`diff`] descends into tables. It never descends into a list.
+#[derive(Clone, Copy)]
+pub(super) enum Depth {
+    /// Into tables that both sides have, but only down to entries such as `host.web-1`.
+    Entries,
+    /// Into all tables that both sides have. An added or removed table is one difference.
+    SharedTables,
+    /// Also into removed tables, so that each removed value is a difference.
+    RemovedTables,
+}
+
+/// The differences between two tables, ordered by their paths.
+pub(super) fn diff(before: &Value, after: &Value, depth: Depth) -> Vec<Changed> {
+    diff_at(Vec::new(), before, after, depth)
+}
+
+fn diff_at(path: Vec<String>, before: &Value, after: &Value, depth: Depth) -> Vec<Changed> {
+    if before == after {
+        return Vec::new();
     }
+    let are_tables = before.is_object() && after.is_object();
+    let descends = match depth {
+        Depth::Entries => are_tables && path.len() < 2,
+        Depth::SharedTables => are_tables,
+        Depth::RemovedTables => before.as_object().is_some_and(|table| !table.is_empty()),
+    };
+    if !descends {
+        return vec![Changed { path, before: before.clone(), after: after.clone() }];
+    }
+    let tables = [before, after].into_iter().filter_map(Value::as_object);
+    let keys: BTreeSet<&String> = tables.flat_map(|table| table.keys()).collect();
+    let below = |key: &String| {
+        let path = [path.as_slice(), std::slice::from_ref(key)].concat();
+        diff_at(path, &before[key], &after[key], depth)
+    };
+    keys.into_iter().flat_map(below).collect()
 }
 
 /// Whether one path is a prefix of the other.
@@ -101,6 +124,7 @@ pub(super) fn from_toml(value: toml::Value) -> Value {
     }
 }
 
+/// Converts JSON to TOML. Fails at a value that TOML cannot represent.
 pub(super) fn to_toml(tree: &Value) -> Result<toml::Table, EditError> {
     let mut tree = tree.clone();
     walk(&mut tree, &mut Vec::new(), &mut |value, path| match value {
@@ -124,5 +148,29 @@ pub(super) fn is_same(one: &Value, other: &Value) -> bool {
             a.len() == b.len() && a.iter().all(|(key, a)| is_same(a, &other[key]))
         }
         _ => one == other,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn the_depth_decides_at_which_paths_tables_differ() {
+        let before = json!({"host": {"a": {"x": 1, "y": 2}, "b": {"x": 1}}, "route": [1], "z": 1});
+        let after = json!({"host": {"a": {"x": 3, "y": 2}}, "route": [1, 2], "z": 1});
+        for (depth, expected) in [
+            (Depth::Entries, ["host.a", "host.b", "route"]),
+            (Depth::SharedTables, ["host.a.x", "host.b", "route"]),
+            (Depth::RemovedTables, ["host.a.x", "host.b.x", "route"]),
+        ] {
+            let changes = diff(&before, &after, depth);
+            let paths: Vec<String> = changes.iter().map(|it| it.path.join(".")).collect();
+            assert_eq!(paths, expected);
+            assert!(changes[1].after.is_null() && changes[2].before == json!([1]));
+            assert!(diff(&before, &before, depth).is_empty());
+        }
     }
 }

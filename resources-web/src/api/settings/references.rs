@@ -1,8 +1,6 @@
 //! Finds every reference to a host or a check in the dashboard's settings, and computes the edits
 //! that update them after a rename or a removal.
 
-use std::collections::BTreeSet;
-
 use resources_core::editing::Edit;
 use resources_status::slug;
 use serde_json::{Map, Value};
@@ -27,7 +25,7 @@ impl Moved<'_> {
             self.in_groups_and_routes(&mut after);
         }
         self.in_rules(&mut after);
-        differences(settings, &after, Vec::new())
+        Edit::between(settings, &after)
     }
 
     /// Moves or removes the table `[host.NAME]` or `[check.NAME]`. If the new name already has a
@@ -102,25 +100,6 @@ fn retain(values: &mut Value, mut rename_or_drop: impl FnMut(&mut Value) -> bool
             !list.is_empty()
         }
         one => rename_or_drop(one),
-    }
-}
-
-/// Returns the edits that turn `before` into `after`, which are both at `path`.
-fn differences(before: &Value, after: &Value, path: Vec<String>) -> Vec<Edit> {
-    match (before, after) {
-        _ if before == after => Vec::new(),
-        (Value::Object(one), Value::Object(other)) => {
-            let keys: BTreeSet<_> = one.keys().chain(other.keys()).cloned().collect();
-            keys.into_iter()
-                .flat_map(|key| {
-                    differences(&before[&key], &after[&key], [path.clone(), vec![key]].concat())
-                })
-                .collect()
-        }
-        (_, Value::Array(list)) if list.is_empty() => {
-            vec![Edit { path, entry: None, value: Value::Null }]
-        }
-        _ => vec![Edit { path, entry: None, value: after.clone() }],
     }
 }
 
