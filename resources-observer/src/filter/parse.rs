@@ -2,6 +2,8 @@
 
 use std::str::FromStr;
 
+use resources_model::filter_syntax::{self, Split};
+
 use super::value::{Operand, Order, Text, Token};
 use super::{Condition, Filter, Term};
 
@@ -21,7 +23,7 @@ impl FromStr for Filter {
 
     fn from_str(text: &str) -> Result<Self, Self::Err> {
         check_length(text)?;
-        let terms = split_outside_quotes(text, char::is_whitespace)?;
+        let terms = checked_pieces(filter_syntax::terms(text))?;
         let terms: Vec<Term> = terms
             .into_iter()
             .filter(|term| !term.is_empty())
@@ -42,31 +44,15 @@ pub(super) fn check_length(text: &str) -> Result<(), FilterError> {
     }
 }
 
-/// Splits `text` at each character that `separates`, unless it is inside quotes.
-pub(super) fn split_outside_quotes(
-    text: &str,
-    separates: impl Fn(char) -> bool,
-) -> Result<Vec<&str>, FilterError> {
-    let mut pieces = Vec::new();
-    let (mut start, mut quoted, mut escaped) = (0, false, false);
-    for (at, c) in text.char_indices() {
-        if escaped {
-            escaped = false;
-        } else if c == '"' {
-            quoted = !quoted;
-        } else if quoted {
-            escaped = c == '\\';
-        } else if separates(c) {
-            pieces.push(&text[start..at]);
-            start = at + c.len_utf8();
+/// The texts of the pieces of `split`, or an error if a quote is not closed.
+pub(super) fn checked_pieces(split: Split<'_>) -> Result<Vec<&str>, FilterError> {
+    let texts: Vec<&str> = split.pieces.into_iter().map(|piece| piece.text).collect();
+    match texts.last() {
+        Some(last) if split.has_open_quote => {
+            Err(FilterError(format!("`{last}`: a quote (\") is not closed")))
         }
+        _ => Ok(texts),
     }
-    let last = &text[start..];
-    if quoted {
-        return Err(FilterError(format!("`{last}`: a quote (\") is not closed")));
-    }
-    pieces.push(last);
-    Ok(pieces)
 }
 
 fn term(text: &str) -> Result<Term, FilterError> {
@@ -103,7 +89,7 @@ fn term(text: &str) -> Result<Term, FilterError> {
         Condition::Ordered(order, operand)
     } else {
         let mut texts = Vec::new();
-        for value in split_outside_quotes(values, |c| c == '|')? {
+        for value in checked_pieces(filter_syntax::values(values))? {
             texts.extend(read_texts(value).map_err(because)?);
         }
         if texts.len() > MAX_VALUES {

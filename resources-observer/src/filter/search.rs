@@ -5,10 +5,11 @@
 //! are tested with the same cases, in `static/src/lib/cases/filters.json`.
 
 use resources_core::metric::MetricName;
+use resources_model::filter_syntax;
 
 use super::Filter;
 use super::fields::ALERT;
-use super::parse::{FilterError, check_length, split_outside_quotes};
+use super::parse::{FilterError, check_length, checked_pieces};
 
 /// Further fields of alerts and of the search, and names that people are likely to guess. None of
 /// them is treated as a label.
@@ -20,7 +21,7 @@ const RESERVED: [&str; 13] = [
 /// Parses `text` after rewriting each term from the syntax of the search to that of filters.
 pub(super) fn parse(text: &str) -> Result<Filter, FilterError> {
     check_length(text)?;
-    let terms = split_outside_quotes(text, char::is_whitespace)?.into_iter();
+    let terms = checked_pieces(filter_syntax::terms(text))?.into_iter();
     let terms = terms.map(|term| translated(term).unwrap_or_else(|| term.to_owned()));
     terms.collect::<Vec<_>>().join(" ").parse()
 }
@@ -62,16 +63,7 @@ fn is_label(field: &str) -> bool {
 
 /// Replaces each comma outside of quotes and braces with `|`.
 fn with_bars(values: &str) -> String {
-    let mut text = String::new();
-    for (index, piece) in
-        split_outside_quotes(values, |c| c == ',').into_iter().flatten().enumerate()
-    {
-        if index > 0 {
-            text.push(if text.rfind('{') > text.rfind('}') { ',' } else { '|' });
-        }
-        text += piece;
-    }
-    text
+    checked_pieces(filter_syntax::search_values(values)).unwrap_or_default().join("|")
 }
 
 #[cfg(test)]

@@ -2,6 +2,7 @@
 //! that update them after a rename or a removal.
 
 use resources_core::editing::Edit;
+use resources_model::filter_syntax;
 use resources_status::slug;
 use serde_json::{Map, Value};
 
@@ -114,52 +115,19 @@ fn prune_note(note: &mut Value, gone: &[Value]) -> bool {
 /// Replaces `from` with `to` in a route's filter, wherever it is a whole value of `host=`, `host!=`
 /// or `host:`.
 fn renamed_in_filter(filter: &str, from: &str, to: &str) -> String {
-    let (mut renamed, mut is_host) = (String::new(), false);
-    let mut is_new_term = true;
-    for piece in pieces(filter) {
-        let text = piece.trim_end_matches(is_separator);
-        let mut value = text;
-        if is_new_term {
-            let rest = ["host=", "host!=", "host:"]
-                .iter()
-                .find_map(|field| text.trim_start_matches(['-', '!']).strip_prefix(field));
-            (is_host, value) = (rest.is_some(), rest.unwrap_or(text));
+    let mut renamed = String::new();
+    for term in filter_syntax::terms(filter).pieces {
+        let condition = term.text.trim_start_matches(['-', '!']);
+        let hosts = ["host=", "host!=", "host:"].iter().find_map(|it| condition.strip_prefix(it));
+        let hosts = hosts.unwrap_or_default();
+        renamed.push_str(&term.text[..term.text.len() - hosts.len()]);
+        for host in filter_syntax::search_values(hosts).pieces {
+            let name = if host.text.trim_matches('"') == from { to } else { host.text };
+            renamed.extend([name, host.separator]);
         }
-        if is_host && value.trim_matches('"') == from {
-            renamed.extend([&text[..text.len() - value.len()], to, &piece[text.len()..]]);
-        } else {
-            renamed.push_str(piece);
-        }
-        is_new_term = !piece.ends_with(['|', ',']);
+        renamed.push_str(term.separator);
     }
     renamed
-}
-
-fn is_separator(character: char) -> bool {
-    matches!(character, '|' | ',') || character.is_whitespace()
-}
-
-/// Splits a filter after each separator that is not inside quotes or braces.
-fn pieces(filter: &str) -> Vec<&str> {
-    let (mut pieces, mut start) = (Vec::new(), 0);
-    let (mut is_quoted, mut is_escaped) = (false, false);
-    for (at, character) in filter.char_indices() {
-        if is_escaped {
-            is_escaped = false;
-        } else if character == '"' {
-            is_quoted = !is_quoted;
-        } else if is_quoted {
-            is_escaped = character == '\\';
-        } else if is_separator(character)
-            && (character != ',' || filter[start..at].rfind('{') <= filter[start..at].rfind('}'))
-        {
-            let end = at + character.len_utf8();
-            pieces.push(&filter[start..end]);
-            start = end;
-        }
-    }
-    pieces.push(&filter[start..]);
-    pieces
 }
 
 #[cfg(test)]
