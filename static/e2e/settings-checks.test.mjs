@@ -185,7 +185,7 @@ describe('checks and the status page in the settings', () => {
     await button('Save').click();
     await page.getByRole('dialog').waitFor({ state: 'hidden' });
     const { proxy, json } = (await stored('checks')).check.queue;
-    assert.deepEqual(proxy, { hidden: true, hint: `http://…@${target}` });
+    assert.deepEqual(proxy, { hidden: true, hint: `http://…@${target}`, is_masked: true });
     assert.deepEqual(json, [{ path: 'jobs', length: { above: '2' } }]);
 
     await choose('queue', 'Edit…');

@@ -34,14 +34,14 @@ use crate::reload::Source;
 use crate::{Failure, file_parser};
 
 pub use draft::text_of;
-pub use editable::{Editable, ParseError, Trial, overlay};
+pub use editable::{Editable, Hint, ParseError, Trial, overlay};
 pub use files::{read_shared, write_shared};
 pub use log::LOG_FILE;
 pub use messages::{
     Change, Changed, Edit, EditError, EditErrorKind, EditResponse, Part, Request,
     SettingsOperation, State,
 };
-pub use secrets::fill_in_hints;
+pub use secrets::{fill_in_hints, has_placeholder, upgrade_hints};
 
 /// The flag that names the settings directory, which has one subdirectory for each part.
 #[derive(Debug, Clone, Default, Args)]

@@ -1,7 +1,7 @@
 //! Defines how the dashboard may edit checks. Its checks are added to the operator's, and never
 //! change them.
 
-use resources_service::editing::{EditError, Editable, ParseError, Part, overlay};
+use resources_service::editing::{EditError, Editable, Hint, ParseError, Part, overlay};
 use toml::{Table, Value};
 
 use super::catalog::{self, Holds, Key};
@@ -58,15 +58,15 @@ impl Editable for ChecksFile {
     }
 
     /// Shows a secret URL with `…` for each hidden part.
-    fn hint(path: &[&str], secret: &str, check: &serde_json::Value) -> Option<String> {
+    fn hint(path: &[&str], secret: &str, check: &serde_json::Value) -> Option<Hint> {
         if key_at(path)?.name == "proxy" {
             return proxy::hint(secret);
         }
         let target = Target::parse(secret).ok().filter(|_| matches!(path, [_, _, "url"]))?;
         Some(match target.has_secret() {
-            false => target.shown(),
-            true if check["secret_path"] == false => target.shown_with_path(),
-            true => target.shown() + "/…",
+            false => Hint { text: target.shown(), is_masked: false },
+            true if check["secret_path"] == false => target.hint_with_path(),
+            true => Hint { text: target.shown() + "/…", is_masked: true },
         })
     }
 

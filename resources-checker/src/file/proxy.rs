@@ -2,6 +2,7 @@
 
 use percent_encoding::percent_decode_str;
 use resources_model::text::Word;
+use resources_service::editing::Hint;
 use url::{Host, Position, Url};
 
 use crate::probe::route::{Protocol, Proxy};
@@ -36,10 +37,12 @@ pub(super) fn parse(text: &str) -> Result<Option<Proxy>, String> {
 }
 
 /// Replaces the credentials in `text` with `…`. Returns `None` if the URL is invalid.
-pub(super) fn hint(text: &str) -> Option<String> {
+pub(super) fn hint(text: &str) -> Option<Hint> {
     parse(text).ok()?;
     Some(match text.split_once("://").zip(text.rsplit_once('@')) {
-        Some(((scheme, _), (_, server))) => format!("{scheme}://…@{server}"),
-        None => text.to_owned(),
+        Some(((scheme, _), (_, server))) => {
+            Hint { text: format!("{scheme}://…@{server}"), is_masked: true }
+        }
+        None => Hint { text: text.to_owned(), is_masked: false },
     })
 }

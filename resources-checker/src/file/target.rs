@@ -1,5 +1,6 @@
 //! Parses the URL of a check. It may be a secret, so errors never quote it.
 
+use resources_service::editing::Hint;
 use url::{Host, ParseError, Url};
 
 use super::nearest;
@@ -133,11 +134,13 @@ impl Target {
 
     /// Like [`shown`](Self::shown), but with the path, and with `…` for credentials and for a
     /// query.
-    pub(super) fn shown_with_path(&self) -> String {
-        let credentials = if self.url.authority().contains('@') { "://…@" } else { "://" };
-        self.shown().replacen("://", credentials, 1)
-            + self.url.path()
-            + self.url.query().map_or("", |_| "?…")
+    pub(super) fn hint_with_path(&self) -> Hint {
+        let has_credentials = self.url.authority().contains('@');
+        let has_query = self.url.query().is_some();
+        let credentials = if has_credentials { "://…@" } else { "://" };
+        let query = if has_query { "?…" } else { "" };
+        let text = self.shown().replacen("://", credentials, 1) + self.url.path() + query;
+        Hint { text, is_masked: has_credentials || has_query }
     }
 
     /// The parts of the URL that are not secret.

@@ -134,7 +134,7 @@ fn secrets_of_all_kinds_are_hidden_and_a_hint_has_only_the_server() {
     }
     assert!(is_secret("heartbeat.url") && is_secret("page_url") && !is_secret("reaction.a.type"));
     let url = "https://me:word@chat.example.com:8443/hook/key?key=1";
-    let hint = |key| RulesFile::hint(&["reaction", "a", key], url, &Value::Null);
+    let hint = |key| RulesFile::hint(&["reaction", "a", key], url, &Value::Null).map(|it| it.text);
     assert_eq!(hint("url").as_deref(), Some("https://chat.example.com:8443"));
     assert_eq!(hint("token"), None);
 }

@@ -1,7 +1,7 @@
 //! Makes the rules editable in the dashboard: says how its rules join the operator's, and which
 //! keys are secrets.
 
-use resources_core::editing::{EditError, Editable, ParseError, Part, Trial};
+use resources_core::editing::{EditError, Editable, Hint, ParseError, Part, Trial};
 use resources_rules::join;
 use toml::{Table, Value};
 use url::Url;
@@ -79,7 +79,7 @@ impl Editable for RulesFile {
         }
     }
 
-    fn hint(path: &[&str], secret: &str, _: &serde_json::Value) -> Option<String> {
+    fn hint(path: &[&str], secret: &str, _: &serde_json::Value) -> Option<Hint> {
         let is_url = matches!(
             path,
             ["page_url"]
@@ -88,7 +88,7 @@ impl Editable for RulesFile {
                 | ["reaction", _, "oauth", "token_url" | "proxy"]
         );
         let url: Url = secret.parse().ok().filter(|_| is_url)?;
-        url.has_host().then(|| url.origin().ascii_serialization())
+        url.has_host().then(|| Hint { text: url.origin().ascii_serialization(), is_masked: false })
     }
 
     fn warnings(ActiveConfig { rules, channels }: &ActiveConfig) -> Vec<String> {

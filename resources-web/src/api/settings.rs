@@ -22,7 +22,7 @@ use resources_core::editing::exchange::{self, ExchangeError};
 use resources_core::editing::{
     self, Change, Edit, EditError, EditErrorKind, EditResponse, Part, Request,
 };
-use serde_json::{Value, json};
+use serde_json::json;
 use tokio::sync::Semaphore;
 
 pub(super) use self::references::Moved;
@@ -71,12 +71,16 @@ fn parse_part(name: &str) -> ApiResult<Part> {
 pub(super) async fn published(state: &AppState, part: Part) -> ApiResult<editing::State> {
     let Some(dir) = part_dir(state, part) else { return Ok(editing::State::default()) };
     let read = tokio::task::spawn_blocking(move || exchange::state(&dir)).await;
-    read.map_err(|_| ApiError::internal())?.map(Option::unwrap_or_default).map_err(|error| {
+    let read = read.map_err(|_| ApiError::internal())?.map_err(|error| {
         ApiError::unavailable(format!(
             "the directory of the {} cannot be read: {error}",
             part.name()
         ))
-    })
+    });
+    let mut found: editing::State = read?.unwrap_or_default();
+    editing::upgrade_hints(&mut found.operator);
+    editing::upgrade_hints(&mut found.dashboard);
+    Ok(found)
 }
 
 pub(super) async fn overview(cx: Context) -> Json<SettingsOverview> {
@@ -177,17 +181,8 @@ fn service_unavailable_with_toml(part: Part, edits: Vec<Edit>) -> ApiError {
     match applied.and_then(|()| editing::text_of(&table)) {
         Err(error) => edit_error(error),
         // Only the service knows a stored secret, so the text would be incomplete.
-        Ok(_) if has_hidden_secret(&table) => service_unavailable(part),
+        Ok(_) if editing::has_placeholder(&table) => service_unavailable(part),
         Ok(text) => service_unavailable(part).with_text(text),
-    }
-}
-
-/// Whether `value` contains `{"hidden": true}`, the placeholder for a stored secret.
-fn has_hidden_secret(value: &Value) -> bool {
-    match value {
-        Value::Object(table) => value["hidden"] == true || table.values().any(has_hidden_secret),
-        Value::Array(list) => list.iter().any(has_hidden_secret),
-        _ => false,
     }
 }
 

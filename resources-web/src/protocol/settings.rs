@@ -28,7 +28,8 @@ pub struct SettingsOverview {
 }
 
 /// `GET /api/v1/settings/{part}`. Each secret is `{"hidden": true}`, and may have a `hint`. With
-/// `is_missing` the secret must be entered again.
+/// `is_masked` the hint has a mark in place of a part of the secret. With `is_missing` the secret
+/// must be entered again.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
 pub struct PartSettings {

@@ -12,6 +12,16 @@ use crate::settings_file::SettingsFileError;
 /// its success or failure.
 pub type Trial = BoxFuture<'static, Result<String, String>>;
 
+/// The part of a secret that may be shown.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Hint {
+    /// The text to show, such as `https://example.com/…`.
+    pub text: String,
+    /// Whether the text has a mark, such as `…`, in place of a part of the secret. A check's hint
+    /// without one is the whole value.
+    pub is_masked: bool,
+}
+
 /// Why a format rejects a text.
 #[derive(Debug, thiserror::Error)]
 pub enum ParseError {
@@ -58,7 +68,7 @@ pub trait Editable: Format + Sync {
 
     /// The part of the `secret` at `path` that may be shown, such as the host of a URL. `table` is
     /// the table that contains the secret, or `null` if that is not known.
-    fn hint(_path: &[&str], _secret: &str, _table: &serde_json::Value) -> Option<String> {
+    fn hint(_path: &[&str], _secret: &str, _table: &serde_json::Value) -> Option<Hint> {
         None
     }
 

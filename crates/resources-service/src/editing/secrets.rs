@@ -5,18 +5,33 @@ use std::convert::Infallible;
 
 use serde_json::{Value, json};
 
-use super::editable::Editable;
+use super::editable::{Editable, Hint};
 use super::messages::{Change, Edit, EditError};
 use super::tree::{borrowed, get, set, walk};
 
 /// The key that marks a placeholder, as in `{"hidden": true}`.
 const HIDDEN: &str = "hidden";
 
+/// The key that marks a placeholder whose hint is masked. See [`Hint::is_masked`].
+const IS_MASKED: &str = "is_masked";
+
+/// The mark in the masked hints of services that do not yet send [`IS_MASKED`]. It must not change.
+const RELEASED_MASK: char = '…';
+
 /// Tables whose keys users choose. In them, `env` and `file` are ordinary keys.
 const FREE_NAMES: [&str; 2] = ["labels", "json"];
 
 fn is_placeholder(value: &Value) -> bool {
     value[HIDDEN] == true
+}
+
+/// Whether `value` has a placeholder for a stored secret, at any depth.
+pub fn has_placeholder(value: &Value) -> bool {
+    match value {
+        Value::Object(table) => is_placeholder(value) || table.values().any(has_placeholder),
+        Value::Array(list) => list.iter().any(has_placeholder),
+        _ => false,
+    }
 }
 
 /// Whether `path` leads to a secret, or into one.
@@ -37,7 +52,8 @@ pub(super) fn hide<F: Editable>(whole: &Value, root: &[String]) -> Value {
         let table = path.split_last().filter(|_| root.is_empty());
         let table = table.map_or(&Value::Null, |(_, table)| get(whole, table));
         *value = match value.as_str().and_then(|secret| F::hint(&borrowed(path), secret, table)) {
-            Some(hint) => json!({ HIDDEN: true, "hint": hint }),
+            Some(Hint { text, is_masked: false }) => json!({ HIDDEN: true, "hint": text }),
+            Some(Hint { text, .. }) => json!({ HIDDEN: true, "hint": text, IS_MASKED: true }),
             None if is_placeholder(value) => json!({ HIDDEN: true, "is_missing": true }),
             None => json!({ HIDDEN: true }),
         };
@@ -46,13 +62,26 @@ pub(super) fn hide<F: Editable>(whole: &Value, root: &[String]) -> Value {
     hidden
 }
 
-/// Replaces each placeholder in a published `table` with its hint, if that hint omits nothing. Use
-/// this only for a part whose hints mark every omission with `…`.
+/// Flags the masked hints in a `table` that an older service has published.
+pub fn upgrade_hints(table: &mut Value) {
+    let Ok(()) = walk::<Infallible>(table, &mut Vec::new(), &mut |value, _| {
+        let has_mask = value["hint"].as_str().is_some_and(|hint| hint.contains(RELEASED_MASK));
+        if is_placeholder(value) && has_mask {
+            value[IS_MASKED] = true.into();
+        }
+        Ok(true)
+    });
+}
+
+/// Prepares the published `table` of the checks for a download: replaces each placeholder with its
+/// hint, unless that is masked. The other placeholders lose their flag, which is only for forms.
 pub fn fill_in_hints(table: &mut Value) {
     let Ok(()) = walk::<Infallible>(table, &mut Vec::new(), &mut |value, _| {
-        if is_placeholder(value) && value["hint"].as_str().is_some_and(|hint| !hint.contains('…'))
-        {
-            *value = value["hint"].take();
+        if is_placeholder(value) && value["hint"].is_string() {
+            let flag = value.as_object_mut().and_then(|keys| keys.remove(IS_MASKED));
+            if flag.is_none() {
+                *value = value["hint"].take();
+            }
         }
         Ok(true)
     });
@@ -141,4 +170,32 @@ pub(super) fn reject_external_references<F: Editable>(dashboard: &Value) -> Resu
         }
         Ok(true)
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn unflagged(hint: &str) -> Value {
+        json!({"hidden": true, "hint": hint})
+    }
+
+    fn masked(hint: &str) -> Value {
+        json!({"hidden": true, "hint": hint, "is_masked": true})
+    }
+
+    #[test]
+    fn a_masked_hint_is_not_filled_in_whatever_its_mark_is() {
+        let mut table = json!({"a": masked("https://a/***"), "b": unflagged("https://b")});
+        upgrade_hints(&mut table);
+        fill_in_hints(&mut table);
+        assert_eq!(table, json!({"a": unflagged("https://a/***"), "b": "https://b"}));
+    }
+
+    #[test]
+    fn a_masked_hint_of_an_older_service_is_recognised_by_its_ellipsis() {
+        let mut table = json!({"a": unflagged("https://a/…"), "b": unflagged("https://b")});
+        upgrade_hints(&mut table);
+        assert_eq!(table, json!({"a": masked("https://a/…"), "b": unflagged("https://b")}));
+    }
 }

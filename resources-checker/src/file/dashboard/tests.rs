@@ -97,6 +97,9 @@ async fn secrets_are_not_shown_and_stay_with_their_address() {
     assert!(!serde_json::to_string(&state).unwrap().contains("hunter2"), "{state:?}");
     let hint = |name: &str| state.dashboard["check"][name]["url"]["hint"].as_str();
     assert_eq!((hint("web"), hint("db")), (Some("https://a.test/…"), Some("tls://db.test:1")));
+    let is_masked =
+        |name: &str, key: &str| state.dashboard["check"][name][key]["is_masked"] == true;
+    assert!(is_masked("web", "url") && is_masked("web", "proxy") && !is_masked("db", "url"));
 
     for (key, value) in [
         ("url", json!("https://elsewhere.test")),
@@ -136,7 +139,8 @@ fn a_path_is_shown_only_if_it_is_marked_as_not_secret() {
         ("https://a.example/b", json!({"secret_path": false}), "https://a.example/b"),
         ("https://u:p@a.example/b?k=v", json!({"secret_path": false}), "https://…@a.example/b?…"),
     ] {
-        assert_eq!(ChecksFile::hint(&["check", "a", "url"], url, &check).unwrap(), expected);
+        let hint = ChecksFile::hint(&["check", "a", "url"], url, &check).unwrap();
+        assert_eq!((&*hint.text, hint.is_masked), (expected, expected != url));
     }
     assert!(
         ChecksFile::is_address(&["check", "a", "secret_path"]),

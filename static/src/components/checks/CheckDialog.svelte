@@ -8,6 +8,7 @@
   import { Loader } from '../../lib/loader.svelte';
   import { CHECK_FORM as MESSAGES, CHECK_KINDS } from '../../lib/messages/check-form';
   import { PARTS } from '../../lib/settings/part.svelte';
+  import { isMasked } from '../../lib/settings/values';
   import Dialog from '../../ui/Dialog.svelte';
   import Field from '../../ui/Field.svelte';
   import CheckField from './CheckField.svelte';
@@ -37,7 +38,7 @@
   const joins = $derived(!edited && others.some(isTyped) && !checksOfHub.some(isTyped));
 
   const target = targetOf(edited?.table ?? {});
-  const isKept = $derived(target.includes('…') && draft.kind === kindOf(target));
+  const isKept = $derived(isMasked(edited?.table.url) && draft.kind === kindOf(target));
   const at = (key: string) => ['check', '*', key];
 
   function type(address: string) {

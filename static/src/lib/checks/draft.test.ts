@@ -4,7 +4,7 @@ import { draftOf, isName, nameFor, tableOf, urlOf, validate, type CheckDraft } f
 
 const HIDDEN = { hidden: true };
 const STORED = {
-  url: { hidden: true, hint: 'https://shop.test/…' },
+  url: { hidden: true, hint: 'https://shop.test/…', is_masked: true },
   headers: HIDDEN,
   contains: ['a', 'b'],
   lacks: 'error',
@@ -81,8 +81,16 @@ describe('the form of a check', () => {
     expect(tableOf(draft, stored)).toEqual({ url, proxy: 'http://p:1' });
     draft.secrets.proxy = undefined;
     expect(tableOf(draft, stored)).toEqual({ url: 'https://a.test' });
-    const secret = { url, proxy: { hidden: true, hint: 'http://…@p:1' } };
+    const secret = { url, proxy: { hidden: true, hint: 'http://…@p:1', is_masked: true } };
     expect(tableOf(draftOf(secret), secret)).toEqual(secret);
+  });
+
+  it('keeps a masked secret whatever mark its hint has', () => {
+    const url = { hidden: true, hint: 'https://a.test/***', is_masked: true };
+    const stored = { url, proxy: { hidden: true, hint: 'http://***@p:1', is_masked: true } };
+    const draft = draftOf(stored);
+    expect([draft.address, draft.hasSecretPath]).toEqual(['', true]);
+    expect(tableOf(draft, stored)).toEqual(stored);
   });
 
   it('keeps the meaning of JSON conditions when a row is added', () => {

@@ -1,6 +1,12 @@
 /** A check as it stands in its form, and the table of settings that the form makes of it. */
 
-import { isHidden, isMissing, type SettingsTable, type StoredSecret } from '../settings/values';
+import {
+  isHidden,
+  isMasked,
+  isMissing,
+  type SettingsTable,
+  type StoredSecret,
+} from '../settings/values';
 import { conditionsOf, jsonOf, type JsonCondition } from './conditions';
 import { FIELDS, fits, KINDS, type CheckKind, type FormField } from './fields';
 
@@ -76,18 +82,18 @@ function shown({ input, default: byDefault }: FormField, value: unknown): string
   return input === 'choice' ? text.toLowerCase() : text;
 }
 
-/** A hint without an omission is the value itself. */
+/** A hint that is not masked is the value itself. */
 function shownSecret(value: unknown): string | StoredSecret | undefined {
   if (!isHidden(value)) return undefined;
-  return value.hint?.includes('…') === false ? value.hint : value;
+  return isMasked(value) ? value : (value.hint ?? value);
 }
 
 /** The form of a `stored` check, or an empty one. */
 export function draftOf(stored: SettingsTable = {}): CheckDraft {
   const target = targetOf(stored);
   const draft: CheckDraft = {
-    address: target.includes('…') ? '' : target,
-    hasSecretPath: stored.secret_path !== false && (target.includes('…') || isMissing(stored.url)),
+    address: isMasked(stored.url) ? '' : target,
+    hasSecretPath: stored.secret_path !== false && (isMasked(stored.url) || isMissing(stored.url)),
     kind: kindOf(target) ?? 'http',
     texts: {},
     secrets: {},

@@ -7,6 +7,8 @@ export type SettingsTable = Readonly<Record<string, unknown>>;
 export interface StoredSecret {
   readonly hidden: true;
   readonly hint?: string;
+  /** Set if the hint has a mark, such as `…`, in place of a part of the secret. */
+  readonly is_masked?: true;
 }
 
 export const isTable = (value: unknown): value is SettingsTable =>
@@ -17,6 +19,8 @@ export const isMissing = (value: unknown): boolean => isTable(value) && value.is
 
 export const isHidden = (value: unknown): value is StoredSecret =>
   isTable(value) && value.hidden === true && !isMissing(value);
+
+export const isMasked = (value: unknown): boolean => isHidden(value) && value.is_masked === true;
 
 /** `undefined` where there is nothing. */
 export const valueAt = (tree: unknown, path: Path): unknown =>
