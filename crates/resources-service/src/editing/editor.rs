@@ -342,11 +342,8 @@ impl<F: Editable> Editor<F> {
     fn join_edited(&self, before: &Value, after: &Value) -> Result<F::Settings, EditError> {
         self.join(after).or_else(|error| {
             let former = self.operator.conflicts::<F>(before);
-            let is_no_worse = self
-                .operator
-                .conflicts::<F>(after)
-                .iter()
-                .all(|conflict| former.contains(conflict));
+            let now = self.operator.conflicts::<F>(after);
+            let is_no_worse = now.iter().all(|conflict| former.contains(conflict));
             let rest = self.operator.without_conflicts::<F>(after).filter(|_| is_no_worse);
             self.join(&rest.ok_or(error)?)
         })
