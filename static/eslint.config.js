@@ -1,3 +1,7 @@
+/**
+ * This file configures ESLint for the dashboard's TypeScript, Svelte components and browser tests.
+ */
+
 import js from '@eslint/js';
 import prettier from 'eslint-config-prettier';
 import svelte from 'eslint-plugin-svelte';
@@ -6,8 +10,8 @@ import globals from 'globals';
 import ts from 'typescript-eslint';
 import svelteConfig from './svelte.config.js';
 
-// `npm run lint` turns on the parser's `ts.sys` hook. Without it, TypeScript's program is updated for each
-// component, which takes about as long as all rules.
+// `npm run lint` turns on the Svelte parser's `ts.sys` hook. Without the hook, the parser updates
+// the TypeScript program for each component, which takes about as long as running all the rules.
 export default defineConfig(
   globalIgnores(['dist/', 'node_modules/', 'e2e/screenshots/', 'src/lib/generated/']),
   js.configs.recommended,

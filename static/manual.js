@@ -1,6 +1,7 @@
 /**
- * Turns docs/ into modules of the dashboard, so that a hub without internet access has its manual.
- * `virtual:manual` lists the pages. Each page, and the text for the search, is a script of its own.
+ * This Vite plugin compiles the manual in docs/ into the dashboard, so that it is available on a
+ * hub without internet access. The module `virtual:manual` lists the pages. Each page, and the text
+ * for the search, becomes a separate script that is loaded on demand.
  */
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
@@ -13,19 +14,22 @@ export const MANUAL = 'virtual:manual';
 const PAGE = `${MANUAL}/page/`;
 const SECTIONS = `${MANUAL}/sections`;
 
-/** The table of contents, and the manual's first page. */
+/** The page that holds the table of contents. The manual opens on it. */
 const HOME = 'README';
 
 const read = (/** @type {string} */ file) => readFileSync(join(DOCS, file), 'utf8');
 
-/** @returns {string[]} such as `alerts` and `reference/routes` */
+/** @returns {string[]} the names of all pages, such as `alerts` and `reference/routes` */
 export const pageNames = () =>
   readdirSync(DOCS, { recursive: true, encoding: 'utf8' })
     .filter((file) => file.endsWith('.md'))
     .map((file) => file.slice(0, -3).replaceAll('\\', '/'))
     .sort();
 
-/** The `## Chapter` headings of the table of contents, with their `- [Title](page.md): summary` lines. */
+/**
+ * Parses the table of contents: each `## Chapter` heading with its lines of the form
+ * `- [Title](page.md): summary`.
+ */
 export function chapters() {
   const parts = read(`${HOME}.md`).split(/^## /m).slice(1);
   return parts.map((part) => ({
@@ -36,7 +40,7 @@ export function chapters() {
   }));
 }
 
-/** @returns {Record<string, string>} the new `page` or `page#anchor` of each former one */
+/** @returns {Record<string, string>} the new `page` or `page#anchor` for each old address */
 export const moved = () => JSON.parse(read('moved.json'));
 
 const escaped = (/** @type {string} */ text) =>
@@ -57,7 +61,8 @@ const plainText = (/** @type {string} */ html) =>
     .trim();
 
 /**
- * Where a link on the page `name` leads; `undefined` for a source file, which a hub lacks.
+ * Resolves a link on the page `name` to an address in the dashboard. A link to a source file gives
+ * `undefined`, because a hub does not have the sources.
  *
  * @param {string} name
  * @param {string} href
@@ -71,7 +76,8 @@ function target(name, href) {
 }
 
 /**
- * The width and height of an SVG or WebP image, so that the text does not move when it loads.
+ * Reads the width and height of an SVG or WebP image. The page reserves that space, so that the
+ * text does not move when the image loads.
  *
  * @param {string} path
  */
@@ -86,9 +92,9 @@ function imageSize(path) {
 }
 
 /**
- * A page as HTML that has no style, no script and no HTML of its author. Anchors are those of GitHub.
- * The `src` of an image is its path in docs/. `<!-- search: words -->` below a heading gives the
- * search other words for that section.
+ * Renders a page as HTML without styles or scripts, and escapes raw HTML in the Markdown. Headings
+ * get the same anchors as on GitHub, and the `src` of an image is its path in docs/. A comment
+ * `<!-- search: words -->` below a heading adds search keywords for that section.
  *
  * @param {string} name
  * @param {string} [markdown]
@@ -110,7 +116,7 @@ export function renderPage(name, markdown = read(`${name}.md`)) {
         seen.set(slug, before + 1);
         const anchor = before === 0 ? slug : `${slug}-${before}`;
         headings.push({ text, anchor, depth, keywords: '' });
-        // The dashboard's header has the first level.
+        // The dashboard's header has the `h1`, so every heading moves down one level.
         const tag = `h${Math.min(6, depth + 1)}`;
         return `<${tag} data-anchor="${anchor}" tabindex="-1">${this.parser.parseInline(tokens)}</${tag}>\n`;
       },
@@ -135,17 +141,17 @@ export function renderPage(name, markdown = read(`${name}.md`)) {
       },
     },
   });
-  // What scrolls sideways must be reachable by keyboard.
+  // Code blocks and tables can scroll sideways, so they must be focusable by keyboard.
   const html = marked
     .parse(markdown, { async: false })
     .replace(/<(pre|table)>/g, '<$1 tabindex="0">');
   return { headings, html };
 }
 
-/** An entry of a guide's "Common problems", which starts with its symptom in bold. */
+/** Matches an entry in a guide's "Common problems" section, which starts with a bold symptom. */
 const PROBLEM = /<li><strong>(.*?)<\/strong>(.*?)<\/li>/gs;
 
-/** @returns {import('./src/lib/manual/search').Section[]} what the search can find */
+/** @returns {import('./src/lib/manual/search').Section[]} the sections that the search indexes */
 export function sections() {
   const listed = chapters().flatMap(({ pages }) => pages);
   const names = pageNames().filter((name) => name !== HOME);
@@ -179,7 +185,7 @@ export function sections() {
   });
 }
 
-/** A module whose images are assets of the build. */
+/** Generates the module for one page. It imports the images, so that Vite bundles them. */
 function pageModule(/** @type {string} */ name) {
   const { headings, html } = renderPage(name);
   const parts = html.split(/(?<=<img [^>]* src=")([^"]+)/);

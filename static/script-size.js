@@ -1,16 +1,19 @@
-/** Measures the JavaScript that a browser loads before it shows the table. Later code has no limit. */
+/**
+ * This module measures the JavaScript that a browser must load before it can show the host table.
+ * The build fails if that exceeds the limit. Code that is loaded later has no limit.
+ */
 
 import { readdir, readFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 
-/** The most that these scripts may take, gzipped. */
+/** The maximum total size of the first view's scripts, gzipped. */
 export const FIRST_VIEW_LIMIT_BYTES = 90 * 1024;
 
 /**
- * The size of the scripts that index.html runs or preloads, and of the worker, each gzipped.
+ * Adds up the gzipped sizes of the worker and of the scripts that index.html runs or preloads.
  *
- * @param {string} folder
+ * @param {string} dir
  * @returns {Promise<number>}
  */
 export async function firstViewBytes(dir) {

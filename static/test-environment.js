@@ -1,5 +1,6 @@
 /**
- * Plain Node.js, but with Svelte compiled as for a browser: compiled for a server, effects never run.
+ * This Vitest environment runs unit tests in plain Node.js, but compiles Svelte as for a browser.
+ * In code that is compiled for a server, effects never run.
  *
  * @type {import('vitest/environments').Environment}
  */

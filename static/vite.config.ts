@@ -1,3 +1,8 @@
+/**
+ * This file configures the dashboard's build, its development server, and its unit and component
+ * tests.
+ */
+
 import { readdir, rm } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { svelte } from '@sveltejs/vite-plugin-svelte';
@@ -6,12 +11,13 @@ import { defineConfig } from 'vitest/config';
 import { DOCS, MANUAL, manual } from './manual.js';
 import { FIRST_VIEW_LIMIT_BYTES, firstViewBytes } from './script-size.js';
 
-/** Where `npm run dev` finds the API: any running server. */
+/** The running web server to which `npm run dev` forwards API requests. */
 const apiHost = process.env.API_HOST ?? 'http://127.0.0.1:8888';
 
 /**
- * Empties the output folder before a build, except for its ignore file. That file keeps the folder in
- * git, so that the server builds without Node.js; Vite's own clean-up would delete it.
+ * Empties the output directory before a build, except for its `.gitignore`, which Vite's own
+ * cleanup would delete. That file keeps the directory in git, so that the web server can be built
+ * without Node.js.
  */
 function emptyOutputButIgnoreFile(): Plugin {
   let dir = '';
@@ -29,7 +35,10 @@ function emptyOutputButIgnoreFile(): Plugin {
   };
 }
 
-/** Fails a build whose first view is larger than the limit, so that the page stays quick to load. */
+/**
+ * Fails the build if the first view's scripts exceed the limit, so that the dashboard stays quick
+ * to load.
+ */
 function keepScriptsSmall(): Plugin {
   let dir = '';
   return {
@@ -50,10 +59,10 @@ function keepScriptsSmall(): Plugin {
   };
 }
 
-/** The first script to run; it needs none of the others. */
+/** The module that starts the worker. It runs first, and depends on no other script. */
 const START = resolve(import.meta.dirname, 'src/start.ts');
 
-/** Puts the script with `START` before all others in the page. */
+/** Inserts the script that contains `START` before all other scripts in index.html. */
 function startFirst(): Plugin {
   return {
     name: 'start-first',
@@ -82,19 +91,20 @@ const LOADED_APART = [
 ];
 
 export default defineConfig({
-  // Relative addresses, so that the same bundle works under any base path behind a proxy.
+  // Relative URLs let the same bundle work under any base path behind a reverse proxy.
   base: './',
   plugins: [svelte(), manual(), startFirst(), emptyOutputButIgnoreFile(), keepScriptsSmall()],
   build: {
     target: 'es2022',
     emptyOutDir: false,
-    // No browser of the target needs the polyfill, and inlined assets would need a wider policy.
+    // The target browsers need no polyfill. Inlined assets would need a looser content security
+    // policy.
     modulePreload: { polyfill: false },
     assetsInlineLimit: 0,
-    // The text for the manual's search is the largest script.
+    // Raised for the manual's search text, which is the largest script.
     chunkSizeWarningLimit: 900,
-    // One script for the first view, one for all others, and uPlot: many small ones compress badly.
-    // The manual is large, and is loaded page by page.
+    // The first view is one script, and all other views share a second one, because many small
+    // scripts compress badly. uPlot is separate, and the large manual is loaded page by page.
     rolldownOptions: {
       output: {
         codeSplitting: {
@@ -124,11 +134,11 @@ export default defineConfig({
   // The tests need Svelte's runtime for browsers, not the one for servers.
   resolve: process.env.VITEST ? { conditions: ['browser'] } : {},
   test: {
-    // Long, because the tests also run on busy machines.
+    // The timeout is long, because the tests also run on busy hosts.
     testTimeout: 60_000,
-    // A new worker for each file takes ten times as long as the tests.
+    // Starting a new worker for each file would take ten times as long as the tests themselves.
     isolate: false,
-    // By default one core stays idle, which is half of a small machine.
+    // By default Vitest leaves one core idle, which is half of a two-core host.
     maxWorkers: '100%',
     setupFiles: 'src/test-setup.ts',
     projects: [

@@ -1,3 +1,8 @@
+<!--
+  The root component renders the header and the notices, and below them the view that the URL
+  selects. It shows the sign-in form instead when that is required, and a placeholder while there is
+  no connection or no host.
+-->
 <script lang="ts">
   import type { Component } from 'svelte';
   import AccountMenu from './components/AccountMenu.svelte';
@@ -33,9 +38,9 @@
 
   let table: Promise<{ default: Component }> | undefined;
 
-  /** The views other than the table are loaded when one of them is first opened. */
+  /** Loads the component of each view. All but the host table are fetched when first opened. */
   const VIEWS: Readonly<Record<View | 'onlyHost', () => Promise<{ default: Component }>>> = {
-    // A separate task, so that the first one does not become too long.
+    // The timeout renders the table in a separate task, to keep the startup task short.
     table: () => (table ??= new Promise((resolve) => setTimeout(resolve, 0, { default: Fleet }))),
     map: () => import('./views/Map.svelte'),
     alerts: () => import('./views/Alerts.svelte'),
@@ -52,14 +57,17 @@
     settings: () => import('./views/Settings.svelte'),
   };
 
-  /** A view that fails does not take the other views and the navigation with it. */
+  /** Logs an error from a view. The error boundary keeps the navigation and other views working. */
   function report(error: unknown) {
     console.error(error);
   }
 
   const backoff = new Backoff();
 
-  /** Retries a failed view after a while, and at once when its address changes. */
+  /**
+   * Creates an attachment for the error message of a failed view. It renders the view again after a
+   * backoff delay, or immediately when the URL changes.
+   */
   function retried(reset: () => void) {
     let failedAddress: string | undefined;
     return (message: HTMLElement) => {
@@ -73,7 +81,7 @@
       }
       failedAddress = address;
       const timer = setTimeout(() => {
-        // The button in the message may have the focus, which would be lost.
+        // Skip the retry while the message's button has the focus, which a retry would drop.
         if (!message.contains(document.activeElement)) reset();
       }, backoff.nextMs());
       return () => {
@@ -84,14 +92,16 @@
 
   const start = messages.startTracker(location.hostname);
 
-  /** Empty where nobody, or not this visitor, may add a host. */
+  /**
+   * The command that adds a host. It is empty if the hub has none or the visitor may not see it.
+   */
   const addHostCommand = $derived(visitor.seesAddHostCommand ? connection.addHostCommand : '');
 
-  /** By itself, so that other changes of the address do not load the view again. */
+  /** The view's name is derived separately, so that other URL changes do not reload the view. */
   const name = $derived(firstScreen.host === undefined ? route.view : 'onlyHost');
   const view = $derived(VIEWS[name]());
 
-  /** These views are empty without a host. */
+  /** Whether the current view would be empty without hosts. */
   const showsHosts = $derived(name === 'table' || name === 'map');
 
   let wantsSteps = $state(loadChoice('first-steps') === undefined);
@@ -99,7 +109,7 @@
     wantsSteps && route.view === 'table' && (visitor.may('admin') || visitor.isOpen),
   );
 
-  /** The wall display has the screen to itself, and shows notices in its own way. */
+  /** The wall display fills the whole screen, and shows notices in its own way. */
   const isWall = $derived(name === 'wall' && !visitor.mustSignIn);
 
   $effect(() => {
@@ -110,7 +120,8 @@
     else showInTab(fleet.counts, alerts.urgentCount, isLive, shownName, checks.down, high);
   });
 
-  // The server closes the connection of somebody who has to sign in, or who may do more or less now.
+  // The server closes the connection when the visitor must sign in or their permissions have
+  // changed. Reload the session after such a close, and whenever the connection opens.
   $effect(() => {
     const { state } = connection;
     const isWanted = state.phase === 'waiting' ? state.why === 'signed-out' : connection.isOpen;
@@ -129,7 +140,8 @@
 
   let shown: string | undefined;
   $effect(() => {
-    // By the address: the only host replaces the table without anybody's doing.
+    // The focus moves only when the user navigates, so compare URLs and not rendered views: the
+    // page of the only host can replace the table without any user action.
     const isTable = route.view === 'table' && route.query.show === 'table';
     const current = visitor.mustSignIn
       ? ''
@@ -187,7 +199,7 @@
       {#await import('./components/settings/FirstSteps.svelte') then { default: FirstSteps }}
         <FirstSteps closed={() => (wantsSteps = false)} />
       {:catch}
-        <!-- The page works without them. -->
+        <!-- The dashboard works without the first steps, so a failure to load them is ignored. -->
       {/await}
     {/if}
     {#if visitor.mustSignIn}
@@ -201,7 +213,7 @@
       {:then { default: Shown }}
         <svelte:boundary onerror={report}>
           <Shown />
-          <!-- eslint-disable-next-line @typescript-eslint/no-unused-vars -- `report` has it -->
+          <!-- eslint-disable-next-line @typescript-eslint/no-unused-vars -- `report` logs it -->
           {#snippet failed(_error: unknown, reset: () => void)}
             <div {@attach retried(reset)}>{@render reload(messages.NOT_SHOWN)}</div>
           {/snippet}
@@ -235,7 +247,7 @@
 
 <style>
   :global(:root) {
-    /* The height of the navigation while it covers the bottom of the window. */
+    /* The height of the navigation bar when it is fixed to the bottom of the window. */
     --bottom-bar: 0px;
     scroll-padding-bottom: var(--bottom-bar);
 
@@ -286,7 +298,7 @@
     stroke-linejoin: round;
   }
 
-  /* The navigation needs the room of the name, which stays for screen readers. */
+  /* Hide the product name to make space for the navigation. Screen readers still read it. */
   @media screen and (width > 40rem) and (width <= 60rem) {
     h1 {
       width: 1px;

@@ -1,3 +1,8 @@
+/**
+ * These tests cover what the dashboard shows around or in place of a view: the alerting state,
+ * notices about the hub, the empty fleet, signing in, and redirects in the manual.
+ */
+
 import { describe, expect, it } from 'vitest';
 import type { Alerting } from './lib/generated';
 import { all, button, click, go, hash, names, one, open, pass, text } from './testing/dashboard';

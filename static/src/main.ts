@@ -1,3 +1,8 @@
+/**
+ * This is the dashboard's entry point. It starts the theme, the router and the connection to the
+ * server, and then mounts `App`.
+ */
+
 import { mount } from 'svelte';
 import App from './App.svelte';
 import { socketAddress } from './lib/address';
@@ -14,7 +19,8 @@ import './ui/index.css';
 theme.start();
 printing.start();
 visitor.consumeAccessLink();
-// A link that is opened in a tab with this page only changes the address. This listener is the first.
+// Opening an access link in a tab that already shows the dashboard only changes the hash. This
+// listener is registered before the router's, so that it consumes the link first.
 window.addEventListener('hashchange', () => {
   if (!visitor.consumeAccessLink()) return;
   void visitor.load().then(() => {
@@ -34,7 +40,7 @@ worker.onerror = () => {
 
 connection.start(worker, socketAddress(document.baseURI));
 
-// A separate task, so that loading the code and showing the page do not form one long task.
+// Mount in a separate task, so that loading the code and rendering do not form one long task.
 setTimeout(() => {
   const target = document.getElementById('page');
   if (target === null) throw new Error('the page has no element #page');

@@ -1,4 +1,7 @@
-/** What the dashboard offers to each role. The API's own tests show that the server refuses the rest. */
+/**
+ * These tests check which actions the dashboard offers to each role. The API's own tests check that
+ * the server rejects the others.
+ */
 
 import { describe, expect, it } from 'vitest';
 import { sampleCheck } from './lib/checks/fixtures';
@@ -37,7 +40,7 @@ function routes(api: Api) {
   api.on('GET /status/status.json', () => ({ incidents: [] }));
 }
 
-/** The names of the buttons that match. */
+/** Returns the names of the buttons that match `pattern`. */
 const buttonsLike = (pattern: RegExp) => names('button').filter((name) => pattern.test(name));
 
 describe.each(['link', 'viewer', 'operator', 'admin'] as const)('a visitor who is %s', (role) => {

@@ -1,13 +1,13 @@
 /**
- * Starts the worker. This script runs before all others are read, so that the worker can load its own
- * code at the same time.
+ * This module starts the web worker. It runs before the other scripts have loaded, so that the
+ * worker can load its own code in parallel with them.
  */
 
 export const worker = new Worker(new URL('./lib/live/worker.ts', import.meta.url), {
   type: 'module',
 });
 
-/** Whether the worker failed before the page could listen for errors. */
+/** Whether the worker failed before `main.ts` could install its error handler. */
 export let isBroken = false;
 
 worker.onerror = () => {

@@ -1,4 +1,7 @@
-/** Test files share a worker, so each one leaves it as it found it. */
+/**
+ * This setup restores timers, mocks and modules after each test file, because the files share a
+ * Vitest worker.
+ */
 
 import { afterAll, vi } from 'vitest';
 

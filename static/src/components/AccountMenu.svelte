@@ -1,4 +1,4 @@
-<!-- Who is signed in, and the buttons to sign out. -->
+<!-- The account menu in the header shows who is signed in, and has the buttons to sign out. -->
 <script lang="ts">
   import { ACCOUNT, ROLE_DESCRIPTIONS } from '../lib/messages/sign-in';
   import { visitor } from '../lib/visitor.svelte';
@@ -13,7 +13,7 @@
   <button
     type="button"
     onclick={async (event) => {
-      // The menu stays open, as it shows a failure.
+      // Keep the menu open, so that it can show an error if signing out fails.
       event.stopPropagation();
       problem = await visitor.signOut(isEverywhere);
     }}>{text}</button

@@ -1,15 +1,18 @@
-<!-- Downloads a chart or a table as CSV. Directly inside a `Menu` it is one of its entries. -->
+<!--
+  This button downloads a chart or a table as CSV. As a direct child of a `Menu`, it becomes a menu
+  entry.
+-->
 <script lang="ts">
   import type { CsvFile } from '../lib/csv';
   import { CSV } from '../lib/messages/common';
   import Icon from '../ui/Icon.svelte';
 
   interface Props {
-    /** What the file has, such as `CPU`. */
+    /** Names the file's contents in the button's label, such as `CPU`. */
     what: string;
-    /** The visible text. */
+    /** The button's visible text. */
     text?: string;
-    /** Called at the click. */
+    /** Describes the file to download. It is called when the button is clicked. */
     file: () => CsvFile;
   }
   const { what, text = CSV.short, file }: Props = $props();
@@ -18,7 +21,7 @@
   let problem = $state('');
 
   async function onclick(event: MouseEvent) {
-    // A menu stays open until the download has succeeded, as it would take an error with it.
+    // Keep a surrounding menu open until the download succeeds, or it would hide the error.
     event.stopPropagation();
     const menu = (event.currentTarget as Element).closest<HTMLElement>('[popover]');
     if (isBusy) return;

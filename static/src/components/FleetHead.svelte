@@ -1,4 +1,7 @@
-<!-- The head of the host table and of the map: actions, urgent alerts, search and state filters. -->
+<!--
+  This header is shared by the host table and the map. It has the switch between the two views, the
+  actions, the most urgent alerts, the search field and the state filters.
+-->
 <script lang="ts">
   import { firstScreen } from '../lib/first-screen.svelte';
   import { fleet } from '../lib/fleet/fleet.svelte';

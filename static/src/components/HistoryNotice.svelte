@@ -1,10 +1,10 @@
-<!-- Explains why history or another part of the data is missing or behind. -->
+<!-- This notice explains why history or other data is missing or delayed. -->
 <script lang="ts">
   import { TRY_AGAIN } from '../lib/messages/host-page';
 
   interface Props {
     message: string;
-    /** Adds a button, for problems without automatic retries. */
+    /** Adds a retry button. Pass it for problems that are not retried automatically. */
     retry?: (() => void) | undefined;
   }
   const { message, retry }: Props = $props();

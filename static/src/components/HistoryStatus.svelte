@@ -1,4 +1,7 @@
-<!-- The size of history, how far it reaches, and what it leaves out. -->
+<!--
+  This section of the status view shows how large the stored history is, how far back it reaches,
+  and which data is not being stored.
+-->
 <script lang="ts">
   import { clock } from '../lib/clock.svelte';
   import { connection } from '../lib/live/connection.svelte';
@@ -10,7 +13,7 @@
     type HistoryReport,
   } from '../lib/messages/history';
 
-  /** The size changes with every write, so the server announces no change. */
+  /** The size changes with every write, so the server sends no updates and the view polls. */
   const REFRESH_MS = 10_000;
 
   /** The response has no tiers while history is off. */

@@ -1,4 +1,4 @@
-<!-- The state of a host. -->
+<!-- This badge shows the state of a host, such as OK, high or offline. -->
 <script lang="ts">
   import { STATE_TONES, type HostState } from '../lib/fleet/host-state';
   import { STATE_NAMES } from '../lib/messages/common';

@@ -1,4 +1,7 @@
-<!-- The parts of the hub that have a fault, in the header. They link to the hub's status. -->
+<!--
+  These badges in the header name the parts of the hub that have a problem. Each links to the status
+  view.
+-->
 <script lang="ts">
   import { alerts } from '../lib/alerts/alerts.svelte';
   import { connection } from '../lib/live/connection.svelte';
@@ -8,7 +11,8 @@
 
   const faults = $derived.by(() => {
     const parts = partsOf(connection, alerts.status);
-    // Without the server, the broker's state is merely unknown.
+    // The first two parts are the server and the broker. Show only the first one that is down,
+    // because without the server the broker's state is merely unknown.
     const broken = parts.slice(0, 2).find(({ health }) => health !== 'good');
     return parts.filter((part) => part.isFaulty ?? (part === broken && connection.notice));
   });

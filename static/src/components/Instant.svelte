@@ -1,4 +1,4 @@
-<!-- A time in the reader's time zone, and in UTC on hover. -->
+<!-- This component shows a timestamp in the user's time zone, with UTC in its tooltip. -->
 <script lang="ts">
   import * as times from '../lib/charts/times';
   import * as format from '../lib/format';

@@ -1,22 +1,22 @@
 <!--
-  A list that scrolls with the window and renders only the lines in sight. All lines have the same
-  height, `--line-height` in the style sheet.
+  This virtual list scrolls with the window and renders only the visible lines. All lines have the
+  same height, which style sheets can read from `--line-height`.
 -->
 <script lang="ts">
   import { untrack, type Snippet } from 'svelte';
-  // Takes 5 KiB and is made for Svelte 5; @tanstack/virtual-core alone takes 9.
+  // virtua takes 5 KiB and supports Svelte 5, whereas @tanstack/virtual-core alone takes 9 KiB.
   import { WindowVirtualizer, type WindowVirtualizerHandle } from 'virtua/svelte';
   import { remPx } from '../lib/text-size.svelte';
 
   interface Props {
-    /** Identifies each line, from the top. */
+    /** A unique key for each line, in display order. */
     keys: readonly (number | string)[];
     lineRem: number;
     /** Height of a sticky heading at the top of the window, in pixels. */
     coveredTop?: number;
-    /** The same for a bar at the bottom. */
+    /** Height of a sticky bar at the bottom of the window, in pixels. */
     coveredBottom?: number;
-    /** The first and the last line in sight, with some around them. */
+    /** Reports the indices of the first and last visible line, including a margin on each side. */
     inSight?: readonly [number, number];
     line: Snippet<[at: number]>;
   }
@@ -29,7 +29,7 @@
     line,
   }: Props = $props();
 
-  /** Lines this close to the window are rendered too, for quick scrolling. */
+  /** Lines within this distance of the viewport are also rendered, for fast scrolling. */
   const AHEAD_PX = 200;
 
   const LINES_PER_FRAME = 5;
@@ -38,7 +38,10 @@
   let frame: HTMLElement;
   let list: WindowVirtualizerHandle | undefined = $state();
 
-  /** How many lines are rendered: the first ones come over several frames, so that none takes long. */
+  /**
+   * How many lines may be rendered so far. It grows with each frame after mounting, so that no
+   * single frame takes long.
+   */
   let rendered = $state(0);
 
   $effect(() => {
@@ -72,7 +75,7 @@
     if (list !== undefined && keys.length >= 0) untrack(look);
   });
 
-  /** Scrolls to a line, no further than needed. */
+  /** Scrolls a line into view. By default it scrolls no further than needed. */
   export function scrollTo(at: number, align: 'nearest' | 'center' = 'nearest') {
     if (list === undefined) return;
     const top = frame.getBoundingClientRect().top + list.getItemOffset(at);
@@ -89,7 +92,7 @@
 </script>
 
 <div bind:this={frame} style:--line-height="{linePx}px">
-  <!-- The virtualizer reads the height of a line only when it is created. -->
+  <!-- The virtualizer reads the line height only once, so recreate it when that changes. -->
   {#key linePx}
     <WindowVirtualizer
       bind:this={list}
@@ -109,7 +112,7 @@
 </div>
 
 <style>
-  /* Without a height it would count as out of sight. */
+  /* Without a height, the virtualizer would treat the line as not visible. */
   .placeholder {
     height: var(--line-height);
   }

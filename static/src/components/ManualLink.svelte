@@ -1,6 +1,6 @@
-<!-- A link to the part of the manual that explains what stands beside it. -->
+<!-- This link leads to the page or section of the manual that explains the feature beside it. -->
 <script lang="ts">
-  /** `href` comes from `manualLink`. */
+  /** Build `href` with `manualLink`. */
   const { href, topic }: { href: string; topic: string } = $props();
 </script>
 

@@ -1,11 +1,14 @@
-<!-- A thin bar under a percentage. Screen readers have the percentage itself. -->
+<!--
+  This thin bar illustrates a percentage. It is hidden from screen readers, which read the number
+  beside it.
+-->
 <script lang="ts">
   import type { Grade } from '../lib/fleet/levels';
 
   interface Props {
     /** 0–100; `NaN` leaves the bar empty. */
     percentage: number;
-    /** Without one the bar is grey. */
+    /** Sets the bar's colour. The default is grey. */
     level?: Grade;
   }
   const { percentage, level = 'UNKNOWN' }: Props = $props();

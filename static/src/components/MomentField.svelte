@@ -1,4 +1,7 @@
-<!-- A field for a time as people type it, with the browser's calendar beside it. -->
+<!--
+  This field accepts a date and time as free text, and has a button that opens the browser's date
+  picker.
+-->
 <script lang="ts">
   import { inputValue } from '../lib/charts/times';
   import * as format from '../lib/format';
@@ -10,9 +13,9 @@
     label: string;
     value: string;
     nowMs: number;
-    /** Whether a time without a day is the last such time or the next. */
+    /** Whether a time without a date means its most recent or its next occurrence. */
     which: 'last' | 'next';
-    /** With it, a time without a day is the first such time after this one. */
+    /** If set, a time without a date means its first occurrence after this timestamp. */
     afterMs?: number | null;
     disabled?: boolean;
   }
@@ -29,7 +32,7 @@
   let picker: HTMLInputElement;
 
   const atMs = $derived(fromTyped(value, nowMs, afterMs ?? which));
-  /** A time in words is repeated with its date, so that nobody is misunderstood. */
+  /** The full date and time, shown below free text so that the user sees how it was parsed. */
   const meaning = $derived(atMs === null || /^\d{4}-/.test(value) ? '' : format.localTime(atMs));
 
   function openCalendar() {
@@ -90,7 +93,7 @@
     padding-right: var(--control-height);
   }
 
-  /* It only anchors the browser's calendar. */
+  /* This invisible input only anchors the browser's date picker. */
   [type='datetime-local'] {
     position: absolute;
     opacity: 0;

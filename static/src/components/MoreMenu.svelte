@@ -1,4 +1,7 @@
-<!-- The views outside the main navigation, and the theme. -->
+<!--
+  The "More" menu in the header links to the views that are not in the main navigation, and switches
+  the theme.
+-->
 <script lang="ts">
   import { firstScreen } from '../lib/first-screen.svelte';
   import { fleet } from '../lib/fleet/fleet.svelte';
@@ -12,7 +15,7 @@
   import Icon from '../ui/Icon.svelte';
   import Menu from '../ui/Menu.svelte';
 
-  /** Services, drives and the other kinds that the fleet has. */
+  /** `kinds` has a link for each further kind of item in the fleet, such as services or drives. */
   const { kinds }: { kinds: readonly KindLink[] } = $props();
 </script>
 
@@ -21,7 +24,7 @@
   <a {href} aria-current={isCurrent ? 'page' : undefined}>{MORE.views[view]}</a>
 {/snippet}
 
-<!-- A new view replaces the menu, and so takes over its focus. -->
+<!-- Recreating the menu on a view change drops its focus, so that the new view can take it. -->
 {#key route.view}
   <Menu label={MORE.label}>
     {#snippet button()}{MORE.button}<Icon name="down" />{/snippet}
@@ -35,7 +38,10 @@
         </a>
       {/each}
       {#if kinds.length > 0}<hr />{/if}
-      <!-- "Hosts" leads to the page of the only host, which has no switch between table and map. -->
+      <!--
+        With a single host, "Hosts" opens that host's page, which has no switch between table and
+        map. So the menu links to both.
+      -->
       {#if fleet.total === 1}
         {@render entry('table', firstScreen.link('table'))}
         {@render entry('map')}

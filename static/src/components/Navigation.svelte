@@ -1,4 +1,7 @@
-<!-- The main sections, each with a count of what is wrong. On a phone it is a bar at the bottom. -->
+<!--
+  The main navigation links to the dashboard's sections, and shows the number of problems in each.
+  On a phone it is a bar at the bottom of the screen.
+-->
 <script lang="ts">
   import { alerts } from '../lib/alerts/alerts.svelte';
   import { firstScreen } from '../lib/first-screen.svelte';
@@ -13,11 +16,11 @@
 
   const { kinds }: { kinds: readonly KindLink[] } = $props();
 
-  /** Also the names of their icons. */
+  /** Each section's name is also the name of its icon. */
   const SECTIONS = ['host', 'container', 'check', 'alert', 'settings'] as const;
   type Section = (typeof SECTIONS)[number];
 
-  /** Services, drives and other kinds have a link while they have failures. */
+  /** The maximum number of extra links to kinds of items, such as services, that have failures. */
   const MAX_OTHERS = 3;
 
   const SECTION_OF: Readonly<Partial<Record<View, Section>>> = {
@@ -43,7 +46,7 @@
   );
 
   const hostsView = $derived(route.fleetView === 'map' ? 'map' : 'table');
-  /** Hosts and alerts share the search. */
+  /** The links to hosts and to alerts keep the current search. */
   const links = $derived({
     host: fleet.total === 1 ? link('table') : firstScreen.link(hostsView),
     container: link('items', { kind: 'container' }),
@@ -100,7 +103,10 @@
     align-self: stretch;
   }
 
-  /* Takes only the spare room. A link that does not fit wraps out of sight; More has them all. */
+  /*
+   * The extra links use only spare space. A link that does not fit wraps onto a hidden line, but is
+   * still in the "More" menu.
+   */
   .others {
     display: flex;
     flex: 1;

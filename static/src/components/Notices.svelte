@@ -1,4 +1,8 @@
-<!-- Problems of the hub itself, above every view. The wall display shows them in its own way. -->
+<!--
+  These notices appear above every view and report problems of the hub itself: its connections, its
+  storage, alerting, and a dashboard that requires no sign-in. The wall display shows them in its
+  own way.
+-->
 <script lang="ts">
   import { alerts } from '../lib/alerts/alerts.svelte';
   import { PIPELINE_HOST } from '../lib/alerts/kinds';
@@ -42,7 +46,10 @@
   </div>
 {/snippet}
 
-<!-- Always present, or screen readers would miss it; without the countdown, which they would repeat. -->
+<!--
+  Screen readers announce changes only in a live region that already exists, so this one is always
+  rendered. It omits the retry countdown, which they would read out at every tick.
+-->
 <p class="unseen" role="status">{(notice ?? problem)?.summary}</p>
 {#if !isWall}
   {#if notice}{@render callout(
@@ -67,7 +74,10 @@
 {/if}
 
 <style>
-  /* The button comes and goes with each attempt, which must not move the view. */
+  /*
+   * The button appears and disappears with each reconnection attempt. A minimum height keeps the
+   * view below from moving.
+   */
   .notice {
     min-height: 3rem;
   }

@@ -1,4 +1,7 @@
-<!-- Says that a list keeps its order for now. Its room is always reserved, so that nothing moves. -->
+<!--
+  This note tells the user that a list's order is temporarily frozen. Its space is always reserved,
+  so that the layout does not shift.
+-->
 <script lang="ts">
   import { ORDER_PAUSED } from '../lib/messages/common';
 
@@ -15,7 +18,7 @@
     visibility: hidden;
   }
 
-  /* Not for a pointer that only passes. */
+  /* The delay keeps the note from flashing when the pointer only passes over the list. */
   .held {
     visibility: visible;
     transition: visibility 0s 0.4s;

@@ -1,4 +1,7 @@
-<!-- The form to sign in. -->
+<!--
+  The sign-in form asks for a name and password, and then for a 2FA code if the user has one. It
+  also offers single sign-on, and explains why signing in is impossible without HTTPS or users.
+-->
 <script lang="ts">
   import { onDestroy, tick } from 'svelte';
   import { connection } from '../lib/live/connection.svelte';
@@ -51,7 +54,7 @@
     void askAgain();
   }
 
-  // The password is forgotten with this form, so the next one begins with it again.
+  // The password is discarded with this form, so the next form must start by asking for it again.
   onDestroy(() => {
     visitor.needsCode = false;
   });
@@ -104,7 +107,9 @@
         bind:value={password}
       />
     {/if}
-    <!-- Always present, or screen readers would miss it. -->
+    <!--
+      Always rendered, because screen readers announce changes only in an existing live region.
+    -->
     <p class="form-problem" role="alert">{visitor.problem}</p>
     <button type="submit" class="primary" aria-disabled={isBusy}>{messages.SIGN_IN.submit}</button>
     {#if visitor.needsCode}
@@ -120,12 +125,12 @@
     padding: 1.5rem;
   }
 
-  /* The fields stay in place while the button loads. */
+  /* Reserve the button's height, so that the fields do not move when it loads. */
   .sso {
     min-height: 4.25rem;
   }
 
-  /* Without its gap. */
+  /* Cancel the gap that the empty error message would add. */
   p:empty {
     margin-top: calc(-1 * var(--gap));
   }

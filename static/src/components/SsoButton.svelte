@@ -1,4 +1,7 @@
-<!-- Leads to the OpenID Connect provider, and says why the last sign-in there failed. -->
+<!--
+  This button starts single sign-on at the OpenID Connect provider, and shows why the last attempt
+  failed.
+-->
 <script lang="ts">
   import { failure } from '../lib/messages/sign-in';
   import { OR_LOCAL, SSO_FAILURES } from '../lib/messages/sso';
@@ -9,7 +12,7 @@
   let problem = $state('');
   let isBusy = $state(false);
 
-  // The word leaves the address, or a reload would show the failure again.
+  // Remove the `sso` parameter from the URL, or a reload would show the failure again.
   $effect(() => {
     const address = new URL(location.href);
     const reason = address.searchParams.get('sso');
@@ -37,7 +40,7 @@
 </script>
 
 <button type="button" class="primary" aria-disabled={isBusy} onclick={begin}>{label}</button>
-<!-- Always present, or screen readers would miss it. -->
+<!-- Always rendered, because screen readers announce changes only in an existing live region. -->
 <p class="form-problem" role="alert">{problem}</p>
 <p class="soft">{OR_LOCAL}</p>
 

@@ -1,4 +1,6 @@
-<!-- Counts the hosts in each state that occurs. Each count is also a filter. -->
+<!--
+  These buttons show how many hosts are in each state. Clicking one filters the hosts by that state.
+-->
 <script lang="ts">
   import { alerts } from '../lib/alerts/alerts.svelte';
   import { withAlerts, withLevels, withStates } from '../lib/filter/filter';
@@ -22,7 +24,7 @@
     const chosen = levels.includes(grade)
       ? levels.filter((one) => one !== grade)
       : [...levels, grade];
-    // All grades are the same as none, which keeps the filter short.
+    // Selecting all grades is the same as selecting none, and none gives the shorter filter.
     route.change({ q: withLevels(text, chosen.length === GRADES.length ? [] : chosen) });
   }
 </script>
@@ -74,7 +76,7 @@
 </div>
 
 <style>
-  /* One line, so that the hosts below stay in place when a state comes or goes. */
+  /* The buttons never wrap, so that the hosts below do not move when a state appears or goes. */
   div {
     display: flex;
     flex: 1 1 22rem;
@@ -97,7 +99,9 @@
     outline-offset: -2px;
   }
 
-  /* At the right, so that the number of matches does not move them after a click. */
+  /*
+   * Align the buttons to the right, so that they stay in place when a click shows the match count.
+   */
   @media (width > 60rem) {
     button:first-child {
       margin-left: auto;

@@ -1,4 +1,7 @@
-<!-- Stands in for the virtual list, which needs a layout: it renders every line. -->
+<!--
+  This component replaces the virtual list in tests, where there is no layout. It renders every
+  line.
+-->
 <script lang="ts">
   import type { Snippet } from 'svelte';
 

@@ -1,14 +1,17 @@
-/** Adds to happy-dom what the dashboard expects of a browser. Nothing is laid out or drawn. */
+/**
+ * This module adds the browser features that the dashboard needs and happy-dom lacks. It does no
+ * layout or drawing.
+ */
 
 import { vi } from 'vitest';
 import { Receiver } from '../lib/live/receiver';
 import type { FromWorker, ToWorker } from '../lib/live/worker-messages';
 
-/** The size of every element. */
+/** Every element reports this size. */
 const WIDTH_PX = 1280;
 const HEIGHT_PX = 800;
 
-/** Runs the worker's code in the page. */
+/** Replaces the web worker, and runs its code on the main thread. */
 class InlineWorker {
   onmessage: ((event: { data: FromWorker }) => void) | undefined;
   readonly #receiver = new Receiver((message) => {
@@ -23,7 +26,7 @@ class InlineWorker {
   }
 }
 
-/** Reports each element's size once. */
+/** Replaces `ResizeObserver`, and reports the fixed size once for each element. */
 class FixedSizeObserver implements ResizeObserver {
   readonly #report: ResizeObserverCallback;
 
@@ -54,15 +57,18 @@ function toggleOnClick({ target }: Event): void {
   if (panel) togglePopover(panel, !panel.hasAttribute('data-open'));
 }
 
-/** Goes to another hash, as by a link. */
+/** Navigates to another hash, as clicking a link would. */
 export function navigate(address: string | URL): void {
   history.pushState(null, '', address);
   setTimeout(() => window.dispatchEvent(new HashChangeEvent('hashchange')));
 }
 
-/** Returns a function that removes the listeners which the page has added to window and document. */
+/**
+ * Installs the replacements. Returns a function that removes the listeners which the dashboard has
+ * added to the window and the document since.
+ */
 export function emulateBrowser(): () => void {
-  // These need a layout and a canvas.
+  // The virtual list needs a layout and the charts need a canvas, so both are mocked.
   vi.doMock('virtua/svelte', async () => ({
     WindowVirtualizer: (await import('./AllLines.svelte')).default,
   }));
@@ -92,7 +98,8 @@ export function emulateBrowser(): () => void {
     (target: EventTarget) => [target, vi.spyOn(target, 'addEventListener')] as const,
   );
   document.addEventListener('click', toggleOnClick);
-  // Unlike a browser, happy-dom also reports `pushState` and `replaceState`, and on the real clock.
+  // Unlike a browser, happy-dom also fires `hashchange` for `pushState` and `replaceState`, and
+  // does so on the real clock. Suppress those events.
   window.addEventListener('hashchange', (event) => {
     if (event.newURL !== '') event.stopImmediatePropagation();
   });

@@ -1,6 +1,7 @@
 /**
- * Opens the whole dashboard in happy-dom, with a fake server and a fake clock. Each action returns when
- * the page has had half a second of that clock, so tests read the page without waiting.
+ * These helpers open the whole dashboard in happy-dom, with a fake server and a fake clock, and act
+ * on it as a user would. Each action advances the clock by half a second before it returns, so
+ * tests can inspect the DOM without waiting.
  */
 
 import { screen, within } from '@testing-library/dom';
@@ -18,16 +19,19 @@ const STEP_MS = 100;
 
 interface Options extends State {
   readonly login?: Login;
-  /** Adds handlers before the first request. */
+  /** Registers API handlers before the dashboard makes its first request. */
   readonly routes?: (api: Api) => void;
   readonly origin?: string;
   readonly hasFirstSteps?: boolean;
 }
 
-/** Closes the page that is open. */
+/** Closes the open dashboard, and fails the test on logged errors or unexpected requests. */
 let close: (() => Promise<void>) | undefined;
 
-/** Loads the page at `hash`. Within a test, a second call keeps the browser's storage, as a reload does. */
+/**
+ * Opens the dashboard at `hash`. A second call within a test acts like a reload, and keeps the
+ * browser's storage.
+ */
 export async function open(hash: string, options: Options = {}): Promise<Server> {
   const { login = LOGINS.anybody, routes, origin = 'http://localhost', hasFirstSteps } = options;
   if (close) await close();
@@ -60,14 +64,14 @@ export async function open(hash: string, options: Options = {}): Promise<Server>
     expect({ logged, unexpected: server.api.unexpected }).toEqual({ logged: [], unexpected: [] });
   };
 
-  // Modules hold the state of a page.
+  // The dashboard's state lives in its modules, so a fresh start needs fresh modules.
   vi.resetModules();
   await import('../main');
   await pass(1_000);
   return server;
 }
 
-/** Lets time pass for the page. */
+/** Advances the fake clock, and waits for dynamic imports. */
 export async function pass(timeMs = 500): Promise<void> {
   for (let passedMs = 0; passedMs < timeMs; passedMs += STEP_MS) {
     await vi.advanceTimersByTimeAsync(STEP_MS);
@@ -75,7 +79,7 @@ export async function pass(timeMs = 500): Promise<void> {
   }
 }
 
-/** The decoded address. */
+/** Returns the URL's hash, decoded. */
 export const hash = (): string => decodeURIComponent(location.hash);
 
 export async function go(address: string): Promise<void> {
@@ -91,7 +95,7 @@ export async function click(element: Element, heldKey?: 'Shift'): Promise<void> 
   if (heldKey) await hands.keyboard(`{${heldKey}>}`);
   const link = element.closest('a')?.getAttribute('href');
   await hands.click(element);
-  // A pointer in a list would keep its rows in their places.
+  // Move the pointer away, because a hovered list freezes its order.
   await hands.unhover(element);
   await (link?.startsWith('#') ? go(link) : pass());
 }
@@ -104,7 +108,7 @@ export async function fill(field: Element, text: string): Promise<void> {
   await pass();
 }
 
-/** Types into what has the focus, with keys in braces: `db{Enter}`. */
+/** Types into the focused element. Special keys go in braces, as in `db{Enter}`. */
 export async function press(keys: string): Promise<void> {
   await user().keyboard(keys);
   await pass();
@@ -133,18 +137,18 @@ export const all = (selector: string, scope: Element = document.body): HTMLEleme
   ...scope.querySelectorAll<HTMLElement>(selector),
 ];
 
-/** The only element that matches. */
+/** Returns the element that matches `selector`, and throws unless there is exactly one. */
 export function one(selector: string, scope?: Element): HTMLElement {
   const [first, ...others] = all(selector, scope);
   if (first && others.length === 0) return first;
   throw new Error(`${all(selector, scope).length} elements match ${selector} in: ${text(scope)}`);
 }
 
-/** The words in an element, with single plain spaces. */
+/** Returns an element's text, with each run of whitespace reduced to one space. */
 export const text = (element: Element = document.body): string =>
   element.textContent.replaceAll(/\s+/g, ' ').trim();
 
-/** The names of all controls or headings with a role. */
+/** Returns the label or text of every element that has the ARIA role `role`. */
 export const names = (role: string, scope = document.body): string[] =>
   within(scope)
     .queryAllByRole(role)

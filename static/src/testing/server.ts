@@ -1,4 +1,7 @@
-/** A web server for component tests. What it sends has the types that are generated from the real one's. */
+/**
+ * This module fakes the web server's WebSocket for component tests. Its messages are checked
+ * against the types that are generated from the real server.
+ */
 
 import type {
   AlertEntry,
@@ -20,17 +23,17 @@ const HEARTBEAT_MS = 1_000;
 
 const LEVELS = ['LOW', 'MEDIUM', 'HIGH'];
 
-/** What the server knows when the page connects. */
+/** The data that the server has when the dashboard connects. */
 export interface State {
   readonly hosts?: readonly TestHost[];
   readonly alerts?: readonly AlertEntry[];
   readonly silences?: readonly Silence[];
-  /** Replace the fields of the two first messages. */
+  /** These two override fields of the first snapshot and of the alerts message. */
   readonly snapshot?: Partial<Snapshot>;
   readonly alertsMessage?: Partial<Alerts>;
 }
 
-/** A message without the fields that the server adds to each. */
+/** A message without the sequence number and the time, which `push` adds. */
 type Unnumbered<M = Message> = M extends Message ? Omit<M, 'number' | 'server_time_ms'> : never;
 
 interface Socket {
@@ -48,7 +51,7 @@ export class Server {
     this.#state = state;
   }
 
-  /** For `WebSocket`. */
+  /** Replaces the `WebSocket` constructor. */
   connect(): Socket {
     const heartbeat = setInterval(() => {
       this.#send({ type: 'heartbeat', server_time_ms: Date.now() });
@@ -70,13 +73,15 @@ export class Server {
     return socket;
   }
 
-  /** Sends a change of the link, the pipeline or history. */
+  /** Sends an update, such as a new state of the broker link, the pipeline or history. */
   push(message: Unnumbered): void {
     this.#number += 1;
     this.#send({ ...message, number: this.#number, server_time_ms: Date.now() } as Message);
   }
 
-  /** Replaces alerts, silences or the other fields of their message. */
+  /**
+   * Replaces the alerts, the silences or other fields of the alerts message, and sends it again.
+   */
   update(state: Pick<State, 'alerts' | 'silences' | 'alertsMessage'>): void {
     this.#state = { ...this.#state, ...state };
     this.push({ type: 'alerts', ...this.#alerts() });
@@ -141,7 +146,10 @@ function infoOf({ host, labels = {}, info }: TestHost): Info {
   return { host, labels, interval_ms: HOUR_MS, ...info };
 }
 
-/** As resources-web/src/protocol.rs describes it: the values in the order of their bits. */
+/**
+ * Encodes a host as resources-web/src/protocol.rs describes: its index, a bit mask of the fields,
+ * and their values in the order of the bits.
+ */
 function rowOf({ cpu, memory, disk }: TestHost, index: number): Row {
   const level = (percentage: number) => LEVELS.indexOf(levelOf(percentage));
   const fields: [bit: number, value: number][] = [

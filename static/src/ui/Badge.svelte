@@ -1,4 +1,7 @@
-<!-- A state as word, shape and colour. Without a tone it is a neutral tag, such as a label. -->
+<!--
+  A badge shows a state as text, shape and colour. Without a tone it is a neutral tag, such as a
+  host's label.
+-->
 <script lang="ts">
   import type { HTMLAttributes } from 'svelte/elements';
   import Shape from './Shape.svelte';
@@ -6,7 +9,7 @@
 
   interface Props extends HTMLAttributes<HTMLSpanElement> {
     tone?: Tone | undefined;
-    /** A number needs no shape. */
+    /** Omits the shape, for a badge that shows only a number. */
     isCount?: boolean;
   }
   const { tone, isCount = false, children, ...others }: Props = $props();

@@ -1,4 +1,7 @@
-<!-- A command for a terminal, with a button that copies it. A click selects the whole command. -->
+<!--
+  This box shows a terminal command with a button that copies it. A click on the command selects all
+  of it.
+-->
 <script lang="ts">
   import { COPY_LABELS } from '../lib/messages/app';
 
@@ -12,7 +15,7 @@
       await navigator.clipboard.writeText(text);
       copied = text;
     } catch {
-      // Browsers offer the clipboard API only over HTTPS or on localhost; a new hub often has neither.
+      // The clipboard API needs HTTPS or localhost, and a new hub often has neither.
       getSelection()?.selectAllChildren(code);
       // eslint-disable-next-line @typescript-eslint/no-deprecated -- the only way over plain HTTP
       if (document.execCommand('copy')) copied = text;

@@ -1,4 +1,7 @@
-<!-- A modal dialog with a form. It shows an error at the `Field` with its path, and closes on success. -->
+<!--
+  This is the modal dialog that all forms use. It closes when `submit` succeeds. Otherwise it shows
+  the error at the `Field` whose `path` the error names, or else above the buttons.
+-->
 <script lang="ts">
   import { onDestroy, untrack, type Snippet } from 'svelte';
   import { FORM } from '../lib/messages/settings';
@@ -9,19 +12,22 @@
 
   interface Props {
     heading: string;
-    /** Throws `RequestError` to refuse; `false` keeps the dialog open. Without it, it only closes. */
+    /**
+     * Saves the form. It throws a `RequestError` to show an error, or returns `false` to keep the
+     * dialog open. Without `submit`, the dialog has no submit button.
+     */
     submit?: (() => unknown) | undefined;
     submitLabel?: string;
-    /** For an action that cannot be undone. */
+    /** Styles the submit button for an action that cannot be undone. */
     isDangerous?: boolean;
-    /** One's own, to `run` other requests whose refusals are shown likewise. */
+    /** Pass a `Form` to `run` further requests whose errors this dialog should show. */
     form?: Form;
-    /** Called when the dialog is closed, with whether `submit` succeeded. */
+    /** Called when the dialog closes. `isDone` says whether `submit` succeeded. */
     closed: (isDone: boolean) => void;
     children: Snippet;
-    /** Further buttons. */
+    /** Further buttons, between the submit button and the close button. */
     actions?: Snippet;
-    /** Of the button that only closes it. */
+    /** The label of the button that closes the dialog without submitting. */
     closeLabel?: string;
   }
   const {

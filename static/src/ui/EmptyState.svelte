@@ -1,4 +1,7 @@
-<!-- Explains an empty view, and what to do next. -->
+<!--
+  This message takes the place of a view's content. It explains why there is nothing to show, and
+  what to do next.
+-->
 <script lang="ts">
   import type { Snippet } from 'svelte';
   import Command from './Command.svelte';
@@ -8,7 +11,7 @@
     text: string;
     command?: string;
     after?: string;
-    /** Fades in, so that a short state does not flash. */
+    /** Fades in after a delay, so that a brief state such as loading does not flash. */
     quiet?: boolean;
     children?: Snippet;
   }

@@ -1,11 +1,14 @@
-<!-- A label, its control, a hint, and the refusal of its value. Without children it has an input. -->
+<!--
+  A form field has a label, a control, a hint, and the error for its value. The control is an
+  `input` unless `children` renders another one.
+-->
 <script lang="ts">
   import type { Snippet } from 'svelte';
   import type { HTMLInputAttributes } from 'svelte/elements';
   import { surroundingForm } from '../lib/settings/form.svelte';
   import type { Path } from '../lib/settings/values';
 
-  /** For the control. */
+  /** The attributes that a custom control must spread onto its element. */
   interface Attributes {
     id: string;
     'aria-describedby': string;
@@ -14,7 +17,7 @@
 
   interface Props extends Omit<HTMLInputAttributes, 'children' | 'value'> {
     label: string;
-    /** Of its key; `*` stands for any key, or item of a list. */
+    /** The settings key whose errors this field shows. `*` matches any key or list index. */
     path?: Path | undefined;
     hint?: string | undefined;
     value?: string;
@@ -35,7 +38,8 @@
 
   $effect(() => path && form?.add([...path]));
 
-  // A value may arrive just before the first keystroke, which must replace it: 70, not 9970.
+  // If a value loads while the focused input is empty or fully selected, select it. The next
+  // keystroke then replaces it, so that typing 70 over a loaded 99 does not give 9970.
   $effect.pre(() => {
     if (input === undefined || input.value === value || input !== document.activeElement) return;
     if (input.selectionStart !== 0 || input.selectionEnd !== input.value.length) return;

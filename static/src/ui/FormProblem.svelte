@@ -1,4 +1,7 @@
-<!-- The refusal of a form that no field shows, and the text for a service that runs elsewhere. -->
+<!--
+  This component shows a form's error if no field shows it. If the service that owns the settings
+  runs on another host, it also shows the text to copy into that service's file.
+-->
 <script lang="ts">
   import { FORM } from '../lib/messages/settings';
   import type { Form } from '../lib/settings/form.svelte';

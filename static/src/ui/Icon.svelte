@@ -1,4 +1,7 @@
-<!-- A decorative line icon; the control around it needs a name of its own. -->
+<!--
+  This component draws a line icon. Screen readers ignore it, so the control around it needs its own
+  accessible name.
+-->
 <script lang="ts" module>
   const PATHS = {
     add: 'M8 3v10M3 8h10',

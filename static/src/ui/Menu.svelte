@@ -1,27 +1,28 @@
 <!--
-  A button that opens a popover. Links and buttons directly inside it are its entries, and close it;
-  `hr` separates them. Anything else is wrapped in an element of its own, and keeps it open.
+  A menu is a button that opens a popover. Links and buttons that are direct children are its
+  entries, and a click on one closes the menu. Separate entries with `hr`. Wrap any other content in
+  an element, where clicks leave the menu open.
 
-  The content exists only while the menu is open, so a dialog that an entry opens belongs outside it.
+  The content exists only while the menu is open, so render an entry's dialog outside the menu.
 -->
 <script lang="ts">
   import { flushSync, type Snippet } from 'svelte';
   import Icon from './Icon.svelte';
 
   interface Props {
-    /** The name of the button for screen readers. It contains the button's visible text. */
+    /** The button's name for screen readers. It must contain the button's visible text. */
     label: string;
     /** The classes of the button; see button.css. */
     class?: string;
-    /** The content of the button; three dots without it. */
+    /** The button's content. The default is three dots. */
     button?: Snippet;
-    /** -1 in a list whose rows are reached with arrow keys. */
+    /** Pass -1 in a list whose rows are reached with the arrow keys. */
     tabindex?: number;
     children: Snippet<[close: () => void]>;
   }
   const { label, class: classes = 'quiet', button, tabindex, children }: Props = $props();
 
-  /** To the button and to the edges of the window. */
+  /** The popover's distance from the button and from the edges of the window. */
   const MARGIN_PX = 6;
 
   const id = $props.id();
@@ -33,7 +34,7 @@
     panel.hidePopover();
   }
 
-  /** Below the button, or above it if there is more room, and always inside the window. */
+  /** Places the popover inside the window: below the button, or above if it fits better there. */
   function position() {
     const { top, bottom, left, right } = opener.getBoundingClientRect();
     const { clientWidth, clientHeight } = document.documentElement;
@@ -61,7 +62,7 @@
   }
 
   function onkeydown(event: KeyboardEvent) {
-    // Escape closes only the menu, not what is selected behind it.
+    // Escape closes only the menu, and must not also reach the view behind it.
     if (event.key === 'Escape' && isOpen) event.stopPropagation();
     const step = { ArrowDown: 1, ArrowUp: -1 }[event.key];
     const entries = [...panel.querySelectorAll<HTMLElement>(':scope > :is(a, button)')];

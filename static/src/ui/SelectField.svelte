@@ -1,4 +1,4 @@
-<!-- A `Field` whose control is a drop-down list. -->
+<!-- This is a `Field` whose control is a drop-down list. -->
 <script lang="ts" generics="Value extends string">
   import type { Path } from '../lib/settings/values';
   import Field from './Field.svelte';

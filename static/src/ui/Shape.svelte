@@ -1,8 +1,8 @@
-<!-- The shape of a tone, for people who cannot distinguish the colours. -->
+<!-- This icon gives each tone a distinct shape, for people who cannot distinguish the colours. -->
 <script lang="ts">
   import { SHAPES, type Tone } from './tone';
 
-  /** `isColoured`: in the colour of the tone, not that of the text around it. */
+  /** `isColoured` draws the shape in the tone's colour instead of the surrounding text's. */
   const { tone, isColoured = false }: { tone: Tone; isColoured?: boolean } = $props();
 
   const COLOURS: Readonly<Record<Tone, string>> = {

@@ -1,12 +1,18 @@
-<!-- A table. With `hasCards`, a phone shows each row as a card whose values have their own labels. -->
+<!--
+  This is the dashboard's general table, with optional sorting, groups and detail rows. With
+  `hasCards`, a narrow screen shows each row as a card in which every value has a label.
+-->
 <script lang="ts" module>
   export interface Column<Row> {
-    /** Passed to `cell` and `sortBy`. */
+    /** Identifies the column in calls of `cell` and `sortBy`. */
     readonly id: string;
     readonly heading: string;
-    /** `name` heads its row and takes the remaining width; `state` has no label on a card. */
+    /**
+     * Selects the cell's style. `name` is the row header, and takes the remaining width. `number`
+     * is aligned to the right. On a card, `state` has no label and `wide` takes a whole line.
+     */
     readonly kind?: 'name' | 'state' | 'number' | 'wide';
-    /** The text of a cell; without it, the snippet `cell` draws it. */
+    /** Returns a cell's text. If this is absent, the snippet `cell` renders the cell. */
     readonly text?: (row: Row) => string;
     readonly isSortable?: boolean;
   }
@@ -19,23 +25,23 @@
   import type { Sort } from './sort';
 
   interface Props {
-    /** For screen readers. */
+    /** The table's name for screen readers. */
     caption: string;
     columns: readonly Column<Row>[];
     rows: readonly Row[];
-    /** Identifies a row; its position without it. */
+    /** Returns a row's key. The default is its position. */
     key?: (row: Row) => unknown;
     cell?: Snippet<[row: Row, column: string]>;
     attributes?: (row: Row) => HTMLAttributes<HTMLTableRowElement>;
-    /** Drawn across all columns below each row that `isOpen`. */
+    /** Rendered across all columns below each row for which `isOpen` is true. */
     details?: Snippet<[row: Row]>;
     isOpen?: (row: Row) => boolean;
-    /** The heading of a row's group. It is drawn wherever it differs from that of the row before. */
+    /** Returns a row's group. A heading is inserted wherever the group changes. */
     groupOf?: ((row: Row) => string) | undefined;
     sort?: Sort | undefined;
     sortBy?: (column: string) => void;
     hasCards?: boolean;
-    /** Small, and without lines, as for a legend. */
+    /** Uses small text and no borders, as suits a chart's legend. */
     isCompact?: boolean;
   }
   const {
@@ -196,7 +202,7 @@
         overflow-wrap: anywhere;
       }
 
-      /* Each value has its label, so only the headings that sort remain. */
+      /* On a card each value has its own label, so keep only the headings that sort. */
       thead :is(tr, th):not(:has(button)),
       td:empty {
         display: none;

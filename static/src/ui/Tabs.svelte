@@ -1,4 +1,4 @@
-<!-- Links to the parts of a view. They wrap, so that none is hidden on a phone. -->
+<!-- These tabs link to the parts of a view. They wrap, so that none is hidden on a phone. -->
 <script lang="ts" module>
   import type { Tone } from './tone';
 
@@ -7,7 +7,7 @@
     readonly href: string;
     readonly isCurrent: boolean;
     readonly count?: string | undefined;
-    /** Marks a part that needs attention; `meaning` is for screen readers. */
+    /** Marks a tab that needs attention. `meaning` explains the mark to screen readers. */
     readonly mark?:
       { readonly tone: Tone; readonly meaning: string; readonly count?: number } | undefined;
   }

@@ -1,4 +1,7 @@
-<!-- Warns that the hub keeps no settings. It stands wherever something is about to be saved. -->
+<!--
+  This note warns that the hub stores settings only temporarily. It appears wherever the user is
+  about to save something.
+-->
 <script lang="ts">
   import { SETTINGS } from '../lib/messages/settings';
   import { visitor } from '../lib/visitor.svelte';

@@ -1,4 +1,4 @@
-<!-- A `Field` for a text of several lines. Further attributes go to the `textarea`. -->
+<!-- This is a `Field` whose control is a text area. Further attributes go to the `textarea`. -->
 <script lang="ts">
   import type { HTMLTextareaAttributes } from 'svelte/elements';
   import type { Path } from '../lib/settings/values';

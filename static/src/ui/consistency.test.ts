@@ -1,4 +1,7 @@
-/** Keeps views from growing their own copies of what the design system has. */
+/**
+ * These tests scan the sources for duplicates of the design system: a second table, dialog or menu,
+ * or a new font size, colour or breakpoint.
+ */
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

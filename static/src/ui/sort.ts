@@ -1,4 +1,4 @@
-/** The order of a `Table`. */
+/** This type describes how a `Table` is sorted. */
 export interface Sort {
   /** The id of a column. */
   readonly by: string;

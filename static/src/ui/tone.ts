@@ -1,8 +1,11 @@
-/** How good or bad a state is. Each tone has one colour and one shape. */
+/**
+ * This module defines tones, which say how good or bad a state is. Each tone has one colour and one
+ * shape.
+ */
 
 import type { Grade } from '../lib/fleet/levels';
 
-/** `high` and `low` are only for the levels of resources; other things are `bad` or `good`. */
+/** `high` and `low` are only for the levels of metrics. Everything else uses `bad` and `good`. */
 export type Tone = 'bad' | 'high' | 'warning' | 'unknown' | 'low' | 'good';
 
 export const GRADE_TONES: Readonly<Record<Grade, Tone>> = {
@@ -13,7 +16,7 @@ export const GRADE_TONES: Readonly<Record<Grade, Tone>> = {
   LOW: 'low',
 };
 
-/** Paths in a square of 12. */
+/** The SVG path of each tone's shape, in a 12 by 12 view box. */
 export const SHAPES: Readonly<Record<Tone, string>> = {
   bad: 'M2.5.7 6 4.2 9.5.7l1.8 1.8L7.8 6l3.5 3.5-1.8 1.8L6 7.8l-3.5 3.5L.7 9.5 4.2 6 .7 2.5z',
   high: 'M6 1 11.5 10.7H.5z',

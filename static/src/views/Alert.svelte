@@ -1,4 +1,7 @@
-<!-- The view of one alert, which is created again for another alert. -->
+<!--
+  This view shows the alert that the URL names. It recreates the page when the alert changes, so
+  that no state carries over.
+-->
 <script lang="ts">
   import AlertPage from '../components/alerts/AlertPage.svelte';
   import { route } from '../lib/route.svelte';

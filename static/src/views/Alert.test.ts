@@ -1,3 +1,8 @@
+/**
+ * These tests cover the page of one alert: its links, its actions for each role, and missing
+ * alerts.
+ */
+
 import { describe, expect, it } from 'vitest';
 import type { AlertEntry, AlertReport } from '../lib/generated';
 import { failure, type Api } from '../testing/api';

@@ -1,4 +1,4 @@
-<!-- Active alerts, resolved alerts and silences. -->
+<!-- The alerts view has three tabs: active alerts, resolved alerts and silences. -->
 <script lang="ts">
   import { untrack } from 'svelte';
   import ActionDialog from '../components/alerts/ActionDialog.svelte';
@@ -63,13 +63,13 @@
     if (isDone) route.change({ show: 'silences', before: undefined });
   }
 
-  /** The address may ask for the dialog of a label, which needs the labels of the fleet. */
+  /** A label in the URL opens the silence dialog for it, once the fleet's labels are known. */
   const askedLabel = $derived(tab === 'silences' && maySilence ? route.query.label : undefined);
   $effect(() => {
     if (askedLabel !== undefined) untrack(() => void addSilence(askedLabel));
   });
 
-  // This view needs neither points nor details of hosts.
+  // This view needs no sparklines or host details from the server.
   $effect(() => {
     connection.subscribe({ rows: [], detail: [] });
   });
@@ -105,7 +105,7 @@
   </div>
   <Tabs label={VIEW.tabs} {tabs} />
 
-  <!-- Always present, or screen readers would miss it. -->
+  <!-- Always rendered, because screen readers announce changes only in an existing live region. -->
   <p class={lag ? 'callout' : 'unseen'} role="status">{lag?.explanation}</p>
   {#if tab === 'history'}
     <PastAlerts bind:this={past} />

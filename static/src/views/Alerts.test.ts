@@ -1,3 +1,8 @@
+/**
+ * These tests cover the alerts view: the list and its filters, acknowledging, silences, and
+ * resolved alerts.
+ */
+
 import { describe, expect, it } from 'vitest';
 import type { AlertEntry, NewSilence } from '../lib/generated';
 import { failure, type Api } from '../testing/api';
@@ -37,7 +42,7 @@ import {
 
 const CPU = alertOf('cpu', 'web-1', PROBLEMS.cpu);
 
-/** More than a list shows without its filters. */
+/** There are enough alerts here for the list to show its filters. */
 const ALERTS = [
   CPU,
   alertOf('disk', 'db-1', PROBLEMS.disk),
@@ -198,7 +203,7 @@ describe('the filters of alerts', () => {
 });
 
 describe('alerts that are too many to be listed', () => {
-  /** The server sends only the newest. The other two are those of `old-1`. */
+  /** The server sends only the newest alerts, so these two are counted but not listed. */
   const OLD = [
     alertOf('old-offline', 'old-1', PROBLEMS.offline),
     alertOf('old-cpu', 'old-1', PROBLEMS.cpu),
@@ -387,7 +392,7 @@ describe('past alerts', () => {
 
   it('can be requested again after an error', async () => {
     const { api } = await openPast(historyIsOff);
-    // The automatic retries have become rare by then.
+    // Wait until automatic retries are rare, so that only the click can cause the next request.
     await pass(20_000);
     expect(text()).toContain('History is off.');
     api.on('GET alerts', past);

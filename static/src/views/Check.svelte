@@ -1,4 +1,7 @@
-<!-- The page of one check, which is created again for another check. -->
+<!--
+  This view shows the check that the URL names. It recreates the page when the check changes, so
+  that no state carries over.
+-->
 <script lang="ts">
   import CheckPage from '../components/checks/CheckPage.svelte';
   import { route } from '../lib/route.svelte';

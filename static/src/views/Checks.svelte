@@ -1,4 +1,7 @@
-<!-- All checks in their groups, problems first. State, search and period are in the address. -->
+<!--
+  This view lists all checks and jobs by group, with problems first. The state filter, the search
+  and the period are stored in the URL.
+-->
 <script lang="ts">
   import AddCheck from '../components/checks/AddCheck.svelte';
   import CheckTable from '../components/checks/CheckTable.svelte';
@@ -57,7 +60,10 @@
   const wanted = $derived(VERDICTS.find((one) => one === route.query.state));
   const text = $derived(route.query.find ?? '');
   const hasHistory = $derived(connection.history?.state !== 'off');
-  /** Without it the rows have their latest results, and the uptime of a day. */
+  /**
+   * The period whose uptime bars are shown. Without one, the rows show their latest results and the
+   * uptime of the last day.
+   */
   const barsOf = $derived(PERIODS.find((one) => hasHistory && one === route.query.period));
   const period = $derived(hasHistory ? (barsOf ?? '24h') : undefined);
 
@@ -82,7 +88,9 @@
   const orderFreeze = new OrderFreeze();
   const order = new FreezableList<Check>(({ name }) => name);
   const byName = $derived(new Map(all.map((check) => [check.name, check])));
-  /** A held row stays when its check no longer matches, but never with its old verdict. */
+  /**
+   * While the order is frozen, a row stays even if it no longer matches, but shows current data.
+   */
   const listed = $derived(
     order
       .next(matching, [wanted, text].join(), orderFreeze.isFrozen)
@@ -90,7 +98,7 @@
   );
   const names = $derived(listed.slice(0, shownCount).map(({ name }) => name));
 
-  /** A held row also stays under its heading. */
+  /** The checks listed under the heading for problems. This set is frozen along with the order. */
   let lifted = new Set<string>();
   const groupOf = $derived.by(() => {
     if (!orderFreeze.isFrozen)
@@ -130,7 +138,7 @@
 
   const timed = $derived(names.filter((name) => jobOf(name) === undefined));
 
-  /** The last day of the checks that are drawn; the page of a check has other ranges. */
+  /** Exports the last day's response times of the shown checks. A check's page has other ranges. */
   function responseTimes(): CsvFile {
     const metrics = timed.map((name) => `${CHECK}:${name}:duration`);
     const span = { fromMs: clock.serverNowMs - 24 * HOUR_MS, toMs: clock.serverNowMs };

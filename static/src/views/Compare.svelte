@@ -1,4 +1,7 @@
-<!-- Several hosts on one chart. Hosts or label, figure and range are in the address. -->
+<!--
+  This view compares one metric across several hosts in a chart. The hosts or their label, the
+  metric and the time range are stored in the URL.
+-->
 <script lang="ts">
   import { untrack } from 'svelte';
   import RangeBar from '../components/charts/RangeBar.svelte';
@@ -58,7 +61,8 @@
   );
   const hosts = $derived(wanted.slice(0, MAX_PICKED));
 
-  // A host keeps its line when others come and go: without history its samples are nowhere else.
+  // Reuse each host's line when other hosts are added or removed. When history is off, the line
+  // holds the only copy of its samples.
   let kept: HostLine[] = [];
   const lines = $derived(
     (kept = hosts.map(
@@ -72,7 +76,7 @@
     lines.map((line) => line.unit).find((one) => one !== undefined) ?? familyUnit(metric.id),
   );
 
-  // The row of a host says that it is unknown.
+  // An unknown host needs no notice, because its row in the table already says so.
   const historyError = $derived(
     [...timeline.historyErrors.values()].find((one) => one.kind !== 'unknown'),
   );
@@ -90,7 +94,7 @@
     connection.subscribe({ rows: [], detail: hosts });
   });
 
-  // Without hosts, the field that adds one has the focus.
+  // If there are no hosts yet, `HostPicker` takes the focus instead of the heading.
   $effect(() => {
     if (untrack(() => hosts.length > 0)) void focusNewView(heading);
   });

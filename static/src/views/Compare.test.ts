@@ -1,3 +1,5 @@
+/** These tests cover the comparison view with unknown hosts and with history turned off. */
+
 import { describe, expect, it } from 'vitest';
 import { field, fill, go, one, open, press, text } from '../testing/dashboard';
 

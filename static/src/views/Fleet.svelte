@@ -1,4 +1,7 @@
-<!-- The fleet as a table. Filter, order, columns and picked hosts are in the address. -->
+<!--
+  This view shows the fleet as a table. The filter, the sort order, the columns and the picked hosts
+  are stored in the URL.
+-->
 <script lang="ts">
   import { untrack } from 'svelte';
   import NoMatch from '../components/filter/NoMatch.svelte';
@@ -52,7 +55,7 @@
 
 <svelte:document onkeydown={sortOnKey} />
 
-<!-- The table stays even without a host, so that it keeps the focus. -->
+<!-- The table stays mounted even when no host matches, so that it keeps the focus. -->
 <FleetTable bind:this={list} {hosts} {picked} />
 {#if hosts.length === 0}<NoMatch {focus} />{/if}
 <PickedHosts {picked} {focus} />

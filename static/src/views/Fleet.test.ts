@@ -1,3 +1,8 @@
+/**
+ * These tests cover the views of the whole fleet (the host table, the map and the wall display),
+ * and their search and navigation.
+ */
+
 import { describe, expect, it } from 'vitest';
 import type { AlertReport } from '../lib/generated';
 import { failure } from '../testing/api';

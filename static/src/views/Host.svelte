@@ -1,4 +1,7 @@
-<!-- The page of one host, which is created again for another host. -->
+<!--
+  This view shows the host that the URL names. It recreates the page when the host changes, so that
+  no state carries over.
+-->
 <script lang="ts">
   import HostPage from '../components/host-page/HostPage.svelte';
   import { fleet } from '../lib/fleet/fleet.svelte';
@@ -9,19 +12,19 @@
     fleet.membership > 0 && fleet.indexOf(route.host ?? '') === undefined ? route.host : undefined,
   );
 
-  /** An old link leads to the new name, and keeps its time range. */
+  /** Redirects a link with a host's former name to its new name, and keeps the link's query. */
   async function redirectIfRenamed(former: string) {
     const { host } = await send<{ host: string }>(
       'GET',
       `hosts/${encodeURIComponent(former)}/name`,
     );
-    // Leaving would close an open dialog, such as the one that confirms the rename.
+    // Redirecting would close an open dialog, such as the one that confirms the rename.
     if (host !== former && route.host === former && !document.querySelector('dialog[open]'))
       location.replace(location.hash.replace(/^[^?]*/, `#/hosts/${host}`));
   }
 
   $effect(() => {
-    // Without an answer, the page says that the host is unknown.
+    // If the lookup fails, the page just reports that the host is unknown.
     if (absent !== undefined) redirectIfRenamed(absent).catch(() => undefined);
   });
 </script>

@@ -1,4 +1,7 @@
-<!-- The containers, services or drives of all hosts. Kind, filters and order are in the address. -->
+<!--
+  This view lists the containers, services or drives of all hosts. The kind, the filters and the
+  sort order are stored in the URL.
+-->
 <script lang="ts">
   import CsvButton from '../components/CsvButton.svelte';
   import HistoryNotice from '../components/HistoryNotice.svelte';
@@ -36,13 +39,13 @@
 
   const ROWS_AT_A_TIME = 200;
 
-  /** More rows make the page slow; the filters narrow them. */
+  /** More rows would make the dashboard slow. The user can narrow the list with the filters. */
   const MAX_ROWS = 2_000;
 
-  /** The server announces changed states, but not changed values. */
+  /** The polling interval for values. The server announces only changes of state. */
   const VALUES_MS = 10_000;
 
-  /** The navigation links to it even before a host has one. */
+  /** The navigation links to this kind even before any host has a container. */
   const CONTAINER = 'container';
 
   let limit = $state(ROWS_AT_A_TIME);
@@ -54,7 +57,7 @@
   const chosen = $derived(table.readSort(route.query));
   const nowMs = $derived(Math.floor(clock.serverNowMs / 1_000) * 1_000);
 
-  // The tabs must not change with the search.
+  // The tabs come from a separate request, so that they do not change with the search.
   const everything = loadItems(() => ({ state: 'failed', limit: 0 }));
   const kinds = $derived(everything.response?.kinds ?? []);
   const kindsWithTabs = $derived(fleetKinds(kinds));
@@ -64,7 +67,10 @@
     return titleOf(described ?? { kind: kind === CONTAINER ? FLEET.containers : kind });
   });
 
-  /** Facts about hosts, such as a pending reboot, are listed only when they are wrong or sought. */
+  /**
+   * Returns the kinds to request, or `undefined` for all. Kinds without a tab, such as pending
+   * reboots, are included only in a text search or a filter for problems.
+   */
   const kindsFor = (state: string | undefined) =>
     kind ??
     ((state ?? 'ok') === 'ok' && !text ? kindsWithTabs.map((one) => one.kind).join() : undefined);
@@ -79,7 +85,9 @@
   );
   const problem = $derived(items.problem ?? everything.problem);
   const isLive = $derived(connection.isLive && problem === undefined);
-  /** The rows of an earlier tab or search stay only while the new ones are loading. */
+  /**
+   * The previous rows stay while those of a new tab or search are loading, but not if that fails.
+   */
   const loaded = $derived(items.problem ? items.response : items.latest);
   const response = $derived(query.kind === '' ? undefined : loaded);
 

@@ -1,4 +1,7 @@
-<!-- The manual: its contents and search beside the page and heading of the address. -->
+<!--
+  This view shows the manual: the table of contents and the search, beside the page that the URL
+  names.
+-->
 <script lang="ts">
   import { chapters, home, moved, pages } from 'virtual:manual';
   import ManualContents from '../components/manual/ManualContents.svelte';
@@ -24,7 +27,9 @@
 
   let field: HTMLInputElement | undefined = $state();
 
-  /** The back button leads from the results to the page, without a step for each key. */
+  /**
+   * Only the first keystroke adds a history entry, so that Back returns to the page in one step.
+   */
   function search(q: string) {
     route.change({ q }, query === '' ? 'push' : 'replace');
   }
@@ -92,7 +97,7 @@
     top: 0;
     max-height: 100vh;
     overflow-y: auto;
-    /* Room for the focus ring, which scrolling would cut off. */
+    /* Leaves space for the focus ring, which the scroll container would clip. */
     padding: 4px;
   }
 

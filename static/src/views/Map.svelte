@@ -1,4 +1,4 @@
-<!-- The fleet as a map with one cell for each host. -->
+<!-- This view shows the fleet as a map with one cell for each host. -->
 <script lang="ts">
   import NoMatch from '../components/filter/NoMatch.svelte';
   import FleetMap from '../components/map/FleetMap.svelte';
@@ -17,7 +17,7 @@
   const { orderFreeze } = table;
   let map: { focus: () => void };
 
-  // By themselves, so that selecting another host is no new request.
+  // These are derived separately, so that selecting another host does not rearrange the map.
   const grouping = $derived(parseGrouping(route.query.group));
   const request = $derived({ grouping, filter: selection.filter });
 
@@ -25,13 +25,13 @@
     arranger.update(request, clock.nowMs, clock.serverNowMs, orderFreeze.isFrozen, alerts.indices);
   });
 
-  /** The labels to group by. They include the label in the address, even if no host has it. */
+  /** The labels to group by. They include the label in the URL, even if no host has it. */
   const labels = $derived.by(() => {
     const chosen = grouping.startsWith('label:') ? [grouping.slice('label:'.length)] : [];
     return [...new Set([...selection.catalogue.labels.keys(), ...chosen])].sort();
   });
 
-  /** The host whose name was typed, or else the first on the map. */
+  /** Returns the host whose name was typed in the search, or else the first host on the map. */
   function firstHost(): string | undefined {
     const { named, indices } = selection;
     const index =
@@ -54,7 +54,7 @@
     }),
   );
 
-  // The map needs neither points nor details.
+  // The map needs no sparklines or host details from the server.
   $effect(() => {
     connection.subscribe({ rows: [], detail: [] });
   });
@@ -64,7 +64,7 @@
   }
 </script>
 
-<!-- The map stays even without a host, so that it keeps the focus. -->
+<!-- The map stays mounted even when no host matches, so that it keeps the focus. -->
 <FleetMap
   bind:this={map}
   arrangement={arranger.current}

@@ -1,4 +1,7 @@
-<!-- The first screen while there is one host: its page, and how to add another. -->
+<!--
+  This view is the first screen while the fleet has only one host. It shows that host's page, with a
+  button to add another.
+-->
 <script lang="ts">
   import AddButton from '../components/hosts/AddButton.svelte';
   import HostPage from '../components/host-page/HostPage.svelte';

@@ -1,4 +1,7 @@
-<!-- Everything that can be changed, in tabs. Each visitor gets those that their role may use. -->
+<!--
+  The settings view has a tab for each kind of settings. Visitors see only the tabs that their role
+  may use.
+-->
 <script lang="ts">
   import type { Component } from 'svelte';
   import { connection } from '../lib/live/connection.svelte';

@@ -1,3 +1,8 @@
+/**
+ * These tests cover the settings view: its notices, testing notification channels, and adding a
+ * host.
+ */
+
 import { describe, expect, it } from 'vitest';
 import type { NewInstallCommand, InstallCommand, PartSettings, TrialResult } from '../lib/generated';
 import type { Api } from '../testing/api';
@@ -40,7 +45,7 @@ describe('the settings', () => {
 describe('adding a host', () => {
   const command = () => text(one('code', dialog()));
 
-  /** A hub that has one command at a time. */
+  /** Adds the routes of a hub that creates install commands, one at a time. */
   function makeCommands(api: Api) {
     let installCommand: InstallCommand | undefined;
     let revision = 1;

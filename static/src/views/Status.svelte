@@ -1,4 +1,6 @@
-<!-- Whether each part of the hub and each notification channel works. -->
+<!--
+  The status view shows whether each part of the hub and each notification channel is working.
+-->
 <script lang="ts">
   import HistoryStatus from '../components/HistoryStatus.svelte';
   import ManualLink from '../components/ManualLink.svelte';

@@ -1,4 +1,7 @@
-<!-- The fleet for a screen that is read across a room: it fills the window and never scrolls. -->
+<!--
+  The wall display shows the fleet on a screen that is read from across a room. It fills the window
+  and never scrolls.
+-->
 <script lang="ts">
   import { untrack } from 'svelte';
   import { MediaQuery } from 'svelte/reactivity';
@@ -28,7 +31,9 @@
   import { visitor } from '../lib/visitor.svelte';
   import { layout, worst } from '../lib/wall';
 
-  /** Tiles that change places more often cannot be read. */
+  /**
+   * How often the tiles are chosen and ordered. They would be unreadable if they moved more often.
+   */
   const CHOOSE_EVERY_MS = 3_000;
 
   const upright = new MediaQuery('orientation: portrait');
@@ -47,7 +52,10 @@
       .join(' '),
   );
 
-  /** The matching hosts and their time. They follow rounds, and not every figure of every host. */
+  /**
+   * A snapshot of the matching hosts and the time. It is renewed once per round, or when the fleet
+   * or the filter changes, but not for every sample.
+   */
   const matching = $derived({
     key: [round, fleet.membership, selection.filter],
     ...untrack(() => ({ indices: selection.indices, atMs: clock.serverNowMs })),
@@ -56,16 +64,16 @@
   const active = $derived.by(() => {
     if (!selection.isFiltered) return alerts.active;
     const matches = alertMatcher(selection.filter, fleet.store, matching.atMs);
-    // An alert that may belong here is shown: nobody stands at a wall to look for it.
+    // Show alerts whose match is uncertain, because nobody can search a wall display for them.
     return alerts.active.filter((alert) => !isRealHost(alert.host) || matches(alert) !== false);
   });
   const open = $derived(
     ordered(active, 'level', matching.atMs).filter((alert) => isOpen(alert, matching.atMs)),
   );
   const openCount = $derived(selection.isFiltered ? open.length : alerts.count);
-  /** A filter sees only the alerts that the dashboard has received: older ones may be open. */
+  /** Whether the count is complete. A filter sees only the received alerts, not older open ones. */
   const areAllSeen = $derived(!selection.isFiltered || alerts.areAllListed);
-  /** "No open alert" is good news only while alerts can be raised. */
+  /** Whether to show the count. "No open alert" would mislead unless alerting is known to work. */
   const isCounted = $derived(
     alerts.known && (openCount > 0 || (areAllSeen && alerting.state === 'on')),
   );
@@ -84,7 +92,7 @@
     sharedStates(fleet.store, matching.indices, matching.atMs, (host) => alerts.of(host)),
   );
 
-  /** When the newest figure arrived. */
+  /** When the newest sample of a matching host arrived. */
   const newestMs = $derived(
     matching.indices.reduce((ms, i) => Math.max(ms, fleet.store.columns.receivedMs[i] ?? 0), 0),
   );
@@ -185,7 +193,7 @@
     border-radius: 0.3em;
   }
 
-  /* Old figures have no colour: nobody must take them for good or bad news. */
+  /* Outdated values are grey, so that nobody mistakes them for the current state. */
   [data-live='false'] :is(.counts, .body) {
     filter: grayscale(1);
   }

@@ -1,4 +1,7 @@
-<!-- The dialog that acknowledges or silences alerts. -->
+<!--
+  This component shows the dialog that acknowledges alerts or the one that silences them, depending
+  on `action`.
+-->
 <script lang="ts">
   import type { AlertAction } from '../../lib/alerts/actions';
   import { acknowledge } from '../../lib/alerts/api';

@@ -1,4 +1,7 @@
-<!-- The active alerts, open ones first, with their filters and the actions on many of them. -->
+<!--
+  This tab of the alerts view lists the active alerts, with filters and bulk actions. Open alerts,
+  which nobody has acknowledged or silenced, come first.
+-->
 <script lang="ts">
   import { untrack } from 'svelte';
   import type { AlertAction } from '../../lib/alerts/actions';
@@ -40,21 +43,22 @@
   const form = new Form();
 
   const matches = $derived.by(() => {
-    // The level is that of the alert; all other terms are about its host.
+    // A level in the filter applies to the alert. All other terms apply to the alert's host.
     const { levels } = selection.filter;
     const filter = { ...selection.filter, levels: [] };
     const hasLevel = (alert: AlertEntry) => levels.length === 0 || levels.includes(gradeOf(alert));
-    // The filter may depend on the figures of hosts, which change with `fleet.version`.
+    // The sum is never negative. Reading it makes this run again when the hosts or their metrics
+    // change, because the filter may depend on both.
     if (isEmpty(filter) || fleet.version + fleet.membership < 0) return hasLevel;
     const byHost = alertMatcher(
       filter,
       fleet.store,
       untrack(() => clock.serverNowMs),
     );
-    // Buttons act on all that is listed, so an alert that only may match is left out.
+    // Bulk actions apply to every listed alert, so leave out alerts whose match is uncertain.
     return (alert: AlertEntry) => hasLevel(alert) && byHost(alert) === true;
   });
-  /** In whole seconds, so that the list is not sorted with every tick. */
+  /** Rounded to whole seconds, so that the list is not sorted again on every clock tick. */
   const nowMs = $derived(Math.floor(clock.serverNowMs / 1_000) * 1_000);
   const matching = $derived(
     ordered(
@@ -77,11 +81,11 @@
     return (q ?? host ?? kind ?? resource) !== undefined;
   });
   const isShort = $derived(!isFiltered && alerts.total <= FEW_ALERTS);
-  /** Filters stay once they are shown, or clearing one would take the focus with it. */
+  /** Once shown, the filters stay. Otherwise clearing one could remove the focused control. */
   let wasFilterable = false;
   const isFilterable = $derived.by(() => (wasFilterable ||= !isShort));
 
-  /** Selected alerts that a filter hides are not acted on. */
+  /** The ids of the ticked alerts. Actions skip those that a filter currently hides. */
   let selectedIds: ReadonlySet<string> = $state.raw(new Set());
   const selected = $derived(matching.filter(({ id }) => selectedIds.has(id)));
 
@@ -95,7 +99,10 @@
     select(matching, true);
   }
 
-  /** Without `some`, acts on all that match, also those that are too old to be listed. */
+  /**
+   * Opens the dialog that acknowledges or silences `some`. Without `some`, it acts on all matching
+   * alerts, including those that are too old to be listed.
+   */
   export async function act(kind: AlertAction['kind'], some?: readonly AlertEntry[]) {
     let wanted: readonly AlertEntry[] = [];
     const isRead = await form.run(async () => {
@@ -105,7 +112,7 @@
         (selectedAlerts.isComplete
           ? matching
           : (await readAllActive({ host, resource, kind: type })).filter(matches));
-      // A second acknowledgement would replace the name and the note of the first.
+      // Skip acknowledged alerts: a second acknowledgement would replace the name and the note.
       wanted = all.filter((alert) => kind === 'silence' || !alert.acknowledged);
       if (wanted.length === 0) throw validationError([], messages.SELECTION.nothingLeft);
     });

@@ -1,4 +1,6 @@
-<!-- What kind of problem an alert is. It loses its colour when the alert ends. -->
+<!--
+  This badge names an alert's problem, such as Down or Offline. It turns grey when the alert ends.
+-->
 <script lang="ts">
   import { badgeOf } from '../../lib/alerts/badge';
   import type { AlertEntry } from '../../lib/generated';

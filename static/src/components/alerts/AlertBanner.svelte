@@ -1,6 +1,8 @@
 <!--
-  The most urgent open alerts in plain words, above the fleet. Its height never changes, so that the
-  list below moves only when the first alert comes, or the last one ends while no pointer is in it.
+  This banner above the host table and the map summarises the most urgent open alerts.
+
+  Its height is fixed, so the hosts below move only when the banner appears or disappears. After the
+  last alert has ended, the banner stays until the pointer has left the view.
 -->
 <script lang="ts">
   import { alerts } from '../../lib/alerts/alerts.svelte';
@@ -15,7 +17,7 @@
   import { link } from '../../lib/route.svelte';
   import AlertBadge from './AlertBadge.svelte';
 
-  /** A narrow screen shows only the first. */
+  /** A narrow screen shows only the first of these alerts. */
   const MAX_SHOWN = 3;
 
   const inBanner = new OrderFreeze();
@@ -23,7 +25,7 @@
 
   let listed: readonly AlertEntry[] = [];
   const shown = $derived.by(() => {
-    // A link must not change while somebody is about to follow it.
+    // Keep the same alerts while the user is about to click one of the links.
     if (!inBanner.isFrozen || listed.length === 0) listed = mostUrgent(alerts.active, MAX_SHOWN);
     return listed;
   });
@@ -104,7 +106,7 @@
     text-overflow: ellipsis;
   }
 
-  /* The details never decide how wide an alert is. */
+  /* The title alone decides an alert's width. The details are truncated to fit. */
   small {
     width: 0;
     min-width: 100%;

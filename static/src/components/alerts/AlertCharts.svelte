@@ -1,4 +1,7 @@
-<!-- The charts and the processes of a host around the start of its alert. -->
+<!--
+  This part of an alert's page shows the host's charts and processes around the time when the alert
+  started.
+-->
 <script lang="ts">
   import { untrack } from 'svelte';
   import { chartsOfAlert } from '../../lib/alerts/diagnosis';
@@ -29,7 +32,7 @@
   interface Props {
     host: string;
     alert: AlertEntry;
-    /** Its earlier episodes, which are marked, too. */
+    /** The alert's earlier episodes, which are also marked in the charts. */
     earlier: readonly AlertEntry[];
     home: TimeRange | undefined;
   }

@@ -1,4 +1,7 @@
-<!-- An alert's cause, when it started and ended, its status, and who was notified when. -->
+<!--
+  This card on an alert's page lists its status, its cause, when it started and ended, and which
+  notifications were sent.
+-->
 <script lang="ts">
   import { currentValue } from '../../lib/alerts/current-value';
   import { isSilenced } from '../../lib/alerts/list';
@@ -13,7 +16,7 @@
 
   interface Props {
     alert: AlertEntry;
-    /** The latest first; `undefined` until they are loaded. */
+    /** The notifications that were sent, newest first, or `undefined` while they are loading. */
     deliveries: readonly AlertDelivery[] | undefined;
   }
   const { alert, deliveries }: Props = $props();

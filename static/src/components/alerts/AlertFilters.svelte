@@ -1,4 +1,7 @@
-<!-- Filters alerts by host, type and resource, and sorts them; all of that is in the address. -->
+<!--
+  These controls filter alerts by host, type and resource, and choose their order. Their state is
+  stored in the URL.
+-->
 <script lang="ts">
   import { isRealHost, KINDS } from '../../lib/alerts/kinds';
   import { ORDERS } from '../../lib/alerts/list';
@@ -10,7 +13,7 @@
   import Icon from '../../ui/Icon.svelte';
   import Suggestions from './Suggestions.svelte';
 
-  /** The resources of `alerts` are offered. */
+  /** The resource filter offers the resources of `alerts`, besides the common ones. */
   const { alerts, isHistory = false }: { alerts: readonly AlertEntry[]; isHistory?: boolean } =
     $props();
 
@@ -33,7 +36,7 @@
   const kinds = KINDS.map((kind): Option => [kind, KIND_NAMES[kind]]);
   const orders = ORDERS.map((order, at): Option => [at === 0 ? '' : order, ORDER_NAMES[order]]);
 
-  /** With other filters the list begins on its first page. */
+  /** Sets a filter or the order, and returns to the first page of results. */
   function change(name: 'host' | 'kind' | 'resource' | 'by', value: string) {
     route.change({ before: undefined, [name]: value || undefined });
   }
@@ -74,7 +77,7 @@
       type="button"
       aria-label={FILTERS.allHosts(host)}
       onclick={({ currentTarget }) => {
-        // The button is about to go, and the focus with it.
+        // This button is about to be removed, so move the focus to the next control.
         currentTarget.parentElement?.querySelector('select')?.focus();
         change('host', '');
       }}><bdi>{hostName(host)}</bdi><Icon name="close" /></button

@@ -1,8 +1,9 @@
 <!--
-  A list of any number of alerts. Only the rows in sight are rendered.
+  This virtual list shows any number of alerts, and renders only the visible rows.
 
-  Tab leads to one row, arrow keys to the others. The focus follows its alert when that moves; when the
-  alert ends, the next one gets the focus. It is not kept when its row is scrolled out of sight.
+  Tab moves the focus into one row, and the arrow keys move it between rows. The focus follows its
+  alert when the order changes, and passes to the next alert when that one ends. It is dropped when
+  its row is scrolled out of view.
 -->
 <script lang="ts">
   import { untrack } from 'svelte';
@@ -19,19 +20,19 @@
   interface Props {
     shown: readonly AlertEntry[];
     orderFreeze: OrderFreeze;
-    /** Whether an alert has ended, and only keeps its row while the order is held. */
+    /** Whether an alert has ended, and is still listed only because the order is frozen. */
     isOver: (alert: AlertEntry) => boolean;
-    /** The ids of the selected alerts; without it there are no checkboxes. */
+    /** The ids of the selected alerts, or `undefined` to hide the checkboxes. */
     selected: ReadonlySet<string> | undefined;
     select: (some: readonly AlertEntry[], isSelected: boolean) => void;
   }
   const { shown, orderFreeze, isOver, selected, select }: Props = $props();
 
   const ROW_REM = 3.4;
-  /** An estimate: on a narrow screen the list measures each row. */
+  /** The estimated height of a row on a narrow screen, where the list measures each row. */
   const CARD_REM = 5;
 
-  /** Frames to wait until a row is rendered that gets the focus. */
+  /** How many frames `focusRow` waits at most for its row to be rendered. */
   const MAX_FRAMES = 10;
 
   const id = $props.id();
@@ -39,19 +40,21 @@
   let grid: HTMLElement | undefined = $state();
   let list: { scrollTo: (line: number) => void } | undefined = $state();
   let inSight: readonly [number, number] = $state.raw([0, -1]);
-  /** The alert that Tab leads to. */
+  /** The id of the alert whose row is the grid's tab stop. */
   let chosen: string | undefined = $state();
   let lastTicked: string | undefined;
 
   const lineRem = $derived(narrow.current ? CARD_REM : ROW_REM);
   const chosenPosition = $derived(shown.findIndex((alert) => alert.id === chosen));
-  /** Tab can lead only to a rendered row. */
+  /** The position of the tab stop, clamped to the rendered rows, since only they can be focused. */
   const tabbedPosition = $derived(Math.min(Math.max(chosenPosition, inSight[0]), inSight[1]));
   const controls = (row: Element | null | undefined) => [
     ...(row?.querySelectorAll<HTMLElement>('input, a, button') ?? []),
   ];
 
-  /** With Shift, all rows from the last one that was clicked. */
+  /**
+   * Ticks or unticks a row. A Shift-click (`isRange`) covers all rows from the last one clicked.
+   */
   function tickRow(position: number, isTicked: boolean, isRange: boolean) {
     const last = isRange ? shown.findIndex(({ id }) => id === lastTicked) : -1;
     const from = last < 0 ? position : last;
@@ -59,7 +62,7 @@
     lastTicked = shown[position]?.id;
   }
 
-  /** Position of the focus, or of the element that gets it. */
+  /** The row and the control within it that have the focus, or are about to get it. */
   let focused: { position: number; control: number } | undefined;
   /** Counts calls of `focusRow`: a newer call cancels the older ones. */
   let calls = 0;
@@ -72,7 +75,7 @@
     focused = { position, control };
     chosen = alert.id;
     list?.scrollTo(position);
-    // After a long scroll it takes some frames until the row is rendered.
+    // After a long scroll, the row takes a few frames to render.
     for (let frame = 0; frame < MAX_FRAMES; frame += 1) {
       const { activeElement, body } = document;
       if (call !== calls || (activeElement !== body && !grid?.contains(activeElement))) return;
@@ -84,7 +87,7 @@
     }
   }
 
-  // An alert that ends or moves loses the focus, which then has to be set again.
+  // The browser drops the focus when a row is removed or moved, so restore it.
   $effect(() => {
     const position = chosenPosition;
     const isNotRendered = shown.length > 0 && inSight[1] < 0;
@@ -103,13 +106,19 @@
     chosen = shown[position]?.id;
   }
 
-  /** `chosenPosition` for `onfocusout`, which also runs while the list is removed and nothing is derived. */
+  /**
+   * A plain copy of `chosenPosition` for `onfocusout`. That handler also runs while the component
+   * is being destroyed, when derived values are no longer updated.
+   */
   let lastPosition = -1;
   $effect.pre(() => {
     lastPosition = chosenPosition;
   });
 
-  /** The focus left the list or was scrolled out of sight, unless its row was moved. */
+  /**
+   * Forgets the focus if it has left the grid, or if its row was scrolled out of view. If the row
+   * has only moved, the effect above restores the focus.
+   */
   function onfocusout({ relatedTarget: to }: FocusEvent) {
     const isLeft = to instanceof Node ? !grid?.contains(to) : lastPosition === focused?.position;
     if (isLeft) focused = undefined;

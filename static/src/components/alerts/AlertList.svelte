@@ -1,14 +1,14 @@
-<!-- A short list of alerts, each with its actions. -->
+<!-- This table shows a short list of alerts, each with its actions. Long lists use `AlertGrid`. -->
 <script lang="ts">
   import type { AlertEntry } from '../../lib/generated';
   import AlertRow from './AlertRow.svelte';
 
   interface Props {
     alerts: readonly AlertEntry[];
-    /** For screen readers. */
+    /** The table's name for screen readers. */
     label: string;
     withHost?: boolean;
-    /** The attribute that has each alert's id. */
+    /** The data attribute in which each row carries its alert's id. */
     attribute?: `data-${string}`;
   }
   const { alerts, label, withHost = true, attribute = 'data-alert' }: Props = $props();

@@ -1,4 +1,7 @@
-<!-- One alert: what happened and who was notified, its log lines, charts, other changes and episodes. -->
+<!--
+  The page of one alert shows what happened and who was notified. Below that come the log lines, the
+  charts, other changes at that time, and the alert's earlier episodes.
+-->
 <script lang="ts">
   import { alerts } from '../../lib/alerts/alerts.svelte';
   import { alertPath } from '../../lib/alerts/api';
@@ -33,13 +36,18 @@
   const { id }: { id: string } = $props();
 
   const listed = $derived(alerts.active.find((one) => one.id === id));
-  // A delivery changes the targets. Of an alert that is not listed, only the counts show a change.
+  // Reload the report when the alert changes, or when a channel's status in `targets` does, which
+  // means that a notification was sent. If the alert is not in the active list, only the alert
+  // counts reveal a change.
   const report = new LiveLoader<AlertReport>(
     () => alertPath(id),
     () => JSON.stringify([listed ?? [alerts.total, alerts.count], alerts.alerting.targets]),
   );
   const alert = $derived(listed ?? report.response?.alert);
-  /** The link in an old notification must not suggest that all is well. */
+  /**
+   * The active alert of the same rule, if this one has ended. Somebody who follows the link in an
+   * old notification must not conclude that the problem is over.
+   */
   const successor = $derived(
     alert?.cleared_ms === undefined ? undefined : alerts.active.find((one) => isOfRule(one, alert)),
   );
@@ -57,7 +65,7 @@
   const locations = $derived(check.response?.places.map(({ host }) => host) ?? []);
   const host = $derived(alert && isRealHost(alert.host) ? alert.host : undefined);
 
-  // The charts of a check request its locations themselves.
+  // For a check with locations, `CheckCharts` subscribes to those hosts instead.
   $effect(() => {
     if (locations.length === 0) connection.subscribe({ rows: [], detail: host ? [host] : [] });
   });

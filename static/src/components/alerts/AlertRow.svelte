@@ -1,4 +1,4 @@
-<!-- One alert as a row of a table or grid: what is wrong, where, and since when. -->
+<!-- This row of an alert table or grid shows what is wrong, where, and since when. -->
 <script lang="ts">
   import type { Snippet } from 'svelte';
   import type { HTMLAttributes } from 'svelte/elements';
@@ -19,14 +19,14 @@
 
   interface Props extends Omit<HTMLAttributes<HTMLDivElement>, 'children'> {
     alert: AlertEntry;
-    /** `gridcell` in a grid, where arrow keys move the focus. */
+    /** The ARIA role of the cells. Use `gridcell` in a grid, where arrow keys move the focus. */
     cell?: 'gridcell' | 'cell';
-    /** Whether Tab leads to its controls. */
+    /** Whether the row's controls are in the tab order. */
     isTabbed?: boolean;
     withHost?: boolean;
-    /** Whether it has ended, but keeps its row while the order is held. */
+    /** Whether the alert has ended, and is still listed only because the order is frozen. */
     isOver?: boolean;
-    /** Its checkbox. */
+    /** Renders the row's checkbox. */
     children?: Snippet | undefined;
   }
   const {
@@ -154,7 +154,7 @@
     align-items: center;
   }
 
-  /* Equally wide, so that active and resolved alerts line up. */
+  /* Both last columns have the same width, so that active and resolved alerts line up. */
   .actions,
   .ending {
     flex: 0 0 15rem;
@@ -189,7 +189,7 @@
     text-decoration-color: var(--line-strong);
   }
 
-  /* The title has lines of its own; badge, host and time share the next. */
+  /* On a narrow screen the title comes first, and the badge, host and time share the next line. */
   @media (width <= 60rem) {
     .row {
       align-items: start;

@@ -1,4 +1,7 @@
-<!-- Sends one request for each subject, with the user's name and note. A retry sends only the rest. -->
+<!--
+  This dialog runs a bulk action, such as acknowledging or silencing. It sends one request for each
+  subject, with the user's name and note. A retry sends only the requests that have not succeeded.
+-->
 <script lang="ts" generics="Subject">
   import { onDestroy, type Snippet } from 'svelte';
   import { sendEach } from '../../lib/alerts/bulk';
@@ -16,11 +19,11 @@
     about: string;
     note?: string;
     needsName?: boolean;
-    /** Throws `RequestError` for a wrong field. */
+    /** Returns the subjects to act on. Throws a `RequestError` if a field is invalid. */
     subjects: () => readonly Subject[];
     send: (subject: Subject, by: string, note: string | undefined) => Promise<void>;
     closed: (isDone: boolean) => void;
-    /** Further fields, and whether the subjects can no longer be changed. */
+    /** Renders further fields. `isBegun` is true once the subjects can no longer be changed. */
     children?: Snippet<[isBegun: boolean]>;
   }
   let {
@@ -35,7 +38,7 @@
   }: Props = $props();
 
   let name = $state(loadChoice('name') ?? '');
-  /** Set once some requests have succeeded and others have not. */
+  /** The subjects that remain for a retry. It is set once at least one request has succeeded. */
   let left: readonly Subject[] | undefined = $state.raw();
   let total = $state(0);
   let succeeded = $state(0);
@@ -76,7 +79,7 @@
   </p>
   {@render children?.(isSending || left !== undefined)}
   {#if visitor.name === undefined}
-    <!-- Spaces alone are no name. -->
+    <!-- The pattern rejects a name that consists only of spaces. -->
     <Field
       label={BATCH.by}
       hint={needsName ? BATCH.byHint : BATCH.noNameHint}

@@ -1,4 +1,7 @@
-<!-- Confirms that a missing item was removed on purpose, or that a list may stay unknown. -->
+<!--
+  This dialog ends an alert about missing data. The user confirms that an item, such as a container,
+  was removed on purpose, or that a list which is no longer reported should be ignored.
+-->
 <script lang="ts">
   import { LIST, partsOf } from '../../lib/alerts/kinds';
   import { dismissItem, ignoreList } from '../../lib/messages/diagnosis';

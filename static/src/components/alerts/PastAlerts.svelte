@@ -1,4 +1,6 @@
-<!-- Resolved alerts, page by page; the page is in the address. -->
+<!--
+  This tab of the alerts view lists resolved alerts, one page at a time. The URL stores the page.
+-->
 <script lang="ts">
   import { alerts } from '../../lib/alerts/alerts.svelte';
   import { alertsPath, MAX_ALERTS } from '../../lib/alerts/api';
@@ -24,7 +26,7 @@
   );
   const { response, problem } = $derived(page);
 
-  /** Filters stay once they are shown, or clearing one would take the focus with it. */
+  /** Once shown, the filters stay. Otherwise clearing one could remove the focused control. */
   let wasFilterable = false;
   const isFilterable = $derived.by(
     () => (wasFilterable ||= isFiltered || (response?.alerts.length ?? 0) > FEW_ALERTS),

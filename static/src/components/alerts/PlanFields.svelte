@@ -1,4 +1,7 @@
-<!-- When a silence starts, whether it repeats, and whether it is maintenance. -->
+<!--
+  These fields of the silence dialog set when a silence starts, whether it repeats, and whether it
+  is maintenance.
+-->
 <script lang="ts">
   import { firstDays, localZone, REPEATS, WEEKDAYS, type Plan } from '../../lib/alerts/plan';
   import { clock } from '../../lib/clock.svelte';
@@ -8,7 +11,9 @@
   import SelectField from '../../ui/SelectField.svelte';
   import MomentField from '../MomentField.svelte';
 
-  /** `hasUptime`: the subject is a whole host, or a check. */
+  /**
+   * `hasUptime` is true if a whole host or a check is silenced. Only these can have maintenance.
+   */
   let { plan = $bindable(), hasUptime }: { plan: Plan; hasUptime: boolean } = $props();
 
   let hasChosenDays = false;

@@ -1,4 +1,7 @@
-<!-- The latest resolved alerts, so that a problem that has ended is still easy to find. -->
+<!--
+  This section lists the latest resolved alerts below the active ones, so that a problem that has
+  just ended is easy to find.
+-->
 <script lang="ts">
   import { alerts } from '../../lib/alerts/alerts.svelte';
   import { alertsPath } from '../../lib/alerts/api';
@@ -18,7 +21,7 @@
       version: () => alerts.active.map(({ id }) => id).join(),
     },
   );
-  /** The server orders them by their end, but a row shows the start. */
+  /** The server sorts alerts by their end. The rows show the start, so sort by that. */
   const shown = $derived(recent.response?.alerts.toSorted((a, b) => b.since_ms - a.since_ms) ?? []);
 </script>
 

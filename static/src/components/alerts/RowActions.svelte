@@ -1,4 +1,7 @@
-<!-- The actions of an active alert. They stay after an action, and so does the focus. -->
+<!--
+  These buttons and this menu hold the actions for one active alert. The buttons remain after an
+  action, so that the focus is not lost.
+-->
 <script lang="ts" module>
   import { MediaQuery } from 'svelte/reactivity';
 
@@ -20,7 +23,7 @@
   interface Props {
     alert: AlertEntry;
     tabindex?: number;
-    /** On the alert's own page, which has room for every button. */
+    /** Shows every action as a button, without a menu. The alert's page has space for that. */
     isFull?: boolean;
   }
   const { alert, tabindex = 0, isFull = false }: Props = $props();
@@ -67,7 +70,7 @@
 {/if}
 
 <style>
-  /* Of one width whatever the buttons say, so that the columns of all rows line up. */
+  /* The width does not depend on the labels, so that the columns of all rows line up. */
   span {
     display: grid;
     grid-template-columns: 7.6rem auto;

@@ -1,4 +1,7 @@
-<!-- Silences alerts, a known host or check, or a host or label that the user names. -->
+<!--
+  This dialog creates silences. It silences the alerts, host or check that `action` names, or else
+  asks the user for a host or label.
+-->
 <script lang="ts">
   import { untrack } from 'svelte';
   import type { AlertAction } from '../../lib/alerts/actions';

@@ -1,4 +1,7 @@
-<!-- The running and the planned silences, with buttons to end them. Those of one action share a row. -->
+<!--
+  This component lists the active and the planned silences, with buttons to end them. Silences that
+  were created by one action share a row.
+-->
 <script lang="ts">
   import { alerts } from '../../lib/alerts/alerts.svelte';
   import { endSilence } from '../../lib/alerts/api';
@@ -24,32 +27,32 @@
   interface Props {
     /** Lists only the silences of this host, and shows nothing while it has none. */
     host?: string;
-    /** Lists only the silences that have this resource, or none. */
+    /** Lists only the silences of this resource, and those that cover all resources. */
     resource?: string;
-    /** Called when a row is gone, and the focus with it. */
+    /** Called after a row has been removed, so that the parent can take the focus. */
     ended: () => void;
   }
   const { host, resource, ended }: Props = $props();
 
-  /** There may be 10,000 silences. */
+  /** There may be 10,000 silences, so rows are shown in batches of this size. */
   const ROWS_AT_A_TIME = 100;
 
-  /** The list stands still while a row is being ended, so that its button keeps the focus. */
+  /** The list is frozen while a row's silences are being ended, so its button keeps the focus. */
   let frozenSilences: readonly Silence[] | undefined = $state.raw();
   let frozenPlanned: ReadonlyMap<string, Silence> | undefined = $state.raw();
-  /** Those that were ended last; the server reports that a moment later. */
+  /** The silences that were just ended. They are hidden before the server's update arrives. */
   let endedIds: ReadonlySet<string> = $state.raw(new Set());
   /** The silences that could not be ended, and why. */
   let failure: { message: string; ids: ReadonlySet<string> } | undefined = $state.raw();
   let rows = $state(ROWS_AT_A_TIME);
-  /** The start of the group whose silences are listed. */
+  /** The start time of the group that is expanded to show its individual silences. */
   let unfolded: number | undefined = $state();
-  /** The first silence of the row that is being ended, and how many of that row have ended. */
+  /** The progress of the row being ended: its first silence's id, and how many are done. */
   let ending: { id: string; done: number } | undefined = $state();
 
   const zone = localZone();
 
-  /** Each planned silence with the times of its next occurrence. */
+  /** The planned silences by id, each with the times of its next occurrence. */
   const waiting = $derived.by(() => {
     const all = host === undefined ? [...alerts.planned.values()].flat() : alerts.planned.get(host);
     const next = (one: Silence): Silence => ({

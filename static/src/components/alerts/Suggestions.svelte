@@ -1,4 +1,7 @@
-<!-- Suggests hosts, by name or display name, and labels for the input whose `list` is `id`. -->
+<!--
+  This `datalist` suggests hosts and labels for the input whose `list` attribute is `id`. A host
+  matches by its name or its display name.
+-->
 <script lang="ts">
   import { targets } from '../../lib/alerts/targets.svelte';
   import { hostName } from '../../lib/messages/alerts';
@@ -6,16 +9,16 @@
   interface Props {
     id: string;
     typed: string;
-    /** The text of the field before the name that is being typed. */
+    /** The text that precedes the name being typed. Each suggested host is appended to it. */
     before?: string;
     withHosts?: boolean;
     withLabels?: boolean;
-    /** Also the hub and the checks. */
+    /** Also suggests the hub and the checks, which can have alerts but are not hosts. */
     withOthers?: boolean;
   }
   const { id, typed, before = '', withHosts = true, withLabels, withOthers }: Props = $props();
 
-  /** A browser is slow with many suggestions. */
+  /** Browsers become slow with many suggestions. */
   const MAX_SHOWN = 50;
 
   const hosts = $derived(withHosts ? targets.matching(typed) : []);

@@ -1,4 +1,7 @@
-<!-- The host or label to silence. The most common labels are buttons. -->
+<!--
+  This field of the silence dialog asks for the host or label to silence. It offers the most common
+  labels as buttons.
+-->
 <script lang="ts">
   import { untrack } from 'svelte';
   import { nearest } from '../../lib/alerts/nearest';
@@ -10,7 +13,7 @@
   import Field from '../../ui/Field.svelte';
   import Suggestions from './Suggestions.svelte';
 
-  /** The label with which the field begins. */
+  /** `label` is the field's initial value. */
   const { label }: { label: string } = $props();
 
   const MAX_BUTTONS = 10;
@@ -18,7 +21,10 @@
 
   const id = $props.id();
   let typed = $state(untrack(() => label));
-  /** A tag may be called like a host, which wins unless the tag was picked as a label. */
+  /**
+   * The label that was passed in or picked with a button. If a tag and a host have the same name,
+   * the text means the host, unless it was picked as a label.
+   */
   let picked = $state(untrack(() => label));
   let suggestion: string | undefined = $state();
 
@@ -34,7 +40,10 @@
 
   export const chosenLabel = () => (host === undefined ? readLabel(typed) : undefined);
 
-  /** Throws `RequestError` for an unknown name: the server accepts any, for the sake of scripts. */
+  /**
+   * Returns the chosen host or label, and throws a `RequestError` for an unknown name. The check is
+   * made here because the server accepts any name, which scripts need.
+   */
   export function target(): { host: string } | { label: string } {
     suggestion = undefined;
     if (host !== undefined) return { host };

@@ -1,4 +1,4 @@
-<!-- What the marks in a chart mean: its thresholds and its usual range. -->
+<!-- This legend explains a chart's threshold lines and the band of its usual range. -->
 <script lang="ts">
   import type { Chart } from '../../lib/charts/charts';
   import { DASHES } from '../../lib/charts/palette';
@@ -10,7 +10,7 @@
     thresholds: readonly ThresholdLine[];
     /** Explains the band of the usual range, if the chart has one. */
     usual: string | undefined;
-    /** Opens the threshold form; `undefined` for those who may not edit. */
+    /** Opens the threshold form. It is `undefined` if the visitor may not edit thresholds. */
     change: ((metric: string) => void) | undefined;
   }
   const { chart, thresholds, usual, change }: Props = $props();

@@ -1,6 +1,7 @@
 <!--
-  The alerts of a chart as marks along its upper edge, which explain them on hover and focus. A click
-  zooms to their time. Tab leads to one mark, arrow keys to the others.
+  This component marks alerts along the upper edge of a chart. A mark shows its alerts on hover or
+  focus, and a click zooms to their time. Tab moves the focus to one mark, and the arrow keys move
+  it between marks.
 -->
 <script lang="ts">
   import { marksOf } from '../../lib/alerts/marks';
@@ -16,7 +17,7 @@
     alerts: readonly AlertEntry[];
     span: Span;
     nowMs: number;
-    /** Of the chart, including its axis. */
+    /** The chart's width in pixels, including its axis. */
     width: number;
     navigation: Navigation;
   }

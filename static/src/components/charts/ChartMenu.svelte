@@ -1,4 +1,7 @@
-<!-- The menu of a chart: its thresholds, its download, and what its marks mean. -->
+<!--
+  The menu of a chart edits its thresholds, compares hosts, downloads its data as CSV, and explains
+  how the chart is drawn.
+-->
 <script lang="ts">
   import { resourcesOf, type Chart } from '../../lib/charts/charts';
   import { rangeQuery, type TimeRange } from '../../lib/charts/range';
@@ -18,9 +21,9 @@
     thresholds: readonly ThresholdLine[];
     levelThresholds: readonly ResourceThresholds[];
     cores: number | undefined;
-    /** Opens the threshold form; `undefined` for those who may not edit. */
+    /** Opens the threshold form. It is `undefined` if the visitor may not edit thresholds. */
     change: ((metric?: string) => void) | undefined;
-    /** `undefined` until history has answered. */
+    /** Describes the CSV download. It is `undefined` until the history has been loaded. */
     file: (() => CsvFile) | undefined;
     /** Sentences about how the chart is drawn. */
     notes: readonly string[];
@@ -31,7 +34,10 @@
   const series = $derived(resourcesOf(chart));
   const resource = $derived(series.length === 1 && !chart.stack ? series[0] : undefined);
 
-  /** Where its series turn red, if that is before their alert. */
+  /**
+   * Returns the value at which the series reach the level HIGH and turn red, if that is below the
+   * alert threshold.
+   */
   function earlierRed({ value, isBelow, lines }: ThresholdLine): number | undefined {
     const lineSeries = lines.flatMap((line) => chart.lines[line]?.parts ?? []);
     const highs = levelThresholds

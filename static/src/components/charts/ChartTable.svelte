@@ -1,4 +1,7 @@
-<!-- The legend of a chart: the value at the cursor or the latest, and those over the range. -->
+<!--
+  This table below a chart has a row for each line. It shows the value at the cursor, or else the
+  latest value, and the minimum, average and maximum over the time range.
+-->
 <script lang="ts">
   import { alertLevelOf } from '../../lib/alerts/colour';
   import type { Chart } from '../../lib/charts/charts';
@@ -11,13 +14,13 @@
 
   interface Props {
     chart: Chart;
-    /** One for each line; `null` for a line without samples in the range. */
+    /** One summary for each line, or `null` for a line without samples in the range. */
     summaries: readonly (Summary | null)[];
-    /** For each line, whether it has ended before the others. */
+    /** For each line, whether it ends before the others, as that of a removed container does. */
     areGone: readonly boolean[];
-    /** The value of each line at the cursor; `undefined` without a cursor. */
+    /** The value of each line at the cursor, or `undefined` if there is no cursor. */
     atCursor: readonly string[] | undefined;
-    /** A raised one colours the latest value of its line. */
+    /** The host's alerts. An active alert colours the latest value of its line. */
     alerts: readonly AlertEntry[];
   }
   const { chart, summaries, areGone, atCursor, alerts }: Props = $props();
@@ -25,7 +28,7 @@
   const written = (value: number | undefined) =>
     value === undefined ? '–' : formatValue(chart.unit, value, chart.symbol);
 
-  /** A row is the index of a line. */
+  /** The table's rows are indices into `chart.lines`. */
   const columns: Column<number>[] = $derived([
     { id: 'line', heading: SUMMARY.line, kind: 'name' },
     { id: 'latest', heading: atCursor ? SUMMARY.cursor : SUMMARY.latest, kind: 'number' },
@@ -72,7 +75,7 @@
       white-space: nowrap;
     }
 
-    /* Its heading is only for screen readers. */
+    /* The name column's heading is only for screen readers. */
     :global(thead th.name) {
       clip-path: inset(50%);
     }

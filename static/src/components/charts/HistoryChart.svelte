@@ -1,4 +1,7 @@
-<!-- One chart over time, with its alerts and its figures as a table. -->
+<!--
+  This card shows one chart of a host's metrics over time, with alert marks, thresholds and a table
+  of values. It loads the chart's history, and joins it with the live samples.
+-->
 <script lang="ts">
   import { untrack } from 'svelte';
   import { alertsOfChart } from '../../lib/alerts/marks';
@@ -38,20 +41,20 @@
     host: string;
     timeline: Timeline;
     navigation: Navigation;
-    /** Up to when there can be history, by the host's clock. */
+    /** Returns the latest time for which history can exist, by the host's clock. */
     hostNowMs: () => number;
     intervalMs: number;
-    /** Between live samples further apart than this is a gap. */
+    /** The line has a gap where live samples are further apart than this. */
     maxGapMs: number;
     levelThresholds: readonly ResourceThresholds[];
     palette: ChartPalette;
     hasHistory: boolean;
     /** All alerts of the host. */
     alerts: readonly AlertEntry[];
-    /** Their limits are drawn. */
+    /** The host's alert rules, whose thresholds are drawn. */
     rules?: readonly RuleText[];
     cores?: number | undefined;
-    /** Called when a click, a tap or Enter chose a moment. */
+    /** Called when a click, a tap or Enter selects a moment. */
     pin?: (atMs: number) => void;
   }
   const {
@@ -88,7 +91,7 @@
     pattern === undefined ? undefined : linesOfStack(pattern, response, stacked ?? []),
   );
   const chart = $derived(stackLines ? { ...outline, lines: stackLines } : outline);
-  /** Changes when history has to be loaded again, which a range that only moves on does not need. */
+  /** Changes whenever history must be reloaded. A live range that merely advances keeps its key. */
   const historyKey = $derived(
     hasHistory && points > 0
       ? [timeline.generation, rangeKey(range), points, ...resources].join(' ')
@@ -103,11 +106,11 @@
     const lines = chart.lines.map((line) => line.parts);
     return timeline.dataOf(lines, response, range.kind === 'last', maxGapMs);
   });
-  /** The band waits for the lines, which matter more. */
+  /** The usual range is requested only after the lines have loaded, because they matter more. */
   const usualRangePath = $derived(
     response === undefined || chart.stack ? undefined : (usualPath(host, chart, span) ?? undefined),
   );
-  // The chart is complete without its band, so a failure is neither shown nor retried.
+  // The chart is usable without the band of the usual range, so errors are not shown or retried.
   const band = new Loader<Usual>(() => usualRangePath, {
     read: (path, signal) =>
       timeline.semaphore.run(
@@ -119,7 +122,7 @@
   const usual = $derived(usualRangePath ? hoursIn(band.latest?.hours ?? [], span) : []);
   const isRaw = $derived(response?.tier === 'raw' && response.stepMs <= intervalMs);
   const summaries = $derived(chart.lines.map((_, i) => summarised(data, i, span)));
-  /** An item of a stack that is gone has no latest value. */
+  /** In a stacked chart, an item that no longer exists has no latest value. */
   const areGone = $derived(
     data.lines.map(({ average }) => chart.stack !== undefined && average.at(-1) === null),
   );
@@ -199,7 +202,7 @@
     () => historyKey,
     () => {
       const { fromMs } = navigation.wholeSpan;
-      // The span ends at a round time, which may be in the future.
+      // The span's end is rounded up, so it may be in the future.
       const toMs = Math.max(fromMs + 1, Math.min(span.toMs, hostNowMs()));
       return { host, resources, stack: pattern, fromMs, toMs, points };
     },
@@ -209,7 +212,8 @@
 
   $effect(() => {
     if (hasHistory && response === undefined) return;
-    // With its alert, the time in which a host was offline stays in sight.
+    // Report the alerts' start times too, so that a period in which the host was offline stays
+    // visible although it has no samples.
     navigation.reportFirstTime(
       Math.min(firstTimeMs(data), ...alerts.map(({ since_ms }) => since_ms)),
     );
@@ -220,7 +224,7 @@
   });
 
   function file(history: HistoryResponse): CsvFile {
-    // The sum of the other items of a stack is no stored metric.
+    // The "others" line of a stacked chart is a computed sum, so it cannot be exported.
     const stored = [...history.series.keys()].filter((name) => name !== pattern);
     return {
       name: `${host} ${chart.heading}`,
@@ -290,7 +294,7 @@
     align-items: center;
   }
 
-  /* Never a second line: the chart would move under the pointer. */
+  /* The time never wraps, because a second line would move the chart under the pointer. */
   small {
     flex: 1 1 0;
     overflow: hidden;

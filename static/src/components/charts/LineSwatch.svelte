@@ -1,13 +1,13 @@
-<!-- The colour and the dashes of a line in a chart. -->
+<!-- This swatch shows the colour and dash pattern of a chart's line, for use in a legend. -->
 <script lang="ts">
   import { DASHES } from '../../lib/charts/palette';
 
   interface Props {
     index: number;
-    /** Whether the line is an area of a stack, and whether that of its other items. */
+    /** `isArea` marks an area of a stacked chart, and `isOthers` the area that sums up the rest. */
     isArea?: boolean;
     isOthers?: boolean;
-    /** After this many lines the colours repeat. */
+    /** The number of colours, after which they repeat. */
     colours?: number;
   }
   const { index, isArea = false, isOthers = false, colours = DASHES.length }: Props = $props();

@@ -1,7 +1,7 @@
 <!--
-  The plot area of a time chart: it draws the lines, and handles the keys and gestures that move the
-  cursor, zoom and pan. For screen readers it is a slider whose value is the time at the cursor. The
-  parent sets its height with the CSS variable `--plot-height`.
+  This is the plot area of a time chart. It draws the lines, and handles the keys and gestures that
+  move the cursor, zoom and pan. For screen readers it is a slider whose value is the time at the
+  cursor. The parent sets its height with the CSS variable `--plot-height`.
 -->
 <script lang="ts">
   import { untrack } from 'svelte';
@@ -68,10 +68,11 @@
     select: (oneMs, otherMs) => {
       navigation.zoomTo(oneMs, otherMs);
     },
-    // Read once: a new attachment would create the chart again.
+    // Read `pin` without tracking it, or a change would rerun the attachment and recreate the
+    // chart.
     pin: untrack(() => pin),
     reset: () => {
-      // The two clicks of the double click have pinned a moment.
+      // The clicks that made up the double click have pinned a moment, so undo that.
       if (navigation.pinnedMs !== undefined) navigation.pin(undefined);
       navigation.reset();
     },

@@ -1,4 +1,7 @@
-<!-- The one control for the time range of charts: presets, from and to, stepping and zooming. -->
+<!--
+  This menu sets the time range of all charts in a view. It has preset lengths, fields for the start
+  and the end, and buttons to pan and zoom.
+-->
 <script lang="ts">
   import type { Navigation } from '../../lib/charts/navigation.svelte';
   import { LENGTHS } from '../../lib/charts/range';
@@ -11,7 +14,7 @@
 
   interface Props {
     navigation: Navigation;
-    /** Adds "What ran at", which a digit typed anywhere on the page begins. */
+    /** Adds the field "What ran at". Typing a digit anywhere in the view opens that field. */
     hasMoments?: boolean;
   }
   const { navigation, hasMoments = false }: Props = $props();

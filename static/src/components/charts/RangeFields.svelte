@@ -1,4 +1,4 @@
-<!-- The fields for the start and the end of a time range. -->
+<!-- This form in the time range menu sets the start and the end of a custom range. -->
 <script lang="ts">
   import { untrack } from 'svelte';
   import type { Navigation } from '../../lib/charts/navigation.svelte';
@@ -11,7 +11,8 @@
 
   const { navigation, done }: { navigation: Navigation; done: () => void } = $props();
 
-  // The fields follow another range, but not one that only moves on while somebody types.
+  // Reset the fields when another range is chosen, but not when a live range advances, which would
+  // overwrite what the user is typing.
   const key = $derived(rangeKey(navigation.range));
   const shown = $derived({ key, ...untrack(() => navigation.span) });
   let from = $derived(inputValue(shown.fromMs));

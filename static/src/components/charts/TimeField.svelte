@@ -1,4 +1,6 @@
-<!-- Leads the charts to a typed time, and pins it. -->
+<!--
+  The field "What ran at" moves the charts to the time that the user types, and pins that moment.
+-->
 <script lang="ts">
   import type { Navigation } from '../../lib/charts/navigation.svelte';
   import { TIME_FIELD as messages } from '../../lib/messages/host-page';

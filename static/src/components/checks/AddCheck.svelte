@@ -1,4 +1,7 @@
-<!-- The button that adds a check on the hub. Its parent has read the part `checks`. -->
+<!--
+  This button opens the dialog that adds a check on the hub. It appears only after the parent has
+  loaded the settings part `checks`.
+-->
 <script lang="ts">
   import { CHECK_FORM } from '../../lib/messages/check-form';
   import { PARTS } from '../../lib/settings/part.svelte';

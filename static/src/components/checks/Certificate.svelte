@@ -1,4 +1,7 @@
-<!-- The time until the certificate at these locations expires, marked when it needs renewal. -->
+<!--
+  This component shows the time until a check's certificate expires, as seen from the given
+  locations. It shows a warning when the certificate needs renewal.
+-->
 <script lang="ts">
   import { certificateOf } from '../../lib/checks/checks';
   import type { CheckLocation } from '../../lib/generated';

@@ -1,4 +1,4 @@
-<!-- The menu of everything that this visitor may do with a check or a job. -->
+<!-- This menu has all the actions that the visitor may take on a check or a job. -->
 <script lang="ts">
   import type { Snippet } from 'svelte';
   import { CHECK, CHECKS_HOST, jobOf } from '../../lib/alerts/kinds';
@@ -18,11 +18,11 @@
   interface Props {
     name: string;
     title: string;
-    /** Its settings, if the hub runs it and the visitor is an admin. */
+    /** The check's settings, if the hub runs the check and the visitor is an admin. */
     hubCheck: HubCheck | undefined;
-    /** Gets the refusals. */
+    /** Receives the errors of failed actions, which the parent shows. */
     form: Form;
-    /** Must take the focus, as the menu may be gone then. */
+    /** Called after the check was removed. It must move the focus, since the menu may be gone. */
     removed: () => void;
     isRow?: boolean;
     children?: Snippet;

@@ -1,4 +1,7 @@
-<!-- The response time of a check from its locations, and its phases at one of them. -->
+<!--
+  These charts show a check's response time from each location, and the phases of a request (such as
+  DNS lookup, connect and TLS) from one selected location.
+-->
 <script lang="ts">
   import { CHECK } from '../../lib/alerts/kinds';
   import type { Chart } from '../../lib/charts/charts';
@@ -26,11 +29,11 @@
 
   interface Props {
     name: string;
-    /** At least one. */
+    /** The hosts that run the check. There must be at least one. */
     locations: readonly string[];
-    /** A ping has none. */
+    /** Whether to offer the chart of phases. A ping has no phases. */
     hasPhases: boolean;
-    /** Replaces the default range. */
+    /** The time range to start with and to reset to, instead of the default. */
     home?: TimeRange | undefined;
   }
   const { name, locations, hasPhases, home }: Props = $props();
@@ -66,11 +69,15 @@
   const location = $derived(
     locations.find((one) => one === route.query.place) ?? locations[0] ?? '',
   );
-  /** As a text, so that another response with the same locations changes nothing. */
+  /**
+   * The locations are joined into a string, so that a new response with the same locations does not
+   * trigger an update.
+   */
   const names = $derived(drawnLocations(locations, location, MAX_PICKED).join());
   const hosts = $derived(names.split(','));
 
-  // A location keeps its line when others come and go: without history its samples are nowhere else.
+  // Reuse each location's line when other locations are added or removed. When history is off, the
+  // line holds the only copy of its samples.
   let kept: HostLine[] = [];
   const lines = $derived(
     (kept = hosts.map(

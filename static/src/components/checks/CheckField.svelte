@@ -1,4 +1,4 @@
-<!-- The field of one key in the form of a check. -->
+<!-- This component renders one setting in the check form, with the input that suits its type. -->
 <script lang="ts">
   import type { CheckDraft } from '../../lib/checks/draft';
   import { isNarrow, type FormField } from '../../lib/checks/fields';

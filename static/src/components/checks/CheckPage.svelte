@@ -1,4 +1,7 @@
-<!-- The page of one check or job: state, alerts, response time or runs, uptime, outages and locations. -->
+<!--
+  The page of one check or job shows its state, alerts, response times or runs, uptime, outages and
+  locations.
+-->
 <script lang="ts">
   import { ActiveByRule } from '../../lib/alerts/by-rule.svelte';
   import { CERTIFICATE, CHECK, CHECKS_HOST, jobOf } from '../../lib/alerts/kinds';
@@ -86,7 +89,7 @@
     if (isAdmin) void part.load();
   });
 
-  // The charts look at the locations.
+  // If the check has locations, `CheckCharts` subscribes to those hosts instead.
   $effect(() => {
     if (locations.length === 0) connection.subscribe({ rows: [], detail: [] });
   });
@@ -157,7 +160,7 @@
 
   <FormProblem {form} />
   <HostAlerts alerts={[...checkAlerts.active, ...certificateAlerts.active]} />
-  <!-- An alert names the cause itself. -->
+  <!-- An active alert already names the cause, so it is not repeated. -->
   {#if cause && checkAlerts.active.length === 0}<p
       class="callout"
       class:bad={check?.verdict === 'down'}

@@ -1,4 +1,7 @@
-<!-- The top of a check's page: its current figures beside its latest results. -->
+<!--
+  This card at the top of a check's page shows its current values, such as the response time, beside
+  its latest results.
+-->
 <script lang="ts">
   import { certificateOf, responseMs, titleOf } from '../../lib/checks/checks';
   import { clock } from '../../lib/clock.svelte';

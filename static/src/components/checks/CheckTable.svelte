@@ -1,4 +1,7 @@
-<!-- Many checks, each with its latest results or with the uptime bars of a period. -->
+<!--
+  This table lists checks and jobs. Each row shows either the latest results or the uptime bars of a
+  period.
+-->
 <script lang="ts">
   import { certificateOf, passing, responseMs, targetsOf, titleOf } from '../../lib/checks/checks';
   import { clock } from '../../lib/clock.svelte';
@@ -16,11 +19,11 @@
 
   interface Props {
     checks: readonly Check[];
-    /** `undefined` where no check has a group. */
+    /** Returns a check's group heading. It is `undefined` if no check has a group. */
     groupOf: ((check: Check) => string) | undefined;
-    /** Of the uptime; `undefined` without history. */
+    /** The period that the uptime covers, or `undefined` if history is off. */
     period: Period | undefined;
-    /** The length of the strips of results; `undefined` for the bars of `period`. */
+    /** How many results each row shows, or `undefined` to show the uptime bars of `period`. */
     slots: number | undefined;
   }
   const { checks, groupOf, period, slots }: Props = $props();

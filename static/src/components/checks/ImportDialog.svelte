@@ -1,4 +1,7 @@
-<!-- Imports the checks and jobs of another tool: first the file, then a preview to choose from. -->
+<!--
+  This dialog imports checks and jobs from another monitoring tool. The user first supplies a file,
+  and then chooses from a preview what to import.
+-->
 <script lang="ts">
   import { preview, save, sourceOf, withValues, type ImportRow } from '../../lib/checks/importing';
   import { manualLink } from '../../lib/manual/link';
@@ -14,9 +17,9 @@
   let input: HTMLInputElement | undefined = $state();
   let text = $state('');
   let shown: Awaited<ReturnType<typeof preview>> | undefined = $state();
-  /** Of the environment variables in `text`. */
+  /** The values that the user has entered for the environment variables in `text`. */
   let values: Record<string, string> = $state({});
-  /** The values that the preview shows. */
+  /** The `values` from which the current preview was made, as JSON. */
   let used = '';
 
   const rows = $derived(shown?.rows ?? []);
@@ -34,7 +37,7 @@
 
   function pick({ currentTarget }: { currentTarget: HTMLInputElement }) {
     const files = [...(currentTarget.files ?? [])];
-    // So that the same file can be picked again.
+    // Clear the input, so that picking the same file again fires another change event.
     currentTarget.value = '';
     void form.run(async () => convert(await sourceOf(files)));
   }
@@ -49,7 +52,7 @@
     return true;
   }
 
-  /** Without the credentials and the query of a URL. */
+  /** Describes a row of the preview. URLs are shown without their credentials and query. */
   function about({ kind, table = {} }: ImportRow): string {
     const url = typeof table.url === 'string' ? table.url : '';
     const target = url.replace(/\/\/.*@/, '//').replace(/[?#].*/, '');

@@ -1,4 +1,7 @@
-<!-- The conditions of a check on a JSON response, one in each row. -->
+<!--
+  These fields of the check form edit the conditions that a JSON response must meet, one in each
+  row.
+-->
 <script lang="ts">
   import { tick } from 'svelte';
   import { isFilled, needsValue, type JsonCondition } from '../../lib/checks/conditions';

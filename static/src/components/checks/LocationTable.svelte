@@ -1,4 +1,4 @@
-<!-- The latest result of one check from each of its locations. -->
+<!-- This table shows the latest result of one check from each of its locations. -->
 <script lang="ts">
   import { CHECK } from '../../lib/alerts/kinds';
   import { certificateOf } from '../../lib/checks/checks';

@@ -1,4 +1,4 @@
-<!-- The latest results of a check as a strip that fills from the right. -->
+<!-- This strip shows the latest results of a check as bars, with the newest at the right. -->
 <script lang="ts">
   import { wholly } from '../../lib/checks/uptime';
   import { clock } from '../../lib/clock.svelte';

@@ -1,4 +1,4 @@
-<!-- The verdict of a check, or the vote of a location, as word, shape and colour. -->
+<!-- This badge shows the verdict of a check, or the result from one location (its vote). -->
 <script lang="ts">
   import { isSlow, VOTE_TONES } from '../../lib/checks/checks';
   import type { CheckLocation, Vote } from '../../lib/generated';
@@ -8,7 +8,7 @@
 
   interface Props {
     vote: Vote;
-    /** The locations behind `vote`, which may be slow. */
+    /** The locations that `vote` is based on. If they are slow, the badge warns of that. */
     locations?: readonly CheckLocation[];
     isPaused?: boolean | undefined;
   }

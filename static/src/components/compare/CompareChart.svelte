@@ -1,4 +1,4 @@
-<!-- One figure of several hosts on one chart, and as a table below it. -->
+<!-- This chart compares one metric across several hosts, and has a table of their values. -->
 <script lang="ts">
   import type { Snippet } from 'svelte';
   import { alerts } from '../../lib/alerts/alerts.svelte';
@@ -30,9 +30,9 @@
   interface Props {
     lines: readonly HostLine[];
     shared: SharedChartState;
-    /** Adds a button to each host. */
+    /** Adds a button to each row that removes the host from the comparison. */
     remove?: (host: string) => void;
-    /** For a view in which the chart is one part among others. */
+    /** Uses a compact layout, for a view in which the chart is only one of several parts. */
     isSmall?: boolean;
     /** Further controls beside the heading. */
     children?: Snippet;
@@ -59,7 +59,10 @@
       Math.max(1, columns),
     ),
   );
-  /** On an axis up to 100 %, the lines of calm hosts would lie on each other. */
+  /**
+   * Whether all percentages are low. The axis then fits the values, because on an axis up to 100 %
+   * the lines would overlap.
+   */
   const isCalm = $derived(
     unit === 'percentage' &&
       data.lines.every(({ average }) => average.every((value) => (value ?? 0) < 50)),
@@ -102,7 +105,7 @@
   function freshnessOf(line: HostLine) {
     const index = fleet.indexOf(line.host);
     if (index !== undefined) return fleet.store.freshness(index, clock.serverNowMs);
-    // Only history has this host, so its latest value is not a present one.
+    // The host exists only in history, so its latest value is not current.
     if (alerts.offlineHosts.has(line.host)) return 'silent';
     return fleet.known && summaries.get(line) ? 'late' : 'fresh';
   }
@@ -204,7 +207,7 @@
     }
   }
 
-  /* With room, the table is beside the chart. */
+  /* On a wide screen the table is beside the chart. */
   @media screen and (width > 60rem) {
     .large {
       --plot-height: clamp(18rem, 100vh - 19rem, 60rem);

@@ -1,4 +1,4 @@
-<!-- Adds hosts to the comparison, by their names or by a label. -->
+<!-- This field adds hosts to the comparison, by their names or by a label. -->
 <script lang="ts">
   import { labelled, readHosts, suggestions } from '../../lib/compare/hosts';
   import { hostTitle } from '../../lib/fleet/display-names.svelte';
@@ -22,7 +22,8 @@
     const all = [...new Set([...hosts, ...added])];
     const unknown =
       added.length === 0 ? label : added.find((host) => fleet.indexOf(host) === undefined);
-    // A label alone stays one in the address, so that the chart follows its hosts.
+    // If only a label is given, store the label in the URL instead of its hosts. The chart then
+    // follows when hosts gain or lose the label.
     const isOnlyLabel = label !== undefined && hosts.length === 0;
     if (unknown !== undefined) problem = ADD.unknown(unknown);
     else if (all.length > MAX_PICKED && !isOnlyLabel) problem = ADD.full(MAX_PICKED);

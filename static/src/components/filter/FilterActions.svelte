@@ -1,4 +1,4 @@
-<!-- Compares or silences the hosts that the filter leaves. -->
+<!-- These links beside the search field compare or silence the hosts that match the filter. -->
 <script lang="ts">
   import { dependsOnSamples } from '../../lib/filter/filter';
   import { selection } from '../../lib/filter/selection.svelte';
@@ -11,10 +11,12 @@
 
   const label = $derived(onlyLabel(selection.filter, selection.catalogue));
 
-  /** Empty when there are too few or too many to compare. */
+  /**
+   * The matching hosts, separated by commas, or empty if they are too few or too many to compare.
+   */
   const hosts = $derived.by(() => {
     const { filter, indices, isFiltered } = selection;
-    // A link that comes and goes with the figures would move the list.
+    // With a filter on metrics, the link would keep appearing and disappearing, and move the list.
     if (!isFiltered || dependsOnSamples(filter)) return '';
     if (indices.length < 2 || indices.length > MAX_PICKED) return '';
     return Array.from(indices, (index) => fleet.store.info(index)?.host)

@@ -1,4 +1,7 @@
-<!-- The search for hosts, its problems, and how many hosts match. -->
+<!--
+  This bar has the search field for hosts with its help menu, the number of matches, and any error
+  in the search.
+-->
 <script lang="ts">
   import type { Snippet } from 'svelte';
   import { COMPARED, requestedMetrics } from '../../lib/filter/filter';
@@ -13,14 +16,17 @@
   import FilterField from './FilterField.svelte';
 
   interface Props {
-    /** The number of matches, when the view lists something other than hosts. */
+    /** Replaces the number of matching hosts, for a view that lists something else. */
     listed?: string;
-    /** Controls beside that number. */
+    /** Further controls, shown after the number of matches. */
     children?: Snippet;
   }
   const { listed, children }: Props = $props();
 
-  /** The number of matches is read aloud only for this long after typing, as it changes all the time. */
+  /**
+   * Screen readers announce the number of matches only for this long after typing, because it
+   * changes constantly.
+   */
   const READ_ALOUD_MS = 1_500;
 
   let isSuggesting = $state(false);
@@ -70,7 +76,7 @@
     </Menu>
   </FilterField>
 
-  <!-- The state filters show the same counts, unless there is a search. -->
+  <!-- The count is visible only during a search. Otherwise the state filters already show it. -->
   <p
     role="status"
     aria-live={isTyping ? 'polite' : 'off'}
@@ -82,7 +88,7 @@
   {#if listed === undefined}<p role="status" class="unseen">{silence}</p>{/if}
   {@render children?.()}
   {#if problem}
-    <!-- A term that can still be completed is no error yet. -->
+    <!-- Hide the error while suggestions are shown, because the term may just be incomplete. -->
     <p id="filter-problem" class="form-problem" role="alert" hidden={isSuggesting}>{problem}</p>
   {/if}
 </div>

@@ -1,4 +1,6 @@
-<!-- The text of the filter, with suggestions for its last term. -->
+<!--
+  The search field edits the host filter in the URL, and suggests completions for its last term.
+-->
 <script lang="ts">
   import type { Snippet } from 'svelte';
   import { selection } from '../../lib/filter/selection.svelte';
@@ -11,9 +13,9 @@
   import Icon from '../../ui/Icon.svelte';
 
   interface Props {
-    /** The id of the element that says what is wrong with the text. */
+    /** The id of the element that shows the filter's error, if there is one. */
     problemId: string | undefined;
-    /** Whether suggestions are shown. */
+    /** Reports whether suggestions are shown. */
     isSuggesting: boolean;
     typed: () => void;
     children: Snippet;
@@ -21,9 +23,14 @@
   let { problemId, isSuggesting = $bindable(), typed, children }: Props = $props();
 
   let input: HTMLInputElement;
-  /** The text for which suggestions are wanted. One from the address, as after Back, gets none. */
+  /**
+   * The text for which the user wants suggestions. Text that comes from the URL, for example after
+   * Back, differs from it and gets none.
+   */
   let wantedFor: string | undefined = $state();
-  /** By its term, as the suggestions change with the fleet. */
+  /**
+   * The highlighted suggestion. It is stored as a term, because positions change with the fleet.
+   */
   let activeTerm: string | undefined = $state();
 
   const text = $derived(route.query.q ?? '');
@@ -40,7 +47,7 @@
 
   function type(q: string, wantsSuggestions: boolean) {
     route.change({ q }, 'replace');
-    // Losing the focus closes the suggestions, so they must not open without it.
+    // The suggestions close on blur, so they may open only while the input has the focus.
     wantedFor = wantsSuggestions && document.activeElement === input ? q : undefined;
     activeTerm = undefined;
     typed();
@@ -67,7 +74,7 @@
     } else if (key === 'Escape' && isOpen) {
       close();
     } else if (isOpen && (key === 'ArrowDown' || key === 'ArrowUp')) {
-      // The text itself is a stop between the last suggestion and the first.
+      // The arrow keys cycle through the suggestions and one more stop, where none is highlighted.
       const stops = suggestions.length + 1;
       activeTerm = suggestions[(active + stops + (key === 'ArrowUp' ? -1 : 1)) % stops]?.term;
     } else if (key === 'ArrowDown') {
@@ -110,7 +117,7 @@
     bind:this={input}
     value={text}
     oninput={({ currentTarget: { value, selectionStart } }) => {
-      // Only the last term is completed, and only once it is begun.
+      // Suggest only when the caret is at the end, and the last term has at least one character.
       type(value, selectionStart === value.length && /\S$/.test(value));
     }}
     onclick={() => {
@@ -121,7 +128,7 @@
   />
   {@render children()}
   {#if isOpen}
-    <!-- The focus stays in the input, which has the keys. -->
+    <!-- Preventing `mousedown` keeps the focus in the input, which handles the keys. -->
     <ul
       class="card"
       id="suggestions"

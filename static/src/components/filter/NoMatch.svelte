@@ -1,11 +1,13 @@
-<!-- Shown when no host matches the filter, with a button that resets it. -->
+<!--
+  This message appears when no host matches the filter, and has a button that clears the filter.
+-->
 <script lang="ts">
   import * as messages from '../../lib/messages/filter';
   import { route } from '../../lib/route.svelte';
   import EmptyState from '../../ui/EmptyState.svelte';
 
   interface Props {
-    /** Takes the focus from the button, which is gone once hosts are listed. */
+    /** Moves the focus elsewhere, because the button disappears once hosts are listed again. */
     focus: () => void;
   }
   const { focus }: Props = $props();

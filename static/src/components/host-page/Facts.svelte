@@ -1,4 +1,7 @@
-<!-- Facts about the host that rarely change, and about its samples. -->
+<!--
+  These two panels on a host's page list facts about the system, such as its kernel and CPU model,
+  and about how its samples arrive.
+-->
 <script lang="ts">
   import { clock } from '../../lib/clock.svelte';
   import type { Detail } from '../../lib/fleet/detail';
@@ -12,7 +15,7 @@
 
   const analysis = $derived(detail.analysis);
   const system = $derived(detail.system ?? {});
-  /** By the host's clock. */
+  /** The boot time, by the host's clock. */
   const bootedMs = $derived(
     analysis.uptime_seconds === undefined
       ? undefined

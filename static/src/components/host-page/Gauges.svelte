@@ -1,4 +1,4 @@
-<!-- The main values of the last sample, at a glance. -->
+<!-- These gauges on a host's page show the main metrics of the latest sample. -->
 <script lang="ts">
   import { alerts } from '../../lib/alerts/alerts.svelte';
   import type { Detail } from '../../lib/fleet/detail';
@@ -114,7 +114,7 @@
       grid-column: 1 / -1;
     }
 
-    /* A rate is too long for that. */
+    /* A network rate is too long to share a line with its name. */
     [data-gauge='network'] dt {
       grid-column: 1 / -1;
     }

@@ -1,4 +1,4 @@
-<!-- The active alerts of a host or a check. -->
+<!-- This list shows the active alerts on the page of a host or a check. -->
 <script lang="ts">
   import { ordered } from '../../lib/alerts/list';
   import { clock } from '../../lib/clock.svelte';

@@ -1,4 +1,7 @@
-<!-- Draws a host's charts for its children, with the notices of history and the pinned moment. -->
+<!--
+  This section of a host's page draws a grid of charts. It also shows notices about history, the
+  changes within a custom time range, and the processes at the pinned moment.
+-->
 <script lang="ts">
   import { tick, untrack, type Snippet } from 'svelte';
   import type { Episodes } from '../../lib/alerts/episodes.svelte';
@@ -24,17 +27,17 @@
 
   interface Props {
     host: string;
-    /** `null` for a host that is known only in history. */
+    /** The host's live data, or `null` for a host that exists only in history. */
     detail: Detail | null;
     charts: readonly Chart[];
-    /** Charts of single interfaces, which are drawn on request. */
+    /** The charts of individual network interfaces, which are drawn only when expanded. */
     interfaceCharts: readonly Chart[];
     timeline: Timeline;
     navigation: Navigation;
     episodes: Episodes;
     rules: readonly RuleText[];
     intervalMs: number;
-    /** Between live samples further apart than this is a gap. */
+    /** A line has a gap where live samples are further apart than this. */
     maxGapMs: number;
     isFresh: boolean;
     hasHistory: boolean;
@@ -59,7 +62,7 @@
 
   let section: HTMLElement;
   let showsInterfaces = $state(false);
-  /** The processes of a pinned moment stand opposite its chart. */
+  /** Whether the pinned chart is on the right. Its processes are shown on the opposite side. */
   let isPinnedAtRight = $state(false);
 
   const palette = $derived(readPalette(theme.forCanvas));
@@ -74,8 +77,8 @@
     return undefined;
   });
 
-  // A range that only moves on needs no new request: new alerts arrive by themselves, and when one is
-  // cleared, `activeKey` changes.
+  // A live range that merely advances needs no new request: new alerts arrive over the WebSocket,
+  // and `activeKey` changes when an alert is cleared.
   const episodesKey = $derived(
     [rangeKey(navigation.range), timeline.generation, episodes.activeKey].join(' '),
   );
@@ -87,7 +90,7 @@
     });
   });
 
-  // Samples from the time without a connection are in history.
+  // Reload after a reconnection, because the samples that were missed are in history.
   let wasDisconnected = false;
   $effect(() => {
     const { isOpen } = connection;
@@ -95,7 +98,7 @@
     wasDisconnected = !isOpen;
   });
 
-  // A link or a typed time brings its chart into sight, once.
+  // Scroll to the chart that a link names, or that shows a typed time. This happens only once.
   const soughtId = $derived(
     route.query.resource && chartOfResource(charts, route.query.resource)?.id,
   );
@@ -125,8 +128,8 @@
   }
 
   /**
-   * Up to when there can be history. Anything later than the newest live sample is from before the
-   * host's clock was set back.
+   * Returns the latest time for which history can exist. Stored samples that are later than the
+   * newest live sample date from before the host's clock was set back.
    */
   function hostNowMs(): number {
     const newest = isFresh ? timeline.tail.at(-1) : undefined;
@@ -135,7 +138,7 @@
 
   function onkeydown(event: KeyboardEvent) {
     if (event.key !== 'Escape' || event.defaultPrevented) return;
-    // There, Escape has its own meaning.
+    // While a dialog or a menu is open, Escape closes that instead.
     if (document.querySelector('dialog[open], :popover-open')) return;
     if (navigation.pinnedMs !== undefined) {
       unpin();
@@ -166,7 +169,7 @@
       cores={detail ? loadCoresOf(detail) : undefined}
       pin={(atMs: number) => {
         navigation.pin(atMs);
-        // On a narrow screen the processes may now cover the chart.
+        // On a narrow screen, the panel of processes may now cover the chart.
         void reveal(chart.id, '[data-plot]');
       }}
     />
@@ -242,7 +245,10 @@
     }
   }
 
-  /* Here they cover the lower edge of the window, so the page gets room to scroll above them. */
+  /*
+   * On a narrow screen the processes cover the bottom of the window. Extra padding lets the user
+   * scroll all content above them.
+   */
   @media screen and (width <= 60rem) {
     [data-pinned] {
       inset-inline: var(--gutter);

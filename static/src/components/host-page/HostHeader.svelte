@@ -1,4 +1,6 @@
-<!-- The name of the host, its state, its labels, and the controls of its page. -->
+<!--
+  The header of a host's page shows its name, state and labels, and holds the page's controls.
+-->
 <script lang="ts">
   import type { Snippet } from 'svelte';
   import { alerts } from '../../lib/alerts/alerts.svelte';
@@ -19,10 +21,12 @@
   interface Props {
     host: string;
     detail: Detail | null;
-    /** `undefined` while the host cannot be judged. */
+    /**
+     * Whether the host's samples arrive on time, or `undefined` while that cannot be determined.
+     */
     freshness: Freshness | undefined;
     hasBackLink: boolean;
-    /** The controls. */
+    /** The controls beside the name. */
     children: Snippet;
   }
   const { host, detail, freshness, hasBackLink, children }: Props = $props();

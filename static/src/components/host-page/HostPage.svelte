@@ -1,4 +1,6 @@
-<!-- The page of one host: what is wrong, gauges and charts, and tabs for everything else. -->
+<!--
+  The page of one host shows its problems, gauges and charts, and has tabs for everything else.
+-->
 <script lang="ts">
   import { untrack, type Snippet } from 'svelte';
   import { alerts } from '../../lib/alerts/alerts.svelte';
@@ -62,14 +64,17 @@
 
   interface Props {
     host: string;
-    /** Whether it is the only host, whose page is the first screen. */
+    /**
+     * Whether this is the fleet's only host, in which case its page is the dashboard's first
+     * screen.
+     */
     isAlone?: boolean;
-    /** Drawn in the header. */
+    /** Further controls for the header. */
     actions?: Snippet | undefined;
   }
   const { host, isAlone = false, actions }: Props = $props();
 
-  /** Values that history skipped longer ago are no present problem. */
+  /** How long a notice stays after history has last skipped values of this host. */
   const SKIPPED_FOR_MS = 3_600_000;
 
   const detail = $derived(fleet.detail(host));
@@ -94,14 +99,15 @@
   const episodes = untrack(() => new Episodes(host, timeline.semaphore));
   const rules = new RulesLoader(() => (isLive ? host : undefined));
 
-  // Of a host that the server does not know, only history can say whether it ever existed.
+  // If the server has no live data for the host, a minimal history query tells whether it ever
+  // existed.
   const probe = new HistoryLoader(timeline, 'probe');
   probe.start(
     () => (detail === null && hasHistory ? String(timeline.generation) : undefined),
     () => ({ host, resources: ['cpu'], fromMs: Date.now() - 60_000, toMs: Date.now(), points: 1 }),
   );
   const exists = $derived(isLive || probe.response !== undefined);
-  /** A host with only an alert, such as one that never sent a sample, is known by that alert. */
+  /** Whether there is no trace of the host. An alert counts as a trace, even without any sample. */
   const isUnknown = $derived(
     detail === null &&
       alerts.countOf(host) === 0 &&
@@ -111,17 +117,17 @@
   const lists = $derived(detail?.lists ?? []);
   const inHistory = new Loader<HostSeries>(
     () => (hasHistory && exists ? `hosts/${encodeURIComponent(host)}/series` : undefined),
-    // An item that has just gone may be newer than the last response.
+    // Reload when the number of items changes: the last response may lack an item that just went.
     { version: () => [timeline.generation, ...lists.map(({ list }) => list.items.length)].join() },
   );
   const stored = $derived(inHistory.response?.series ?? []);
   const removed = $derived(isLive ? removedOf(lists, stored) : []);
   const { tabLists, facts } = $derived(splitLists(lists, removed));
 
-  /** The series that the host sends; those in its history while it sends none. */
+  /** The unit of each series that the host sends, or of each stored series if it sends none. */
   const units = $derived.by(() => {
     if (detail || timeline.units.size > 0) return timeline.units;
-    // One chart is enough to name a problem with history.
+    // Until the series are known, assume a CPU chart. One chart is enough to show a history error.
     const known: readonly StoredSeries[] = inHistory.response?.series ?? [{ resource: 'cpu' }];
     return new Map(known.map(({ resource, unit }) => [resource, unit ?? familyUnit(resource)]));
   });
@@ -131,7 +137,7 @@
     const special = chartsOf(series, messages.CHART_NAMES, timeline.duplicates);
     return [...special, ...otherChartsOf(units, special, metricName)];
   });
-  /** Stacks follow the charts of CPU and memory, which they explain. */
+  /** The stacked charts come right after the CPU and memory charts, which they break down. */
   const charts = $derived(
     ownCharts.toSpliced(
       ownCharts.findLastIndex(({ id, topic }) => topic === 'cpu' && id !== 'load') + 1,
@@ -149,7 +155,7 @@
   const removedItem = $derived(removed.find((one) => `${one.kind}:${one.name}` === item));
   const shownCharts = $derived.by(() => {
     if (item !== undefined) {
-      // The header has its state, so its numbers come before its availability.
+      // The item's header already shows its state, so its availability chart comes last.
       const isState = ({ id }: Chart) => Number(id.endsWith(`:${STATE_COLUMN}`));
       return chartsOfItem(item, lists, stored).sort((a, b) => isState(a) - isState(b));
     }
@@ -158,7 +164,7 @@
   });
   const hasCharts = $derived(exists && shownCharts.length > 0);
 
-  // Samples have the time of the host's clock, so a range that ends now ends by that clock.
+  // Samples are stamped by the host's clock, so a range that ends now must use that clock too.
   const clockOffsetMs = $derived(clockOffsetOf(detail));
   const navigation = new Navigation(
     () => clock.serverNowMs + clockOffsetMs,
@@ -169,7 +175,7 @@
 
   let page: HTMLElement | undefined = $state();
 
-  // The link of an alert names only its resource. The address gets the place of its chart.
+  // An alert's link names only a resource. Add the tab or item that has its chart to the URL.
   $effect(() => {
     const { resource, tab: given } = route.query;
     if (resource === undefined || given !== undefined || charts.length + lists.length === 0) return;
@@ -186,7 +192,7 @@
   const hasResponse = $derived(detail !== undefined);
   $effect(() => {
     if (!hasResponse || page === undefined) return;
-    // An address with a resource scrolls to its chart instead.
+    // If the URL names a resource or a moment, the page scrolls to that chart instead.
     const preventScroll = untrack(() => (route.query.resource ?? route.query.at) !== undefined);
     void focusNewView(page.querySelector('h2'), { preventScroll });
   });

@@ -1,4 +1,7 @@
-<!-- What is wrong with a host, each problem once: its alerts, then what has raised none yet. -->
+<!--
+  This component lists a host's problems, each only once: first its alerts, then the failures that
+  have not raised an alert yet.
+-->
 <script lang="ts">
   import { CHECK } from '../../lib/alerts/kinds';
   import type { Detail } from '../../lib/fleet/detail';
@@ -15,7 +18,8 @@
   const { detail, alerts }: { detail: Detail | null; alerts: readonly AlertEntry[] } = $props();
 
   const lists = $derived(detail?.lists ?? []);
-  // The header says once that a host is offline, and a check that is down is not this host's problem.
+  // Leave out lists that are unknown because the host is offline, since the header says so. Also
+  // leave out checks that are down, which are not a problem of the host that runs them.
   const problems = $derived(
     unalerted(lists, alerts).filter(({ list, unknown }) =>
       unknown ? unknown !== 'silent' : list.kind !== CHECK,

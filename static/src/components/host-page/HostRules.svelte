@@ -1,4 +1,7 @@
-<!-- When a host's alerts are raised and who is notified, in the words of the observer. -->
+<!--
+  This tab of a host's page explains when the host's alerts are raised and who is notified. The
+  observer supplies the texts.
+-->
 <script lang="ts">
   import type { RuleText } from '../../lib/generated';
   import type { RulesLoader } from '../../lib/host-page/rules-loader.svelte';

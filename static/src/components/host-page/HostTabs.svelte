@@ -1,4 +1,7 @@
-<!-- The tabs of a host's page. Each kind of things that the host has gets one, by its own title. -->
+<!--
+  These are the tabs of a host's page. Besides the fixed ones there is a tab for each kind of item
+  that the host reports, such as containers or drives.
+-->
 <script lang="ts">
   import type { HostList } from '../../lib/generated';
   import type { HostTab } from '../../lib/host-page/tabs';
@@ -12,12 +15,12 @@
 
   interface Props {
     current: HostTab;
-    /** On the tab `lists`. */
+    /** The kind of items that is shown, if the current tab is `lists`. */
     kind: string | undefined;
-    /** The parts of Metrics that have charts. */
+    /** The subtabs of "Metrics" for which the host has charts. */
     topics: readonly HostTab[];
     tabLists: readonly HostList[];
-    /** The lists under System; `undefined` without a live host. */
+    /** The lists on the "System" tab, or `undefined` if the host has no live data. */
     facts: readonly HostList[] | undefined;
   }
   const { current, kind, topics, tabLists, facts }: Props = $props();
@@ -48,7 +51,7 @@
     ...topics.slice(0, 1).map((tab) => ({ ...plain(tab), text: METRICS, isCurrent: isOnMetrics })),
     plain('uptime'),
     ...(facts ? [{ ...plain('system'), mark: markOf(facts) }] : []),
-    // The actions menu leads to these.
+    // These two are opened from the actions menu, and have a tab only while they are shown.
     ...(current === 'rules' || current === 'all' ? [plain(current)] : []),
   ]);
 </script>

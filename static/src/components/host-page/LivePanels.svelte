@@ -1,4 +1,7 @@
-<!-- The metrics of the last sample that belong on a tab. What the host does not send has no panel. -->
+<!--
+  These panels show the metrics of a host's latest sample that belong to the current tab. A panel is
+  omitted if the host does not send its metrics.
+-->
 <script lang="ts">
   import type { Snippet } from 'svelte';
   import { alerts } from '../../lib/alerts/alerts.svelte';
@@ -20,7 +23,7 @@
     detail: Detail;
     tab: HostTab;
     isFresh: boolean;
-    /** Further panels. */
+    /** Further panels, shown last. */
     children: Snippet;
   }
   const { detail, tab, isFresh, children }: Props = $props();
@@ -45,7 +48,7 @@
   const shownLevel = (resource: string) =>
     withAlerts(levelOf(analysis, resource), alerts.of(analysis.host), resource);
 
-  /** The metrics of this host whose names fit `pattern`. */
+  /** Describes a CSV download of this host's metrics whose names match `pattern`. */
   const file = (heading: string, pattern: RegExp): CsvFile => ({
     name: `${analysis.host} ${heading}`,
     requests: [[`hosts/${encodeURIComponent(analysis.host)}`]],
@@ -67,7 +70,7 @@
   </Panel>
 {/snippet}
 
-<!-- Mount points and labels of sensors may repeat, so the lists below have no keys. -->
+<!-- Mount points and sensor labels may repeat, so the `each` blocks below have no keys. -->
 <!-- eslint-disable svelte/require-each-key -->
 <section
   aria-label={isFresh ? messages.DETAILS : messages.LAST_KNOWN_DETAILS}

@@ -1,4 +1,4 @@
-<!-- The busiest processes of a host's last sample. -->
+<!-- This panel lists the busiest processes in a host's latest sample. -->
 <script lang="ts">
   import type { Process } from '../../lib/generated';
   import { processesPath } from '../../lib/host-page/busy-samples';

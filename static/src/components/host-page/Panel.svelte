@@ -1,4 +1,7 @@
-<!-- A card with a heading, and the style of the facts in it. -->
+<!--
+  A panel is a card with a heading and an optional download menu. It also styles any definition list
+  inside it.
+-->
 <script lang="ts">
   import type { Snippet } from 'svelte';
   import type { CsvFile } from '../../lib/csv';
@@ -9,12 +12,12 @@
 
   interface Props {
     heading: string;
-    /** Whether it fills the whole width. */
+    /** Whether the panel spans all columns of its grid. */
     wide?: boolean;
-    /** Adds a menu with a download of `what`. */
+    /** Adds a menu that downloads this file as CSV. `what` names its contents. */
     file?: (() => CsvFile) | undefined;
     what?: string;
-    /** Drawn beside the heading. */
+    /** A control beside the heading. */
     action?: Snippet;
     children: Snippet;
   }

@@ -1,4 +1,7 @@
-<!-- The busiest processes at a moment of the charts. -->
+<!--
+  This panel lists a host's busiest processes at a past moment, such as the one pinned in the
+  charts.
+-->
 <script lang="ts">
   import type { Span } from '../../lib/charts/range';
   import type { Timeline } from '../../lib/charts/timeline.svelte';
@@ -14,11 +17,11 @@
     host: string;
     timeline: Timeline;
     atMs: number;
-    /** Of the charts. */
+    /** The time range of the charts. */
     span: Span;
     hasHistory: boolean;
     sortedBy?: busy.ProcessMetric;
-    /** Adds a button that leaves the moment. */
+    /** Adds a close button that unpins the moment. */
     unpin?: () => void;
   }
   let {
@@ -31,7 +34,7 @@
     unpin,
   }: Props = $props();
 
-  // Not behind the requests of the charts: somebody waits for this one.
+  // The user is waiting for this request, so it bypasses the queue of chart requests.
   const loader = new Loader<{ samples: readonly busy.BusySample[] }>(
     () => (hasHistory ? busy.samplesPath(host, busy.spanAround(atMs, span)) : undefined),
     { version: () => timeline.generation },

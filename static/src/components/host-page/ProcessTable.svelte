@@ -1,4 +1,4 @@
-<!-- Processes with their CPU and memory, sorted by either. -->
+<!-- This table lists processes with their CPU and memory usage, and can be sorted by either. -->
 <script lang="ts">
   import * as format from '../../lib/format';
   import type { Process } from '../../lib/generated';

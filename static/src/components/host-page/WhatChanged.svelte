@@ -1,4 +1,7 @@
-<!-- The metrics of a host that moved most in a range, and the alerts that began in it. -->
+<!--
+  This panel shows which of a host's metrics changed most in a time range, and which alerts began in
+  it.
+-->
 <script lang="ts">
   import { pathOf } from '../../lib/alerts/diagnosis';
   import { isRealHost } from '../../lib/alerts/kinds';
@@ -18,17 +21,20 @@
   interface Props {
     host: string;
     span: Span;
-    /** The problem whose alerts are left out. */
+    /** Leaves out the alerts of this rule. An alert's page passes its own alert. */
     except?: AlertSelector;
   }
   const { host, span, except }: Props = $props();
 
-  /** The server refuses a longer range. */
+  /** The server rejects a longer range. */
   const MAX_DAYS = 31;
-  /** Ranking is costly, so ranges that somebody only steps through are not requested. */
+  /** The debounce delay. Ranking metrics is costly, so skip ranges that the user steps past. */
   const SETTLE_MS = 300;
   const REFRESH_MS = 30_000;
-  /** An alert is raised some time after its problem began. Later, the response no longer changes. */
+  /**
+   * An alert is raised some time after its problem began, so the response is refreshed for this
+   * long after the range has ended.
+   */
   const FINAL_AFTER_MS = HOUR_MS / 4;
 
   const { fromMs, toMs } = $derived(span);

@@ -1,4 +1,4 @@
-<!-- Opens the dialog that adds a host. -->
+<!-- This button opens the dialog that adds a host. -->
 <script lang="ts">
   import { ADD_HOST } from '../../lib/messages/app';
   import Icon from '../../ui/Icon.svelte';
@@ -7,7 +7,7 @@
 
   async function add() {
     await (await import('./dialogs')).openInstallDialog();
-    // The new host may have replaced this button by another.
+    // Adding a host can change the view and replace this button. If so, focus the new button.
     if (document.activeElement !== document.body) return;
     document.querySelector<HTMLElement>('[data-adds-machine]')?.focus();
   }

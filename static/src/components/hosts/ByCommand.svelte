@@ -1,4 +1,7 @@
-<!-- The command that adds, renames or upgrades a host, where the dashboard cannot. -->
+<!--
+  This part of the install dialog is a fallback for when the dashboard cannot create an install
+  command itself. It shows the `resources host` command that adds, renames or upgrades a host.
+-->
 <script lang="ts">
   import { readHostName } from '../../lib/fleet/host-name';
   import { MAX_HOST_BYTES } from '../../lib/generated/constants';
@@ -14,7 +17,7 @@
   interface Props {
     former: string | undefined;
     isUpgrade: boolean;
-    /** Why the dashboard cannot. */
+    /** Explains why the dashboard cannot create the install command. */
     why: string;
   }
   const { former, isUpgrade, why }: Props = $props();
@@ -35,7 +38,7 @@
     maxlength={MAX_HOST_BYTES}
     bind:value={typed}
     onkeydown={(event: KeyboardEvent) => {
-      // It would close the dialog.
+      // Enter would submit the form and close the dialog.
       if (event.key === 'Enter') event.preventDefault();
     }}
     {@attach (field: HTMLElement) => {

@@ -1,4 +1,4 @@
-<!-- Edits a host's display name, labels and note. -->
+<!-- This dialog edits a host's display name, labels and note. -->
 <script lang="ts">
   import { fleet } from '../../lib/fleet/fleet.svelte';
   import type { Edit } from '../../lib/generated';
@@ -38,7 +38,10 @@
     labels: labelLines(dashboardLabels).join('\n'),
     note: textIn(hosts.state?.page, 'note'),
   });
-  /** What others change meanwhile is kept, unless this form changes the same field. */
+  /**
+   * The values when the form opened. Only fields that differ from them are saved, so concurrent
+   * changes to other fields survive.
+   */
   let first = stored();
   const fields = $state(stored());
 
@@ -53,7 +56,7 @@
     if (edits.length === 0) return;
     const { id, warnings } = await part.change(edits);
     undos.push(() => part.undo(id));
-    // The fields are in two files, and one Undo must revert both.
+    // The fields are stored in two files, and a single Undo must revert both changes.
     announce(() => Promise.all(undos.map((undo) => undo())), warnings);
   }
 

@@ -1,4 +1,4 @@
-<!-- The menu of everything that this visitor may do with a host. -->
+<!-- This menu has all the actions that the visitor may take on a host. -->
 <script lang="ts">
   import { onMount, type Snippet } from 'svelte';
   import { alerts } from '../../lib/alerts/alerts.svelte';
@@ -15,11 +15,11 @@
 
   interface Props {
     host: string;
-    /** In a list, which reads the settings once for all its rows. */
+    /** Whether the menu is in a row of a list. The list then loads the settings for all rows. */
     isRow?: boolean;
-    /** A cluster has only credentials, so it can only be removed. */
+    /** A cluster exists only as credentials, so its only action is removal. */
     isCluster?: boolean;
-    /** Further entries, which every visitor gets. */
+    /** Further menu entries, shown to every visitor. */
     children?: Snippet;
   }
   const { host, isRow = false, isCluster = false, children }: Props = $props();
@@ -27,7 +27,7 @@
   const { rules } = PARTS;
   const form = new Form();
   const path = $derived(['host', host, 'paused']);
-  /** The observer reports only the hosts that it knows. */
+  /** The settings take precedence, because the observer reports a pause only for known hosts. */
   const isPaused = $derived(Boolean(rules.value(path) ?? alerts.paused.has(host)));
   const isEditable = $derived(rules.state !== undefined && !rules.isLocked);
   const mayOperate = $derived(visitor.may('operator') && !isCluster);
@@ -38,7 +38,7 @@
   });
 
   async function togglePause() {
-    // A pause from the operator's file can only be overruled.
+    // A pause in the operator's file cannot be deleted from here, only overridden with `false`.
     const isPausedInDashboard =
       valueAt(rules.state?.page, path) === true && !valueAt(rules.state?.own, path);
     const resumed = isPausedInDashboard ? null : false;

@@ -1,4 +1,7 @@
-<!-- On a host's page: that its alerts are paused or its tracker is outdated, and its note. -->
+<!--
+  These notes on a host's page say that its alerts are paused or its tracker is outdated, and show
+  the note that users wrote about the host.
+-->
 <script lang="ts">
   import { alerts } from '../../lib/alerts/alerts.svelte';
   import { fleet } from '../../lib/fleet/fleet.svelte';

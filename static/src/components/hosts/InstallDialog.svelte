@@ -1,4 +1,7 @@
-<!-- Adds or renames a host, or upgrades trackers: the command to run there, and then its effect. -->
+<!--
+  This dialog adds a host, renames a host, or upgrades trackers. It requests an install command from
+  the hub, shows it for the user to run on the host, and then reports the progress.
+-->
 <script lang="ts">
   import { onMount } from 'svelte';
   import { readHostName } from '../../lib/fleet/host-name';
@@ -28,7 +31,7 @@
   import OutdatedHosts from './OutdatedHosts.svelte';
 
   interface Props {
-    /** The host to rename. */
+    /** The current name of the host to rename, or `undefined` when adding or upgrading. */
     former: string | undefined;
     isUpgrade?: boolean;
     closed: (wantsDisplayName: boolean) => void;
@@ -38,11 +41,11 @@
   const form = new Form();
   let isLoaded = $state(false);
   let fields = $state(fieldsOf(undefined));
-  /** The offer of this dialog as it was made; `hubHosts` has its steps. */
+  /** This dialog's install command as it was created. `hubHosts` has its current progress. */
   let created: InstallCommand | undefined = $state.raw();
-  /** The unused offer that this dialog has cancelled. */
+  /** An unused install command from elsewhere that this dialog revoked to create its own. */
   let replaced: InstallCommand | undefined = $state.raw();
-  /** Whether another offer has kept the last request from being sent. */
+  /** Whether the last request was held back because another install command is still valid. */
   let isWaiting = $state(false);
   let wantsDisplayName = false;
 
@@ -55,7 +58,10 @@
   );
   const isLive = $derived(installCommand?.stage === 'live');
   const isHub = $derived(isLoaded && former !== undefined && hubHosts.isHub(former));
-  /** A command for other values than those in the fields must not be copied. */
+  /**
+   * Whether a new command must be requested. That includes the case that the fields have changed,
+   * because the user must not copy a command that was made for other values.
+   */
   const needsCommand = $derived(
     isLive
       ? former === undefined
@@ -63,7 +69,9 @@
   );
   const running = $derived(isWaiting && needsCommand ? hubHosts.pendingCommand : undefined);
 
-  /** Why only a command can do it; empty where the dashboard can. */
+  /**
+   * Why the user must run a CLI command on the hub instead, or empty if the dashboard can do it.
+   */
   const whyCommand = $derived.by(() => {
     if (!visitor.may('admin')) return visitor.isOpen ? BY_COMMAND.noAdmin : BY_COMMAND.notAdmin;
     if (form.error?.status === 423) return SETTINGS.locked;
@@ -90,7 +98,8 @@
     }
     if (fields.failureLogs && fields.noInspector)
       throw validationError([], INSTALL_COMMAND.logsNeedInspector);
-    // What the hub has chosen stays its choice, unless somebody changed it.
+    // The hub fills in defaults for the relay and the address. Send them only if the user chose
+    // them, so that the hub otherwise keeps deciding.
     const relay =
       fields.relay === (created?.is_relayed ?? false) ? created?.asked.relay : fields.relay;
     const isChosen =
@@ -109,7 +118,7 @@
     };
   }
 
-  /** The address that the hub has put into the field. */
+  /** The address that the hub suggested, as it was filled into the field. */
   let shownAddress = '';
 
   function show(installCommand: InstallCommand) {
@@ -119,7 +128,7 @@
     shownAddress = fields.address;
   }
 
-  // A slow hub names its address only after the answer.
+  // A slow hub reports its address only in a later update, so fill it in then.
   $effect(() => {
     if (installCommand?.address !== undefined && created?.address === undefined) {
       created = installCommand;
@@ -128,11 +137,17 @@
     }
   });
 
-  /** Hosts may be using an upgrade command, and a look at that dialog must not revoke an install command. */
+  /**
+   * Whether to ask before revoking the valid command `open`. Hosts may be in the middle of an
+   * installation, or using an upgrade command. And merely opening the upgrade dialog must not
+   * revoke an install command.
+   */
   const needsConsent = (open: InstallCommand) =>
     isInstalling(open) || (open.id !== created?.id && (isUpgrade || open.asked.upgrade === true));
 
-  /** The hub has one offer at a time, so the open one is replaced. */
+  /**
+   * Requests a new install command. Only one is valid at a time, so this revokes the current one.
+   */
   async function getCommand(mayInterrupt = false): Promise<false> {
     if (isLive) [created, fields, shownAddress] = [undefined, fieldsOf(undefined), ''];
     const wanted = requestedCommand();
@@ -158,7 +173,10 @@
 
   hubHosts.pollProgress();
 
-  /** A resumed command must not hide that it replaces a host, or sends logs. */
+  /**
+   * Whether to expand the options. They must be visible if the name was rejected, or if the command
+   * has options set, such as replacing a host or sending log lines.
+   */
   const needsOptions = $derived(
     installCommand?.stage === 'name_refused' ||
       Object.keys(created?.asked ?? {}).some(

@@ -1,4 +1,7 @@
-<!-- The command of an offer, and how far its host has come. -->
+<!--
+  This part of the install dialog shows the install command for each operating system, and how far
+  the installation has progressed.
+-->
 <script lang="ts">
   import { clock } from '../../lib/clock.svelte';
   import type { InstallCommand, InstallCommandLines } from '../../lib/generated';
@@ -17,7 +20,7 @@
   let variant: keyof InstallCommandLines = $state('systemd');
 
   const isUpgrade = $derived(installCommand.asked.upgrade === true);
-  /** The upgrade command for Linux finds out whether the tracker runs in Docker. */
+  /** Upgrades have no Docker variant, because the Linux command detects Docker by itself. */
   const variants = $derived(
     (['systemd', 'docker', 'launchd', 'powershell'] as const).filter(
       (one) => !isUpgrade || one !== 'docker',
@@ -31,7 +34,7 @@
       failure(new RequestError(installCommand.problem, undefined, installCommand.problem)),
   );
 
-  /** The next thing to do gets the focus, unless somebody is changing the options. */
+  /** Focuses the control for the next step, unless the user is editing the options. */
   function focusLast(parent: HTMLElement) {
     if (document.activeElement?.matches('details input')) return;
     [...parent.querySelectorAll<HTMLElement>('button, a')].at(-1)?.focus();
@@ -69,7 +72,7 @@
 {:else if installCommand.stage === 'ready' || installCommand.stage === 'fetched'}
   <p class="callout">{STEPS.hidden}</p>
 {/if}
-<!-- An upgrade stays ready; the list of its hosts shows the progress. -->
+<!-- An upgrade command stays in the stage `ready`, and `OutdatedHosts` shows the progress. -->
 {#if !isUpgrade || installCommand.stage !== 'ready'}<div
     class="cluster"
     data-stage={installCommand.stage}

@@ -1,4 +1,7 @@
-<!-- The hosts with an outdated tracker. An upgraded one stays in the list, and is ticked off. -->
+<!--
+  This list in the upgrade dialog shows the hosts with an outdated tracker. A host stays in the list
+  after its upgrade, and is marked as done.
+-->
 <script lang="ts">
   import { SvelteSet } from 'svelte/reactivity';
   import { alerts } from '../../lib/alerts/alerts.svelte';
@@ -15,7 +18,7 @@
   const hosts = $derived(trackerHosts(fleet));
   const seen = new SvelteSet<string>();
   const upgraded = $derived(hosts.current.filter((host) => seen.has(host)));
-  /** The remaining hosts come first, so that a long list moves on. */
+  /** Outdated hosts come first, so that a truncated list always shows what is left to do. */
   const listed = $derived(
     [hosts.outdated, upgraded].flatMap((some) => sortByName([...some], hostTitle)),
   );

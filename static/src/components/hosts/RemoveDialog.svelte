@@ -1,4 +1,7 @@
-<!-- Asks before a host is removed, and says what is left to do on it. -->
+<!--
+  This dialog asks for confirmation before it removes a host, and then explains how to uninstall the
+  tracker.
+-->
 <script lang="ts">
   import { untrack } from 'svelte';
   import { hostTitle } from '../../lib/fleet/display-names.svelte';
@@ -15,7 +18,7 @@
 
   const { host, closed }: { host: string; closed: () => void } = $props();
 
-  /** Kept, as the display name is removed with the host. */
+  /** Read once, because removing the host also removes its display name. */
   const title = untrack(() => hostTitle(host));
   const form = new Form();
   let removed: RemovedHost | undefined = $state.raw();
@@ -43,7 +46,7 @@
     closed();
   }
 
-  /** Enter must not remove a host by accident. */
+  /** Focuses the close button, so that Enter cannot remove a host by accident. */
   function focusLast(inside: HTMLElement) {
     requestAnimationFrame(() => {
       inside.closest('form')?.querySelector<HTMLElement>('.cluster > :last-child')?.focus();

@@ -1,9 +1,12 @@
-/** Loads and opens the dialogs of a host. Each function resolves when its dialog is closed. */
+/**
+ * These functions open the dialogs that act on a host, and load each dialog's code on demand. Each
+ * function resolves when its dialog is closed.
+ */
 
 import { openDialog } from '../../lib/open-dialog';
 import { PARTS } from '../../lib/settings/part.svelte';
 
-/** Adds a host, or renames the one that is called `former`. */
+/** Opens the dialog that adds a host, or that renames the host called `former`. */
 export async function openInstallDialog(former?: string): Promise<void> {
   const { default: Dialog } = await import('./InstallDialog.svelte');
   const wantsDisplayName = await openDialog(Dialog, { former });
@@ -24,7 +27,7 @@ export async function openEdit(host: string): Promise<void> {
   await openDialog((await import('./EditDialog.svelte')).default, { host });
 }
 
-/** Of a host, or with `resource` of a check. */
+/** Opens the dialog that silences a host or, if `resource` is given, a check. */
 export const openSilence = async (
   subject: { host: string; resource?: string },
   isMaintenance = false,

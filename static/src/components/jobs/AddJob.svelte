@@ -1,11 +1,11 @@
-<!-- The button that adds a job, for admins. -->
+<!-- This button opens the dialog that adds a job. Parents show it only to admins. -->
 <script lang="ts">
   import { JOB_FORM } from '../../lib/messages/jobs';
   import { settingsOf } from '../../lib/settings/part.svelte';
   import Icon from '../../ui/Icon.svelte';
   import { openNewJob } from './dialogs';
 
-  /** Called with the name of the job's check, unless the user has left the view meanwhile. */
+  /** `added` receives the name of the job's check, unless the user has left the view by then. */
   const { added }: { added?: (name: string) => void } = $props();
 
   const part = settingsOf('rules');

@@ -1,4 +1,4 @@
-<!-- Adds a job, or edits one that was added in the dashboard. -->
+<!-- This dialog adds a job, or edits a job that was added in the dashboard. -->
 <script lang="ts">
   import { untrack } from 'svelte';
   import { localZone } from '../../lib/alerts/plan';
@@ -18,7 +18,7 @@
 
   interface Props {
     job?: HubCheck;
-    /** Gets the URL of a new job. */
+    /** Called with the ping URL after a new job was saved. */
     stored?: (url: NewUrl) => void;
     closed: () => void;
   }
@@ -39,7 +39,7 @@
   const hasCron = $derived(draft.schedule === 'cron' && draft.cron.trim() !== '');
   const next = whileTyping<NextRuns>('next-runs', () => hasCron && { cron: draft.cron, zone });
 
-  // An error of the last save must not stand beside the preview of a corrected schedule.
+  // Clear the save error on any edit, so that it is not shown beside a corrected schedule.
   $effect(() => {
     if (JSON.stringify(draft)) form.error = undefined;
   });

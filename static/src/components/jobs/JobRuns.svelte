@@ -1,4 +1,6 @@
-<!-- The last runs of a job, newest first. Operators can open their output. -->
+<!--
+  This table lists the latest runs of a job, newest first. Operators can expand a run's output.
+-->
 <script lang="ts">
   import { SvelteSet } from 'svelte/reactivity';
   import { LiveLoader, RESULTS_EVERY_MS } from '../../lib/checks/live-loader.svelte';
@@ -15,7 +17,7 @@
 
   interface Props {
     job: string;
-    /** The runs are reloaded at once when this changes. */
+    /** The runs are reloaded immediately when this value changes. */
     condition: unknown;
   }
   const { job, condition }: Props = $props();
@@ -29,7 +31,7 @@
     missed: 'bad',
     unknown: 'unknown',
   };
-  /** A column that is empty in every row is left out. */
+  /** The optional columns. Each is shown only if some row has a value for it. */
   const DETAILS = [
     { id: 'duration_ms', heading: RUNS.duration, text: (run: JobRun) => runTime(run.duration_ms) },
     {
@@ -49,7 +51,7 @@
   let showsAll = $state(false);
   let heading: HTMLElement;
 
-  // A ping to /log has nothing but its output, which viewers do not get.
+  // A ping to /log consists only of output, which viewers cannot see. Hide such empty rows.
   const runs = $derived(loader.response?.runs.filter((run) => run.outcome !== 'log' || run.output));
   const rows = $derived(runs?.slice(0, showsAll ? undefined : FIRST_ROWS) ?? []);
   const columns: Column<JobRun>[] = $derived([
@@ -60,7 +62,7 @@
 
   function showAll() {
     showsAll = true;
-    // The button is gone now.
+    // The button disappears, so move the focus to the heading.
     heading.focus({ preventScroll: true });
   }
 </script>

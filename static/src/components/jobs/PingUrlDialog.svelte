@@ -1,4 +1,7 @@
-<!-- Shows a new ping URL, which is never shown again, and then the arrival of its first ping. -->
+<!--
+  This dialog shows a job's new ping URL, which cannot be shown again later. It also reports when
+  the first ping arrives.
+-->
 <script lang="ts">
   import { isLoopback } from '../../lib/address';
   import { checksVersion, LiveLoader } from '../../lib/checks/live-loader.svelte';

@@ -1,4 +1,4 @@
-<!-- Asks before the ping URL of a job is replaced. -->
+<!-- This dialog asks for confirmation before it replaces a job's ping URL. -->
 <script lang="ts">
   import type { HubCheck } from '../../lib/checks/saving';
   import { replaceUrl, type NewUrl } from '../../lib/jobs/saving';

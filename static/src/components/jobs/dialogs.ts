@@ -1,4 +1,7 @@
-/** Opens the dialogs of a job. They outlive their button, which an empty list loses with its first job. */
+/**
+ * These functions open the dialogs that act on a job. The dialogs are mounted apart from the button
+ * that opens them, because the button of an empty list disappears when the first job is added.
+ */
 
 import type { HubCheck } from '../../lib/checks/saving';
 import type { NewUrl } from '../../lib/jobs/saving';
@@ -7,7 +10,10 @@ import JobDialog from './JobDialog.svelte';
 import PingUrlDialog from './PingUrlDialog.svelte';
 import ReplaceUrlDialog from './ReplaceUrlDialog.svelte';
 
-/** Shows the URL that the dialog of `open` has stored. Resolves with the name of the job's check. */
+/**
+ * Runs `open`, and shows the new ping URL if that dialog saved one. Resolves with the name of the
+ * job's check.
+ */
 async function withNewUrl(open: (stored: (url: NewUrl) => void) => Promise<boolean>) {
   const urls: NewUrl[] = [];
   await open((url) => urls.push(url));

@@ -1,4 +1,7 @@
-<!-- The lists that are facts about a host, such as a pending reboot, in one panel. -->
+<!--
+  This panel combines the lists that describe the host itself, such as a pending reboot, and so have
+  no tab of their own.
+-->
 <script lang="ts">
   import type { HostList } from '../../lib/generated';
   import { titleOf } from '../../lib/lists/kinds';
@@ -16,14 +19,17 @@
     host: string;
     lists: readonly HostList[];
     isFresh: boolean;
-    /** By the host's clock. */
+    /** The current time by the host's clock. */
     nowMs: number;
   }
   const { host, lists, isFresh, nowMs }: Props = $props();
 
   const kind = $derived(lists.map(({ list }) => list.kind).join());
 
-  /** Items that only say OK share one line. */
+  /**
+   * Returns the lines to show for a list. Items that are OK and have no details are left out, but
+   * one line remains if all items are like that.
+   */
   function linesOf(hostList: HostList) {
     const all = rowsOf(host, hostList, isFresh);
     const informative = all.filter(

@@ -1,4 +1,6 @@
-<!-- Above the charts of one container, service or drive: its name, state and facts. -->
+<!--
+  This header above the charts of one container, service or drive shows its name, state and facts.
+-->
 <script lang="ts">
   import { onDestroy, tick } from 'svelte';
   import { CHECK, partsOf } from '../../lib/alerts/kinds';
@@ -18,15 +20,15 @@
 
   interface Props {
     host: string;
-    /** Such as `container:db`. */
+    /** The item's kind and name, such as `container:db`. */
     item: string;
     hostList: HostList | undefined;
     removed: RemovedItem | undefined;
-    /** Of the tab that it is on. */
+    /** The title of the tab that lists the item, for the back link. */
     tabTitle: string;
     hasCharts: boolean;
     isFresh: boolean;
-    /** By the host's clock. */
+    /** The current time by the host's clock. */
     nowMs: number;
   }
   const { host, item, hostList, removed, tabTitle, hasCharts, isFresh, nowMs }: Props = $props();
@@ -37,7 +39,7 @@
   );
   const usesHost = $derived(hostList !== undefined && hasParts(hostList.list));
 
-  /** The link that was followed is gone, and so is its focus. */
+  /** Focuses `element` if the focus was lost, because the link that the user followed is gone. */
   function takeFocus(element: HTMLElement | null) {
     if (document.activeElement === document.body) element?.focus({ preventScroll: true });
   }

@@ -1,4 +1,7 @@
-<!-- Containers, services or drives, of one host or of the fleet. A name leads to its charts. -->
+<!--
+  This table lists containers, services or drives, either of one host or of the whole fleet. Each
+  name links to the item's charts.
+-->
 <script lang="ts">
   import { openDismissDialog } from '../../lib/alerts/actions';
   import { alertLevelOf } from '../../lib/alerts/colour';
@@ -20,16 +23,18 @@
     caption: string;
     rows: readonly ItemRow[];
     numbers: readonly ValueColumn[];
-    /** The fact that has a column, such as the Compose project. */
+    /** The name of a fact that gets its own column, such as the Compose project. */
     fact?: string | undefined;
-    /** The facts that are shown elsewhere. */
+    /** The facts to omit, because they are shown elsewhere. */
     without?: readonly string[];
     hasHosts?: boolean;
-    /** For rows of several kinds, which have no columns in common. */
+    /**
+     * In a table of mixed kinds, which share no columns, these give a row's kind and main values.
+     */
     kindTitle?: ((row: ItemRow) => string) | undefined;
     summary?: ((row: ItemRow) => ItemRow['values']) | undefined;
     group?: ((row: ItemRow) => string) | undefined;
-    /** A raised one colours its value. */
+    /** An active alert colours the value that it is about. */
     alerts?: readonly AlertEntry[];
     nowMs: number;
     href: (row: ItemRow) => string;

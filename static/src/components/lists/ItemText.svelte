@@ -1,4 +1,4 @@
-<!-- Named texts in a line, such as the facts or the values of an item. -->
+<!-- This component shows an item's values and facts on one line, as pairs of name and text. -->
 <script lang="ts">
   import type { ItemRow } from '../../lib/lists/rows';
   import { factName, itemValue } from '../../lib/messages/lists';
@@ -7,7 +7,7 @@
   interface Props {
     facts?: ItemRow['facts'];
     values?: ItemRow['values'];
-    /** The facts that are shown elsewhere. */
+    /** The facts to omit, because they are shown elsewhere. */
     without?: readonly (string | undefined)[];
   }
   const { facts = {}, values = {}, without = [] }: Props = $props();

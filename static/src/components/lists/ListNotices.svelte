@@ -1,9 +1,11 @@
-<!-- Why the items of a list are unknown or incomplete, and how to see more. -->
+<!--
+  These notices explain why a list's items are unknown or incomplete, and how to get more of them.
+-->
 <script lang="ts">
   import type { HostList } from '../../lib/generated';
   import * as messages from '../../lib/messages/lists';
 
-  /** `nowMs` is by the host's clock. */
+  /** `nowMs` is the current time by the host's clock. */
   const { hostList, nowMs }: { hostList: HostList; nowMs: number } = $props();
 
   const { list, unknown, timestamp_ms } = $derived(hostList);

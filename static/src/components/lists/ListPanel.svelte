@@ -1,4 +1,6 @@
-<!-- One kind of things of a host, as a table that can be sorted and searched. -->
+<!--
+  This panel shows one list of a host, such as its containers, as a sortable and searchable table.
+-->
 <script lang="ts">
   import { flushSync } from 'svelte';
   import type { CsvFile } from '../../lib/csv';
@@ -23,20 +25,20 @@
   interface Props {
     host: string;
     hostList: HostList;
-    /** Those of the host, of any kind. */
+    /** All items that the host no longer reports. The panel picks those of its kind. */
     removed: readonly RemovedItem[];
     alerts: readonly AlertEntry[];
-    /** Whether samples of the host arrive. */
+    /** Whether the host's samples arrive on time. */
     isFresh: boolean;
-    /** By the host's clock. */
+    /** The current time by the host's clock. */
     nowMs: number;
   }
   const { host, hostList, removed, alerts, isFresh, nowMs }: Props = $props();
 
-  /** A host may have 48 lists of 256 items, which would take long to draw. */
+  /** Rows shown before "Show all". A host may have 48 lists of 256 items, which render slowly. */
   const FIRST_ROWS = 25;
 
-  /** A shorter list is read at a glance. */
+  /** The search field appears from this many items on. A shorter list does not need one. */
   const SEARCHED_FROM = 4;
 
   const id = $props.id();
@@ -60,7 +62,8 @@
 
   const file = (): CsvFile => ({
     name: `${host} ${title}`,
-    // The server's search differs from this panel's, so the panel chooses the rows by their names.
+    // The server's search differs from this panel's, so request all items and keep the matching
+    // rows by name.
     requests: [['items', { host, kind: list.kind, limit: MAX_IN_FILE }]],
     rows: matching.map(({ name }) => name),
     keyColumn: 2,
@@ -69,7 +72,7 @@
   function showAll() {
     showsAllRows = true;
     flushSync();
-    // The button is gone now.
+    // The button disappears, so move the focus to the first of the added rows.
     section.querySelectorAll<HTMLElement>('[data-item] a')[FIRST_ROWS]?.focus();
   }
 </script>

@@ -1,4 +1,7 @@
-<!-- What a host no longer reports. Each name leads to the last day of its history. -->
+<!--
+  This section lists the items, such as containers, that a host no longer reports. Each name links
+  to the last day of the item's history.
+-->
 <script lang="ts">
   import { itemLink } from '../../lib/lists/links';
   import type { RemovedItem } from '../../lib/lists/removed';
@@ -10,7 +13,7 @@
     heading: string;
     removed: readonly RemovedItem[];
     isOpen?: boolean;
-    /** Whether they are of several kinds. */
+    /** Whether the items are of several kinds, in which case each name includes its kind. */
     isMixed?: boolean;
   }
   const { heading, removed, isOpen = false, isMixed = false }: Props = $props();

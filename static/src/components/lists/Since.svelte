@@ -1,4 +1,4 @@
-<!-- For how long an item has had its state. -->
+<!-- This component shows how long an item has been in its current state. -->
 <script lang="ts">
   import * as format from '../../lib/format';
 

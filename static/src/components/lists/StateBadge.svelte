@@ -1,4 +1,4 @@
-<!-- The state of a container, a service or a drive. -->
+<!-- This badge shows the state of a container, a service or a drive. -->
 <script lang="ts">
   import type { ItemState } from '../../lib/generated';
   import { STATE_TONES } from '../../lib/lists/states';

@@ -1,4 +1,7 @@
-<!-- The manual's chapters and pages, with the open page's headings. On a phone a button shows them. -->
+<!--
+  This table of contents lists the manual's chapters and pages, and the headings of the open page.
+  On a narrow screen it is collapsed behind a button.
+-->
 <script lang="ts">
   import { chapters, home, type Page } from 'virtual:manual';
   import { manualLink } from '../../lib/manual/link';
@@ -8,7 +11,10 @@
 
   const { name, page }: { name: string; page: Promise<Page> | undefined } = $props();
 
-  /** Any change of the address makes a new query, and so closes the contents. */
+  /**
+   * The URL query at which the contents were expanded. Any navigation creates a new query object,
+   * and so collapses them.
+   */
   let openedAt: object | undefined = $state.raw();
   const isOpen = $derived(openedAt === route.query);
 </script>

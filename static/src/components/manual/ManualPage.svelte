@@ -1,9 +1,11 @@
-<!-- One page of the manual, scrolled to a heading. -->
+<!--
+  This component shows one page of the manual, and scrolls to the heading that `anchor` names.
+-->
 <script lang="ts">
   interface Props {
     html: string;
     anchor: string | undefined;
-    /** The search field, which shows the page again when it is emptied. */
+    /** The search field. Clearing it brings this page back, which must not take its focus. */
     keepsFocus: HTMLElement | undefined;
   }
   const { html, anchor, keepsFocus }: Props = $props();
@@ -21,7 +23,7 @@
 </script>
 
 <article class="card" bind:this={article}>
-  <!-- eslint-disable-next-line svelte/no-at-html-tags -- made from docs/ by the build -->
+  <!-- eslint-disable-next-line svelte/no-at-html-tags -- the build generates it from docs/ -->
   {@html html}
 </article>
 

@@ -1,4 +1,7 @@
-<!-- The sections of the manual that answer a query. The search and its text load on first use. -->
+<!--
+  This component lists the sections of the manual that match a search. The search code and the
+  manual's text are loaded on first use.
+-->
 <script lang="ts" module>
   import { loadSections } from 'virtual:manual';
 

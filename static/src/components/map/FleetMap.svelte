@@ -1,6 +1,9 @@
 <!--
-  The map of all hosts, one cell for each. The cells are drawn on a canvas; the cells under the pointer
-  and with the focus are elements above it, so that links and screen readers work as usual.
+  The map shows one cell for each host. The cells are drawn on a canvas. Only the hovered cell and
+  the focused cell are also DOM elements above it, so that links and screen readers work as usual.
+
+  A "position" is a cell's number in the map's order, and an "index" is a host's number in the
+  store.
 -->
 <script lang="ts">
   import type { Snippet } from 'svelte';
@@ -32,9 +35,9 @@
     selected: string | undefined;
     select: (host: string) => void;
     open: (host: string) => void;
-    /** Holds the arrangement while the map is in use. */
+    /** Freezes the arrangement while the user points at the map or navigates it by keyboard. */
     orderFreeze: OrderFreeze;
-    /** Whether the figures are old. */
+    /** Whether the metrics are outdated, because no live data arrives. */
     isStale: boolean;
     /** Controls beside the legend. */
     children: Snippet;
@@ -48,18 +51,18 @@
   let palette: MapPalette | undefined = $state.raw();
   let visible = $state.raw({ top: 0, bottom: 0 });
 
-  /** The place under the pointer. */
+  /** The position of the cell under the pointer. */
   let pointed: number | undefined = $state();
   let hasFocus = $state(false);
-  /** Whether the focus is visible; a click beside the cells sets it too, but selects no host. */
+  /** Whether the focus ring is shown. A click between cells focuses the map without showing it. */
   let isFocusSeen = $state(false);
-  /** Whether a touch set the focus; the tooltip then has a link to the host. */
+  /** Whether the cell was selected by touch. The tooltip then has a link to the host. */
   let isTouched = $state(false);
   let isDismissed = $state(false);
 
   let before: { grouping: Grouping; layout: MapLayout } | undefined;
   const layout = $derived.by(() => {
-    // Follows `membership`, as tiles show display names.
+    // Reading `membership` reruns this when a display name changes, which affects the tile width.
     if (screen.size === undefined || fleet.membership === 0) return undefined;
     const groups = {
       sizes: arrangement.groups.map(({ first, end }) => end - first),
@@ -77,7 +80,7 @@
   });
   const scale = $derived(screen.size?.scale ?? 1);
 
-  /** Place of each host, by index; -1 for hosts that are not on the map. */
+  /** The position of each host, by its index, or -1 for hosts that are not on the map. */
   const positions = $derived.by(() => {
     // Not `Math.max(...order)`, which fails with very many arguments.
     const length = arrangement.order.reduce((max, index) => Math.max(max, index + 1), 0);
@@ -92,7 +95,7 @@
     return index === undefined ? 0 : Math.max(0, positions[index] ?? 0);
   });
 
-  /** The place with the tooltip. */
+  /** The position of the cell whose tooltip is shown. */
   const shown = $derived(
     pointed !== undefined && pointed < arrangement.order.length
       ? pointed
@@ -117,7 +120,7 @@
     updateVisible();
   }
 
-  // The map may be gone before the next frame, when a key opens a host.
+  // Cancel a pending scroll on unmount, since a key can open a host before the next frame.
   $effect(() => () => {
     notInFrame(scrollToFocus);
   });
@@ -127,7 +130,7 @@
     return index === undefined ? undefined : fleet.store.info(index)?.host;
   };
 
-  /** A cell in CSS pixels. */
+  /** Returns the rectangle of a cell in CSS pixels. */
   function cellAt(position: number) {
     if (layout === undefined) return { x: 0, y: 0, width: 0, height: 0 };
     const { x, y } = originOf(layout, position);
@@ -151,7 +154,7 @@
   const tooltipHost = $derived(shown === undefined ? undefined : describeHostAt(shown));
   const pointedHost = $derived(pointed === undefined ? undefined : nameOf(pointed));
 
-  /** Read aloud when the focused host gets another state. */
+  /** Screen readers announce this text when the focused host changes its state. */
   const change = $derived(
     hasFocus && focusedHost !== undefined
       ? `${focusedHost.title}: ${STATE_NAMES[focusedHost.state]}`
@@ -175,7 +178,10 @@
     pointed = position;
   }
 
-  /** The first touch shows the tooltip, the second opens the host. A mouse clicks the link instead. */
+  /**
+   * Handles a tap: the first shows the tooltip, and the second opens the host. A mouse normally
+   * hits the link over the hovered cell instead.
+   */
   function tap(event: MouseEvent) {
     const position = positionUnder(event);
     const host = position === undefined ? undefined : nameOf(position);
@@ -189,7 +195,7 @@
     if (isAgain || !isTouched) open(host);
   }
 
-  /** The link in the tooltip gets the focus when it is clicked; the tooltip must stay until then. */
+  /** Resets the focus state, unless the focus moves to the tooltip's link, which must stay. */
   function leave({ relatedTarget }: FocusEvent) {
     if (relatedTarget instanceof Node && frame.contains(relatedTarget)) return;
     hasFocus = false;
@@ -359,7 +365,7 @@
     margin-block: var(--gap);
   }
 
-  /* A phone shows the hosts first. */
+  /* On a phone, the hosts come before the controls and the legend. */
   @media screen and (width <= 40rem) {
     .map {
       display: flex;

@@ -1,4 +1,6 @@
-<!-- The heading of a group on the map, with its hosts by level. -->
+<!--
+  The heading of a group on the map shows its name, and how many of its hosts are in each state.
+-->
 <script lang="ts">
   import { selection } from '../../lib/filter/selection.svelte';
   import { STATE_TONES } from '../../lib/fleet/host-state';
@@ -14,7 +16,7 @@
     /** The label by which hosts are grouped, if any. */
     label: string | undefined;
     tally: Tally;
-    /** In CSS pixels, within the map. */
+    /** The heading's position within the map and its width, in CSS pixels. */
     left: number;
     top: number;
     width: number;

@@ -1,4 +1,6 @@
-<!-- Draws the cells of the map on a canvas, and keeps them up to date. -->
+<!--
+  This component draws the map's cells on a canvas, and repaints them when hosts or alerts change.
+-->
 <script lang="ts">
   import { untrack } from 'svelte';
   import { MediaQuery } from 'svelte/reactivity';
@@ -17,11 +19,11 @@
   import { theme } from '../../lib/theme.svelte';
 
   interface Props {
-    /** Indices of hosts, by place. */
+    /** The hosts' indices in the store, in the order of their cells. */
     order: Uint32Array;
     layout: MapLayout | undefined;
     screen: MapScreen;
-    /** Whether the figures are old. */
+    /** Whether the metrics are outdated, because no live data arrives. */
     isStale: boolean;
     palette?: MapPalette | undefined;
   }
@@ -30,7 +32,7 @@
   const contrast = new MediaQuery('(prefers-contrast: more)');
   const scale = $derived(screen.size?.scale ?? 1);
 
-  /** Kept here, because the painter asks for every cell each time. */
+  /** Cached in plain variables, because the painter reads them for every cell on every repaint. */
   let alertedHosts = alerts.indices;
   let silencedHosts = alerts.silencedIndices;
 
@@ -81,7 +83,7 @@
       silencedHosts = alerts.silencedIndices;
       painter.refresh();
     });
-    // Hosts become late with time alone.
+    // Repaint on each clock tick too, because a host becomes late without any update.
     $effect(() => {
       if (clock.serverNowMs > 0) painter.refresh();
     });

@@ -1,4 +1,6 @@
-<!-- The headings of the groups on the map, and the same as text for screen readers. -->
+<!--
+  This component places the group headings on the map, and summarises the groups for screen readers.
+-->
 <script lang="ts">
   import { untrack } from 'svelte';
   import { clock } from '../../lib/clock.svelte';
@@ -13,7 +15,7 @@
     arrangement: Arrangement;
     grouping: Grouping;
     layout: MapLayout | undefined;
-    /** Device pixels of one CSS pixel. */
+    /** Device pixels per CSS pixel. */
     scale: number;
   }
   const { arrangement, grouping, layout, scale }: Props = $props();

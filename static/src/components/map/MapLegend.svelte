@@ -1,4 +1,6 @@
-<!-- The legend of the map, drawn with the same functions as its cells. -->
+<!--
+  The map's legend explains its colours and marks. It draws them with the same code as the map.
+-->
 <script lang="ts">
   import { selection } from '../../lib/filter/selection.svelte';
   import { GRADES } from '../../lib/fleet/levels';
@@ -22,7 +24,7 @@
     pitch: number;
     gap: number;
     rem: number;
-    /** Device pixels of one CSS pixel. */
+    /** Device pixels per CSS pixel. */
     scale: number;
   }
   const { palette, pitch, gap, rem, scale }: Props = $props();
@@ -39,7 +41,7 @@
     { text: WITH_SILENCE, looks: [['LOW', 60, false, false, true]] },
   ];
 
-  /** As large as on the map, but not larger than a line of text. */
+  /** The legend's cells are as large as the map's, but no taller than a line of text. */
   const shownPitch = $derived(Math.min(pitch, Math.round(1.35 * rem)));
   const shownGap = $derived(Math.min(gap, Math.max(1, Math.round(shownPitch * 0.14))));
 

@@ -1,4 +1,7 @@
-<!-- Shows the host under the pointer or the focus. Screen readers have the label of its cell. -->
+<!--
+  This tooltip describes the hovered or focused host on the map. Screen readers get the same
+  information from the cell's label.
+-->
 <script lang="ts">
   import type { HostDescription } from '../../lib/map/host-description';
   import { OPEN } from '../../lib/messages/map';
@@ -14,11 +17,11 @@
       readonly width: number;
       readonly height: number;
     };
-    /** Width of the map. */
+    /** The map's width in CSS pixels. */
     width: number;
-    /** The visible part of the map. */
+    /** The vertical range of the map that is inside the window. */
     visible: { readonly top: number; readonly bottom: number };
-    /** A link to the host, for touch screens. */
+    /** The link to the host's page, which is shown on touch screens. */
     href: string | undefined;
   }
   const { host, cell, width, visible, href }: Props = $props();
@@ -27,7 +30,7 @@
 
   let size = $state.raw({ width: 240, height: 200 });
 
-  /** Beside the cell if there is room, else above or below it, but never over it. */
+  /** The tooltip goes beside the cell if it fits, or else below or above it, but never over it. */
   const position = $derived.by(() => {
     const right = cell.x + cell.width + GAP;
     const left = cell.x - GAP - size.width;

@@ -1,4 +1,7 @@
-<!-- One notification channel in the list: where it sends to, what it gets, and how its deliveries fare. -->
+<!--
+  This row of the channel list shows where a notification channel sends to, which alerts it
+  receives, and whether its deliveries succeed.
+-->
 <script lang="ts">
   import { clock } from '../../lib/clock.svelte';
   import * as format from '../../lib/format';

@@ -1,4 +1,7 @@
-<!-- What a notification channel gets besides alerts: log lines and a summary. -->
+<!--
+  These fields choose what a notification channel receives besides alerts: log lines and a regular
+  summary.
+-->
 <script lang="ts">
   import { EXTRAS } from '../../lib/messages/notifications';
   import type { Extras } from '../../lib/notifications/draft';

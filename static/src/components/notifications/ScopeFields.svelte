@@ -1,4 +1,4 @@
-<!-- The choice of the alerts that a notification channel gets. -->
+<!-- These fields choose which alerts a notification channel receives. -->
 <script lang="ts">
   import { untrack } from 'svelte';
   import { targets } from '../../lib/alerts/targets.svelte';
@@ -10,16 +10,16 @@
   import SelectField from '../../ui/SelectField.svelte';
   import Suggestions from '../alerts/Suggestions.svelte';
 
-  /** `undefined` stands for routes that no single choice gives. */
+  /** `scope` is `undefined` if the channel's routes do not correspond to any single choice. */
   let { scope = $bindable() }: { scope: RouteScope | undefined } = $props();
 
   const id = $props.id();
   const canBeKept = untrack(() => scope === undefined);
-  /** Hosts without checks are offered only to a route that is stored that way. */
+  /** The choice `offline` is listed only for a channel whose route already uses it. */
   const choices = untrack(() => SCOPES.filter((one) => one !== 'offline' || scope?.kind === one));
   const kind = $derived(scope?.kind);
   const text = $derived(scope?.text ?? '');
-  /** Arrow keys pass through the other choices, which must not cost what was typed. */
+  /** The text typed for each choice. Arrow keys step through the choices, and must not erase it. */
   const typed: Partial<Record<RouteScope['kind'], string>> = {};
 
   function choose(chosen: RouteScope['kind'] | '') {
@@ -27,9 +27,12 @@
     scope = chosen === '' ? undefined : { kind: chosen, text: typed[chosen] ?? '' };
   }
 
-  /** The names before the one that is being typed. */
+  /** The part of the text that precedes the host name being typed. */
   const before = $derived(kind === 'hosts' ? (/^.*[\s,]/.exec(text)?.[0] ?? '') : '');
-  /** A typo would mean no notifications. The host may be added later, so it is only a hint. */
+  /**
+   * The names that match no host or label. A typo would mean no notifications, but the host may
+   * also be added later, so this is only a hint and not an error.
+   */
   const unknown = $derived.by(() => {
     const isKnown = (name: string) =>
       kind === 'label'

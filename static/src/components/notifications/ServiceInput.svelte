@@ -1,4 +1,4 @@
-<!-- The field for one key of a service. -->
+<!-- This field edits one setting of a notification service, such as its URL or token. -->
 <script lang="ts">
   import { untrack } from 'svelte';
   import { NOTIFICATION_FORM as MESSAGES } from '../../lib/messages/notifications';
@@ -23,7 +23,7 @@
 
   const text = () => (typeof value === 'string' ? value : '');
   const type = (typed: string) => (value = typed);
-  /** It may be written in another way than the choices. */
+  /** The stored value is offered too, because it may be spelled differently from the choices. */
   const stored = untrack(text);
 </script>
 

@@ -1,4 +1,7 @@
-<!-- How a test notification went. It is always there, so that screen readers announce its text. -->
+<!--
+  This line shows the result of a test notification. It is always rendered, because screen readers
+  announce changes only in an existing live region.
+-->
 <script lang="ts">
   import type { TrialResult } from '../../lib/generated';
   import { SENDING, testResult } from '../../lib/messages/notifications';

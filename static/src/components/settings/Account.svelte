@@ -1,4 +1,7 @@
-<!-- The visitor's own password and two-factor authentication. -->
+<!--
+  This settings tab lets the signed-in user change their password and set up two-factor
+  authentication.
+-->
 <script lang="ts">
   import type { SecondFactorStatus } from '../../lib/generated';
   import { Loader } from '../../lib/loader.svelte';

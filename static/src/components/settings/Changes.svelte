@@ -1,4 +1,4 @@
-<!-- The log of all changes, each of which can be undone. -->
+<!-- This settings tab shows the log of changes, with buttons to undo them. -->
 <script lang="ts">
   import * as format from '../../lib/format';
   import type { InstallCommand, SettingsOverview } from '../../lib/generated';
@@ -20,7 +20,7 @@
   const log = new Loader(() => visitor.may('admin'), { read: readLog, minReloadMs: 0 });
   const overview = new Loader<SettingsOverview>(() => 'settings');
   let shown = $state(AT_A_TIME);
-  /** The route of the entry that was last tried. */
+  /** The API route of the entry that the user last tried to undo. That entry shows any error. */
   let tried = $state('');
   let head: { focus: () => void };
 
@@ -30,7 +30,7 @@
       const response = await send<Partial<InstallCommand>>('POST', route);
       log.reload();
       head.focus();
-      // Renaming a host back needs a command on that host.
+      // To undo a rename, the user must run an install command on that host.
       const former = route.startsWith('machines/') ? response.asked?.former_host : undefined;
       if (former === undefined) confirm(SAVED.undone);
       else void openInstallDialog(former);

@@ -1,4 +1,7 @@
-<!-- The checks that the hub runs and its jobs, from the operator's file and from the dashboard. -->
+<!--
+  This settings tab lists the checks that the hub runs and the jobs, whether they are defined in the
+  operator's files or in the dashboard.
+-->
 <script lang="ts">
   import { targetOf } from '../../lib/checks/draft';
   import { checksVersion, LiveLoader } from '../../lib/checks/live-loader.svelte';

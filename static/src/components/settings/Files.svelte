@@ -1,4 +1,4 @@
-<!-- The dashboard's settings as the text of their files. -->
+<!-- This settings tab shows the files in which the dashboard stores its settings. -->
 <script lang="ts">
   import { manualLink } from '../../lib/manual/link';
   import { FILES } from '../../lib/messages/changes';

@@ -1,4 +1,7 @@
-<!-- Adds the first admin with the code from the server's log, and signs them in. -->
+<!--
+  This form creates the first admin and signs them in. It asks for the setup code from the server's
+  log.
+-->
 <script lang="ts">
   import type { FirstAdmin, FirstAdminState } from '../../lib/generated';
   import { connection } from '../../lib/live/connection.svelte';
@@ -12,7 +15,7 @@
   import Field from '../../ui/Field.svelte';
   import FormProblem from '../../ui/FormProblem.svelte';
 
-  /** `isAlone`: it stands in place of the form to sign in. */
+  /** `isAlone` is true when this form is shown instead of the sign-in form. */
   const { isAlone = false }: { isAlone?: boolean } = $props();
 
   const id = $props.id();
@@ -29,7 +32,7 @@
 
   async function submit(event: SubmitEvent) {
     event.preventDefault();
-    // The page replaces this form as soon as there is a user.
+    // Copy the values first, because this form is unmounted as soon as a user exists.
     const admin = { code, name: name.trim(), password };
     await form.run(async () => {
       if (password !== repeated) throw validationError(['repeated'], OWN_PASSWORD.differs);

@@ -1,4 +1,7 @@
-<!-- The steps that a new hub can take, until they are done or hidden. -->
+<!--
+  This checklist suggests the first steps on a new hub: add a notification channel, a host and a
+  user. It disappears when all are done or the user hides it.
+-->
 <script lang="ts">
   import { fleet } from '../../lib/fleet/fleet.svelte';
   import type { People } from '../../lib/generated';
@@ -18,7 +21,7 @@
 
   const rules = settingsOf('rules');
   const people = new Loader<People>(() => (visitor.isOpen ? undefined : 'people'));
-  /** `undefined` until it is known. */
+  /** The number of users, or `undefined` while it is loading. */
   const users = $derived(
     visitor.isOpen
       ? 0
@@ -32,13 +35,13 @@
       ),
   );
   const hasUsersFile = $derived(!visitor.serverLacks('users_file'));
-  /** Without an admin, each step begins with the first one. */
+  /** Every step needs an admin, so the steps are offered only if one exists or can be created. */
   const canHaveAdmin = $derived(visitor.may('admin') || hasUsersFile);
   const steps = $derived(
     [
       { label: STEPS.notified, tab: 'notifications', isDone: hasChannel, works: true },
       { label: STEPS.host, tab: 'machines', isDone: fleet.total > 1, works: canAddHosts() },
-      // Setting up a hub makes its first user.
+      // The hub's setup creates the first user, so this step is done only with a second one.
       { label: STEPS.user, tab: 'people', isDone: (users ?? 0) > 1, works: hasUsersFile },
     ].filter(({ works }) => works && canHaveAdmin),
   );

@@ -1,4 +1,7 @@
-<!-- Every host with its actions, also those of which only credentials or settings are left. -->
+<!--
+  This settings tab lists every host with its actions. It includes hosts that send no samples, but
+  still have credentials or settings.
+-->
 <script lang="ts">
   import { untrack } from 'svelte';
   import { alerts } from '../../lib/alerts/alerts.svelte';
@@ -25,7 +28,7 @@
   import PartNotice from './PartNotice.svelte';
   import SectionHead from './SectionHead.svelte';
 
-  /** More are found by the search. */
+  /** The user finds further hosts with the search field. */
   const MAX_SHOWN = 25;
 
   const rules = settingsOf('rules');

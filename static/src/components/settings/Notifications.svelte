@@ -1,4 +1,7 @@
-<!-- The notification channels, from the rules file and from the dashboard. -->
+<!--
+  This settings tab lists the notification channels, whether they are defined in the operator's
+  rules file or in the dashboard.
+-->
 <script lang="ts">
   import { manualLink } from '../../lib/manual/link';
   import { NOTIFICATIONS as MESSAGES } from '../../lib/messages/notifications';
@@ -24,7 +27,10 @@
   const channels = $derived(part.state ? channelsOf(part.state) : []);
   const mayEdit = $derived(part.state !== undefined && !part.isLocked);
   const dashboardUrl = $derived(part.state?.page.page_url);
-  /** The first admin may have come through a tunnel, or before the hub had its name. */
+  /**
+   * The origin that links in notifications use, if it differs from the current one. It may have
+   * been saved through a tunnel, or before the hub had its host name.
+   */
   const otherAddress = $derived(
     isHidden(dashboardUrl) && dashboardUrl.hint !== here.origin ? dashboardUrl.hint : undefined,
   );

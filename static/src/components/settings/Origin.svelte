@@ -1,4 +1,7 @@
-<!-- Where a value comes from. -->
+<!--
+  This badge shows where a setting's value comes from: the defaults, the operator's file or the
+  dashboard.
+-->
 <script lang="ts">
   import { SOURCES } from '../../lib/messages/settings';
   import type { Part, ValueSource } from '../../lib/settings/part.svelte';

@@ -1,4 +1,4 @@
-<!-- The file of one part: where it is, and its text. -->
+<!-- This card shows the path and the text of the dashboard's file for one part of the settings. -->
 <script lang="ts">
   import { onMount } from 'svelte';
   import { neutraliseMarks } from '../../lib/bidi';
@@ -10,7 +10,7 @@
   const { part }: { part: Part } = $props();
 
   const address = $derived(apiAddress(`settings/${part.name}/text`));
-  /** `undefined` while it is unknown; the notice of the part then says why. */
+  /** The file's text, or `undefined` if it is not loaded. `PartNotice` then explains why. */
   let text: string | undefined = $state();
 
   onMount(async () => {

@@ -1,4 +1,6 @@
-<!-- Says why the settings of a part cannot be read or saved, or are not in effect. -->
+<!--
+  This notice explains why a part of the settings cannot be read or saved, or is not in effect.
+-->
 <script lang="ts">
   import { SETTINGS } from '../../lib/messages/settings';
   import type { Part } from '../../lib/settings/part.svelte';

@@ -1,4 +1,7 @@
-<!-- A text as a QR code. It is black on white in both themes, as some apps read no other. -->
+<!--
+  This component draws a text as a QR code. It is black on white in both themes, because some apps
+  cannot read inverted codes.
+-->
 <script lang="ts">
   import { encode } from 'uqr';
 

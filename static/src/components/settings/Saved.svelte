@@ -1,4 +1,7 @@
-<!-- Confirms a change. Unless it is brief, it stays until it is closed or the next one comes. -->
+<!--
+  This toast confirms a change, and may offer to undo it. With `isBrief` it closes by itself.
+  Otherwise it stays until the user closes it or navigates, or the next toast replaces it.
+-->
 <script lang="ts">
   import { onMount } from 'svelte';
   import { FORM, SAVED } from '../../lib/messages/settings';
@@ -17,7 +20,7 @@
 
   const form = new Form();
   let isUndone = $state(false);
-  /** Screen readers announce only what appears in an element that is already there. */
+  /** The text is set after mounting, because screen readers announce only changes to an element. */
   let isAnnounced = $state(false);
   let closer: HTMLButtonElement;
 

@@ -1,4 +1,6 @@
-<!-- A field for a secret, which can be replaced or kept, and never read. -->
+<!--
+  This field edits a secret. The stored secret can be kept, replaced or removed, but is never shown.
+-->
 <script lang="ts">
   import { untrack } from 'svelte';
   import { FORM } from '../../lib/messages/settings';
@@ -12,11 +14,14 @@
     hint?: string | undefined;
     placeholder?: string | undefined;
     required?: boolean;
-    /** Shows what is typed, as for a URL. */
+    /** Shows the typed text instead of masking it, as suits a URL. */
     isPlain?: boolean;
-    /** For a text of several lines, which is shown while it is typed. */
+    /** Uses a text area, in which the typed text is visible. */
     hasLines?: boolean;
-    /** What to send: the typed text, the stand-in of the stored secret, or `undefined` for none. */
+    /**
+     * The value to send: the typed text, a placeholder that keeps the stored secret, or `undefined`
+     * for no secret.
+     */
     value: string | StoredSecret | undefined;
   }
   let {

@@ -1,4 +1,4 @@
-<!-- Begins a section of the settings: its heading, one line of help, and its main button. -->
+<!-- This header of a settings section has its heading, one line of help, and its main buttons. -->
 <script lang="ts">
   import type { Snippet } from 'svelte';
   import { SETTINGS } from '../../lib/messages/settings';
@@ -6,7 +6,7 @@
   interface Props {
     heading: string;
     help?: string;
-    /** From `manualLink`. */
+    /** A link to the manual, built with `manualLink`. */
     manual?: string | undefined;
     children?: Snippet;
   }
@@ -14,7 +14,7 @@
 
   let element: HTMLElement;
 
-  /** For when the focused row is removed. */
+  /** Focuses the heading. Parents call this after removing the row that had the focus. */
   export function focus() {
     element.focus();
   }

@@ -1,4 +1,7 @@
-<!-- The public status page: admins choose what it shows, and operators post notes and withdraw incidents. -->
+<!--
+  This settings tab manages the public status page. Admins choose what it shows, and operators post
+  notes and withdraw incidents.
+-->
 <script lang="ts">
   import { manualLink } from '../../lib/manual/link';
   import { ENTRIES, NOTES, STATUS_PAGE as MESSAGES } from '../../lib/messages/status-page';

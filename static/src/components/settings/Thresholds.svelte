@@ -1,4 +1,7 @@
-<!-- The thresholds that raise alerts, and the levels that colour resources. -->
+<!--
+  This settings tab lists the thresholds, which raise alerts, and the levels, which colour the
+  dashboard.
+-->
 <script lang="ts">
   import type { ThresholdTarget as Target } from '../../lib/generated';
   import { manualLink } from '../../lib/manual/link';

@@ -1,4 +1,4 @@
-<!-- The visitor's own two-factor authentication. -->
+<!-- This section lets the signed-in user turn two-factor authentication on or off. -->
 <script lang="ts">
   import { tick } from 'svelte';
   import type { NewTotpKey, RecoveryCodes, SecondFactorStatus } from '../../lib/generated';
@@ -15,7 +15,7 @@
 
   const FEW_CODES = 3;
 
-  /** For the requests outside of a dialog. */
+  /** Tracks the request that is made before a dialog opens. Each dialog has its own form. */
   const form = new Form();
 
   let newKey: NewTotpKey | undefined = $state.raw();
@@ -86,7 +86,7 @@
       {#await import('./QrCode.svelte') then { default: QrCode }}
         <QrCode text={newKey.uri} label={SET_UP.picture} />
       {:catch}
-        <!-- The key below is enough. -->
+        <!-- If the QR code fails to load, the user can still type the key below. -->
       {/await}
     </div>
     <p class="soft">{SET_UP.type}</p>
@@ -124,7 +124,7 @@
 {/if}
 
 <style>
-  /* The fields stay in place while the picture loads. */
+  /* Reserve the QR code's height, so that the fields do not move when it loads. */
   .picture {
     display: grid;
     min-height: 12.5rem;

@@ -1,4 +1,7 @@
-<!-- Users, links and tokens; on a server without users, the form for the first admin. -->
+<!--
+  This settings tab lists users, access links and API tokens. On a hub without users, it shows the
+  form that creates the first admin.
+-->
 <script lang="ts">
   import { untrack } from 'svelte';
   import type { Person } from '../../lib/generated';
@@ -25,7 +28,7 @@
 
   const groupOf = ({ kind }: Person): Kind => (kind === 'sso' ? 'user' : kind);
 
-  /** The button that opened a dialog may be gone with its account. */
+  /** Focuses the add button if the button that opened a dialog was removed with its account. */
   function keepFocus(kind: Kind) {
     if (!document.activeElement?.closest('main')) adders[kind]?.focus();
   }

@@ -1,4 +1,7 @@
-<!-- Chooses the checks and hosts that the status page shows, their public names, and its title and logo. -->
+<!--
+  This form chooses the checks and hosts on the status page and their public names. It also sets the
+  page's title and logo.
+-->
 <script lang="ts">
   import { untrack, type Snippet } from 'svelte';
   import { jobOf } from '../../lib/alerts/kinds';
@@ -25,17 +28,17 @@
   import FormProblem from '../../ui/FormProblem.svelte';
   import LogoField from './LogoField.svelte';
 
-  /** `children` come before the entries that can be selected. */
+  /** `children` is rendered above the list of selectable entries. */
   const { part, children }: { part: Part; children: Snippet } = $props();
 
-  /** More checks and hosts are found by the search. */
+  /** The user finds further checks and hosts with the search field. */
   const MAX_LISTED = 10;
   const KEYS = [...Object.keys(PAGE_TEXTS), 'logo'];
 
   const form = provideForm(new Form());
   const checks = new LiveLoader<Checks>(() => 'checks', checksVersion);
 
-  /** The stored entries, and then those that were ticked since. */
+  /** The stored entries, followed by those that the user has ticked since the last save. */
   let rows: EntryRow[] = $state([]);
   let texts: Record<string, string> = $state({});
   let search = $state('');
@@ -47,7 +50,7 @@
     return typeof text === 'string' ? text : '';
   };
 
-  // A new note must not reset the form.
+  // Reset the form only when its own values change in the file, and not when a note is posted.
   const stored = $derived(
     JSON.stringify([entriesOf(dashboardFile), KEYS.map((key) => textIn(dashboardFile, key))]),
   );
@@ -75,7 +78,7 @@
   const matching = $derived(
     others.filter(({ subject, name, group }) => matches([subject, name, group])),
   );
-  /** A ticked row keeps its place, and stays in sight when the search changes. */
+  /** A ticked row keeps its position, and stays visible when the search no longer matches it. */
   const listedRows = $derived.by(() => {
     const found = matching.slice(0, MAX_LISTED).map((row) => ticked.get(keyOf(row)) ?? row);
     return [...[...ticked.values()].filter((row) => row.isShown && !found.includes(row)), ...found];
@@ -89,11 +92,11 @@
   function tick(row: EntryRow, isShown: boolean) {
     if (rows.includes(row)) row.isShown = isShown;
     else rows.push({ ...row, isShown });
-    // The paths of the fields have changed.
+    // Ticking shifts the entries' indices, so an earlier error would point at the wrong field.
     form.error = undefined;
   }
 
-  /** A refusal counts the entries of both files. */
+  /** The server's errors number the entries across both files, starting with the operator's. */
   const pathOf = (row: EntryRow, key: string) => [
     'show',
     String(operatorEntries.length + shown.indexOf(row)),
@@ -148,7 +151,7 @@
       label={MESSAGES.search}
       type="search"
       onkeydown={(event: KeyboardEvent) => {
-        // Enter in a search must not publish.
+        // Enter in the search field must not submit the form and publish the page.
         if (event.key === 'Enter') event.preventDefault();
       }}
       bind:value={search}
@@ -198,7 +201,7 @@
 </form>
 
 <style>
-  /* The list may be long. */
+  /* The button is sticky, because the list may be long. */
   .submit {
     position: sticky;
     bottom: var(--bottom-bar);

@@ -1,4 +1,4 @@
-<!-- The incidents of the status page, which an operator can withdraw and restore. -->
+<!-- This list shows the status page's incidents, which an operator can withdraw and restore. -->
 <script lang="ts">
   import { clock } from '../../lib/clock.svelte';
   import { Loader } from '../../lib/loader.svelte';
@@ -19,10 +19,13 @@
   const published = new Loader<Incident[]>(() => 'incidents', {
     read: allIncidents,
     version: () => Math.floor(clock.serverNowMs / RELOAD_MS),
-    // The page appears a moment after its first entry is saved.
+    // Retry every error: the status page exists only a moment after its first entry is saved.
     isTemporary: () => true,
   });
-  /** They keep their rows, and so the focus, while the status page catches up. */
+  /**
+   * Incidents that the user has toggled. Listing them keeps their rows, and the focus, until the
+   * status page reflects the change.
+   */
   let changed: readonly Incident[] = $state.raw([]);
 
   const operatorWithdrawals = $derived(withdrawalsOf(part.state?.own));

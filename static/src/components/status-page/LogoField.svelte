@@ -1,4 +1,4 @@
-<!-- Picks, previews and removes the logo of the status page. -->
+<!-- This field uploads, previews and removes the logo of the status page. -->
 <script lang="ts">
   import { LOGO } from '../../lib/messages/status-page';
   import type { Form } from '../../lib/settings/form.svelte';
@@ -7,9 +7,9 @@
 
   interface Props {
     form: Form;
-    /** A data URL; empty without a logo. */
+    /** The logo as a data URL, or empty if there is none. */
     value: string;
-    /** Whether the operator's file has a logo, which this one replaces. */
+    /** Whether the operator's file has a logo. A logo uploaded here overrides it. */
     hasOperatorLogo: boolean;
   }
   let { form, value = $bindable(), hasOperatorLogo }: Props = $props();
@@ -19,7 +19,7 @@
 
   async function pick({ currentTarget }: { currentTarget: HTMLInputElement }) {
     const file = currentTarget.files?.[0];
-    // So that the same file can be picked again.
+    // Clear the input, so that picking the same file again fires another change event.
     currentTarget.value = '';
     if (file) await form.run(async () => (value = await logoOf(file)));
   }

@@ -1,4 +1,4 @@
-<!-- Posts a note on the status page, or corrects the text of one. -->
+<!-- This dialog posts a note on the status page, or edits the text of an existing note. -->
 <script lang="ts">
   import { untrack } from 'svelte';
   import { clock } from '../../lib/clock.svelte';
@@ -22,11 +22,11 @@
   const edited = untrack(() => note);
   let text = $state(edited?.text ?? '');
   let incidents: readonly Incident[] = $state.raw([]);
-  /** Empty for an announcement. */
+  /** The id of the incident that the note is about, or empty for a general announcement. */
   let chosen = $state('');
   let problem = $state('');
 
-  /** An announcement would join an incident that lasts. */
+  /** An ongoing incident. A new note would attach to it, so no announcement is offered then. */
   const lasting = $derived(incidents.find(({ until_ms }) => until_ms === undefined));
 
   async function load() {

@@ -1,4 +1,7 @@
-<!-- The notes of the status page. Those that were posted here come first, the newest at the top. -->
+<!--
+  This list shows the status page's notes. Notes that were posted in the dashboard come first,
+  newest at the top, followed by those from the operator's file.
+-->
 <script lang="ts">
   import { NOTES as MESSAGES } from '../../lib/messages/status-page';
   import { Form } from '../../lib/settings/form.svelte';
@@ -10,7 +13,7 @@
 
   interface Props {
     part: Part;
-    /** Must take the focus, as the button is gone then. */
+    /** Called after a note was removed. It must move the focus, since the button is gone. */
     removed: () => void;
   }
   const { part, removed }: Props = $props();

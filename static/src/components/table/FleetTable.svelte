@@ -1,8 +1,6 @@
 <!--
-  The list of hosts: a table, or cards on a phone.
-
-  Only the rows in sight are rendered, so the focus stays on the whole list, and the list handles the
-  keyboard itself.
+  This component lists the hosts as a table, or as cards on a phone. It renders only the visible
+  rows, so a row cannot hold the focus. The focus stays on the whole list, which handles the keys.
 -->
 <script lang="ts">
   import { selection } from '../../lib/filter/selection.svelte';
@@ -24,17 +22,17 @@
   import SortHeading from './SortHeading.svelte';
 
   interface Props {
-    /** Indices of the hosts to list, in order. */
+    /** The store indices of the hosts to list, in display order. */
     hosts: Uint32Array;
     /** The hosts that are picked for a comparison. */
     picked: readonly string[];
   }
   const { hosts, picked }: Props = $props();
 
-  /** On both sides of a row. */
+  /** The horizontal padding of a row, both sides together. */
   const PADDING_REM = 2.2;
 
-  /** The bar of picked hosts, and a phone's navigation, each cover this much of the window. */
+  /** The height that the bar of picked hosts covers. A phone's navigation covers as much again. */
   const BAR_REM = 4;
 
   const { orderFreeze } = table;
@@ -65,9 +63,9 @@
   $effect(() => rows.start());
 
   $effect(() => {
-    // Follows `membership`, as the indices may stand for other hosts.
+    // Reading `membership` reruns this when hosts come or go, since indices may then be reused.
     if (fleet.membership === 0) return;
-    // Sorted, so that rows that only change places need no new request.
+    // Sort the indices, so that merely reordering the rows needs no new subscription.
     const looked = Array.from(inSight.filter((index) => fleet.store.has(index)).sort());
     connection.subscribe({ rows: looked.slice(0, MAX_LOOK_ROWS), detail: [] });
   });
@@ -119,7 +117,7 @@
   function pick(host: string | undefined) {
     if (host === undefined) return;
     route.change({ hosts: togglePicked(picked, host), selected: host }, 'replace');
-    // A click leaves the focus in a row, which is gone after scrolling.
+    // A click focuses an element in the row, which scrolling would remove. Focus the list instead.
     focus();
   }
 
@@ -141,7 +139,10 @@
     select(position);
   }
 
-  /** A click on a label filters, elsewhere on a row it opens the host. Links can open a new tab. */
+  /**
+   * A click on a label filters by it, and a click elsewhere in a row opens the host. Clicks with a
+   * modifier key are left to the browser, so that links can open in a new tab.
+   */
   function onclick(event: MouseEvent) {
     if (!(event.target instanceof Element) || event.ctrlKey || event.metaKey || event.shiftKey)
       return;
@@ -225,7 +226,7 @@
 </div>
 
 <style>
-  /* Unlike `hidden`, this leaves the headings sticky. */
+  /* Unlike `overflow: hidden`, `clip` keeps the sticky headings working. */
   .card {
     padding: 0;
     overflow: clip;
@@ -245,7 +246,7 @@
     border-bottom: 1px solid var(--line);
   }
 
-  /* Hides the line above the first row. */
+  /* The negative margin hides the top border of the first row. */
   .body {
     margin-top: -1px;
     outline: none;

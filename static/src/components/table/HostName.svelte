@@ -1,4 +1,7 @@
-<!-- The name of a host in the table, with the box that picks it, and labels without a column. -->
+<!--
+  This cell of the host table shows a host's name, the checkbox that picks it for a comparison, and
+  the labels that have no column of their own.
+-->
 <script lang="ts">
   import { nameParts, titleOf } from '../../lib/fleet/names';
   import { MAX_PICKED } from '../../lib/fleet/picked';
@@ -9,7 +12,7 @@
 
   interface Props {
     info: Info;
-    /** Whether a label is shown with the name. */
+    /** Decides whether a label is shown beside the name. */
     showsLabel: (name: string, value: string) => boolean;
     picked: readonly string[];
   }
@@ -50,7 +53,7 @@
     padding-left: 1.6rem;
   }
 
-  /* Larger than the box: a click beside that would open the host. */
+  /* The click target is larger than the checkbox, because a near miss would open the host. */
   label {
     position: absolute;
     inset: 0 auto 0 -1rem;
@@ -78,7 +81,7 @@
     color: var(--ink);
   }
 
-  /* Labels without room wrap out of sight. */
+  /* Labels that do not fit wrap onto a hidden line. */
   span {
     display: flex;
     flex-wrap: wrap;

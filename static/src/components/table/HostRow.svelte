@@ -1,4 +1,4 @@
-<!-- One host in the table: a row, or a card on a phone. -->
+<!-- This component shows one host in the host table, as a row or, on a phone, as a card. -->
 <script lang="ts">
   import { alerts } from '../../lib/alerts/alerts.svelte';
   import { alertLevelOf } from '../../lib/alerts/colour';
@@ -34,19 +34,19 @@
     position: number;
     id: string;
     columns: readonly (HostColumn | LabelColumn)[];
-    /** Whether labels without a column are shown with the name. */
+    /** Whether to show the labels that have no column beside the name. */
     hasLabels: boolean;
     /** The hosts that are picked for a comparison. */
     picked: readonly string[];
     rows: LiveRows;
     isSelected: boolean;
-    /** The problems of a host that have no alert. */
+    /** Returns those problems of a host that have not raised an alert. */
     unalerted: (host: string) => string[];
   }
   const { index, position, id, columns, hasLabels, picked, rows, isSelected, unalerted }: Props =
     $props();
 
-  /** The series whose alerts colour a column. */
+  /** For each column, the series or series prefix whose alerts colour its value. */
   const SERIES: Partial<Record<ValueColumn, string>> = {
     load: 'load_1m',
     received: 'network:',
@@ -62,7 +62,10 @@
     }),
   );
 
-  /** The store is not reactive. Reading it through this object follows the host's samples. */
+  /**
+   * The store is not reactive. This object is recreated for each sample of the host, so values that
+   * read the store through it stay current.
+   */
   const live = $derived({
     store: fleet.store,
     tick: samples + fleet.membership,
@@ -82,7 +85,7 @@
     hasLabels && (value === '' || !columns.includes(labelColumn(name)));
 
   function textOf(column: ValueColumn): string {
-    // Metrics arrive apart from samples.
+    // These metrics arrive separately from samples, so also depend on `fleet.version`.
     if (isMetricColumn(column) && fleet.version === 0) return '';
     return cellText(live.store, index, column, column === 'age' ? clock.serverNowMs : NaN);
   }
@@ -149,7 +152,9 @@
         data-cell={column}
         title={titleOf(column)}
       >
-        <!-- Screen readers do not read the column heading with a cell. -->
+        <!--
+          Each cell repeats its heading, because screen readers do not get it from the column.
+        -->
         <small class="label">{messages.heading(column)}</small>
         {@render value(column, textOf(column))}
       </div>
@@ -165,7 +170,7 @@
     align-items: center;
     height: var(--line-height);
     padding-inline: var(--padding);
-    /* Nothing in a row affects the layout outside it, so the browser updates each row by itself. */
+    /* Containment lets the browser lay out and paint each row independently. */
     contain: strict;
     border-top: 1px solid var(--line);
     cursor: pointer;
@@ -204,7 +209,7 @@
     height: 2rem;
   }
 
-  /* Old figures are paler, but still readable. Old good news must not look good. */
+  /* Outdated values are paler but readable. They lose their colour, so as not to look healthy. */
   .stale .figure {
     color: var(--ink-soft);
   }
@@ -229,7 +234,7 @@
     }
   }
 
-  /* The heights add up to `cardHeightRem`. */
+  /* These heights must add up to `cardHeightRem` in lib/table/layout.ts. */
   @media (width <= 40rem) {
     .row {
       grid-template: 1.25rem 1.8rem / repeat(4, minmax(0, 1fr));

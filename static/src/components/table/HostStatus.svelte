@@ -1,4 +1,6 @@
-<!-- The status cell of a host: its state, its alerts and silences, and what is wrong. -->
+<!--
+  This cell of the host table shows a host's state, its alerts and silences, and its main problems.
+-->
 <script lang="ts">
   import { alerts } from '../../lib/alerts/alerts.svelte';
   import { clock } from '../../lib/clock.svelte';

@@ -1,4 +1,6 @@
-<!-- The value of a host's label, or a tag. A click adds it to the search. -->
+<!--
+  This link shows the value of a host's label, or a tag. A click adds the label to the search.
+-->
 <script lang="ts">
   import { labelTerm, withLabel } from '../../lib/filter/filter';
   import { showOnly } from '../../lib/messages/table';

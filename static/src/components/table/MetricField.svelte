@@ -1,4 +1,6 @@
-<!-- Adds the column of any metric to the table, with the names that the fleet has as suggestions. -->
+<!--
+  This field adds a column for any metric to the host table, and suggests the fleet's metric names.
+-->
 <script lang="ts">
   import { hosts } from '../../lib/messages/common';
   import { unknownMetric } from '../../lib/messages/filter';

@@ -1,4 +1,4 @@
-<!-- The hosts that are picked in the table, and the link that compares them. -->
+<!-- This bar shows the hosts that are picked in the host table, and a link that compares them. -->
 <script lang="ts">
   import { hostTitle } from '../../lib/fleet/display-names.svelte';
   import { PICKED } from '../../lib/messages/table';
@@ -6,7 +6,7 @@
 
   interface Props {
     picked: readonly string[];
-    /** Takes the focus from the button, which is gone with the hosts. */
+    /** Moves the focus elsewhere, because the button disappears when the selection is cleared. */
     focus: () => void;
   }
   const { picked, focus }: Props = $props();

@@ -1,4 +1,7 @@
-<!-- The hosts on paper. The list on the screen has elements only for the rows in sight. -->
+<!--
+  This is the printed version of the host table. The table on screen cannot be printed, because it
+  renders only the visible rows.
+-->
 <script lang="ts">
   import { untrack } from 'svelte';
   import { alerts } from '../../lib/alerts/alerts.svelte';
@@ -17,7 +20,7 @@
 
   const { hosts, columns }: { hosts: Uint32Array; columns: readonly HostColumn[] } = $props();
 
-  /** About fifty sheets. A browser takes too long to lay out many more. */
+  /** This fills about fifty pages. Browsers take too long to lay out many more. */
   const MAX_ROWS = 2_000;
 
   const paper = $derived(printing.isActive ? untrack(captionAndRows) : undefined);

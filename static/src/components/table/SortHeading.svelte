@@ -1,4 +1,7 @@
-<!-- The heading of a column. A click sorts by it, another one reverses the order. -->
+<!--
+  This is a column heading of the host table. A click sorts by the column, and a second click
+  reverses the order.
+-->
 <script lang="ts">
   import * as messages from '../../lib/messages/table';
   import { isNumber, isSortKey, type HostColumn, type LabelColumn } from '../../lib/table/columns';
@@ -40,7 +43,7 @@
     color: var(--ink-soft);
   }
 
-  /* Above the names, not their boxes. */
+  /* Align the heading with the names, not with their checkboxes. */
   [data-column='name'] {
     padding-left: 1.6rem;
   }

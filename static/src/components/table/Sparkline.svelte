@@ -1,4 +1,4 @@
-<!-- Recent CPU of one host as a small chart. -->
+<!-- This sparkline shows a host's recent CPU usage in the host table. -->
 <script lang="ts">
   import { fleet } from '../../lib/fleet/fleet.svelte';
   import { levelOfNumber } from '../../lib/fleet/levels';
@@ -9,7 +9,7 @@
 
   interface Props {
     index: number;
-    /** Grows with each new sample. */
+    /** A counter that increases with each sample, and so triggers a redraw. */
     tick: number;
   }
   const { index, tick }: Props = $props();
@@ -39,7 +39,7 @@
   }
 
   div {
-    /* Shows the range from 0 to 100 %, so that a flat line can be read. */
+    /* The background marks the range from 0 to 100 %, so that a flat line's height can be read. */
     background: var(--surface-raised);
   }
 </style>

@@ -1,4 +1,4 @@
-<!-- The download, the order and the columns of the host table. -->
+<!-- This menu downloads the host table as CSV, and chooses its sort order and columns. -->
 <script lang="ts">
   import type { CsvFile } from '../../lib/csv';
   import { selection } from '../../lib/filter/selection.svelte';
@@ -23,7 +23,7 @@
   const labels = $derived([...selection.catalogue.labels.keys()].map(labelColumn));
   const keys = $derived(new Set([...COLUMNS, ...columns, ...labels, sortKey].filter(isSortKey)));
 
-  /** Metrics that were removed keep their boxes, which have the focus then. */
+  /** A metric stays in the menu after it is unticked, because its checkbox has the focus. */
   let removed: readonly HostColumn[] = $state.raw([]);
   const metrics = $derived([...new Set([...columns, ...removed])].filter(isMetricColumn).sort());
 

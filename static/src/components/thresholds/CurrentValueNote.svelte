@@ -1,4 +1,7 @@
-<!-- What applies to a target now and where that comes from, and the more specific settings that win. -->
+<!--
+  This note in the threshold and level forms shows the value that currently applies and where it is
+  set. It also lists the more specific settings that override it.
+-->
 <script lang="ts">
   import type { ThresholdDetail } from '../../lib/generated';
   import type { Loader } from '../../lib/loader.svelte';

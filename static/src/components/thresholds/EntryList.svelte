@@ -1,4 +1,4 @@
-<!-- All thresholds, or all levels, each with its origin. -->
+<!-- This table lists all thresholds or all levels, depending on `topic`, and where each is set. -->
 <script lang="ts">
   import { untrack } from 'svelte';
   import type { EffectiveThreshold, ThresholdTarget as Target } from '../../lib/generated';
@@ -18,7 +18,7 @@
   interface Props {
     topic: ThresholdPart;
     manual?: string;
-    /** Opens the form, for a new entry without a target. */
+    /** Opens the form for an entry. Without a target, the form adds a new entry. */
     edit: (target?: Target) => Promise<unknown>;
   }
   const { topic, manual, edit }: Props = $props();
@@ -48,7 +48,7 @@
   ]);
 
   async function remove(target: Target) {
-    // The button is gone then.
+    // The button disappears with its row, so move the focus to the heading.
     if (await form.run(() => save(target, { [topic]: null }))) head.focus();
   }
 </script>

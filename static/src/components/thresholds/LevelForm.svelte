@@ -1,4 +1,7 @@
-<!-- Edits the usage from which CPU, memory, swap or a disk is Medium and High. -->
+<!--
+  This dialog edits the percentages from which CPU, memory, swap or a disk has the level Medium or
+  High.
+-->
 <script lang="ts">
   import { untrack } from 'svelte';
   import type { ThresholdTarget as Target } from '../../lib/generated';
@@ -12,7 +15,7 @@
   import CurrentValueNote from './CurrentValueNote.svelte';
   import ScopeField from './ScopeField.svelte';
 
-  /** Without `fixed`, metric and hosts are typed. */
+  /** `fixed` is the entry to edit. Without it, the user types the metric and the hosts. */
   const { fixed, closed }: { fixed: Target | undefined; closed: () => void } = $props();
 
   const KEYS = ['medium', 'high'] as const;

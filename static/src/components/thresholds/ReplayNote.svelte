@@ -1,4 +1,7 @@
-<!-- How often a threshold would have raised an alert in the last week, and what that count rests on. -->
+<!--
+  This note previews how often a threshold would have raised an alert in the last week, and says
+  which data that count is based on.
+-->
 <script lang="ts">
   import type { ThresholdReplay } from '../../lib/generated';
   import type { Loader } from '../../lib/loader.svelte';
@@ -35,7 +38,7 @@
 </div>
 
 <style>
-  /* High enough for the usual answer, so that the buttons stay under the pointer. */
+  /* Reserve the height of a typical result, so that the buttons do not move under the pointer. */
   div {
     min-height: 5.4rem;
     background: var(--surface-raised);

@@ -1,4 +1,7 @@
-<!-- Chooses the hosts of a threshold or a level: one host, one of its labels or all; or any, by typing. -->
+<!--
+  This field chooses the hosts to which a threshold or a level applies. Given a host, it offers that
+  host, each of its labels, and all hosts. Otherwise the user types a host or a label.
+-->
 <script lang="ts">
   import { untrack } from 'svelte';
   import { targets } from '../../lib/alerts/targets.svelte';
@@ -10,9 +13,9 @@
 
   interface Props {
     scope: Scope;
-    /** The host to begin with; without one the hosts are typed. */
+    /** The host whose choices are offered. Without it, the field is a text input. */
     host?: string | undefined;
-    /** How many hosts the scope has now. */
+    /** How many hosts the scope currently matches. */
     count: number | undefined;
   }
   let { scope = $bindable(), host, count }: Props = $props();
@@ -20,7 +23,7 @@
   const id = $props.id();
   let typed = $state('');
 
-  // The choices stay as they are while the form is open.
+  // Read the labels once, so that the choices do not change while the form is open.
   const labels = untrack(() => fleet.store.info(fleet.indexOf(host ?? '') ?? -1)?.labels ?? {});
   const labelScopes = Object.entries(labels).map(([name, value]) => labelScope(name, value));
 

@@ -1,4 +1,4 @@
-<!-- Edits the threshold of a metric for a host, a label or all hosts. -->
+<!-- This dialog edits the alert threshold of a metric for a host, a label or all hosts. -->
 <script lang="ts">
   import { untrack } from 'svelte';
   import type { ThresholdReplay } from '../../lib/generated';
@@ -69,7 +69,10 @@
   });
   const names = new MetricNames(() => (metrics.length === 0 ? metric : undefined));
 
-  /** Lists and scripts send their units, so only an answer has them. */
+  /**
+   * The unit of a list's or a script's metric is sent by the host, so it is known only from the
+   * replay response.
+   */
   let sentUnits: Readonly<Partial<Record<string, string>>> = $state.raw({});
   $effect(() => {
     if (replay.response?.unit !== undefined)
@@ -79,7 +82,7 @@
 
   const level = detailOf('levels', () => hasLevel(metric) && target);
   const levels = $derived(level.latest?.effective.values ?? {});
-  /** Where High would start, if it can be moved to the threshold. */
+  /** The new start of the level High, if the form can offer to move it to the threshold. */
   const newHigh = $derived.by(() => {
     const high = numberOf(textOf(draft, 'raise'));
     const canMove = hasLevel(metric) && 'high' in levels && PARTS.levels.state?.is_present === true;
@@ -88,7 +91,7 @@
 
   function chooseMetric(chosen: string) {
     name = chosen;
-    // Another metric may have another unit.
+    // Discard the typed values, because the new metric may have another unit.
     typed = {};
   }
 
@@ -101,7 +104,8 @@
     if (metric === '') throw validationError(['metric'], THRESHOLD.noMetric);
     if (!hasThreshold && !detail.isLoading) throw validationError(['raise'], THRESHOLD.noThreshold);
     for (const { key, isTime } of FIELDS) {
-      // The observer would read seconds, and people mostly mean minutes.
+      // Reject a duration without a unit: the observer reads seconds, but users mostly mean
+      // minutes.
       const text = textOf(typed, key).trim();
       if (isTime && numberOf(text)) throw validationError([key], THRESHOLD.bareTime(text));
     }
@@ -173,7 +177,7 @@
   <div class="form-row">
     {#each FIELDS.filter((one) => !one.isRare) as one (one.key)}{@render field(one)}{/each}
   </div>
-  <!-- The preview would only repeat why a value was refused. -->
+  <!-- After a rejected save, hide a failed preview, which would only repeat the error. -->
   {#if metric !== '' && !detail.problem && !(form.error && replay.problem)}
     <ReplayNote {replay} {hasThreshold} {leftOut} />
   {/if}

@@ -1,4 +1,4 @@
-<!-- The drawing of bars of uptime. It fills its parent. -->
+<!-- This SVG draws uptime bars, and stretches to fill its parent. `Bars` adds the interaction. -->
 <script lang="ts">
   import { BAR, barPaths } from '../../lib/checks/uptime';
   import type { Times } from '../../lib/generated';
@@ -36,7 +36,7 @@
     fill: var(--chart-medium);
   }
 
-  /* Bars that have stopped moving must not suggest that all is well now. */
+  /* Outdated bars lose their green, so that they do not suggest that all is well now. */
   :global([data-outdated='true']) [data-part='up'],
   [data-part='unknown'] {
     fill: var(--control);

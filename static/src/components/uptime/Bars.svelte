@@ -1,14 +1,17 @@
-<!-- Results or spans of uptime as bars. Pointer, finger and arrow keys read a single bar. -->
+<!--
+  This component shows check results or periods of uptime as a row of bars. Hovering, touching or
+  using the arrow keys shows the details of one bar.
+-->
 <script lang="ts" generics="Item">
   import type { Times } from '../../lib/generated';
   import BarShapes from './BarShapes.svelte';
 
   interface Props {
     items: readonly Item[];
-    /** Room for this many; the items are at its end. */
+    /** The number of bars that fit. If there are fewer items, they are aligned to the right. */
     slots: number;
     label: string;
-    /** Of all bars, for screen readers. */
+    /** Describes all bars together, for screen readers. */
     summary: string;
     timesOf: (item: Item) => Times;
     read: (item: Item, index: number) => readonly [time: string, text: string];
@@ -65,7 +68,7 @@
   onpointerdown={point}
   onpointermove={point}
   onpointerleave={({ pointerType }) => {
-    // A finger hides the bar while it is there, so the reading stays until the focus moves on.
+    // A finger covers the bar that it touches, so keep the tooltip until the focus leaves.
     if (pointerType !== 'touch') chosen = undefined;
   }}
   onpointercancel={() => (chosen = undefined)}
@@ -101,7 +104,7 @@
     translate: -50%;
   }
 
-  /* It moves by its own share of its width, so that it never leaves the bars at either end. */
+  /* The tooltip is shifted left in proportion to its position, so it never overhangs either end. */
   .reading {
     bottom: calc(100% + 0.35rem);
     z-index: 2;

@@ -1,4 +1,4 @@
-<!-- The outages of a check or host, newest first. -->
+<!-- This table lists the outages of a check or host, newest first. -->
 <script lang="ts">
   import { clock } from '../../lib/clock.svelte';
   import { hostTitle } from '../../lib/fleet/display-names.svelte';
@@ -24,7 +24,7 @@
 
   function showAll() {
     showsAll = true;
-    // The button is gone now.
+    // The button disappears, so move the focus to the heading.
     heading.focus({ preventScroll: true });
   }
 </script>

@@ -1,4 +1,7 @@
-<!-- The entries of a menu that download uptime and outages: of `subject`, or of all checks and hosts. -->
+<!--
+  These menu entries download uptime and outage reports as CSV, either for `subject` or for all
+  checks and hosts.
+-->
 <script lang="ts">
   import { csvPath, type UptimeSubject } from '../../lib/checks/uptime';
   import type { Period } from '../../lib/generated';

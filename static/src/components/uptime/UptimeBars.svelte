@@ -1,4 +1,4 @@
-<!-- The uptime of a period as bars. -->
+<!-- This component shows the uptime during one period as a row of bars. -->
 <script lang="ts">
   import type { RecordedUptime } from '../../lib/checks/uptime';
   import { clock } from '../../lib/clock.svelte';

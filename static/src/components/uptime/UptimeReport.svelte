@@ -1,4 +1,7 @@
-<!-- The uptime of one check or host: a row of periods, the bars of one of them, and the outages. -->
+<!--
+  This report shows the uptime of one check or host: the percentage for each period, the bars of the
+  selected period, and the outages.
+-->
 <script lang="ts">
   import { LiveLoader } from '../../lib/checks/live-loader.svelte';
   import {
@@ -23,7 +26,7 @@
 
   interface Props {
     subject: UptimeSubject;
-    /** The uptime is reloaded at once when this changes. */
+    /** The uptime is reloaded immediately when this value changes. */
     condition: unknown;
   }
   const { subject, condition }: Props = $props();

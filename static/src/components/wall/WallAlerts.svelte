@@ -1,4 +1,4 @@
-<!-- The open alerts beside the hosts of the wall display: as many as have room. -->
+<!-- This list on the wall display shows as many open alerts as fit, and counts the rest. -->
 <script lang="ts">
   import { levelOfAlert } from '../../lib/alerts/colour';
   import { isDormant } from '../../lib/alerts/recurrence';
@@ -7,9 +7,9 @@
   import { lasting, more } from '../../lib/messages/wall';
 
   interface Props {
-    /** The most urgent first. */
+    /** The open alerts, most urgent first. */
     open: readonly AlertEntry[];
-    /** With those that the page was not sent. */
+    /** The number of open alerts, including those that the server did not send. */
     total: number;
     max: number;
     nowMs: number;

@@ -1,4 +1,7 @@
-<!-- The controls of the wall display, in sight only while the pointer moves or they have the focus. -->
+<!--
+  These are the controls of the wall display, which appear only while the pointer moves or they have
+  the focus. The component also keeps the screen from turning off.
+-->
 <script lang="ts">
   import { THEME_LABELS } from '../../lib/messages/app';
   import { FULL_SCREEN, LEAVE } from '../../lib/messages/wall';
@@ -20,7 +23,7 @@
     if (key === 'Escape') location.hash = route.fleetLink;
   }
 
-  /** A browser may lack or refuse full screen and wake lock; the display works without them. */
+  /** Ignores failure. Browsers may lack or deny full screen and wake locks, which are optional. */
   const attempt = async <T,>(act: () => Promise<T>) => {
     try {
       return await act();
@@ -31,7 +34,7 @@
 
   let lock: Promise<WakeLockSentinel | undefined> | undefined;
 
-  /** A hidden tab loses its lock, so this is repeated when the tab comes back. */
+  /** Requests a wake lock. A hidden tab loses its lock, so this runs again when the tab returns. */
   function keepScreenOn() {
     if (!document.hidden) lock = attempt(() => navigator.wakeLock.request());
   }

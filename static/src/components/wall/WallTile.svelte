@@ -1,4 +1,4 @@
-<!-- One host on the wall display: its name, its state and three large figures. -->
+<!-- This tile shows one host on the wall display, with its name, its state and three metrics. -->
 <script lang="ts">
   import { alerts } from '../../lib/alerts/alerts.svelte';
   import { isDormant } from '../../lib/alerts/recurrence';
@@ -15,7 +15,7 @@
   interface Props {
     host: string;
     hasOpenAlert: boolean;
-    /** The time of the server. The figures are read again when it changes. */
+    /** The server's current time. The metrics are read again whenever it changes. */
     nowMs: number;
   }
   const { host, hasOpenAlert, nowMs }: Props = $props();
@@ -26,7 +26,8 @@
     const freshness = fleet.store.freshness(index, nowMs);
     const grade = fleet.store.grade(index, nowMs);
     const rank = (name: keyof typeof METRIC_NAMES) => columns[`${name}Level`][index] ?? NaN;
-    // The figure that causes the level of the host must be in sight.
+    // Show swap instead of memory if its level is higher, so that the cause of the state is
+    // visible.
     const names = [
       'cpu',
       rank('swap') > (rank('memory') || 0) ? 'swap' : 'memory',
@@ -40,7 +41,7 @@
     return {
       state: grade,
       silence,
-      // A silence stops notifications; the problem remains.
+      // A silenced alert still marks the tile: a silence stops notifications, not the problem.
       isAlerted:
         hasOpenAlert || (count > alerts.of(host).filter(isDormant).length && silence !== ''),
       text: count > 0 ? `${text} · ${countOfAlerts(count)}` : text,
@@ -128,7 +129,7 @@
     color: var(--ink-soft);
   }
 
-  /* In the margin of the tile, so that it hides no word about the problem. */
+  /* The silence mark sits in the tile's corner, where it covers none of the status text. */
   small {
     position: absolute;
     inset: 0 0 auto auto;
@@ -148,7 +149,7 @@
     white-space: nowrap;
   }
 
-  /* A long name gets smaller before it is cut. */
+  /* A long name shrinks before it is truncated. */
   h3 {
     font-size: clamp(0.95em, 140cqw / var(--letters), 1.8em);
     line-height: min(12cqw, 24cqh);
@@ -165,7 +166,7 @@
     text-transform: uppercase;
   }
 
-  /* A small value has more digits, and gets smaller type in a line of the same height. */
+  /* A small percentage has more digits, so its font shrinks while the line keeps its height. */
   b {
     --size: min(1.65, 7.2 / var(--characters));
     display: block;

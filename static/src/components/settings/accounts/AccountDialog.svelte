@@ -1,4 +1,7 @@
-<!-- Sets a password, resets a second factor, or removes an account. -->
+<!--
+  This dialog performs one action on an account: it sets the password, resets two-factor
+  authentication, or removes the account.
+-->
 <script lang="ts">
   import type { Person } from '../../../lib/generated';
   import { CONFIRM, ROW } from '../../../lib/messages/accounts';

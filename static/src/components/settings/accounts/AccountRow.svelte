@@ -1,4 +1,6 @@
-<!-- A user, a link or a token, and what an admin can do with it. -->
+<!--
+  This row shows a user, an access link or an API token, with the actions that an admin can take.
+-->
 <script lang="ts">
   import { clock } from '../../../lib/clock.svelte';
   import type { Person } from '../../../lib/generated';
@@ -20,7 +22,7 @@
   const form = new Form();
   const { name, kind } = $derived(account);
   const isCurrentUser = $derived(name === visitor.name);
-  /** Arrow keys pass through other roles, so a choice is saved only by a button. */
+  /** The selected role. A button saves it, because arrow keys select each role on the way. */
   let role = $derived(account.role);
   let select: HTMLSelectElement | undefined = $state();
 

@@ -1,4 +1,7 @@
-<!-- Adds a user, a link or a token, and shows a new secret once. -->
+<!--
+  This dialog adds a user, an access link or an API token. It then shows the secret of a link or
+  token, which cannot be shown again.
+-->
 <script lang="ts">
   import { untrack } from 'svelte';
   import type { Role } from '../../../lib/generated';
@@ -28,14 +31,14 @@
   const address = $derived(new URL(`#/link/${secret ?? ''}`, document.baseURI).href);
 
   async function submit(): Promise<boolean> {
-    // The last day ends where the admin is, not in UTC.
+    // The link or token expires at the end of that day in the admin's time zone, not in UTC.
     const end = until === '' ? {} : { until: new Date(`${until}T23:59:59`).toJSON() };
     const more = { user: { role, password }, link: end, token: { role, ...end } }[kind];
     ({ secret } = await accounts.add(kind, { name: name.trim(), ...more }));
     return secret === undefined;
   }
 
-  /** The button that had the focus is gone. */
+  /** Focuses the copy button, because the submit button has disappeared. */
   function focusCopy(made: HTMLElement) {
     made.querySelector('button')?.focus();
   }
