@@ -4,7 +4,12 @@
  */
 
 import { describe, expect, it } from 'vitest';
-import type { NewInstallCommand, InstallCommand, PartSettings, TrialResult } from '../lib/generated';
+import type {
+  NewInstallCommand,
+  InstallCommand,
+  PartSettings,
+  TrialResult,
+} from '../lib/generated';
 import type { Api } from '../testing/api';
 import { button, click, dialog, field, names, one, open, screen, text } from '../testing/dashboard';
 import { enrollmentOf, hostOf, HOUR_MS, LOGINS, NOW_MS, settingsOf } from '../testing/fixtures';
@@ -31,7 +36,10 @@ describe('the settings', () => {
     const reaction = { journal: { type: 'log' }, script: { type: 'exec' } };
     const { api } = await openWithRules('notifications', { own: { reaction } });
     const row = (name: string) => one(`[data-notification=${name}]`);
-    api.on<TrialResult>('POST settings/rules/trial', () => ({ ok: true, text: 'it is in the log' }));
+    api.on<TrialResult>('POST settings/rules/trial', () => ({
+      ok: true,
+      text: 'it is in the log',
+    }));
     await click(button('Test journal'));
     expect(api.sent('POST settings/rules/trial')).toEqual([{ name: 'journal', edits: [] }]);
     expect(text(row('journal'))).toContain('Test sent: it is in the log.');
@@ -66,7 +74,13 @@ describe('adding a host', () => {
         stage: 'ready',
         is_relayed: false,
       } as const;
-      return change({ id: revision, asked: body as NewInstallCommand, address: 'hub', lines, ...state });
+      return change({
+        id: revision,
+        asked: body as NewInstallCommand,
+        address: 'hub',
+        lines,
+        ...state,
+      });
     });
     api.on(
       'DELETE machines/offers/*',

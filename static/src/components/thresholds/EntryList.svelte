@@ -28,11 +28,14 @@
   const form = new Form();
   let head: { focus: () => void };
 
-  const list = new Loader<{ thresholds: EffectiveThreshold[] }>(() => `settings/${topic}/thresholds`, {
-    version: () => part.state,
-    minReloadMs: 0,
-    isTemporary: ({ status }) => status === undefined,
-  });
+  const list = new Loader<{ thresholds: EffectiveThreshold[] }>(
+    () => `settings/${topic}/thresholds`,
+    {
+      version: () => part.state,
+      minReloadMs: 0,
+      isTemporary: ({ status }) => status === undefined,
+    },
+  );
   const mayChange = $derived(visitor.may('operator') && part.state !== undefined && !part.isLocked);
   const columns: Column<EffectiveThreshold>[] = $derived([
     { id: 'metric', heading: messages.THRESHOLD.metric, kind: 'name' },
