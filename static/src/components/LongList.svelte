@@ -60,7 +60,7 @@
     return rendered > MAX_IN_SIGHT || at < inSight[0] + rendered;
   }
 
-  function look() {
+  function updateInSight() {
     if (list === undefined) return;
     const top = list.getScrollOffset();
     const first = list.findItemIndex(top - AHEAD_PX);
@@ -72,7 +72,7 @@
   }
 
   $effect(() => {
-    if (list !== undefined && keys.length >= 0) untrack(look);
+    if (list !== undefined && keys.length >= 0) untrack(updateInSight);
   });
 
   /** Scrolls a line into view. By default it scrolls no further than needed. */
@@ -100,8 +100,8 @@
       getKey={(key: number | string) => key}
       itemSize={linePx}
       bufferSize={AHEAD_PX}
-      onscroll={look}
-      onresize={look}
+      onscroll={updateInSight}
+      onresize={updateInSight}
     >
       <!-- eslint-disable-next-line @typescript-eslint/no-unused-vars -- the position is enough -->
       {#snippet children(_key: number | string, at: number)}

@@ -43,7 +43,7 @@
   </button>
   {#each shown as grade (grade)}
     {@const state = selection.gradeStates[grade]}
-    {@const isTwin = grade === 'LOW' && state === 'unknown' && shown.includes('UNKNOWN')}
+    {@const duplicatesUnknown = grade === 'LOW' && state === 'unknown' && shown.includes('UNKNOWN')}
     <button
       type="button"
       class="small"
@@ -54,7 +54,9 @@
         toggle(grade);
       }}
     >
-      <Shape tone={STATE_TONES[state]} isColoured />{isTwin ? messages.WAS_OK : STATE_NAMES[state]}
+      <Shape tone={STATE_TONES[state]} isColoured />{duplicatesUnknown
+        ? messages.WAS_OK
+        : STATE_NAMES[state]}
       <b data-count={grade}>{format.count(counts[grade])}</b>
     </button>
   {/each}

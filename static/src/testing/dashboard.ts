@@ -91,20 +91,20 @@ const user = () => userEvent.setup({ delay: null, pointerEventsCheck: 0 });
 
 export async function click(element: Element, heldKey?: 'Shift'): Promise<void> {
   expect(element.closest('details:not([open]) > :not(summary)'), 'it is folded away').toBeNull();
-  const hands = user();
-  if (heldKey) await hands.keyboard(`{${heldKey}>}`);
+  const input = user();
+  if (heldKey) await input.keyboard(`{${heldKey}>}`);
   const link = element.closest('a')?.getAttribute('href');
-  await hands.click(element);
+  await input.click(element);
   // Move the pointer away, because a hovered list freezes its order.
-  await hands.unhover(element);
+  await input.unhover(element);
   await (link?.startsWith('#') ? go(link) : pass());
 }
 
 /** Replaces the text of a field. */
 export async function fill(field: Element, text: string): Promise<void> {
-  const hands = user();
-  await hands.clear(field);
-  if (text !== '') await hands.paste(text);
+  const input = user();
+  await input.clear(field);
+  if (text !== '') await input.paste(text);
   await pass();
 }
 

@@ -117,8 +117,8 @@ export class Server {
     };
   }
 
-  #sendDetails(look: DashboardMessage): void {
-    for (const name of look.detail) {
+  #sendDetails(subscription: DashboardMessage): void {
+    for (const name of subscription.detail) {
       const host = this.#state.hosts?.find((one) => one.host === name);
       const server_time_ms = Date.now();
       const known: Partial<Detail> | undefined = host && {

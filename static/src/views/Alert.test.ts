@@ -19,7 +19,7 @@ import {
 
 const MEMORY = alertOf('a', 'web-1', { ...PROBLEMS.memory, since_ms: NOW_MS - HOUR_MS });
 
-const knowing = (alert: AlertEntry) => (api: Api) => {
+const routesFor = (alert: AlertEntry) => (api: Api) => {
   api.on('GET alerts', () => alertListOf([alert]));
   api.on<AlertReport>('GET alerts/a', () => ({ alert, episodes: [], deliveries: [] }));
 };
@@ -31,7 +31,7 @@ describe('the view of an alert', () => {
   ])(
     'opens from the title of an %s alert, and leads to the charts of its time',
     async (_, list, alert) => {
-      await open(list, { alerts: alert === MEMORY ? [alert] : [], routes: knowing(alert) });
+      await open(list, { alerts: alert === MEMORY ? [alert] : [], routes: routesFor(alert) });
       await click(link('Memory at 84%', one('[data-alert=a]')));
       const [path, search] = link('All charts at that time').getAttribute('href')?.split('?') ?? [];
       const { from, to, at, resource } = Object.fromEntries(new URLSearchParams(search));
@@ -46,7 +46,7 @@ describe('the view of an alert', () => {
     ['link', false],
     ['operator', true],
   ] as const)('has actions for a %s: %s', async (role, hasActions) => {
-    await open('#/alerts/a', { alerts: [MEMORY], login: LOGINS[role], routes: knowing(MEMORY) });
+    await open('#/alerts/a', { alerts: [MEMORY], login: LOGINS[role], routes: routesFor(MEMORY) });
     expect(names('heading')).toContain('Memory at 84%');
     expect(all('article header button').length > 0).toBe(hasActions);
   });
@@ -56,7 +56,7 @@ describe('the view of an alert', () => {
       kind: 'failed',
       resource: 'notification:chat',
     });
-    await open('#/alerts/a', { routes: knowing({ ...resolved(failing), reason: 'improved' }) });
+    await open('#/alerts/a', { routes: routesFor({ ...resolved(failing), reason: 'improved' }) });
     expect(text(one('article dl [role=status]'))).toContain('Reduced to a warning');
     expect(text()).toContain('No other alert began then.');
   });

@@ -64,8 +64,8 @@
    * The period whose uptime bars are shown. Without one, the rows show their latest results and the
    * uptime of the last day.
    */
-  const barsOf = $derived(PERIODS.find((one) => hasHistory && one === route.query.period));
-  const period = $derived(hasHistory ? (barsOf ?? '24h') : undefined);
+  const barsPeriod = $derived(PERIODS.find((one) => hasHistory && one === route.query.period));
+  const period = $derived(hasHistory ? (barsPeriod ?? '24h') : undefined);
 
   const isAdmin = $derived(visitor.may('admin'));
   const mayAdd = $derived(isAdmin && part.state?.is_present && !part.isLocked);
@@ -99,18 +99,18 @@
   const names = $derived(listed.slice(0, shownCount).map(({ name }) => name));
 
   /** The checks listed under the heading for problems. This set is frozen along with the order. */
-  let lifted = new Set<string>();
+  let needingAttention = new Set<string>();
   const groupOf = $derived.by(() => {
     if (!orderFreeze.isFrozen)
-      lifted = new Set(sorted.filter(needsAttention).map(({ name }) => name));
+      needingAttention = new Set(sorted.filter(needsAttention).map(({ name }) => name));
     if (!sorted.some(({ group }) => group !== undefined)) return undefined;
     return ({ name, group }: Check) =>
-      lifted.has(name) ? messages.ALL.attention : (group ?? messages.ALL.ungrouped);
+      needingAttention.has(name) ? messages.ALL.attention : (group ?? messages.ALL.ungrouped);
   });
 
   const strips = detailsOf(
     () => names,
-    () => (barsOf ? undefined : `results=${RESULTS}`),
+    () => (barsPeriod ? undefined : `results=${RESULTS}`),
     RESULTS_EVERY_MS,
   );
   const uptimes = detailsOf(
@@ -229,7 +229,7 @@
           <select
             class="end"
             aria-label={messages.ALL.period}
-            value={barsOf ?? ''}
+            value={barsPeriod ?? ''}
             onchange={({ currentTarget }) => {
               route.change({ period: currentTarget.value });
             }}
@@ -283,7 +283,7 @@
       {@attach orderFreeze.byPointer}
       {@attach orderFreeze.byKeyboard}
     >
-      <CheckTable checks={rows} {groupOf} {period} slots={barsOf ? undefined : RESULTS} />
+      <CheckTable checks={rows} {groupOf} {period} slots={barsPeriod ? undefined : RESULTS} />
     </div>
   {/if}
   <div class="cluster">

@@ -38,7 +38,7 @@
    * Returns the value at which the series reach the level HIGH and turn red, if that is below the
    * alert threshold.
    */
-  function earlierRed({ value, isBelow, lines }: ThresholdLine): number | undefined {
+  function highLevelBelow({ value, isBelow, lines }: ThresholdLine): number | undefined {
     const lineSeries = lines.flatMap((line) => chart.lines[line]?.parts ?? []);
     const highs = levelThresholds
       .filter((one) => lineSeries.includes(one.resource))
@@ -79,7 +79,7 @@
   {#if file}<CsvButton what={chart.heading} text={CSV.label(chart.heading)} {file} />{/if}
   <hr />
   <div class="stack">
-    {#each new Set(thresholds.map(earlierRed)) as red (red)}
+    {#each new Set(thresholds.map(highLevelBelow)) as red (red)}
       {#if red !== undefined}
         <small data-red
           ><a href={link('settings', { tab: 'limits' })}>{messages.THRESHOLDS.red(red)}</a></small

@@ -63,7 +63,7 @@
    * Whether all percentages are low. The axis then fits the values, because on an axis up to 100 %
    * the lines would overlap.
    */
-  const isCalm = $derived(
+  const areAllLow = $derived(
     unit === 'percentage' &&
       data.lines.every(({ average }) => average.every((value) => (value ?? 0) < 50)),
   );
@@ -71,8 +71,8 @@
     chart: {
       id: 'compare',
       heading: metric.name,
-      unit: isCalm ? 'plain' : unit,
-      symbol: isCalm ? '%' : symbol,
+      unit: areAllLow ? 'plain' : unit,
+      symbol: areAllLow ? '%' : symbol,
       lines: lines.map(({ host }) => ({ name: hostTitle(host), parts: [] })),
     },
     data,

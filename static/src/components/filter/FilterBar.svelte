@@ -56,7 +56,7 @@
     return unknown && messages.unknownLabel(unknown);
   });
 
-  const silence = $derived(
+  const offlineText = $derived(
     fleet.canDetectLateness ? messages.offlineHosts(fleet.late, fleet.counts.SILENT) : '',
   );
 </script>
@@ -85,7 +85,7 @@
   >
     {listed ?? messages.listed(selection.indices.length, fleet.total)}
   </p>
-  {#if listed === undefined}<p role="status" class="unseen">{silence}</p>{/if}
+  {#if listed === undefined}<p role="status" class="unseen">{offlineText}</p>{/if}
   {@render children?.()}
   {#if problem}
     <!-- Hide the error while suggestions are shown, because the term may just be incomplete. -->

@@ -21,7 +21,7 @@
       ? undefined
       : analysis.timestamp_ms - analysis.uptime_seconds * 1_000,
   );
-  const isOffBy = $derived(Math.abs(detail.clock_offset_ms) > messages.CLOCK_TOLERANCE_MS);
+  const isClockWrong = $derived(Math.abs(detail.clock_offset_ms) > messages.CLOCK_TOLERANCE_MS);
   const facts = $derived(
     [
       [messages.FACTS.os, system.os],
@@ -67,7 +67,7 @@
       {/if}
     {/if}
     <dt>{messages.FACTS.clock}</dt>
-    <dd class:off={isOffBy}>{messages.clockOffset(detail.clock_offset_ms)}</dd>
+    <dd class:off={isClockWrong}>{messages.clockOffset(detail.clock_offset_ms)}</dd>
     {#if detail.late_samples > 0}
       <dt>{messages.FACTS.late}</dt>
       <dd>{messages.samples(detail.late_samples)}</dd>

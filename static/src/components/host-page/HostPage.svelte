@@ -133,14 +133,14 @@
   });
   const series = $derived([...units.keys()]);
   const stacks = $derived(stacksOf(lists, stored));
-  const ownCharts = $derived.by(() => {
+  const seriesCharts = $derived.by(() => {
     const special = chartsOf(series, messages.CHART_NAMES, timeline.duplicates);
     return [...special, ...otherChartsOf(units, special, metricName)];
   });
   /** The stacked charts come right after the CPU and memory charts, which they break down. */
   const charts = $derived(
-    ownCharts.toSpliced(
-      ownCharts.findLastIndex(({ id, topic }) => topic === 'cpu' && id !== 'load') + 1,
+    seriesCharts.toSpliced(
+      seriesCharts.findLastIndex(({ id, topic }) => topic === 'cpu' && id !== 'load') + 1,
       0,
       ...stacks,
     ),

@@ -42,13 +42,13 @@
   const round = $derived(
     Math.floor(Math.min(clock.serverNowMs, toMs + FINAL_AFTER_MS) / REFRESH_MS),
   );
-  const obstacle = $derived.by(() => {
+  const whyUnavailable = $derived.by(() => {
     if (connection.history?.state === 'off') return CHANGED.off;
     return toMs - fromMs > MAX_DAYS * 24 * HOUR_MS ? CHANGED.tooLong(MAX_DAYS) : '';
   });
   const moment = (atMs: number) => messages.moment(atMs, clock.serverNowMs);
 
-  const loader = new Loader<HostChanges>(() => (obstacle ? undefined : path), {
+  const loader = new Loader<HostChanges>(() => (whyUnavailable ? undefined : path), {
     version: () => round,
     pauseMs: SETTLE_MS,
   });
@@ -57,7 +57,8 @@
 
 <Panel heading={CHANGED.heading}>
   <p class="soft">
-    {obstacle || CHANGED.about(moment(fromMs), toMs < clock.serverNowMs ? moment(toMs) : undefined)}
+    {whyUnavailable ||
+      CHANGED.about(moment(fromMs), toMs < clock.serverNowMs ? moment(toMs) : undefined)}
   </p>
   {#if loader.problem}
     <p>{failure(loader.problem)}</p>
@@ -98,7 +99,7 @@
     {:else}
       <p>{CHANGED.noAlerts}</p>
     {/if}
-  {:else if !obstacle}
+  {:else if !whyUnavailable}
     <p>{SETTINGS.loading}</p>
   {/if}
 </Panel>

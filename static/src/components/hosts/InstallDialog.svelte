@@ -72,7 +72,7 @@
   /**
    * Why the user must run a CLI command on the hub instead, or empty if the dashboard can do it.
    */
-  const whyCommand = $derived.by(() => {
+  const whyCliOnly = $derived.by(() => {
     if (!visitor.may('admin')) return visitor.isOpen ? BY_COMMAND.noAdmin : BY_COMMAND.notAdmin;
     if (form.error?.status === 423) return SETTINGS.locked;
     return isLoaded && !created && hubHosts.state?.is_served === false ? BY_COMMAND.notServed : '';
@@ -234,7 +234,7 @@
     : former === undefined
       ? INSTALL_COMMAND.add
       : INSTALL_COMMAND.rename(former)}
-  submit={isLoaded && !whyCommand && !isHub && needsCommand && !running
+  submit={isLoaded && !whyCliOnly && !isHub && needsCommand && !running
     ? () => getCommand()
     : undefined}
   submitLabel={isLive ? INSTALL_COMMAND.another : INSTALL_COMMAND.get}
@@ -257,8 +257,8 @@
     <Command command={NEEDS_BROKER.start} />
     <p>{NEEDS_BROKER.next}</p>
     <Command command={NEEDS_BROKER.open} />
-  {:else if whyCommand}
-    <ByCommand {former} {isUpgrade} why={whyCommand} />
+  {:else if whyCliOnly}
+    <ByCommand {former} {isUpgrade} why={whyCliOnly} />
   {:else if isHub}
     <p class="callout">{OWN_TRACKER.rename}</p>
   {:else}

@@ -20,12 +20,13 @@
   const { closed }: { closed: () => void } = $props();
 
   const rules = settingsOf('rules');
-  const people = new Loader<People>(() => (visitor.isOpen ? undefined : 'people'));
+  const accountList = new Loader<People>(() => (visitor.isOpen ? undefined : 'people'));
   /** The number of users, or `undefined` while it is loading. */
   const users = $derived(
     visitor.isOpen
       ? 0
-      : people.response?.accounts.filter(({ kind }) => kind !== 'link' && kind !== 'token').length,
+      : accountList.response?.accounts.filter(({ kind }) => kind !== 'link' && kind !== 'token')
+          .length,
   );
 
   const hasChannel = $derived(

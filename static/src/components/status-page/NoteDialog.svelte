@@ -27,12 +27,12 @@
   let problem = $state('');
 
   /** An ongoing incident. A new note would attach to it, so no announcement is offered then. */
-  const lasting = $derived(incidents.find(({ until_ms }) => until_ms === undefined));
+  const ongoingIncident = $derived(incidents.find(({ until_ms }) => until_ms === undefined));
 
   async function load() {
     try {
       incidents = await loadIncidents();
-      chosen = lasting?.id ?? '';
+      chosen = ongoingIncident?.id ?? '';
     } catch (error) {
       if (!(error instanceof RequestError)) throw error;
       problem = MESSAGES.noIncidents(failure(error));
@@ -73,7 +73,7 @@
   {#if incidents.length > 0}
     <fieldset>
       <legend>{MESSAGES.about}</legend>
-      {#if !lasting}{@render choice('', MESSAGES.announcement)}{/if}
+      {#if !ongoingIncident}{@render choice('', MESSAGES.announcement)}{/if}
       {#each incidents as incident (incident.id)}
         {@render choice(incident.id, MESSAGES.incident(incident, clock.serverNowMs))}
       {/each}

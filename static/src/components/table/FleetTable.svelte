@@ -66,8 +66,8 @@
     // Reading `membership` reruns this when hosts come or go, since indices may then be reused.
     if (fleet.membership === 0) return;
     // Sort the indices, so that merely reordering the rows needs no new subscription.
-    const looked = Array.from(inSight.filter((index) => fleet.store.has(index)).sort());
-    connection.subscribe({ rows: looked.slice(0, MAX_LOOK_ROWS), detail: [] });
+    const subscribed = Array.from(inSight.filter((index) => fleet.store.has(index)).sort());
+    connection.subscribe({ rows: subscribed.slice(0, MAX_LOOK_ROWS), detail: [] });
   });
 
   $effect(() => {
