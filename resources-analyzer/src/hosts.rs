@@ -80,6 +80,7 @@ pub(crate) struct HostsFile;
 
 impl Format for HostsFile {
     type Settings = Hosts;
+    const ID: &'static str = Part::Hosts.id_in_errors();
     const NAME: &'static str = "labels and notes";
     const FILE: &'static str = "--hosts";
 

@@ -119,6 +119,7 @@ impl ThresholdArgs {
 
 impl Format for ThresholdArgs {
     type Settings = LevelRules;
+    const ID: &'static str = Part::Levels.id_in_errors();
     const NAME: &'static str = "thresholds";
     const FILE: &'static str = "--thresholds";
 

@@ -20,6 +20,7 @@ use std::time::Duration;
 use resources_model::contract::List;
 use resources_model::serde_error::SerdeErrorKind;
 use resources_service::Failure;
+use resources_service::editing::Part;
 use resources_service::reload::Format;
 use resources_service::settings_file::{self, SettingsFileError, SpannedError};
 use toml::Spanned;
@@ -56,6 +57,7 @@ impl Format for ChecksFile {
     /// The enabled checks, sorted by name.
     type Settings = Vec<Check>;
 
+    const ID: &'static str = Part::Checks.id_in_errors();
     const NAME: &'static str = "checks";
     const FILE: &'static str = "the checks file";
     const PATHS_BEGIN_AT_FILE: bool = true;

@@ -12,6 +12,7 @@ use resources_core::service::Failure;
 use resources_core::service::reload::{Format, Source};
 use resources_core::service::settings_file::SettingsFileError;
 use resources_rules::Rules;
+use resources_service::editing::Part;
 use toml::de::{DeTable, DeValue};
 
 use crate::notifications::{ActiveConfig, Channels};
@@ -28,6 +29,7 @@ impl RulesFile {
 
 impl Format for RulesFile {
     type Settings = ActiveConfig;
+    const ID: &'static str = Part::Rules.id_in_errors();
     const NAME: &'static str = "rules";
     const FILE: &'static str = "rules file";
 

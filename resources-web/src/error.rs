@@ -22,6 +22,8 @@ pub(crate) struct ApiError {
     retry_after_s: Option<u64>,
     /// The path of the invalid value in the request; empty if the error concerns no single value.
     field: Vec<String>,
+    /// The message without the name of the entry that has the error, if it begins with that.
+    detail: Option<Box<str>>,
     /// A change as TOML, for the user to copy into a file.
     text: Option<Box<str>>,
 }
@@ -50,6 +52,9 @@ pub(crate) struct ErrorBody<'a> {
     /// The keys that lead to the value that is refused.
     #[serde(skip_serializing_if = "Option::is_none")]
     field: Option<&'a [String]>,
+    /// If the sentence begins by naming the entry that has the error, the rest of it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    detail: Option<&'a str>,
     /// A change as TOML, to copy into the file of a service that runs elsewhere.
     #[serde(skip_serializing_if = "Option::is_none")]
     text: Option<&'a str>,
@@ -58,7 +63,15 @@ pub(crate) struct ErrorBody<'a> {
 impl ApiError {
     pub(crate) fn new(status: StatusCode, message: impl ToString) -> Self {
         let message = message.to_string();
-        Self { status, message, code: None, retry_after_s: None, field: Vec::new(), text: None }
+        Self {
+            status,
+            message,
+            code: None,
+            retry_after_s: None,
+            field: Vec::new(),
+            detail: None,
+            text: None,
+        }
     }
 
     /// Adds the code by which a client recognises this error.
@@ -69,6 +82,11 @@ impl ApiError {
     /// Names the invalid value, so that a form can show the message beside it.
     pub(crate) fn at_field(self, path: impl IntoIterator<Item = impl Into<String>>) -> Self {
         Self { field: path.into_iter().map(Into::into).collect(), ..self }
+    }
+
+    /// Adds the shorter message that the form of the invalid entry shows.
+    pub(crate) fn with_detail(self, detail: Option<String>) -> Self {
+        Self { detail: detail.map(Into::into), ..self }
     }
 
     /// Adds the text to copy into a file.
@@ -151,8 +169,8 @@ impl From<ReadError> for ApiError {
 impl IntoResponse for ApiError {
     fn into_response(self) -> Response {
         let field = Some(&*self.field).filter(|field| !field.is_empty());
-        let body =
-            ErrorBody { error: &self.message, code: self.code, field, text: self.text.as_deref() };
+        let (detail, text) = (self.detail.as_deref(), self.text.as_deref());
+        let body = ErrorBody { error: &self.message, code: self.code, field, detail, text };
         let mut response = (self.status, Json(body)).into_response();
         if let Some(seconds) = self.retry_after_s {
             response.headers_mut().insert(RETRY_AFTER, seconds.into());

@@ -53,6 +53,8 @@ pub use analysis_message::{AnalysedSample, AnalysisMessage};
 pub use coverage::{Coverage, Unreadable, UnreadableCode};
 pub use custom_metric::CustomMetric;
 pub use decode::object as parse_object;
+#[doc(hidden)]
+pub use decode::{JsonError, classified_object};
 pub use display_name::{DisplayName, DisplayNameError};
 pub use earlier::{Earlier, Skipped};
 pub use heartbeat::{ChannelStatus, CheckRule, ConfigError, Heartbeat};

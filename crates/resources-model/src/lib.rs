@@ -10,11 +10,14 @@ pub mod calendar;
 pub mod checks;
 pub mod clock;
 pub mod contract;
+pub mod filter_syntax;
 mod fingerprint;
 pub mod glob;
 pub mod jobs;
 pub mod metric;
 pub mod quantity;
+pub mod remedy;
+pub mod serde_error;
 #[cfg(feature = "zones")]
 pub mod silences;
 #[cfg(any(test, feature = "test-support"))]

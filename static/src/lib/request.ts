@@ -6,6 +6,7 @@ import type { ApiErrorCode } from './generated';
 interface Details {
   readonly code?: ApiErrorCode;
   readonly field?: readonly string[];
+  readonly detail?: string;
   readonly text?: string;
 }
 
@@ -20,6 +21,8 @@ export class RequestError extends Error {
   readonly code: ApiErrorCode | undefined;
   /** The keys that lead to the value that was refused. */
   readonly field: readonly string[];
+  /** The server's message without the name of the entry that has the error. */
+  readonly detail: string | undefined;
   /** A change as text, for the file of a service that runs elsewhere. */
   readonly text: string | undefined;
 
@@ -29,6 +32,7 @@ export class RequestError extends Error {
     this.serverMessage = serverMessage;
     this.code = details?.code;
     this.field = details?.field ?? [];
+    this.detail = details?.detail;
     this.text = details?.text;
   }
 }

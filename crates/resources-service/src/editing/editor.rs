@@ -171,7 +171,7 @@ impl<F: Editable> Editor<F> {
         } else {
             format!("The previous {} from the dashboard stay active", F::NAME)
         };
-        if self.listed_error.set(Some(ConfigError::new(F::NAME, error, &effect))) {
+        if self.listed_error.set(Some(ConfigError::new(F::ID, error, &effect))) {
             tracing::error!("{error}. {effect} until this is corrected");
         }
         settings

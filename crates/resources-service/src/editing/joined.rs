@@ -163,6 +163,7 @@ pub(super) struct OperatorFormat<F>(pub(super) Arc<F>);
 
 impl<F: Editable> Format for OperatorFormat<F> {
     type Settings = OperatorFile;
+    const ID: &'static str = F::ID;
     const NAME: &'static str = F::NAME;
     const FILE: &'static str = F::FILE;
     const PATHS_BEGIN_AT_FILE: bool = F::PATHS_BEGIN_AT_FILE;

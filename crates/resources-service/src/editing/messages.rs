@@ -43,6 +43,18 @@ impl Part {
         }
     }
 
+    /// Identifies the part in the field `settings` of a configuration error. These values are
+    /// released and never change, whatever messages for people call the settings.
+    pub const fn id_in_errors(self) -> &'static str {
+        match self {
+            Self::Rules => "rules",
+            Self::Checks => "checks",
+            Self::Levels => "thresholds",
+            Self::Hosts => "labels and notes",
+            Self::Status => "status page settings",
+        }
+    }
+
     /// The name of the dashboard's file in the part's directory.
     pub fn file_name(self) -> String {
         format!("{}.toml", self.name())

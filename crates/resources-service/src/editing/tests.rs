@@ -41,6 +41,7 @@ struct HooksFile;
 
 impl Format for HooksFile {
     type Settings = Hooks;
+    const ID: &'static str = "test-hooks";
     const NAME: &'static str = "hooks";
     const FILE: &'static str = "file of hooks";
 

@@ -18,6 +18,7 @@ pub(super) struct StatusFormat;
 
 impl Format for StatusFormat {
     type Settings = Option<Arc<StatusFile>>;
+    const ID: &'static str = Part::Status.id_in_errors();
     const NAME: &'static str = "status page settings";
     const FILE: &'static str = "--status-page";
     const PATHS_BEGIN_AT_FILE: bool = true;
