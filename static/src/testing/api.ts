@@ -1,4 +1,7 @@
-/** The HTTP API for component tests: that of a new hub, until a test says otherwise. */
+/**
+ * This module fakes the HTTP API for component tests. By default it responds like a new hub, and a
+ * test overrides single routes with `Api.on`.
+ */
 
 import OPENAPI from '../../../docs/reference/openapi.json?raw';
 import type { HistoryBody } from '../lib/charts/history';
@@ -19,20 +22,20 @@ import { alertListOf, enrollmentOf, LOGINS, metricsOf, settingsOf } from './fixt
 import type { State } from './server';
 
 export interface ApiRequest {
-  /** Such as `POST silences`. */
+  /** The method and the path below `/api/v1/`, such as `POST silences`. */
   readonly route: string;
   readonly query: Readonly<Record<string, string>>;
   readonly body: unknown;
   readonly signal: AbortSignal | null | undefined;
 }
 
-/** Returns the body, or a whole `Response`. */
+/** A handler returns either the JSON body or a complete `Response`. */
 type Handler<Body> = (request: ApiRequest) => Body | Response | Promise<Body | Response>;
 
 export const failure = (status: number, error: string, code?: ApiErrorCode): Response =>
   Response.json({ error, code }, { status });
 
-/** One sample of 37 in the middle of the range. */
+/** Returns history with one sample for each series: the value 37, in the middle of the range. */
 export function historyOf({ query }: ApiRequest): HistoryBody {
   const [from_ms, to_ms] = [Number(query.from), Number(query.to)];
   const values = { minimum: [37], average: [37], maximum: [37], samples: [1] };
@@ -43,14 +46,14 @@ export function historyOf({ query }: ApiRequest): HistoryBody {
 
 const ROLES: readonly (string | undefined)[] = ['viewer', 'operator', 'admin'];
 
-/** `*` or `{name}` stands for one segment of the path. */
+/** Turns a route into a regular expression. `*` and `{name}` match one path segment. */
 const patternOf = (route: string) => new RegExp(`^${route.replaceAll(/\*|\{\w+\}/g, '[^/]+')}$`);
 
 const { paths } = JSON.parse(OPENAPI) as {
   paths: Record<string, Record<string, { 'x-role'?: string }>>;
 };
 
-/** The routes of the real server, and the least role for each. */
+/** The routes of the real server, each with the lowest role that may use it. */
 const ROUTES = Object.entries(paths).flatMap(([path, methods]) =>
   Object.entries(methods).map(([method, { 'x-role': role }]) => ({
     pattern: patternOf(`${method.toUpperCase()} ${path.replace('/api/v1/', '')}`),
@@ -61,9 +64,12 @@ const ROUTES = Object.entries(paths).flatMap(([path, methods]) =>
 export class Api {
   login: Login = LOGINS.anybody;
   readonly requests: ApiRequest[] = [];
-  /** Routes without a handler, and those that the real server would refuse. They fail the test. */
+  /**
+   * Requested routes that have no handler, or that the real server would reject. Any fails the
+   * test.
+   */
   readonly unexpected: string[] = [];
-  /** The newest first. */
+  /** The newest handler comes first, and overrides older ones. */
   readonly #handlers: [RegExp, Handler<unknown>][] = [];
 
   constructor(state: () => State) {
@@ -105,17 +111,17 @@ export class Api {
     });
   }
 
-  /** From now on, `handler` responds to `route`. */
+  /** Makes `handler` respond to `route` from now on. */
   on<Body>(route: string, handler: Handler<Body>): void {
     this.#handlers.unshift([patternOf(route), handler]);
   }
 
-  /** The bodies of the requests for `route`. */
+  /** Returns the bodies of all requests that were made to `route`. */
   sent(route: string): unknown[] {
     return this.requests.filter((one) => one.route === route).map(({ body }) => body);
   }
 
-  /** For `fetch`. */
+  /** Replaces the global `fetch`. */
   async fetch(address: string, { method = 'GET', body, signal }: RequestInit): Promise<Response> {
     const { pathname, searchParams } = new URL(address);
     const request = {

@@ -1,4 +1,4 @@
-/** Hosts, alerts, logins and settings for component tests. */
+/** These fixtures provide hosts, alerts, sessions and settings for component tests. */
 
 import type {
   AlertEntry,
@@ -21,10 +21,10 @@ export const MINUTE_MS = 60_000;
 export const HOUR_MS = 60 * MINUTE_MS;
 export const DAY_MS = 24 * HOUR_MS;
 
-/** When each test begins: noon in the time zone of the machine. */
+/** The time at which each test begins: noon in the local time zone. */
 export const NOW_MS = new Date(2026, 5, 10, 12).getTime();
 
-/** A host, with percentages. It samples once an hour, so it is never late. */
+/** A host whose usage is given in percent. It samples once an hour, so it is never late. */
 export interface TestHost {
   readonly host: string;
   readonly cpu: number;
@@ -46,7 +46,7 @@ export function hostOf(host: string, more: Partial<TestHost> = {}): TestHost {
   };
 }
 
-/** Each has the start of its name as its label `role`. */
+/** The default fleet. Each host has the start of its name as its `role` label. */
 export const HOSTS = ['web-1', 'web-2', 'db-1', 'db-2', 'db-3', 'cache-1'].map((name) =>
   hostOf(name),
 );
@@ -102,7 +102,7 @@ export const PROBLEMS = {
   clock: { kind: 'clock', text: { summary: 'The clock is wrong', cause: '' } },
 } satisfies Record<string, Problem>;
 
-/** It began seven minutes ago. */
+/** Builds an alert, which by default began seven minutes ago. */
 export function alertOf(id: string, host: string, more: Problem & Partial<AlertEntry>): AlertEntry {
   const since_ms = more.since_ms ?? NOW_MS - 7 * MINUTE_MS;
   return { id, host, since_ms, timestamp_ms: since_ms, ...more };
@@ -138,7 +138,7 @@ function user(name: string, role: Role): Login {
 }
 
 export const LOGINS = {
-  /** On a hub without users. */
+  /** Any visitor of a hub that has no users. */
   anybody: { ...SIGNED_OUT, state: 'off', role: 'operator' },
   nobody: { ...SIGNED_OUT, state: 'needed' },
   link: { ...user('lobby', 'viewer'), can_sign_out_everywhere: false },

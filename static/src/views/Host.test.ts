@@ -1,3 +1,8 @@
+/**
+ * These tests cover the page of one host: the time range, pinned moments, history and its failures,
+ * and the tabs.
+ */
+
 import { describe, expect, it } from 'vitest';
 import type { Analysis, HostList } from '../lib/generated';
 import { hostListOf } from '../lib/lists/fixtures';

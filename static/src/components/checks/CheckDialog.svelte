@@ -1,4 +1,4 @@
-<!-- Adds a check on the hub, or edits one that was added in the dashboard. -->
+<!-- This dialog adds a check on the hub, or edits a check that was added in the dashboard. -->
 <script lang="ts">
   import { untrack } from 'svelte';
   import { draftOf, kindOf, targetOf, withoutScheme } from '../../lib/checks/draft';
@@ -46,7 +46,10 @@
     draft.kind = kindOf(address) ?? draft.kind;
   }
 
-  /** The address as it was before another kind took its scheme. */
+  /**
+   * The address as it was typed, with its scheme. Choosing another kind of check removes the
+   * scheme, and choosing the original kind again restores it.
+   */
   let typed = '';
 
   function choose(kind: CheckKind) {

@@ -1,4 +1,4 @@
-<!-- The dialog that adds or edits a notification channel, and tests it before it is saved. -->
+<!-- This dialog adds or edits a notification channel, and can send a test before it is saved. -->
 <script lang="ts">
   import { untrack } from 'svelte';
   import type { Edit, TrialResult } from '../../lib/generated';
@@ -33,9 +33,9 @@
 
   interface Props {
     part: Part;
-    /** `undefined` for a new one. */
+    /** The channel to edit, or `undefined` to add one. */
     before: Channel | undefined;
-    /** For the links in notifications, if the rules have no address yet. */
+    /** The base URL for links in notifications. It is saved only if the settings have none yet. */
     dashboardUrl: string;
     closed: () => void;
   }
@@ -58,7 +58,7 @@
   const tables = $derived(part.state ?? { own: {}, page: {} });
   const usualName = $derived(freeName(service.type, tables));
   const name = $derived(first?.name ?? (typedName.trim() || usualName));
-  /** The result of a test says nothing about other values. */
+  /** Identifies the form's current values. A test result is hidden once they change. */
   const tested = $derived(JSON.stringify([service.type, values]));
 
   function choose(type: string) {
