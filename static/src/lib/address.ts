@@ -1,8 +1,10 @@
-/** Whether the `hostname` of a URL leads every host to itself. */
+/** Examines the dashboard's URL: whether it is a loopback address, and where its WebSocket is. */
+
+/** Whether a URL's `hostname` is a loopback address, which other hosts cannot use. */
 export const isLoopback = (hostname: string): boolean =>
   /^((.+\.)?localhost|127(\.\d+){3}|0\.0\.0\.0|\[::1?\])$/.test(hostname);
 
-/** Address of the server's WebSocket, beside the page: a base path behind a proxy stays. */
+/** The URL of the server's WebSocket. It keeps the dashboard's base path behind a reverse proxy. */
 export function socketAddress(baseUri: string): string {
   const address = new URL('ws', baseUri);
   address.protocol = address.protocol === 'https:' ? 'wss:' : 'ws:';

@@ -1,6 +1,6 @@
 /**
- * Waits between attempts to connect. The longest wait doubles with each failure and the actual one
- * is random below it, so that a thousand pages do not all return in the same instant.
+ * Computes the delay between connection attempts: exponential backoff with jitter. The jitter keeps
+ * a thousand dashboards from reconnecting in the same instant.
  */
 
 const MIN_WAIT_MS = 500;

@@ -1,6 +1,6 @@
 /**
- * Takes the effect from characters that change the direction of text, where text enters the page.
- * One of them in the name of a process would otherwise reverse the figures behind it.
+ * Neutralises Unicode direction marks where text enters the dashboard. Otherwise a mark in the name
+ * of a process would reverse the numbers behind it.
  */
 
 /** Unicode's `Bidi_Control`. */
@@ -8,26 +8,27 @@ const MARKS = '\u061c\u200e\u200f\u202a\u202b\u202c\u202d\u202e\u2066\u2067\u206
 const MARK = /\p{Bidi_Control}/gu;
 
 /**
- * Each mark has an invisible stand-in without a direction, from a range that Unicode reserves for
- * such characters. Deleting marks would change names, such as that of a mount point, by which the
- * page asks for history and silences alerts, and could make two of them equal.
+ * Each mark is replaced by an invisible stand-in that has no direction, from a range that Unicode
+ * reserves for such characters. Marks cannot simply be deleted: the dashboard needs the exact name
+ * (of a mount point, for example) to request history and silence alerts, and two names could become
+ * equal.
  */
 const FIRST_STAND_IN = 0xe0010;
 const STAND_IN = /[\u{e0010}-\u{e001b}]/gu;
 const ENCODED_STAND_IN = /%F3%A0%80%9[0-9AB]/g;
 
-/** A mark or its escape in JSON. An escaped backslash is matched, too, as it begins no escape. */
+/** Matches a mark or its JSON escape. It also consumes `\\`, which does not begin an escape. */
 const MARK_IN_JSON = /\p{Bidi_Control}|\\\\|\\u(061c|200[ef]|202[a-e]|206[6-9])/giu;
 
 const standInFor = (mark: string) => String.fromCodePoint(FIRST_STAND_IN + MARKS.indexOf(mark));
 
-/** A name from elsewhere, with stand-ins for its marks. */
+/** Replaces the marks in a name with their stand-ins. */
 export const neutraliseMarks = (text: string): string => text.replace(MARK, standInFor);
 
-/** Text that somebody typed or pasted, in which marks mean nothing. */
+/** Removes the marks from typed or pasted text, where they have no meaning. */
 export const withoutMarks = (text: string): string => text.replace(MARK, '');
 
-/** Reads JSON of the server, with stand-ins for the marks in all its texts. */
+/** Parses the server's JSON, and replaces the marks in all strings with their stand-ins. */
 export function parseJson(json: string): unknown {
   return JSON.parse(
     json.replace(MARK_IN_JSON, (found, code?: string) =>
@@ -36,7 +37,9 @@ export function parseJson(json: string): unknown {
   );
 }
 
-/** The address or the body of a request, with names as the server knows them. */
+/**
+ * Turns stand-ins back into marks in a request's URL or body, so that the server knows the names.
+ */
 export function restoreMarks(text: string): string {
   const markOf = (standIn: string) => MARKS.charAt((standIn.codePointAt(0) ?? 0) - FIRST_STAND_IN);
   return text
@@ -44,9 +47,11 @@ export function restoreMarks(text: string): string {
     .replace(ENCODED_STAND_IN, (code) => encodeURIComponent(markOf(decodeURIComponent(code))));
 }
 
-/** Removes marks from a field as they are entered; listen with it before the field's own handlers. */
+/**
+ * Removes marks from an input field while the user types. Register it before the field's handlers.
+ */
 export function cleanField({ target }: Event): void {
-  // Nobody sees a password, and it has to stay as it was set.
+  // A password is never displayed, and must stay exactly as it was set.
   if (!(target instanceof HTMLInputElement) || target.type === 'password') return;
   const { value, selectionStart } = target;
   if (withoutMarks(value) === value) return;

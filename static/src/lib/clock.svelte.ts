@@ -1,16 +1,18 @@
-/** The one clock of the page: all ages follow it, so that no host needs a timer of its own. */
+/**
+ * Provides the dashboard's single clock. All ages are derived from it, so no host needs a timer.
+ */
 
 const TICK_MS = 250;
 
-/** For people who asked for less motion: ages that change several times a second are motion too. */
+/** The tick under `prefers-reduced-motion`: rapidly changing ages count as motion too. */
 const CALM_TICK_MS = 1_000;
 
 export class Clock {
-  /** Now, by this machine's clock. */
+  /** The current time by the browser's clock. */
   nowMs = $state(Date.now());
-  /** Now, by the server's clock, in which ages are counted. */
+  /** The current time by the server's clock, which is used for all ages. */
   serverNowMs = $state(Date.now());
-  /** Server clock minus the clock of this machine. */
+  /** The server's clock minus the browser's clock. */
   offsetMs = 0;
 
   tick(): void {

@@ -1,10 +1,10 @@
-/** Reads colours and fonts for canvases, which cannot use style sheets. */
+/** Reads the theme's colours and font for canvases, which cannot use style sheets. */
 
 import type { Theme } from './theme.svelte';
 
 /**
- * Reads the colour tokens of a theme. A token may be written in a way that no canvas understands, so
- * each is set as the `color` of a hidden element and read back as computed.
+ * Reads the colour tokens of a theme. A canvas does not understand every CSS colour syntax, so each
+ * token is set as the `color` of a hidden element, and its computed value is read back.
  */
 export function readColours<Palette>(
   theme: Theme,

@@ -1,19 +1,19 @@
 /**
- * Saves a chart or a table as CSV. The server writes every cell, so only it decides what is safe in a
- * spreadsheet; the page chooses the rows and their order.
+ * Downloads a chart or a table as CSV. The server writes every cell, so it alone decides what is
+ * safe in a spreadsheet. The dashboard only selects and orders the rows.
  */
 
 import { withoutStop } from './messages/common';
 import { apiAddress, requestCsv, RequestError, type Fetch } from './request';
 
 export interface CsvFile {
-  /** Without the ending. */
+  /** The file name without its extension. */
   readonly name: string;
-  /** Requests of the API whose answers have the same columns. */
+  /** The API requests whose responses make up the file. All must have the same columns. */
   readonly requests: readonly CsvRequest[];
-  /** The keys of the wanted rows, in their order; without it, all rows. */
+  /** The keys of the rows to keep, in the order to write them. By default all rows are kept. */
   readonly rows?: readonly string[];
-  /** The place of the column with the keys; without it, the first. */
+  /** The index of the column that holds the keys; by default 0. */
   readonly keyColumn?: number;
 }
 
@@ -22,7 +22,7 @@ export type CsvRequest = readonly [
   parameters?: Readonly<Record<string, string | number | readonly string[] | undefined>>,
 ];
 
-/** The server ends a connection after this time. */
+/** The server closes a connection after this time. */
 const TIMEOUT_MS = 120_000;
 
 const NO_ROWS = 'There are no stored values to download. Choose another range, or try again later.';
@@ -42,14 +42,14 @@ const CELL = /("(?:[^"]|"")*"|[^,]*),/gy;
 
 const unquoted = (text: string) => text.slice(1, -1).replaceAll('""', '"');
 
-/** The text of a cell, also of one that is written `="007"`. */
+/** The unquoted text of one cell in a CSV row. It also unwraps the spreadsheet form `="007"`. */
 function cellOf(row: string, position: number): string {
   const written = [...`${row},`.matchAll(CELL)][position]?.[1] ?? '';
   const cell = written.startsWith('"') ? unquoted(written) : written;
   return cell.startsWith('="') ? unquoted(cell.slice(1)) : cell;
 }
 
-/** A key as the server writes it: in one line, and with escaped marks of direction. */
+/** Formats a key as the server does in CSV: on one line, with direction marks escaped. */
 const asWritten = (key: string) =>
   key
     .replace(/\p{Cc}/gu, ' ')
@@ -59,7 +59,10 @@ const asWritten = (key: string) =>
       (mark) => `\\u${mark.charCodeAt(0).toString(16).padStart(4, '0')}`,
     );
 
-/** The head, and the wanted rows of all answers. The server puts no line break into a cell. */
+/**
+ * Joins CSV responses into one header line and the `wanted` rows. Splitting by line is safe,
+ * because the server never puts a line break into a cell.
+ */
 export function joined(
   responses: readonly string[],
   wanted?: readonly string[],
@@ -74,7 +77,7 @@ export function joined(
   return [head, ...[...byKey.values()].flat()];
 }
 
-/** Saves the file; returns a sentence for the visitor if that is not possible. */
+/** Saves the file. Returns an error message for the user, or an empty string on success. */
 export async function download(
   { name, requests, rows, keyColumn }: CsvFile,
   fetch: Fetch,
@@ -88,7 +91,7 @@ export async function download(
   }
   const lines = joined(responses, rows, keyColumn);
   if (lines.length < 2) return NO_ROWS;
-  // Reading the answer has removed its byte-order mark.
+  // Decoding the response removed its byte-order mark, so add it again.
   const blob = new Blob(['\ufeff', lines.join('\r\n'), '\r\n'], { type: 'text/csv' });
   const link = document.createElement('a');
   link.href = URL.createObjectURL(blob);

@@ -1,4 +1,4 @@
-/** Shows in the browser's tab how urgent things are: in its title and its icon. */
+/** Shows the fleet's problems in the browser tab's title and icon. */
 
 import type { Counts } from './fleet/levels';
 import { title } from './messages/app';
@@ -9,9 +9,9 @@ let usualIcon: string | undefined;
 let shown = '';
 
 /**
- * Shows how many alerts are open, how many hosts are silent or HIGH, how many checks are down, and which
- * host or check is shown. The icon has room only for the sum of hosts and checks. Unless `isLive`, both
- * say that the figures are old.
+ * Updates the tab. The title counts open alerts, offline and HIGH hosts and checks that are down,
+ * and names the host or check on display. The icon has space only for the sum of those hosts and
+ * checks. Unless `isLive`, both show that the values are stale.
  */
 export function showInTab(
   counts: Counts,
@@ -38,7 +38,10 @@ export function iconText(count: number, isLive: boolean): string {
   return count < 100 ? String(count) : '99+';
 }
 
-/** The text on red, or on grey when the figures are old; `undefined` without a canvas. */
+/**
+ * Draws the icon and returns its data URL, or `undefined` if there is no canvas. The background is
+ * red, or grey while the values are stale.
+ */
 function draw(text: string, isLive: boolean): string | undefined {
   const canvas = document.createElement('canvas');
   canvas.width = SIZE;

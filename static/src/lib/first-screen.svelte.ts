@@ -1,4 +1,6 @@
-/** Decides what the address `#/` shows: the host table, or the page of the only host. */
+/**
+ * Decides what the URL `#/` shows: the host table, or the host's page if there is only one host.
+ */
 
 import { clock } from './clock.svelte';
 import { fleet } from './fleet/fleet.svelte';
@@ -9,20 +11,23 @@ import { link, route } from './route.svelte';
 /** Hosts that start together, or whose server has just started, arrive within this time. */
 const SETTLE_MS = 3_000;
 
-/** `waiting` for the first host, or for others that may follow it at once. */
+/** `waiting` lasts until the first host has arrived and others have had time to follow. */
 export type Screen = 'waiting' | 'table' | { readonly host: string };
 
 export interface ScreenFacts {
   readonly total: number;
-  /** The host that came first. */
+  /** The name of the host that arrived first. */
   readonly first: string | undefined;
-  /** Whether hosts have been arriving for so long that others would be here by now. */
+  /** Whether enough time has passed for any further hosts to have arrived. */
   readonly isSettled: boolean;
-  /** Whether somebody used the pointer or a key on the page of the host. */
+  /** Whether the user has used the pointer or the keyboard on the host's page. */
   readonly isInUse: boolean;
 }
 
-/** A table stays when hosts go, and a host stays under its reader when hosts come. */
+/**
+ * Chooses the screen without surprising the user: the table stays when the fleet shrinks to one
+ * host, and a host's page that is in use stays when more hosts arrive.
+ */
 export function nextScreen(
   before: Screen,
   { total, first, isSettled, isInUse }: ScreenFacts,
@@ -36,14 +41,14 @@ export function nextScreen(
 
 class FirstScreen {
   #before: Screen = 'waiting';
-  /** When the page last knew that there was no host, by the server's clock. */
+  /** The last time at which the fleet was known to be empty, by the server's clock. */
   #emptyMs = -Infinity;
   #isInUse = false;
 
   readonly #screen: Screen = $derived.by(() => {
     const { q, show } = route.query;
     const isHome = route.view === 'table' && show !== 'table';
-    // A filter asks for the table, which then stays when the filter is cleared.
+    // A filter selects the table, which then stays when the filter is cleared.
     this.#before = !isHome ? 'waiting' : q === undefined ? this.#next() : 'table';
     if (typeof this.#before === 'string') this.#isInUse = false;
     return isHome ? this.#before : 'table';
@@ -58,12 +63,14 @@ class FirstScreen {
     return this.#screen === 'waiting';
   }
 
-  /** Keeps the host on the screen when others come. */
+  /** Keeps the host's page on the screen when more hosts arrive. */
   readonly keepHost = (): void => {
     this.#isInUse = true;
   };
 
-  /** The address of a view of the fleet, which for the table never leads to the host. */
+  /**
+   * The link to a fleet view. A link to the table opens the table even if there is only one host.
+   */
   link(view: FleetView): string {
     const query = this.host === undefined ? route.fleetQuery : {};
     const isAmbiguous = view === 'table' && (fleet.total === 1 || this.host !== undefined);

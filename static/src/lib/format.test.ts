@@ -3,7 +3,9 @@ import * as format from './format';
 
 const GIB = 1024 ** 3;
 
-/** Figures and units are joined by a non-breaking space; tests are easier to read without. */
+/**
+ * Replaces the non-breaking space between number and unit, which makes the tests easier to read.
+ */
 const plain = (text: string) => text.replaceAll('\u00a0', ' ');
 
 describe('count', () => {

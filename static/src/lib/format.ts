@@ -1,6 +1,6 @@
-/** Writes figures for people. Numbers only, no sentences. */
+/** Formats numbers, sizes and times for display. Sentences belong in `messages`. */
 
-/** A non-breaking space, between a figure and its unit. */
+/** The non-breaking space between a number and its unit. */
 const SPACE = '\u00a0';
 
 const BYTE_UNITS = ['B', 'KiB', 'MiB', 'GiB', 'TiB', 'PiB'] as const;
@@ -14,8 +14,8 @@ export function count(value: number): string {
 const NONE = '–';
 
 /**
- * A number with `decimals` decimals. Below 10 it gets as many more as three significant digits need,
- * so that 0.004 does not read as 0.
+ * Formats a number with `decimals` decimals. A value below 10 gets more if it needs them for three
+ * significant digits, so that 0.004 does not read as 0.
  */
 export function number(value: number, decimals: number): string {
   if (!Number.isFinite(value)) return NONE;
@@ -25,7 +25,7 @@ export function number(value: number, decimals: number): string {
   return Number(padded) === rounded ? padded : String(rounded);
 }
 
-/** A missing value has no unit. */
+/** Appends the unit, unless the value is missing. */
 const withUnit = (digits: string, unit: string) => (digits === NONE ? NONE : digits + unit);
 
 /** `17.3%`, `7.0%`, `0.004%`: with a decimal, so that a column of them lines up. */
@@ -38,7 +38,7 @@ export function wholePercentage(value: number): string {
   return withUnit(number(value, 0), '%');
 }
 
-/** `6.2 / 15.6 GiB`: both in the unit that suits the total, unless that is far too large. */
+/** `6.2 / 15.6 GiB`. Both use the total's unit, unless the used size would be below 0.1 in it. */
 export function usedOfTotal(usedBytes: number, totalBytes: number): string {
   const used = usedBytes / 1024 ** bytePower(totalBytes);
   return `${used > 0 && used < 0.1 ? bytes(usedBytes) : threeDigits(used)} / ${bytes(totalBytes)}`;
@@ -67,7 +67,7 @@ export function duration(milliseconds: number): string {
   return age(milliseconds);
 }
 
-/** A longer time in the unit that suits it: `25 min`, `2.5 h`, `12 d`. */
+/** A long duration in a suitable unit: `25 min`, `2.5 h`, `12 d`. */
 export function seconds(value: number): string {
   const [size, symbol] =
     value < 7_200 ? [60, 'min'] : value < 172_800 ? [3_600, 'h'] : [86_400, 'd'];
@@ -105,7 +105,7 @@ export function temperature(celsius: number): string {
   return withUnit(number(celsius, 0), `${SPACE}°C`);
 }
 
-/** A figure with any unit, or none: `1,234 jobs`, `0.25 s`, `93%`, and bytes as elsewhere. */
+/** A value with any unit, or none: `1,234 jobs`, `0.25 s`, `93%`. Bytes and rates are scaled. */
 export function amount(value: number, symbol = ''): string {
   if (value < 0) return `−${amount(-value, symbol)}`;
   if (symbol === 'B') return bytes(value);
@@ -124,7 +124,7 @@ const DECIMAL = new Intl.NumberFormat('en', { maximumFractionDigits: 2 });
 
 const LOCAL = new Intl.DateTimeFormat(undefined, { dateStyle: 'medium', timeStyle: 'medium' });
 
-/** Stands for a time beyond the dates that browsers know; they would throw. */
+/** Stands for a time outside the range of `Date`, which the browser's formatters would throw on. */
 const NO_DATE = '–';
 
 /** A time in the time zone and language of this browser. */
@@ -144,7 +144,7 @@ export function utcTime(timeMs: number): string {
   return iso(timeMs)?.replace(/T(.{8}).*/, ' $1 UTC') ?? NO_DATE;
 }
 
-/** The `datetime` of a `<time>`; `undefined` beyond the dates that browsers know. */
+/** The `datetime` attribute of a `<time>`; `undefined` outside the range of `Date`. */
 export function iso(timeMs: number): string | undefined {
   const date = new Date(timeMs);
   return Number.isNaN(date.getTime()) ? undefined : date.toISOString();

@@ -1,6 +1,6 @@
 /**
- * Spreads drawing over frames, a few milliseconds in each: drawing a screen full of charts at once
- * would block typing and scrolling on a slow machine.
+ * Spreads drawing over several animation frames, a few milliseconds in each. Drawing a screen full
+ * of charts at once would block typing and scrolling on a slow computer.
  */
 
 const BUDGET_MS = 6;
@@ -8,7 +8,7 @@ const BUDGET_MS = 6;
 const waiting = new Set<() => void>();
 let scheduled = false;
 
-/** Runs `work` in one of the next frames; the same function waits there only once. */
+/** Runs `work` in one of the next frames. A function that is already queued is not queued again. */
 export function inFrame(work: () => void): void {
   waiting.add(work);
   if (!scheduled) {
@@ -31,7 +31,7 @@ function run(): void {
       if (performance.now() >= endMs) break;
     }
   } finally {
-    // The others still run when one fails.
+    // If one function throws, the rest of the queue still runs in the next frame.
     scheduled = waiting.size > 0;
     if (scheduled) requestAnimationFrame(run);
   }

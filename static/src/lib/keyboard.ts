@@ -1,10 +1,10 @@
 /** Recognises keyboard shortcuts, and moves through the rows of a list by keyboard. */
 
 export interface ListPosition {
-  /** The chosen row, from 0; −1 for none. */
+  /** The index of the selected row; −1 for none. */
   readonly position: number;
   readonly count: number;
-  /** Rows that Page Up and Page Down move. */
+  /** How many rows Page Up and Page Down move. */
   readonly page: number;
 }
 
@@ -23,7 +23,10 @@ export function step(key: string, { position, count, page }: ListPosition): numb
   return next === undefined ? undefined : Math.min(count - 1, Math.max(0, next));
 }
 
-/** Whether a key is meant for the page: pressed alone, and neither in a field nor in a dialog. */
+/**
+ * Whether a key counts as a shortcut: pressed without Ctrl, Meta or Alt, outside fields and
+ * dialogs.
+ */
 export function isShortcut({ ctrlKey, metaKey, altKey, target }: KeyboardEvent): boolean {
   const isTaken = target instanceof Element && target.closest('input, select, textarea, dialog');
   return !(ctrlKey || metaKey || altKey || isTaken);

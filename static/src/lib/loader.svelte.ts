@@ -4,34 +4,36 @@ import { untrack } from 'svelte';
 import { Backoff } from './backoff';
 import { apiAddress, request, RequestError } from './request';
 
-/** In a large fleet something changes all the time. */
+/** Limits reloads, because in a large fleet the version changes all the time. */
 const MIN_RELOAD_MS = 1_000;
 
 export interface LoaderOptions<Body, Query> {
-  /** Throws `RequestError`. Without it, the question is a path of the API. */
+  /**
+   * Sends the request, and throws `RequestError`. By default the query is fetched as an API path.
+   */
   readonly read?: (query: Query, signal: AbortSignal) => Promise<Body>;
-  /** Reloads when this returns another value. While it returns `undefined`, nothing is requested. */
+  /** A change of this value triggers a reload. While it is `undefined`, nothing is requested. */
   readonly version?: () => unknown;
-  /** The shortest time between two requests for the same question. */
+  /** The minimum time between two requests for the same query. */
   readonly minReloadMs?: number;
-  /** How long a question must stay the same before it is sent, as while somebody types. */
+  /** Debounces typing: how long a query must stay the same before it is sent. */
   readonly pauseMs?: number | ((query: Query) => number);
-  /** Whether trying again can help; by default after failures of the network or the server. */
+  /** Whether an error is worth a retry. By default, errors of the network and the server are. */
   readonly isTemporary?: (problem: RequestError) => boolean;
 }
 
-/** 401 is not among them: a new sign-in fixes it. */
+/** Statuses that are not retried. 401 is retried, because signing in again fixes it. */
 const FINAL_STATUSES = [400, 403, 404];
 
 const isServerProblem = ({ status = 0 }: RequestError): boolean => !FINAL_STATUSES.includes(status);
 
 export class Loader<Body, Query = string> {
-  /** Why the last request for the current question failed. */
+  /** Why the last request for the current query failed. */
   problem: RequestError | undefined = $state.raw();
   #newest: { readonly key: string; readonly response: Body } | undefined = $state.raw();
   #reloads = $state(0);
   readonly #query: () => Query | undefined;
-  /** Questions are compared by value. */
+  /** The query as JSON, so that queries are compared by value. */
   readonly #key = $derived.by(() => JSON.stringify(this.#query()) as string | undefined);
 
   /** Loads nothing while `query` returns `undefined`. Creates effects: call it during setup. */
@@ -50,22 +52,22 @@ export class Loader<Body, Query = string> {
     });
   }
 
-  /** The answer to the current question. It stays while a reload fails. */
+  /** The response to the current query. It is kept when a reload fails. */
   get response(): Body | undefined {
     return this.#newest?.key === this.#key ? this.#newest?.response : undefined;
   }
 
-  /** The newest answer, also to an earlier question, so that nothing flickers. */
+  /** The newest response, even if it belongs to an earlier query. Views use it to avoid flicker. */
   get latest(): Body | undefined {
     return this.#newest?.response;
   }
 
-  /** Whether the current question has neither an answer nor a problem yet. */
+  /** Whether the current query has neither a response nor an error yet. */
   get isLoading(): boolean {
     return this.#key !== undefined && this.#newest?.key !== this.#key && !this.problem;
   }
 
-  /** Whether the server does not know what was asked for. */
+  /** Whether the server responded with 404. */
   get isMissing(): boolean {
     return this.problem?.status === 404;
   }
@@ -113,16 +115,16 @@ export class Loader<Body, Query = string> {
 }
 
 export interface Refresher {
-  /** Something changed: a newer answer is needed. */
+  /** Requests a call of `read`, because the data has changed. */
   readonly want: () => void;
-  /** Stops for good, and cancels a request that runs. */
+  /** Stops permanently, and cancels a running request. */
   readonly stop: () => void;
 }
 
 /**
- * Calls `read` `firstWaitMs` after an answer is first wanted, and then at most every `intervalMs`.
- * Changes in between share one request, which they do not delay; only one runs at a time. `read` must
- * not fail.
+ * Throttles `read`. The first call comes `firstWaitMs` after the first `want`, and later calls are
+ * at least `intervalMs` apart and never overlap. Several calls of `want` share one request and do
+ * not postpone it. `read` must not throw.
  */
 export function refresher(
   read: (signal: AbortSignal) => Promise<void>,

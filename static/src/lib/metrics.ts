@@ -1,17 +1,19 @@
-/** Reads the names of metrics by the server's table of their families. Pure. */
+/** Parses metric names, using the server's table of metric families. Pure. */
 
 import { FAMILIES, type Family } from './generated/families';
 
-/** A name such as `cpu`, `disk:/var` or `container:db:memory`, in its parts. */
+/** The parts of a name such as `cpu`, `disk:/var` or `container:db:memory`. */
 export interface MetricName {
   readonly kind: string;
   readonly item: string | undefined;
   readonly column: string | undefined;
-  /** `undefined` for a metric of a list, and for one that another analyzer invented. */
+  /**
+   * `undefined` for a metric of a list, and for a metric that only a third-party analyzer sends.
+   */
   readonly family: Family | undefined;
 }
 
-/** Stands for the column in the name of an item's availability. */
+/** The column name of an item's availability metric, as in `container:db:state`. */
 export const STATE_COLUMN = 'state';
 
 const BY_KIND = new Map<string, Family[]>();
@@ -25,20 +27,22 @@ export function readMetric(name: string): MetricName {
   );
   const withColumn = families.find((one) => column !== undefined && one.column === column);
   if (withColumn !== undefined) return { kind, item, column, family: withColumn };
-  // An item may have colons, as the mount point `/mnt/a:b` has.
+  // The last part was no known column, so it belongs to the item, as in the mount point `/mnt/a:b`.
   const family = families.find((one) => one.column === undefined);
   return family === undefined && item !== undefined
     ? { kind, item, column, family }
     : { kind, item: rest, column: undefined, family };
 }
 
-/** Whether a text can be the name of a metric: one of a family, or of an item of some host. */
+/**
+ * Whether `text` can name a metric: it is in the table of families, or has the form `kind:item`.
+ */
 export function isMetricName(text: string): boolean {
   const { kind, item, family } = readMetric(text);
   return item === undefined ? family !== undefined : item !== '' && /^[\w.-]+$/.test(kind);
 }
 
-/** The unit that the table has for a metric. Lists and scripts send their own. */
+/** The unit of a metric in the table of families. Lists and scripts send their units themselves. */
 export const familyUnit = (name: string): string => readMetric(name).family?.unit ?? '';
 
 export const hasHistory = (name: string): boolean => readMetric(name).family?.has_history ?? true;
@@ -48,13 +52,13 @@ export function isOfList(name: string): boolean {
   return family === undefined && column !== undefined;
 }
 
-/** `container:*:cpu` for `container:db:cpu`; `undefined` for a metric that is not of a list. */
+/** `container:*:cpu` for `container:db:cpu`; `undefined` unless the metric belongs to a list. */
 export function columnPattern(name: string): string | undefined {
   const { kind, column, family } = readMetric(name);
   return family === undefined && column !== undefined ? `${kind}:*:${column}` : undefined;
 }
 
-/** Whether its values come at their own times, and not with every sample. */
+/** Whether a metric's values arrive on their own schedule, instead of with every sample. */
 export function isSparse(name: string): boolean {
   return isOfList(name) || readMetric(name).kind === 'figure';
 }

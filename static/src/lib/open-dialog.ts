@@ -4,7 +4,9 @@ import { mount, unmount, type Component } from 'svelte';
 
 let isOpen = false;
 
-/** Resolves when the dialog is closed, with whether it was submitted. Only one is open at a time. */
+/**
+ * Opens the dialog, unless another is open. Resolves when it closes, to whether it was submitted.
+ */
 export async function openDialog<Props extends object>(
   Shown: Component<Props & { closed: (isDone?: boolean) => void }>,
   props: Props,

@@ -4,7 +4,7 @@ import { FreezableList, frozenOrder, OrderFreeze } from './order-freeze.svelte';
 let orderFreeze: OrderFreeze;
 let list: EventTarget;
 
-/** An event in the list, with what a test needs of it. */
+/** Dispatches an event on the list, with the extra properties in `more`. */
 const happen = (type: string, more: object = {}) =>
   list.dispatchEvent(Object.assign(new Event(type), more));
 

@@ -3,10 +3,10 @@
  * not move away just before it is clicked.
  */
 
-/** A finger has already left the list when its click arrives. */
+/** On a touch screen, the click arrives after the pointer has already left the list. */
 const AFTER_LEAVING_MS = 500;
 
-/** A pointer left lying in the list must not keep the order of a wall screen for days. */
+/** A pointer that rests on the list must not freeze a wall display for days. */
 const IDLE_MS = 300_000;
 
 type Device = 'pointer' | 'keyboard';
@@ -16,7 +16,7 @@ export class OrderFreeze {
   readonly #inside = { pointer: false, keyboard: false };
   #release: ReturnType<typeof setTimeout> | undefined;
 
-  /** Attach it to a list to hold its order while a pointer is inside. */
+  /** Attach this to a list to freeze its order while a pointer is inside. */
   readonly byPointer = (list: HTMLElement): (() => void) => {
     const use = () => {
       this.#use('pointer');
@@ -27,7 +27,7 @@ export class OrderFreeze {
     return listen(list, { pointerenter: use, pointermove: use, pointerleave: leave }, leave);
   };
 
-  /** Attach it to a list to hold its order while the keyboard focus is inside. */
+  /** Attach this to a list to freeze its order while the keyboard focus is inside. */
   readonly byKeyboard = (list: HTMLElement): (() => void) => {
     const use = () => {
       this.#use('keyboard');
@@ -36,7 +36,7 @@ export class OrderFreeze {
       this.#leave('keyboard');
     };
     const focusin = ({ target }: Event) => {
-      // A mouse click moves the focus here too, where it stays unnoticed.
+      // Ignore the invisible focus that a mouse click leaves behind.
       if ((target as Element).matches(':focus-visible')) use();
     };
     const focusout = (event: Event) => {
@@ -80,8 +80,9 @@ function listen(
 }
 
 /**
- * Every item of `listed` keeps its place, even if it no longer belongs there; new ones come last.
- * `sorted` is the list as it would be now, with the newest state of each item.
+ * Keeps every item of `listed` in its position, even one that `sorted` no longer has, and appends
+ * new items. `sorted` is the list as it would be without freezing, and supplies each item's newest
+ * state.
  */
 export function frozenOrder<Item>(
   listed: readonly Item[],
@@ -99,7 +100,7 @@ export function frozenOrder<Item>(
   return [...kept, ...newest.values()];
 }
 
-/** A sorted list that can be held: it remembers the order in which it was listed last. */
+/** A sorted list that can be frozen. It remembers the order in which it was last displayed. */
 export class FreezableList<Item> {
   readonly #keyOf: (item: Item) => string;
   #listed: readonly Item[] = [];
@@ -110,8 +111,9 @@ export class FreezableList<Item> {
   }
 
   /**
-   * The items in the order to list them in: `sorted`, unless the order is held. `request` names the
-   * sorting and the filter; when the user changes them, the list follows at once.
+   * Returns the items in display order: `sorted`, unless the list is frozen. `request` identifies
+   * the sort order and the filter; when the user changes either, even a frozen list is sorted
+   * again.
    */
   next(sorted: readonly Item[], request: string, isFrozen: boolean): readonly Item[] {
     const keepsOrder = isFrozen && request === this.#request;

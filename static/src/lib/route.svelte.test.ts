@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { Route } from './route.svelte';
 
-/** Stands in for the browser's address and history. */
+/** Stands in for the browser's `location` and `history`. */
 class FakeAddress {
   readonly entries = [''];
 

@@ -1,4 +1,4 @@
-/** The address of the page as reactive state, and ways to change it. */
+/** Exposes the URL's hash as reactive state, and navigates by changing it. */
 
 import {
   formatHash,
@@ -13,24 +13,24 @@ import {
 
 export type { Query, Target, View } from './route';
 
-/** The address of a view, for a link. */
+/** The `href` of a link to a view. */
 export function link(target: Target, query: Query = {}): string {
   return formatHash(target, query);
 }
 
 type QueryChange = { readonly [K in keyof Query]?: string | undefined };
 
-/** How long the address may be behind the page. */
+/** How long a replacing change waits before it is written to the browser's URL. */
 const WRITE_AFTER_MS = 200;
 
 export class Route {
   #address: ParsedHash = $state.raw({ view: 'table', host: undefined, query: {} });
-  /** The last view of the fleet, to which the link on the page of a host leads back. */
+  /** The last fleet view that was open. The back link on a host's page leads to it. */
   #fleet: { readonly view: FleetView; readonly query: Query } = $state.raw({
     view: 'table',
     query: {},
   });
-  /** The hash that the browser's address does not have yet. */
+  /** The hash that is waiting to be written to the browser's URL. */
   #pendingHash: string | undefined;
   #writing: ReturnType<typeof setTimeout> | undefined;
 
@@ -38,22 +38,22 @@ export class Route {
     return this.#address.view;
   }
 
-  /** `undefined` in views of the fleet. */
+  /** The name of the host whose page is open. */
   get host(): string | undefined {
     return this.#address.host;
   }
 
-  /** `undefined` in other views than that of a check. */
+  /** The name of the check whose page is open. */
   get check(): string | undefined {
     return this.#address.check;
   }
 
-  /** The id of the alert whose view is open. */
+  /** The id of the alert whose page is open. */
   get alert(): string | undefined {
     return this.#address.alert;
   }
 
-  /** `undefined` unless a page of the manual is open. */
+  /** The page of the manual that is open. */
   get page(): string | undefined {
     return this.#address.page;
   }
@@ -62,31 +62,32 @@ export class Route {
     return this.#address.query;
   }
 
-  /** The current view of the fleet, or the last one while a host is shown. */
+  /** The current fleet view, or the last one while another view is open. */
   get fleetView(): FleetView {
     return this.#fleet.view;
   }
 
-  /** Its address, with filter and order. */
+  /** The link to `fleetView`, with its filter and sort order. */
   get fleetLink(): string {
     return link(this.#fleet.view, this.#fleet.query);
   }
 
-  /** Its state. */
+  /** The query of `fleetView`. */
   get fleetQuery(): Query {
     return this.#fleet.query;
   }
 
-  /** Follows the browser's address until the returned function is called. */
+  /** Keeps the state in sync with the browser's URL until the returned function is called. */
   start(): () => void {
     const read = () => {
-      // The address has changed: the unwritten hash belongs to the one before.
+      // The URL has changed, so a pending hash belongs to the previous view.
       clearTimeout(this.#writing);
       this.#pendingHash = undefined;
       this.#show(location.hash);
     };
     read();
-    // Before a link is followed, so that the way back leads to the current state.
+    // Write the pending hash before a link is followed, so that the back button restores this
+    // state.
     const write = () => {
       this.#write();
     };
@@ -100,7 +101,7 @@ export class Route {
     };
   }
 
-  /** Opens a view; the back button leads back. */
+  /** Opens a view, and adds an entry to the browser's history. */
   go(target: Target, query: Query = {}): void {
     this.#write();
     history.pushState(null, '', formatHash(target, query));
@@ -108,9 +109,9 @@ export class Route {
   }
 
   /**
-   * Changes parts of this view's state; `undefined` removes one. With `replace` the back button skips
-   * the change, which is for changes with every key. Browsers limit how often an address may change,
-   * so it follows a moment later.
+   * Changes parameters of this view's query; `undefined` removes a parameter. Use `replace` for
+   * frequent changes, such as one for each keystroke: it adds no history entry, and writes the URL
+   * a moment later, because browsers limit how often it may change.
    */
   change(changes: QueryChange, how: 'push' | 'replace' = 'push'): void {
     const hash = this.linkWith(changes);
@@ -127,7 +128,7 @@ export class Route {
     }, WRITE_AFTER_MS);
   }
 
-  /** The address of this view with such changes. */
+  /** The link to this view with `changes` applied to its query. */
   linkWith(changes: QueryChange): string {
     const merged = Object.entries({ ...this.query, ...changes });
     const query = Object.fromEntries(merged.filter(([, value]) => value !== undefined));
@@ -140,7 +141,7 @@ export class Route {
     if (isFleetView(view)) this.#fleet = { view, query };
   }
 
-  /** Writes the unwritten hash at once, before something else changes the address. */
+  /** Writes the pending hash to the URL now. Call it before anything else changes the URL. */
   #write(): void {
     clearTimeout(this.#writing);
     if (this.#pendingHash === undefined) return;

@@ -1,4 +1,4 @@
-/** Reads and writes the hash in the address, which works under any base path. */
+/** Parses and formats the URL's hash. Routing by hash works under any base path. */
 
 import { neutraliseMarks, withoutMarks } from './bidi';
 
@@ -19,7 +19,7 @@ export const VIEWS = [
 ] as const;
 export type View = (typeof VIEWS)[number];
 
-/** The views that need no name. */
+/** The views whose URL names no host, check or alert. */
 type PlainView = Exclude<View, 'host' | 'check' | 'alert'>;
 
 const PATHS: Readonly<Record<PlainView, string>> = {
@@ -35,7 +35,7 @@ const PATHS: Readonly<Record<PlainView, string>> = {
   settings: '/settings',
 };
 
-/** State of a view that is part of the address. */
+/** The state of a view that is stored in the URL. */
 export interface Query {
   /** The filter's text. */
   readonly q?: string;
@@ -47,13 +47,13 @@ export interface Query {
   readonly range?: string;
   readonly from?: string;
   readonly to?: string;
-  /** The moment in the charts of a host that is looked at, in milliseconds since 1970. */
+  /** The pinned moment in a host's charts, in milliseconds since 1970. */
   readonly at?: string;
-  /** The hosts to compare, with commas between them. */
+  /** The hosts to compare, separated by commas. */
   readonly hosts?: string;
   /** A label whose hosts are compared, such as `role=db`. */
   readonly label?: string;
-  /** The tab of the view of alerts; see `TABS`. */
+  /** The tab of the alerts view; see `TABS` in `alerts/list`. */
   readonly show?: string;
   readonly host?: string;
   readonly resource?: string;
@@ -62,17 +62,17 @@ export interface Query {
   readonly tab?: string;
   /** The item whose charts are open, such as `container:db`. */
   readonly item?: string;
-  /** The state of the items that are listed. */
+  /** Lists only the items in this state. */
   readonly state?: string;
-  /** A text that the listed items have. */
+  /** Lists only the items that contain this text. */
   readonly find?: string;
   /** The period of uptime, such as `7d`. */
   readonly period?: string;
-  /** The place of a check whose phases are drawn. */
+  /** The location whose response time phases a check's chart shows. */
   readonly place?: string;
   /** The order of the alerts. */
   readonly by?: string;
-  /** Where the page of past alerts begins. */
+  /** The cursor at which the page of past alerts begins. */
   readonly before?: string;
   /** The anchor of a heading in the manual. */
   readonly heading?: string;
@@ -80,7 +80,6 @@ export interface Query {
   readonly theme?: string;
 }
 
-/** The views of the fleet. */
 export type FleetView = 'table' | 'map' | 'alerts';
 
 export const isFleetView = (view: View): view is FleetView =>
@@ -142,7 +141,7 @@ export function parseHash(hash: string): ParsedHash {
   const parameters = new URLSearchParams(search);
   const query: { -readonly [K in keyof Query]: string } = {};
   for (const name of QUERY_NAMES) {
-    // Only the name of a resource or an item can really have a mark.
+    // Only resources and items can have direction marks in their names.
     const clean = name === 'resource' || name === 'item' ? neutraliseMarks : withoutMarks;
     const value = clean(parameters.get(name) ?? '');
     if (value !== '') query[name] = value;
@@ -164,7 +163,7 @@ export function parseHash(hash: string): ParsedHash {
   return { view: view ?? 'table', host: undefined, query };
 }
 
-/** The hash that leads to a view, `#` included. */
+/** Formats the hash of a view, including the `#`. */
 export function formatHash(target: Target, query: Query = {}): string {
   const path = pathOf(target);
   const search = QUERY_NAMES.flatMap((name) => {
@@ -183,7 +182,7 @@ function pathOf(target: Target): string {
     : `/checks/${encodeURIComponent(target.check)}`;
 }
 
-/** Leaves characters readable that need no escape in a hash, as in `level:high`. */
+/** Escapes a query value, but keeps characters that are safe in a hash, as in `level:high`. */
 function encoded(value: string): string {
   return encodeURIComponent(value).replace(/%(3A|2C|2F|40|3D)/g, (code) =>
     decodeURIComponent(code),

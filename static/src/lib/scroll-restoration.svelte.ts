@@ -1,4 +1,4 @@
-/** Returns to the scroll position and the focus with which a view of the fleet was left. */
+/** Restores the scroll position and the focus when the user returns to a fleet view. */
 
 import { untrack } from 'svelte';
 import type { FleetView } from './route';
@@ -6,13 +6,13 @@ import { route } from './route.svelte';
 import { focusNewView } from './view-focus';
 
 interface Visit {
-  /** The position means nothing in a list with another filter or order. */
+  /** Identifies the list's filter and order. With others, the scroll position is meaningless. */
   list: string;
   scrollY: number;
   focusedId: string;
 }
 
-/** A list has its height after a few frames, unless it has become shorter. */
+/** How long to wait for the list to reach its former height. It may have become shorter. */
 const MAX_FRAMES = 30;
 
 const visits: Partial<Record<FleetView, Visit>> = {};
@@ -23,8 +23,8 @@ function currentList(): string {
 }
 
 /**
- * Call this while a view is created. `list` gets the focus unless a control with an id had it.
- * `atFirstVisit` runs when there is no position to return to.
+ * Call this during a view's setup. The focus returns to the control that had it, if that has an id,
+ * and otherwise goes to `list`. `atFirstVisit` runs when there is no position to restore.
  */
 export function restoreScrollPosition(
   view: FleetView,
@@ -41,7 +41,7 @@ export function restoreScrollPosition(
 
   $effect(() => {
     const record = () => {
-      // The next view scrolls and takes the focus before this one is gone.
+      // Ignore the next view, which scrolls and takes the focus before this one is unmounted.
       if (route.view !== view) return;
       visit.scrollY = window.scrollY;
       visit.focusedId = document.activeElement?.id ?? '';

@@ -1,4 +1,7 @@
-/** Choices that the browser keeps. Where it forbids storage, they last until the page is closed. */
+/**
+ * Keeps the user's preferences in the browser's local storage. If the browser forbids storage, they
+ * last only until the dashboard is closed.
+ */
 
 export function loadChoice(name: string): string | undefined {
   try {
@@ -8,7 +11,7 @@ export function loadChoice(name: string): string | undefined {
   }
 }
 
-/** `undefined` deletes the choice. */
+/** Stores a preference; `undefined` deletes it. */
 export function storeChoice(name: string, value: string | undefined): void {
   try {
     if (value === undefined) localStorage.removeItem(`resources.${name}`);

@@ -1,4 +1,6 @@
-/** Measures text for layouts that scripts compute: the user's text size, and a text's width. */
+/**
+ * Measures text for layouts that are computed in code: the user's text size, and a text's width.
+ */
 
 import { createSubscriber } from 'svelte/reactivity';
 
@@ -24,7 +26,7 @@ export function remPx(): number {
 let context: CanvasRenderingContext2D | null | undefined;
 let family: string | undefined;
 
-/** The width in rem of a text that is one rem in size. */
+/** The width of `text` in rem, at a font size of one rem. */
 export function textWidth(text: string, isBold = false): number {
   context ??= document.createElement('canvas').getContext('2d');
   if (context === null) return 0.6 * text.length;

@@ -1,4 +1,4 @@
-/** The light or dark theme: that of the system, unless the address or the user names one. */
+/** Chooses the light or dark theme: the system's, unless the URL or the user selects another. */
 
 import type { Level } from './generated';
 import { printing } from './printing.svelte';
@@ -20,7 +20,7 @@ export interface ChartColours {
 class ThemeChoice {
   #system: Theme = $state('light');
   #chosen: Theme | undefined = $state();
-  /** For canvases, which cannot use style sheets. */
+  /** The sparkline colours for each level. Canvases cannot use style sheets. */
   charts: Readonly<Record<Level | 'UNKNOWN', ChartColours>> = $state.raw({
     UNKNOWN: { line: '#000', area: '#0000' },
     LOW: { line: '#000', area: '#0000' },
@@ -46,7 +46,7 @@ class ThemeChoice {
       this.#show();
     });
     this.#chosen = themeOf(loadChoice('theme'));
-    // The theme of an address lasts until the page is closed; it is not stored.
+    // A theme from the URL is not stored; it lasts until the dashboard is closed.
     const readAddress = () => {
       this.#chosen = themeOf(parseHash(location.hash).query.theme) ?? this.#chosen;
     };
@@ -61,7 +61,7 @@ class ThemeChoice {
 
   toggle(): void {
     const next = this.current === 'dark' ? 'light' : 'dark';
-    // The theme of the system needs no stored choice.
+    // Switching to the system's theme clears the stored choice.
     this.#chosen = next === this.#system ? undefined : next;
     storeChoice('theme', this.#chosen);
     if (route.query.theme !== undefined) route.change({ theme: undefined }, 'replace');

@@ -76,7 +76,7 @@ describe('a typed time', () => {
 
 describe('for any moment', () => {
   let state = 30;
-  /** Whole numbers below `end` that are the same in each run. */
+  /** A seeded random integer below `end`, so that every run is the same. */
   const below = (end: number) => {
     state = (Math.imul(state, 1_664_525) + 1_013_904_223) >>> 0;
     return Math.floor((state / 2 ** 32) * end);

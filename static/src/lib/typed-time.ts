@@ -1,4 +1,6 @@
-/** Reads a time as people type it, in the browser's time zone. Every field for a time uses this. Pure. */
+/**
+ * Parses times as people type them, in the browser's time zone. Every time field uses this. Pure.
+ */
 
 import { MAX_TIME_MS } from './generated/constants';
 
@@ -20,9 +22,11 @@ const UNITS: readonly (readonly [RegExp, number])[] = [
 ];
 
 /**
- * `03:00`, `3:15 pm`, `today 03:00`, `yesterday`, `2026-11-20 03:00`, `10 minutes ago`, `in 1h 30m`,
- * `now`. A time without a day is the last such time, or with `next` the next one, or with a number the
- * first one after that time; a day without a time is its start. `null` when the text is no time.
+ * Parses `03:00`, `3:15 pm`, `today 03:00`, `yesterday`, `2026-11-20 03:00`, `10 minutes ago`,
+ * `in 1h 30m` or `now`. Returns `null` if the text is not a time.
+ *
+ * A day without a time means its start. For a time without a day, `which` selects the last
+ * occurrence, the next one, or the first one after a given timestamp.
  */
 export function fromTyped(text: string, nowMs: number, which: Which = 'last'): number | null {
   const tidy = text.trim().toLowerCase().replace(/\s+/g, ' ');
@@ -63,12 +67,12 @@ function absolute(text: string, nowMs: number, which: Which): number | null {
     }
     const todayMs = on(now, 0);
     if (which === 'last') return todayMs > nowMs ? on(now, -1) : todayMs;
-    // The present minute is not over yet.
+    // A time in the current minute still counts as today.
     return todayMs <= nowMs - 60_000 ? on(now, 1) : todayMs;
   }
   const days = DAYS[day];
   if (days !== undefined) return on(now, days);
   const date = new Date(`${day}T12:00`);
-  // Browsers take 30 February for a day in March.
+  // Reject dates such as 30 February, which browsers roll over into March.
   return date.getDate() === Number(day.slice(-2)) && date.getTime() >= 0 ? on(date, 0) : null;
 }

@@ -1,15 +1,16 @@
 /**
  * Moves the focus when one view replaces another.
  *
- * The focused element is gone then, and the browser would start again at the top of the page. A
- * focus that is still there, such as on a link above the views, stays where it is.
+ * The focused element disappears with the old view, and the browser would start again at the top of
+ * the page. If the focused element still exists, such as a link in the navigation, it keeps the
+ * focus.
  */
 
 import { tick } from 'svelte';
 
 let isExpected = false;
 
-/** Call this when another view, another host or the form to sign in is about to be shown. */
+/** Call this when another view, another host or the sign-in form is about to be shown. */
 export function expectNewView(): void {
   isExpected = true;
 }
@@ -19,7 +20,7 @@ export async function focusNewView(
   element: HTMLElement | null,
   options?: FocusOptions,
 ): Promise<void> {
-  // The old view is gone by then.
+  // Wait until the old view has been removed.
   await tick();
   if (!isExpected || element === null) return;
   isExpected = false;

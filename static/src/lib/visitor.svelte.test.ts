@@ -150,7 +150,7 @@ it('a failed sign-out is reported', async () => {
   expect(await visitor.signOut(false)).toBe('The file of users is locked.');
 });
 
-/** Signs in with a link in a browser that has storage; returns that. */
+/** Signs in with an access link in a browser that has local storage, and returns the storage. */
 async function keepLink() {
   const stored = new Map<string, string>();
   vi.stubGlobal('localStorage', {

@@ -1,4 +1,4 @@
-/** Who looks at the page, what they may do, and signing in and out. */
+/** Tracks who is using the dashboard and what they may do, and signs them in and out. */
 
 import { Backoff } from './backoff';
 import type { Lack, Login, Remedy, Role } from './generated';
@@ -6,38 +6,39 @@ import * as messages from './messages/sign-in';
 import { RequestError, send } from './request';
 import { loadChoice, storeChoice } from './storage';
 
-/** Each may do what those before it may. */
+/** Each role includes the permissions of the roles before it. */
 const ROLES: readonly Role[] = ['viewer', 'operator', 'admin'];
 
-/** The secret, and the view and query that the link opens. */
+/** Matches an access link. It captures the secret, and the view and query that the link opens. */
 const LINK = /^#\/link\/([0-9a-f]+)(\/[^?]*)?(\?.*)?$/;
 
 /**
- * The name under which the browser keeps the secret of its link. A cookie ends after 400 days at most,
- * or when a kiosk restarts, and nobody is at a wall display to open the link again.
+ * The storage key for the secret of an access link. The secret is stored because a cookie expires
+ * after at most 400 days, or when a kiosk restarts, and nobody is at a wall display to open the
+ * link again.
  */
 const keptLink = () => `link.${new URL(document.baseURI).pathname}`;
 
-/** The status with which the server asks for a second factor. */
+/** The HTTP status with which the server asks for a two-factor code. */
 const NEEDS_CODE = 428;
 
 export class Visitor {
-  /** The last answer of the server. */
+  /** The session as the server last reported it. */
   #login: Login | undefined = $state.raw();
   /** Why signing in failed. */
   problem = $state('');
-  /** Whether the password was right, and the user has a second factor. */
+  /** Whether the password was correct, and the user must now enter a two-factor code. */
   needsCode = $state(false);
-  /** The secret of the link with which the page was opened. */
+  /** The secret of the access link with which the dashboard was opened. */
   #link: string | undefined;
-  /** Counts calls of `load`, as only the last one asks again. */
+  /** Counts the calls of `load`, so that only the latest one retries. */
   #loads = 0;
-  /** Counts the times that somebody signed in, which outdates an earlier answer. */
+  /** Counts sign-ins, so that `load` can ignore a response that was requested before one. */
   #signIns = 0;
   #isRenewing = false;
   readonly #backoff = new Backoff();
 
-  /** `undefined` where nobody has to sign in and no proxy names the user. */
+  /** The user's name; `undefined` if no sign-in is required and no reverse proxy names the user. */
   get name(): string | undefined {
     return this.#login?.name;
   }
@@ -46,7 +47,7 @@ export class Visitor {
     return this.#login?.role;
   }
 
-  /** Whether there are users, and the server knows this one. */
+  /** Whether the server has users, and the visitor is signed in. */
   get isSignedIn(): boolean {
     return this.#login?.state === 'on';
   }
@@ -55,7 +56,7 @@ export class Visitor {
     return this.#login?.can_sign_out === true;
   }
 
-  /** Not with a link, which others may use, too. */
+  /** False for an access link, because other people may be using it too. */
   get canSignOutEverywhere(): boolean {
     return this.#login?.can_sign_out_everywhere === true;
   }
@@ -64,27 +65,30 @@ export class Visitor {
     return this.#login?.state === 'needed' || this.needsHttps || this.hasNoUsers;
   }
 
-  /** Whether the server needs a login and has no user, so that it serves nobody. */
+  /** Whether the server requires sign-in but has no users, so that nobody can use it. */
   get hasNoUsers(): boolean {
     return this.#login?.state === 'no_users';
   }
 
-  /** Whether strangers can use the page, and no setting says that this is intended. */
+  /** Whether strangers can use the dashboard, although no setting says that this is intended. */
   get isOpenToOthers(): boolean {
     return this.#login?.open_to_others === true;
   }
 
-  /** Whether a password typed here could be read on its way. */
+  /** Whether a password would be sent unencrypted over the network. */
   get needsHttps(): boolean {
     return this.#login?.state === 'needs_https';
   }
 
-  /** Whether there is no user, so that nobody has to sign in. */
+  /** Whether the server has no users, so that nobody has to sign in. */
   get isOpen(): boolean {
     return this.#login?.state === 'off';
   }
 
-  /** The command needs root on the hub, so a server without users shows it to everybody. */
+  /**
+   * Whether to show the command that adds a host. A server without users shows it to everybody,
+   * which is safe because running it needs root on the hub.
+   */
   get seesAddHostCommand(): boolean {
     return this.isOpen || this.may('admin');
   }
@@ -94,12 +98,12 @@ export class Visitor {
     return this.#login?.sso_label;
   }
 
-  /** What to do while a password typed here could be read on its way. */
+  /** How to set up HTTPS, while `needsHttps` is true. */
   get httpsRemedy(): Remedy | undefined {
     return this.#login?.https_remedy;
   }
 
-  /** Whether the server runs without this. */
+  /** Whether the server runs without a component, such as the broker. */
   serverLacks(lack: Lack): boolean {
     return this.#login?.lacks?.includes(lack) === true;
   }
@@ -109,8 +113,8 @@ export class Visitor {
   }
 
   /**
-   * Reads the secret of a link from the address, and removes it there: it must not be in the history
-   * of the browser, nor in a copied address. Returns whether there was one.
+   * Takes the secret of an access link out of the URL, so that it stays out of the browser's
+   * history and out of copied URLs. Returns whether the URL had one.
    */
   consumeAccessLink(): boolean {
     const [, secret, view = '/', search = ''] = LINK.exec(location.hash) ?? [];
@@ -121,9 +125,11 @@ export class Visitor {
   }
 
   /**
-   * Asks the server who looks, until it answers. A link with which the page was opened then signs
-   * its visitor in, unless they are signed in as a user. So does a kept link whose session is gone.
-   * Returns whether that happened.
+   * Loads the session, and retries until the server responds.
+   *
+   * If the dashboard was opened with an access link, the visitor is then signed in with it, unless
+   * they are already signed in as a user. A stored link is used in the same way when its session
+   * has expired. Returns whether a link was used.
    */
   async load(): Promise<boolean> {
     this.#loads += 1;
@@ -149,7 +155,10 @@ export class Visitor {
     return false;
   }
 
-  /** Call this when a request finds no session: a cookie can end while the WebSocket stays open. */
+  /**
+   * Signs in again with the stored access link. Call this when a request finds no session: the
+   * cookie can expire while the WebSocket stays open.
+   */
   renewLink(): void {
     if (this.#isRenewing || !this.isSignedIn || loadChoice(keptLink()) === undefined) return;
     this.#isRenewing = true;
@@ -161,7 +170,7 @@ export class Visitor {
     return this.#signIn({ name, password, ...(code !== undefined && { code }) });
   }
 
-  /** Returns why that failed; empty when it did not. */
+  /** Returns an error message, or an empty string on success. */
   async signOut(everywhere: boolean): Promise<string> {
     try {
       await send('DELETE', everywhere ? 'session?everywhere=true' : 'session');

@@ -5,13 +5,13 @@ import { compareNames, titleOf } from './fleet/names';
 import type { Store } from './fleet/store';
 
 export interface WorstHosts {
-  /** The worst first; equally bad ones by name, so that tiles seldom change places. */
+  /** The worst first. Ties are sorted by name, so that tiles seldom move. */
   readonly hosts: readonly string[];
-  /** Of all hosts. */
+  /** The number of hosts in each grade, including the hosts that are not shown. */
   readonly counts: Counts;
 }
 
-/** Above any percentage. */
+/** The score of one rank. It exceeds any percentage, so percentages only break ties. */
 const GRADE = 128;
 
 /** More tiles cannot be read across a room, however large the screen is. */
@@ -19,14 +19,15 @@ const MAX_PER_LINE = 8;
 
 const SMALLEST_PX = { width: 175, height: 95 };
 
-/** Width by height of a tile that its name and figures fill best. */
+/** The aspect ratio at which a tile's name and values fill it best. */
 const SHAPE = 1.9;
 
 const orZero = (value = 0) => (Number.isNaN(value) ? 0 : value);
 
 /**
- * The worst `max` of these hosts: `alerted` ones, then by grade. Within a grade, hosts `withAlerts`
- * come first, also silenced ones. Where only some have room, those with the highest percentage are taken.
+ * Selects the worst `max` hosts: the `alerted` ones first, then by grade. Within a grade, the hosts
+ * in `withAlerts` (which includes silenced alerts) come first. If only some of equal hosts fit,
+ * those with the highest CPU, memory or disk usage are selected.
  */
 export function worst(
   indices: Uint32Array,
@@ -46,7 +47,7 @@ export function worst(
     const rank = urgency(grade) + (alerted.has(index) ? GRADES.length : 0);
     scores[i] = (2 * rank + (withAlerts?.has(index) ? 1 : 0)) * GRADE + percentage;
   });
-  // Sorting bare numbers is cheap; only the few hosts above the limit are sorted by name.
+  // Sorting plain numbers is cheap. Only the few hosts that make the cutoff are sorted by name.
   const cutoff = scores.toSorted().at(-max) ?? 0;
   const taken: { host: string; title: string; grade: number }[] = [];
   for (const isAtCutoff of [false, true]) {

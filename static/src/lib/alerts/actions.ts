@@ -5,13 +5,13 @@ import { openDialog } from '../open-dialog';
 
 export interface AlertAction {
   readonly kind: 'acknowledge' | 'silence';
-  /** Empty for a silence of `subject`, or of a host or label that the user names. */
+  /** Empty when silencing `subject`, or a host or label that the user enters. */
   readonly alerts: readonly AlertEntry[];
-  /** The subject of a silence that the user need not name, such as a check. */
+  /** The subject of the silence, such as a check, if it is already known. */
   readonly subject?: { readonly host: string; readonly resource?: string };
   /** Whether the form opens to plan maintenance. */
   readonly isMaintenance?: boolean;
-  /** The label with which the field for a host or label begins. */
+  /** The label with which the "Host or label" field is prefilled. */
   readonly label?: string;
 }
 

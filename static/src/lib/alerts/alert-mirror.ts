@@ -1,6 +1,8 @@
 /**
- * The active alerts, kept in the worker. The page is handed all of them whenever something changed,
- * which is bounded: a page that was slow finds the newest state, never a queue.
+ * Keeps a copy of the server's active alerts in the worker.
+ *
+ * After a change, the main thread gets the whole list, whose length is limited. A slow tab
+ * therefore gets the newest state, never a backlog.
  */
 
 import type {
@@ -14,32 +16,32 @@ import type {
 } from '../generated';
 import { MAX_ACTIVE } from '../generated/constants';
 
-/** Until the server says otherwise. */
+/** The state of alerting until the server has reported it. */
 export const UNKNOWN_ALERTING: Alerting = { state: 'unknown', targets: [] };
 
-/** The active alerts, as the page is handed them. */
+/** The active alerts as the worker hands them to the main thread. */
 export interface ActiveAlerts {
   readonly status: AlertsStatus;
   readonly alerting: Alerting;
-  /** What is wrong with the server's disk and files; absent when nothing is. */
+  /** Problems with the server's disk and files; absent when there are none. */
   readonly storage?: readonly StorageProblem[] | undefined;
-  /** Those that are neither acknowledged nor silenced. */
+  /** The number of open alerts, which are neither acknowledged nor silenced. */
   readonly count: number;
-  /** All active ones; there may be more than are listed. */
+  /** The number of active alerts. It can exceed the length of `active`. */
   readonly total: number;
-  /** The newest first. */
+  /** The listed alerts, newest first. */
   readonly active: readonly AlertEntry[];
-  /** How many active alerts each host has, when that changed; hosts without any are left out. */
+  /** The number of active alerts of each host that has any; absent if unchanged. */
   readonly hosts?: ReadonlyMap<string, number>;
-  /** The hosts that the observer calls silent, when they changed. */
+  /** The hosts that the observer considers offline; absent if unchanged. */
   readonly silent?: ReadonlySet<string>;
-  /** The hosts about which no alert is raised, when they changed. */
+  /** The hosts whose alerts are paused; absent if unchanged. */
   readonly paused?: ReadonlySet<string>;
-  /** Why the last alerts ended, by their id, when another one ended. */
+  /** Why recent alerts ended, by alert id; absent if unchanged. */
   readonly reasons?: ReadonlyMap<string, EndReason>;
-  /** The current silences of each host that has any, when they changed. */
+  /** The active silences of each host that has any; absent if unchanged. */
   readonly silences?: ReadonlyMap<string, readonly Silence[]>;
-  /** The silences that wait for their time; present together with `silences`. */
+  /** The scheduled silences that have not begun; present whenever `silences` is. */
   readonly planned?: ReadonlyMap<string, readonly Silence[]>;
 }
 
@@ -47,11 +49,11 @@ export class AlertMirror {
   readonly #alerts = new Map<string, AlertEntry>();
   readonly #hosts = new Map<string, number>();
   readonly #silent = new Set<string>();
-  /** At most `MAX_ACTIVE`; the oldest is dropped. */
+  /** Holds at most `MAX_ACTIVE` entries; the oldest is dropped. */
   readonly #reasons = new Map<string, EndReason>();
   readonly #silences = new Map<string, readonly Silence[]>();
   readonly #planned = new Map<string, readonly Silence[]>();
-  /** `undefined` while the page is up to date. */
+  /** The paused hosts to hand over next; `undefined` if the main thread already has them. */
   #paused: ReadonlySet<string> | undefined;
   #haveSilencesChanged = false;
   #haveHostsChanged = false;
@@ -64,7 +66,7 @@ export class AlertMirror {
   #total = 0;
   #hasChanged = false;
 
-  /** With `active`, a message replaces all that came before it. */
+  /** Applies a message. A message with `active` is a snapshot, and replaces all earlier state. */
   receive(message: SentAlerts): void {
     const { status, alerting, count, total, active, changed, cleared, hosts } = message;
     this.#status = status;
@@ -90,12 +92,14 @@ export class AlertMirror {
       if (alert.cleared_ms === undefined) this.#alerts.set(alert.id, alert);
       else this.#alerts.delete(alert.id);
     }
-    // The server lists no more of them either.
+    // Keep only as many alerts as the server lists.
     for (const { id } of this.#newestFirst().slice(MAX_ACTIVE)) this.#alerts.delete(id);
     this.#hasChanged = true;
   }
 
-  /** All active alerts, unless the page is up to date. */
+  /**
+   * Returns the state for the main thread, or `undefined` if nothing changed since the last call.
+   */
   next(): ActiveAlerts | undefined {
     if (!this.#hasChanged) return undefined;
     this.#hasChanged = false;

@@ -12,7 +12,7 @@ it('alerts are unknown until the server has read them, and then found by host', 
     0,
   ]);
   const [one, other] = [alertOf(), alertOf({ id: 'b', host: 'db-1' })];
-  // Unknown is not the same as none.
+  // While the server is still reading, an empty list does not mean that there are no alerts.
   alerts.receive({
     status: { state: 'reading' },
     alerting: UNKNOWN_ALERTING,

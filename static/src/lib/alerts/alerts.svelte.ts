@@ -1,4 +1,4 @@
-/** The active alerts, as the page shows them. */
+/** Holds the active alerts and the silences as reactive state. */
 
 import { fleet } from '../fleet/fleet.svelte';
 import type {
@@ -24,38 +24,38 @@ const NONE: ActiveAlerts = {
 
 export class Alerts {
   #newest: ActiveAlerts = $state.raw(NONE);
-  /** How many active alerts each host has, listed or not; hosts without any are left out. */
+  /** The number of active alerts of each host that has any, including unlisted alerts. */
   // eslint-disable-next-line svelte/prefer-svelte-reactivity -- replaced as a whole
   #counts: ReadonlyMap<string, number> = $state.raw(new Map());
-  /** Hosts with a raised `silent` or `stopped` alert, listed or not. No other host is silent. */
+  /** The hosts with a `silent` or `stopped` alert, listed or not. Only these count as offline. */
   // eslint-disable-next-line svelte/prefer-svelte-reactivity -- replaced as a whole
   offlineHosts: ReadonlySet<string> = $state.raw(new Set());
-  /** Hosts about which no alert is raised. */
+  /** The hosts whose alerts are paused. */
   // eslint-disable-next-line svelte/prefer-svelte-reactivity -- replaced as a whole
   paused: ReadonlySet<string> = $state.raw(new Set());
   // eslint-disable-next-line svelte/prefer-svelte-reactivity -- replaced as a whole
   #reasons: ReadonlyMap<string, EndReason> = $state.raw(new Map());
   readonly #byHost: ReadonlyMap<string, readonly AlertEntry[]> = $derived(byHost(this.active));
-  /** The levels that the listed alerts give their hosts at least. */
+  /** The minimum levels that the listed alerts impose on each host; see `minLevels` in `colour`. */
   readonly minLevels: ReadonlyMap<string, readonly number[]> = $derived(
     // eslint-disable-next-line svelte/prefer-svelte-reactivity -- replaced as a whole
     new Map([...this.#byHost].map(([host, list]) => [host, minLevels(list)])),
   );
   // eslint-disable-next-line svelte/prefer-svelte-reactivity -- replaced as a whole
   #silences: ReadonlyMap<string, readonly Silence[]> = $state.raw(new Map());
-  /** The silences of each host that wait for their time. They mark nothing as silenced. */
+  /** The scheduled silences of each host. They have not begun, so they mark nothing as silenced. */
   // eslint-disable-next-line svelte/prefer-svelte-reactivity -- replaced as a whole
   planned: ReadonlyMap<string, readonly Silence[]> = $state.raw(new Map());
   readonly #indices = $derived(indicesOf(this.#counts.keys()));
-  /** Indices in the fleet of all hosts with a silence. */
+  /** The fleet indices of the hosts with an active silence. */
   readonly silencedIndices = $derived(indicesOf(this.#silences.keys()));
 
-  /** Open alerts whose problem is present now. Alerts that are not listed count as failing. */
+  /** The number of open alerts whose problem is present now. Unlisted alerts count as present. */
   readonly urgentCount: number = $derived(
     this.count - this.active.filter((alert) => isOpen(alert, 0) && isDormant(alert)).length,
   );
 
-  /** Whether the server has sent its alerts, be it none. */
+  /** Whether the server has sent its list of alerts, even an empty one. */
   get known(): boolean {
     return this.status.state !== 'reading';
   }
@@ -65,27 +65,27 @@ export class Alerts {
     return this.#newest.status;
   }
 
-  /** Whether the observer runs, as the server said last; `connection.alerting` holds for now. */
+  /** Whether the observer runs, as last reported. `connection.alerting` allows for a disconnect. */
   get alerting(): Alerting {
     return this.#newest.alerting;
   }
 
-  /** What is wrong with the server's disk and files. */
+  /** Problems with the server's disk and files. */
   get storage(): readonly StorageProblem[] {
     return this.#newest.storage ?? [];
   }
 
-  /** Why an alert ended that this page had listed. */
+  /** Why a previously listed alert ended. */
   reasonOf(id: string): EndReason | undefined {
     return this.#reasons.get(id);
   }
 
-  /** Open alerts: those that are neither acknowledged nor silenced. */
+  /** The number of open alerts, which are neither acknowledged nor silenced. */
   get count(): number {
     return this.#newest.count;
   }
 
-  /** All active alerts; more than `active` when there are very many. */
+  /** The number of active alerts. It exceeds the length of `active` when there are very many. */
   get total(): number {
     return this.#newest.total;
   }
@@ -95,12 +95,12 @@ export class Alerts {
     return this.total <= this.active.length;
   }
 
-  /** The newest first. */
+  /** The listed alerts, newest first. The server lists at most `MAX_ACTIVE`. */
   get active(): readonly AlertEntry[] {
     return this.#newest.active;
   }
 
-  /** All hosts with active alerts, be they in the fleet or not. */
+  /** The hosts with active alerts, including hosts that are not in the fleet. */
   get hosts(): string[] {
     return [...this.#counts.keys()];
   }
@@ -109,17 +109,17 @@ export class Alerts {
     return this.#counts.get(host) ?? 0;
   }
 
-  /** Alerts of a host that are among the listed ones. */
+  /** The listed alerts of a host. */
   of(host: string): readonly AlertEntry[] {
     return this.#byHost.get(host) ?? [];
   }
 
-  /** Indices in the fleet of all hosts with active alerts. */
+  /** The fleet indices of the hosts with active alerts. */
   get indices(): ReadonlySet<number> {
     return this.#indices;
   }
 
-  /** The current silences of a host, or of all hosts; in no order. */
+  /** The active silences of a host, or of all hosts, unsorted. */
   silencesOf(host?: string): readonly Silence[] {
     return host === undefined
       ? [...this.#silences.values()].flat()

@@ -1,11 +1,11 @@
-/** Requests about alerts: reads them, acknowledges them, and silences hosts. They throw `RequestError`. */
+/** Reads, acknowledges and silences alerts through the API. All requests throw `RequestError`. */
 
 import type { AlertEntry, AlertList, AlertReport, NewLabelSilence } from '../generated';
 import { apiAddress, request, send } from '../request';
 import type { AlertSelector } from './list';
 import type { Planned } from './plan';
 
-/** The most that one answer can hold. */
+/** The maximum number of alerts in one response. */
 export const MAX_ALERTS = 1_000;
 
 export interface AlertQuery extends AlertSelector {
@@ -13,7 +13,7 @@ export interface AlertQuery extends AlertSelector {
   readonly from?: number | undefined;
   readonly to?: number | undefined;
   readonly limit?: number | undefined;
-  /** Continues an earlier answer: its `next`. */
+  /** The cursor for the next page: `next` of the previous response. */
   readonly before?: string | undefined;
 }
 
@@ -40,7 +40,7 @@ export async function readAlert(id: string, signal: AbortSignal): Promise<AlertR
   return (await read(alertPath(id), signal)) as AlertReport;
 }
 
-/** All active alerts of a rule, however many answers that takes. */
+/** Reads all active alerts of a rule, page by page. */
 export async function readAllActive(rule: AlertSelector): Promise<AlertEntry[]> {
   const all: AlertEntry[] = [];
   let before: string | undefined;
@@ -65,7 +65,7 @@ export async function silenceLabel(wanted: NewLabelSilence): Promise<void> {
   await send('POST', 'label-silences', wanted);
 }
 
-/** Ends a silence in the name of `by`, unless that is empty. */
+/** Ends a silence. `by` names the user, and may be empty. */
 export async function endSilence(id: string, by: string): Promise<void> {
   const search = by === '' ? '' : `?${new URLSearchParams({ by }).toString()}`;
   await send('DELETE', `silences/${encodeURIComponent(id)}${search}`);

@@ -1,4 +1,4 @@
-/** The word and tone with which an alert is badged everywhere. Pure. */
+/** Chooses the label and the tone of an alert's badge, for all views. Pure. */
 
 import { GRADE_TONES, type Tone } from '../../ui/tone';
 import type { AlertEntry } from '../generated';
@@ -21,7 +21,7 @@ export interface AlertBadge {
   readonly tone: Tone;
 }
 
-/** High and Medium are only for metrics. Other things are down, failed or offline. */
+/** Only alerts about metrics are High or Medium. Others say Down, Failed, Offline and so on. */
 export function badgeOf(alert: AlertEntry): AlertBadge {
   if (isDormant(alert)) return { label: 'Recurring', tone: 'unknown' };
   const level = levelOfAlert(alert) ?? 'MEDIUM';

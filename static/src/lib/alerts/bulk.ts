@@ -2,10 +2,12 @@
 
 import { RequestError } from '../request';
 
-/** Browsers open six connections to a server; the rest of the page needs some. */
+/** Browsers open at most six connections to a server, and the rest of the dashboard needs some. */
 const AT_A_TIME = 4;
 
-/** After so many failures in a row the server is down, and each further one may take 15 s. */
+/**
+ * Give up after this many failures in a row: the server is down, and each request may take 15 s.
+ */
 const MAX_FAILURES = 8;
 
 export interface BulkOutcome<Item> {

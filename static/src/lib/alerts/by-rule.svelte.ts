@@ -1,6 +1,6 @@
 /**
- * All active alerts of one rule. The WebSocket lists only the newest alerts; when there are more,
- * those of the rule are read over HTTP.
+ * Collects all active alerts of one rule. The WebSocket lists only the newest alerts, so when there
+ * are more, the rule's alerts are loaded over HTTP.
  */
 
 import type { AlertEntry, AlertList } from '../generated';
@@ -9,13 +9,13 @@ import { alerts } from './alerts.svelte';
 import { alertsPath, MAX_ALERTS } from './api';
 import { isOfRule, type AlertSelector } from './list';
 
-/** With so many alerts something changes all the time. */
+/** Limits reloads, because with so many alerts the list changes all the time. */
 const REFRESH_MS = 3_000;
 
 export class ActiveByRule extends Loader<AlertList> {
   readonly #rule: () => AlertSelector;
 
-  /** Creates effects: to be called while a component is set up. */
+  /** Creates effects: call it during setup. */
   constructor(rule: () => AlertSelector) {
     const path = () => {
       const { host, resource, kind } = rule();
@@ -26,7 +26,7 @@ export class ActiveByRule extends Loader<AlertList> {
     this.#rule = rule;
   }
 
-  /** Listed alerts as they are now, others as they were a moment ago. */
+  /** The rule's alerts. Those from the WebSocket are live; the others may be a few seconds old. */
   readonly active: readonly AlertEntry[] = $derived.by(() => {
     const rule = this.#rule();
     const listed = alerts.active.filter((alert) => isOfRule(alert, rule));

@@ -1,4 +1,6 @@
-/** The level in whose colour an alert shows, and with it the thing that it is about. Pure. */
+/**
+ * Decides in which level's colour to show an alert, and the host or metric that it is about. Pure.
+ */
 
 import type { AlertEntry, Level } from '../generated';
 import { isDormant } from './recurrence';
@@ -14,20 +16,23 @@ const HIGH_KINDS: readonly AlertEntry['kind'][] = [
   'missing',
 ];
 
-/** Never LOW. `undefined` for an alert about a whole host or the hub, such as a wrong clock. */
+/**
+ * The level of an alert, never LOW. `undefined` for an alert about a whole host or the hub, such as
+ * a wrong clock.
+ */
 export function levelOfAlert({ kind, level }: AlertEntry): AlertLevel | undefined {
   if (level !== undefined) return level === 'HIGH' ? level : 'MEDIUM';
   if (kind === 'unusual') return 'MEDIUM';
   return HIGH_KINDS.includes(kind) ? 'HIGH' : undefined;
 }
 
-/** Whether the resource of an alert is what `series` measures. */
+/** Whether an alert is about the metric `series`. */
 export function isAbout({ resource, details }: AlertEntry, series: string): boolean {
   const sensor = resource === 'temperature' ? details?.sensor : undefined;
   return shows(series, sensor === undefined ? (resource ?? '') : `temperature:${sensor}`);
 }
 
-/** The highest level of the failing ones among `alerts` that `isMeant`. */
+/** The highest level among the alerts that are failing now and match `isMeant`. */
 export function highestLevel(
   alerts: readonly AlertEntry[],
   isMeant: (alert: AlertEntry) => boolean,
@@ -38,7 +43,7 @@ export function highestLevel(
   return (['HIGH', 'MEDIUM'] as const).find((level) => levels.map(levelOfAlert).includes(level));
 }
 
-/** The level of the alerts about `series`, or about any series of a kind that ends in a colon. */
+/** The highest level of the alerts about `series`. A prefix such as `disk:` means all disks. */
 export function alertLevelOf(
   alerts: readonly AlertEntry[],
   series: string,
@@ -60,10 +65,14 @@ export function withAlerts<Analysed extends Level | 'UNKNOWN' | undefined>(
   return analysedLevel === 'HIGH' ? analysedLevel : (alertLevelOf(alerts, series) ?? analysedLevel);
 }
 
-/** The least level of a host, then of its CPU, memory, swap and disks, as numbers of a row; 0 for none. */
+/**
+ * The minimum levels that a host's alerts impose on the host itself, and on its CPU, memory, swap
+ * and disks, in that order. They are encoded as in a row: 0 for no minimum, 1 for MEDIUM, 2 for
+ * HIGH.
+ */
 export function minLevels(alerts: readonly AlertEntry[]): number[] {
   const about = ['cpu', 'memory', 'swap', 'disk:'].map((series) => alertLevelOf(alerts, series));
-  // A space alert of any disk counts for the column of the fullest one.
+  // An alert about the free or used bytes of any disk also colours the disk column.
   about[3] ??= highestLevel(alerts, ({ resource = '' }) => /^disk_(free|used):/.test(resource));
   // An alert without a level, such as that of a wrong clock, is a warning.
   const hasAny = alerts.some((one) => one.cleared_ms === undefined && !isDormant(one));

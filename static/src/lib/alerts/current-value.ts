@@ -1,4 +1,7 @@
-/** The present figure of what an alert is about. The alert has that of its last message. */
+/**
+ * Looks up the current value of an alert's metric. The alert itself has only the value from its
+ * last message.
+ */
 
 import { metricOf } from '../fleet/detail';
 import type { Fleet } from '../fleet/fleet.svelte';
@@ -7,7 +10,7 @@ import type { AlertEntry } from '../generated';
 import { CURRENT_VALUE } from '../messages/alerts';
 import { partsOf } from './kinds';
 
-/** `now 41%`; empty when the page has no fresh figure. Reactive. */
+/** `now 41%`; empty when the dashboard has no fresh value. Reactive. */
 export function currentValue(alert: AlertEntry, fleet: Fleet, serverNowMs: number): string {
   const { host, resource = '', cleared_ms } = alert;
   const index = fleet.indexOf(host);
@@ -26,7 +29,7 @@ export function currentValue(alert: AlertEntry, fleet: Fleet, serverNowMs: numbe
     const metric = alert.kind === 'failed' ? undefined : metricOf(fleet.detail(host), resource);
     return metric === undefined ? '' : CURRENT_VALUE.now(format.amount(metric.value, metric.unit));
   }
-  // Only the page of a host knows each of its disks; other views know the fullest one.
+  // Only a host's page has the values of each disk. Other views have only the fullest disk.
   const disk = fleet.detail(host)?.analysis.disks?.find((one) => one.mount_point === mountPoint);
   return disk === undefined
     ? describe(columns.disk[index], format.wholePercentage, CURRENT_VALUE.fullestNow)

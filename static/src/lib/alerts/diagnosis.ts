@@ -19,20 +19,26 @@ import { isAbout } from './colour';
 const MINUTE_MS = 60_000;
 const MAX_ITEM_CHARTS = 3;
 
-/** The minutes of which an alert keeps every sample; `undefined` until they are over, for live charts. */
+/**
+ * The range around an alert's start in which history keeps every sample. `undefined` while that
+ * range has not ended, so that the charts stay live.
+ */
 export function rangeAround(startMs: number, nowMs: number): TimeRange | undefined {
   const toMs = startMs + ALERT_MINUTES_MS;
   if (nowMs < toMs) return undefined;
   return between(Math.max(0, startMs - ALERT_MINUTES_MS), toMs) ?? undefined;
 }
 
-/** The time in which other changes are looked for. */
+/** The span that "What else changed" searches. */
 export const changesSpan = (startMs: number): Span => ({
   fromMs: Math.max(0, startMs - MINUTE_MS),
   toMs: startMs + ALERT_MINUTES_MS,
 });
 
-/** The chart of the alert's metric, or the first charts of its item, or else CPU and memory. */
+/**
+ * Chooses the first charts of a failed item, or the chart of the alert's metric, or else the charts
+ * of CPU and memory.
+ */
 export function chartsOfAlert(
   alert: AlertEntry,
   liveUnits: ReadonlyMap<string, string>,

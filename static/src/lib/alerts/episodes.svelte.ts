@@ -1,4 +1,7 @@
-/** All alerts of one host in the range of its charts: past ones from the server, active ones live. */
+/**
+ * Collects a host's alerts for the time range of its charts. Past alerts are loaded over HTTP, and
+ * active ones are live.
+ */
 
 import type { Semaphore } from '../charts/semaphore';
 import type { AlertEntry } from '../generated';
@@ -10,14 +13,14 @@ import { earlierEpisodes, latestEpisode, startOf } from './recurrence';
 /** More marks cannot be distinguished in a chart. */
 const MAX_EPISODES = 500;
 
-/** The earlier episodes of a recurring alert cost one request. */
+/** Limits requests, because the earlier episodes of each recurring alert need one. */
 const MAX_RECURRING = 8;
 
 type Range = Pick<AlertQuery, 'from' | 'to'>;
 
 interface Past {
   readonly alerts: readonly AlertEntry[];
-  /** The earlier episodes of those that recur. */
+  /** The earlier episodes of the recurring alerts. */
   readonly earlier: readonly AlertEntry[];
   readonly hasMore: boolean;
 }
@@ -53,7 +56,7 @@ export class Episodes {
 
   readonly active: readonly AlertEntry[] = $derived.by(() => this.#hostAlerts.active);
 
-  /** Changes when an alert is raised, returns or is cleared: then the past has to be read again. */
+  /** Changes when an alert is raised, recurs or is cleared, so that past alerts can be reloaded. */
   readonly activeKey: string = $derived(
     this.active.map((alert) => `${alert.id}@${startOf(alert)}`).join(' '),
   );
@@ -70,12 +73,12 @@ export class Episodes {
     return this.#past.latest?.hasMore ?? false;
   }
 
-  /** Why past alerts are missing. */
+  /** Why the past alerts could not be loaded. */
   get problem() {
     return this.#past.problem;
   }
 
-  /** Reads the alerts of a range, also if it is the same as before. */
+  /** Loads the alerts of a range. It reloads them if the range is unchanged. */
   read(range: Range): void {
     this.#range = range;
     this.#past.reload();

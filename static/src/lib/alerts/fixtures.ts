@@ -1,4 +1,4 @@
-/** An alert that tests share; not part of the page. */
+/** Builds alerts for tests. */
 
 import type { AlertEntry } from '../generated';
 

@@ -1,4 +1,7 @@
-/** Kinds of alerts, and the hosts of those that are about no machine. */
+/**
+ * Defines the kinds of alerts, and the pseudo-hosts and special resources that alerts can name. A
+ * resource's family is the part before its first colon.
+ */
 
 import type { AlertEntry, AlertKind } from '../generated';
 
@@ -16,34 +19,37 @@ export const KINDS = [
   'pipeline',
 ] as const satisfies readonly AlertKind[];
 
-/** `['disk', '/var']` of `disk:/var`, `['cpu', '']` of `cpu`. */
+/** Splits a resource: `['disk', '/var']` for `disk:/var`, `['cpu', '']` for `cpu`. */
 export function partsOf(resource: string): [family: string, part: string] {
   const colon = resource.indexOf(':');
   return colon < 0 ? [resource, ''] : [resource.slice(0, colon), resource.slice(colon + 1)];
 }
 
-/** The host of alerts about the way from trackers to the server. */
+/** The pseudo-host of alerts about the hub, and the pipeline from trackers to the server. */
 export const PIPELINE_HOST = 'resources.pipeline';
 
-/** The host of alerts about checks and their certificates. */
+/** The pseudo-host of alerts about checks and their certificates. */
 export const CHECKS_HOST = 'resources.checks';
 
 export const isRealHost = (host: string): boolean => host !== PIPELINE_HOST && host !== CHECKS_HOST;
 
-/** The kind of the list of a place, and the family of the resource of a check that is down. */
+/**
+ * The kind of the list in which a location reports its checks. It is also the resource family of
+ * the alert about a check that is down.
+ */
 export const CHECK = 'check';
 
-/** A job is the check with this before its name. */
+/** The prefix of a job's check: the job `backup` is the check `job:backup`. */
 export const JOB = 'job:';
 
-/** The name of the job, if `check` is one. */
+/** The job's name if `check` is a job, and otherwise `undefined`. */
 export const jobOf = (check: string): string | undefined =>
   check.startsWith(JOB) ? check.slice(JOB.length) : undefined;
 
-/** The family of the resource of the alert about the certificate of a check. */
+/** The resource family of the alert about a check's certificate. */
 export const CERTIFICATE = 'certificate';
 
-/** The resource of the `failed` alert of a place whose checks all fail. */
+/** The resource of the `failed` alert about a location whose checks all fail. */
 export const CUT_OFF = 'cut-off';
 
 /** The name of the check that an alert or a silence is about. */
@@ -55,20 +61,20 @@ export function checkOf({
   return host === CHECKS_HOST && name !== '' ? name : undefined;
 }
 
-/** The resource of the `failed` alert of a host whose name two machines use. */
+/** The resource of the `failed` alert about two hosts that use the same name. */
 export const SHARED_NAME = 'host-name';
 
 /** The resource of the `failed` alert about the hub's own disk. */
 export const HUB_DISK = 'hub-disk';
 
-/** The `resource` of the alert about the hub's own certificates. */
+/** The resource of the alert about the hub's own certificates. */
 export const HUB_CERTIFICATE = 'hub-certificate';
 
 /** The resource of the `failed` alert while no web server receives the pings of jobs. */
 export const HUB_PINGS = 'hub-pings';
 
-/** The family of the resource of the `failed` alert about a notification target. */
+/** The resource family of the `failed` alert about a notification channel. */
 export const NOTIFICATION = 'notification';
 
-/** The family of the resource of the `failed` alert about a list that is unknown. */
+/** The resource family of the `failed` alert about a list whose state is unknown. */
 export const LIST = 'list';

@@ -1,4 +1,4 @@
-/** Selects and sorts alerts, and finds the chart range that shows one. Pure. */
+/** Filters and sorts alerts, and builds the links to their charts and history. Pure. */
 
 import { between, rangeQuery, type RangeQuery } from '../charts/range';
 import type { Grade } from '../fleet/levels';
@@ -16,7 +16,7 @@ export type AlertTab = (typeof TABS)[number];
 export const ORDERS = ['newest', 'oldest', 'level', 'host', 'rule'] as const;
 export type Order = (typeof ORDERS)[number];
 
-/** A list of up to so many alerts needs no filters. */
+/** A list with at most this many alerts is shown without filters. */
 export const FEW_ALERTS = 8;
 
 /** Selects alerts by exact values; `undefined` means any. */
@@ -26,7 +26,7 @@ export interface AlertSelector {
   readonly kind?: string | undefined;
 }
 
-/** The one of `choices` that equals `text`, or else the first. */
+/** Returns `text` if it is among `choices`, and otherwise the first choice. */
 export function oneOrFirst<T extends string>(choices: readonly [T, ...T[]], text?: string): T {
   return choices.find((choice) => choice === text) ?? choices[0];
 }
@@ -48,7 +48,7 @@ export function isSilenced({ silenced_until_ms }: AlertEntry, serverNowMs: numbe
   return silenced_until_ms !== undefined && silenced_until_ms > serverNowMs;
 }
 
-/** What `level:` in a filter compares an alert with. */
+/** The grade of an alert, for sorting and for the filter term `level:`. */
 export function gradeOf(alert: AlertEntry): Grade {
   if (isDormant(alert)) return 'LOW';
   const { kind } = alert;
@@ -57,7 +57,10 @@ export function gradeOf(alert: AlertEntry): Grade {
 
 const RANK = { SILENT: 0, HIGH: 1, MEDIUM: 2, LOW: 3 } as const;
 
-/** A failure without a level counts as HIGH, and that of all hosts as the worst. */
+/**
+ * The sort rank of an alert. One without a level counts as HIGH. A pipeline alert affects all
+ * hosts, so it ranks with offline hosts at the top.
+ */
 function rank(alert: AlertEntry): number {
   const grade = alert.kind === 'pipeline' && !isDormant(alert) ? 'SILENT' : gradeOf(alert);
   return RANK[grade === 'UNKNOWN' ? 'HIGH' : grade];
@@ -76,7 +79,10 @@ const COMPARE: Readonly<Record<Order, (a: AlertEntry, b: AlertEntry, nameOf: Nam
   rule: (a, b) => compareNames(ruleOf(a), ruleOf(b)),
 };
 
-/** In the given order, but open alerts before all others, and among them failing ones first. */
+/**
+ * Sorts open, failing alerts first, then open ones between two episodes, then all others. `order`
+ * applies within each of these groups.
+ */
 export function ordered(
   list: readonly AlertEntry[],
   order: Order,
@@ -97,7 +103,7 @@ export function ordered(
 
 /** Up to `max` open alerts, the highest level first, without sorting all of `newestFirst`. */
 export function mostUrgent(newestFirst: readonly AlertEntry[], max: number): AlertEntry[] {
-  // The server removes the end of a silence when it has come, so this needs no clock.
+  // No clock is needed: the server removes `silenced_until_ms` when the silence ends.
   const open = newestFirst.filter((alert) => isOpen(alert, 0));
   return Object.values(RANK)
     .flatMap((wanted) => open.filter((alert) => rank(alert) === wanted).slice(0, max))
@@ -110,12 +116,13 @@ const MAX_MARGIN_MS = 12 * 3_600_000;
 
 /** The range of a host's charts that shows an alert and some time around it. */
 export function chartRange({ since_ms, cleared_ms }: AlertEntry, serverNowMs: number): RangeQuery {
-  // In whole minutes, so that the link stays the same for a while.
+  // Round up to a whole minute, so that the link does not change with every tick.
   const nowMs = Math.ceil(serverNowMs / MINUTE_MS) * MINUTE_MS;
   const endMs = cleared_ms ?? nowMs;
   const share = (endMs - since_ms) / 4;
   const marginMs = Math.min(MAX_MARGIN_MS, Math.max(MIN_MARGIN_MS, share));
-  // Of an old alert, only a range inside its kept minutes has single samples.
+  // History keeps every sample of the minutes around an alert's start. For an old alert, only a
+  // range within those minutes still shows single samples.
   const keptMs = since_ms + ALERT_MINUTES_MS;
   const latestMs = endMs <= keptMs ? Math.min(nowMs, keptMs) : nowMs;
   const toMs = Math.max(since_ms + MINUTE_MS, Math.min(latestMs, endMs + marginMs));
@@ -123,19 +130,22 @@ export function chartRange({ since_ms, cleared_ms }: AlertEntry, serverNowMs: nu
   return range === null ? {} : rangeQuery(range);
 }
 
-/** The address of earlier alerts of the same rule and host. */
+/** The link to earlier alerts of the same rule and host. */
 export function historyLink({ host, kind, resource = '' }: AlertEntry): string {
   return formatHash('alerts', { show: 'history', host, kind, resource });
 }
 
-/** The address of the check or the machine of an alert; `undefined` when it has neither. */
+/** The link to the check or host that an alert is about; `undefined` for a pseudo-host. */
 export function subjectLink(alert: AlertEntry, query: Query = {}): string | undefined {
   const check = checkOf(alert);
   if (check !== undefined) return formatHash({ check }, query);
   return isRealHost(alert.host) ? formatHash({ host: alert.host }, query) : undefined;
 }
 
-/** The address of the chart at the start of the latest episode. The hub has only a history. */
+/**
+ * The link to the chart at the start of the alert's latest episode. An alert about the hub has no
+ * chart, and links to its earlier alerts instead.
+ */
 export function chartLink(entry: AlertEntry, serverNowMs: number): string {
   const alert = latestEpisode(entry);
   const { host, since_ms, resource = '' } = alert;

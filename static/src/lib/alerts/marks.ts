@@ -1,14 +1,14 @@
-/** Which alerts a chart marks, and where; alerts that are close together share a mark. Pure. */
+/** Decides which alerts a chart marks, and where. Alerts close together share a mark. Pure. */
 
 import type { Span } from '../charts/range';
 import type { AlertEntry } from '../generated';
 import { isAbout, levelOfAlert } from './colour';
 
-/** One mark on a chart; its ends are shares of the range shown. */
+/** One mark on a chart. `from` and `to` are fractions of the visible range, from 0 to 1. */
 export interface Mark {
   readonly from: number;
   readonly to: number;
-  /** The earliest first. */
+  /** The alerts that share the mark, earliest first. */
   readonly alerts: readonly AlertEntry[];
   /** The highest level of its alerts. */
   readonly level: AlertEntry['level'];
@@ -31,7 +31,9 @@ export function alertsOfChart(
   );
 }
 
-/** The marks in a chart of this width; active alerts end now. */
+/**
+ * Computes the marks for a chart that is `widthPx` wide. An active alert's mark ends at `nowMs`.
+ */
 export function marksOf(
   list: readonly AlertEntry[],
   { fromMs, toMs }: Span,

@@ -1,18 +1,18 @@
-/** Finds the name that somebody probably meant. Pure. */
+/** Suggests the host or label that the user probably meant, after a typo. Pure. */
 
 const MAX_EDITS = 2;
 
-/** Without differences that are hard to see: case, `O` and `0`, `l` and `1`. */
+/** Normalises differences that are hard to see: case, `O` and `0`, and `I`, `l` and `1`. */
 const folded = (name: string) => name.toLowerCase().replaceAll('o', '0').replace(/[il]/g, '1');
 
 /**
- * The nearest of `names`, if any is near. The first part of a host name stands for all of it, and
- * so does the value of a label.
+ * The name with the smallest edit distance to `typed`, if any is close enough. A host name also
+ * matches by the part before its first dot, and a label by its value.
  */
 export function nearest(typed: string, names: Iterable<string>): string | undefined {
   const wanted = folded(typed);
   let best: string | undefined;
-  // Two edits turn a very short name into any other.
+  // Allow fewer edits for short names, or any of them would match any other.
   let max = Math.min(MAX_EDITS, wanted.length >> 1);
   for (const name of names) {
     const whole = folded(name);
@@ -26,7 +26,7 @@ export function nearest(typed: string, names: Iterable<string>): string | undefi
   return best;
 }
 
-/** Whether at most `edits` insertions, deletions, changes or swaps make `b` of `a`. */
+/** Whether at most `edits` insertions, deletions, substitutions or swaps turn `a` into `b`. */
 function isNear(a: string, b: string, edits: number): boolean {
   if (edits === 0) return a === b;
   if (Math.abs(a.length - b.length) > edits) return false;

@@ -1,4 +1,4 @@
-/** What the form says about the times of a silence, and the fields of the request for that. Pure. */
+/** Validates the schedule in the silence form, and converts it to the fields of a request. Pure. */
 
 import { inputValue } from '../charts/times';
 import type { NewSilence, Repeat, Weekday } from '../generated';
@@ -16,7 +16,7 @@ const SHORTEST_MONTH_DAYS = 28;
 
 export interface Plan {
   isLater: boolean;
-  /** A time as it was typed. */
+  /** The start time as the user typed it. */
   begin: string;
   repeat: (typeof REPEATS)[number];
   days: Weekday[];
@@ -29,14 +29,14 @@ export interface Plan {
 
 export type Planned = Pick<NewSilence, 'from_ms' | 'repeat' | 'maintenance' | 'notice'>;
 
-/** Maintenance is planned ahead: it begins with the next full hour. Other silences begin now. */
+/** The form's defaults. Maintenance begins at the next full hour, and other silences begin now. */
 export function newPlan(nowMs: number, isMaintenance: boolean): Plan {
   const begin = `${inputValue(nowMs + HOUR_MS).slice(0, 13)}:00`;
   const once = { repeat: 'never' as const, days: [], dayOfMonth: null, lastDay: '' };
   return { isLater: isMaintenance, begin, ...once, isMaintenance, notice: '' };
 }
 
-/** The days of a series that begins with `plan`, until the user chooses others. */
+/** The default weekday and day of the month for a repeating silence: those of its start. */
 export function firstDays(plan: Plan, nowMs: number): Pick<Plan, 'days' | 'dayOfMonth'> {
   const date = new Date((plan.isLater ? fromTyped(plan.begin, nowMs, 'next') : null) ?? nowMs);
   const days = WEEKDAYS.filter((_, index) => index === (date.getDay() + 6) % 7);
@@ -45,11 +45,11 @@ export function firstDays(plan: Plan, nowMs: number): Pick<Plan, 'days' | 'dayOf
 
 export const localZone = () => new Intl.DateTimeFormat().resolvedOptions().timeZone;
 
-/** The fields of the request, or a sentence that says what to correct. */
+/** Returns the fields of the request, or an error message that says what to correct. */
 export function planned(plan: Plan, forMs: number, nowMs: number): Planned | string {
   const fromMs = plan.isLater ? fromTyped(plan.begin, nowMs, 'next') : nowMs;
   if (fromMs === null) return unreadableTime(plan.begin, 'next');
-  // People type no seconds, so the present minute is allowed.
+  // Users type no seconds, so the current minute does not count as past.
   if (fromMs <= nowMs - MINUTE_MS) return PROBLEMS.past;
   const repeat = plan.repeat === 'never' ? undefined : repeatOf(plan, fromMs, forMs);
   if (typeof repeat === 'string') return repeat;
@@ -74,7 +74,7 @@ function repeatOf(plan: Plan, fromMs: number, forMs: number): Repeat | string {
   if (plan.lastDay === '') return repeat;
   const lastMs = fromTyped(plan.lastDay + inputValue(fromMs).slice(10), fromMs);
   if (lastMs === null || lastMs < fromMs - MINUTE_MS) return PROBLEMS.endsEarly;
-  // The server's "now" is a moment later than ours.
+  // A silence that begins now starts slightly later on the server, so allow an extra minute.
   return { ...repeat, until_ms: lastMs + forMs + (plan.isLater ? 0 : MINUTE_MS) };
 }
 

@@ -1,4 +1,4 @@
-/** The episodes of an alert whose problem keeps returning. Pure. */
+/** Splits a recurring alert into its episodes. Pure. */
 
 import type { AlertEntry, AlertEpisode } from '../generated';
 
@@ -16,7 +16,7 @@ export function latestEpisode(alert: AlertEntry): AlertEntry {
   return { ...alert, since_ms: startOf(alert), ...(endMs !== undefined && { cleared_ms: endMs }) };
 }
 
-/** The `ended` episodes before the latest, as cleared alerts. Their values are not stored. */
+/** Converts the `ended` episodes before the latest to cleared alerts. Episodes store no values. */
 export function earlierEpisodes(alert: AlertEntry, ended: readonly AlertEpisode[]): AlertEntry[] {
   const { host, kind, resource, level } = alert;
   return ended

@@ -1,8 +1,8 @@
-/** Connects the resources of alerts and rules with the series of charts. Pure. */
+/** Maps the resources that alerts and rules name to the series that charts draw. Pure. */
 
 import { readMetric, STATE_COLUMN } from '../metrics';
 
-/** Every name that an alert or a rule about a series can have, the most exact first. */
+/** The resource names under which an alert or a rule can refer to `series`, most specific first. */
 export function resourcesFor(series: string): string[] {
   if (series === 'load_1m') return [series, 'load'];
   if (series === 'cpu_iowait') return [series, 'iowait'];
@@ -13,7 +13,7 @@ export function resourcesFor(series: string): string[] {
     : [series];
 }
 
-/** Metrics without history, and the resource whose chart comes closest to each. */
+/** Maps metrics that have no history to the resource with the most similar chart. */
 const STAND_INS: readonly (readonly [RegExp, string])[] = [
   [/^disk_(?:free|used|total)(:.+)/, 'disk$1'],
   [/^inodes_(?:used|total)(:.+)/, 'inodes$1'],
@@ -24,7 +24,7 @@ const STAND_INS: readonly (readonly [RegExp, string])[] = [
   [/^process:.+:(cpu|memory)$/, '$1'],
 ];
 
-/** Whether the chart of `series` shows what an alert about `resource` is about. */
+/** Whether the chart of `series` is the right one for an alert about `resource`. */
 export function shows(series: string, resource: string): boolean {
   const names = resourcesFor(series);
   if (resource === 'temperature') return series.startsWith('temperature:');

@@ -1,4 +1,4 @@
-/** Joins the silences that one action began, so that they are shown and ended together. Pure. */
+/** Groups the silences that one action created, so that they are shown and ended together. Pure. */
 
 import { labelText } from '../fleet/label';
 import type { Info, Silence } from '../generated';
@@ -8,11 +8,11 @@ export type HostsByLabel = ReadonlyMap<string, readonly string[]>;
 
 export interface SilenceGroup {
   readonly silences: readonly [Silence, ...Silence[]];
-  /** The label that stands for exactly their hosts; a silence does not store it. */
+  /** The label that exactly these hosts have. It is inferred, because silences do not store it. */
   readonly label?: string | undefined;
 }
 
-/** The silences of many alerts are requested one by one, at most this far apart. */
+/** A bulk action creates its silences one by one, at most this far apart. */
 const MAX_GAP_MS = 2_000;
 
 export function hostsByLabel(infos: readonly Info[]): HostsByLabel {
@@ -23,7 +23,7 @@ export function hostsByLabel(infos: readonly Info[]): HostsByLabel {
   return hosts;
 }
 
-/** `silences` are in the order of their ends, and so are the groups. */
+/** Groups `silences`, which must be sorted by their end. The groups keep that order. */
 export function grouped(silences: readonly Silence[], labels: HostsByLabel): SilenceGroup[] {
   const actionOf = ({ from_ms, until_ms, by, reason, repeat, maintenance, notice }: Silence) =>
     JSON.stringify([until_ms - from_ms, by, reason, repeat, maintenance, notice]);
@@ -32,7 +32,7 @@ export function grouped(silences: readonly Silence[], labels: HostsByLabel): Sil
 
   const shared = [...labels].filter(([, hosts]) => hosts.length > 1);
   const groups: SilenceGroup[] = [];
-  /** The last group without a label, by action. */
+  /** For each action, the latest group without a label. Further silences may join it. */
   const growing = new Map<string, Silence[]>();
   for (const same of byTime.values()) {
     const label = same.length > 1 ? labelOf(same, shared) : undefined;

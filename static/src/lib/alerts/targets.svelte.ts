@@ -1,4 +1,4 @@
-/** The hosts and labels that pickers offer. They are collected only while somebody reads them. */
+/** Lists the hosts and labels that pickers suggest. The lists are computed only while in use. */
 
 import { hostTitle } from '../fleet/display-names.svelte';
 import { fleet } from '../fleet/fleet.svelte';
@@ -18,13 +18,13 @@ class Targets {
 
   readonly labels: HostsByLabel = $derived(hostsByLabel(this.#infos));
 
-  /** Those of the fleet, and those that only have an alert. */
+  /** The hosts of the fleet, and the hosts that are known only from an alert. */
   readonly hosts: readonly string[] = $derived([
     ...this.#infos.map(({ host }) => host),
     ...alerts.hosts.filter((host) => isRealHost(host) && fleet.indexOf(host) === undefined),
   ]);
 
-  /** The hub and the checks, whose alerts belong to no host. */
+  /** The pseudo-hosts of the hub and of the checks. */
   get others(): string[] {
     return [PIPELINE_HOST, ...(connection.hasChecks ? [CHECKS_HOST] : [])];
   }
@@ -41,7 +41,7 @@ class Targets {
     return titled.length === 1 ? titled[0] : undefined;
   }
 
-  /** The hosts that have `typed` in their name or display name. */
+  /** The hosts whose name or display name contains `typed`. */
   matching(typed: string): string[] {
     const part = typed.trim().toLowerCase();
     return this.hosts.filter((host) => `${host}\n${hostTitle(host)}`.toLowerCase().includes(part));

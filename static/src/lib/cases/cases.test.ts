@@ -1,4 +1,4 @@
-/** What the dashboard repeats of the hub. Its Rust tests read the same files. */
+/** Tests the logic that exists in both TypeScript and Rust. The Rust tests read the same tables. */
 
 import { expect, it } from 'vitest';
 import { parseFilter } from '../filter/filter';

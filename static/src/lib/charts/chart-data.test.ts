@@ -211,7 +211,7 @@ describe('the data of a script', () => {
 });
 
 describe('a host that samples less often than once a column', () => {
-  /** The line of samples in these columns of 10 s. */
+  /** Returns the line for samples in the given columns, each of which is 10 s wide. */
   function lineOf(columns: number[], maxGapMs: number) {
     const all = Array.from({ length: 40 }, (_, i) => (columns.includes(i) ? i : null));
     return joined(CPU, responseOf({ cpu: ofAverages(...all) }), [], maxGapMs).lines[0]?.average;

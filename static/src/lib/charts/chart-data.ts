@@ -4,7 +4,7 @@ import type { HistoryResponse, HistorySeries } from './history';
 import { GAP_DISTANCES, type TailSample } from './live-tail';
 import type { Span } from './range';
 
-/** One line over time; `null` is a gap. All lists are as long as `timesMs` of its chart. */
+/** One line over time; `null` is a gap. Each array is as long as the chart's `timesMs`. */
 export interface LineData {
   readonly minimum: readonly (number | null)[];
   readonly average: readonly (number | null)[];
@@ -28,8 +28,10 @@ interface GrowingLine {
 const emptyLine = (): GrowingLine => ({ minimum: [], average: [], maximum: [], samples: [] });
 
 /**
- * The data of some lines, each the sum of one or more resources. Live samples begin where history
- * ends; those further apart than `maxGapMs` have a gap between them, unless only the page missed some.
+ * Builds the data of `lines`, each of which is the sum of one or more resources.
+ *
+ * Live samples begin where history ends. Two samples more than `maxGapMs` apart get a gap between
+ * them, unless the host did send the samples in between and only the dashboard missed them.
  */
 export function joined(
   lines: readonly (readonly string[])[],
@@ -41,7 +43,7 @@ export function joined(
   const grown: GrowingLine[] = lines.map(emptyLine);
   if (response !== undefined) addHistory(lines, response, maxGapMs, timesMs, grown);
   const lastMs = timesMs.at(-1);
-  // The last second has its samples already, and they may be from its very end.
+  // History covers all of its last second, so live samples from that second would be duplicates.
   const restMs = response !== undefined && hasSeconds(response) ? response.stepMs - 1 : 0;
   const historyEndMs = lastMs === undefined ? undefined : lastMs + restMs;
   const seamMs = Math.max(maxGapMs, GAP_DISTANCES * (response?.stepMs ?? 0));
@@ -78,10 +80,10 @@ function addHistory(
     all.some((parts) => parts.some((part) => (part?.average[column] ?? null) !== null)),
   );
   const distances = filled.map((column, i) => column - (filled[i - 1] ?? -1));
-  // Empty columns at the end are no gap: the live samples may fill them.
+  // Stop at the last filled column. Empty columns after it are no gap: live samples may fill them.
   filled.forEach((end, i) => {
     const distance = distances[i] ?? 1;
-    // Nor are those between two samples of a host that samples less often than once a column.
+    // Skip the empty columns between two samples of a host whose interval is longer than a column.
     const isDue = (distance - 0.5) * response.stepMs < maxGapMs || isRegular(distances, i);
     for (let column = isDue ? end : end - distance + 1; column <= end; column += 1) {
       timesMs.push(columnTimeMs(response, column));
@@ -93,8 +95,9 @@ function addHistory(
 }
 
 /**
- * Whether the distance at `position` is one of three similar ones in a row. That shows the interval of a
- * host that promises none, or had another one then. The first distance is from the edge of the range.
+ * Whether the distance at `position` is one of three similar distances in a row. This detects the
+ * interval of a host that announces none, or that had a different one at the time. The first
+ * distance is ignored, because it is measured from the edge of the range.
  */
 function isRegular(distances: readonly number[], position: number): boolean {
   return [position - 2, position - 1, position].some((first) => {
@@ -103,20 +106,20 @@ function isRegular(distances: readonly number[], position: number): boolean {
   });
 }
 
-/** Whether the columns are so narrow that their start names the second of their samples. */
+/** Whether the columns hold raw samples and are at most one second wide. */
 function hasSeconds({ tier, stepMs }: HistoryResponse): boolean {
   return tier === 'raw' && stepMs <= 1_000;
 }
 
 /**
- * Where a column is drawn: a second at its start, a wider column in its middle, and the last one in
- * the middle of the part that has passed.
+ * The time at which a column is drawn. A one-second column is drawn at its start, and a wider one
+ * in its middle. The last column is drawn in the middle of the part that has elapsed.
  */
 function columnTimeMs(response: HistoryResponse, column: number): number {
   const { tier, timestampsMs, stepMs, fromMs, toMs } = response;
   const startMs = timestampsMs[column] ?? 0;
   if (hasSeconds(response)) return startMs;
-  // The interval of a host may be longer than the range, which must still show its sample.
+  // A raw column can be wider than the whole range. Its sample must still be drawn inside it.
   const firstMs = tier === 'raw' ? Math.max(startMs, fromMs) : startMs;
   return (firstMs + Math.max(firstMs, Math.min(startMs + stepMs, toMs))) / 2;
 }
@@ -136,8 +139,8 @@ function pushColumn(
     low: part?.minimum[column] ?? 0,
     high: part?.maximum[column] ?? 0,
   }));
-  // The parts of a sum peak at different times, so their maxima must not be added. While one part
-  // was at its maximum, the others were at least at their minima: the sum has reached that.
+  // The parts of a sum peak at different times, so their maxima must not be added. Use a bound that
+  // the sum certainly reached: one part at its maximum, and the others at their minima.
   const lows = sum(ranges.map(({ low }) => low)) ?? 0;
   const highs = sum(ranges.map(({ high }) => high)) ?? 0;
   const minimum = Math.min(average, ...ranges.map(({ low, high }) => low + (highs - high)));
@@ -164,15 +167,19 @@ function sum(values: readonly (number | null)[]): number | null {
   return total;
 }
 
-/** A script may be late by more than a whole interval before its line has a gap. */
+/**
+ * A custom metric's line has a gap after this many times the usual distance between its values, so
+ * a script may be late by more than a whole interval.
+ */
 const SCRIPT_GAP_DISTANCES = 2.5;
 
-/** A list holds for this many of its periods. */
+/** The values of a list stay valid for this many of its periods. */
 const LIST_GAP_PERIODS = 3;
 
 /**
- * The data of a series of a list or a script, whose values are mostly further apart than columns. Its
- * line has a gap where its list was unknown or, without a period, where a value came unusually late.
+ * Builds the data of a series from a list or a script, whose values are usually several columns
+ * apart. The line has a gap where the list was unknown. If the period `everyMs` is unknown, it has
+ * a gap where a value came unusually late.
  */
 export function joinedSparse(
   series: string,
@@ -183,14 +190,14 @@ export function joinedSparse(
   const data = joined([[series]], response, tail, Infinity);
   const points = pointsOf(data);
   const [timeMs, average] = response?.series.get(series)?.previous ?? [];
-  // The line enters the chart from the left.
+  // Prepend the last value before the range, so that the line enters the chart from the left.
   if (timeMs !== undefined && average !== undefined && timeMs < (points[0]?.timeMs ?? 0)) {
     points.unshift({ timeMs, column: -1, average });
   }
   return withGaps(data, points, response?.stepMs ?? 0, everyMs);
 }
 
-/** The data of the lines of a stack. It has a gap where its list was unknown, or had no values. */
+/** Builds the data of a stacked chart. It has a gap where its list was unknown or had no values. */
 export function joinedStack(
   lines: readonly (readonly string[])[],
   response: HistoryResponse | undefined,
@@ -201,7 +208,7 @@ export function joinedStack(
   return withGaps(data, pointsOf(data), response?.stepMs ?? 0, everyMs);
 }
 
-/** A column in which some line has a value. That before the range has an `average` of its own. */
+/** A column in which some line has a value. Only the point before the range has an `average`. */
 interface Point {
   readonly timeMs: number;
   readonly column: number;
@@ -214,7 +221,7 @@ function pointsOf({ timesMs, lines }: ChartData): Point[] {
   );
 }
 
-/** The `points` of `data`, with a gap between those that are too far apart. */
+/** Reduces `data` to its `points`, and inserts a gap between points that are too far apart. */
 function withGaps(
   data: ChartData,
   points: readonly Point[],
@@ -245,7 +252,7 @@ function withGaps(
   return { timesMs, lines };
 }
 
-/** The upper edge of each line, on top of those before it. An absent item has no height. */
+/** The upper edge of each area in a stacked chart. An item without a value adds no height. */
 export function edgesOfStack({ timesMs, lines }: ChartData): (number | null)[][] {
   const isGap = timesMs.map((_, column) => lines.every(({ average }) => average[column] === null));
   const tops = timesMs.map(() => 0);
@@ -257,8 +264,8 @@ export function edgesOfStack({ timesMs, lines }: ChartData): (number | null)[][]
 }
 
 /**
- * The line of each item of a stack: its upper edge, or its own maximum where that is above the whole
- * stack. Maxima are never added, as items peak at different times.
+ * The line to draw for each item of a stack: its upper edge, or its own maximum where that exceeds
+ * the whole stack. Maxima are never added, because items peak at different times.
  */
 export function peaksOfStack(
   { lines }: ChartData,
@@ -272,7 +279,7 @@ export function peaksOfStack(
   );
 }
 
-/** The figures of a line over a range, for the table below its chart. */
+/** The statistics of a line over a range, for the table below its chart. */
 export interface Summary {
   readonly latest: number;
   readonly minimum: number;
@@ -281,7 +288,7 @@ export interface Summary {
   readonly maximum: number;
 }
 
-/** Summarises a line over a span; `null` when it has nothing there. */
+/** Summarises a line over a span; `null` when it has no value there. */
 export function summarised(data: ChartData, index: number, { fromMs, toMs }: Span): Summary | null {
   const line = data.lines[index];
   if (line === undefined) return null;
@@ -314,8 +321,8 @@ export function nearest(timesMs: readonly number[], instantMs: number): number {
 }
 
 /**
- * The time `steps` columns after the one at `instantMs`, among the columns of a span that have data;
- * `undefined` when there is none.
+ * Moves the cursor: returns the time `steps` columns after the one nearest to `instantMs`. Only
+ * columns that are in the span and have data count; `undefined` when there are none.
  */
 export function stepped(
   data: ChartData,

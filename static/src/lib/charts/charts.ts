@@ -1,8 +1,8 @@
-/** Which charts a host has, and the lines of each. Pure. */
+/** Decides which charts a host has, and which lines each of them shows. Pure. */
 
 import { familyUnit, hasHistory, isOfList, isSparse } from '../metrics';
 
-/** How a chart scales and writes its values. `plain` follows the values, and fits any unit. */
+/** How a chart scales and formats its values. `plain` scales to the values, and suits any unit. */
 export type Unit = 'percentage' | 'load' | 'rate' | 'operations' | 'celsius' | 'plain';
 
 const UNITS = new Map<string, Unit>([
@@ -12,7 +12,10 @@ const UNITS = new Map<string, Unit>([
   ['°C', 'celsius'],
 ]);
 
-/** For a series in this unit. Those of lists and scripts may be negative, or above 100 %. */
+/**
+ * Chooses the scale for a series whose unit is `symbol`. Series of lists and scripts are always
+ * `plain`, because they may be negative or above 100 %.
+ */
 export function drawnAs(series: string, symbol = familyUnit(series)): Unit {
   return isSparse(series) ? 'plain' : (UNITS.get(symbol) ?? 'plain');
 }
@@ -22,17 +25,17 @@ export type ChartTopic = 'cpu' | 'disks' | 'network' | 'lists' | 'other';
 
 export interface Line {
   readonly name: string;
-  /** Resources that the line is the sum of; mostly one. */
+  /** The resources whose sum the line shows; usually just one. */
   readonly parts: readonly string[];
   /** Whether it stands for all items of a stack that have no line of their own. */
   readonly isOthers?: boolean;
 }
 
-/** One column of all items of a list, drawn on top of each other. */
+/** A stacked chart, which shows one column of a list with an area for each item. */
 export interface Stack {
   /** Such as `container:*:cpu`. */
   readonly pattern: string;
-  /** The metric of the host that the items share. */
+  /** The host metric that the items are shares of, such as `cpu`. */
   readonly partOf: string;
 }
 
@@ -41,10 +44,10 @@ export interface Chart {
   readonly heading: string;
   readonly topic: ChartTopic;
   readonly unit: Unit;
-  /** The unit of a plain chart, if it is written behind each value. */
+  /** The unit of a plain chart, if it is short enough to follow each value. */
   readonly symbol?: string;
   readonly lines: readonly Line[];
-  /** The lines of a stack follow from its values in the range; until then it has none. */
+  /** Set for a stacked chart. Its `lines` stay empty until the values in the range are known. */
   readonly stack?: Stack;
 }
 
@@ -85,8 +88,8 @@ export const MAX_LINES = 6;
 export const MEMORY_PARTS = 'memory-parts';
 
 /**
- * The charts of a host that has these series. That of its network leaves out the `duplicates`:
- * interfaces whose traffic others count, too.
+ * The charts of a host that has these series. The network chart leaves out the `duplicates`:
+ * interfaces whose traffic is also counted by another interface.
  */
 export function chartsOf(
   series: readonly string[],
@@ -134,7 +137,8 @@ export function chartsOf(
       ...only('memory', names.memory),
       ...only('swap', names.swap),
     ),
-    // Not in the chart above: the live view keeps the last minutes only of those two.
+    // Keep these out of the chart above. While history lags, the server fills in the last minutes
+    // from its live state, which has only CPU, memory and swap.
     chart(
       MEMORY_PARTS,
       'cpu',
@@ -181,7 +185,7 @@ export function interfaceChartsOf(series: readonly string[], names: ChartNames):
   }));
 }
 
-/** Other units may be too long for an axis or a table, and stand in the heading. */
+/** The units that follow each value. Others may be too long for that, and go into the heading. */
 const SYMBOLS: readonly string[] = ['', '%', 'B', 'B/s', 's', '/s', '°C'];
 
 /** The chart of one series, in any unit. */
@@ -198,8 +202,9 @@ export function plainChart(series: string, name: string, unit: string, topic: Ch
 }
 
 /**
- * A plain chart for each series with history that the `special` charts lack; `units` has all series.
- * Interfaces, lists and failed services have their charts elsewhere.
+ * A plain chart for each series that has history but is in none of the `special` charts. `units`
+ * maps all series to their units. Interfaces, lists and failed services have their charts
+ * elsewhere.
  */
 export function otherChartsOf(
   units: ReadonlyMap<string, string>,
@@ -214,7 +219,7 @@ export function otherChartsOf(
     .map(([series, unit]) => plainChart(series, nameOf(series), unit, 'other'));
 }
 
-/** All resources a chart is made of. */
+/** All resources that a chart draws. */
 export function resourcesOf(chart: Chart): string[] {
   return chart.lines.flatMap((line) => line.parts);
 }

@@ -1,4 +1,4 @@
-/** The requests for the rows of history behind a chart. Pure. */
+/** Builds the requests that export the history behind a chart as CSV. Pure. */
 
 import type { CsvRequest } from '../csv';
 import { MAX_HISTORY_NAMES } from '../generated/constants';
@@ -7,14 +7,14 @@ import type { Span } from './range';
 
 export type Resolution = Pick<HistoryResponse, 'tier' | 'stepMs'>;
 
-/** Without `host` of all hosts, and without `metrics` of all metrics. */
+/** Without `host` the requests export all hosts, and without `metrics` all metrics. */
 export function exportRequests(
   host: string | undefined,
   metrics: readonly string[] | undefined,
   span: Span,
   { tier, stepMs }: Resolution,
 ): CsvRequest[] {
-  // The first point of a chart begins before its range.
+  // Round down, because the first column of a chart begins before its range.
   const from = Math.max(0, Math.floor(span.fromMs / stepMs) * stepMs);
   const parameters = { host, tier, from, to: Math.ceil(span.toMs) };
   if (metrics === undefined) return [['export', parameters]];

@@ -1,4 +1,4 @@
-/** Loads the history of one chart, and reports its problems to the timeline. */
+/** Loads the history of one chart, and reports its errors to the timeline. */
 
 import { untrack } from 'svelte';
 import { Loader } from '../loader.svelte';
@@ -18,19 +18,21 @@ export class HistoryLoader {
     this.#chartId = chartId;
   }
 
-  /** The last answer; it stays until the next one, so that nothing flickers. */
+  /**
+   * The last response. It is kept until the next one arrives, so that the chart does not flicker.
+   */
   get response(): HistoryResponse | undefined {
     return this.#loader?.latest;
   }
 
-  /** Also while it waits to try again. */
+  /** Also true while waiting for a retry. */
   get isLoading(): boolean {
     return this.#loader?.isLoading === true || isTemporary(this.#loader?.problem);
   }
 
   /**
-   * Sends `query` whenever `key` changes; a range that only moves on keeps its key. Creates
-   * effects: call it during setup.
+   * Sends `query` whenever `key` changes. A range that merely advances with the clock keeps its
+   * key. Creates effects: call it during setup.
    */
   start(key: () => string | undefined, query: () => HistoryQuery): void {
     const { semaphore, historyErrors } = this.#timeline;

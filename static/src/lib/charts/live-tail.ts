@@ -1,16 +1,18 @@
-/** The newest samples of a host since its page was opened, at full resolution. */
+/** Keeps the samples that a host has sent since its page was opened, at full resolution. */
 
 export interface TailSample {
   readonly timestampMs: number;
-  /** Figures by their names in history. */
+  /** The values by series name. */
   readonly values: ReadonlyMap<string, number>;
-  /** Whether the host took every sample since the one before, even if the page did not get them. */
+  /**
+   * Whether the host took every sample since the previous one, even if the dashboard missed some.
+   */
   readonly isContinued?: boolean;
-  /** For how long before it the host sent samples in the same message that the page did not get. */
+  /** The time covered by earlier samples of the same message, which the dashboard did not get. */
   readonly unseenMs?: number;
 }
 
-/** The place of a sample among those of its host. `interval_ms` is the time between samples. */
+/** Identifies a sample in its host's sequence. `interval_ms` is the time between samples. */
 export interface SampleIdentity {
   readonly timestamp_ms: number;
   readonly run?: string | undefined;
@@ -18,7 +20,7 @@ export interface SampleIdentity {
   readonly interval_ms?: number | undefined;
 }
 
-/** A sample of one figure. */
+/** Builds a sample with a single value. */
 export function sampleOf(timestampMs: number, series: string, value: number): TailSample {
   return { timestampMs, values: new Map([[series, value]]) };
 }
@@ -37,18 +39,21 @@ export function mergedTails(tails: readonly (readonly TailSample[])[]): TailSamp
 /** 20 minutes of a host that samples every second. */
 export const MAX_SAMPLES = 1_200;
 
-/** Between two points further apart than this many of their distances is a gap. */
+/** A line has a gap between two points that are more than this many intervals apart. */
 export const GAP_DISTANCES = 1.5;
 
-/** Least time between two details of a host; more than a server needs at its usual pace. */
+/** The minimum time assumed between two detail messages; longer than a server usually needs. */
 const MIN_DETAIL_MS = 100;
 
-/** Delays vary by this much. */
+/** The allowance for varying network delay. */
 const JITTER_MS = 100;
 
 /**
- * Between samples further apart than this is a gap. Each detail has only the newest sample, so those
- * of a host that samples about as often are up to an interval and a detail apart without any fault.
+ * The distance between two samples beyond which a chart shows a gap.
+ *
+ * A detail message has only the newest sample. If a host samples about as often as the server
+ * pushes, the samples that arrive can be a sample interval plus a push interval apart, although
+ * nothing is wrong.
  */
 export function gapMs(intervalMs: number, pushIntervalMs: number): number {
   return Math.max(
@@ -58,8 +63,8 @@ export function gapMs(intervalMs: number, pushIntervalMs: number): number {
 }
 
 /**
- * Whether a host sampled without a pause from one analysis to a later one. A frozen or hidden tab
- * gets only some analyses; their numbers show that the others exist.
+ * Whether a host kept sampling between two samples that the dashboard received. A frozen or hidden
+ * tab receives only some samples, but their sequence numbers show that the others exist.
  */
 export function isContinued(
   before: SampleIdentity | undefined,
@@ -84,9 +89,11 @@ export class LiveTail {
   }
 
   /**
-   * Adds the newest sample of the host. One with an earlier time means that the host's clock was set
-   * back: later samples are dropped. `maxGapMs` is the result of `gapMs`; samples were missed only
-   * between those more than twice as far apart.
+   * Adds the host's newest sample. If it is older than the last one, the host's clock was set back,
+   * and the later samples are dropped.
+   *
+   * `maxGapMs` is the result of `gapMs`. The sample counts as `after a gap` only at more than twice
+   * that distance.
    */
   add(sample: TailSample, maxGapMs: number): Continuity {
     let newest = this.#samples.at(-1);

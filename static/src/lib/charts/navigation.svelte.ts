@@ -1,13 +1,16 @@
-/** The range and the pinned moment of charts, which are in the address, and the ways to change them. */
+/** Keeps the charts' time range and pinned moment in the URL, and zooms, moves and resets them. */
 
 import { route } from '../route.svelte';
 import * as ranges from './range';
 import type { Span, TimeRange } from './range';
 
-/** A range that ends now moves on in this many steps over its length. */
+/** A range that ends now advances in steps of its length divided by this number. */
 const STEPS_PER_RANGE = 1_200;
 
-/** The default range keeps its length when less than this is empty: samples may be a minute apart. */
+/**
+ * The default range shrinks to fit the data only if more than this is empty, because samples may be
+ * a minute apart.
+ */
 const MIN_EMPTY_MS = 90_000;
 
 export class Navigation {
@@ -15,7 +18,7 @@ export class Navigation {
   readonly #home: () => TimeRange | undefined;
   /** The range before the zooming began. */
   #beforeZoom: TimeRange | undefined = $state.raw();
-  /** The range after the last step by button or key. */
+  /** The key of the range after the last zoom or move by button or keyboard. */
   #steppedTo: string | undefined;
   #pinnedInChartMs: number | undefined = $state();
   /** The earliest time at which a chart has something to show. */
@@ -24,8 +27,8 @@ export class Navigation {
   #loading = 0;
 
   /**
-   * `hostNowMs` returns the current time by the host's clock, and `home` a range that replaces the
-   * default one. Both are reactive.
+   * `hostNowMs` returns the current time by the host's clock. `home` may return a range to use
+   * instead of the default one. Both are reactive.
    */
   constructor(hostNowMs: () => number, home: () => TimeRange | undefined = () => undefined) {
     this.#home = home;
@@ -39,7 +42,7 @@ export class Navigation {
 
   readonly range: TimeRange = $derived.by(() => {
     const { range, from } = route.query;
-    // An address with a moment alone shows the time around it.
+    // A URL with a moment but no range shows the time around that moment.
     const atMs = range === undefined && from === undefined ? this.pinnedMs : undefined;
     if (atMs !== undefined) return ranges.around(atMs, Infinity);
     const home = range === undefined && from === undefined ? this.#home() : undefined;
@@ -50,10 +53,12 @@ export class Navigation {
   /** Whether the range begins with the first sample. */
   readonly isGrowing: boolean = $derived(this.range === ranges.GROWING_RANGE);
 
-  /** The moment whose figures and processes are shown. */
+  /** The moment whose values and processes are shown. */
   readonly pinnedMs: number | undefined = $derived(ranges.parseMoment(route.query.at));
 
-  /** That moment if a link or a typed time led to it, and not a chart that is in sight. */
+  /**
+   * The pinned moment if it came from a link or a typed time, rather than from a click in a chart.
+   */
   readonly soughtMs: number | undefined = $derived.by(() =>
     this.pinnedMs === this.#pinnedInChartMs ? undefined : this.pinnedMs,
   );
@@ -73,45 +78,50 @@ export class Navigation {
     return Math.ceil(this.#hostNowMs() / stepMs) * stepMs;
   });
 
-  /** The time to load. A growing range has to find out whether there are earlier samples. */
+  /** The span to load. A growing range loads more than it shows, to find any earlier samples. */
   readonly wholeSpan: Span = $derived(ranges.spanAt(this.range, this.#nowMs));
 
-  /** The ends of the range now. */
+  /** The span to show. */
   readonly span: Span = $derived(
     this.isGrowing ? ranges.grown(this.wholeSpan, this.#firstMs) : this.wholeSpan,
   );
 
-  /** The points to load for a chart of `columns`. A growing range shows only a part of them. */
+  /**
+   * How many points to load for a chart with `columns`. A growing range shows only part of what it
+   * loads, so it needs a point for every second.
+   */
   pointsFor(columns: number): number {
     const { fromMs, toMs } = this.wholeSpan;
     return this.isGrowing ? Math.max(columns, (toMs - fromMs) / 1_000 + 1) : columns;
   }
 
-  /** A chart reports its first sample or alert, once it has loaded its history. */
+  /**
+   * Each chart calls this with the time of its first sample or alert, once its history has loaded.
+   */
   reportFirstTime(atMs: number): void {
     this.#reportedFirstMs = Math.min(this.#reportedFirstMs, atMs);
-    // A young metric of an old host may be loaded first, and must not shorten the range for a moment.
+    // Wait for all charts. A new metric may load first, and would briefly shorten the range.
     if (this.#loading === 0) this.#firstMs = this.#reportedFirstMs;
   }
 
-  /** A chart is loading until it calls the returned function. */
+  /** Marks a chart as loading until the returned function is called. */
   beginLoading(): () => void {
     this.#loading += 1;
     return () => {
       this.#loading -= 1;
-      // Its own report follows in the same update.
+      // Wait a microtask, because the chart reports its first time later in the same update.
       queueMicrotask(() => {
         this.reportFirstTime(Infinity);
       });
     };
   }
 
-  /** By the host's clock. */
+  /** The current time by the host's clock. */
   get nowMs(): number {
     return this.#hostNowMs();
   }
 
-  /** Pins a moment of the range shown; `undefined` unpins. The back button skips this. */
+  /** Pins a moment in the visible range; `undefined` unpins. This adds no browser history entry. */
   pin(atMs: number | undefined): void {
     this.#pinnedInChartMs = atMs === undefined ? undefined : Math.max(0, Math.round(atMs));
     const at = this.#pinnedInChartMs?.toString();
@@ -125,7 +135,7 @@ export class Navigation {
     route.change({ range: undefined, resource: undefined, ...query, at: String(atMs) });
   }
 
-  /** Shows another range, to which resetting the zoom leads back. */
+  /** Shows another range, and makes it the one that "Reset zoom" returns to. */
   choose(range: TimeRange): void {
     this.#beforeZoom = undefined;
     this.#show(range);
@@ -134,7 +144,8 @@ export class Navigation {
   /** Makes the range `factor` times as long, around a time, the pinned moment or its middle. */
   scale(factor: number, aroundMs = this.pinnedMs): void {
     const neighbour = ranges.neighbour(this.range, factor);
-    // The next shorter range may be longer than a growing one.
+    // Zoom into a growing range by scaling: the next shorter preset may be longer than what it
+    // shows.
     if (aroundMs === undefined && neighbour !== null && !(this.isGrowing && factor < 1)) {
       this.#step(neighbour);
       return;
@@ -144,7 +155,7 @@ export class Navigation {
     this.#step(ranges.scaled(this.span, factor, aroundMs ?? middleMs, this.#nowMs));
   }
 
-  /** Moves the range by a share of its length; a negative one leads back in time. */
+  /** Moves the range by a fraction of its length. A negative fraction moves back in time. */
   move(share: number): void {
     this.#step(ranges.moved(this.span, share, this.#nowMs));
   }
@@ -154,12 +165,12 @@ export class Navigation {
     this.#zoom(ranges.selected(oneMs, otherMs));
   }
 
-  /** Back to the range before the zooming began. */
+  /** Returns to the range from before the zooming began. */
   reset(): void {
     if (this.canReset) this.choose(this.#beforeZoom ?? this.#home() ?? ranges.DEFAULT_RANGE);
   }
 
-  /** Several steps in a row are one for the back button. */
+  /** Zooms or moves by one step. Consecutive steps share one browser history entry. */
   #step(range: TimeRange): void {
     this.#zoom(range, this.#steppedTo === ranges.rangeKey(this.range) ? 'replace' : 'push');
     this.#steppedTo = ranges.rangeKey(range);
@@ -171,7 +182,7 @@ export class Navigation {
     this.#show(range, how);
   }
 
-  /** A moment stays pinned while the range has it. */
+  /** Writes a range to the URL. The pinned moment stays if it is inside the new range. */
   #show(range: TimeRange, how: 'push' | 'replace' = 'push'): void {
     const atMs = this.pinnedMs;
     const stays = atMs !== undefined && ranges.isIn(ranges.spanAt(range, this.#nowMs), atMs);

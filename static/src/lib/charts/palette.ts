@@ -1,4 +1,4 @@
-/** The colours of the charts. */
+/** Reads the theme's colours for charts, and defines the dash patterns of their lines. */
 
 import { readColours } from '../colours';
 import type { Theme } from '../theme.svelte';

@@ -1,4 +1,6 @@
-/** The uPlot options of a chart: scales, axes, lines with their bands, limits, alerts. */
+/**
+ * Builds the uPlot options of a chart: its scales, axes, lines and bands, thresholds and alerts.
+ */
 
 import type uPlot from 'uplot';
 import { levelOfAlert } from '../alerts/colour';
@@ -19,33 +21,33 @@ export interface Picture {
   readonly span: Span;
   /** The values at which rules raise alerts, drawn across the chart. */
   readonly thresholdValues: readonly number[];
-  /** The limits of single lines, marked at the right edge in the colour of each. */
+  /** Thresholds of single lines. Each is marked at the right edge, in the colour of its line. */
   readonly thresholdMarks?: readonly { readonly value: number; readonly line: number }[];
   readonly palette: ChartPalette;
-  /** Alerts whose time is shaded; active ones end with the chart. */
+  /** The alerts whose duration is shaded. Active ones reach to the end of the chart. */
   readonly alerts: readonly AlertEntry[];
   /** The usual range of the first line, in the hours of the span that have one. */
   readonly usual: readonly UsualHour[];
   readonly pinnedMs?: number | undefined;
 }
 
-/** Actions of the pointer in a chart. */
+/** The callbacks for pointer gestures in a chart. */
 export interface Gestures {
   /** The pointer is at a time; `undefined` when it has left. */
   readonly point: (instantMs: number | undefined) => void;
   readonly select: (oneMs: number, otherMs: number) => void;
   readonly reset: () => void;
-  /** A click or a tap chose a time. Without this, a tap leaves the cursor there. */
+  /** A click or tap selected a time. Without this callback, a tap leaves the cursor there. */
   readonly pin?: ((instantMs: number) => void) | undefined;
 }
 
-/** uPlot series for each line: maximum and minimum, with the band between them, and average. */
+/** Each line is three uPlot series: maximum and minimum, which bound its band, and average. */
 const SERIES_PER_LINE = 3;
 
 /** A line that is shorter than this is drawn as a dot. */
 const DOT_PX = 4;
 
-/** Room at the right of the lines, in CSS pixels. */
+/** The padding to the right of the lines, in CSS pixels. */
 export const RIGHT_PX = 26;
 
 export function axisWidthPx(unit: Unit): number {
@@ -63,26 +65,31 @@ export function axisWidthPx(unit: Unit): number {
 /** A drag shorter than this is a click. */
 export const MIN_DRAG_PX = 5;
 
-/** Room for a label of the time axis. */
+/** The space that a label on the time axis needs. */
 const MINUTE_LABEL_PX = 62;
 const SECOND_LABEL_PX = 84;
 
 /** Bytes are written in powers of 1024, so only these steps of an axis have round labels. */
 const BYTE_STEPS = Array.from({ length: 54 }, (_, power) => 2 ** power);
 
-/** Above 100 %, so that a line there has its whole width. */
+/** The top of a percentage axis. It is above 100, so that a line at 100 % is not clipped. */
 const TOP_PERCENTAGE = 102;
 
-/** An axis grows at most this many times to show a limit; more would flatten the lines. */
+/**
+ * An axis is stretched by at most this factor to show a threshold; more would flatten the lines.
+ */
 const MAX_STRETCH = 3;
 
-/** Areas of a stack do not overlap, so they can be strong. */
+/** The areas of a stack do not overlap, so they can be more opaque than bands. */
 const STACK_OPACITY = 0.55;
 
-/** The outline of the maxima, without which a band of one column's width could hardly be seen. */
+/** The opacity of the outline along the maxima. Without it, a one-column peak is hard to see. */
 const PEAK_OPACITY = 0.45;
 
-/** The band of a line is its range; in a stack it reaches down to the line below. */
+/**
+ * Converts a picture to uPlot's data. A line's band spans its minimum to its maximum. In a stack,
+ * it reaches down to the line below.
+ */
 export function alignedData({ chart, data }: Picture): uPlot.AlignedData {
   if (!chart.stack) {
     const columns = data.lines.flatMap((line) => [line.maximum, line.minimum, line.average]);
@@ -103,7 +110,7 @@ export function plotOptions(
   gestures: Gestures,
 ): uPlot.Options {
   const { chart } = picture();
-  // The bands of many lines overlap.
+  // Use fainter bands when there are many lines, because they overlap.
   const opacity = chart.stack ? STACK_OPACITY : chart.lines.length > 2 ? 0.13 : 0.22;
   const ink = () => picture().palette.ink;
   const grid = { stroke: () => picture().palette.grid, width: 1 };
@@ -131,7 +138,7 @@ export function plotOptions(
         size: (_, labels: readonly string[] | null) =>
           labels?.some((label) => label.includes('\n')) === true ? 40 : 24,
         gap: 6,
-        // Labels with seconds are wider, and come when half a minute has room for one.
+        // Labels with seconds are wider. They appear once 30 s is wide enough for a label.
         space: (_, _axis, fromMs, toMs, widthPx) =>
           (30_000 * widthPx) / (toMs - fromMs) < MINUTE_LABEL_PX
             ? MINUTE_LABEL_PX
@@ -186,7 +193,7 @@ export function plotOptions(
       ],
       setCursor: [
         (plot) => {
-          // uPlot calls this for new data too, which moves the time under a resting mouse.
+          // uPlot also calls this for new data, which changes the time under a resting mouse.
           const { left = -1 } = plot.cursor;
           if (left >= 0) gestures.point(plot.posToVal(left, 'x'));
         },
@@ -243,8 +250,8 @@ function lineOf(seriesIndex: number): number {
 }
 
 /**
- * The range of the vertical axis. It includes the usual range, limits that are near, and zero except
- * for temperatures.
+ * The range of the vertical axis. It includes the usual range and nearby thresholds, and also zero
+ * unless the chart shows temperatures.
  */
 export function valueRange(
   unit: Unit,
@@ -345,7 +352,10 @@ function drawThresholds(plot: uPlot, { thresholdValues, palette }: Picture): voi
   ctx.restore();
 }
 
-/** Arrows that point at the chart. Those of one value stand side by side, as far as there is room. */
+/**
+ * Draws an arrow at the right edge for each threshold mark. Marks with the same value are drawn
+ * side by side, as far as the padding allows.
+ */
 function drawThresholdMarks(plot: uPlot, picture: Picture): void {
   const { ctx, bbox } = plot;
   const size = 6 * window.devicePixelRatio;

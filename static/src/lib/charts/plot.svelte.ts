@@ -1,4 +1,4 @@
-/** Draws a chart with one uPlot, which is created once and then gets new data. */
+/** Draws a chart with uPlot. The instance is created once, and then updated with new data. */
 
 import { untrack } from 'svelte';
 import type { Attachment } from 'svelte/attachments';
@@ -16,7 +16,9 @@ const PAPER = { width: 640, height: 170 };
 const MAX_COLUMNS = 1_200;
 const MIN_COLUMNS = 100;
 
-/** Number of columns to load: about one per pixel, in steps, so that a small resize loads nothing. */
+/**
+ * How many columns to load: about one per pixel, rounded so that a small resize reloads nothing.
+ */
 export function columnsFor(widthPx: number): number {
   const stepped = Math.ceil(widthPx / 100) * 100;
   return Math.min(MAX_COLUMNS, Math.max(MIN_COLUMNS, stepped));
@@ -32,19 +34,21 @@ export interface PlotInput {
   readonly failed: () => void;
 }
 
-/** Draws the picture into its element, again whenever the picture changes. */
+/**
+ * An attachment that draws the picture into its element, and redraws it when the picture changes.
+ */
 export function plot(input: PlotInput): Attachment<HTMLElement> {
   return (element) => {
     let library: typeof uPlot | undefined;
     let chart: uPlot | undefined;
-    /** The lines that `chart` was created for: others need a new one. */
+    /** Identifies the lines that `chart` was created for. Different lines need a new instance. */
     let createdFor = '';
     let picture: Picture | undefined;
     let cursorMs: number | undefined;
     let isGone = false;
     let isUnderMouse = false;
 
-    /** Of the cursors of all charts, only the one under the mouse sets the time. */
+    /** All charts show the cursor, but only the chart under the mouse may move it. */
     const mouseGestures: Gestures = {
       ...input.gestures,
       point: (instantMs) => {
@@ -52,7 +56,7 @@ export function plot(input: PlotInput): Attachment<HTMLElement> {
       },
     };
 
-    // By the picture, as the scale of uPlot may be some frames behind another range.
+    // Use the picture's span: after a change of range, uPlot's scale may lag by a few frames.
     const timeAt = (clientX: number) => {
       if (chart === undefined || picture === undefined) return undefined;
       const { left, width } = chart.over.getBoundingClientRect();
@@ -91,7 +95,9 @@ export function plot(input: PlotInput): Attachment<HTMLElement> {
       point();
     };
 
-    /** Shows the cursor of another chart, a finger or the keyboard; uPlot follows the mouse itself. */
+    /**
+     * Moves the cursor for another chart, a finger or the keyboard. uPlot tracks the mouse itself.
+     */
     const point = () => {
       if (chart === undefined || isUnderMouse) return;
       const left = cursorMs === undefined ? -10 : chart.valToPos(cursorMs, 'x');
@@ -174,7 +180,7 @@ function listenToPointer(
     if (!isMouse) gestures.point(timeAt(event.clientX));
   });
   on('pointerup', ({ clientX }, isMouse) => {
-    // A drag of the mouse zooms; one of a finger ends at the moment that it looked for.
+    // A mouse drag zooms and pins nothing. A finger drag pins the moment at which it ends.
     const isChoice = downX !== undefined && (!isMouse || Math.abs(clientX - downX) < MIN_DRAG_PX);
     downX = undefined;
     const atMs = timeAt(clientX);
@@ -182,7 +188,7 @@ function listenToPointer(
     if (!isMouse) gestures.point(gestures.pin ? undefined : atMs);
     gestures.pin?.(atMs);
   });
-  // The browser took the touch for scrolling.
+  // The browser has taken over the touch for scrolling.
   on('pointercancel', () => {
     gestures.point(undefined);
   });

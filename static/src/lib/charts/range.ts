@@ -1,4 +1,6 @@
-/** The range of time that the charts of a host show. Pure; all times are by the host's clock. */
+/**
+ * Parses, formats, zooms and moves the time range of charts. Pure; times are by the host's clock.
+ */
 
 import { MAX_TIME_MS } from '../generated/constants';
 
@@ -6,7 +8,7 @@ const MINUTE_MS = 60_000;
 export const HOUR_MS = 60 * MINUTE_MS;
 const DAY_MS = 24 * HOUR_MS;
 
-/** Ranges that end now, by their names in the address. */
+/** The preset ranges, which end now, by their names in the URL. */
 export const LENGTHS_MS = {
   '5m': 5 * MINUTE_MS,
   '15m': 15 * MINUTE_MS,
@@ -23,16 +25,19 @@ export type Length = keyof typeof LENGTHS_MS;
 
 export const LENGTHS = Object.keys(LENGTHS_MS) as readonly Length[];
 
-/** The range without one in the address. */
+/** The range when the URL names none. */
 export const DEFAULT_RANGE: TimeRange = { kind: 'last', length: '15m' };
 
-/** The default range while there is less data than it has room for. */
+/**
+ * Replaces the default range while there is too little data to fill it, and starts at the first
+ * sample. It differs from `DEFAULT_RANGE` only by identity.
+ */
 export const GROWING_RANGE: TimeRange = { kind: 'last', length: '15m' };
 
-/** Its name in the address. */
+/** The name of the growing range in the URL. */
 export const GROWING = 'auto';
 
-/** It begins with this length. */
+/** The minimum length of the growing range. */
 const FIRST_LENGTH_MS = 30_000;
 
 /** The part of `span` from the first sample on. */
@@ -40,7 +45,7 @@ export function grown({ fromMs, toMs }: Span, firstMs: number): Span {
   return { fromMs: Math.max(fromMs, Math.min(firstMs, toMs - FIRST_LENGTH_MS)), toMs };
 }
 
-/** The shortest range to zoom to; a shorter one would have hardly a sample. */
+/** The shortest range to zoom to. A shorter one would contain hardly any samples. */
 export const MIN_LENGTH_MS = 10_000;
 
 /** From one time up to, but not including, a later one. */
@@ -53,14 +58,14 @@ export interface Span {
 export type TimeRange =
   { readonly kind: 'last'; readonly length: Length } | ({ readonly kind: 'between' } & Span);
 
-/** The names of a range in the address. */
+/** The URL parameters that describe a range. */
 export interface RangeQuery {
   readonly range?: string;
   readonly from?: string;
   readonly to?: string;
 }
 
-/** Reads the range in an address; an invalid one is the default. */
+/** Parses the range in a URL; an invalid one yields the default. */
 export function parseRange({ range, from, to }: RangeQuery): TimeRange {
   if (range !== undefined && isLength(range)) return { kind: 'last', length: range };
   if (from !== undefined && to !== undefined) {
@@ -69,7 +74,7 @@ export function parseRange({ range, from, to }: RangeQuery): TimeRange {
   return DEFAULT_RANGE;
 }
 
-/** Reads the pinned moment in an address; an invalid one is none. */
+/** Parses the pinned moment in a URL; `undefined` if it is invalid. */
 export function parseMoment(at: string | undefined): number | undefined {
   return at !== undefined && /^\d+$/.test(at) && Number(at) <= MAX_TIME_MS ? Number(at) : undefined;
 }
@@ -109,8 +114,8 @@ export function spanAt(range: TimeRange, nowMs: number): Span {
 }
 
 /**
- * A range `factor` times as long, in which `aroundMs` stays where it is on the screen. It never ends
- * later than now.
+ * A range `factor` times as long, in which `aroundMs` stays where it is on the screen. It never
+ * ends later than now.
  */
 export function scaled(span: Span, factor: number, aroundMs: number, nowMs: number): TimeRange {
   const length = span.toMs - span.fromMs;
@@ -119,13 +124,13 @@ export function scaled(span: Span, factor: number, aroundMs: number, nowMs: numb
   return clampedRange(aroundMs - share * wanted, wanted, nowMs);
 }
 
-/** The range moved by `share` of its length, but not beyond now. */
+/** Moves a span by the fraction `share` of its length, but not beyond now. */
 export function moved(span: Span, share: number, nowMs: number): TimeRange {
   const length = span.toMs - span.fromMs;
   return clampedRange(span.fromMs + share * length, length, nowMs);
 }
 
-/** The next longer or shorter range that ends now; `null` if there is none, or the ends are fixed. */
+/** The next longer or shorter preset; `null` if there is none, or if the range has fixed ends. */
 export function neighbour(range: TimeRange, factor: number): TimeRange | null {
   if (range.kind === 'between') return null;
   const length = LENGTHS[LENGTHS.indexOf(range.length) + (factor > 1 ? 1 : -1)];

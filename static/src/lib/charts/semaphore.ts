@@ -14,7 +14,7 @@ export class Semaphore {
     this.#limit = limit;
   }
 
-  /** Runs `task` as soon as fewer than the limit run; throws the signal's reason if it is cancelled. */
+  /** Runs `task` once a slot is free. Throws the signal's reason if it is cancelled. */
   async run<T>(signal: AbortSignal, task: () => Promise<T>): Promise<T> {
     await this.#acquire(signal);
     try {
@@ -45,7 +45,9 @@ export class Semaphore {
     });
   }
 
-  /** Counts the next task as running at once, before a new one can overtake it. */
+  /**
+   * Starts the next waiting task. Its slot is taken immediately, so that no new task overtakes it.
+   */
   #startNext(): void {
     const next = this.#waiting.shift();
     if (next === undefined) return;

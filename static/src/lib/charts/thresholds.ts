@@ -1,4 +1,4 @@
-/** Where the rules of a host raise alerts, as lines in its charts. Pure. */
+/** Converts a host's alert rules to threshold lines in its charts. Pure. */
 
 import { resourcesFor, shows } from '../alerts/series';
 import type { ResourceThresholds, RuleText } from '../generated';
@@ -9,9 +9,9 @@ import type { Summary } from './chart-data';
 /** The rules of a host, and what is needed to turn them into values. */
 export interface ActiveRules {
   readonly rules: readonly RuleText[];
-  /** For rules that name a level. */
+  /** The values at which levels begin, for rules that name a level instead of a value. */
   readonly levelThresholds: readonly ResourceThresholds[];
-  /** A limit on load counts per core. */
+  /** The number of cores. A load threshold is per core. */
   readonly cores: number | undefined;
   /** Interfaces to which the rule for all interfaces does not apply. */
   readonly duplicates: readonly string[];
@@ -22,24 +22,24 @@ export interface ThresholdLine {
   /** In the unit of the chart. */
   readonly value: number;
   readonly isBelow: boolean;
-  /** The lines of the chart that it is for; empty when it is for all. */
+  /** The names of the chart's lines that it applies to; empty when it applies to all. */
   readonly names: readonly string[];
-  /** The places of those lines in the chart, also when it is for all. */
+  /** The indices of the chart's lines that it applies to, even when it applies to all. */
   readonly lines: readonly number[];
-  /** The metric that the limit of the first of them is set for. */
+  /** The metric to open in the threshold form: that of the first of these lines. */
   readonly metric: string;
-  /** The rule in words. */
+  /** The rule's description. */
   readonly text: string;
 }
 
 /** The first chart that shows the resource of an alert, such as `disk:/var` or `temperature`. */
 export function chartOfResource(charts: readonly Chart[], resource: string): Chart | undefined {
-  // An address may name only the kind, such as `disk`.
+  // A URL may name only the kind, such as `disk`.
   const fits = (series: string) => shows(series, resource) || readMetric(series).kind === resource;
   return charts.find((chart) => resourcesOf(chart).some(fits));
 }
 
-/** The limits of a chart's lines, each once. A sum has none: rules judge its parts. */
+/** The distinct thresholds of a chart's lines. A sum has none, because rules evaluate its parts. */
 export function thresholdLines(chart: Chart, activeRules: ActiveRules): ThresholdLine[] {
   const thresholds: (ThresholdLine & { names: string[]; lines: number[] })[] = [];
   for (const [line, { name, parts }] of chart.lines.entries()) {
@@ -60,8 +60,8 @@ export function thresholdLines(chart: Chart, activeRules: ActiveRules): Threshol
 }
 
 /**
- * Whether a limit is drawn across its chart. It is not when a line that it does not concern comes nearer
- * to it than its own lines, as it would seem to belong to that line.
+ * Whether to draw a threshold across the whole chart. That would mislead if an unrelated line comes
+ * closer to it than the lines that it applies to.
  */
 export function isAcross(
   threshold: ThresholdLine,
@@ -87,7 +87,7 @@ function thresholdsOf(
     rules.find(({ limit: threshold }) => threshold?.resource === name);
   return resourcesFor(series).flatMap((resource) => {
     const { kind, item = '', column, family } = readMetric(resource);
-    // The rule of a kind, such as `disk`, is for each item without a rule of its own.
+    // The rule for a kind, such as `disk`, applies to each item that has no rule of its own.
     const isOfKind = family !== undefined && column === undefined;
     const isDuplicate = kind === 'network' && duplicates.includes(item);
     const general = isOfKind && !isDuplicate ? kind : columnPattern(resource);

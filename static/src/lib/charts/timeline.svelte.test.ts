@@ -126,7 +126,7 @@ describe('a timeline', () => {
     timeline.receive(detail, MAX_GAP_MS);
   }
 
-  /** One sample per second. */
+  /** Lets time pass, with one sample per second. */
   function pass(seconds: number): void {
     for (let i = 0; i < seconds; i += 1) {
       vi.advanceTimersByTime(INTERVAL_MS);

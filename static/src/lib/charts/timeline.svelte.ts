@@ -1,4 +1,6 @@
-/** The state that all charts of one host share: live samples, cursor, and problems with history. */
+/**
+ * Holds the state that all charts of one host share: live samples, the cursor and history errors.
+ */
 
 import { untrack } from 'svelte';
 import { SvelteMap } from 'svelte/reactivity';
@@ -24,28 +26,28 @@ import { Semaphore } from './semaphore';
 
 const MAX_REQUESTS = 3;
 
-/** The most series that get charts by themselves. Those of lists get them on request. */
+/** The maximum number of series that get charts automatically. List series get them on request. */
 const MAX_SERIES = 256;
 
-/** After this many live samples, history is loaded again, which has them rolled up by then. */
+/** Reload history after this many live samples. By then it has rolled them up. */
 const RELOAD_AFTER_SAMPLES = 600;
 
-/** Least time between two loads of history. */
+/** The minimum time between two loads of history. */
 const MIN_RELOAD_MS = 10_000;
 
-/** A late sample is in history after this long. */
+/** How long the server needs to write a late sample to history. */
 const WRITTEN_AFTER_MS = 2_000;
 
 /** 20 minutes of a tracker that lists its processes every ten seconds. */
 const MAX_BUSY_SAMPLES = 120;
 
-/** 20 minutes of a list that comes every five seconds. Each may have hundreds of values. */
+/** 20 minutes of a list that arrives every five seconds. Each entry may have hundreds of values. */
 const MAX_STACKED = 240;
 
 type Metrics = NonNullable<Detail['metrics']>;
 
 export class Timeline {
-  /** That of the chart which was loaded last. */
+  /** The resolution of the chart that loaded its history last. */
   resolution: Resolution | undefined = $state.raw();
   readonly semaphore = new Semaphore(MAX_REQUESTS);
   readonly #tail = new LiveTail();
@@ -55,33 +57,38 @@ export class Timeline {
   #stackedSinceReload = 0;
   #reloadedMs = Date.now();
   #lateSamples: number | undefined;
-  /** When history first, and last, got samples that the charts lack. */
+  /**
+   * When history first and last received samples that the charts lack; `undefined` if it has none.
+   */
   #outdated: { readonly sinceMs: number; lastMs: number } | undefined;
 
   /** The time at which all charts have their cursor. */
   cursorMs: number | undefined = $state();
-  /** Samples since the page was opened; a new list for each. */
+  /** The samples since the host's page was opened. Each new sample replaces the array. */
   tail: readonly TailSample[] = $state.raw([]);
-  /** Samples with processes since the page was opened: more than history keeps. */
+  /** The samples with processes since the host's page was opened. History keeps fewer of them. */
   busySamples: readonly BusySample[] = $state.raw([]);
-  /** Series with history that the host has sent, with their units; only grows, so that charts stay. */
+  /**
+   * The unit of each series that the host has sent and history stores. Entries are never removed,
+   * so that charts do not disappear.
+   */
   // eslint-disable-next-line svelte/prefer-svelte-reactivity -- replaced as a whole
   units: ReadonlyMap<string, string> = $state.raw(new Map());
   readonly series: readonly string[] = $derived([...this.units.keys()]);
-  /** Values of scripts and lists since the page was opened, by series: each comes at its own times. */
+  /** The live values of scripts and lists, by series. Each series has its own timestamps. */
   readonly sparseTails = new SvelteMap<string, readonly TailSample[]>();
   #lists: readonly HostList[] = $state.raw([]);
-  /** Interfaces whose traffic others count, too. */
+  /** The interfaces whose traffic is also counted by another interface. */
   duplicates: readonly string[] = $state.raw([]);
-  /** Grows when history has to be loaded again. */
+  /** Incremented when history has to be reloaded. */
   generation = $state(0);
-  /** Why charts have no history, by chart. */
+  /** The errors of loading history, by chart id. */
   readonly historyErrors = new SvelteMap<string, HistoryError>();
 
-  /** Takes the newest detail of the host. Samples further apart than `maxGapMs` have a gap. */
+  /** Adds the host's newest detail message. Samples more than `maxGapMs` apart have a gap. */
   receive(detail: Detail, maxGapMs: number): void {
     const { metrics = {}, late_samples: lateSamples } = detail;
-    // Only history has the samples that came late.
+    // Late samples go only to history, so it has to be reloaded.
     if (this.#lateSamples !== undefined && lateSamples > this.#lateSamples) this.#markOutdated();
     this.#lateSamples = lateSamples;
     this.#lists = detail.lists ?? [];
@@ -91,7 +98,10 @@ export class Timeline {
     if (this.#isReloadDue()) this.reload();
   }
 
-  /** Keeps the live values of a series of a list. Call this in an effect: lists have too many to keep all. */
+  /**
+   * Records the live values of one series of a list. Call this in an effect. Lists have too many
+   * series to record all of them.
+   */
   recordSeries(series: string): void {
     const hostList = this.#listOf(series);
     const value = hostList?.metrics[series]?.value;
@@ -101,7 +111,7 @@ export class Timeline {
     });
   }
 
-  /** The same for all series of a stack, which are kept together under its pattern. */
+  /** Like `recordSeries`, for all series of a stack. They are stored together under its pattern. */
   recordStack(pattern: string): void {
     const hostList = this.#listOf(pattern);
     if (hostList === undefined || hostList.unknown !== undefined) return;
@@ -113,13 +123,14 @@ export class Timeline {
         { timestampMs, values: valuesOfStack(pattern, hostList) },
         MAX_STACKED,
       );
-      // History must have the oldest ones before they are dropped here.
+      // Reload history shortly before the oldest live samples are dropped, or they would leave a
+      // gap.
       this.#stackedSinceReload += 1;
       if (this.#stackedSinceReload === MAX_STACKED - 10) this.#markOutdated();
     });
   }
 
-  /** The data of the lines of a stack: their history, then the live samples of `tail`. */
+  /** The data of a stacked chart: its history, followed by the live samples in `tail`. */
   dataOfStack(
     pattern: string,
     lines: readonly (readonly string[])[],
@@ -129,7 +140,9 @@ export class Timeline {
     return joinedStack(lines, response, tail, untrack(() => this.#listOf(pattern))?.list.every_ms);
   }
 
-  /** The data of lines, each the sum of some series: their history, then their live values. */
+  /**
+   * The data of `lines`, each the sum of some series: their history, followed by their live values.
+   */
   dataOf(
     lines: readonly (readonly string[])[],
     response: HistoryResponse | undefined,
@@ -154,7 +167,7 @@ export class Timeline {
       const series = `figure:${name}`;
       if (!this.sparseTails.has(series)) {
         if (this.sparseTails.size >= MAX_SERIES) continue;
-        // A script may begin with older values, which only history has.
+        // A new custom metric may begin with older values, which only history has.
         if (this.#hasCustomMetrics) this.#markOutdated();
       }
       this.#addSparse(series, sampleOf(timestamp_ms, series, value));
@@ -176,7 +189,8 @@ export class Timeline {
     // An effect may run again for the same detail.
     if (timestamp_ms === this.#newest?.timestamp_ms) return;
     const interval_ms = sampleIntervalMs(detail);
-    // The first detail has only the newest sample of its message. History gets the others soon.
+    // A host may send several samples in one message. The first detail has only the newest of them,
+    // and history gets the others soon.
     const unseenMs =
       this.#newest === undefined ? (analysis.interval_ms ?? 0) - (interval_ms ?? 0) : 0;
     if (unseenMs > 0) this.#markOutdated();
@@ -232,14 +246,14 @@ export class Timeline {
     );
   }
 
-  /** Lets all charts load their history again. */
+  /** Makes all charts reload their history. */
   reload(): void {
     this.generation += 1;
     this.#samplesSinceReload = 0;
     this.#stackedSinceReload = 0;
     const nowMs = Date.now();
     this.#reloadedMs = nowMs;
-    // Samples of the last moments may not be written yet, and need another load.
+    // The most recent late samples may not be written yet. They need another reload.
     const isWritten =
       this.#outdated === undefined || nowMs - this.#outdated.lastMs >= WRITTEN_AFTER_MS;
     this.#outdated = isWritten ? undefined : { sinceMs: nowMs, lastMs: nowMs };
@@ -252,7 +266,7 @@ export class Timeline {
         : this.units.size < MAX_SERIES && hasHistory(name),
     );
     if (changed.length === 0) return;
-    // Interfaces come last and by traffic, as in history: of hundreds only some have room.
+    // If there are too many series, keep the busiest interfaces and drop the rest, as history does.
     const rank = ([name, { value }]: (typeof changed)[number]) =>
       readMetric(name).kind === 'network' ? value : Number.MAX_VALUE;
     const added = changed

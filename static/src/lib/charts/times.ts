@@ -1,4 +1,4 @@
-/** Writes times for people: in their own time zone, or in UTC. */
+/** Formats times for charts and time fields, in the user's time zone or in UTC. */
 
 import { utcTime } from '../format';
 
@@ -16,7 +16,7 @@ export function utcClock(instantMs: number): string {
   return utcTime(instantMs).slice(-12);
 }
 
-/** Labels of a time axis with marks every `stepMs`; the day is added where it changes. */
+/** The labels of a time axis with a tick every `stepMs`. The day is added where it changes. */
 export function axisLabels(instantsMs: readonly number[], stepMs: number): string[] {
   let day = '';
   return instantsMs.map((instantMs) => {
@@ -30,7 +30,7 @@ export function axisLabels(instantsMs: readonly number[], stepMs: number): strin
   });
 }
 
-/** A time as a field shows it, and as `fromTyped` reads it: `2026-11-20 19:20:11`. */
+/** Formats a time for an input field, in a form that `fromTyped` parses: `2026-11-20 19:20:11`. */
 export function inputValue(instantMs: number): string {
   const offsetMs = new Date(instantMs).getTimezoneOffset() * 60_000;
   return new Date(instantMs - offsetMs).toISOString().slice(0, 19).replace('T', ' ');

@@ -1,4 +1,4 @@
-/** Writes the figures of charts with their units. */
+/** Formats the values in charts with their units. */
 
 import * as format from '../format';
 import type { Unit } from './charts';
@@ -24,10 +24,10 @@ export function formatValue(unit: Unit, value: number, symbol?: string): string 
 
 const COMPACT = new Intl.NumberFormat('en', { notation: 'compact', maximumSignificantDigits: 4 });
 
-/** `2 MB/s` for `2.0 MB/s`; `2.05 MB/s` stays. */
+/** Drops a trailing `.0`: `2.0 MB/s` becomes `2 MB/s`, and `2.05 MB/s` stays. */
 const round = (text: string) => text.replace(/\.0(?!\d)/, '');
 
-/** For the axis of a chart, which has little room and round figures. */
+/** The formats for a chart's axis, which has little space and round values. */
 const SHORT_FORMATS: Readonly<Record<Unit, (value: number, symbol?: string) => string>> = {
   percentage: (value) => `${value}%`,
   load: (value) => String(value),

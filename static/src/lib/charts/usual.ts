@@ -1,4 +1,4 @@
-/** The range in which a figure usually is, hour by hour. */
+/** Requests the usual range of a metric, hour by hour, for the grey band in its chart. */
 
 import { MEMORY_PARTS, type Chart } from './charts';
 import { HOUR_MS, type Span } from './range';
@@ -14,14 +14,14 @@ export interface Usual {
   readonly hours: readonly UsualHour[];
 }
 
-/** The server answers no longer span, and single hours could not be seen in one. */
+/** The server rejects longer spans, in which single hours would be too narrow to see. */
 const MAX_SPAN_MS = 32 * 24 * HOUR_MS;
 
 const WITH_BAND: readonly string[] = ['cpu', 'memory', 'load_1m'];
 
 /**
- * The path of the request for the usual range of a chart's first line; `null` when it has no band.
- * It names whole hours, so that it rarely changes while a range moves on.
+ * The API path for the usual range of a chart's first line; `null` if the chart has no such band.
+ * The span is rounded to whole hours, so that the path rarely changes while a range advances.
  */
 export function usualPath(host: string, chart: Chart, span: Span): string | null {
   const resource = chart.lines[0]?.parts[0] ?? '';

@@ -1,10 +1,12 @@
-/** The key `json` of a check as rows of its form, each with one operator. */
+/**
+ * Converts between a check's `json` key and the rows of its form, each of which has one operator.
+ */
 
 import { isTable, type SettingsTable } from '../settings/values';
 
 export interface JsonCondition {
   path: string;
-  /** An operator of the checks file, `absent`, or one on the length such as `length.above`. */
+  /** An operator of the checks file, `absent`, or a length operator such as `length.above`. */
   operator: string;
   value: string;
 }
@@ -13,7 +15,7 @@ export const needsValue = (operator: string): boolean => !['exists', 'absent'].i
 
 export const isFilled = ({ path, value }: JsonCondition): boolean => (path + value).trim() !== '';
 
-/** Quotes keep the spaces and commas of a value. */
+/** Formats a value for its field. It is quoted if its spaces, commas or quotes would be misread. */
 const shown = (value: unknown): string =>
   typeof value === 'string' && /^$|^\s|\s$|[",]/.test(value)
     ? JSON.stringify(value)
@@ -77,7 +79,10 @@ function valueOf({ operator, value }: JsonCondition): unknown {
   return items.filter((item) => item.trim() !== '').map(typed);
 }
 
-/** Typed values are strings, which also match numbers and booleans. Unchanged rows keep their type. */
+/**
+ * Converts the rows to the `json` key. Entered values become strings, which the checker also
+ * matches against numbers and booleans. Unchanged rows keep the type that they have in `stored`.
+ */
 export function jsonOf(conditions: readonly JsonCondition[], stored: unknown): unknown {
   const [rows, parts] = [conditions.filter(isFilled), partsOf(stored)];
   const isSame = (a: unknown, b: unknown) => JSON.stringify(a) === JSON.stringify(b);

@@ -1,4 +1,7 @@
-/** The keys of a check and their fields, from `resources-checker/src/file/catalog.rs`. */
+/**
+ * Describes the fields of the check form. `keys.json` is generated from
+ * `resources-checker/src/file/catalog.rs`.
+ */
 
 import described from './keys.json';
 
@@ -20,13 +23,13 @@ export interface FormField {
     | 'url' // a secret that is shown unless it has credentials
     | 'headers'
     | 'body'
-    | 'escaped'; // has \r and \n
+    | 'escaped'; // accepts the escapes \r and \n
   readonly label: string;
   readonly hint: string;
   readonly default: string;
   readonly choices?: readonly string[];
   readonly is_secret: boolean;
-  /** Whether stored secrets must be entered again when it changes. */
+  /** Whether stored secrets must be entered again when this field changes. */
   readonly is_address: boolean;
 }
 
@@ -39,7 +42,10 @@ export const fits = (key: string, kind: CheckKind): boolean =>
 
 export const isNarrow = ({ input }: FormField): boolean => ['text', 'list'].includes(input);
 
-/** Among the options, narrow fields come first so that they share rows, and conditions last. */
+/**
+ * The fields of a section. Among the options, narrow fields come first so that they share rows, and
+ * conditions come last.
+ */
 export function fieldsOf(section: FormField['section'], kind: CheckKind): FormField[] {
   const rank = (field: FormField) =>
     section !== 'options' || isNarrow(field) ? 0 : field.input === 'conditions' ? 2 : 1;

@@ -1,8 +1,8 @@
-/** Checks and times that tests share; not part of the page. */
+/** Builds checks and uptime values for tests. */
 
 import type { Check, CheckLocation, Times } from '../generated';
 
-/** Its places are called `p1`, `p2`… and pass, unless they say otherwise. */
+/** Builds a check. By default its locations are called `p1`, `p2` and so on, and pass. */
 export function sampleCheck(locations: Partial<CheckLocation>[], more: Partial<Check> = {}): Check {
   return {
     name: 'shop',

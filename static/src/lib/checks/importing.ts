@@ -1,4 +1,6 @@
-/** Has the server convert the file of another tool, and saves the chosen checks and jobs. */
+/**
+ * Imports checks and jobs: the server converts another tool's file, and the chosen ones are saved.
+ */
 
 import type { CheckImport, Checks, ImportedEntry } from '../generated';
 import { IMPORT } from '../messages/check-import';
@@ -9,7 +11,7 @@ import { PARTS } from '../settings/part.svelte';
 import { announce } from '../settings/saved';
 import { tableAt } from '../settings/values';
 
-/** The server's limits. */
+/** The server's limits for an upload and for a name. */
 const MAX_BYTES = 256 << 20;
 const MAX_TEXT_BYTES = 2 << 20;
 const MAX_NAME_LENGTH = 64;
@@ -17,15 +19,15 @@ const MAX_NAME_LENGTH = 64;
 const UPLOAD_TIMEOUT_MS = 30 * 60_000;
 
 export interface ImportRow extends ImportedEntry {
-  /** The name under which it is saved; not its own if the hub has that. */
+  /** The name to save it under. It differs from `name` if the hub already uses that. */
   readonly freeName: string;
   isChosen: boolean;
   isSaved: boolean;
-  /** Why its service refused it. */
+  /** Why the hub rejected the entry. */
   problem: string;
 }
 
-/** A database stays a file. Texts are joined as the documents of one YAML file. */
+/** Prepares the upload. A database is sent as it is; text files are joined as YAML documents. */
 export async function sourceOf(files: readonly File[]): Promise<File | string> {
   for (const file of files) {
     const isDatabase = (await file.slice(0, 15).text()) === 'SQLite format 3';
@@ -45,17 +47,20 @@ export async function sourceOf(files: readonly File[]): Promise<File | string> {
   return (await Promise.all(files.map(decoded))).join('\n---\n');
 }
 
-/** Replaces environment variables as Gatus does. Those without a value stay. */
+/** Substitutes environment variables as Gatus does. Variables without a value are left in place. */
 export const withValues = (text: string, values: Readonly<Record<string, string>>): string =>
   text.replace(/\$\$|\$(\w+)|\$\{(\w+)(?::[^}\n$]*)?\}/g, (found, bare?: string, name = bare) => {
     const value = typeof name === 'string' && Object.hasOwn(values, name) ? values[name] : '';
     return value ? value.split('$').join('$$') : found;
   });
 
-/** As the list of checks names it. */
+/** The name of an entry in the list of checks, where jobs have a prefix. */
 const idOf = (kind: string, name: string) => (kind === 'job' ? `job:${name}` : name);
 
-/** An entry never replaces a check or job of the hub: it gets another name, and is not chosen. */
+/**
+ * Builds the preview's rows. An import never replaces an existing check or job: an entry whose name
+ * is taken gets a free one, and is not preselected.
+ */
 export function rowsOf(
   entries: readonly ImportedEntry[],
   existing: readonly string[],
@@ -75,7 +80,7 @@ export function rowsOf(
   return rows.sort((a, b) => isPlain(a) - isPlain(b));
 }
 
-/** Throws `RequestError`. */
+/** Has the server convert an upload, without saving anything. Throws `RequestError`. */
 export async function preview(body: File | string): Promise<CheckImport & { rows: ImportRow[] }> {
   const options = { method: 'POST', body, headers: { 'content-type': 'application/octet-stream' } };
   const address = apiAddress('check-import');
@@ -93,7 +98,7 @@ export async function preview(body: File | string): Promise<CheckImport & { rows
   return { ...converted, rows: rowsOf(converted.entries, existing) };
 }
 
-/** Saves the chosen rows. At a refusal that names one of them, it goes on without that row. */
+/** Saves the chosen rows. If the server rejects one of them, the rest are saved without it. */
 export async function save(rows: readonly ImportRow[]): Promise<void> {
   const undos: (() => Promise<unknown>)[] = [];
   for (const kind of ['check', 'job']) {

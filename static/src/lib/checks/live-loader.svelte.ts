@@ -1,4 +1,4 @@
-/** An answer about checks or uptime that a view shows, and keeps up to date. */
+/** Loads checks and uptime for a view, and keeps them up to date. */
 
 import { alerts } from '../alerts/alerts.svelte';
 import { CHECKS_HOST } from '../alerts/kinds';
@@ -9,16 +9,16 @@ import { connection } from '../live/connection.svelte';
 import { Loader } from '../loader.svelte';
 import { apiAddress, request } from '../request';
 
-/** Response times and uptime change without an event. */
+/** Response times and uptime are polled, because the server does not announce their changes. */
 const NUMBERS_EVERY_MS = 30_000;
 
-/** New results are not announced. */
+/** The latest results are polled too. */
 export const RESULTS_EVERY_MS = 10_000;
 
-/** The most names that the server takes in `only`. */
+/** The maximum number of names that the server accepts in `only`. */
 const NAMES_PER_REQUEST = 64;
 
-/** Changes with `version`, every `everyMs`, and when the connection returns. */
+/** A loader version that changes with `version`, every `everyMs`, and after a reconnect. */
 function whileLive(version: () => unknown, everyMs: number) {
   const round = () => Math.floor(clock.nowMs / everyMs);
   return () =>
@@ -26,13 +26,18 @@ function whileLive(version: () => unknown, everyMs: number) {
 }
 
 export class LiveLoader<Body> extends Loader<Body> {
-  /** Loads `path`, and again when `version` returns another value or the connection returns. */
+  /**
+   * Loads `path`, and reloads it when `version` changes, every `everyMs`, and after a reconnect.
+   */
   constructor(path: () => string | undefined, version: () => unknown, everyMs = NUMBERS_EVERY_MS) {
     super(path, { version: whileLive(version, everyMs) });
   }
 }
 
-/** The named checks with what `query` adds. The results or bars of 1,000 checks would be megabytes. */
+/**
+ * Loads the details that `query` selects, but only for the named checks. The results or uptime bars
+ * of 1,000 checks would be megabytes.
+ */
 export function detailsOf(
   names: () => readonly string[],
   query: () => string | undefined,
@@ -60,7 +65,7 @@ export function detailsOf(
   });
 }
 
-/** Changes with each vote, and with the silences of checks, which may be maintenance. Reactive. */
+/** Changes with each vote, and with each silence of checks, which may be maintenance. Reactive. */
 export function checksVersion(): string {
   const silences = alerts.silencesOf(CHECKS_HOST).map(({ id }) => id);
   return [connection.checks.revision, ...silences].join();

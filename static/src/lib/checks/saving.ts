@@ -1,4 +1,4 @@
-/** Stores the form of a check in the dashboard's settings. */
+/** Lists the checks in the hub's settings, and saves the check form to the dashboard's file. */
 
 import type { Checks } from '../generated';
 import { DRAFT_ERRORS } from '../messages/check-form';
@@ -8,7 +8,7 @@ import type { Part } from '../settings/part.svelte';
 import { tableAt, type SettingsTable } from '../settings/values';
 import { isName, nameFor, tableOf, urlOf, validate, type CheckDraft } from './draft';
 
-/** A check or a job of the hub, and the file that has it. */
+/** A check or job in the hub's settings. `source` is the dashboard's file or the operator's. */
 export interface HubCheck {
   readonly name: string;
   readonly title: string;
@@ -17,7 +17,9 @@ export interface HubCheck {
   readonly isPaused: boolean;
 }
 
-/** Sorted by title. Of two with the same title the dashboard's comes first. */
+/**
+ * The checks or jobs in both files, sorted by title. For equal titles the dashboard's comes first.
+ */
 export function hubChecks({ state }: Part, key: 'check' | 'job' = 'check'): HubCheck[] {
   const of = (file: unknown, source: HubCheck['source']) =>
     Object.keys(tableAt(file, [key])).map((name) => {
@@ -29,7 +31,10 @@ export function hubChecks({ state }: Part, key: 'check' | 'job' = 'check'): HubC
   return all.sort((a, b) => a.title.localeCompare(b.title));
 }
 
-/** A typed name that is valid stays as it is, so that it can join the check of other locations. */
+/**
+ * Chooses the name of a new check. A valid typed name is kept, so that the hub can join a check
+ * that other locations run under that name.
+ */
 async function newName(part: Part, draft: CheckDraft): Promise<string> {
   const typed = draft.texts.display_name?.trim() ?? '';
   const hubNames = hubChecks(part).map(({ name }) => name);
@@ -39,7 +44,7 @@ async function newName(part: Part, draft: CheckDraft): Promise<string> {
   return nameFor(urlOf(draft), [...hubNames, ...checks.map(({ name }) => name)], typed);
 }
 
-/** Returns the name of the check. Throws `RequestError`. */
+/** Saves the draft, and returns the check's name. Throws `RequestError`. */
 export async function save(part: Part, draft: CheckDraft, edited?: HubCheck): Promise<string> {
   const error = validate(draft, edited?.table);
   if (error !== undefined) {

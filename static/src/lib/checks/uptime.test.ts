@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { sampleTimes } from './fixtures';
 import { barPaths, csvPath, recorded, uptimePath, wholly } from './uptime';
 
-/** The heights of the shapes of each part that has any. */
+/** Draws one bar, and returns the heights of the rectangles of each part that has any. */
 function heights(times: Parameters<typeof sampleTimes>[0]) {
   const parts = Object.entries(barPaths([sampleTimes(times)])).filter(([, path]) => path !== '');
   return Object.fromEntries(

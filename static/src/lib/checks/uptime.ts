@@ -1,4 +1,4 @@
-/** The periods of uptime, the shapes of its bars, and the addresses of its reports. Pure. */
+/** Defines the periods of uptime, draws its bars, and builds the API paths of its reports. Pure. */
 
 import type { Period, PeriodUptime, Times, Uptime } from '../generated';
 
@@ -13,7 +13,7 @@ export function uptimePath(subject: UptimeSubject): string {
     : `hosts/${encodeURIComponent(subject.host)}/uptime`;
 }
 
-/** Without a subject, the report has all checks and hosts. */
+/** The API path of a CSV report. Without a subject, the report covers all checks and hosts. */
 export function csvPath(
   report: 'uptime' | 'outages',
   period: Period,
@@ -31,16 +31,19 @@ export const timeIn = (times: Times, part: BarPart): number => times[`${part}_ms
 export const lengthOf = (times: Times): number =>
   PARTS.reduce((sum, part) => sum + timeIn(times, part), 0);
 
-/** A time of the length 1 that is wholly `part`. */
+/** The times of a bar that consists entirely of `part`, with a length of 1 ms. */
 export const wholly = (part: BarPart): Times => ({
   ...{ up_ms: 0, down_ms: 0, unknown_ms: 0, maintenance_ms: 0 },
   [`${part}_ms`]: 1,
 });
 
-/** `firstMs` is set if the period begins with the first result, and not at its full length. */
+/** The uptime of a period. `firstMs` is set if the period was cut to begin at the first result. */
 export type RecordedUptime = PeriodUptime & { readonly firstMs?: number };
 
-/** The periods that differ. The one with the first result begins there, and is the last. */
+/**
+ * The periods worth showing: those that history covers fully, and the next longer one, cut to begin
+ * at the first result. Any longer period would show the same.
+ */
 export function recorded({ periods, first_ms: firstMs }: Uptime): RecordedUptime[] {
   if (firstMs === undefined) return [];
   const whole = periods.filter(({ from_ms }) => from_ms >= firstMs);
@@ -58,22 +61,25 @@ export function recorded({ periods, first_ms: firstMs }: Uptime): RecordedUptime
   return [...whole, { ...begun, ...cut }];
 }
 
-/** The room of one bar with its gap, and the height of the tallest, in units of the drawing. */
+/** The width of one bar including its gap, and the maximum height, in SVG units. */
 export const BAR = { step: 10, height: 32 } as const;
 
-/** A bar with any time down is this much taller: an outage of a second shows, also without colours. */
+/** A bar with any downtime is this much taller, so that one second of it shows without colours. */
 const DOWN_EXTRA = 8;
 
-/** Maintenance has stripes, and unknown time is a stub, so that neither needs its colour. */
+/**
+ * The height of a stripe. Maintenance is striped and unknown time is a stub, so neither depends on
+ * colour.
+ */
 const STRIPE = 2;
 
 /**
- * An SVG path for each part of all `bars`, and for the free `slots` before them. A part's height is its
- * share of the bar's time.
+ * Returns one SVG path for each part across all `bars`, and one for the unused `slots` to their
+ * left. A part's height is its share of the bar's time.
  */
 export function barPaths(bars: readonly Times[], slots = bars.length) {
   const paths = { free: '', up: '', maintenance: '', unknown: '', down: '' };
-  // A few wide bars must not have wide gaps.
+  // With few slots each unit is wide on the screen, so make the gap smaller.
   const gap = Math.min(3, slots / 10);
   const width = BAR.step - gap;
   Array.from({ length: slots }, (_, slot) => bars[slot - slots + bars.length]).forEach(
@@ -95,7 +101,7 @@ export function barPaths(bars: readonly Times[], slots = bars.length) {
       for (let above = 0; above < maintenance; above += 2 * STRIPE) {
         draw('maintenance', BAR.height - up - above, Math.min(STRIPE, maintenance - above));
       }
-      // A bar with next to nothing known must not be a gap.
+      // Draw a stub for a bar that is almost entirely unknown, so that it does not look like a gap.
       const isUnknown = up + maintenance < STRIPE && (times.unknown_ms > 0 || length === 0);
       if (isUnknown) draw('unknown', BAR.height, STRIPE);
       if (times.down_ms > 0) {

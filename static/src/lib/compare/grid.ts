@@ -1,4 +1,4 @@
-/** Puts the lines of several hosts, each with its own times, on one time axis. Pure. */
+/** Resamples the lines of several hosts, each with its own timestamps, onto one time axis. Pure. */
 
 import type { ChartData } from '../charts/chart-data';
 import type { Span } from '../charts/range';
@@ -7,8 +7,9 @@ import type { Span } from '../charts/range';
 const MIN_STEP_MS = 500;
 
 /**
- * One line for each host, in about `columns` columns. They are at multiples of their distance, so
- * that lines keep their shape while the span moves on. There are no bands: eight would hide the lines.
+ * Resamples each host's line to about `columns` columns. The columns are at multiples of the step,
+ * so that lines keep their shape while the span advances. Minimum and maximum are left out, because
+ * eight bands would hide the lines.
  */
 export function onGrid(hosts: readonly ChartData[], span: Span, columns: number): ChartData {
   const stepMs = Math.max(MIN_STEP_MS, Math.ceil((span.toMs - span.fromMs) / columns));
@@ -26,7 +27,7 @@ export function onGrid(hosts: readonly ChartData[], span: Span, columns: number)
   return { timesMs, lines };
 }
 
-/** The mean of the points in each column; without any, the line between the points beside it. */
+/** The mean of the points in each column. A column without points is interpolated. */
 function resampled(
   { timesMs, lines }: ChartData,
   gridMs: readonly number[],

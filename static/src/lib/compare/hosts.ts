@@ -1,4 +1,4 @@
-/** Which hosts are compared. Pure. */
+/** Parses and suggests the hosts and labels to compare. Pure. */
 
 import { readLabel } from '../fleet/label';
 import type { Store } from '../fleet/store';
@@ -6,12 +6,14 @@ import { labelTexts } from '../table/cells';
 
 const MAX_SUGGESTIONS = 20;
 
-/** The names or labels in a list, each once. */
+/** Splits a text at commas and spaces, and removes duplicates. */
 export function listed(text: string): string[] {
   return [...new Set(text.split(/[\s,]+/))].filter(Boolean);
 }
 
-/** Reads what was typed: a label, a tag, or names, which may be display names between commas. */
+/**
+ * Parses the input as a label, a tag, or a list of hosts. Display names need commas between them.
+ */
 export function readHosts(typed: string, store: Store): { label?: string; names: string[] } {
   const infos = Array.from(store.all(), (index) => store.info(index));
   const named = (text: string) =>
@@ -36,7 +38,7 @@ export function labelled(label: string, store: Store): string[] {
   return hosts;
 }
 
-/** Labels and other hosts than `chosen` that contain what is typed. */
+/** The labels and hosts that contain `typed`, except those already `chosen`. */
 export function suggestions(typed: string, chosen: readonly string[], store: Store): string[] {
   const part = typed.trim().toLowerCase();
   const found = new Set<string>();

@@ -1,4 +1,4 @@
-/** The line of one compared host: its history, joined with its live samples. */
+/** Supplies the line of one host in the comparison: its history, joined with its live samples. */
 
 import { untrack } from 'svelte';
 import { firstTimeMs, type ChartData } from '../charts/chart-data';
@@ -19,11 +19,11 @@ import { summands, type ComparedMetric } from './metrics';
 
 /** What all lines of the chart share; reactive. */
 export interface SharedChartState {
-  /** Limits the requests of all lines, and has their troubles by host. */
+  /** Limits the concurrent requests of all lines, and collects their errors by host. */
   readonly timeline: Timeline;
   readonly navigation: Navigation;
   readonly metric: ComparedMetric;
-  /** The unit of the chart: that of the first host with the figure. */
+  /** The chart's unit, which is taken from the first host that has the metric. */
   readonly unit: string;
   readonly columns: number;
   readonly hasHistory: boolean;
@@ -50,13 +50,15 @@ export class HostLine {
   readonly #resources = $derived.by(() =>
     summands(this.#shared.metric.id, this.timeline.series, this.timeline.duplicates),
   );
-  /** Without a known interface, any request shows whether history has the host at all. */
+  /**
+   * The resources to request. If no interface is known, `cpu` shows whether history has the host.
+   */
   readonly #requested = $derived(this.#resources.length > 0 ? this.#resources : ['cpu']);
 
   /** Changes when history has to be loaded again; empty while there is none to load. */
   readonly #historyKey = $derived.by(() => {
     const { timeline, navigation, columns, hasHistory } = this.#shared;
-    // Only the snapshot says whether history is on.
+    // Wait for the snapshot, which says whether history is on.
     const canLoad = fleet.known && hasHistory && connection.isOpen;
     if (!canLoad || columns === 0 || !this.#isName) return '';
     const generation = timeline.generation + this.timeline.generation;
@@ -69,7 +71,7 @@ export class HostLine {
   });
 
   readonly #lists = $derived(this.#detail?.lists);
-  /** As a text, so that a sample with the same metrics changes nothing. */
+  /** The metric names as a string, so that a sample with the same names triggers no update. */
   readonly #names = $derived(JSON.stringify(Object.keys(this.#detail?.metrics ?? {})));
 
   /** The names of the metrics that the host has now or had since the view was opened. */
@@ -79,13 +81,13 @@ export class HostLine {
     ...(this.#lists ?? []).flatMap(({ metrics }) => Object.keys(metrics)),
   ]);
 
-  /** The unit of the figure at this host; `undefined` when it has no value of it. */
+  /** The metric's unit on this host; `undefined` if the host has no value for it. */
   readonly unit: string | undefined = $derived.by(() => {
     const [series = ''] = this.#resources;
     return metricOf(this.#detail, series)?.unit ?? this.loader.response?.series.get(series)?.unit;
   });
 
-  /** Values in another unit do not belong on the axis. */
+  /** Whether this host's unit differs from the chart's. Its line is then not drawn. */
   readonly hasOtherUnit: boolean = $derived.by(
     () => this.unit !== undefined && this.unit !== this.#shared.unit,
   );
@@ -105,7 +107,7 @@ export class HostLine {
     );
   }
 
-  /** The requests for its rows of history. */
+  /** The requests that export this line as CSV. */
   exportRequests(): CsvRequest[] {
     const { response } = this.loader;
     return response
@@ -117,7 +119,7 @@ export class HostLine {
     return readHostName(this.host) === this.host;
   }
 
-  /** Takes samples and loads history for as long as the calling effect lives. */
+  /** Receives live samples and loads history for as long as the calling effect lives. */
   start(): void {
     $effect(() => {
       const detail = this.#detail;

@@ -1,4 +1,4 @@
-/** The metrics by which hosts can be compared. Pure. */
+/** Lists the metrics by which hosts can be compared. Pure. */
 
 import { sortByName } from '../fleet/names';
 import { COMMON_METRIC_NAMES } from '../messages/compare';
@@ -6,17 +6,21 @@ import { metricName } from '../messages/metrics';
 import { isMetricName } from '../metrics';
 
 export interface ComparedMetric {
-  /** Its name in the address; but for the sums of the network, that of its metric. */
+  /**
+   * The id in the URL: the metric's name, or `received` or `transmitted` for the network's sums.
+   */
   readonly id: string;
   readonly name: string;
 }
 
 const COMMON = new Map<string, string>(Object.entries(COMMON_METRIC_NAMES));
 
-/** More entries would make the menu slow. The address can name any other. */
+/** More entries would make the menu slow. The URL can still name any metric. */
 const MAX_LISTED = 2_000;
 
-/** The metric in an address; the CPU for a text that is none, unless a host has `sent` it. */
+/**
+ * Parses the metric in a URL. Falls back to CPU if `id` is no metric name and no host `sent` it.
+ */
 export function comparedMetricOf(id = '', sent: ReadonlySet<string> = new Set()): ComparedMetric {
   const name = COMMON.get(id) ?? (isMetricName(id) || sent.has(id) ? metricName(id) : undefined);
   return name === undefined ? comparedMetricOf('cpu') : { id, name };
@@ -26,13 +30,18 @@ export const COMMON_METRICS: readonly ComparedMetric[] = [...COMMON.keys()].map(
   comparedMetricOf(id),
 );
 
-/** The other metrics to offer: the `chosen` one, and those that the hosts have sent. */
+/**
+ * The menu's entries besides the common metrics: the `chosen` one, and those that the hosts sent.
+ */
 export function otherMetrics(chosen: string, sent: ReadonlySet<string>): string[] {
   const others = [...new Set([chosen, ...sent])].filter((name) => !COMMON.has(name));
   return sortByName(others.slice(0, MAX_LISTED), (name) => name);
 }
 
-/** The series of one host whose sum is the figure. Other interfaces count the `duplicates`, too. */
+/**
+ * The series of one host that add up to the compared metric. `duplicates` are left out, because
+ * their traffic is also counted by another interface.
+ */
 export function summands(
   id: string,
   series: readonly string[],

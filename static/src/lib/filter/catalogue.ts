@@ -1,4 +1,4 @@
-/** The labels and names that a fleet has, for suggestions and for the widths of columns. Pure. */
+/** Collects the fleet's labels and longest host name, for suggestions and column widths. Pure. */
 
 import { titleOf } from '../fleet/names';
 import type { Store } from '../fleet/store';

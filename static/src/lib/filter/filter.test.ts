@@ -85,7 +85,7 @@ describe('a filter', () => {
     ['label:place="frankfurt am main"', 'web-1.fra'],
     ['label:constructor', ''],
     ['level:high cpu>80 fra', 'web-1.fra'],
-    // As people type them.
+    // Sloppy spellings, as users type them.
     ['cpu > 80', 'web-1.fra'],
     ['cpu >80 %', 'web-1.fra'],
     ['cpu≥12.3  cpu ≤ 12.3', 'web-2.ams'],
@@ -162,7 +162,8 @@ describe('a filter', () => {
     const { names } = parseFilter(`${'*'.repeat(40)}x ${'*a'.repeat(40)}x`);
     const startMs = performance.now();
     expect(matchesName({ ...parseFilter(''), names }, name)).toBe(false);
-    // Backtracking would take years; a busy machine may stall for seconds.
+    // The bound is generous: backtracking would take years, but a busy computer may stall for
+    // seconds.
     expect(performance.now() - startMs).toBeLessThan(30_000);
   });
 

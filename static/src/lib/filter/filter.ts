@@ -1,11 +1,13 @@
 /**
- * The filter for hosts: reads its text into terms, and writes terms.
+ * Parses and edits the text of the host filter.
  *
- * `level:high cpu>80 state:silent has:alerts role:web web-1,web-2 fra item:nginx`: a host must match
- * all terms. Any metric can be compared, as in `container:db:memory>2GiB`.
- * `-term` and `!term` match the hosts that `term` does not match.
- * Several levels or states, and values with commas between them, mean any of them. Unreadable terms are
- * listed in `problems` and ignored, so that the others still filter.
+ * A filter is a list of terms, and a host must match all of them:
+ * `level:high cpu>80 state:silent has:alerts role:web web-1,web-2 fra item:nginx`.
+ * Any metric can be compared, as in `container:db:memory>2GiB`. `-term` and `!term` match the hosts
+ * that `term` does not match.
+ *
+ * Several levels or states, and values separated by commas, match any of them. Invalid terms are
+ * listed in `problems` and ignored, so that the other terms still filter.
  */
 
 import { GRADES, type Grade } from '../fleet/levels';
@@ -15,7 +17,9 @@ import { isItemState } from '../lists/states';
 import { isMetricName } from '../metrics';
 import { withoutBraces } from './glob';
 
-/** The metrics that every row has, by their names in the filter. The server sends others on request. */
+/**
+ * The metrics that every row has, by their names in the filter. The server sends others on request.
+ */
 export const COMPARED = {
   cpu: 'cpu',
   memory: 'memory',
@@ -30,7 +34,7 @@ export const COMPARED = {
 export type ComparedName = keyof typeof COMPARED;
 export type Operator = '>' | '>=' | '<' | '<=' | '=';
 
-/** Why a term could not be read, or is ambiguous; `filterProblem` in `messages/filter.ts` explains it. */
+/** Why a term is invalid or ambiguous. `filterProblem` in `messages/filter.ts` has the messages. */
 export interface FilterProblem {
   readonly term: string;
   readonly kind:
@@ -56,11 +60,11 @@ export interface Comparison {
 
 export interface WantedLabel {
   readonly name: string;
-  /** Any of these, in lower case; an empty list means any value at all. */
+  /** The accepted values, in lower case. An empty list accepts any value. */
   readonly values: readonly string[];
 }
 
-/** Items that a host must have one of; `undefined` means any. */
+/** A host must have an item that matches these fields. `undefined` matches anything. */
 export interface WantedItem {
   readonly kind: string | undefined;
   /** A part of the name, in lower case. */
@@ -70,45 +74,54 @@ export interface WantedItem {
 
 export interface Filter {
   /**
-   * Parts of a name or beginnings of a label's value, in lower case. With `*` for any text or `?` for
-   * one character, the whole must match. Any of several with commas between them, or in braces:
-   * `web-{1,2}`.
+   * The bare terms, in lower case. Each matches part of a host's name, or the start of a label's
+   * value. A term with the wildcards `*` or `?` must match the whole text. Commas and braces list
+   * alternatives, as in `web-{1,2}`.
    */
   readonly names: readonly string[];
-  /** The same for names alone: `host:db`, or `"db"`. */
+  /** Like `names`, but matched only against host names: `host:db`, or `"db"`. */
   readonly hosts: readonly string[];
   readonly hasAlerts: boolean;
-  /** Any of these; an empty list means all. */
+  /** The accepted grades. An empty list accepts all. */
   readonly levels: readonly Grade[];
   readonly states: readonly Freshness[];
   readonly comparisons: readonly Comparison[];
   readonly labels: readonly WantedLabel[];
   readonly items: readonly WantedItem[];
-  /** A filter for each negated term; a host must match none. Negated levels are not in `levels`. */
+  /**
+   * A filter for each negated term; a host must match none. Negated levels narrow `levels` instead.
+   */
   readonly excluded: readonly Filter[];
   readonly problems: readonly FilterProblem[];
 }
 
 const STATES: readonly Freshness[] = ['fresh', 'late', 'silent'];
 const COMPARISON = /^([\w./-]+):?(>=|<=|>|<|=)(.*)$/;
-/** The name has an item, which may have any character; blanks need quotes. */
+/**
+ * A comparison of a metric that names an item. The item may have any character; spaces need quotes.
+ */
 const COMPARISON_OF_ITEM = /^([\w.-]+:.+?)(>=|<=|>|<|=)([^"'<>=]*)$/;
 const ITEM = /^(?:([\w.-]+):)?(.*?)(?:=(\w*))?$/;
 const KEYED = /^([\w./-]+)[:=](.*)$/;
-/** A label with one of these names, or that of a figure, needs `label:` before it. */
+/** The reserved keys. A label with such a name, or with one from `COMPARED`, needs `label:`. */
 const FIELDS = ['level', 'state', 'has', 'label', 'host', 'name', 'item'];
 export const HAS_ALERTS = 'has:alerts';
 /** Quoted and unquoted pieces without white space between them. */
 const TERM = /(?:"[^"]*"?|'[^']*'|[^\s"])+/g;
 
-/** Text in quotes, which stays as it is, and blanks that do not separate terms: `cpu > 80 %`. */
+/**
+ * Matches the spaces that do not separate terms, as in `cpu > 80 %`. It also matches quoted text,
+ * so that this can be skipped.
+ */
 const LOOSE = /"[^"]*"?|'[^']*'|\s*(>=|<=|==|[≥≤><=])\s*|([:,])\s+|\s+(?=%)/g;
 const EXACT: Readonly<Partial<Record<string, string>>> = { '≥': '>=', '≤': '<=', '==': '=' };
 
-/** Before a negated term. */
+/** The prefix of a negated term. */
 export const NEGATION = /^[-!]/;
 
-/** The characters of names and of most display names, and wildcards. */
+/**
+ * The characters allowed in a name term: those of host names and most display names, and wildcards.
+ */
 const NAME = /^[\w.*? '&+#\P{ASCII}-]*$/u;
 
 /** Prefixes of units: `10M` is ten million, and `2GiB` is 2 × 1024³. */
@@ -127,7 +140,8 @@ export function parseFilter(text: string): Filter {
     );
     if (isEmpty(negated)) problems.push({ term, kind: negated.problems[0]?.kind ?? 'negation' });
     else if (negated.levels.length === 0) excluded.push(negated);
-    // As other levels, because the counts above the list show them, and alerts have their own.
+    // Express a negated level as the remaining levels. The counts above the list then show it, and
+    // a list of alerts can apply it to each alert's own level.
     else if (rest.length > 0) levels = rest;
     else excluded.push({ ...negated, levels: GRADES });
   }
@@ -224,7 +238,7 @@ function parseTerms(terms: readonly string[]): Filter {
   };
 }
 
-/** Whether a filter lets every host through. */
+/** Whether a filter has no terms, and so matches every host. */
 export function isEmpty(filter: Filter): boolean {
   const { names, hosts, hasAlerts, levels, states, comparisons, labels, items } = filter;
   const lists = [names, hosts, levels, states, comparisons, labels, items, filter.excluded];
@@ -247,64 +261,70 @@ export function dependsOnSamples({
 export const dependsOnAlerts = (filter: Filter): boolean =>
   withExcluded(filter).some(({ hasAlerts }) => hasAlerts);
 
-/** A filter and those of its negated terms. */
+/** A filter, followed by the filters of its negated terms. */
 export const withExcluded = (filter: Filter): Filter[] => [filter, ...filter.excluded];
 
-/** The metrics of a filter that rows do not have. */
+/** The metrics in a filter that are not in the rows, and must be requested from the server. */
 export function requestedMetrics(filter: Filter): string[] {
   const comparisons = withExcluded(filter).flatMap((one) => one.comparisons);
   return comparisons.map(({ metric }) => metric).filter((metric) => !isCompared(metric));
 }
 
-/** The items of a filter that the server must search for. Each host brings its own counts of problems. */
+/**
+ * The item terms that the server must search for. Terms such as `has:failed` need no search,
+ * because each host's info counts its items with problems.
+ */
 export function requestedItems(filter: Filter): WantedItem[] {
   const items = withExcluded(filter).flatMap((one) => one.items);
   return items.filter((item) => countedState(item) === undefined);
 }
 
-/** The state of a term such as `has:failed`, which asks for nothing but a problem. */
+/** The state of a term such as `has:failed`, which names a problem but no kind or item. */
 export function countedState({ kind, name, state }: WantedItem) {
   return (kind ?? name) === undefined && state !== 'ok' ? state : undefined;
 }
 
-/** Identifies the hosts with such an item in the store. */
+/** The key of an item term in `Store.itemHosts`. */
 export const itemKey = ({ kind, name, state }: WantedItem): string =>
   JSON.stringify([kind, name, state]);
 
-/** The term for a label or a tag, or without a value its beginning. */
+/**
+ * The filter term for a label or a tag. Without a value, returns the term's prefix, such as
+ * `role:`.
+ */
 export function labelTerm(name: string, value?: string): string {
   if (value === '') return `label:${name}`;
   const isField = FIELDS.includes(name.toLowerCase()) || isCompared(name.toLowerCase());
   const start = isField ? `label:${name}=` : `${name}:`;
   if (value === undefined || /^[\w./-]+$/.test(value)) return start + (value ?? '');
-  // A value cannot have quotes, so any character may stand in their places.
+  // A quoted value cannot contain quotes, so replace them with the wildcard `?`.
   return `${start}"${value.replace(/["'“”„]/g, '?')}"`;
 }
 
-/** The beginning of the term that compares a metric. */
+/** The prefix of a term that compares a metric, such as `disk:/var>`. */
 export function metricTerm(name: string): string {
   const [, kind = '', rest = ''] = /^([^:]*:?)(.*)$/s.exec(name) ?? [];
   return `${kind}${quotedIfNeeded(rest)}>`;
 }
 
-/** A text as part of a term. */
+/** Quotes a text if it has characters that would break a term. */
 export function quotedIfNeeded(text: string): string {
   if (/^[\w./:@-]*$/.test(text)) return text;
   return text.includes('"') ? `'${text}'` : `"${text}"`;
 }
 
-/** The filter's text with this value of a label in place of others. */
+/** Edits a filter's text so that it selects this value of a label, instead of any other. */
 export function withLabel(text: string, name: string, value: string): string {
   const others = termsOf(text).filter((term) => parseFilter(term).labels[0]?.name !== name);
   return [...others, labelTerm(name, value)].join(' ');
 }
 
-/** The filter's text with or without `has:alerts`. */
+/** Adds `has:alerts` to a filter's text, or removes it. */
 export function withAlerts(text: string, hasAlerts: boolean): string {
   return withTerm(text, 'has', hasAlerts ? ['alerts'] : []);
 }
 
-/** The filter's text with other levels; all other terms stay as typed. */
+/** Replaces the levels in a filter's text. All other terms stay as typed. */
 export function withLevels(text: string, levels: readonly Grade[]): string {
   return withTerm(
     text,
@@ -313,7 +333,7 @@ export function withLevels(text: string, levels: readonly Grade[]): string {
   );
 }
 
-/** The same for states. */
+/** Replaces the states in a filter's text. All other terms stay as typed. */
 export function withStates(text: string, states: readonly Freshness[]): string {
   return withTerm(text, 'state', states);
 }
@@ -325,10 +345,10 @@ function withTerm(text: string, key: string, values: readonly string[]): string 
   return (values.length > 0 ? [own, ...others] : others).join(' ');
 }
 
-/** The page says "offline" where messages and rules say `silent`. A filter accepts both. */
+/** The dashboard says "offline" where messages and rules say `silent`. A filter accepts both. */
 const withKeys = (words: string) => words.replace(/offline/gi, 'silent');
 
-/** The terms of a filter, without blanks in them unless these are in quotes. */
+/** Splits a filter's text into terms, and removes their spaces outside quotes. */
 function termsOf(text: string): string[] {
   const tidy = text
     .replace(/[“”„]/g, '"')
@@ -341,7 +361,7 @@ function termsOf(text: string): string[] {
 
 const RISING = ['low', 'medium', 'high'];
 
-/** A term as notification routes spell it, such as `labels.role!=db|web`, in the search’s own spelling. */
+/** Translates a term in the syntax of notification routes, such as `labels.role!=db|web`. */
 function fromRoute(term: string): string {
   const [, side, equal, level = ''] = /^level([<>])(=?)(low|medium|high)$/i.exec(term) ?? [];
   if (side !== undefined) {
@@ -351,7 +371,7 @@ function fromRoute(term: string): string {
   const [, minus, label, field, not, values = ''] =
     /^([-!])?(labels\.)?([\w./-]+)(!)?=(.*)$/.exec(term) ?? [];
   if (field === undefined) return term;
-  // Behind `labels.`, a comma is part of the value.
+  // After `labels.`, a comma is part of the value.
   const kept = (one: string) => (label && /^[^"{]*,/.test(one) ? `"${one}"` : one);
   const all = (values.match(/(?:"[^"]*"?|'[^']*'|[^|])+/g) ?? []).map(kept);
   return `${!minus === !not ? '' : '-'}${label ? 'label:' : ''}${field}=${all.join()}`;
@@ -380,7 +400,9 @@ function valuesOf(quoted: string): string[] {
   return (text.match(/(?:"[^"]*"?|'[^']*'|[^,])+/g) ?? []).map(unquoted);
 }
 
-/** `undefined` for a term that is no comparison, such as `role=db`. */
+/**
+ * Parses a comparison, or says what is wrong with it. `undefined` for other terms, like `role=db`.
+ */
 function parseComparison(term: string): Comparison | FilterProblem['kind'] | undefined {
   const [, quoted = '', operator, valueText = ''] =
     COMPARISON.exec(term) ?? COMPARISON_OF_ITEM.exec(term) ?? [];
@@ -403,7 +425,7 @@ function parseQuantity(text: string): number | undefined {
   return (Number(digits) * factor) / (/bit/i.test(text) || text.endsWith('bps') ? 8 : 1);
 }
 
-/** `nginx`, `container:db`, `container:db=failed`, `service:=failed` */
+/** Parses an item term: `nginx`, `container:db`, `container:db=failed` or `service:=failed`. */
 function parseItem(text: string): WantedItem | undefined {
   const [, kind, quoted = '', word] = ITEM.exec(text) ?? [];
   const name = quoted.replace(/"([^"]*)"?|'([^']*)'/g, '$1$2').toLowerCase() || undefined;
@@ -420,7 +442,7 @@ function unquoted(text: string): string {
   return text.replace(/'([^']*)'/g, '$1').replaceAll('"', '');
 }
 
-/** Each text that one stands for: `web-1,web-2`, and `web-{1,2}` for the same. */
+/** Expands commas and braces: `web-1,web-2` and `web-{1,2}` both yield `web-1` and `web-2`. */
 export function alternatives(text: string): string[] {
   return withoutBraces(text).flatMap((one) => one.split(','));
 }

@@ -1,9 +1,9 @@
-/** Patterns with `*`, `?` and braces, as people write them in the filter. Pure. */
+/** Matches and expands the filter's glob patterns, which have `*`, `?` and braces. Pure. */
 
-/** Braces in a pattern stand for no more texts than this. */
+/** The maximum number of texts that the braces in a pattern expand to. */
 const MAX_ALTERNATIVES = 1_000;
 
-/** Each text that braces stand for: `web-1` and `web-2` for `web-{1,2}`. */
+/** Expands braces: `web-{1,2}` yields `web-1` and `web-2`. */
 export function withoutBraces(text: string): string[] {
   let all = [text];
   for (;;) {
@@ -14,10 +14,13 @@ export function withoutBraces(text: string): string[] {
   }
 }
 
-/** Whether all of a text fits a pattern with `*` and `?`, in a time that many stars do not multiply. */
+/**
+ * Whether the whole text matches a pattern with `*` and `?`. It backtracks only to the last star,
+ * so many stars do not make it slow.
+ */
 export function fitsPattern(pattern: string, text: string): boolean {
   let [at, position] = [0, 0];
-  /** The last star, and where the text continues behind what it stands for. */
+  /** The index of the last star in the pattern, and the end of the text that it has matched. */
   let [star, behind] = [-1, 0];
   while (position < text.length) {
     const wanted = pattern[at];

@@ -61,9 +61,11 @@ export function matcher(
 }
 
 /**
- * Returns a function that matches alerts by their own host, also one that is not in the fleet. Its
- * answer is `undefined` when that depends on labels, which are not known of such a host, or on a search
- * for items that the server has not answered. The alert of a check matches by the name of the check.
+ * Returns a function that matches an alert by its host, even a host that is not in the fleet. An
+ * alert about a check matches by the check's name.
+ *
+ * The function returns `undefined` if it cannot tell: the labels of a host outside the fleet are
+ * unknown, and the server may not have responded to a search for items yet.
  */
 export function alertMatcher(filter: Filter, store: Store, serverNowMs: number): AlertTest {
   const matches = termsMatcher({ ...filter, excluded: [] }, store, serverNowMs);
@@ -71,7 +73,7 @@ export function alertMatcher(filter: Filter, store: Store, serverNowMs: number):
   return (alert) => {
     const [isMatch, exclusions] = [matches(alert), excluded.map((test) => test(alert))];
     if (isMatch === false || exclusions.includes(true)) return false;
-    // A check has no labels, so no negated label leaves its alert out.
+    // A check has no labels, so a negated label never excludes its alert.
     return exclusions.includes(undefined) && isRealHost(alert.host) ? undefined : isMatch;
   };
 }
@@ -101,7 +103,7 @@ function termsMatcher(filter: Filter, store: Store, serverNowMs: number): AlertT
   };
 }
 
-/** The host whose name is in the filter: in full, or else up to its first dot. */
+/** The index of the host that the filter names in full, or else up to the first dot. */
 export function namedHost({ names, hosts }: Filter, store: Store): number | undefined {
   const typed = [...names, ...hosts];
   if (typed.length === 0) return undefined;
@@ -112,7 +114,7 @@ export function namedHost({ names, hosts }: Filter, store: Store): number | unde
     if (typed.includes(name) || typed.includes(display_name.toLowerCase())) return index;
     if (typed.includes(shortName(name))) short.push(index);
   }
-  // `db-1` names neither of `db-1.fra` and `db-1.ams`, but still fits them better than `db-10`.
+  // `db-1` is ambiguous between `db-1.fra` and `db-1.ams`, but either is better than `db-10`.
   return short[0];
 }
 
@@ -130,14 +132,14 @@ function nameTest(wanted: string): (name: string) => boolean {
       return (name: string) => fitsPattern(one, name) || fitsPattern(one, shortName(name));
     }
     if (all.length === 1 || !/\d$/.test(one)) return (name: string) => name.includes(one);
-    // A list means these hosts: `web-1,web-2` is without `web-10`.
+    // In a list, a trailing number must match exactly: `web-1,web-2` does not match `web-10`.
     const whole = new RegExp(`${one.replace(/\W/g, '\\$&')}(?!\\d)`);
     return (name: string) => whole.test(name);
   });
   return (name) => tests.some((fits) => fits(name));
 }
 
-/** Many hosts share a value, so each is tested once. */
+/** Matches label values. Many hosts share a value, so the results are cached. */
 function valueTest(wanted: string): (value: string) => boolean {
   const patterns = alternatives(wanted)
     .filter((one) => one !== '')
@@ -159,14 +161,14 @@ function itemTest(item: WantedItem, store: Store): (info: Info | undefined) => b
     const itemHosts = store.itemHosts.get(itemKey(item));
     return (info) => itemHosts?.has(info?.host ?? '') === true;
   }
-  // An unknown list may have no item with a state.
+  // A list whose state is unknown counts too, even if none of its items has a state.
   return (info) =>
     Boolean(info?.items?.[state]) || (state === 'unknown' && Boolean(info?.items?.unknown_lists));
 }
 
 function comparisonTest({ metric, operator, bound }: Comparison, store: Store) {
   const column = isCompared(metric) ? store.columns[COMPARED[metric]] : undefined;
-  // A 32-bit column holds 12.3 only roughly, so the limit is rounded in the same way.
+  // A 32-bit column holds 12.3 only approximately, so round the bound in the same way.
   const rounded = column instanceof Float32Array ? Math.fround(bound) : bound;
   const at = (index: number) =>
     column ? (column[index] ?? NaN) : store.metrics.value(metric, store.info(index)?.host ?? '');

@@ -1,4 +1,6 @@
-/** Asks the server for what filter and table need beyond the rows: other metrics, and items. */
+/**
+ * Requests the data that the filter and the table need beyond the rows: other metrics, and items.
+ */
 
 import { SvelteMap } from 'svelte/reactivity';
 import { fleet } from '../fleet/fleet.svelte';
@@ -11,10 +13,10 @@ import { table } from '../table/table.svelte';
 import { itemKey, requestedItems, requestedMetrics, type WantedItem } from './filter';
 import { selection } from './selection.svelte';
 
-/** Why the hosts with an item of the filter are unknown, by `itemKey`. */
+/** The errors of the filter's item searches, by `itemKey`. */
 export const itemProblems = new SvelteMap<string, RequestError>();
 
-/** Creates effects: to be called once, while the page is set up. */
+/** Creates effects: call it once, during the app's setup. */
 export function requestExtraData(): void {
   $effect(() => {
     const columns = route.view === 'table' ? [...table.columns, table.sortKey] : [];
@@ -24,7 +26,7 @@ export function requestExtraData(): void {
     ]);
   });
 
-  // As a text, so that typing another term does not read the items again.
+  // Compare as a string, so that typing another term does not repeat the item searches.
   const wanted = $derived(JSON.stringify(requestedItems(selection.filter)));
   $effect(() => {
     const items = JSON.parse(wanted) as WantedItem[];

@@ -1,8 +1,14 @@
-/** The search of checks and of the items of a list. The server reads that of all items alike. Pure. */
+/**
+ * Matches the search words for checks and for the items of a list. The server parses the search
+ * across all hosts' items in the same way. Pure.
+ */
 
 import { NEGATION } from './filter';
 
-/** Returns whether texts have every word of `search`, and none that follows `-` or `!`. */
+/**
+ * Returns a test for texts: they must contain each word of `search`, and none negated by `-` or
+ * `!`.
+ */
 export function wordsTest(search: string): (texts: readonly (string | undefined)[]) => boolean {
   const words = search.toLowerCase().split(/\s+/);
   const wanted = words.filter((word) => !NEGATION.test(word));

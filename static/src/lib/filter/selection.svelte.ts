@@ -1,4 +1,4 @@
-/** The hosts that match the filter in the address, for every view of the fleet. */
+/** Selects the hosts that match the filter in the URL, for all fleet views. */
 
 import { untrack } from 'svelte';
 import { alerts } from '../alerts/alerts.svelte';
@@ -10,20 +10,20 @@ import { catalogueOf, type Catalogue } from './catalogue';
 import { dependsOnAlerts, isEmpty, parseFilter, type Filter } from './filter';
 import { matcher, namedHost } from './match';
 
-/** What the keys of the filter do with the results of a view. */
+/** The actions that keys in the filter field trigger on a view's results. */
 export interface Results {
   openFirst(): void;
   focusFirst(): void;
 }
 
 class Selection {
-  /** By itself, so that other changes of the address do not filter again. */
+  /** Derived separately, so that other changes of the URL do not run the filter again. */
   readonly #text: string = $derived(route.query.q ?? '');
   #results: Results | undefined;
 
   readonly filter: Filter = $derived(parseFilter(this.#text));
   readonly isFiltered: boolean = $derived(!isEmpty(this.filter));
-  /** Matching hosts, unsorted; follows `fleet.version`. */
+  /** The matching hosts, unsorted. Updated with `fleet.version`. */
   readonly indices: Uint32Array = $derived.by(() => {
     const { filter } = this;
     if (fleet.version === 0) return new Uint32Array(0);
@@ -37,12 +37,12 @@ class Selection {
   readonly named: number | undefined = $derived(
     fleet.membership > 0 ? namedHost(this.filter, fleet.store) : undefined,
   );
-  /** Read again only when hosts come, go or get other labels. */
+  /** Recomputed only when hosts are added or removed, or their labels change. */
   readonly catalogue: Catalogue = $derived(
     fleet.membership > 0 ? catalogueOf(fleet.store) : { labels: new Map(), longestName: '' },
   );
 
-  /** What to call the hosts of each grade, in the whole fleet; follows `fleet.version`. */
+  /** The state that names each grade, across the whole fleet. Updated with `fleet.version`. */
   readonly gradeStates = $derived.by(() => {
     const all = fleet.version > 0 ? fleet.store.all() : [];
     return sharedStates(

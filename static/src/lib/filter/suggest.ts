@@ -1,4 +1,4 @@
-/** Helps to write a filter: completes its last term, and checks its labels against the fleet. Pure. */
+/** Completes the last term of a filter, and checks its labels against the fleet. Pure. */
 
 import type { FleetMetric } from '../generated';
 import { readMetric, STATE_COLUMN } from '../metrics';
@@ -40,21 +40,27 @@ const VALUES = [
   ...['failed', 'warning', 'unknown'].map((state) => `has:${state}`),
 ];
 
-/** The term that is being typed. A blank in open quotes does not end it. */
+/** The term that is being typed. A space inside open quotes does not end it. */
 const lastTerm = (text: string) =>
   (text.match(/(?:"[^"]*"?|[^\s"])+|\s+/g)?.at(-1) ?? '').trimStart();
 
 /** A shorter term is more often the beginning of a host's name than of a metric's. */
 const MIN_METRIC_LENGTH = 3;
 
-/** The text by which to ask the server for the metrics that `suggest` needs; it changes seldom. */
+/**
+ * The search text for loading the metrics that `suggest` needs. It changes only at a colon, so most
+ * keystrokes cause no request.
+ */
 export function metricsWanted(text: string): string | undefined {
   const typed = lastTerm(text).replace(NEGATION, '').replace(/["']/g, '');
   if (typed.length < MIN_METRIC_LENGTH || /[<>=]/.test(typed)) return undefined;
   return /^item:/i.test(typed) ? `:${STATE_COLUMN}` : typed.slice(0, typed.lastIndexOf(':') + 1);
 }
 
-/** Metrics that begin with `typed`, or only their kinds before a colon is typed; or items. */
+/**
+ * Suggests the metrics that begin with `typed`, or only their kinds until a colon is typed. After
+ * `item:`, it suggests items.
+ */
 function metricSuggestions(typed: string, metrics: readonly FleetMetric[]): Suggestion[] {
   if (typed.length < MIN_METRIC_LENGTH) return [];
   if (typed.startsWith('item:')) {
@@ -83,7 +89,7 @@ export function suggest(
   const typed = lastTerm(text).toLowerCase();
   const [sign = ''] = NEGATION.exec(typed) ?? [];
   const found = completions(typed.slice(sign.length), catalogue, metrics);
-  // The count would be that of the hosts that are left out.
+  // Omit the host count of a negated term: it would count the hosts that are excluded.
   return sign === '' ? found : found.map(({ term }) => ({ term: sign + term }));
 }
 
@@ -123,7 +129,10 @@ function completions(
   return [...unique.values()].slice(0, MAX_SUGGESTIONS);
 }
 
-/** 0 for the beginning of a value, 1 for a part, 2 for an abbreviation (`db` of `database`), else -1. */
+/**
+ * How well `typed` matches: 0 as a prefix, 1 as a substring, 2 as an abbreviation (`db` for
+ * `database`), and -1 not at all.
+ */
 function rankOf(value: string, typed: string): number {
   if (value.startsWith(typed)) return 0;
   if (typed.length > 1 && value.includes(typed)) return 1;
@@ -131,7 +140,7 @@ function rankOf(value: string, typed: string): number {
   return mayFit && fitsPattern(typed.replace(/./g, '$&*'), value) ? 2 : -1;
 }
 
-/** `text` with a suggestion in place of its last term. A whole term gets a blank for the next one. */
+/** Replaces the last term of `text` with a suggestion. A complete term is followed by a space. */
 export function completed(text: string, term: string): string {
   const before = text.slice(0, text.length - lastTerm(text).length);
   return `${before}${term}${/[:=>]$/.test(term) ? '' : ' '}`;
@@ -140,7 +149,7 @@ export function completed(text: string, term: string): string {
 /** A label in a filter that no host has. */
 export interface UnknownLabel {
   readonly name: string;
-  /** Absent when the name is unknown. */
+  /** The unknown value; absent when the name itself is unknown. */
   readonly value?: string;
   /** The names or values that hosts have instead. */
   readonly known: readonly string[];
@@ -156,7 +165,10 @@ export function unknownLabel(filter: Filter, { labels }: Catalogue): UnknownLabe
   return undefined;
 }
 
-/** `role=db` or a tag, spelled as hosts have it, when the filter is this label and nothing else. */
+/**
+ * If the filter is one label and nothing else, returns it as the hosts spell it: `role=db`, or a
+ * tag.
+ */
 export function onlyLabel(filter: Filter, { labels }: Catalogue): string | undefined {
   const [label, ...others] = filter.labels;
   if (label === undefined || filter.problems.length > 0) return undefined;
@@ -167,6 +179,6 @@ export function onlyLabel(filter: Filter, { labels }: Catalogue): string | undef
   const values = [...(known?.keys() ?? [])].filter(
     (value) => value.toLowerCase() === label.values[0],
   );
-  // With `db` and `DB` in the fleet, either one would stand for fewer hosts than are listed.
+  // If the fleet has both `db` and `DB`, either spelling would cover fewer hosts than are listed.
   return values.length === 1 ? `${label.name}=${values.join()}` : undefined;
 }

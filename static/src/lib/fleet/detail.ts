@@ -1,22 +1,22 @@
-/** Everything the server knows of one host, for the page of that host. */
+/** Reads the detail message, which has everything that the server knows about one host. */
 
 import type { Analysis as SentAnalysis, Detail as SentDetail, MetricValue } from '../generated';
 
 /**
- * An analysis; without resources where the analyzer named none, and without a percentage where
- * another client sent the level of the CPU alone.
+ * An analysis. `resources` is empty if the analyzer named none. `cpu_percentage` is absent if a
+ * third-party client sent only the CPU's level.
  */
 export type Analysis = Omit<SentAnalysis, 'cpu_percentage'> &
   Partial<Pick<SentAnalysis, 'cpu_percentage'>> &
   Required<Pick<SentAnalysis, 'resources'>>;
 
-/** Fields that the server leaves out while they are unknown have their neutral value here. */
+/** A host's detail, with defaults for the fields that the server omits while they are unknown. */
 export type Detail = Omit<SentDetail, 'analysis'> &
   Required<
     Pick<SentDetail, 'received_ms' | 'clock_offset_ms' | 'late_samples' | 'dropped_samples'>
   > & { readonly analysis: Analysis };
 
-/** `null` for a host that the server does not know. */
+/** Fills in the defaults. Returns `null` for a host that the server does not know. */
 export function readDetail(sent: SentDetail): Detail | null {
   if (sent.analysis === null) return null;
   return {
@@ -29,14 +29,16 @@ export function readDetail(sent: SentDetail): Detail | null {
   };
 }
 
-/** The server sends only the lists that changed: this adds the others from the detail before. */
+/**
+ * Copies the unchanged lists from the previous detail, because the server sends only changed ones.
+ */
 export function withLists(before: Detail | null | undefined, next: Detail | null): Detail | null {
   if (next?.list_kinds === undefined) return next;
   const known = [...(next.lists ?? []), ...(before?.lists ?? [])];
   const lists = next.list_kinds.flatMap(
     (kind) => known.find(({ list }) => list.kind === kind) ?? [],
   );
-  // The same array spares the panels from being drawn again.
+  // Reuse the array if nothing changed, so that the panels are not rendered again.
   const old = before?.lists ?? [];
   const isSame = old.length === lists.length && lists.every((hostList, i) => hostList === old[i]);
   return { ...next, lists: isSame ? old : lists };
@@ -47,13 +49,13 @@ export function sampleIntervalMs(detail: Detail | null | undefined): number | un
   return detail?.sample_interval_ms ?? detail?.analysis.interval_ms;
 }
 
-/** The present value of any metric of a host. */
+/** The current value of any metric of a host. */
 export function metricOf(detail: Detail | null | undefined, name: string): MetricValue | undefined {
   const sources = [detail, ...(detail?.lists ?? [])].map((one) => one?.metrics ?? {});
   return sources.find((metrics) => Object.hasOwn(metrics, name))?.[name];
 }
 
-/** Smaller clock offsets are ignored: delays of messages look the same. */
+/** Smaller clock offsets are ignored, because they cannot be told from network delay. */
 const MIN_CLOCK_OFFSET_MS = 1_000;
 
 /** How far the host's clock is ahead of the server's. */

@@ -1,4 +1,4 @@
-/** What hosts and checks are called on the screen. Addresses and filters use their names. */
+/** Looks up the display names of hosts and checks. URLs and filters use their plain names. */
 
 import { jobOf } from '../alerts/kinds';
 import type { Checks } from '../generated';

@@ -1,4 +1,7 @@
-/** The reactive side of the store: lists, counts and titles follow it, at a pace that can be read. */
+/**
+ * Makes the host store reactive. Lists, counts and titles are updated from it at a pace that people
+ * can read.
+ */
 
 import { untrack } from 'svelte';
 import type { Info } from '../generated';
@@ -9,12 +12,14 @@ import { GRADES, noCounts, type Counts } from './levels';
 import { CpuSeries } from './series';
 import { HostStore, type Store } from './store';
 
-/** Time between two steps of `version`: rows that move more often cannot be read. */
+/**
+ * The minimum time between two increments of `version`. Rows that move more often cannot be read.
+ */
 const SETTLE_MS = 500;
 
 export class Fleet {
   readonly #store = new HostStore();
-  /** A snapshot of which not every host has arrived yet. */
+  /** The snapshot that is being received. It replaces the store once all its hosts have arrived. */
   #staged: { readonly generation: number; readonly store: HostStore } | undefined;
   #generation = 0;
   // eslint-disable-next-line svelte/prefer-svelte-reactivity -- points are drawn, not rendered
@@ -24,35 +29,45 @@ export class Fleet {
   #changed = false;
   #settledAtMs = -Infinity;
 
-  /** All hosts and their figures; not reactive, see `version` and `membership`. */
+  /** All hosts and their metrics. It is not reactive: depend on `version` or `membership`. */
   readonly store: Store = this.#store;
-  /** Whether a whole snapshot has arrived: only then does "no host" mean that there is none. */
+  /**
+   * Whether a whole snapshot has arrived. Until then, an empty store does not mean an empty fleet.
+   */
   known = $state(false);
   total = $state(0);
   counts: Readonly<Counts> = $state.raw(noCounts());
   late = $state(0);
-  /** Whether hosts can be called late; otherwise all figures are the last known. */
+  /**
+   * Whether samples can reach the dashboard, so that a host without any is late. Otherwise all
+   * values are only the last known ones.
+   */
   canDetectLateness = $state(false);
   /**
-   * Lists and sorts follow this alone. It grows at most twice a second when a figure or the freshness
-   * of a host changed, and at once when the first host comes or an index stands for another host.
+   * The signal that lists and sort orders depend on. After a host's metrics or freshness change, it
+   * is incremented at most twice a second. It is incremented immediately when the first host
+   * arrives, or when an index may refer to a different host.
    */
   version = $state(0);
-  /** Grows when hosts come, go or get other labels, another display name or another tracker. */
+  /**
+   * Incremented when hosts are added or removed, or their labels, display name or tracker change.
+   */
   membership = $state(0);
-  /** Grows with each snapshot, and when an item of any host came, went or got another state. */
+  /**
+   * Incremented with each snapshot, and when any host's item appears, disappears or changes state.
+   */
   itemsVersion = $state(0);
   // eslint-disable-next-line svelte/prefer-svelte-reactivity -- replaced as a whole
   #details: ReadonlyMap<string, Detail | null> = $state.raw(new Map());
 
-  /** The snapshot that gave the store its indices. */
+  /** The number of the snapshot that assigned the store's indices. */
   get generation(): number {
     return this.#generation;
   }
 
   /**
-   * Runs `listener` with the hosts of every applied batch, those with only new points too, until the
-   * returned function is called.
+   * Calls `listener` after each batch with the indices of the changed hosts, including those that
+   * only got sparkline points. Returns a function that unsubscribes.
    */
   onChange(listener: (indices: Uint32Array) => void): () => void {
     this.#listeners.add(listener);
@@ -64,17 +79,21 @@ export class Fleet {
     return this.membership > 0 ? this.#store.indexOf(host) : undefined;
   }
 
-  /** Recent points of a row in sight; it fills as they arrive. */
+  /** The sparkline points of a visible row. The series fills as they arrive. */
   series(index: number): CpuSeries | undefined {
     return this.#series.get(index);
   }
 
-  /** Reactive; `undefined` until the server has answered, `null` when it does not know the host. */
+  /**
+   * Reactive. `undefined` until the server has responded, and `null` if it does not know the host.
+   */
   detail(host: string): Detail | null | undefined {
     return this.#details.get(host);
   }
 
-  /** Keeps points of these rows and details of these hosts, and of no others. */
+  /**
+   * Keeps the sparkline points of these rows and the details of these hosts, and drops all others.
+   */
   keepOnly(rows: readonly number[], hosts: readonly string[]): void {
     // eslint-disable-next-line svelte/prefer-svelte-reactivity -- lives for this call only
     const wanted = new Set(rows);
@@ -89,13 +108,13 @@ export class Fleet {
     });
   }
 
-  /** Takes the names of all hosts that the observer calls silent. */
+  /** Sets the hosts that the observer considers offline. */
   setOfflineHosts(hosts: ReadonlySet<string>): void {
     this.#changed ||= hosts !== this.#store.offlineHosts;
     this.#store.offlineHosts = hosts;
   }
 
-  /** Takes the levels that raised alerts give their hosts at least. */
+  /** Sets the minimum levels that active alerts impose on their hosts. */
   setMinLevels(levels: ReadonlyMap<string, readonly number[]>): void {
     const indices = Uint32Array.from(this.#store.setMinLevels(levels));
     if (indices.length === 0) return;
@@ -103,20 +122,20 @@ export class Fleet {
     for (const listener of this.#listeners) listener(indices);
   }
 
-  /** Takes the names of all paused hosts. */
+  /** Sets the hosts whose alerts are paused. */
   setPausedHosts(hosts: ReadonlySet<string>): void {
     this.#changed ||= hosts !== this.#store.paused;
     this.#store.paused = hosts;
   }
 
-  /** Takes the hosts that have an item of the filter. */
+  /** Stores the hosts that match the filter's item term with this key. */
   setItemHosts(key: string, hosts: readonly string[]): void {
     // eslint-disable-next-line svelte/prefer-svelte-reactivity -- lists follow `version`
     this.#store.itemHosts.set(key, new Set(hosts));
     this.#changed = true;
   }
 
-  /** Forgets the hosts with any other item. */
+  /** Forgets the matching hosts of all item terms except these. */
   keepItemHosts(keys: readonly string[]): void {
     const { itemHosts } = this.#store;
     for (const key of itemHosts.keys()) if (!keys.includes(key)) itemHosts.delete(key);
@@ -153,7 +172,7 @@ export class Fleet {
       }
       if (this.#staged !== undefined) return;
       const drawn = this.#applyPoints(batch);
-      // The very first host must not wait: until then lists say that none matches.
+      // Show the very first host immediately. Until then, lists would say that no host matches.
       const isFirst = this.total === 0 && this.#store.size > 0;
       if (batch.gone.length > 0 || isSwapped || isFirst) this.version += 1;
       if (membershipChanged || isSwapped) {
@@ -167,7 +186,9 @@ export class Fleet {
     });
   }
 
-  /** Call this a few times a second: it counts hosts and lets lists follow, if something changed. */
+  /**
+   * Recounts the hosts, and increments `version` if anything changed. Call it a few times a second.
+   */
   settle(
     nowMs: number,
     serverNowMs: number,
@@ -176,7 +197,8 @@ export class Fleet {
   ): void {
     untrack(() => {
       this.canDetectLateness = lateCountsFromMs !== Infinity;
-      // Whether a host is called OK depends on it.
+      // Switching lateness detection on or off is a change: it decides whether a host is OK or
+      // unknown.
       this.#changed ||= this.canDetectLateness === (this.#store.lateCountsFromMs === Infinity);
       this.#store.lateCountsFromMs = lateCountsFromMs;
       this.#store.lateCountsUntilMs = lateCountsUntilMs;
@@ -184,7 +206,8 @@ export class Fleet {
       this.#settledAtMs = nowMs;
       const { late } = this;
       this.#count(serverNowMs);
-      // Nothing arrives from a host that becomes late, and yet lists by freshness change.
+      // A host becomes late without any message, but lists that depend on freshness must be
+      // updated.
       this.#changed ||= this.late !== late;
       if (!this.#changed) return;
       this.#changed = false;
@@ -201,7 +224,7 @@ export class Fleet {
     return this.#staged.store;
   }
 
-  /** A snapshot replaces everything at once, so that a list never shows half of one. */
+  /** Replaces the whole store with the staged snapshot, so that a list never shows half of one. */
   #swap(generation: number): boolean {
     if (this.#staged === undefined) return false;
     this.#store.replaceBy(this.#staged.store);
@@ -214,11 +237,11 @@ export class Fleet {
     return true;
   }
 
-  /** Returns the hosts that have new points. */
+  /** Adds a batch's sparkline points, and returns the indices of their hosts. */
   #applyPoints(batch: Batch): Set<number> {
     const { timestampMs } = this.#store.columns;
     for (const index of batch.indices) {
-      // Later points are from before the host's clock was set back.
+      // Points after the newest sample date from before the host's clock was set back.
       this.#series.get(index)?.dropAfter(timestampMs[index] ?? Infinity);
     }
     const { points } = batch;
@@ -246,7 +269,10 @@ export class Fleet {
   }
 }
 
-/** Whether lists and groups can show a host where it was: with the same names, labels and tracker. */
+/**
+ * Whether a host's names, labels and tracker are unchanged, so that it stays in its lists and
+ * groups.
+ */
 function isListedAlike(before: Info | undefined, now: Info): boolean {
   if (before?.host !== now.host || before.display_name !== now.display_name) return false;
   if (JSON.stringify(before.tracker) !== JSON.stringify(now.tracker)) return false;

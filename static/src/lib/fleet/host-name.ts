@@ -1,9 +1,9 @@
-/** Checks the name of a host that somebody types. */
+/** Validates a host name that the user has typed. */
 
-/** As the server checks it: letters, digits, `-` and `_`, with single dots between them. */
+/** The server's rule: letters, digits, `-` and `_`, with single dots between them. */
 const HOST_NAME = /^[\w-]+(\.[\w-]+)*$/;
 
-/** The name without what DNS allows behind it; `undefined` if no host can be called that. */
+/** Trims the name and removes a trailing dot, which DNS allows. `undefined` if it is invalid. */
 export function readHostName(typed: string): string | undefined {
   const name = typed.trim().replace(/\.$/, '');
   return HOST_NAME.test(name) ? name : undefined;

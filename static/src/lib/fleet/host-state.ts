@@ -1,4 +1,4 @@
-/** Says whether a host is fine and, if not, what is wrong. Pure. */
+/** Derives a host's state, which says whether it is OK and otherwise what is wrong. Pure. */
 
 import type { Tone } from '../../ui/tone';
 import { levelOfAlert } from '../alerts/colour';
@@ -7,7 +7,10 @@ import type { AlertEntry } from '../generated';
 import type { Grade } from './levels';
 import type { Store } from './store';
 
-/** Refines a grade: only resources are `high` or `medium`, other things have `failed` or a `warning`. */
+/**
+ * A state refines a grade by its cause. Resource usage is `high` or `medium`; other problems are
+ * `failed` or `warning`.
+ */
 export const STATE_TONES = {
   offline: 'bad',
   failed: 'bad',
@@ -22,7 +25,7 @@ export const STATE_TONES = {
 
 export type HostState = keyof typeof STATE_TONES;
 
-/** The state of a group of hosts with one grade, but various causes. */
+/** The state for a group of hosts that have the same grade for different causes. */
 export const GRADE_STATES: Readonly<Record<Grade, HostState>> = {
   SILENT: 'offline',
   HIGH: 'highOrFailed',
@@ -50,7 +53,9 @@ export function stateOf(store: Store, index: number, grade: Grade, alertsOf: Ale
   return others.length > 0 || items?.failed || items?.warning ? 'warning' : 'medium';
 }
 
-/** Names each grade by the state of its hosts, as long as they all have the same. */
+/**
+ * For each grade, the state that all its hosts share, or else the general one in `GRADE_STATES`.
+ */
 export function sharedStates(
   store: Store,
   indices: Iterable<number>,

@@ -1,4 +1,9 @@
-/** A typed label as `role=db` or the tag `prod`, also from the search's spellings: `role:db`, `label:prod`. */
+/** Parses and formats a single label or tag of a host. */
+
+/**
+ * Normalises a typed label to `role=db`, or a tag to `prod`. It also accepts the filter's spellings
+ * `role:db` and `label:prod`.
+ */
 export function readLabel(typed: string): string {
   return typed
     .trim()
@@ -7,6 +12,6 @@ export function readLabel(typed: string): string {
     .replace(/^([^=]*)=$/, '$1');
 }
 
-/** `role=db`; a tag has no value, and is shown as its bare name. */
+/** Formats a label as `role=db`. A tag has no value, and is shown as its bare name. */
 export const labelText = (name: string, value: string): string =>
   value === '' ? name : `${name}=${value}`;

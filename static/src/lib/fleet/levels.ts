@@ -1,11 +1,14 @@
-/** Levels of resources, and the grades of hosts that every view shows, counts and sorts by. */
+/** Defines the grade of a host, by which every view shows, counts and sorts it. */
 
 import type { Level } from '../generated';
 
-/** A level, or the reason why there is none to trust. A host has exactly one: see `Store.grade`. */
+/**
+ * A level, or the reason why no level can be trusted: `UNKNOWN`, or `SILENT` for an offline host.
+ * Each host has exactly one grade: see `Store.grade`.
+ */
 export type Grade = Level | 'UNKNOWN' | 'SILENT';
 
-/** The worst first. An unknown host may be dead, so it stands before those that are merely busy. */
+/** The worst first. An unknown host may be down, so it ranks above hosts that are merely busy. */
 export const GRADES: readonly Grade[] = ['SILENT', 'HIGH', 'UNKNOWN', 'MEDIUM', 'LOW'];
 
 /** Higher for a worse grade; 0 for LOW. */
@@ -13,7 +16,7 @@ export const urgency = (grade: Grade): number => GRADES.length - 1 - GRADES.inde
 
 const LEVEL_BY_NUMBER: readonly Level[] = ['LOW', 'MEDIUM', 'HIGH'];
 
-/** The level that a number in a row stands for. */
+/** Decodes a level from its number in a row. */
 export const levelOfNumber = (number = NaN): Level | 'UNKNOWN' =>
   LEVEL_BY_NUMBER[number] ?? 'UNKNOWN';
 

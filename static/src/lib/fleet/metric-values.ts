@@ -1,15 +1,20 @@
-/** The values of the metrics that the page requested of all hosts. */
+/**
+ * Stores the values of the extra metrics that the filter or the table has requested for all hosts.
+ */
 
 import type { MetricColumns } from '../generated';
 
-/** One message with the effect of two, for a page that has not taken the first one yet. */
+/** Merges two messages into one, for when the main thread has not yet received the first. */
 export function merged(before: MetricColumns | undefined, next: MetricColumns): MetricColumns {
   if (before === undefined || next.replaces) return next;
   const hosts = [...new Map([...before.hosts, ...next.hosts])];
   return { ...next, replaces: before.replaces, hosts };
 }
 
-/** By the names of hosts, as these messages are not in order with those that give hosts indices. */
+/**
+ * The values by host name. Indices cannot be used, because these messages are not ordered relative
+ * to the messages that assign indices.
+ */
 export class MetricValues {
   #names: readonly string[] = [];
   #units: readonly (string | null)[] = [];
@@ -30,7 +35,7 @@ export class MetricValues {
     return this.#hosts.get(host)?.[this.#names.indexOf(name)] ?? NaN;
   }
 
-  /** `null` when no host has the metric, `undefined` until the server has answered. */
+  /** `null` when no host has the metric, and `undefined` until the server has responded. */
   unit(name: string): string | null | undefined {
     return this.#units[this.#names.indexOf(name)];
   }

@@ -1,11 +1,11 @@
-/** The names by which hosts are shown, and their order. */
+/** Derives the names under which hosts are shown, and sorts them in natural order. */
 
 import type { Info } from '../generated';
 import type { Store } from './store';
 
 export const titleOf = (info: Info | undefined): string => info?.display_name ?? info?.host ?? '';
 
-/** The part that distinguishes a host best, and the domain after it. */
+/** Splits a host's name into its first label and the domain. A display name is not split. */
 export function nameParts({ host, display_name }: Info): [name: string, domain: string] {
   const name = display_name ?? host.split('.', 1)[0] ?? '';
   return [name, display_name === undefined ? host.slice(name.length) : ''];
@@ -19,7 +19,7 @@ export function compareNames(a: string, b: string): number {
   return compareParts(a, parts(a), b, parts(b));
 }
 
-/** The same order for many names; each name is split only once. */
+/** Sorts as `compareNames` does, but splits each name only once. */
 export function sortByName<T>(items: readonly T[], nameOf: (item: T) => string): T[] {
   return items
     .map((item) => ({ item, name: nameOf(item), parts: parts(nameOf(item)) }))
@@ -37,14 +37,14 @@ function compareParts(
     const [x, y] = [left[i] ?? '', right[i] ?? ''];
     if (x === y) continue;
     const difference = Number(x) - Number(y);
-    // Not a number unless both parts are digits; `01` and `1` are equal numbers.
+    // The difference is NaN unless both parts are numbers. `01` and `1` are equal.
     if (difference) return difference;
     if (Number.isNaN(difference)) return x < y ? -1 : 1;
   }
   return left.length - right.length || (a < b ? -1 : a > b ? 1 : 0);
 }
 
-/** `Web-10` has the parts `web-` and `10`. */
+/** Splits a name into runs of digits and of other characters: `Web-10` becomes `web-` and `10`. */
 function parts(name: string): readonly string[] {
   return (
     name
@@ -55,13 +55,15 @@ function parts(name: string): readonly string[] {
   );
 }
 
-/** The rank of each host by name, so that comparing two names costs no more than two numbers. */
+/** Caches each host's rank by name, so that comparing two names costs no more than two numbers. */
 export class NameRanks {
   #names: (string | undefined)[] = [];
   #count = 0;
   #ranks = new Uint32Array(0);
 
-  /** Ranks by index; sorted again only when hosts came or went, as comparing names is slow. */
+  /**
+   * The ranks by host index. They are sorted again only when names change, because that is slow.
+   */
   of(store: Store): Uint32Array {
     if (this.#isStale(store)) this.#rank(store);
     return this.#ranks;

@@ -1,15 +1,17 @@
-/** The hosts that are picked for a comparison, as the address has them: `web-1,web-2`. Pure. */
+/**
+ * Parses and edits the hosts that are picked for a comparison, as in the URL: `web-1,web-2`. Pure.
+ */
 
 import { MAX_LOOK_DETAILS } from '../generated/constants';
 
-/** The server sends a page the details of no more hosts, and more lines look alike. */
+/** The server sends details for at most this many hosts, and more lines would look alike. */
 export const MAX_PICKED = MAX_LOOK_DETAILS;
 
 export function parsePicked(text = ''): string[] {
   return [...new Set(text.split(','))].filter((host) => host !== '').slice(0, MAX_PICKED);
 }
 
-/** Adds a host if there is room, or removes it. */
+/** Removes a host if it is picked, and otherwise adds it unless the list is full. */
 export function togglePicked(picked: readonly string[], host: string): string {
   const others = picked.filter((other) => other !== host);
   return (others.length < picked.length ? others : [...picked, host].slice(0, MAX_PICKED)).join();

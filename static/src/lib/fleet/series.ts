@@ -1,10 +1,10 @@
-/** Recent CPU of one host, for its sparkline. */
+/** Keeps a host's recent CPU values for its sparkline. */
 
 import { CLOSEST_POINTS_MS, POINTS_KEPT } from '../generated/constants';
 
 /**
- * The last points of one host in the order of time, at least two minutes. For a host that samples
- * often, points that are close together are dropped, or they would cover only a few seconds.
+ * The latest points of one host, sorted by time and covering at least two minutes. Points that are
+ * close together are dropped, or a host that samples often would cover only a few seconds.
  */
 export class CpuSeries {
   readonly #timesMs: number[] = [];
@@ -32,8 +32,8 @@ export class CpuSeries {
   }
 
   /**
-   * Inserts a point in the order of time; mostly that is at the end. A point with the same time as
-   * another replaces it, and one older than a full series is dropped.
+   * Inserts a point in time order, which usually means at the end. It replaces a point with the
+   * same time. If the series is full, the oldest point is dropped, even if that is the new one.
    */
   insert(timestampMs: number, percentage: number): void {
     let index = this.#timesMs.length;
@@ -44,7 +44,7 @@ export class CpuSeries {
     }
     this.#timesMs.splice(index, 0, timestampMs);
     this.#percentages.splice(index, 0, percentage);
-    // The new point is checked first: it stays only if it is needed.
+    // Check the new point first, so that it is dropped rather than a neighbour.
     for (const one of [index, index + 1, index - 1]) this.#thin(one);
     if (this.#timesMs.length > POINTS_KEPT) {
       this.#timesMs.shift();
@@ -71,8 +71,8 @@ export class CpuSeries {
 }
 
 /**
- * Indices of values that a line would not show: those without a neighbour, and the last of each run
- * from `first` to `last` that `isTiny`.
+ * The indices of the values that need a dot, because a line would not show them. For each unbroken
+ * run of values that `isTiny`, this is its last index. By default only single values are tiny.
  */
 export function isolated(
   values: readonly (number | null | undefined)[],

@@ -1,6 +1,7 @@
 /**
- * The current state of every host, as plain columns by the index of the host. No object per update
- * and no signal per host: ten thousand updates a second cost little more than their numbers.
+ * Stores the current state of every host in typed arrays, indexed by host. There is no object per
+ * update and no signal per host, so ten thousand updates a second cost little more than copying
+ * their numbers.
  */
 
 import type { Info } from '../generated';
@@ -8,9 +9,12 @@ import { DEFAULT_INTERVAL_MS, FIELD } from '../live/rows';
 import { levelOfNumber, type Grade } from './levels';
 import { MetricValues } from './metric-values';
 
-/** All of the same length, which doubles as hosts come: read them from the store each time. */
+/**
+ * One array for each metric; `NaN` is a missing value. The arrays are replaced by longer ones as
+ * hosts are added, so read them from the store each time.
+ */
 export interface Columns {
-  /** 0 LOW, 1 MEDIUM, 2 HIGH, and at least that of a raised alert. `NaN` for none, here and below. */
+  /** 0 for LOW, 1 for MEDIUM and 2 for HIGH. An active alert can raise it. */
   readonly level: Float32Array;
   /** Percentages. */
   readonly cpu: Float32Array;
@@ -18,7 +22,7 @@ export interface Columns {
   readonly swap: Float32Array;
   /** The fullest disk. */
   readonly disk: Float32Array;
-  /** Over one minute. */
+  /** The load average over one minute. */
   readonly load: Float32Array;
   /** Bytes per second, all interfaces. */
   readonly receivedBps: Float64Array;
@@ -33,7 +37,9 @@ export interface Columns {
   readonly timestampMs: Float64Array;
   /** When the server received it, by the server's clock. */
   readonly receivedMs: Float64Array;
-  /** Time between messages: as promised, else as measured, else a second. */
+  /**
+   * The time between messages: as the tracker announces it, or else as measured, or else a second.
+   */
   readonly intervalMs: Float64Array;
 }
 
@@ -44,13 +50,16 @@ export const LATE_INTERVALS = 3;
 
 export interface Store {
   readonly columns: Columns;
-  /** The other metrics that filter and table need. */
+  /** The extra metrics that the filter and the table have requested. */
   readonly metrics: Pick<MetricValues, 'value' | 'unit'>;
-  /** The hosts with an item of the filter, by `itemKey`; no entry until the server has answered. */
+  /** The hosts that match each item term, by `itemKey`. No entry until the server has responded. */
   readonly itemHosts: ReadonlyMap<string, ReadonlySet<string>>;
-  /** Names of the hosts about which the observer raises no alert. */
+  /** The hosts whose alerts are paused. */
   readonly paused: ReadonlySet<string>;
-  /** Silence counts from here on, by the server's clock; `Infinity` while no samples can arrive. */
+  /**
+   * The time from which missing samples count towards lateness, by the server's clock. It is
+   * `Infinity` while no samples can arrive.
+   */
   readonly lateCountsFromMs: number;
   /** Number of hosts. */
   readonly size: number;
@@ -60,19 +69,22 @@ export interface Store {
   /** Indices of all hosts. */
   all(): Iterable<number>;
   /**
-   * How fresh the figures of a host are. Only the observer calls a host silent. No host is late while
-   * the way from the hosts to this page is broken elsewhere: see `Fleet.canDetectLateness`.
+   * How fresh a host's values are. `silent` means offline, which only the observer decides. No host
+   * is late while samples cannot reach the dashboard at all: see `Fleet.canDetectLateness`.
    */
   freshness(index: number, serverNowMs: number): Freshness;
-  /** The level of a host, unless it is silent, or its figures are too old or too few to call it well. */
+  /**
+   * The host's level, or `SILENT` if it is offline. `UNKNOWN` if it is paused, or if its values are
+   * too old or too few to call it healthy.
+   */
   grade(index: number, serverNowMs: number): Grade;
-  /** Whether the observer calls a host silent, be it in the fleet or not. */
+  /** Whether the observer considers a host offline, even a host that is not in the fleet. */
   isOffline(host: string): boolean;
 }
 
 const LEVEL_COLUMNS = ['level', 'cpuLevel', 'memoryLevel', 'swapLevel', 'diskLevel'] as const;
 
-/** The store with its methods to write. */
+/** The writable implementation of `Store`. */
 export class HostStore implements Store {
   #columns = makeColumns(64);
   #infos: (Info | undefined)[] = [];
@@ -81,15 +93,20 @@ export class HostStore implements Store {
   readonly metrics = new MetricValues();
   readonly itemHosts = new Map<string, ReadonlySet<string>>();
   lateCountsFromMs = -Infinity;
-  /** Silence counts up to here, by the server's clock: later samples could not have arrived yet. */
+  /**
+   * Missing samples count towards lateness only up to this server time. Later ones could not have
+   * arrived yet.
+   */
   lateCountsUntilMs = Infinity;
-  /** Names of the hosts that the observer calls silent. */
+  /** The hosts that the observer considers offline. */
   offlineHosts: ReadonlySet<string> = new Set();
   paused: ReadonlySet<string> = new Set();
 
-  /** What alerts make of the `LEVEL_COLUMNS` of their hosts. */
+  /** The minimum values that alerts impose on the `LEVEL_COLUMNS`, by host name. */
   #minLevels: ReadonlyMap<string, readonly number[]> = new Map();
-  /** The analyzer's levels of those hosts, by index, for the time after their alerts. */
+  /**
+   * The analyzer's original levels of those hosts, by index. They are restored when the alerts end.
+   */
   readonly #analysed = new Map<number, readonly number[]>();
 
   get columns(): Columns {
@@ -112,7 +129,7 @@ export class HostStore implements Store {
     return this.#byName.get(host);
   }
 
-  /** In the order in which the hosts came, which for a snapshot is that of their names. */
+  /** In order of arrival, which for a snapshot is the order of names. */
   all(): Iterable<number> {
     return this.#byName.values();
   }
@@ -130,12 +147,13 @@ export class HostStore implements Store {
   grade(index: number, serverNowMs: number): Grade {
     const freshness = this.freshness(index, serverNowMs);
     if (freshness === 'silent') return 'SILENT';
-    // Nothing watches it, so it is neither well nor alarming.
+    // A paused host is not monitored, so it is neither healthy nor alarming.
     if (this.paused.size > 0 && this.paused.has(this.#infos[index]?.host ?? '')) return 'UNKNOWN';
     const level = levelOfNumber(this.#columns.level[index]);
-    // Old bad news still counts; old good news does not.
+    // A stale HIGH still counts, but a stale lower level does not prove that the host is healthy.
     if (freshness === 'late' && level !== 'HIGH') return 'UNKNOWN';
-    // A failed service or drive shows at once; its alert, if any, makes the host HIGH.
+    // A failed service or drive shows as MEDIUM immediately. Its alert, if any, makes the host
+    // HIGH.
     const items = this.#infos[index]?.items;
     return level === 'LOW' && (items?.failed || items?.warning) ? 'MEDIUM' : level;
   }
@@ -144,7 +162,7 @@ export class HostStore implements Store {
     return this.offlineHosts.has(host);
   }
 
-  /** Adds a host, or replaces what rarely changes about it. */
+  /** Adds a host, or replaces its info, such as its name and labels. */
   setInfo(index: number, info: Info): void {
     if (index >= this.#columns.level.length) this.#grow(index);
     const before = this.#infos[index];
@@ -167,7 +185,9 @@ export class HostStore implements Store {
     this.#size -= 1;
   }
 
-  /** Copies the figures of a host, in the order of `FIELD`, from a block that holds many hosts. */
+  /**
+   * Copies one host's values from `fields`, where they begin at `start` in the order of `FIELD`.
+   */
   setFields(index: number, fields: Float64Array, start: number): void {
     if (!this.has(index)) return;
     const columns = this.#columns;
@@ -194,7 +214,9 @@ export class HostStore implements Store {
     if (this.#minLevels.size > 0) this.#lift(index);
   }
 
-  /** Lifts the levels of hosts to those of their alerts. Returns the hosts whose levels may differ now. */
+  /**
+   * Raises the levels of hosts to those of their alerts. Returns the hosts that may have changed.
+   */
   setMinLevels(levels: ReadonlyMap<string, readonly number[]>): Set<number> {
     const before = [...this.#analysed.keys()];
     for (const [index, analysed] of this.#analysed) {
@@ -260,7 +282,7 @@ function makeColumns(length: number): Columns {
   };
 }
 
-/** Clears the figures of the host that had this index before. */
+/** Clears the values of the host that had this index before. */
 function erase(columns: Columns, index: number): void {
   for (const column of Object.values(columns) as Columns[keyof Columns][]) column[index] = NaN;
   columns.intervalMs[index] = DEFAULT_INTERVAL_MS;

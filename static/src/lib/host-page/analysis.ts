@@ -1,9 +1,9 @@
-/** Reads shares and levels from an analysis. Pure. */
+/** Reads usage percentages and levels from a host's analysis. Pure. */
 
 import type { Analysis } from '../fleet/detail';
 import type { Disk, Level, Usage } from '../generated';
 
-/** The used share in percent; `NaN` without a total. */
+/** The usage in percent; `NaN` if the total is zero. */
 export function percentageOf({ used_bytes, total_bytes }: Readonly<Usage>): number {
   return share(used_bytes, total_bytes);
 }
@@ -22,14 +22,14 @@ function share(used: number, total: number): number {
 /** Level of one resource; unknown when the analyzer named none. */
 export function levelOf(analysis: Analysis, resource: string): Level | 'UNKNOWN' {
   const named = analysis.resources.find(({ name }) => name === resource)?.level;
-  // Other clients may send the level of the CPU without a list of resources.
+  // Third-party clients may send the CPU's level without a list of resources.
   const hasCpu = resource === 'cpu' && analysis.cpu_percentage !== undefined;
   return named ?? (hasCpu ? analysis.cpu_result : 'UNKNOWN');
 }
 
 /**
- * Interfaces whose traffic others count, too: those in an analysis, and of the `known` ones those
- * that it lacks. `known` itself when they are the same.
+ * The interfaces whose traffic is also counted by another interface. A `known` duplicate stays
+ * while the analysis lacks that interface. Returns `known` itself if nothing changed.
  */
 export function duplicatesIn(
   { networks = [] }: Analysis,

@@ -1,4 +1,4 @@
-/** The busiest processes of one host in the past, as history has them. */
+/** Finds the busiest processes of a host at a past moment, from the samples in history. */
 
 import { HOUR_MS, type Span } from '../charts/range';
 import type { Process } from '../generated';
@@ -16,18 +16,20 @@ export type ProcessMetric = 'cpu_percentage' | 'memory_bytes';
 /** History keeps one sample of every five minutes. */
 const KEPT_EVERY_MS = 300_000;
 
-/** A third of the longest span that the server answers. */
+/** A third of the longest span that the server accepts, which leaves a day on either side. */
 const DAY_MS = 24 * HOUR_MS;
 
-/** About half a pixel of a chart, as a share of its range. */
+/** About half a pixel of a chart, as a fraction of its range. */
 const REACH = 1 / 600;
 
-/** How far from a moment a sample is still drawn at the same place of a chart. */
+/** How far a sample can be from a moment, and still be drawn at the same pixel. */
 function reachMs({ fromMs, toMs }: Span): number {
   return Math.min(DAY_MS, (toMs - fromMs) * REACH);
 }
 
-/** The span to read for a moment in a chart of any length. Moments close together share one. */
+/**
+ * The span to load for a moment in a chart. It is aligned, so that nearby moments share a request.
+ */
 export function spanAround(atMs: number, shown: Span): Span {
   const blockMs = Math.min(DAY_MS, Math.max(HOUR_MS, shown.toMs - shown.fromMs));
   const marginMs = Math.ceil(Math.max(KEPT_EVERY_MS, reachMs(shown)));
@@ -37,13 +39,13 @@ export function spanAround(atMs: number, shown: Span): Span {
 
 export const processesPath = (host: string) => `hosts/${encodeURIComponent(host)}/processes`;
 
-/** The path of the busiest sample of every five minutes of a span. */
+/** The API path for the busiest sample of every five minutes in a span. */
 export const samplesPath = (host: string, { fromMs, toMs }: Span) =>
   `${processesPath(host)}?from=${Math.max(0, Math.floor(fromMs))}&to=${Math.ceil(toMs)}`;
 
 /**
- * The sample for a moment in a chart: the busiest of those at that place, which explains the peak
- * drawn there, or else the nearest within five minutes.
+ * The sample to show for a moment in a chart. It is the busiest one at that pixel, which explains
+ * the peak drawn there, or else the nearest one within five minutes.
  */
 export function sampleAt(
   samples: readonly BusySample[],

@@ -1,4 +1,4 @@
-/** The gauges at the top of the page of a host. Pure. */
+/** Computes the gauges at the top of a host's page. Pure. */
 
 import { alertLevelOf, withAlerts } from '../alerts/colour';
 import type { Analysis, Detail } from '../fleet/detail';
@@ -16,7 +16,7 @@ export interface Gauge {
   /** How far its bar is filled, 0–100; a value without a maximum has no bar. */
   readonly filled?: number;
   readonly level?: Level | 'UNKNOWN' | undefined;
-  /** Why it is Medium or High by its usage. Without it, an alert is the reason. */
+  /** Explains a Medium or High level that comes from usage. Absent if an alert causes the level. */
   readonly reason?: string | undefined;
 }
 
@@ -24,12 +24,15 @@ export function coresOf({ system, analysis }: Detail): number | undefined {
   return system?.cores ?? analysis.cores_percentage?.length;
 }
 
-/** The cores that the load of a host counts against; none when it may be that of an outer machine. */
+/**
+ * The number of cores to compare the load with. `undefined` if the load may be that of an outer
+ * host, as in a container.
+ */
 export function loadCoresOf(detail: Detail): number | undefined {
   return detail.shared_load ? undefined : coresOf(detail);
 }
 
-/** A gauge for each figure that the host sends, in the colour of its level or of its raised alert. */
+/** A gauge for each metric that the host sends, coloured by its level or its active alert. */
 export function gaugesOf(
   analysis: Analysis,
   cores: number | undefined,

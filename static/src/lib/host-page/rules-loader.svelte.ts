@@ -7,11 +7,16 @@ import { Loader } from '../loader.svelte';
 /** The server does not push rules, and the observer may load others at any time. */
 const RELOAD_MS = 20_000;
 
-/** The observer reports soon after a threshold was edited, and after the first sample of a host. */
+/**
+ * The observer reports soon after a threshold edit or a host's first sample, so poll quickly for
+ * this long.
+ */
 const SOON_MS = 5_000;
 const SOON_RELOAD_MS = 500;
 
-/** When this page last changed a limit, by `performance.now()`. Charts then read their lines again. */
+/**
+ * When the user last changed a threshold, by `performance.now()`. Charts then reload their rules.
+ */
 export const thresholdsChanged = $state({ atMs: -Infinity });
 
 export class RulesLoader extends Loader<HostRules> {

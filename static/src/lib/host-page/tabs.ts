@@ -1,4 +1,4 @@
-/** The tabs of a host's page, and which of them an address means. Pure. */
+/** Defines the tabs of a host's page, and decides which one a URL opens. Pure. */
 
 import { LIST, partsOf } from '../alerts/kinds';
 import type { Chart } from '../charts/charts';
@@ -7,14 +7,14 @@ import type { HostList } from '../generated';
 import { itemOfResource } from '../lists/item-charts';
 import type { Query } from '../route';
 
-/** The parts of the tab Metrics. */
+/** The sub-tabs of the Metrics tab. */
 export const TOPICS = ['cpu', 'disks', 'network', 'other'] as const;
 
-/** The values of `tab` in the address. `all` has the content of all others, for printing. */
+/** The values of `tab` in the URL. `all` combines all other tabs, for printing. */
 const TABS = ['overview', ...TOPICS, 'lists', 'uptime', 'system', 'rules', 'all'] as const;
 export type HostTab = (typeof TABS)[number];
 
-/** Of many disks the overview has the first chart. */
+/** The ids of the overview's charts. If the disks need several charts, it shows only the first. */
 const IN_OVERVIEW = ['cpu', 'memory', 'load', 'network', 'disk-traffic', 'disks-0'];
 
 export function chartsOn(tab: HostTab, charts: readonly Chart[]): readonly Chart[] {
@@ -24,7 +24,7 @@ export function chartsOn(tab: HostTab, charts: readonly Chart[]): readonly Chart
   );
 }
 
-/** The tab of an address. Without a live host there are only charts and uptime. */
+/** The tab that a URL opens. A host that exists only in history has only charts and uptime. */
 export function tabOf(query: Query, charts: readonly Chart[], isLive: boolean): HostTab {
   const tab = TABS.find((one) => one === query.tab) ?? 'overview';
   if (TOPICS.some((topic) => topic === tab) && chartsOn(tab, charts).length === 0)
@@ -33,7 +33,9 @@ export function tabOf(query: Query, charts: readonly Chart[], isLive: boolean): 
   return needsHost && !isLive ? 'overview' : tab;
 }
 
-/** The kind that an address on the tab `lists` names, directly or by an item or an alert. */
+/**
+ * The kind of list that a URL selects on the `lists` tab: directly, or through an item or an alert.
+ */
 export function kindOf({ item, kind, resource = '' }: Query): string | undefined {
   if (item !== undefined) return partsOf(item)[0];
   const [family, part] = partsOf(resource);

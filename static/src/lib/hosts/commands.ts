@@ -1,14 +1,14 @@
-/** The commands for a hub that takes no requests of the page. */
+/** Builds the commands that manage hosts by hand, for a hub where the dashboard cannot do it. */
 
 import { connection } from '../live/connection.svelte';
 import { BY_COMMAND } from '../messages/hosts';
 import { visitor } from '../visitor.svelte';
 
-/** Other hosts need a broker, unless the operator has named a command that adds them in another way. */
+/** Adding hosts needs a broker, unless the operator has configured a custom command for it. */
 export const canAddHosts = (): boolean =>
   !visitor.serverLacks('broker') || connection.addHostCommand !== '';
 
-/** `resources host ACTION` as it is called on this hub, which the command for adding shows. */
+/** The command `resources host ACTION` for this hub, derived from its command for adding a host. */
 export function hostCommand(
   action: 'add' | 'rename' | 'remove' | 'upgrade',
   ...names: string[]

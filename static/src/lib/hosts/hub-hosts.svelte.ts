@@ -1,14 +1,16 @@
-/** The hub's credentials and its install command (the offer) as reactive state, and their changes. */
+/**
+ * Holds the hosts' credentials and the hub's install command as reactive state, and changes them.
+ */
 
 import type { EnrolledHosts, NewInstallCommand, InstallCommand, RemovedHost } from '../generated';
 import { Loader } from '../loader.svelte';
 import { failure } from '../messages/settings';
 import { apiAddress, request, RequestError, send } from '../request';
 
-/** The server waits a minute for a removal. */
+/** Longer than the minute that the server waits for a removal. */
 const REMOVAL_TIMEOUT_MS = 65_000;
 
-/** Whether a host has run the command, so that cancelling the offer would break its installation. */
+/** Whether a host is running the command, so that revoking it would break the installation. */
 export const isInstalling = ({ stage }: InstallCommand): boolean =>
   stage === 'fetched' || stage === 'starting';
 
@@ -16,9 +18,9 @@ export const isOpen = (command: InstallCommand): boolean =>
   command.stage === 'preparing' || command.stage === 'ready' || isInstalling(command);
 
 class HubHosts {
-  /** `undefined` until it is read. */
+  /** `undefined` until it has loaded. */
   state: EnrolledHosts | undefined = $state.raw();
-  /** Why it could not be read. */
+  /** Why the state could not be loaded. */
   problem = $state('');
 
   readonly pendingCommand = $derived(
@@ -29,20 +31,22 @@ class HubHosts {
     return this.state?.logins.find((credentials) => credentials.host === host);
   }
 
-  /** Whether `host` is what the hub calls itself, with or without its domain. */
+  /** Whether `host` is the hub's own name, with or without its domain. */
   isHub(host: string): boolean {
     const hub = this.state?.hub?.toLowerCase();
     return [hub, hub?.split('.')[0]].includes(host.toLowerCase()) && !this.credentialsOf(host);
   }
 
-  /** A failure is reported in `problem`. */
+  /** Loads the state. An error is reported in `problem`. */
   async load(): Promise<void> {
     await this.#read('machines', null).catch((error: unknown) => {
       if (!(error instanceof RequestError)) throw error;
     });
   }
 
-  /** Long-polls each step of the open offer. Creates effects: call it during setup. */
+  /**
+   * Long-polls the progress of the pending install command. Creates effects: call it during setup.
+   */
   pollProgress(): void {
     const poll = new Loader<undefined>(() => (this.pendingCommand ? 'machines' : undefined), {
       minReloadMs: 0,
@@ -54,11 +58,11 @@ class HubHosts {
   }
 
   async #read(path: string, signal: AbortSignal | null): Promise<void> {
-    // With its cache, a browser sends equal requests one after the other, and the second times out.
+    // With caching, a browser queues identical requests, and the second long poll would time out.
     const options: RequestInit = { signal, cache: 'no-store' };
     try {
       const state = (await request(apiAddress(path), options, fetch)) as EnrolledHosts;
-      // Responses may overtake each other.
+      // Ignore an older revision, because responses can arrive out of order.
       if (!state.is_served || state.revision >= (this.state?.revision ?? 0)) this.state = state;
       this.problem = '';
     } catch (error) {
@@ -67,7 +71,7 @@ class HubHosts {
     }
   }
 
-  /** These three throw `RequestError`. */
+  /** Creates an install command. Like `cancel` and `remove`, it throws `RequestError`. */
   offer(wanted: NewInstallCommand): Promise<InstallCommand> {
     return this.#changing(send('POST', 'machines/offers', wanted));
   }

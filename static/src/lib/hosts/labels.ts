@@ -1,4 +1,7 @@
-/** A host's labels as the text of a field, one per line. A tag is a label without a value. */
+/**
+ * Converts between a host's labels and the text of their form field, which has one per line. A tag
+ * is a label without a value.
+ */
 
 import { labelText, readLabel } from '../fleet/label';
 import { EDIT } from '../messages/hosts';
@@ -8,7 +11,9 @@ import type { Path, SettingsTable } from '../settings/values';
 export const labelLines = (labels: SettingsTable): string[] =>
   Object.entries(labels).map(([name, value]) => labelText(name, String(value)));
 
-/** Throws the refusal for the field at `path`. The hub checks names and values. */
+/**
+ * Parses the text field, and throws a validation error for `path`. The hub checks names and values.
+ */
 export function readLabels(text: string, path: Path): Record<string, string> {
   const labels = new Map<string, string>();
   for (const line of text.split('\n').filter((line) => line.trim() !== '')) {

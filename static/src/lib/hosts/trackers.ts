@@ -1,4 +1,4 @@
-/** The hosts by the state of their tracker. The server has compared the versions. */
+/** Groups hosts by whether their tracker is up to date. The server has compared the versions. */
 
 import type { Fleet } from '../fleet/fleet.svelte';
 import type { Tracker } from '../generated';
@@ -7,7 +7,7 @@ type Hosts = Pick<Fleet, 'membership' | 'store' | 'indexOf'>;
 
 export type TrackerHosts = Record<Tracker['state'] | 'unknown', string[]>;
 
-/** Reactive. */
+/** The names of all hosts, by the state of their tracker. Reactive. */
 export function trackerHosts({ membership, store }: Hosts): TrackerHosts {
   const hosts: TrackerHosts = { outdated: [], current: [], unknown: [], absent: [] };
   for (const index of membership > 0 ? store.all() : []) {
@@ -17,6 +17,6 @@ export function trackerHosts({ membership, store }: Hosts): TrackerHosts {
   return hosts;
 }
 
-/** Reactive; `undefined` while its version is unknown. */
+/** A host's tracker; `undefined` while its version is unknown. Reactive. */
 export const trackerOf = (fleet: Hosts, host: string): Tracker | undefined =>
   fleet.store.info(fleet.indexOf(host) ?? -1)?.tracker;

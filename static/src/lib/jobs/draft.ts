@@ -1,4 +1,6 @@
-/** A job as it stands in its form, its table of settings, and its ping URL. Pure. */
+/**
+ * Converts between a job's settings table and the draft in its form, and builds its ping URL. Pure.
+ */
 
 import type { SettingsTable } from '../settings/values';
 
@@ -11,7 +13,7 @@ export interface JobDraft extends Record<(typeof TEXTS)[number], string> {
   post_only: boolean;
 }
 
-/** The form of a `stored` job, or of a new one. Both kinds of schedule begin as daily. */
+/** The draft for a `stored` job, or for a new one. Both kinds of schedule default to daily. */
 export function draftOf(stored: SettingsTable, localZone: string): JobDraft {
   const text = (key: string, otherwise = '') => {
     const value = stored[key];
@@ -24,14 +26,16 @@ export function draftOf(stored: SettingsTable, localZone: string): JobDraft {
     schedule: hasCron ? 'cron' : 'every',
     every: text('every', '24h'),
     cron: text('cron', '0 3 * * *'),
-    // A stored expression without a zone follows the rules file, and must not move when it is edited.
+    // A stored expression without a zone uses that of the rules file. Editing must not change this.
     zone: text('zone', hasCron ? '' : localZone),
     grace: text('grace'),
     post_only: stored.post_only === true,
   };
 }
 
-/** Keys of `stored` that have no field, such as the token, stay as they are. */
+/**
+ * Converts a draft to a settings table. Keys without a field, such as the token, keep their values.
+ */
 export function tableOf(draft: JobDraft, stored: SettingsTable): SettingsTable {
   const unused = draft.schedule === 'cron' ? ['every'] : ['cron', 'zone'];
   const table: Record<string, unknown> = { ...stored, post_only: draft.post_only || undefined };
@@ -39,7 +43,7 @@ export function tableOf(draft: JobDraft, stored: SettingsTable): SettingsTable {
   return Object.fromEntries(Object.entries(table).filter(([, value]) => value !== undefined));
 }
 
-/** A random UUID, as clients of healthchecks expect one. `crypto.randomUUID` needs HTTPS. */
+/** A random UUID, which clients of healthchecks expect. `crypto.randomUUID` would need HTTPS. */
 export function newToken(): string {
   const digit = (values: number) => (crypto.getRandomValues(new Uint8Array(1))[0] ?? 0) % values;
   return 'xxxxxxxx-xxxx-4xxx-yxxx-xxxxxxxxxxxx'.replace(/[xy]/g, (placeholder) =>
@@ -47,9 +51,9 @@ export function newToken(): string {
   );
 }
 
-/** Beside the dashboard, so that a base path stays. */
+/** The ping URL, relative to the dashboard so that it keeps the base path. */
 export const pingUrl = (token: string, baseUri: string): URL => new URL(`ping/${token}`, baseUri);
 
-/** Appended to a line of a crontab, it reports the exit status of the command before it. */
+/** The text to append to a crontab line. It reports the exit status of the command before it. */
 export const cronSuffix = (url: URL, isPostOnly: boolean): string =>
   `; curl -fsS -m 10 --retry 5 --retry-connrefused -o /dev/null ${isPostOnly ? '-X POST ' : ''}${url.href}/$?`;

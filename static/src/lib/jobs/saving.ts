@@ -1,4 +1,4 @@
-/** Jobs in the dashboard's settings. */
+/** Adds and edits jobs in the dashboard's settings. */
 
 import { JOB, jobOf } from '../alerts/kinds';
 import { nameFor } from '../checks/draft';
@@ -17,11 +17,11 @@ export interface NewUrl {
   readonly sinceMs: number;
 }
 
-/** By the names of their checks. */
+/** The jobs in the hub's settings, each under the name of its check (`job:NAME`). */
 export const hubJobs = (): HubCheck[] =>
   hubChecks(PARTS.rules, 'job').map((job) => ({ ...job, name: JOB + job.name }));
 
-/** Where the settings of the check or job `name` are. */
+/** The settings part and the path that hold the check or job `name`. */
 export function homeOf(name: string) {
   const job = jobOf(name);
   const path: Path = job === undefined ? ['check', name] : ['job', job];
@@ -34,7 +34,7 @@ function store(name: string, draft: JobDraft, stored: HubCheck['table']) {
   return PARTS.rules.change([{ path: [...homeOf(name).path], value }]);
 }
 
-/** This and the following throw `RequestError`. */
+/** Saves a new job with a new token. Like `editJob` and `replaceUrl`, it throws `RequestError`. */
 export async function addJob(draft: JobDraft): Promise<NewUrl> {
   const title = draft.display_name.trim();
   if (title === '') throw validationError(['job', '', 'display_name'], JOB_FORM.noName);

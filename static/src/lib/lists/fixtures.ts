@@ -1,4 +1,4 @@
-/** Values that tests share; not part of the page. */
+/** Builds a host's lists for tests. */
 
 import type { HostList, Item, List } from '../generated';
 

@@ -1,4 +1,4 @@
-/** Loads items of the whole fleet, and again whenever the server says that they changed. */
+/** Loads items from the whole fleet, and reloads them when the server announces a change. */
 
 import { untrack } from 'svelte';
 import { alerts } from '../alerts/alerts.svelte';
@@ -8,10 +8,10 @@ import { Loader } from '../loader.svelte';
 import { itemProblem } from '../messages/table';
 import type { RequestError } from '../request';
 
-/** The server searches all items even for a cancelled request, so typing and scrolling must pause first. */
+/** Debounces typing and scrolling, because the server finishes a search even if it is cancelled. */
 const PAUSE_MS = 150;
 
-/** A request may name 64 hosts; more are rarely in sight. */
+/** A request may name 64 hosts, but more than this many are rarely visible. */
 const MAX_HOSTS = 40;
 
 /** The parameters of `GET /api/v1/items`; `undefined` means any. */
@@ -24,7 +24,10 @@ export type ItemQuery = Readonly<
   >
 > & { readonly limit: number };
 
-/** `round` makes it reload as well. Creates effects: call it during setup. */
+/**
+ * Loads the items for `query`. A change of `round` also reloads them. Creates effects: call it
+ * during setup.
+ */
 export function loadItems(query: () => ItemQuery | undefined, round = () => 0): Loader<FleetItems> {
   const path = () => {
     const fields = Object.entries(query() ?? {}).filter(([, value]) => value !== undefined);
@@ -37,7 +40,7 @@ export function loadItems(query: () => ItemQuery | undefined, round = () => 0): 
   });
 }
 
-/** Calls `onResult` with each answer or error, for as long as the calling effect lives. */
+/** Calls `onResult` with each response or error, for as long as the calling effect lives. */
 export function watchItems(
   query: ItemQuery,
   onResult: (response: FleetItems | RequestError) => void,

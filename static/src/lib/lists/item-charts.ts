@@ -1,4 +1,6 @@
-/** The charts of one item of a list. An item is written `<kind>:<name>`, as in its alert. Pure. */
+/**
+ * Chooses the charts of one item of a list. An item is named `<kind>:<name>`, as in alerts. Pure.
+ */
 
 import { LIST, partsOf } from '../alerts/kinds';
 import { plainChart, type Chart } from '../charts/charts';
@@ -10,18 +12,18 @@ import { readMetric, STATE_COLUMN } from '../metrics';
 export const listOf = (kind: string, lists: readonly HostList[]): HostList | undefined =>
   lists.find(({ list }) => list.kind === kind);
 
-/** The item that the resource of an alert belongs to, also one that is gone. */
+/** The item that an alert's resource belongs to, even an item that no longer exists. */
 export function itemOfResource(resource: string, lists: readonly HostList[]): string | undefined {
   const [kind, rest] = partsOf(resource);
   if (kind === 'failed') return `service:${rest}`;
-  // The name of an item may end like that of a metric.
+  // Look for an exact match first: an item's name may itself end in something like `:memory`.
   if (listOf(kind, lists)?.list.items.some(({ name }) => name === rest)) return resource;
   const { item, family } = readMetric(resource);
   const isOfList = item !== undefined && family === undefined && kind !== 'event' && kind !== LIST;
   return isOfList ? `${kind}:${item}` : undefined;
 }
 
-/** A chart for the state and each column. Of an item that is gone, those that history has. */
+/** One chart for an item's state, and one for each column. A removed item gets those in history. */
 export function chartsOfItem(
   item: string,
   lists: readonly HostList[],
@@ -33,7 +35,7 @@ export function chartsOfItem(
   const units = new Map<string, string>();
   if (listed?.state !== undefined && !hostList?.derived) units.set(STATE_COLUMN, '%');
   for (const [position, column] of ((listed && hostList?.list.columns) ?? []).entries()) {
-    // Not every item has every number: a ping has no certificate, and most containers no quota.
+    // Skip columns without values: a ping has no certificate, and most containers have no quota.
     const hasValues =
       typeof listed?.values?.[position] === 'number' ||
       stored.some(({ resource }) => resource === `${item}:${column.name}`);
@@ -44,7 +46,7 @@ export function chartsOfItem(
     const { column } = readMetric(resource);
     if (column !== undefined && resource === `${item}:${column}`) units.set(column, unit);
   }
-  // Trackers without lists report a service only while it is failed.
+  // A tracker that sends no lists reports a service only while it is failed.
   if (kind === 'service' && units.size === 0) {
     return [plainChart(`failed:${name}`, WHILE_FAILED, '', 'lists')];
   }

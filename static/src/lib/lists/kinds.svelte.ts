@@ -1,4 +1,4 @@
-/** The kinds of things that the fleet has, such as containers and drives, for the navigation. */
+/** Loads the kinds of items in the fleet, such as containers and drives, for the navigation. */
 
 import { fleet } from '../fleet/fleet.svelte';
 import type { FleetItems } from '../generated';
@@ -13,7 +13,7 @@ export interface KindLink {
   readonly failed: number;
 }
 
-/** The server counts every item of the fleet for each response. */
+/** Limits reloads, because the server counts every item of the fleet for each response. */
 const MIN_RELOAD_MS = 5_000;
 
 /** Returns a reactive function with the kinds that exist. Creates effects: call it during setup. */

@@ -3,10 +3,10 @@
 import { CHECK } from '../alerts/kinds';
 import type { HostList, KindCounts } from '../generated';
 
-/** What a list and the counts of its kind both tell. */
+/** The fields that a host's list and the fleet's counts of its kind have in common. */
 type Description = Pick<KindCounts, 'kind' | 'title' | 'item_title' | 'columns'>;
 
-/** More items than this are too many to read as facts. */
+/** A list with more items than this always gets a tab. */
 const MAX_FACTS = 8;
 
 export const titleOf = ({ kind, title = '' }: { kind: string; title?: string }) =>
@@ -17,8 +17,9 @@ export const hasParts = ({ columns = [] }: Description): boolean =>
   columns.some(({ part_of }) => part_of !== undefined);
 
 /**
- * Whether the items are things, such as drives, rather than facts about their host. A fact has no
- * state (pressure), or has at most one number and a name that needs its title ("Reboot required").
+ * Whether the items are objects, such as drives, which get a tab. Otherwise they are facts about
+ * their host. A fact has no state (pressure), or has at most one number and a name that makes sense
+ * only with its title ("Reboot required").
  */
 function needsTab(description: Description, hasStates: boolean, perHost: number): boolean {
   const { item_title, columns = [] } = description;
@@ -26,7 +27,7 @@ function needsTab(description: Description, hasStates: boolean, perHost: number)
   return hasStates && (item_title === undefined || columns.length > 1);
 }
 
-/** What runs on a host comes first: containers, then kinds without numbers, such as services. */
+/** Sorts containers first, then kinds without numbers, such as services, and then the rest. */
 function inTabOrder(one: Description, other: Description): number {
   const rank = (kind: Description) => (hasParts(kind) ? 0 : kind.columns?.length ? 2 : 1);
   return rank(one) - rank(other) || titleOf(one).localeCompare(titleOf(other));
@@ -35,14 +36,16 @@ function inTabOrder(one: Description, other: Description): number {
 const totalOf = ({ failed, warning, unknown, ok, none }: KindCounts): number =>
   failed + warning + unknown + ok + none;
 
-/** The kinds of things in the fleet. Checks have their own view. */
+/** The kinds that get a tab in the fleet's inventory. Checks have their own view. */
 export const fleetKinds = (kinds: readonly KindCounts[]): KindCounts[] =>
   kinds
     .filter((one) => one.kind !== CHECK && totalOf(one) + one.unknown_lists > 0)
     .filter((one) => needsTab(one, totalOf(one) > one.none, totalOf(one) / one.lists))
     .sort(inTabOrder);
 
-/** A host's lists of things, which get tabs, and of facts. An empty list is neither. */
+/**
+ * Splits a host's lists into those that get tabs and those shown as facts. Empty ones are dropped.
+ */
 export function splitLists(lists: readonly HostList[], removed: readonly { kind: string }[]) {
   const filled = lists.filter(
     ({ list, unknown }) =>

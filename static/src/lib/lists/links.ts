@@ -1,4 +1,4 @@
-/** Links within a host's page. They keep the time range and the pinned moment. */
+/** Builds links within a host's page. They keep the time range and the pinned moment. */
 
 import { route, type Query } from '../route.svelte';
 
@@ -9,6 +9,6 @@ export const tabLink = (query: Query = {}): string => route.linkWith({ ...NOWHER
 
 export const kindLink = (kind: string): string => tabLink({ tab: 'lists', kind });
 
-/** Without a range in the address, a removed item shows its last day. */
+/** The link to an item. With `dropsRange` it has no range, so a removed item shows its last day. */
 export const itemLink = (kind: string, name: string, dropsRange = false): string =>
   route.linkWith({ ...NOWHERE, ...(dropsRange && NO_TIME), tab: 'lists', item: `${kind}:${name}` });

@@ -1,4 +1,7 @@
-/** The items that history has and their host no longer lists, such as removed containers. Pure. */
+/**
+ * Finds the items that are in history but no longer on their host, such as removed containers.
+ * Pure.
+ */
 
 import { between, HOUR_MS, type TimeRange } from '../charts/range';
 import type { HostList, StoredSeries } from '../generated';
@@ -12,7 +15,10 @@ export interface RemovedItem {
   readonly lastHourMs: number;
 }
 
-/** The latest first. What an unknown or shortened list lacks may still be there. */
+/**
+ * The removed items, most recent first. Unknown or truncated lists are skipped, because an item
+ * that they lack may still exist.
+ */
 export function removedOf(
   lists: readonly HostList[],
   stored: readonly StoredSeries[],
@@ -31,6 +37,6 @@ export function removedOf(
   return [...removed.values()].sort((a, b) => b.lastHourMs - a.lastHourMs);
 }
 
-/** The last day of its history. */
+/** The range of the last day in a removed item's history. */
 export const lastDayOf = ({ lastHourMs }: RemovedItem): TimeRange | undefined =>
   between(lastHourMs - 23 * HOUR_MS, lastHourMs + HOUR_MS) ?? undefined;

@@ -1,4 +1,4 @@
-/** The rows and columns of a table of items: their states, order and search. Pure. */
+/** Builds, sorts and searches the rows and columns of a table of items. Pure. */
 
 import type { Sort } from '../../ui/sort';
 import { LIST } from '../alerts/kinds';
@@ -9,31 +9,31 @@ import type { Query } from '../route';
 import { itemOfResource } from './item-charts';
 import { ITEM_STATES, shownState } from './states';
 
-/** An item of one host, in the form in which the server sends those of the fleet. */
+/** An item of one host, in the same shape as the items that the server sends for the fleet. */
 export type ItemRow = FleetItem & { readonly missing?: boolean };
 
-/** Precedes the name of a column of numbers in a sort key. The server takes the same keys. */
+/** The prefix of a numeric column in a sort key. The server accepts the same keys. */
 export const COLUMN = 'column:';
 
 export const WORST_FIRST: Sort = { by: 'state', direction: 'descending' };
 
-/** The order after a click on a heading: first the worst, newest or highest, then the reverse. */
+/** The sort order after a click on a heading: first worst, newest or highest, then the reverse. */
 export function nextSort(current: Sort | undefined, by: string): Sort {
   const isAscending =
     current?.by === by ? current.direction === 'descending' : by === 'name' || by === 'host';
   return { by, direction: isAscending ? 'ascending' : 'descending' };
 }
 
-/** As the address and the server write them. */
+/** The sort directions as the URL and the server spell them. */
 export const ORDERS = { ascending: 'asc', descending: 'desc' } as const;
 
-/** The order in an address; `undefined` without a valid one. */
+/** Parses the sort order in a URL; `undefined` if it has no valid one. */
 export function readSort({ sort = '', order }: Query): Sort | undefined {
   if (!/^(name|host|state|since|column:[\w.-]{1,64})$/.test(sort)) return undefined;
   return { by: sort, direction: order === ORDERS.ascending ? 'ascending' : 'descending' };
 }
 
-/** The items of a list by name, with the states to show. */
+/** The rows of a list, sorted by name. Unless `isFresh`, an OK state becomes unknown. */
 export function rowsOf(host: string, { list, metrics }: HostList, isFresh: boolean): ItemRow[] {
   return sortByName(list.items, ({ name }) => name).map((item) => {
     const values = (list.columns ?? []).flatMap(({ name }) => {
@@ -55,7 +55,7 @@ export function found(rows: readonly ItemRow[], text: string): ItemRow[] {
   );
 }
 
-/** Sorts rows that are in the order of their names. Those without the value come last. */
+/** Sorts rows that are already sorted by name. Rows without the sorted value come last. */
 export function ordered(byName: readonly ItemRow[], { by, direction }: Sort): readonly ItemRow[] {
   const sign = direction === 'ascending' ? 1 : -1;
   if (by === 'name') return sign > 0 ? byName : byName.toReversed();
@@ -74,16 +74,16 @@ export function ordered(byName: readonly ItemRow[], { by, direction }: Sort): re
 export const filledColumns = (columns: readonly Column[], rows: readonly ItemRow[]): Column[] =>
   columns.filter(({ name }) => rows.some(({ values }) => Object.hasOwn(values, name)));
 
-/** More numbers than this leave the names too little room. */
+/** More numeric columns than this leave too little space for the names. */
 const MAX_COLUMNS = 5;
 
-/** Of too many columns, a table starts with those that share the host's CPU and memory. */
+/** The columns to show at first. If there are too many, these are the shares of CPU and memory. */
 export function mainColumns(filled: readonly Column[]): readonly Column[] {
   const parts = filled.filter(({ part_of }) => part_of !== undefined);
   return filled.length > MAX_COLUMNS && parts.length > 0 ? parts : filled;
 }
 
-/** The facts that are the same for all of several rows. */
+/** The facts that all rows share; none if there is only one row. */
 export function commonFacts([first, ...others]: readonly ItemRow[]): Record<string, string> {
   const facts = others.length === 0 ? [] : Object.entries(first?.facts ?? {});
   return Object.fromEntries(
@@ -101,7 +101,7 @@ export function worstOf(lists: readonly HostList[]): ItemState | undefined {
   );
 }
 
-/** The lists with only the problems that no alert names, the worst first. */
+/** Reduces the lists to the problems that have no alert, and sorts the worst list first. */
 export function unalerted(lists: readonly HostList[], alerts: readonly AlertEntry[]): HostList[] {
   const named = new Set(
     alerts.flatMap(({ kind, resource = '' }) =>

@@ -1,4 +1,4 @@
-/** The charts that stack the items of a list, such as the CPU of containers. Pure. */
+/** Builds the stacked charts of a list's items, such as the CPU of containers. Pure. */
 
 import { MAX_LINES, plainChart, type Chart, type Line } from '../charts/charts';
 import type { HistoryResponse } from '../charts/history';
@@ -8,7 +8,7 @@ import type { HostList, StoredSeries } from '../generated';
 import { STACK } from '../messages/lists';
 import { columnPattern, readMetric } from '../metrics';
 
-/** A chart for each column that is part of something, if it has items now or had some. */
+/** A stacked chart for each column that is a share of a host metric, if it has items or history. */
 export function stacksOf(lists: readonly HostList[], stored: readonly StoredSeries[]): Chart[] {
   return lists.flatMap(({ list }) => {
     const isStored = ({ resource }: StoredSeries) => resource.startsWith(`${list.kind}:`);
@@ -34,8 +34,9 @@ export function valuesOfStack(pattern: string, { list }: HostList): Map<string, 
 }
 
 /**
- * The lines of a stack: the items with the highest peaks in history and in the live samples, then
- * the others. They are in the order of their names, so that colours stay while values change.
+ * The lines of a stack: one for each of the items with the highest peaks in history and in the live
+ * samples, and one for all others. The items are sorted by name, so that they keep their colours
+ * while values change.
  */
 export function linesOfStack(
   pattern: string,
@@ -51,7 +52,7 @@ export function linesOfStack(
   }
   for (const { values } of tail) for (const [series, value] of values) recordPeak(series, value);
   const ranked = [...peaks].sort((a, b) => b[1] - a[1]).map(([series]) => series);
-  // The server sends its sum of the small items under the pattern itself.
+  // The server sends the sum of the small items as a series that is named like the pattern.
   const allFit = ranked.length <= MAX_LINES && !peaks.has(pattern);
   const named = ranked.filter((series) => series !== pattern).slice(0, MAX_LINES - Number(!allFit));
   const lines = named.map((series) => ({ name: readMetric(series).item ?? '', parts: [series] }));

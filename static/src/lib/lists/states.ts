@@ -1,4 +1,4 @@
-/** The states of the items of lists. */
+/** Defines the states of the items in lists, and their tones. */
 
 import type { Tone } from '../../ui/tone';
 import type { ItemState } from '../generated';
@@ -16,9 +16,9 @@ export const STATE_TONES: Readonly<Record<ItemState, Tone>> = {
   ok: 'good',
 };
 
-/** As with the grade of a host, old bad news still counts, and old good news does not. */
+/** A stale OK becomes unknown, but a stale problem stays, as with the grade of a host. */
 export const shownState = (state: ItemState, isFresh: boolean): ItemState =>
   state === 'ok' && !isFresh ? 'unknown' : state;
 
-/** The most items that one answer of the server has. */
+/** The maximum number of items in one response, and so in a CSV download. */
 export const MAX_IN_FILE = 10_000;

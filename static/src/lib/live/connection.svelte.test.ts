@@ -141,7 +141,7 @@ it('a subscription has each requested metric once, and no text that is too long 
   expect(looks().at(-1)).toMatchObject({ metrics: ['uptime'] });
 });
 
-/** 100 events in each of ten seconds. */
+/** A rate with 100 events a second, for ten seconds. */
 function steady(): Rate {
   const rate = new Rate();
   for (let second = 0; second <= 10; second += 1) rate.add(100, second * 1_000);

@@ -1,4 +1,7 @@
-/** The page's end of the connection: its state, and batches applied at the page's pace. */
+/**
+ * Connects the main thread to the worker. It tracks the state of the connection, and applies the
+ * worker's batches one frame at a time.
+ */
 
 import { alerts } from '../alerts/alerts.svelte';
 import { clock, type Clock } from '../clock.svelte';
@@ -18,25 +21,29 @@ export interface Port {
   onmessage: ((event: MessageEvent<FromWorker>) => void) | null;
 }
 
-/** Time between two looks, so that scrolling does not ask for every row it passes. */
+/** The minimum time between two subscriptions, so that scrolling does not request every row. */
 const SUBSCRIBE_INTERVAL_MS = 100;
 
 /**
- * For this long after the newest message hosts can still be judged: when nothing arrives at all, the
- * connection may be at fault and not the hosts.
+ * Lateness counts only for this long after the newest message. When nothing arrives at all, the
+ * connection may be at fault rather than the hosts.
  */
 const LATENESS_GRACE_MS = 1_000;
 
-/** No metric has a longer name, and the server ends a connection whose look is too long. */
+/**
+ * No metric has a longer name, and the server closes a connection whose subscription is too long.
+ */
 const MAX_METRIC_LENGTH = 400;
 
 /** Further errors are not logged, so that a faulty server cannot fill the memory with them. */
 const MAX_LOGGED_ERRORS = 100;
 
-/** In a hidden tab only its title can be seen. */
+/** How often a hidden tab is updated. Only its title is visible. */
 const HIDDEN_SETTLE_MS = 1_000;
 
-/** The server sends something at least every 5 s; a connection without a message for longer is in doubt. */
+/**
+ * The server sends a message at least every 5 s. After this long without one, the dashboard warns.
+ */
 const QUIET_MS = 6_500;
 
 /** The rate of updates is averaged over this time. */
@@ -50,7 +57,7 @@ const MIN_RATE_WINDOW_MS = 1_000;
  * clock, all events that piled up while a tab was frozen would seem to happen as it wakes.
  */
 export class Rate {
-  /** Running totals; the first is the newest one that is at least a window old. */
+  /** Running totals. The first entry is the newest one that is at least `RATE_WINDOW_MS` old. */
   readonly #totals: { readonly atMs: number; readonly total: number }[] = [];
 
   /** Adds the events between the time of the last call and `atMs`. */
@@ -88,31 +95,31 @@ export class Connection {
   #newestServerMs = -Infinity;
 
   state: SocketState = $state.raw({ phase: 'connecting' });
-  /** Whether this page was ever connected: losing a server differs from never finding one. */
+  /** Whether the dashboard was ever connected. A lost connection gets a different notice. */
   wasOpen = $state(false);
   /** Whether the last completed attempt to connect failed. */
   #hasFailed = $state(false);
-  /** Why a server that answers gives this page no WebSocket; empty when that is unknown. */
+  /** Why the WebSocket fails although the server responds over HTTP; empty if that is unknown. */
   socketProblem = $state('');
   /** Whether this browser has a network at all, as far as it knows. */
   online = $state(true);
-  /** Whether the connection is open, but without a message for longer than the server ever waits. */
+  /** Whether the connection is open, but has had no message for `QUIET_MS`. */
   isQuiet = $state(false);
   /** The last known state of the link between server and broker. */
   link: Link | undefined = $state.raw();
   /** The last known state of the server's history. */
   history: History | undefined = $state.raw();
-  /** The last known state of the way from trackers to the server. */
+  /** The last known state of the pipeline from the trackers to the server. */
   pipeline: Pipeline | undefined = $state.raw();
-  /** The last known counts of checks; another object whenever a vote may have changed. */
+  /** The last known counts of checks. The object is replaced whenever a vote may have changed. */
   checks: CheckCounts = $state.raw({ revision: 0, up: 0, down: 0, unknown: 0 });
-  /** Least time between two messages with changes. */
+  /** The minimum time between two of the server's messages with changes. */
   pushIntervalMs = $state(0);
   /** The command that adds a host; empty if there is none. */
   addHostCommand = $state('');
   serverVersion = $state('');
   updatesPerSecond = $state(0);
-  /** Whether the worker could not be started, or broke off. */
+  /** Whether the worker failed to start, or crashed. */
   broken = $state(false);
 
   constructor(fleet: Fleet, clock: Clock) {
@@ -129,12 +136,15 @@ export class Connection {
     return this.isOpen && !this.isQuiet;
   }
 
-  /** Whether the server cannot be reached, also while another attempt runs. */
+  /** Whether the server is unreachable. It stays true during the next attempt. */
   get hasNoServer(): boolean {
     return this.#hasFailed || this.broken;
   }
 
-  /** Without a host no figure can be old, unless the page does not know whether there is a host. */
+  /**
+   * Whether the values shown are current. An empty fleet has no stale values, so it counts as live
+   * unless the connection has failed.
+   */
   get isLive(): boolean {
     const { canDetectLateness, total, known } = this.#fleet;
     return canDetectLateness || (total === 0 && (known ? this.isOpen : !this.hasNoServer));
@@ -144,13 +154,13 @@ export class Connection {
     return this.checks.up + this.checks.down + this.checks.unknown > 0;
   }
 
-  /** Whether alerts are raised now: unknown while the server cannot say so. */
+  /** Whether alerting is on. It is unknown while nothing arrives from the server. */
   get alerting(): Alerting {
     const { alerting } = alerts;
     return this.isReceiving ? alerting : { ...alerting, state: 'unknown' };
   }
 
-  /** The problem between hosts and page; `null` when there is none. */
+  /** The notice about a problem between the hosts and the dashboard; `null` when there is none. */
   get notice(): Notice | null {
     const { online, broken, state, isQuiet, wasOpen, socketProblem, link, pipeline } = this;
     const hasHosts = this.#fleet.total > 0;
@@ -178,9 +188,10 @@ export class Connection {
   }
 
   /**
-   * Replaces what is on the screen: the fleet gets points of these rows, and details of these hosts.
-   * Sent a few times a second at most, and again after a reconnect. Indices change with snapshots:
-   * look again when `fleet.membership` grows.
+   * Tells the server what is on the screen: it sends sparkline points for these rows, and details
+   * for these hosts. The subscription is sent at most a few times a second, and again after a
+   * reconnect. A snapshot can change the indices, so subscribe again when `fleet.membership`
+   * changes.
    */
   subscribe(subscription: Look): void {
     this.#subscription = subscription;
@@ -197,7 +208,7 @@ export class Connection {
     }, waitMs);
   }
 
-  /** Replaces the metrics of which the fleet gets the values of all hosts. */
+  /** Sets the extra metrics whose values the server sends for all hosts. */
   subscribeToMetrics(names: readonly string[]): void {
     this.#metrics = names.filter(
       (name, position) => names.indexOf(name) === position && name.length <= MAX_METRIC_LENGTH,
@@ -205,7 +216,7 @@ export class Connection {
     this.subscribe(this.#subscription);
   }
 
-  /** Ends a wait between two attempts to connect. */
+  /** Reconnects now, without waiting for the backoff. */
   retryNow(): void {
     this.#port?.postMessage({ kind: 'reconnect' });
   }
@@ -254,7 +265,7 @@ export class Connection {
       case 'state':
         this.state = message.state;
         if (message.state.phase === 'waiting') {
-          // A server that asks somebody to sign in can be reached.
+          // A server that asks the user to sign in is reachable.
           this.#hasFailed = message.state.why !== 'signed-out';
         }
         if (this.isOpen) {
@@ -286,13 +297,13 @@ export class Connection {
     this.settle();
   }
 
-  /** The clock of a hidden tab ticks once a minute, but its title must stay right. */
+  /** Browsers slow a hidden tab's timers to once a minute, but its title must stay up to date. */
   #settleIfHidden(atOnce: boolean): void {
     const isDue = atOnce || Date.now() - this.#clock.nowMs >= HIDDEN_SETTLE_MS;
     if (isDue && document.hidden) this.#settleNow();
   }
 
-  /** At once in a hidden tab, which has no frames. */
+  /** Applies a batch in the next frame, or immediately in a hidden tab, which gets no frames. */
   #applyInNextFrame(batch: Batch): void {
     let done = false;
     const apply = () => {
@@ -304,7 +315,7 @@ export class Connection {
     if (document.hidden) {
       apply();
     } else {
-      // A tab hidden just now would wait for its frame for as long as it stays hidden.
+      // If the tab is hidden before the frame comes, apply the batch then instead.
       document.addEventListener('visibilitychange', apply);
       requestAnimationFrame(apply);
     }
@@ -313,7 +324,7 @@ export class Connection {
   #apply(batch: Batch): void {
     this.#clock.offsetMs = batch.clockOffsetMs;
     this.#newestServerMs = batch.newestServerMs;
-    // The samples between the last connection and a new snapshot were never sent.
+    // Restart the rate with a new snapshot, because the samples before it were never sent.
     if (batch.generation !== this.#fleet.generation) this.#rate = new Rate();
     this.#rate.add(batch.arrived, batch.newestServerMs);
     if (batch.link !== undefined) this.link = batch.link;

@@ -1,4 +1,4 @@
-/** Values that tests share; not part of the page. */
+/** Builds live messages, batches and stores for tests. */
 
 import { HostStore } from '../fleet/store';
 import type { Changes, Info, Row, Snapshot } from '../generated';
@@ -33,7 +33,7 @@ export function changesOf(more: Partial<Changes>): Changes {
 
 export type FieldValues = Partial<Record<FieldName, number>>;
 
-/** All figures of a host; those not given are absent. */
+/** Builds a host's row. The level defaults to LOW, and all other fields to missing. */
 export function fieldsOf(fields: FieldValues): Float64Array {
   const block = new Float64Array(FIELD_COUNT).fill(NaN);
   block[FIELD.level] = 0;
@@ -70,7 +70,7 @@ export function batchOf(hosts: Record<number, SampleHost>, more: Partial<Batch> 
   };
 }
 
-/** A store with hosts at the indices of the list. */
+/** Builds a store in which each host's index is its position among the arguments. */
 export function storeOf(...hosts: SampleHost[]): HostStore {
   const store = new HostStore();
   hosts.forEach(({ host, info, ...fields }, index) => {

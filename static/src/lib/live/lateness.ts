@@ -1,13 +1,13 @@
 /**
- * From when on a host may be called late. Only the observer calls a host silent.
+ * Decides from when missing samples make a host late. Only the observer declares a host offline.
  *
- * A host without samples is at fault only while the whole way from hosts to page is open. After the
- * way was closed elsewhere, its silence counts from the reopening.
+ * A host is to blame for missing samples only while the whole path from the hosts to the dashboard
+ * works. After an outage elsewhere on that path, lateness counts from the recovery.
  */
 
 import type { Link, Pipeline } from '../generated';
 
-/** After a reconnect, samples that are under way arrive within this time. */
+/** After a reconnect, the samples in transit arrive within this time. */
 const CATCH_UP_MS = 1_500;
 
 /** Whether analyses can reach the server, as far as it knows. */
@@ -17,14 +17,14 @@ export function canSamplesArrive(link: Link | undefined, pipeline: Pipeline | un
 }
 
 export class LatenessWindow {
-  /** Silence counts from here on, by the server's clock. */
+  /** Lateness counts from this time, by the server's clock. */
   #fromMs = -Infinity;
   #wasOpen: boolean | undefined;
-  /** `undefined` until the first connection: only a page that reconnects has to catch up. */
+  /** `undefined` until the first connection, because only a reconnect needs time to catch up. */
   #wasConnected: boolean | undefined;
   #pausedUntilMs = -Infinity;
 
-  /** `lateCountsFromMs` of the store: `Infinity` while no host can be judged. */
+  /** The value for the store's `lateCountsFromMs`: `Infinity` while lateness cannot be detected. */
   fromMs(
     isConnected: boolean,
     link: Link | undefined,
@@ -39,7 +39,7 @@ export class LatenessWindow {
     this.#wasConnected = true;
     const isOpen = canSamplesArrive(link, pipeline);
     if (isOpen && this.#wasOpen !== true) {
-      // A page that finds the way open does not know since when; the link does.
+      // On the first connection, the broker link's `since_ms` says since when samples can arrive.
       this.#fromMs = this.#wasOpen === undefined ? (link?.since_ms ?? nowMs) : nowMs;
     }
     if (link !== undefined) this.#wasOpen = isOpen;

@@ -1,10 +1,10 @@
 /**
- * The state of the server, kept in the worker as plain numbers, and what the page still lacks of it.
+ * Keeps a copy of the server's state in the worker, and tracks what the main thread still lacks.
  *
- * The page takes one bounded batch at a time and asks for the next when it has applied it. A page
- * that is slow, or in the background, therefore finds the newest state waiting, never a queue of
- * old ones: a host that changed ten times meanwhile is handed over once. Memory is bounded by the
- * number of hosts, and by the points kept of each row in sight.
+ * The main thread receives one batch of limited size at a time, and asks for the next when it has
+ * applied it. A slow or hidden tab therefore gets the newest state, never a backlog: a host that
+ * changed ten times meanwhile is handed over once. Memory is bounded by the number of hosts, and by
+ * the sparkline points of the visible rows.
  */
 
 import { AlertMirror, type ActiveAlerts } from '../alerts/alert-mirror';
@@ -28,15 +28,15 @@ import { POINTS_KEPT } from '../generated/constants';
 import { FIELD, FIELD_COUNT, readPoints, readRow } from './rows';
 import { ServerClock } from './server-clock';
 
-/** Hosts in one batch: a few milliseconds of the page's time, a whole fleet in a few frames. */
+/** The hosts per batch. Applying them takes a few milliseconds, so a fleet takes a few frames. */
 export const BATCH_HOSTS = 1_000;
 
-/** Numbers of a point in a batch: index of the host, time, percentage. */
+/** A sparkline point is three numbers in a batch: the host's index, the time and the percentage. */
 export const POINT_NUMBERS = 3;
 
 export type HostEntry = readonly [index: number, info: Info];
 
-/** States of the parts between hosts and page, and of the checks; those that changed. */
+/** The states of the hub's components and of the checks. Each is present only if it changed. */
 export interface HubStates {
   readonly link?: Link;
   readonly history?: History;
@@ -44,40 +44,42 @@ export interface HubStates {
   readonly checks?: CheckCounts;
 }
 
-/** Settings of the server that the page follows; present after each snapshot. */
+/** The server's settings that the dashboard needs. They are present after each snapshot. */
 export interface ServerSettings {
-  /** Least time between two messages with changes. */
+  /** The minimum time between two of the server's messages with changes. */
   readonly pushIntervalMs?: number;
-  /** The command that adds a machine; empty if there is none. */
+  /** The command that adds a host; empty if there is none. */
   readonly addHostCommand?: string;
   readonly serverVersion?: string;
 }
 
-/** One update for the page; made to cross from worker to page cheaply. */
+/** One update from the worker to the main thread. Its typed arrays are transferred, not copied. */
 export interface Batch extends HubStates, ServerSettings {
-  /** Server clock minus the clock of this machine, in milliseconds. */
+  /** The server's clock minus the browser's clock, in milliseconds. */
   readonly clockOffsetMs: number;
   /** When the server sent the newest message received, by its clock. */
   readonly newestServerMs: number;
-  /** Counts snapshots: a new one replaces the whole fleet, once it is complete. */
+  /** The number of the snapshot. A new snapshot replaces the whole fleet, once it is complete. */
   readonly generation: number;
   /** Whether every host of this generation has been handed over. */
   readonly complete: boolean;
-  /** How many samples arrived since the last batch, coalesced ones included. */
+  /** How many samples arrived since the last batch, including those that were coalesced. */
   readonly arrived: number;
-  /** All active ones, when any of them changed. */
+  /** All active alerts, if any of them changed. */
   readonly alerts?: ActiveAlerts;
-  /** Values of the metrics that the page requested, when any changed. */
+  /** The values of the extra metrics that the dashboard requested, if any changed. */
   readonly metrics?: MetricColumns;
-  /** Present when an item of any host came, went or got another state. */
+  /** Present when any host's item appeared, disappeared or changed state. */
   readonly itemsChanged?: true;
-  /** To be applied in this order: removed hosts, hosts, their figures, points. */
+  /** The removed hosts. Apply these first, then `hosts`, `fields` and `points`. */
   readonly gone: Uint32Array<ArrayBuffer>;
   readonly hosts: readonly HostEntry[];
-  /** Hosts whose figures follow in `fields`, all of each, in the order of `FIELD`. */
+  /**
+   * The hosts whose values are in `fields`. Each has a whole row there, in the order of `FIELD`.
+   */
   readonly indices: Uint32Array<ArrayBuffer>;
   readonly fields: Float64Array<ArrayBuffer>;
-  /** Points of the rows in sight, `POINT_NUMBERS` each. */
+  /** The sparkline points of the visible rows, each of `POINT_NUMBERS` numbers. */
   readonly points: Float64Array<ArrayBuffer>;
   /** `null` for a host that the server does not know. */
   readonly details: readonly (readonly [host: string, detail: Detail | null])[];
@@ -88,11 +90,13 @@ export class Mirror {
   #fields = new Float64Array(0);
   /** Hosts of the fleet, by index. */
   readonly #hosts = new Set<number>();
-  /** Hosts of which the page lacks something, the longest waiting first. */
+  /** The hosts with changes that the main thread lacks, longest waiting first. */
   readonly #changed = new Set<number>();
   readonly #infos = new Map<number, Info>();
   readonly #gone = new Set<number>();
-  /** For each row in sight, the points that the page lacks: time and percentage in turn. */
+  /**
+   * For each visible row, the points that the main thread lacks, as pairs of time and percentage.
+   */
   readonly #points = new Map<number, number[]>();
   readonly #details = new Map<string, Detail | null>();
   readonly #clock = new ServerClock();
@@ -110,13 +114,16 @@ export class Mirror {
     return this.#generation;
   }
 
-  /** Notes the time of the first message of a connection; `nowMs` is this machine's clock. */
+  /** Records the time of a connection's first message. `nowMs` is by the browser's clock. */
   beginConnection(serverTimeMs: number, nowMs: number): void {
     this.#clock.begin(serverTimeMs, nowMs);
     this.#hasUpdate = true;
   }
 
-  /** Notes the time of a later message. Returns whether it was sent on this connection, not before. */
+  /**
+   * Records the time of a later message. Returns false for one replayed from before this
+   * connection.
+   */
   recordTime(serverTimeMs: number, nowMs: number): boolean {
     this.#hasUpdate = true;
     return this.#clock.record(serverTimeMs, nowMs);
@@ -135,7 +142,7 @@ export class Mirror {
       serverVersion: snapshot.server_version,
     };
     this.setHubStates(snapshot);
-    // In the order of names, so that the page has little left to do to list them.
+    // Sort by name here, so that the main thread has little sorting left to do.
     this.#addHosts(sortByName(snapshot.hosts, ([, info]) => info.host));
     this.#addRows(snapshot.rows, snapshot.server_time_ms);
     this.#snapshotLeft.clear();
@@ -153,7 +160,7 @@ export class Mirror {
     }
   }
 
-  /** Takes the states that `sent` has; the others stay. */
+  /** Stores the states that are present, and keeps the others. */
   setHubStates({ link, history, pipeline, checks }: HubStates): void {
     this.#conditions = {
       ...this.#conditions,
@@ -164,10 +171,11 @@ export class Mirror {
     };
   }
 
-  /** Earlier points of rows that came into sight. */
+  /** Adds the earlier sparkline points of rows that have become visible. */
   points(hosts: readonly (readonly [index: number, points: Series])[]): void {
     for (const [index, series] of hosts) {
-      // They go before what came since; the page puts each in its place.
+      // Put them before the points that arrived meanwhile. The main thread sorts each into its
+      // series.
       this.#points.get(index)?.unshift(...readPoints(series).slice(-2 * POINTS_KEPT));
     }
   }
@@ -180,14 +188,14 @@ export class Mirror {
     this.#metrics = merged(this.#metrics, sent);
   }
 
-  /** From now on keeps the points of these rows, and of no others. */
+  /** Keeps sparkline points only for these rows from now on. */
   keepOnly(rows: readonly number[]): void {
     const wanted = new Set(rows);
     for (const index of this.#points.keys()) if (!wanted.has(index)) this.#points.delete(index);
     for (const index of wanted) if (!this.#points.has(index)) this.#points.set(index, []);
   }
 
-  /** The next batch, or `null` when the page is up to date. */
+  /** The next batch, or `null` when the main thread is up to date. */
   next(): Batch | null {
     if (!this.#hasUpdate && this.#changed.size === 0 && this.#gone.size === 0) return null;
     const alerts = this.alerts.next();
@@ -269,7 +277,7 @@ export class Mirror {
     }
   }
 
-  /** Keeps a point if its row is in sight. */
+  /** Keeps a sparkline point if its row is visible. */
   #addPoint(index: number, timestampMs: number, cpu: number): void {
     const waiting = this.#points.get(index);
     if (waiting === undefined || Number.isNaN(cpu)) return;

@@ -1,4 +1,7 @@
-/** Chooses the one notice to show: the problem nearest to the page hides its consequences. */
+/**
+ * Chooses the one connection notice to show. The problem nearest to the browser wins, because the
+ * others may be its consequences.
+ */
 
 import type { Link, Pipeline } from '../generated';
 import { socketRejectedNotice } from '../messages/sign-in';
@@ -14,7 +17,7 @@ export interface ConnectionState {
   /** Whether the connection is open, but without a message for too long. */
   readonly isQuiet: boolean;
   readonly wasOpen: boolean;
-  /** Why a server that answers gives this page no WebSocket; empty or absent when that is unknown. */
+  /** Why the WebSocket fails although the server responds over HTTP; empty or absent if unknown. */
   readonly socketProblem?: string;
   readonly link: Link | undefined;
   readonly pipeline: Pipeline | undefined;
@@ -23,18 +26,18 @@ export interface ConnectionState {
   readonly nowMs: number;
 }
 
-/** `null` when nothing is wrong as far as the page knows. */
+/** The notice to show; `null` when no problem is known. */
 export function noticeOf(page: ConnectionState): messages.Notice | null {
   const { broken, online, state, isQuiet, wasOpen, link, pipeline, hasHosts, nowMs } = page;
   if (broken) return messages.BROKEN;
   const isOpen = state.phase === 'open';
-  // A network may be gone long before a connection over it counts as broken.
+  // The network can be down long before the browser closes the WebSocket.
   if (!online && (!isOpen || isQuiet)) return messages.OFFLINE;
   if (!isOpen && page.socketProblem) return socketRejectedNotice(page.socketProblem);
   if (!isOpen) return messages.connectionNotice(state, wasOpen, nowMs);
   if (isQuiet) return messages.QUIET;
   const brokerNotice = messages.brokerNotice(link);
-  // Without any host, the empty page explains how to start a tracker.
+  // An empty fleet needs no notice about missing samples: its view explains how to start a tracker.
   const hasNoTracker = !hasHosts && (pipeline?.state === 'idle' || pipeline?.state === 'unknown');
   if (brokerNotice !== null || hasNoTracker) return brokerNotice;
   return messages.pipelineNotice(pipeline, nowMs);

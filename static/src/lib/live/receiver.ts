@@ -1,7 +1,7 @@
 /**
- * The part of the page that talks to the server: it reads messages into the mirror and hands the
- * page one batch at a time. It lives in a worker, because reading a snapshot of a large fleet takes
- * longer than a page may stand still.
+ * Receives the server's WebSocket messages, applies them to the mirror, and hands the main thread
+ * one batch at a time. It runs in a worker, because parsing the snapshot of a large fleet would
+ * freeze the dashboard.
  */
 
 import { parseJson, restoreMarks } from '../bidi';
@@ -16,10 +16,10 @@ import { Mirror } from './mirror';
 import { LiveSocket } from './socket';
 import type { FromWorker, ToWorker } from './worker-messages';
 
-/** A page that cannot read what a server sends asks for a new snapshot only this often. */
+/** After an unreadable message, a new snapshot is requested at most this often. */
 const RESTART_MS = 60_000;
 
-/** The server speaks another version of the protocol: waiting will not help, reloading the page may. */
+/** The server speaks another version of the protocol. Retrying will not help, but a reload may. */
 export class ProtocolError extends Error {
   override readonly name = 'ProtocolError';
 }
@@ -52,12 +52,14 @@ export class Receiver {
   readonly #mirror = new Mirror();
   #socket: LiveSocket | undefined;
   #resumePoint: ResumePoint | undefined;
-  /** The alerts behind a snapshot are sent only once: without them the page cannot resume. */
+  /**
+   * The alerts that follow a snapshot are sent only once. Without them the session cannot resume.
+   */
   #lacksAlerts = false;
   #rows: readonly number[] = [];
   #detail: readonly string[] = [];
   #metrics: readonly string[] = [];
-  /** The last `look` sent on this connection; it begins with none. */
+  /** The last subscription sent on this connection, as JSON; empty at first. */
   #sentSubscription = '';
   #isAwaitingApply = false;
   #restartedAtMs = -Infinity;
@@ -76,7 +78,8 @@ export class Receiver {
         this.#handOver();
         break;
       case 'look':
-        // Rows of an older snapshot may be other hosts by now; the page will look again.
+        // Indices from an older snapshot may mean other hosts now. The main thread will subscribe
+        // again.
         this.#rows = message.generation === this.#mirror.generation ? message.rows : [];
         this.#detail = message.detail;
         this.#metrics = message.metrics ?? [];
@@ -114,7 +117,8 @@ export class Receiver {
     let message: Message | undefined;
     try {
       message = parseMessage(text);
-      // Counted first: a message that fails below must not look like a lost one.
+      // Count the message before applying it, so that a failure below does not look like a lost
+      // one.
       if (!this.#isNext(message)) return;
       this.#apply(message, Date.now());
       this.#handOver();
@@ -128,9 +132,9 @@ export class Receiver {
     }
   }
 
-  /** Whether no message was lost before this one; otherwise the page connects again. */
+  /** Checks a message's sequence number. If a message was lost, it reconnects and returns false. */
   #isNext(message: Message): boolean {
-    // Those with a session say where the numbers begin.
+    // A message with a session starts the numbering, and some messages have no number.
     if ('session' in message || !('number' in message)) return true;
     if (this.#resumePoint === undefined) return false;
     const before = this.#resumePoint.number;
@@ -143,7 +147,9 @@ export class Receiver {
     return false;
   }
 
-  /** The mirror no longer matches the server: asks for a snapshot, unless that was tried just now. */
+  /**
+   * Requests a new snapshot because the mirror is out of sync, unless one was requested recently.
+   */
   #restart(): void {
     const nowMs = Date.now();
     if (nowMs - this.#restartedAtMs < RESTART_MS) return;
@@ -179,7 +185,7 @@ export class Receiver {
       case 'link':
       case 'history':
       case 'pipeline':
-        // Missed messages are sent again after `resumed`, which already has the states of now.
+        // Ignore replayed states: they follow `resumed`, which already has the current ones.
         if (isCurrent) this.#mirror.setHubStates(message);
         break;
       case 'checks':
@@ -208,7 +214,7 @@ export class Receiver {
     this.#sendSubscription();
   }
 
-  /** Sends the server what is on the screen, if that changed. */
+  /** Tells the server what is on the screen, if that has changed. */
   #sendSubscription(): void {
     const look: DashboardMessage = {
       type: 'look',

@@ -5,7 +5,7 @@ import type { Row } from '../generated';
 import { ROW_FIELDS } from '../generated/constants';
 import { DIVISOR, FIELD, FIELD_COUNT, readPoints, readRow, SENT_FIELD_COUNT } from './rows';
 
-/** The page's names of figures, where the server has others. */
+/** Maps the server's field names to the dashboard's, where they differ. */
 const NAMES: Readonly<Record<string, string>> = {
   timestamp: 'timestampMs',
   received: 'receivedMs',

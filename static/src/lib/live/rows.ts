@@ -24,7 +24,10 @@ export const FIELD = {
   memoryLevel: 12,
   swapLevel: 13,
   diskLevel: 14,
-  /** A small value with three significant digits; while present, it replaces the rounded one. */
+  /**
+   * The `fine` fields hold small values with three significant digits, and override the rounded
+   * ones.
+   */
   fineCpu: 15,
   fineMemory: 16,
   fineSwap: 17,
@@ -33,38 +36,38 @@ export const FIELD = {
   fineReceived: 20,
   fineTransmitted: 21,
   fineTemperature: 22,
-  /** As the tracker promises it; comes with the host, not with its figures. */
+  /** The interval that the tracker announces. It arrives with the host's info, not in a row. */
   promisedIntervalMs: 23,
-  /** As measured, for hosts that promise none. */
+  /** The measured interval, for hosts that announce none. */
   seenIntervalMs: 24,
 } as const;
 
 export type FieldName = keyof typeof FIELD;
 
-/** Figures of one host, and so the distance between two hosts in a block. */
+/** The number of fields per host, and so the stride in an array that holds several hosts. */
 export const FIELD_COUNT = 25;
 
-/** Figures that a message can hold: all but the intervals. */
+/** The number of fields that a message can hold: all but the two intervals. */
 export const SENT_FIELD_COUNT = 23;
 
-/** Messages hold whole numbers: divided by this, each becomes the figure. */
+/** Messages hold integers. Dividing by the field's entry here yields the real value. */
 export const DIVISOR: readonly number[] = [
   1, 1, 1, 10, 10, 10, 10, 100, 1, 1, 1, 1, 1, 1, 1, 1e6, 1e6, 1e6, 1e6, 1e6, 1e6, 1e6, 1e6,
 ];
 
-/** Interval assumed for a host that promises none, before its second sample. */
+/** The interval assumed for a host that announces none, until its second sample. */
 export const DEFAULT_INTERVAL_MS = 1_000;
 
 const bit = (field: number) => 1 << field;
 
 const MASK_END = bit(SENT_FIELD_COUNT);
 
-/** How quickly the measured interval of a host that promises none follows a change. */
+/** The weight of the newest step in the moving average of a measured interval. */
 const INTERVAL_WEIGHT = 0.25;
 
 /**
- * Applies one row, `[index, mask, value, …]`, to the figures of its host, which begin at `start`.
- * Figures that only a newer server knows come last, and are ignored.
+ * Applies one row, `[index, mask, value, …]`, to its host's fields, which begin at `start`. Fields
+ * that only a newer server knows come last, and are ignored.
  */
 export function readRow(row: Row, fields: Float64Array, start: number, serverTimeMs: number): void {
   const bits = row[1] % MASK_END;
@@ -103,8 +106,8 @@ function measureInterval(fields: Float64Array, at: number, stepMs: number): void
 }
 
 /**
- * Reads `[timestamp_ms, cpu_tenths, step_ms, cpu_tenths, …]`; the answer has times and percentages
- * in turn.
+ * Decodes `[timestamp_ms, cpu_tenths, step_ms, cpu_tenths, …]` into alternating timestamps and
+ * percentages.
  */
 export function readPoints(series: Series): number[] {
   let timestampMs = 0;

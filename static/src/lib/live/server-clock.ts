@@ -1,6 +1,8 @@
-/** Follows the server's clock by the times in its messages. */
+/** Estimates the offset of the server's clock from the timestamps in its messages. */
 
-/** The best offset of this time, and of the same time before it, counts. */
+/**
+ * The length of a measuring window. The best offset of the current and the previous one is used.
+ */
 const SPAN_MS = 30_000;
 
 export class ServerClock {
@@ -11,7 +13,9 @@ export class ServerClock {
   #bestOfSpanMs = -Infinity;
   #bestBeforeMs = -Infinity;
 
-  /** A connection begins, perhaps to another server: earlier offsets no longer hold. */
+  /**
+   * Starts over with a new connection. It may be to another server, so earlier offsets are dropped.
+   */
   begin(serverTimeMs: number, nowMs: number): void {
     this.#begunMs = serverTimeMs;
     this.#newestMs = serverTimeMs;
@@ -21,9 +25,9 @@ export class ServerClock {
   }
 
   /**
-   * Notes the time of a message that arrived at `nowMs` by this machine's clock. Returns whether it
-   * was sent on this connection: one that was missed earlier carries its old time, and one that only
-   * a newer server knows may have none.
+   * Records the time of a message that arrived at `nowMs` by the browser's clock. Returns whether
+   * the message was sent on this connection. A replayed message carries its old time, and a message
+   * type from a newer server may have none.
    */
   record(serverTimeMs: number, nowMs: number): boolean {
     if (!(serverTimeMs >= this.#begunMs)) return false;
@@ -39,8 +43,8 @@ export class ServerClock {
   }
 
   /**
-   * Server clock minus the clock of this machine. Delays only ever make a message older, so the
-   * largest difference is the most accurate; by it, delayed messages look as old as they are.
+   * The server's clock minus the browser's clock. Delay only makes a message look older, so the
+   * largest difference is the most accurate. With it, delayed messages show their true age.
    */
   get offsetMs(): number {
     return Math.max(this.#bestOfSpanMs, this.#bestBeforeMs);

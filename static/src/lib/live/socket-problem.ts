@@ -1,4 +1,4 @@
-/** Finds out why there is no WebSocket while the server answers. Browsers do not say why. */
+/** Asks the server over HTTP why the WebSocket fails, because browsers do not reveal the reason. */
 
 import { apiAddress, request, RequestError, type Fetch } from '../request';
 import type { SocketState } from './socket';
@@ -6,12 +6,17 @@ import type { SocketState } from './socket';
 export class SocketProblem {
   readonly #report: (problem: string) => void;
   readonly #fetch: Fetch;
-  /** Whether the server answered after the last failure. The next one is then no restart of it. */
+  /**
+   * Whether the server responded over HTTP after the last failure. If it did, the next failure is
+   * not just a restart of the server.
+   */
   #hasResponded = false;
-  /** Counts requests and connections, as an answer is only valid until the next of them. */
+  /** Counts the socket's state changes, so that the result of an outdated probe is ignored. */
   #turn = 0;
 
-  /** `report` gets the server's sentence, or an empty one when no cause is known. */
+  /**
+   * `report` is called with the server's explanation, or an empty string when no cause is known.
+   */
   constructor(report: (problem: string) => void, fetch: Fetch) {
     this.#report = report;
     this.#fetch = fetch;
@@ -42,7 +47,7 @@ export class SocketProblem {
       return { isResponse: true, problem };
     } catch (error) {
       if (!(error instanceof RequestError)) throw error;
-      // With a sentence it is the server that refuses, as when its file of users is gone.
+      // An error message means that the server itself refuses, as when its users file is missing.
       return { isResponse: false, problem: error.serverMessage ?? '' };
     }
   }

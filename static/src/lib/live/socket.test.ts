@@ -162,7 +162,7 @@ describe('a live socket', () => {
   it('replaces a connection that went idle while the computer slept', () => {
     const { socket } = setUp();
     FakeWebSocket.last.send('hello');
-    // The machine slept: timers stood still, the clock did not.
+    // The computer slept: timers stood still, but the clock did not.
     vi.setSystemTime(1_000_000 + 3_600_000);
     socket.reconnectNow();
     expect(FakeWebSocket.created).toHaveLength(2);

@@ -6,13 +6,15 @@
 
 import { Backoff } from '../backoff';
 
-/** A connection without a message for this long is broken; the server sends one at least every 5 s. */
+/**
+ * A connection with no message for this long is broken. The server sends one at least every 5 s.
+ */
 export const IDLE_TIMEOUT_MS = 15_000;
 
 /** The code with which the server closes a connection when somebody has to sign in. */
 const SIGN_IN_CODE = 4401;
 
-/** After a connection of this length, the next failure counts as the first. */
+/** A connection that lasted this long resets the backoff. */
 const HEALTHY_MS = 10_000;
 
 export type SocketState =
@@ -52,8 +54,9 @@ export class LiveSocket {
   }
 
   /**
-   * Connects now instead of after the wait, because the network is back, the tab came to the front, or
-   * the user asked. A connection that became silent while the machine slept is replaced.
+   * Connects now instead of after the backoff, because the network is back, the tab came to the
+   * front, or the user asked. It also replaces a connection that went idle while the computer
+   * slept.
    */
   reconnectNow(): void {
     if (this.#phase === 'waiting') {
@@ -76,14 +79,14 @@ export class LiveSocket {
     this.#enter({ phase: 'waiting', retryAtMs: Date.now() + waitMs, why });
   }
 
-  /** Returns whether there was an open connection to send the text on. */
+  /** Sends the text if the connection is open, and returns whether it was. */
   send(text: string): boolean {
     if (this.#phase !== 'open' || this.#socket === null) return false;
     this.#socket.send(text);
     return true;
   }
 
-  /** Ends the connection for good. */
+  /** Closes the connection, and does not reconnect. */
   stop(): void {
     this.#drop();
     this.#phase = 'waiting';

@@ -1,11 +1,11 @@
-/** The messages between the page and its worker. */
+/** Defines the messages between the main thread and its worker. */
 
 import type { Batch } from './mirror';
 import type { SocketState } from './socket';
 
 export type FromWorker =
   | { readonly kind: 'state'; readonly state: SocketState }
-  /** To be answered with `applied`: only then does the next one come. */
+  /** The main thread must reply with `applied` before the worker sends the next batch. */
   | { readonly kind: 'batch'; readonly batch: Batch }
   /** Why a message of the server could not be read, in one sentence. */
   | { readonly kind: 'problem'; readonly message: string };
@@ -17,10 +17,10 @@ export type ToWorker =
   | { readonly kind: 'reconnect' }
   | {
       readonly kind: 'look';
-      /** The snapshot that gave the hosts in `rows` their indices. */
+      /** The number of the snapshot that assigned the indices in `rows`. */
       readonly generation: number;
       readonly rows: readonly number[];
       readonly detail: readonly string[];
-      /** Absent without any. */
+      /** The extra metrics to send for all hosts; absent if there are none. */
       readonly metrics?: readonly string[];
     };

@@ -1,4 +1,4 @@
-/** The worker: connects the receiver to the page. */
+/** Starts the web worker, and connects its `Receiver` to the main thread. */
 
 import { Receiver } from './receiver';
 import type { ToWorker } from './worker-messages';

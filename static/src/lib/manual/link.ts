@@ -1,8 +1,10 @@
-/** Links into the manual, which the page serves from `docs/`. */
+/** Builds links into the manual, which the dashboard renders from `docs/`. */
 
 import { formatHash } from '../route';
 
-/** The address of a page in `docs/`, at the heading with this anchor: `manualLink('alerts', 'rules')`. */
+/**
+ * The link to a page in `docs/`, at the heading with this anchor: `manualLink('alerts', 'rules')`.
+ */
 export function manualLink(page: string, anchor = ''): string {
   return formatHash({ page }, { heading: anchor });
 }

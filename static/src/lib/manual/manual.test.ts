@@ -81,7 +81,7 @@ it('every image is shown with its size, and all of them stay small', () => {
   expect(shown.length).toBeGreaterThan(10);
   expect(shown).toHaveLength(written.length);
 
-  // They are part of every program that serves the dashboard.
+  // The images are embedded in every program that serves the dashboard.
   const images = join(DOCS, 'images');
   const sizes = readdirSync(images).map((name) => statSync(join(images, name)).size);
   expect(sizes.reduce((sum, size) => sum + size)).toBeLessThan(700_000);

@@ -1,8 +1,8 @@
-/** Keeps the manual's former addresses working, by the table in `docs/moved.json`. */
+/** Redirects the manual's former links, using the table in `docs/moved.json`. */
 
 import { manualLink } from './link';
 
-/** The address that replaces a page and heading, if they have moved. */
+/** The new link for a page and heading; `undefined` if they have not moved. */
 export function movedLink(
   moved: Readonly<Record<string, string>>,
   page: string,

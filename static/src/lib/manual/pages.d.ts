@@ -1,4 +1,4 @@
-/** Made from docs/ by `manual.js` when the dashboard is built. */
+/** Declares the module that `manual.js` generates from `docs/` when the dashboard is built. */
 declare module 'virtual:manual' {
   export interface Page {
     readonly html: string;

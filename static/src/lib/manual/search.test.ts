@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { sections } from '../../../manual.js';
 import { ManualSearch, type Section } from './search';
 
-/** Each question with the page, or the page and the start of the anchor, that answers it. */
+/** Maps each query to the page that answers it, optionally with the start of a heading's anchor. */
 const QUERIES = {
   'how do I put it behind nginx': 'reverse-proxy',
   'forgot admin password': 'users#reset',

@@ -1,4 +1,6 @@
-/** Full-text search of the manual's sections. MiniSearch scores each term; this file combines them. */
+/**
+ * Searches the manual's sections. MiniSearch scores each term, and this module combines the scores.
+ */
 
 import MiniSearch, { type SearchResult } from 'minisearch';
 import { stem, synonyms, words } from './terms';
@@ -10,7 +12,9 @@ export interface Section {
   /** Empty for the beginning of a page. */
   readonly anchor: string;
   readonly heading: string;
-  /** Other words for the section; at the beginning of a page also its line in the contents. */
+  /**
+   * Extra search words. A page's first section also has the page's line in the table of contents.
+   */
   readonly keywords: string;
   readonly text: string;
   readonly isGenerated: boolean;
@@ -18,7 +22,7 @@ export interface Section {
 
 export interface Result {
   readonly section: Section;
-  /** Plain and matching text by turns. */
+  /** An excerpt, in which plain and matching parts alternate. */
   readonly snippet: readonly string[];
 }
 
@@ -26,12 +30,12 @@ const MAX_RESULTS = 10;
 const MAX_QUERY_WORDS = 24;
 const SNIPPET_WORDS = 32;
 
-/** How many of the best sections are read for phrases. */
+/** How many of the best sections are ranked again by `phraseFactor`. */
 const CANDIDATES = 25;
 
 /**
- * All of a section in one field, with the important parts repeated. In separate fields a common word
- * would count as rare because few headings have it.
+ * Joins a section into one indexed field, and repeats the important parts. With separate fields, a
+ * common word would count as rare because few headings contain it.
  */
 const indexedText = ({ heading, keywords, title, text }: Section) =>
   `${`${heading} ${keywords} `.repeat(3)} ${title} ${text}`;
@@ -44,14 +48,17 @@ const TYPO = 0.7;
 /** The weight of a word that only another section of the same page has. */
 const ELSEWHERE_ON_PAGE = 0.25;
 
-/** The most that is added for a heading with the query's words, and for words next to each other. */
+/** The maximum bonus for a heading with the query's words, and for words next to each other. */
 const WHOLE_HEADING = 0.5;
 const ALL_ADJACENT = 0.3;
 
-/** Below 1, so that a section with all the words beats one that repeats a single word. */
+/**
+ * The exponent for each word's score. It is below 1, so that a section with all the words beats one
+ * that repeats a single word.
+ */
 const ROOT = 0.8;
 
-/** Flags, keys and pasted messages that stand in a section exactly as typed. */
+/** The factor for flags, keys and pasted messages that occur in a section exactly as typed. */
 const VERBATIM = 2;
 
 /** Applied for each better result from the same page, so that one page does not fill the list. */
@@ -65,7 +72,7 @@ function weightOf({ page, isGenerated }: Section): number {
 const termsOf = (text: string) => words(text).map(stem);
 const bestFirst = (a: { score: number }, b: { score: number }) => b.score - a.score;
 
-/** What one word of a query finds. */
+/** The matches and scores of one word of a query. */
 interface Match {
   /** The word's stem, and those of its synonyms, completions or correction. */
   readonly terms: Set<string>;
@@ -115,7 +122,7 @@ export class ManualSearch {
       .map(({ section }) => ({ section, snippet: snippetOf(section.text, terms) }));
   }
 
-  /** The weight that BM25 gives a term which so many sections have. */
+  /** The weight that BM25 gives a term which occurs in `count` sections. */
   #rarity(count: number): number {
     return Math.log(1 + (this.#sections.length - count + 0.5) / (count + 0.5));
   }
@@ -136,7 +143,8 @@ export class ManualSearch {
 
     const term = stem(word);
     const variants = [term, ...synonyms(term)].map((one) => this.#index.search(one));
-    // Synonyms weigh as one term. The word typed keeps most of its own weight, as it is more exact.
+    // Weigh all synonyms as one term. The typed word keeps most of its own weight, being more
+    // exact.
     const meaning = this.#rarity(new Set(variants.flat().map(({ id }) => id as number)).size);
     variants.forEach((hits, i) => {
       const share = meaning / this.#rarity(hits.length);
@@ -160,7 +168,9 @@ function wordScore(section: Section, matches: readonly Match[]): number {
   return roots.reduce((sum, root) => sum + root, 0) ** (1 / ROOT);
 }
 
-/** Raises a section whose heading is the query, or that has the query's words next to each other. */
+/**
+ * The score factor for a section whose heading matches the query, or whose text has it as a phrase.
+ */
 function phraseFactor(section: Section, query: string, matches: readonly Match[]): number {
   const heading = termsOf(section.heading);
   const asked = heading.filter((term) => matches.some(({ terms }) => terms.has(term)));
@@ -183,7 +193,7 @@ function phraseFactor(section: Section, query: string, matches: readonly Match[]
   );
 }
 
-/** The part of `text` with the most different `terms`. */
+/** The excerpt of `text` that contains the most distinct `terms`. */
 function snippetOf(text: string, terms: ReadonlySet<string>): string[] {
   const all = text.split(' ');
   const hits = all.map((word) => termsOf(word).find((term) => terms.has(term)));

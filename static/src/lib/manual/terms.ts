@@ -1,4 +1,7 @@
-/** Turns text into search terms, so that a question in other words still meets the manual's. */
+/**
+ * Turns text into search terms, with stemming and synonyms, so that a query need not use the
+ * manual's exact words.
+ */
 
 import { stemmer } from 'stemmer';
 
@@ -10,7 +13,7 @@ const STOP_WORDS = new Set(
   whats when where whether which while who why will with would you your`.split(/\s+/),
 );
 
-/** Spellings of one term, most of which would lose their meaning as separate words. */
+/** Phrases and spellings that become one term. Most would lose their meaning as separate words. */
 const PHRASES: readonly (readonly [RegExp, string])[] = [
   [/\bsingle[ -]sign[ -]on\b/g, 'sso'],
   [/\b(?:log|sign)(?:s|g?ed|g?ing)?[ -]?in\b/g, 'login'],
@@ -35,7 +38,7 @@ const PHRASES: readonly (readonly [RegExp, string])[] = [
   [/\bsent\b/g, 'send'],
 ];
 
-/** The words of each line can stand for each other; a word may be in several lines. */
+/** The words on each line are synonyms. A word may be on several lines. */
 const SYNONYMS = `
   host machine server node computer box vps
   tracker agent client daemon
@@ -137,7 +140,9 @@ const stems = new Map<string, string>(
   UNSTEMMED.flatMap((word) => [word, `${word}s`].map((form) => [form, word] as const)),
 );
 
-/** Stemming is most of the indexing time, and the manual has few distinct words. */
+/**
+ * Stems a word, with a cache: stemming dominates indexing, and the manual has few distinct words.
+ */
 export function stem(word: string): string {
   const found = stems.get(word) ?? stemmer(word);
   stems.set(word, found);
@@ -146,6 +151,6 @@ export function stem(word: string): string {
 
 const groups = SYNONYMS.split('\n').map((line) => words(line).map(stem));
 
-/** The stems that can stand for the stem `term`. */
+/** The stems of the synonyms of the stem `term`. */
 export const synonyms = (term: string): string[] =>
   groups.flatMap((group) => (group.includes(term) ? group.filter((one) => one !== term) : []));

@@ -1,4 +1,4 @@
-/** Arranges the hosts on the map, and follows the fleet at a pace that people can follow. */
+/** Keeps the arrangement of hosts on the map up to date, slowly enough for people to follow. */
 
 import { untrack } from 'svelte';
 import { dependsOnAlerts, dependsOnSamples, isEmpty, type Filter } from '../filter/filter';
@@ -7,16 +7,16 @@ import type { Fleet } from '../fleet/fleet.svelte';
 import { NameRanks } from '../fleet/names';
 import { arrange, isSameArrangement, type Arrangement, type Grouping } from './grouping';
 
-/** What the user asked for; the same object until that changes. */
+/** The user's grouping and filter. The object stays the same until one of them changes. */
 export interface MapRequest {
   readonly grouping: Grouping;
   readonly filter: Filter;
 }
 
-/** Time until hosts that came or went show. */
+/** The minimum time between two arrangements when hosts are added or removed. */
 const MEMBERS_MS = 1_000;
 
-/** Time between two moves because of figures. */
+/** The minimum time between two arrangements when only metrics change. */
 const METRICS_MS = 2_000;
 
 const EMPTY: Arrangement = { order: new Uint32Array(0), groups: [] };
@@ -40,7 +40,7 @@ export class Arranger {
   readonly #names = new NameRanks();
   #last: Arranged | undefined;
 
-  /** A new object only when a host has moved. */
+  /** The arrangement. The object is replaced only when a host has moved. */
   current: Arrangement = $state.raw(EMPTY);
 
   constructor(fleet: ArrangedFleet) {
@@ -48,8 +48,8 @@ export class Arranger {
   }
 
   /**
-   * Call this with every tick and every new request. A request is followed at once, the fleet at its
-   * pace, but not while the order is held.
+   * Call this on every tick and for every new request. A new request applies immediately. Changes
+   * in the fleet are throttled, and wait while the order is frozen.
    */
   update(
     request: MapRequest,
@@ -106,7 +106,7 @@ export class Arranger {
   }
 }
 
-/** Whether changing figures can move, add or remove hosts. */
+/** Whether changing metrics can move, add or remove hosts. */
 function dependsOnMetrics({ grouping, filter }: MapRequest): boolean {
   return grouping === 'level' || dependsOnSamples(filter);
 }

@@ -1,9 +1,9 @@
 /**
- * Draws every look of a cell once, so that drawing a cell is copying a small rectangle.
+ * Draws a sprite sheet with every look of a cell, so that drawing a cell only copies a rectangle.
  *
- * The map can be read without colours: the more urgent a level, the more of its cell is filled (low
- * has a margin, medium lacks a corner), and where there is room each level has its shape. A silent
- * host always has its cross, and an unknown one is only a frame.
+ * The map can be read without colours. The more urgent a level, the more of its cell is filled: low
+ * has a margin, and medium lacks a corner. Large cells also show the level's shape. An offline host
+ * always has a cross, and an unknown one is only a frame.
  */
 
 import { GRADE_TONES } from '../../ui/tone';
@@ -12,18 +12,18 @@ import { decode, LOOKS } from './look';
 import type { MapPalette } from './palette';
 import { drawShape, drawStripes } from './shapes';
 
-/** Opacity for each step of CPU, by level. */
+/** The opacity for each step of CPU usage, by grade. */
 export const OPACITY: Readonly<Partial<Record<Grade, readonly number[]>>> = {
   LOW: [0.46, 0.62, 0.8, 1],
   MEDIUM: [0.62, 0.74, 0.86, 1],
   HIGH: [0.86, 0.92, 0.96, 1],
 };
 
-/** Cells of this width, in CSS pixels, have room for the shape of their level. */
+/** Cells of at least this width, in CSS pixels, show the shape of their level. */
 const MIN_SHAPE_CELL_PX = 13;
 
 export interface CellSize {
-  /** Device pixels, including the gap after the cell. */
+  /** The distance between two cells in device pixels, including the gap. */
   readonly pitch: number;
   readonly gap: number;
   /** Device pixels of one rem. */
@@ -96,7 +96,7 @@ function drawHost(
     if (fitsShape) drawStripes(context, x, y, side, side, side * 0.13, palette.ground);
     else drawLines(context, x, y, side, palette.ground);
     if (fitsShape) {
-      // Without a ground of its own, the stripes would cut through the shape.
+      // Give the shape a solid background, or the stripes would cut through it.
       const margin = Math.round(side * 0.08);
       const box = shape + 2 * margin;
       context.fillRect(x + shapeAt - margin, y + shapeAt - margin, box, box);
@@ -125,7 +125,7 @@ function drawLines(
   }
 }
 
-/** A square in the lower right corner. */
+/** Marks a host with alerts by a square in the lower right corner. */
 export function drawAlertMark(
   context: CanvasRenderingContext2D,
   x: number,
@@ -141,7 +141,7 @@ export function drawAlertMark(
   context.fillRect(x + side - mark, y + side - mark, mark, mark);
 }
 
-/** A bar at the upper left. It is not in the atlas, which would be twice as wide. */
+/** Marks a silenced host by a bar at the upper left. In the atlas it would double the width. */
 export function drawSilenceMark(
   context: CanvasRenderingContext2D,
   x: number,

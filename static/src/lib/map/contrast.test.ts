@@ -7,7 +7,7 @@ type Colour = readonly [red: number, green: number, blue: number];
 
 const css = readFileSync(join(import.meta.dirname, '../../ui/tokens.css'), 'utf8');
 
-/** A colour of the page in a theme, with usual contrast. */
+/** Reads a theme's colour token, at normal contrast. */
 function token(name: string, theme: 'light' | 'dark'): Colour {
   const pair = new RegExp(`--${name}: light-dark\\(#(\\w{6}), #(\\w{6})\\)`).exec(css);
   const hex = pair?.[theme === 'light' ? 1 : 2] ?? '';

@@ -26,7 +26,7 @@ function arranged(hosts: readonly TestHost[], grouping: Grouping): Arrangement {
 
 const named = (...names: string[]): TestHost[] => names.map((host) => ({ host }));
 
-/** `web-:0,2 db-:1`: each group's key and the indices in it. */
+/** Formats an arrangement as each group's key and host indices: `web-:0,2 db-:1`. */
 function written({ order, groups }: Arrangement): string {
   return groups
     .map(({ kind, key, first, end }) => `${key || kind}:${order.slice(first, end).join(',')}`)

@@ -2,34 +2,34 @@
 
 import { GRADES, noCounts, type Counts, type Grade } from '../fleet/levels';
 
-/** As in the address of the page. */
+/** The grouping as the URL spells it. */
 export type Grouping = 'none' | 'level' | 'name' | `label:${string}`;
 
 /** What the hosts of a group have in common. */
 export type GroupKind =
-  /** Nothing: the map is not grouped. */
+  /** The map is not grouped. */
   | 'all'
   | 'level'
-  /** The start of their names. */
+  /** A name prefix. */
   | 'name'
   | 'label'
-  /** That they lack the label. */
+  /** The hosts lack the label. */
   | 'unlabelled'
-  /** Nothing: hosts without a group of their own, and groups beyond `MAX_GROUPS`. */
+  /** The rest: hosts that are alone in their group, and groups beyond `MAX_GROUPS`. */
   | 'others';
 
 export interface Group {
   readonly kind: GroupKind;
-  /** Level, start of the names, or value of the label; empty for the other kinds. */
+  /** The level, name prefix or label value; empty for the other kinds. */
   readonly key: string;
-  /** First place of the group, counted over the whole map. */
+  /** The position of the group's first host in `Arrangement.order`. */
   readonly first: number;
-  /** Place after its last. */
+  /** The position after the group's last host. */
   readonly end: number;
 }
 
 export interface Arrangement {
-  /** Indices of hosts, by place. */
+  /** The index of the host at each position on the map. */
   readonly order: Uint32Array;
   readonly groups: readonly Group[];
 }
@@ -43,7 +43,7 @@ export interface GroupableHost {
 /** With more headings the map is hard to read; the smallest groups are merged instead. */
 const MAX_GROUPS = 60;
 
-/** Reads the grouping in an address; an invalid one is none. */
+/** Parses the grouping in a URL; an invalid one yields `none`. */
 export function parseGrouping(text: string | null | undefined): Grouping {
   if (text === 'level' || text === 'name') return text;
   if (text?.startsWith('label:') && text.length > 'label:'.length) return text as Grouping;
@@ -51,8 +51,9 @@ export function parseGrouping(text: string | null | undefined): Grouping {
 }
 
 /**
- * The part of a host name by which hosts are grouped: the first label up to its last digits, or to
- * its last separator: `web-` of `web-12.example.com`, `db-` of `db-primary`, `10.0.0.` of `10.0.0.7`.
+ * The prefix by which a host name is grouped. It is the first DNS label without its trailing
+ * digits, or else up to its last separator: `web-` for `web-12.example.com`, `db-` for
+ * `db-primary`, and `10.0.0.` for `10.0.0.7`.
  */
 export function namePart(host: string): string {
   const dot = host.indexOf('.');
@@ -75,10 +76,10 @@ function isDigit(code: number): boolean {
 }
 
 /**
- * Puts hosts into groups. `hosts` are indices in the order for each group, usually that of names.
+ * Groups `hosts`, which are indices. Within each group they keep their order, usually by name.
  *
- * Levels are sorted by urgency. Other groups are sorted by size, not by the state of their hosts, so
- * that people find a group where it was.
+ * Levels are sorted by urgency. Other groups are sorted by size and not by the state of their
+ * hosts, so that a group stays where the user last saw it.
  */
 export function arrange(
   hosts: readonly number[] | Uint32Array,
@@ -136,12 +137,14 @@ function byKey(
   return kept;
 }
 
-/** `undefined` for a missing label, also when it is named like a built-in property. */
+/** A label's value; `undefined` if it is missing, even if it is named like a built-in property. */
 function labelOf(labels: GroupableHost['labels'], name: string): string | undefined {
   return labels !== undefined && Object.hasOwn(labels, name) ? labels[name] : undefined;
 }
 
-/** Merges the groups that are too small, or too many, for a heading; `groups` has the largest first. */
+/**
+ * Merges the groups that are too small or too many into "Others". `groups` has the largest first.
+ */
 function mergeOthers(groups: readonly Members[], smallest: number): Members[] {
   const tooSmall = groups.findIndex(({ hosts }) => hosts.length < smallest);
   const kept = Math.min(MAX_GROUPS, tooSmall < 0 ? groups.length : tooSmall);
@@ -181,7 +184,7 @@ export interface Tally {
   readonly counts: Counts;
 }
 
-/** One tally for each group, in order. */
+/** Counts the hosts of each group by grade. */
 export function tally({ order, groups }: Arrangement, gradeOf: (index: number) => Grade): Tally[] {
   return groups.map(({ first, end }) => {
     const counts = noCounts();

@@ -1,4 +1,4 @@
-/** One host of the map in words, for the tooltip and for screen readers. */
+/** Describes one host of the map in text, for the tooltip and for screen readers. */
 
 import type { Alerts } from '../alerts/alerts.svelte';
 import { stateOf, type HostState } from '../fleet/host-state';
@@ -51,7 +51,7 @@ export function describeHost(
   };
 }
 
-/** The same in one sentence. */
+/** Joins a description into one sentence. */
 export function accessibleLabel({
   title,
   state,

@@ -11,7 +11,7 @@ import {
 const SCREEN: Space = { width: 1_208, height: 560, rem: 16, isCoarse: false };
 const PHONE: Space = { width: 336 * 3, height: 560 * 3, rem: 48, isCoarse: true };
 
-/** That of `sim-0042`. */
+/** The width of the name `sim-0042`. */
 const NAME_WIDTH = 4.5;
 
 const whole = (hosts: number): GroupSizes => ({

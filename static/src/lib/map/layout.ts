@@ -1,9 +1,13 @@
 /**
- * Calculates where each cell of the map is. Pure.
+ * Calculates the position of each cell on the map. Pure.
  *
- * All lengths are device pixels, so that every edge is crisp on any screen. Hosts get the first shape
- * that fits, as large as the space allows: tiles with name and usage, names alone, or square cells. The
- * map grows beyond the space only for names on a phone, or when even the smallest cells do not fit.
+ * All lengths are device pixels, so that every edge is crisp on any screen. Hosts get the first
+ * shape that fits, as large as the space allows: tiles with name and usage, names alone, or square
+ * cells. The map exceeds the space only for names on a phone, or when even the smallest cells do
+ * not fit.
+ *
+ * Each group is a block of cells. The width is divided into columns called lanes, and a row of
+ * blocks is called a band.
  */
 
 export interface Space {
@@ -12,7 +16,7 @@ export interface Space {
   readonly height: number;
   /** Device pixels of one rem: everything scales with the text. */
   readonly rem: number;
-  /** Whether the screen is touched, which needs larger cells. */
+  /** Whether this is a touch screen, which needs larger cells. */
   readonly isCoarse: boolean;
 }
 
@@ -22,36 +26,36 @@ export interface GroupSizes {
   readonly hasHeadings: boolean;
   /** Whether small groups may be side by side. */
   readonly sideBySide: boolean;
-  /** The width of a long name, in units of its font's size. */
+  /** The width of a long name, in multiples of the font size. */
   readonly nameWidth: number;
 }
 
 /** The cells of one group. */
 export interface Block {
-  /** First place, counted over the whole map. */
+  /** The position of the block's first cell, counted over the whole map. */
   readonly first: number;
   readonly count: number;
   readonly columns: number;
   readonly rows: number;
   readonly x: number;
-  /** Top of the heading; of the cells when there are no headings. */
+  /** The top of the heading, or of the cells when there are no headings. */
   readonly top: number;
   /** Top of the cells. */
   readonly y: number;
-  /** Width there is for the heading. */
+  /** The width available for the heading. */
   readonly width: number;
 }
 
 export interface MapLayout {
   readonly shape: 'tiles' | 'names' | 'cells';
-  /** The size of texts, beside their usual one. */
+  /** The factor by which text is scaled. */
   readonly zoom: number;
   /** From the left edge of one cell to that of the next. */
   readonly pitchX: number;
   readonly pitchY: number;
   /** The part of the pitch between two cells. */
   readonly gap: number;
-  /** The most blocks side by side. */
+  /** The maximum number of blocks side by side. */
   readonly lanes: number;
   readonly width: number;
   readonly height: number;
@@ -63,7 +67,7 @@ export interface Point {
   readonly y: number;
 }
 
-/** Measures in rem. */
+/** These lengths are in rem. */
 const HEADING = 1.9;
 const LANE_GAP = 1.25;
 const BAND_GAP = 0.9;
@@ -75,11 +79,11 @@ const MAX_PITCH = 5;
 const MIN_PITCH = 0.44;
 const MIN_COARSE_PITCH = 0.75;
 
-/** A shape with text. Its measures are in rem at a zoom of 1. */
+/** A shape with text. Its lengths are in rem at a zoom of 1. */
 interface TextShape {
   readonly shape: 'tiles' | 'names';
   readonly minWidth: number;
-  /** The width that it needs beside the name. */
+  /** The width that the shape needs in addition to the name. */
   readonly besideName: number;
   readonly height: number;
   readonly gap: number;
@@ -109,17 +113,19 @@ const NAMES: TextShape = {
 /** On a phone, names may take this many times the height of the space. */
 const MAX_SCROLLED_HEIGHT = 1.7;
 
-/** A tile is at most this high beside its width. */
+/** The maximum ratio of a tile's height to its width. */
 const MAX_ASPECT = 0.7;
 
 /** The share of a square cell's pitch that is gap. */
 const GAP_SHARE = 0.14;
 const MAX_GAP = 0.25;
 
-/** A block gets a second lane when its group has more hosts than this many times the usual. */
+/** A group gets a second lane when it has more than this many times the median number of hosts. */
 const USUAL_GROUPS = 1.5;
 
-/** The size of cells stays while the height remains within these shares, so that it does not flicker. */
+/**
+ * Cells keep their size while the map fills between these shares of the height, to avoid flicker.
+ */
 const MIN_KEPT_SHARE = 0.8;
 const MAX_KEPT_SHARE = 1.1;
 
@@ -133,7 +139,7 @@ export function layOut(groups: GroupSizes, space: Space, before?: MapLayout): Ma
   );
 }
 
-/** The same sizes as before, if the groups have changed little. */
+/** Reuses the previous layout's cell size, if the groups have changed little. */
 function keep(
   groups: GroupSizes,
   space: Space,
@@ -145,7 +151,10 @@ function keep(
   return share >= MIN_KEPT_SHARE && share <= MAX_KEPT_SHARE ? layout : undefined;
 }
 
-/** The layout with the largest text, and then the largest tiles; `undefined` when no text is legible. */
+/**
+ * The layout with the largest text, and then the largest tiles; `undefined` when no text is
+ * legible.
+ */
 function withText(text: TextShape, groups: GroupSizes, space: Space): MapLayout | undefined {
   const { rem } = space;
   const gap = Math.round(text.gap * rem);
@@ -174,7 +183,7 @@ function withText(text: TextShape, groups: GroupSizes, space: Space): MapLayout 
   return best;
 }
 
-/** Nothing is pointed at on a phone, so names are worth a little scrolling there. */
+/** A phone cannot show a name on hover, so showing names is worth a little scrolling there. */
 function scrolledNames(groups: GroupSizes, space: Space): MapLayout | undefined {
   if (!space.isCoarse) return undefined;
   return withText(NAMES, groups, {
@@ -183,7 +192,7 @@ function scrolledNames(groups: GroupSizes, space: Space): MapLayout | undefined 
   });
 }
 
-/** The largest whole number up to `max` that fits; `min` does. */
+/** Finds the largest integer up to `max` that `fits`, by binary search. `min` must fit. */
 function largest(min: number, max: number, fits: (number: number) => boolean): number {
   let [low, high] = [min, max];
   while (low < high) {
@@ -220,7 +229,7 @@ function cells(groups: GroupSizes, space: Space): MapLayout {
     }
   }
   if (best !== undefined) return best;
-  // Nothing fits, so the page has to scroll: as little as possible.
+  // Nothing fits, so choose the layout that needs the least scrolling.
   let shortest = sized(min, 1);
   for (let lanes = 2; lanes <= lanesThere; lanes += 1) {
     const layout = sized(min, lanes);
@@ -240,7 +249,7 @@ function laneWidth(space: Space, lanes: number): number {
   return Math.floor((space.width - (lanes - 1) * Math.round(LANE_GAP * space.rem)) / lanes);
 }
 
-/** Places blocks in rows called shelves, in order; a large group takes several lanes of its shelf. */
+/** Fills bands with the groups' blocks, in order. A large group takes several lanes of its band. */
 function blocksOf(
   groups: GroupSizes,
   space: Space,
@@ -277,7 +286,7 @@ function median(sizes: readonly number[]): number {
   return sizes.toSorted((a, b) => a - b)[Math.floor(sizes.length / 2)] ?? 0;
 }
 
-/** The upper left corner of the cell at a place. */
+/** The upper left corner of the cell at `position`. */
 export function originOf(layout: MapLayout, position: number): Point {
   const block = blockOf(layout, position);
   if (block === undefined) return { x: 0, y: 0 };
@@ -288,12 +297,12 @@ export function originOf(layout: MapLayout, position: number): Point {
   };
 }
 
-/** The block that holds a place. */
+/** The block that contains `position`. */
 export function blockOf(layout: MapLayout, position: number): Block | undefined {
   return layout.blocks.find(({ first, count }) => position >= first && position < first + count);
 }
 
-/** The place at a point; the gap after a cell belongs to it, so that pointing does not flicker. */
+/** The position of the cell at a point. A cell includes the gap after it, so hovering is steady. */
 export function positionAt(layout: MapLayout, { x, y }: Point): number | undefined {
   for (const block of layout.blocks) {
     const column = Math.floor((x - block.x) / layout.pitchX);

@@ -22,8 +22,8 @@ export const STEPS = 4;
 export const LOOKS = GRADES.length * STEPS * 4;
 
 /**
- * The code of a host's look. `cpu` is in percent, `NaN` without a figure. A silent or unknown host
- * has one strength, as its figures are old or missing.
+ * Encodes a host's look. `cpu` is in percent, or `NaN` if it is missing. An offline or unknown host
+ * always has the same strength, because its values are stale or missing.
  */
 export function lookOf(
   grade: Grade,
@@ -52,9 +52,9 @@ export function decode(look: number): CellLook {
 /** Stands for a missing percentage in the key of a tile; above every percentage in millionths. */
 const UNKNOWN_MILLIONTHS = 2 ** 27 - 1;
 
-/** The look of a tile, its percentage and the number of its resource (below 4), as one number. */
+/** Encodes a tile's look, its percentage and its index in `RESOURCES` as one number. */
 export function tileKey(look: number, percentage: number, resource = 0): number {
-  // A tile shows the decimals of a small percentage only.
+  // Round as the tile does: it shows decimals only for a small percentage.
   const shown = percentage < 10 ? Math.round(percentage * 1e6) : Math.round(percentage) * 1e6;
   return (look * 4 + resource) * 2 ** 27 + (Number.isNaN(shown) ? UNKNOWN_MILLIONTHS : shown);
 }
@@ -62,7 +62,9 @@ export function tileKey(look: number, percentage: number, resource = 0): number 
 export const RESOURCES = ['cpu', 'memory', 'swap', 'disk'] as const;
 export type Resource = (typeof RESOURCES)[number];
 
-/** The fullest of the resources at the level of the host; the CPU when that level is low or unknown. */
+/**
+ * The fullest of the resources that have the host's level; the CPU if that level is low or unknown.
+ */
 export function leadingResource(columns: Columns, index: number): Resource {
   const level = columns.level[index] ?? NaN;
   let leading: Resource = 'cpu';

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { layOut, originOf, type MapLayout } from './layout';
 import { step } from './navigate';
 
-/** Two shelves of two groups, 10 columns each, the last row of each group short. */
+/** Two bands of two groups each. Every group has 10 columns and a short last row. */
 const LAYOUT: MapLayout = {
   shape: 'cells',
   zoom: 1,
@@ -29,7 +29,7 @@ describe('step', () => {
     ['ArrowLeft', 0, 0],
     ['ArrowDown', 3, 13],
     ['ArrowUp', 13, 3],
-    // Above the empty part of a short row.
+    // Down from a cell above the empty part of a short row.
     ['ArrowDown', 18, 24],
     ['ArrowDown', 24, 41],
     ['ArrowDown', 25, 35],

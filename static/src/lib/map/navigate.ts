@@ -1,8 +1,8 @@
-/** Moves from cell to cell by keyboard. Pure. */
+/** Moves the selection between the map's cells by keyboard. Pure. */
 
 import { blockOf, type Block, type MapLayout } from './layout';
 
-/** The place that `key` leads to from `position`; `undefined` for keys that the map does not use. */
+/** The position that `key` leads to from `position`; `undefined` for keys that the map ignores. */
 export function step(layout: MapLayout, position: number, key: string): number | undefined {
   const last = layout.blocks.reduce((sum, { count }) => sum + count, 0) - 1;
   const block = blockOf(layout, position);
@@ -63,7 +63,7 @@ function centre(layout: MapLayout, block: Block, position: number): number {
   return block.x + (((position - block.first) % block.columns) + 0.5) * layout.pitchX;
 }
 
-/** On the nearest shelf, the block closest to `x`. */
+/** The block closest to `x` in the nearest band. */
 function nearest(
   blocks: readonly Block[],
   x: number,

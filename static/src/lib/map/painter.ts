@@ -1,6 +1,6 @@
 /**
- * Keeps the canvas of the map up to date: it remembers how each cell was drawn and draws those that
- * look different now, a few milliseconds per frame.
+ * Keeps the map's canvas up to date. It remembers how each cell was drawn, and redraws only the
+ * cells that changed, for a few milliseconds per frame.
  */
 
 import type { Grade } from '../fleet/levels';
@@ -14,7 +14,7 @@ import { drawName, drawTile, type Tile } from './tile';
 /** Where to draw which hosts, and in which colours. */
 export interface Scene {
   readonly layout: MapLayout;
-  /** Indices of hosts, by place. */
+  /** The index of the host at each position on the map. */
   readonly order: Uint32Array;
   readonly palette: MapPalette;
   /** Device pixels of one rem. */
@@ -24,7 +24,7 @@ export interface Scene {
 /** Reads the state of hosts; called for every cell each time, so it must be fast. */
 export interface CellSource {
   grade(index: number): Grade;
-  /** Percent; `NaN` without a figure. */
+  /** The CPU usage in percent; `NaN` if it is missing. */
   cpu(index: number): number;
   isLate(index: number): boolean;
   hasAlerts(index: number): boolean;
@@ -47,11 +47,11 @@ export class Painter {
   readonly #source: CellSource;
   #scene: Scene | undefined;
   #atlas: HTMLCanvasElement | undefined;
-  /** The look of each cell as it was drawn, by place. */
+  /** The look of each cell as it was drawn, by position. */
   #drawn = new Float64Array(0);
-  /** Where this round continues in the next frame. */
+  /** Where the current pass over the cells continues in the next frame. */
   #cursor = { block: 0, within: 0 };
-  /** Whether something changed since this round began. */
+  /** Whether something changed since the current pass began. */
   #isBehind = false;
 
   constructor(canvas: HTMLCanvasElement, source: CellSource) {
@@ -61,7 +61,7 @@ export class Painter {
     this.#source = source;
   }
 
-  /** Replaces the scene. */
+  /** Shows a new scene, and clears only what can no longer be reused. */
   show(scene: Scene): void {
     const before = this.#scene;
     this.#scene = scene;
@@ -78,7 +78,7 @@ export class Painter {
       this.#atlas = isTiles ? undefined : drawAtlas({ pitch, gap, rem: scene.rem }, palette);
     }
     if (before === undefined || !isDrawnAlike(before, scene)) this.#clear(scene);
-    // Cells of two hosts may look the same; tiles have a name.
+    // A cell may look the same for another host, but a tile shows the name and must be redrawn.
     else if (isTiles) this.#drawn.fill(NOT_DRAWN);
     if (this.#drawn.length !== order.length) {
       this.#drawn = new Float64Array(order.length).fill(NOT_DRAWN);
@@ -174,7 +174,7 @@ export class Painter {
   }
 }
 
-/** Whether each place has the same position, size and colours. */
+/** Whether two scenes have the same cell positions, sizes and colours. */
 function isDrawnAlike(a: Scene, b: Scene): boolean {
   return (
     a.palette === b.palette &&

@@ -1,11 +1,11 @@
-/** The colours and the font of the map. */
+/** Reads the theme's colours and font for the map. */
 
 import { readColours } from '../colours';
 import type { Grade } from '../fleet/levels';
 import type { Theme } from '../theme.svelte';
 
 export interface MapPalette {
-  /** Behind the cells. */
+  /** The background behind the cells. */
   readonly ground: string;
   readonly surface: string;
   readonly line: string;
@@ -13,20 +13,20 @@ export interface MapPalette {
   readonly inkSoft: string;
   readonly track: string;
   readonly levels: Readonly<Record<Grade, string>>;
-  /** The same for text on `surface`. */
+  /** The colour of each grade for text on `surface`. */
   readonly textColours: Readonly<Record<Grade, string>>;
   readonly mediumSoft: string;
   readonly high: string;
-  /** Readable on the colour of high. */
+  /** The colour of shapes and text on a HIGH background. */
   readonly mark: string;
-  /** Readable on the colour of medium, however pale. */
+  /** The colour of shapes on a MEDIUM background, however pale that is. */
   readonly mediumMark: string;
   readonly fontFamily: string;
   /** Whether the user asked for more contrast: colours are then always opaque. */
   readonly isStrong: boolean;
 }
 
-/** While the figures are old, all levels are grey and differ only in shape and strength. */
+/** With `isStale`, all levels are grey, and differ only in shape and opacity. */
 export function readPalette(theme: Theme, isStrong: boolean, isStale: boolean): MapPalette {
   return readColours(theme, (colour, fontFamily) => {
     const levels = (prefix: string): MapPalette['levels'] => {

@@ -1,4 +1,4 @@
-/** The size of the map on the screen, or on paper while the page is printed. */
+/** Measures the space for the map on the screen, or on paper while printing. */
 
 import { printing } from '../printing.svelte';
 import type { Space } from './layout';
@@ -6,11 +6,11 @@ import type { Space } from './layout';
 /** More device pixels per CSS pixel cannot be seen, but take time to draw. */
 const MAX_SCALE = 3;
 
-/** Height left below the map, and its least height, in rem. */
+/** The margin below the map, and the map's minimum height, in rem. */
 const BELOW = 4.25;
 const MIN_HEIGHT = 20;
 
-/** Usual paper without its margins, in CSS pixels, and its resolution. */
+/** The printable area of common paper sizes in CSS pixels, and the scale at which to draw. */
 const PAPER = { width: 680, height: 800, scale: 2 } as const;
 
 export interface ScreenSize {
@@ -38,7 +38,7 @@ export class MapScreen {
   #frame: HTMLElement | undefined;
   #measured: { readonly space: Space; readonly viewport: number } | undefined;
 
-  /** Attach it to the frame of the map, to follow its size. */
+  /** Attach this to the map's frame to track its size. */
   readonly observeSize = (frame: HTMLElement): (() => void) => {
     this.#frame = frame;
     const measure = () => {
@@ -53,7 +53,10 @@ export class MapScreen {
     };
   };
 
-  /** Only another width, window height or text size counts: a notice above must not resize the cells. */
+  /**
+   * Updates the size only when the width, the window's height or the text size changes. A notice
+   * that appears above the map must not resize the cells.
+   */
   #measure(): void {
     if (this.#frame === undefined || printing.isActive) return;
     const rem = textSizePx();

@@ -1,4 +1,4 @@
-/** Draws shapes on a canvas. */
+/** Draws the shapes of levels, and the stripes of late hosts, on the map's canvas. */
 
 import { SHAPES, type Tone } from '../../ui/tone';
 
@@ -20,7 +20,7 @@ export function drawShape(
   context.restore();
 }
 
-/** Diagonal stripes over a rectangle, for figures that are old. */
+/** Draws diagonal stripes over a rectangle, to mark stale values. */
 export function drawStripes(
   context: CanvasRenderingContext2D,
   x: number,

@@ -20,7 +20,7 @@ export interface Tile {
   readonly state: HostState;
   /** The resource that gives the host its level. */
   readonly resource: Resource;
-  /** Its usage; `NaN` without a figure. */
+  /** The usage of that resource; `NaN` if it is missing. */
   readonly percentage: number;
   readonly isLate: boolean;
   /** Marks active alerts; empty without any. */
@@ -35,25 +35,28 @@ interface Rectangle {
   readonly height: number;
 }
 
-/** Measures in rem. */
+/** These lengths are in rem. */
 const PADDING = 0.65;
 const LABEL_SIZE = 0.78;
 const RADIUS = 0.4;
 const BELL_SIZE = 0.85;
 
-/** A longer name is shortened, in units of the font's size. */
+/** The maximum width of a name, in multiples of the font size. Longer names are shortened. */
 const MAX_WIDTH = 11;
 
-/** No screen has room for the names of more hosts. */
+/** No screen can show the names of more hosts than this. */
 const MAX_NAMED = 4_000;
 
-/** This share of the names is never shortened: one long name must not cost all others theirs. */
+/**
+ * Tiles are sized for this share of the names, so that one very long name does not force the map to
+ * drop all names.
+ */
 const WHOLE_SHARE = 0.95;
 
-/** A bell that is crossed out, in a square of 12. */
+/** The SVG path of a crossed-out bell, in a 12 by 12 square. */
 const BELL = 'M2 9h8L9 7V5a3 3 0 0 0-6 0v2zM5 11h2M1 1l10 10';
 
-/** Draws ground and frame, and returns the colours for text on them. */
+/** Draws a tile's background and border, and returns the colours for its text. */
 function drawFrame(
   context: CanvasRenderingContext2D,
   tile: Tile,
@@ -177,7 +180,10 @@ export function drawTile(
   );
 }
 
-/** Draws a tile with room for only the shape of its level and its name. It has the marks of a cell. */
+/**
+ * Draws a small tile with only the level's shape and the name. Alerts and silences are marked as on
+ * a cell.
+ */
 export function drawName(
   context: CanvasRenderingContext2D,
   tile: Tile,
@@ -222,7 +228,7 @@ export function drawName(
   if (tile.isSilenced) drawSilenceMark(context, x, y, side, palette);
 }
 
-/** The usage, while it is known. */
+/** Draws the usage bar, unless the usage is stale or missing. */
 function drawBar(
   context: CanvasRenderingContext2D,
   { grade, isLate, percentage }: Tile,
@@ -243,7 +249,7 @@ function drawBar(
 function usageText(tile: Tile): string {
   if (tile.grade === 'SILENT') return '';
   if (tile.isLate) return FRESHNESS_NAMES.late;
-  // The usage is not what is wrong.
+  // Leave out the usage, because it is not the problem.
   if (tile.state === 'failed' || tile.state === 'warning') return '';
   const name = COLUMN_NAMES[tile.resource];
   if (Number.isNaN(tile.percentage))

@@ -1,4 +1,4 @@
-/** What the dashboard says about users, links, tokens and the first admin. */
+/** Defines the texts about users, access links, API tokens and the first admin. */
 
 import { count, localTime } from '../format';
 import type { FirstAdminState, Person, Role } from '../generated';

@@ -1,4 +1,4 @@
-/** The words for acknowledging and silencing alerts, and of the list of silences. */
+/** Defines the texts for acknowledging and silencing alerts, and for the list of silences. */
 
 import { checkOf, CHECKS_HOST } from '../alerts/kinds';
 import type { SilenceGroup } from '../alerts/silence-groups';
@@ -9,7 +9,7 @@ import { alerts, condition, hostName, silenced, subjectName } from './alerts';
 import { checks, hosts } from './common';
 import { failure } from './settings';
 
-/** Stands for somebody who silences without giving a name. */
+/** The author recorded for a silence when the user gives no name. */
 export const NO_NAME = 'anonymous';
 
 export const BATCH = {
@@ -93,7 +93,7 @@ function subjects(list: readonly Pick<AlertEntry, 'host' | 'resource'>[]): strin
   return [others && hosts(others), checkCount && checks(checkCount)].filter(Boolean).join(' and ');
 }
 
-/** The alerts of an action: `nas: CPU at 93%`, `5 alerts of 4 hosts`. */
+/** Names the alerts that an action applies to: `nas: CPU at 93%`, `5 alerts of 4 hosts`. */
 export const alertsName = (list: readonly AlertEntry[]): string =>
   list[0] !== undefined && list.length === 1
     ? `${subjectName(list[0])}: ${condition(list[0])}`

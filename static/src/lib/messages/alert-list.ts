@@ -1,4 +1,4 @@
-/** The words of the Alerts view: its tabs, filters, rows and empty states. */
+/** Defines the texts of the Alerts view: its tabs, filters, rows and empty states. */
 
 import type { AlertTab, Order } from '../alerts/list';
 import * as format from '../format';
@@ -31,7 +31,7 @@ export const TAB_NAMES: Readonly<Record<AlertTab, string>> = {
   silences: 'Silences',
 };
 
-/** For screen readers. */
+/** The column headings, which only screen readers get. */
 export const COLUMNS = {
   status: 'Status',
   condition: 'Problem',
@@ -68,7 +68,7 @@ export function dayAndTime(atMs: number, nowMs: number): string {
   return day === undefined ? moment(atMs, nowMs) : `${day} ${moment(atMs, atMs)}`;
 }
 
-/** A control of a row with its alert, for screen readers. */
+/** The accessible name of a control in an alert's row. */
 export const about = (action: string, alert: AlertEntry): string =>
   `${action}: ${condition(alert)}, ${subjectName(alert)}`;
 
@@ -108,7 +108,7 @@ export function listed(listed: number, total: number, open: number): string {
 export const onlyNewest = (count: number): string =>
   `Only the newest ${format.count(count)} alerts are listed. Filter by type or resource to see older ones.`;
 
-/** An empty list is good news only while alerting is on. */
+/** The empty states. An empty list means that all is well only while alerting is on. */
 export const NO_ALERTS = {
   on: {
     heading: NONE_ACTIVE.on,

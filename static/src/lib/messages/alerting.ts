@@ -1,4 +1,4 @@
-/** What the dashboard says about the observer and its notification channels. */
+/** Describes the health of the observer and of its notification channels. */
 
 import * as format from '../format';
 import type { Alerting, ChannelStatus } from '../generated';
@@ -9,14 +9,14 @@ export interface AlertingProblem {
   readonly why: string;
 }
 
-/** A notice names this many targets, and counts the others. */
+/** A notice names up to this many failing channels. Beyond that it only counts them. */
 const MAX_NAMED = 2;
 
 export const DETAILS = 'Details';
 
 const isFailing = (target: ChannelStatus) => target.failing_since_ms !== undefined;
 
-/** Why people would not be notified as they expect; `null` when they would, or that is unknown. */
+/** Why notifications may not arrive; `null` if alerting works, or its state is unknown. */
 export function alertingProblem(alerting: Alerting, nowMs: number): AlertingProblem | null {
   const { state, last_sign_ms, targets } = alerting;
   if (state === 'off') {
@@ -44,7 +44,7 @@ export function observerCondition({ state }: Alerting): HealthStatus {
   return state === 'off' ? { health: 'bad', text: 'off' } : { health: 'unknown', text: 'unknown' };
 }
 
-/** The state of a target is known only while the observer reports it. */
+/** The health of a notification channel, which is known only while the observer is running. */
 export function targetCondition(target: ChannelStatus, { state }: Alerting): HealthStatus {
   const { last_success_ms = -1, last_failure_ms = -1 } = target;
   if (state !== 'on') return { health: 'unknown', text: 'unknown' };
@@ -55,7 +55,7 @@ export function targetCondition(target: ChannelStatus, { state }: Alerting): Hea
     : { health: 'good', text: 'delivered' };
 }
 
-/** The lines below a target. */
+/** The lines below a channel on the hub's status view. */
 export function targetFacts(target: ChannelStatus, nowMs: number): string[] {
   const { kind, last_success_ms, last_failure_ms, last_failure } = target;
   const time = (atMs?: number) => (atMs === undefined ? 'none' : format.recentTime(atMs, nowMs));

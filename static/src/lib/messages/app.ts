@@ -1,4 +1,4 @@
-/** The words of the navigation, and of views without content. */
+/** Defines the texts of the navigation, the tab's title and the empty states. */
 
 import { isLoopback } from '../address';
 import type { Counts } from '../fleet/levels';
@@ -6,8 +6,9 @@ import * as format from '../format';
 import { checks } from './common';
 
 /**
- * The title of the tab: how many alerts are open, how many hosts are offline, high or failed, how many checks are
- * down, and which host or check is shown; first of all, when the figures are old.
+ * The title of the browser tab. It begins with "not live" while the values are stale. Then it
+ * counts open alerts, hosts that are offline, high or failed, and checks that are down. It ends
+ * with the host or check on display.
  */
 export function title(
   { SILENT: silent, HIGH: high }: Pick<Counts, 'SILENT' | 'HIGH'>,
@@ -41,7 +42,7 @@ export const NAVIGATION = {
     alert: 'Alerts',
     settings: SETTINGS_LABEL,
   },
-  /** After the count beside a section. */
+  /** The word after the count beside each section. */
   problems: {
     host: 'with problems',
     container: 'failed',
@@ -67,7 +68,7 @@ export const MORE = {
   },
 } as const;
 
-/** The button that switches the theme, by the theme it leads to. */
+/** The label of the theme button, keyed by the theme that it switches to. */
 export const THEME_LABELS = {
   light: 'Switch to the light theme',
   dark: 'Switch to the dark theme',
@@ -76,7 +77,6 @@ export const THEME_LABELS = {
 /** The button beside a command. */
 export const COPY_LABELS = { copy: 'Copy', copied: 'Copied' } as const;
 
-/** How an admin adds a host. */
 export const outdatedTrackers = (count: number): string =>
   `${format.count(count)} outdated ${count === 1 ? 'tracker' : 'trackers'}`;
 
@@ -88,7 +88,7 @@ export const ADD_HOST = {
 
 export const FIRST_HOST = { heading: 'The first host has arrived', text: 'Looking for more…' };
 
-/** Above the page of the host that was the only one. */
+/** The link above the page of the formerly only host, once more hosts have arrived. */
 export const moreHosts = (count: number) => `Show all ${format.count(count)} hosts`;
 
 export const LOADING = { heading: 'Loading this view…', text: '' };
@@ -117,8 +117,8 @@ export const NO_HOST = {
 };
 
 /**
- * How to start a tracker on another host. The broker often runs on the dashboard's host, but a
- * loopback address would lead that host to itself.
+ * The instructions for starting a tracker on another host. They suggest the dashboard's host as the
+ * broker, unless that is a loopback address, which the other host cannot use.
  */
 export function startTracker(pageHost: string): { command: string; fillIn: string } {
   const isUsable = pageHost !== '' && !isLoopback(pageHost);

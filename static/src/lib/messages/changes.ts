@@ -1,4 +1,4 @@
-/** The words of the log of changes, of the files, and of the first steps. */
+/** Defines the texts of the change log, the settings files and the first steps. */
 
 import type { SettingsPart } from '../generated';
 

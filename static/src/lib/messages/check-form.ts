@@ -1,4 +1,4 @@
-/** The words with which checks are added and changed. */
+/** Defines the texts for adding and editing checks. */
 
 import type { CheckKind } from '../checks/fields';
 

@@ -1,4 +1,4 @@
-/** The words of the dialog that imports checks and jobs. */
+/** Defines the texts of the dialog that imports checks and jobs. */
 
 const counted = (count: number, one: string) => `${count} ${one}${count === 1 ? '' : 's'}`;
 

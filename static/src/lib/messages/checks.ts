@@ -1,4 +1,4 @@
-/** The words of the view of all checks, and of the page of one. */
+/** Defines the texts of the Checks view and of a check's page. */
 
 import { passing, locationsWithProblems, VERDICTS, type Certificate } from '../checks/checks';
 import { hostTitle } from '../fleet/display-names.svelte';
@@ -44,7 +44,7 @@ function describeLocation({ host, vote, text }: CheckLocation): string {
 export const responseTime = (timeMs: number | undefined): string =>
   timeMs === undefined ? '' : format.milliseconds(timeMs);
 
-/** The run of a job can take hours: `42 ms`, `3.5 s`, `25 min`. */
+/** Formats the duration of a check or a job, which can take hours: `42 ms`, `3.5 s`, `25 min`. */
 export function runTime(timeMs: number | undefined): string {
   if (timeMs === undefined || timeMs < 1_000) return responseTime(timeMs);
   return timeMs < 60_000 ? format.duration(timeMs) : format.seconds(timeMs / 1_000);
@@ -62,7 +62,7 @@ export const RESULTS = {
       .join(', ') || 'No results yet',
 } as const;
 
-/** Why a check is not up, or else the worst of its locations; empty when all pass. */
+/** Why a check is not up, or else the problem of its worst location; empty when all pass. */
 export function causeOf(check: Check): string {
   if (check.job?.is_paused) return '';
   if (check.cause !== undefined) return check.cause;
@@ -80,7 +80,7 @@ export function certificateLeft({ days }: Certificate): string {
 
 export const RENEW = 'The certificate expires soon.';
 
-/** The rule by which the locations of a check agree. */
+/** Explains how many locations must fail before the check is down. */
 export function agreement({ places: locations, places_needed: needed }: Check): string {
   if (needed === undefined)
     return 'The check is down when it fails from most of the reporting locations.';

@@ -1,4 +1,4 @@
-/** Words that several parts of the dashboard share. */
+/** Defines the texts that several views share. */
 
 import type { HostState } from '../fleet/host-state';
 import type { Grade } from '../fleet/levels';
@@ -31,7 +31,7 @@ export const FRESHNESS_NAMES: Readonly<Record<Freshness, string>> = {
   silent: 'offline',
 };
 
-/** Beside a list whose order is held. */
+/** Shown beside a list whose order is frozen. */
 export const ORDER_PAUSED = {
   text: 'Order paused',
   explanation: 'The order is paused while the pointer or the focus is in the list.',
@@ -45,7 +45,7 @@ export function checks(count: number): string {
   return `${format.count(count)} ${count === 1 ? 'check' : 'checks'}`;
 }
 
-/** A reason given by the server or the broker, ready to be part of a sentence. */
+/** Removes the full stop from a reason, so that it can be part of a sentence. */
 export function withoutStop(reason: string): string {
   return reason.replace(/\.$/, '');
 }
@@ -58,5 +58,5 @@ export const CSV = {
   processes: 'these processes',
 } as const;
 
-/** In place of the level of a host about which no alert is raised. */
+/** The badge of a paused host, check or job. */
 export const PAUSED = 'Paused';

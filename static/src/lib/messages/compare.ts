@@ -1,8 +1,8 @@
-/** The words of the view that compares hosts. */
+/** Defines the texts of the view that compares hosts. */
 
 import * as format from '../format';
 
-/** Metrics that most hosts have, by their names in the address. */
+/** The metrics that most hosts have, by their ids in the URL. */
 export const COMMON_METRIC_NAMES = {
   cpu: 'CPU',
   cpu_iowait: 'I/O wait',
@@ -43,7 +43,7 @@ export const UNKNOWN_HOST = 'No host has this name';
 export const NO_DATA = 'No data in this time range';
 export const remove = (host: string) => `Remove ${host}`;
 
-/** Which of the `total` hosts that were asked for are in the chart; empty when that is obvious. */
+/** Says which of the `total` requested hosts are in the chart; empty when that is obvious. */
 export function chosen(shown: number, total: number, label: string | undefined): string {
   const which = label === undefined ? 'in the address' : `with the label ${label}`;
   if (total > shown) return `The first ${shown} of ${format.count(total)} hosts ${which}.`;

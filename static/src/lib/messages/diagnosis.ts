@@ -1,4 +1,4 @@
-/** The words of an alert's own view, and of "What else changed". */
+/** Defines the texts of an alert's page, and of "What else changed". */
 
 import { hostTitle } from '../fleet/display-names.svelte';
 import * as format from '../format';
@@ -33,7 +33,7 @@ export const ALERT = {
   moreDeliveries: (count: number) => `${count} more`,
 } as const;
 
-/** A repeated message is a reminder, or says that the problem became worse. */
+/** Describes a delivery. A "follow-up" is a reminder, or says that the problem became worse. */
 export function delivery({ cleared, repeat, failed }: AlertDelivery): string {
   const message = cleared ? 'resolution' : repeat > 0 ? 'follow-up' : 'alert';
   return `${message} ${failed ? 'could not be delivered' : 'delivered'}`;

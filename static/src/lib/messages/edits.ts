@@ -1,4 +1,4 @@
-/** Changes of settings as sentences. */
+/** Describes changes of settings in sentences, for the change log. */
 
 import { partsOf } from '../alerts/kinds';
 import { labelText } from '../fleet/label';
@@ -10,7 +10,7 @@ const isSame = (one: unknown, other: unknown) =>
 const hasKeys = (value: unknown) => isTable(value) && !isHidden(value);
 const spaced = (keys: Path) => keys.join(' ').replace(/^(rules )?(metrics )?/, '');
 
-/** Keys that read as ordinary nouns. */
+/** The keys that are described by an ordinary noun, instead of being quoted. */
 const KEY_NAMES = new Map([
   ['cron', 'cron expression'],
   ['display_name', 'display name'],
@@ -29,7 +29,7 @@ const partName = (part: SettingsPart) => (part === 'rules' ? 'alert rules' : par
 const labelsOf = (table: unknown) =>
   Object.entries(tableAt(table, [])).map(([name, value]) => labelText(name, String(value)));
 
-/** `key` is the one under which the value stands. */
+/** Formats a settings value. `key` is the key that it is stored under. */
 function shown(value: unknown, key?: string): string {
   if (key === 'logo') return 'an image';
   if (key === 'labels' && isTable(value)) return labelsOf(value).join(', ') || 'none';
@@ -43,7 +43,9 @@ function shown(value: unknown, key?: string): string {
     .join(', ');
 }
 
-/** What an entry of the list `key` is called. Entries that are called alike are compared. */
+/**
+ * Names an entry of the list `key`. An old and a new entry with the same name count as one edit.
+ */
 function entryName(part: SettingsPart, key: string, entry: unknown): string {
   const at = (name: string) => shown(valueAt(entry, [name]) ?? '');
   if (key === 'route') return `the route to ${at('to')}`;
@@ -75,7 +77,7 @@ const keysOf = (...tables: unknown[]) => [
   ...new Set(tables.flatMap((table) => Object.keys(tableAt(table, [])))),
 ];
 
-/** `keys` lead from `subject` to the value that changed. */
+/** Describes one changed value. `keys` is its path within `subject`. */
 function describeChange(subject: string, keys: Path, before: unknown, after: unknown): string[] {
   if (isSame(before, after)) return [];
   const key = keys.at(-1);
@@ -101,7 +103,9 @@ function describeChange(subject: string, keys: Path, before: unknown, after: unk
   return [from === to ? `Replaced ${what}.` : `Changed ${what} from ${from} to ${to}.`];
 }
 
-/** What `path` leads into, and the keys within that. */
+/**
+ * Splits `path` into the name of its subject, such as a host or a check, and the remaining keys.
+ */
 function subjectAt(part: SettingsPart, path: Path): [subject: string, keys: Path] {
   const [first, name = '', ...keys] = path;
   if (first === 'default') return [`the ${partName(part)} of all hosts`, path.slice(1)];
@@ -116,7 +120,7 @@ function subjectAt(part: SettingsPart, path: Path): [subject: string, keys: Path
   return [part === 'status' ? 'the status page' : `the ${partName(part)}`, path];
 }
 
-/** Every job has one, so it is no news. */
+/** Leaves out a job's token, which is not worth mentioning because every job has one. */
 const withoutToken = (job: unknown) =>
   isTable(job) ? Object.fromEntries(Object.entries(job).filter(([key]) => key !== 'token')) : job;
 
@@ -161,7 +165,7 @@ function describeEdit(part: SettingsPart, { path, before, after }: Changed): str
 
 export function describeEdits(part: SettingsPart, edits: readonly Changed[]): string[] {
   const lines = edits.flatMap((edit) => describeEdit(part, edit));
-  // Two secrets look alike.
+  // An edit may show no difference, because secrets are hidden and so look equal.
   const saved = ({ path }: Changed) =>
     `Saved ${subjectAt(part, path)[0]} again; only a secret or the order may have changed.`;
   return lines.length > 0 ? lines : [...new Set(edits.map(saved))];

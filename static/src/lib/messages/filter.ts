@@ -1,4 +1,4 @@
-/** The words of the filter, and of the counts that are filters too. */
+/** Defines the texts of the host filter, and of the counts that can be clicked to filter. */
 
 import { COMPARED, type FilterProblem } from '../filter/filter';
 import type { UnknownLabel } from '../filter/suggest';
@@ -57,7 +57,7 @@ export function listed(count: number, total: number): string {
   return count === total ? hosts(total) : `${format.count(count)} of ${hosts(total)}`;
 }
 
-/** How many hosts of the fleet are not fresh; empty when all are. */
+/** Says how many hosts are offline or late; empty when none is. */
 export function offlineHosts(late: number, silent: number): string {
   const parts = [
     ...(silent > 0 ? [`${hosts(silent)} ${silent === 1 ? 'is' : 'are'} offline`] : []),
@@ -96,7 +96,7 @@ export function filterProblem({ term, kind }: FilterProblem): string {
 
 const MAX_NAMED = 8;
 
-/** A label that no host has, and what to type instead. */
+/** Says that no host has a label, and what to type instead. */
 export function unknownLabel({ name, value, known }: UnknownLabel): string {
   const some = known.slice(0, MAX_NAMED).sort();
   if (value === undefined) {
@@ -117,5 +117,5 @@ export const NO_MATCH = {
   action: 'Show all hosts',
 };
 
-/** Tells the hosts that an outage of the hub made unknown from those that were unknown before. */
+/** Names the hosts that are unknown only because of an outage of the hub, and were OK before. */
 export const WAS_OK = 'Unknown, was OK';

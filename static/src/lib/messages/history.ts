@@ -1,11 +1,11 @@
-/** What the dashboard says about the size of history, how far it reaches, and what it lacks. */
+/** Describes the size and retention of history, and the samples that it left out. */
 
 import * as format from '../format';
 import type { HistoryExtent, LeftOut, SkippedValues, TierExtent } from '../generated';
 import { withoutStop } from './common';
 import { describeDuration } from './host-page';
 
-/** The answer of `GET /api/v1/history` while history is on, as far as the page shows it. */
+/** The fields that the dashboard shows from `GET /api/v1/history`, while history is on. */
 export interface HistoryReport extends HistoryExtent {
   readonly database_bytes: number;
   readonly growth_bytes_per_day?: number;
@@ -62,7 +62,7 @@ const CAUSES: Readonly<Record<LeftOut['reason'], string>> = {
 const valueNames = (first: string, count: number) =>
   count > 1 ? `${first} and ${format.count(count - 1)} more` : first;
 
-/** Each problem with its cause and its remedy. */
+/** Describes each problem of history, with its cause and its remedy. */
 export function historyProblems({ is_above_limit, left_out }: HistoryExtent): string[] {
   return [...(is_above_limit ? [ABOVE_LIMIT] : []), ...left_out.map(leftOut)];
 }
@@ -73,7 +73,7 @@ function leftOut({ host, reason, resource, count }: LeftOut): string {
   return `History left out ${what} of ${host}: ${CAUSES[reason]}`;
 }
 
-/** On the page of the host that sent them. */
+/** The notice about skipped values on the page of the host that sent them. */
 export function skippedValues({ resource, count }: SkippedValues): string {
   return `History does not store ${valueNames(resource, count)}: ${CAUSES.too_many_values}`;
 }

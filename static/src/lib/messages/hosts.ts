@@ -1,4 +1,4 @@
-/** The words for adding a host, and for managing one. */
+/** Defines the texts for adding and managing hosts. */
 
 import * as format from '../format';
 import type { InstallCommand, InstallStage, Tracker } from '../generated';

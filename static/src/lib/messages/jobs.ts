@@ -1,4 +1,4 @@
-/** The words of jobs: their form, their ping URL and their runs. */
+/** Defines the texts of jobs: their form, their ping URL and their runs. */
 
 import * as format from '../format';
 import type { CheckJob, RunOutcome } from '../generated';

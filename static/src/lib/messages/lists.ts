@@ -1,4 +1,4 @@
-/** The words for containers, services, drives and other kinds, on a host's page and in the fleet. */
+/** Defines the texts for containers, services, drives and other items, of one host or the fleet. */
 
 import * as format from '../format';
 import type { HostList, ItemState, UnknownReason } from '../generated';
@@ -13,7 +13,7 @@ export const STATE_NAMES: Readonly<Record<ItemState, string>> = {
   ok: 'OK',
 };
 
-/** In place of OK, for something that uses CPU or memory. */
+/** Replaces "OK" for an item that uses CPU or memory, such as a container. */
 export const RUNNING = 'Running';
 
 /** A host's text about a state, unless it only repeats the badge. */
@@ -21,7 +21,7 @@ export const stateText = (text = '') => (text === RUNNING.toLowerCase() ? '' : t
 
 export const factName = (name: string) => name.replaceAll('_', ' ');
 
-/** A title inside a sentence: `containers`, `ZFS pools`. */
+/** Lower-cases a title for use in a sentence, but keeps acronyms: `containers`, `ZFS pools`. */
 const inSentence = (title: string) => title.replace(/^.(?![A-Z])/, (first) => first.toLowerCase());
 
 /** A value in a table of items, where more digits would be noise: `12.3%`, `25 min`, `41 °C`. */
@@ -68,7 +68,7 @@ export const REMOVED = {
   running: 'Stopped or removed',
   others: 'No longer reported',
   lastSeen: 'Last seen',
-  /** History knows only the hour. */
+  /** The time is approximate, because history knows only the hour. */
   when: (hourMs: number) => (hourMs > 0 ? `about ${DATE_AND_HOUR.format(hourMs)}` : 'unknown'),
   lastDay: 'Show its last day',
 } as const;
@@ -88,7 +88,7 @@ export const STACK = {
 
 export const WHILE_FAILED = '1 while failed';
 
-/** Before a text that the host wrote. */
+/** Introduces a text that came from the host. */
 export const HOST_SAYS = 'The host reports:';
 
 export const UNKNOWN_REASONS: Readonly<Record<UnknownReason, string>> = {

@@ -1,4 +1,4 @@
-/** The words around the pages of the manual. */
+/** Defines the texts of the manual's navigation and search. */
 
 export const MANUAL = {
   heading: 'Manual',

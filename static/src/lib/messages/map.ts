@@ -1,4 +1,4 @@
-/** The words of the fleet map. */
+/** Defines the texts of the host map. */
 
 import type { HostState } from '../fleet/host-state';
 import { GRADES, type Grade } from '../fleet/levels';
@@ -6,7 +6,7 @@ import * as format from '../format';
 import type { Group, Tally } from '../map/grouping';
 import { hosts, STATE_NAMES } from './common';
 
-/** What to call the hosts of each grade. */
+/** The state that names each grade. */
 type States = Readonly<Record<Grade, HostState>>;
 
 export const MAP = 'Map of hosts';
@@ -27,7 +27,7 @@ export const MORE_CPU = 'CPU usage';
 export const LATE = 'Late';
 export const WITH_ALERTS = 'Has alerts';
 export const WITH_SILENCE = 'Silenced';
-/** In the corner of a tile. */
+/** Marks a host with alerts, in the corner of its tile. */
 export const ALERT_SIGN = '!';
 
 /** The heading of a group; `label` is what hosts are grouped by, if it is a label. */

@@ -1,4 +1,4 @@
-/** The names of metrics for people. Names that users chose stay as they are. */
+/** Turns metric names into readable titles. Names that users chose stay as they are. */
 
 import { readMetric, STATE_COLUMN } from '../metrics';
 
@@ -7,7 +7,7 @@ const capitalised = (text: string) => text.charAt(0).toUpperCase() + text.slice(
 const withAcronyms = (text: string) =>
   text.replace(/\b(cpu|crc|gpu|io|oom|raid|smart|tls|ups)\b/g, (word) => word.toUpperCase());
 
-/** Shorter than the descriptions of their families. */
+/** Short titles for the common metrics. Others use the longer description of their family. */
 const HOST_METRIC_NAMES = new Map([
   ['cpu', 'CPU'],
   ['cpu_iowait', 'I/O wait'],
@@ -21,7 +21,7 @@ const HOST_METRIC_NAMES = new Map([
   ['uptime', 'Uptime'],
 ]);
 
-/** The words before the item, by kind. */
+/** The text before the item's name, by kind. */
 const ITEM_METRIC_NAMES = new Map([
   ['figure', ''],
   ['service', ''],
@@ -52,10 +52,10 @@ export function columnName(column: string): string {
 export function metricName(name: string): string {
   const { kind, item, column, family } = readMetric(name);
   if (item === undefined) return HOST_METRIC_NAMES.get(kind) ?? family?.help ?? capitalised(kind);
-  // A single number of an item needs no name of its own.
+  // The column `value` is an item's only number, so the item's name is enough.
   if (column === undefined || column === 'value') return itemName(kind, item);
   if (kind === 'network') return `Traffic ${column} by ${item}`;
-  // Columns need not be nouns, so the words stand in the order of the name.
+  // Keep the order of the metric's name, because a column's name need not be a noun.
   const word = columnName(column).replace(/^.(?![A-Z])/, (first) => first.toLowerCase());
   return `${itemName(kind, item)} ${word}`;
 }

@@ -1,4 +1,4 @@
-/** The words about silences that are planned, repeat, or are maintenance. */
+/** Defines the texts for scheduled silences, repeating silences and maintenance. */
 
 import * as format from '../format';
 import type { Repeat, Weekday } from '../generated';
@@ -53,7 +53,7 @@ export const LIST = {
   endSeriesOf: (name: string) => `End series of silences of ${name}`,
 } as const;
 
-/** When a series occurs, for a reader in `ownZone`. */
+/** Says when a silence repeats. It names the time zone only if that differs from `ownZone`. */
 export function repeats({ days, day_of_month, zone, until_ms }: Repeat, ownZone: string): string {
   const names = Object.entries(DAYS).flatMap(([day, name]) =>
     days?.some((one) => one === day) ? [name] : [],

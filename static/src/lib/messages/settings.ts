@@ -1,4 +1,4 @@
-/** The words of the settings, and of all their forms. */
+/** Defines the texts of the Settings view, and those that all its forms share. */
 
 import type { RequestError } from '../request';
 
@@ -61,7 +61,7 @@ export function failure({ status, serverMessage }: RequestError): string {
       ? 'The server cannot be reached. If you were saving a change, check whether it was applied before you try again.'
       : `Unexpected response from the server (status ${status}).`;
   }
-  // The name of a program or key stays as it is.
+  // Capitalise only a plain word, not the name of a program or key.
   const begun = serverMessage.replace(/^[a-z](?=[a-z]*[ ,:;])/, (letter) => letter.toUpperCase());
   return /[.?]$/.test(begun) ? begun : `${begun}.`;
 }

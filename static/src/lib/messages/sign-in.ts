@@ -1,4 +1,4 @@
-/** What the dashboard says about signing in, and about a connection that is refused. */
+/** Defines the texts for signing in, and for a WebSocket that is rejected. */
 
 import type { Role } from '../generated';
 import { withoutStop } from './common';
@@ -34,7 +34,9 @@ export const OPEN_TO_OTHERS = {
   link: 'create the first admin',
 } as const;
 
-/** The server answers, but this page gets no WebSocket; `problem` is the server's sentence. */
+/**
+ * The notice for a WebSocket that fails although the server responds. `problem` is its explanation.
+ */
 export function socketRejectedNotice(problem: string): Notice {
   const summary = 'The server responds, but the WebSocket for live data cannot be opened.';
   return { health: 'bad', summary, why: asSentence(problem), next: '', action: 'retry' };
@@ -52,7 +54,7 @@ export const ACCOUNT = {
   everywhere: 'Sign out everywhere',
 } as const;
 
-/** Why signing in or out failed, by the answer of the server, if there was one. */
+/** Says why signing in or out failed. `status` is `undefined` if the server did not respond. */
 export function failure(status: number | undefined, message: string | undefined): string {
   if (status === undefined) return 'The server cannot be reached. Try again when it is back.';
   return asSentence(message ?? `status ${status}`);

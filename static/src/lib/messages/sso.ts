@@ -1,8 +1,8 @@
-/** What the dashboard says about signing in at an OpenID Connect provider. */
+/** Defines the texts for single sign-on with an OpenID Connect provider. */
 
 export const OR_LOCAL = 'or as a local user';
 
-/** By the word with which the server sends a browser back. */
+/** The error messages, by the code with which the server redirects the browser back. */
 export const SSO_FAILURES: ReadonlyMap<string, string> = new Map([
   [
     'no_role',

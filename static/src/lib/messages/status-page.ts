@@ -1,4 +1,4 @@
-/** The words with which the public status page is set up. */
+/** Defines the texts for setting up the public status page. */
 
 import * as format from '../format';
 import type { Incident } from '../status-page/incidents';
@@ -30,7 +30,7 @@ export const ENTRIES = {
   unchanged: 'Nothing has changed. Select what the status page should show.',
 } as const;
 
-/** The page's own texts, by their keys. */
+/** The fields for the status page's title and other texts, by their settings keys. */
 export const PAGE_TEXTS = {
   title: { label: 'Title', example: 'Status' },
   description: { label: 'Description', example: '' },

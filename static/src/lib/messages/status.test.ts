@@ -33,7 +33,7 @@ it('the state of the dashboard is no better in the head than in the notice', () 
   expect(text.connectionCondition(open, false, true).text).toBe('connected');
   expect(text.connectionCondition(open, true, true).text).toBe('no data');
   expect(text.connectionCondition(open, true, false).text).toBe('offline');
-  // What arrives without a network was already under way.
+  // A message that arrives while the browser is offline was already in transit.
   expect(text.connectionCondition(open, false, false).text).toBe('connected');
   expect(text.connectionCondition({ phase: 'connecting' }, false, false).text).toBe('offline');
 });

@@ -1,4 +1,4 @@
-/** What the notices and the hub's status say about connections and services. */
+/** Describes the health of connections and services, for notices and for the hub's status view. */
 
 import type { Tone } from '../../ui/tone';
 import * as format from '../format';
@@ -17,7 +17,7 @@ export interface HealthStatus {
   readonly text: string;
 }
 
-/** The parts between hosts and page. */
+/** The components between the hosts and the dashboard. */
 export const LINKS = {
   server: { name: 'Server', explanation: 'Connection from this dashboard to the server' },
   broker: { name: 'Broker', explanation: 'Connection from the server to the broker' },
@@ -40,7 +40,7 @@ export function connectionCondition(
   isQuiet: boolean,
   online: boolean,
 ): HealthStatus {
-  // As in the notice: a network may be gone long before a connection over it counts as broken.
+  // As in `noticeOf`: the network can be down long before the browser closes the WebSocket.
   if (!online && (isQuiet || state.phase !== 'open')) return { health: 'bad', text: 'offline' };
   switch (state.phase) {
     case 'open':
@@ -55,7 +55,7 @@ export function connectionCondition(
 }
 
 export function brokerCondition(link: Link | undefined, isReceiving: boolean): HealthStatus {
-  // The last known state says nothing about now.
+  // While nothing arrives, the last known state may be outdated.
   if (!isReceiving || link === undefined) return UNKNOWN;
   switch (link.state) {
     case 'up':
@@ -70,12 +70,12 @@ export function brokerCondition(link: Link | undefined, isReceiving: boolean): H
     case 'closed':
       return { health: 'bad', text: 'closed' };
     default:
-      // Only a newer server knows it.
+      // A state that only a newer server knows.
       return UNKNOWN;
   }
 }
 
-/** `null` unless measures wait without being analysed. */
+/** The analyzer's fault; `null` unless samples are waiting without being analysed. */
 export function analyzerCondition(
   pipeline: Pipeline | undefined,
   isReceiving: boolean,
@@ -86,23 +86,23 @@ export function analyzerCondition(
   return null;
 }
 
-/** What is wrong and what comes next, in a sentence each. */
+/** A banner that says what is wrong and what happens next, in a sentence each. */
 export interface Notice {
   readonly health: Health;
   readonly summary: string;
-  /** The reason or a figure, where it is known. */
+  /** The reason, or a number that explains the problem, if one is known. */
   readonly why?: string;
-  /** What comes next; may change every second, so it is not read aloud. */
+  /** What happens next. It may change every second, so screen readers do not announce it. */
   readonly next: string;
   /** A command that helps. */
   readonly command?: string;
   readonly action: 'retry' | 'reload' | 'nothing';
 }
 
-/** The button of a notice, by what it offers. */
+/** The label of a notice's button, by its action. */
 export const NOTICE_ACTIONS = { retry: 'Try now', reload: 'Reload' } as const;
 
-/** This browser has no network, so nothing behind it can be judged. */
+/** The browser has no network, so the state of the hub is unknown. */
 export const OFFLINE: Notice = {
   health: 'bad',
   summary: 'This browser is offline.',
@@ -126,14 +126,14 @@ export const BROKEN: Notice = {
   action: 'reload',
 };
 
-/** About the page's own connection; `null` while it is open, or not tried yet. */
+/** The notice about the WebSocket; `null` while it is open, or during the first attempt. */
 export function connectionNotice(
   state: SocketState,
   wasOpen: boolean,
   nowMs: number,
 ): Notice | null {
   if (state.phase === 'open' || (state.phase === 'connecting' && !wasOpen)) return null;
-  // The form to sign in follows, or another connection.
+  // No notice is needed: the sign-in form or a new connection follows.
   if (state.phase === 'waiting' && state.why === 'signed-out') return null;
   const summary = wasOpen ? 'Connection to the server lost.' : 'The server cannot be reached.';
   if (state.phase === 'connecting') {
@@ -155,7 +155,7 @@ export function connectionNotice(
 
 const BROKER_LOST = 'The server lost its connection to the broker.';
 
-/** About the link between server and broker; `null` when it is up. */
+/** The notice about the link between server and broker; `null` while it is up. */
 export function brokerNotice(link: Link | undefined): Notice | null {
   if (link === undefined || link.state === 'up') return null;
   const summary: Readonly<Partial<Record<string, string>>> = {
@@ -178,8 +178,9 @@ const HIDDEN_QUEUE =
   'The server is not allowed to see whether samples are waiting: its broker user needs permission to write to their queue (RabbitMQ) or to ask about their consumer (NATS).';
 
 /**
- * About analyses that do not arrive; `null` while they do. The server knows since when, and whether
- * measures wait without an analyzer; `resources doctor` finds any other cause.
+ * The notice about samples that do not arrive; `null` while they do. The server knows since when
+ * they are missing, and whether they are waiting for an analyzer. `resources doctor` finds any
+ * other cause.
  */
 export function pipelineNotice(pipeline: Pipeline | undefined, nowMs: number): Notice | null {
   if (pipeline === undefined || pipeline.state === 'flowing') return null;
@@ -207,13 +208,13 @@ export function pipelineNotice(pipeline: Pipeline | undefined, nowMs: number): N
 
 export const LAST_KNOWN = 'The values below are the last known.';
 
-/** A part that is behind: one word, and a sentence that explains it. */
+/** Describes a component that is lagging: one word, and a sentence that explains it. */
 export interface Lag {
   readonly text: string;
   readonly explanation: string;
 }
 
-/** About history that cannot be written; `null` when it can, or is off. */
+/** Describes why history cannot be written; `null` when it can, or is off. */
 export function historyLag(history: History | undefined, isReceiving: boolean): Lag | null {
   if (!isReceiving || history?.state !== 'lagging') return null;
   return {
@@ -222,7 +223,7 @@ export function historyLag(history: History | undefined, isReceiving: boolean): 
   };
 }
 
-/** About alerts that cannot be stored; `null` when they can. */
+/** Describes why alerts cannot be stored; `null` when they can. */
 export function alertsLag(status: AlertsStatus, isReceiving: boolean): Lag | null {
   if (!isReceiving || (status.state !== 'lagging' && status.state !== 'halted')) return null;
   const fact = `Alerts cannot be stored: ${withoutStop(status.reason)}.`;
@@ -234,12 +235,12 @@ export function alertsLag(status: AlertsStatus, isReceiving: boolean): Lag | nul
       };
 }
 
-/** The state of one part between hosts and page. */
+/** The health of one component between the hosts and the dashboard. */
 export interface Part extends HealthStatus {
   readonly id: keyof typeof LINKS;
   /** Replaces the explanation in `LINKS`. */
   readonly explanation?: string;
-  /** Whether a part behind the server has a fault. */
+  /** Whether the analyzer, history or alert history has a fault, which the header then shows. */
   readonly isFaulty?: boolean;
 }
 
@@ -254,7 +255,7 @@ interface Known {
   readonly alerting: Alerting;
 }
 
-/** The states in which a part has no fault, by the names that the server gives them. */
+/** The health for each state without a fault, by the server's name for that state. */
 const SOUND: Readonly<Partial<Record<string, HealthStatus>>> = {
   flowing: { health: 'good', text: 'working' },
   on: { health: 'good', text: 'stored' },
@@ -278,7 +279,7 @@ export function partsOf(known: Known, alerts: AlertsStatus): Part[] {
     { id: 'server', ...connectionCondition(state, isQuiet, online) },
     { id: 'broker', ...brokerCondition(link, isReceiving) },
     part('analyzer', 'bad', analyzerCondition(pipeline, isReceiving), pipeline?.state),
-    // It has a notice of its own, so the head of the page does not repeat it.
+    // Never `isFaulty`: alerting has a notice of its own, which the header should not repeat.
     { id: 'observer', ...observerCondition(known.alerting) },
     part('history', 'waiting', historyLag(history, isReceiving), history?.state),
     part('alerts', 'bad', alertsLag(alerts, isReceiving), alerts.state),

@@ -1,4 +1,4 @@
-/** What the dashboard says about the hub's own disk and databases. */
+/** Builds the notices about the hub's own disk and databases. */
 
 import type { AlertEntry, StorageProblem } from '../generated';
 import type { Notice } from './status';
@@ -9,7 +9,9 @@ const HEADINGS: Readonly<Record<StorageProblem['kind'], string>> = {
   damaged: 'A database of the hub is damaged',
 };
 
-/** The problems of the server, and the damage among the observer's `observerAlerts` alerts. */
+/**
+ * A notice for each of the server's `problems`, and for each alert about the observer's database.
+ */
 export function storageNotices(
   problems: readonly StorageProblem[],
   observerAlerts: readonly AlertEntry[],

@@ -1,4 +1,4 @@
-/** The words of the table of hosts. */
+/** Defines the texts of the host table. */
 
 import { levelOfAlert } from '../alerts/colour';
 import { isDormant } from '../alerts/recurrence';
@@ -22,7 +22,7 @@ import { condition } from './alerts';
 import { hosts, LEVEL_NAMES } from './common';
 import { itemName, metricName } from './metrics';
 
-/** Headings of the columns, short; `COLUMN_EXPLANATIONS` has the long ones. */
+/** The short column headings. `COLUMN_EXPLANATIONS` has the long ones. */
 export const COLUMN_NAMES: Readonly<Record<FixedColumn, string>> = {
   name: 'Host',
   level: 'Status',
@@ -62,7 +62,7 @@ export function heading(column: HostColumn | LabelColumn): string {
   return isLabelColumn(column) ? labelOf(column) : COLUMN_NAMES[column];
 }
 
-/** With the key that sorts by the column, if it has one. */
+/** Explains a column, and names the key that sorts by it if there is one. */
 export function explanation(column: HostColumn | LabelColumn): string {
   if (isLabelColumn(column)) return 'A label of the host';
   if (isMetricColumn(column)) return metricOf(column);
@@ -105,7 +105,7 @@ export const TABLE_LABEL = 'Hosts';
 export const TABLE_KEYS =
   'Arrow keys choose a host, Enter opens it, Space selects it for comparison, / searches.';
 
-/** In the row of a removed host while the order is held. */
+/** Shown in the row of a removed host while the order is frozen. */
 export const HOST_REMOVED = 'This host was removed.';
 
 export const CHART_LABEL = 'Chart of recent CPU';
@@ -113,7 +113,7 @@ export const NOT_SENT = 'not reported';
 
 /** The button in a column heading, for screen readers. */
 export function sortBy(column: HostColumn | LabelColumn, direction: string | undefined): string {
-  // Begins with the visible word, by which voice control finds the button.
+  // Begin with the visible heading, by which voice control finds the button.
   const name = `${heading(column)}: ${explanation(column)}, sort by it`;
   return direction === undefined ? name : `${name}, now ${direction}`;
 }
@@ -148,15 +148,16 @@ export function raisedLevel(column: FixedColumn, level: Grade): string | undefin
   return `${COLUMN_NAMES[column]} is ${LEVEL_NAMES[level]}. Levels are set in Settings > Thresholds.`;
 }
 
-/** The ranges of the default Medium and High levels of a disk, by the number of the level. */
+/** The default percentage range of a disk's Medium (1) and High (2) levels. */
 const DISK_RANGES: Readonly<Partial<Record<number, readonly [number, number]>>> = {
   1: [80, 90],
   2: [90, 100],
 };
 
 /**
- * `Disk / at 84%`. A row has only the used space of the fullest disk. If that does not fit the level,
- * the cause may be inodes or another disk, so it is left out, as it is for several disks.
+ * `Disk / at 84%`. A row has only the used space of the fullest disk. That value is left out if
+ * several disks are causes, or if it does not fit the level: the cause may then be inodes or
+ * another disk.
  */
 function usage(name: string, causes: readonly string[], columns: Columns, index: number): string {
   const column = (['cpu', 'memory', 'swap'] as const).find((one) => one === name) ?? 'disk';
@@ -167,7 +168,10 @@ function usage(name: string, causes: readonly string[], columns: Columns, index:
   return `${metricName(name)} ${isKnown ? `at ${format.wholePercentage(value)}` : 'usage'}`;
 }
 
-/** What is wrong with a host, the worst first. `named` replaces its counts of failures and warnings. */
+/**
+ * Lists a host's problems, worst first. `named` has descriptions of its failed items and warnings,
+ * which replace their counts.
+ */
 export function hostProblems(
   store: Store,
   index: number,
@@ -183,7 +187,7 @@ export function hostProblems(
   const { causes = cpuLevel[index] ? ['cpu'] : [], items } = store.info(index) ?? {};
   const rank = (alert: AlertEntry) => Number(levelOfAlert(alert) !== 'HIGH');
   const raised = alerts.filter((alert) => !isDormant(alert)).sort((a, b) => rank(a) - rank(b));
-  // Alerts say the same with more detail.
+  // Leave out the usage if alerts say the same in more detail.
   const resources = raised.some(isAboutResource)
     ? []
     : causes.map((name) => usage(name, causes, store.columns, index));

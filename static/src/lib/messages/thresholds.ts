@@ -1,4 +1,4 @@
-/** The words of thresholds and levels: their forms, and their tab of the settings. */
+/** Defines the texts of thresholds and levels: their forms, and their section of the settings. */
 
 import { hostTitle } from '../fleet/display-names.svelte';
 import { labelText } from '../fleet/label';
@@ -93,7 +93,7 @@ export const onScope = (scope: Scope): string => `on ${scopeName(scope)}`;
 export const targetName = ({ metric, scope }: ThresholdTarget): string =>
   `${metricTitle(metric)} ${onScope(scope)}`;
 
-/** Lists send their own units; these are those of the built-in thresholds. */
+/** The units of the built-in thresholds' columns. Otherwise only a host's list knows its units. */
 const UNITS = new Map([
   ['memory_used', '%'],
   ['temperature', '°C'],
@@ -103,7 +103,7 @@ export const unitOf = (metric: string): string =>
   familyUnit(metric) ||
   (/^(container|gpu):/.test(metric) ? (UNITS.get(metric.split(':').at(-1) ?? '') ?? '') : '');
 
-/** Sizes, times and traffic are typed with their unit. */
+/** An example for each unit that the user must type with the value: sizes, rates and times. */
 const EXAMPLES = new Map([
   ['B', '2GiB'],
   ['B/s', '100MB/s'],
@@ -140,16 +140,16 @@ export function thresholdText(values: SettingsTable, metric: string): string {
 
 export const redFrom = (values: SettingsTable): string => amountText(values, 'high', '%');
 
-/** A threshold, or levels as `Medium from 25%, High from 75%`. */
+/** Describes a threshold, or levels as in `Medium from 25%, High from 75%`. */
 export const entryText = (topic: ThresholdPart, { values, target }: EffectiveThreshold): string =>
   topic === 'rules'
     ? thresholdText(values, target.metric)
     : `Medium from ${amountText(values, 'medium', '%')}, High from ${redFrom(values)}`;
 
-/** The hosts that a count leaves out for their narrower threshold. */
+/** The hosts that a threshold's preview leaves out, because they have a more specific threshold. */
 export interface LeftOutHosts {
   readonly hosts: readonly string[];
-  /** Whether the count still includes something with a narrower threshold: single items, or further hosts. */
+  /** Whether the preview still counts some items or hosts that have a more specific threshold. */
   readonly isIncomplete: boolean;
 }
 
@@ -163,7 +163,7 @@ export const REPLAY = {
 const isWholeWeek = ({ covered_ms, from_ms, to_ms }: ThresholdReplay) =>
   covered_ms > 0.98 * (to_ms - from_ms);
 
-/** The count, or why there is none. */
+/** Says how often a threshold would have fired, or why there is no preview. */
 export function replayHeadline(
   replay: ThresholdReplay,
   hasThreshold: boolean,
@@ -194,7 +194,7 @@ export function replayHeadline(
     : `Would have fired ${times(alerts)} in ${time}, for ${format.age(raised_ms)} in total.`;
 }
 
-/** What the count rests on. */
+/** Explains which data the preview is based on. */
 export function replayDetails(replay: ThresholdReplay, leftOut: LeftOutHosts): string {
   const { hosts_read, hosts_with_data, lowest, highest, unit, brief_peaks } = replay;
   if (hosts_with_data === 0) return '';

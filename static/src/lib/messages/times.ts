@@ -1,4 +1,4 @@
-/** The words of fields for a time. */
+/** Defines the texts of the fields in which users type a time. */
 
 const EXAMPLES = {
   last: 'Type 03:00, yesterday 14:00, 10 minutes ago or 2026-11-20 03:00.',

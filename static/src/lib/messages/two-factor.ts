@@ -1,4 +1,4 @@
-/** The words of a user's two-factor authentication in the settings. */
+/** Defines the texts for a user's two-factor authentication settings. */
 
 export const TWO_FACTOR = {
   heading: 'Two-factor authentication (2FA)',

@@ -1,4 +1,4 @@
-/** The words of the uptime of checks and hosts. */
+/** Defines the texts about the uptime of checks and hosts. */
 
 import { lengthOf, timeIn, type BarPart, type RecordedUptime } from '../checks/uptime';
 import * as format from '../format';
@@ -36,12 +36,12 @@ export const PART_NAMES: Readonly<Record<BarPart, string>> = {
   maintenance: 'Maintenance',
 };
 
-/** In the order in which they are named. */
+/** The parts of a bar, in the order in which texts name them. */
 export const NAMED_PARTS = Object.keys(PART_NAMES) as BarPart[];
 
 export const UNKNOWN = 'unknown';
 
-/** `99.987%`, as the server rounded it down. Only a time without an outage has `100%`. */
+/** `99.987%`, already rounded down by the server. Only a time without an outage shows `100%`. */
 export function percent({ percent: value, down_ms }: Times): string {
   if (value === undefined) return UNKNOWN;
   return `${down_ms > 0 ? Math.min(value, 99.999) : value}%`;
@@ -60,7 +60,9 @@ export function summary(times: Times): string {
   return times.percent === undefined ? parts || UNKNOWN : `${percent(times)}: ${parts}`;
 }
 
-/** `5 min of data` if clearly less than the whole time counts; otherwise empty. */
+/**
+ * `5 min of data` if up and down time cover clearly less than the whole period; otherwise empty.
+ */
 export function coverage(total: Times): string {
   const countedMs = total.up_ms + total.down_ms;
   return countedMs > 0 && countedMs < 0.95 * lengthOf(total)

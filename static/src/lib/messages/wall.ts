@@ -1,4 +1,4 @@
-/** The words of the wall display. */
+/** Defines the texts of the wall display. */
 
 import * as format from '../format';
 
@@ -19,5 +19,5 @@ export const handled = (count: number) => `${format.count(count)} acknowledged o
 export const openAlerts = (count: number) =>
   count === 0 ? 'No open alert' : `${format.count(count)} open ${count === 1 ? 'alert' : 'alerts'}`;
 
-/** Follows the number. */
+/** The words after the number of checks that are down. */
 export const checksDown = (count: number) => (count === 1 ? 'check down' : 'checks down');

@@ -1,4 +1,4 @@
-/** Notifications as the tables of the rules have them, and the edits that a form makes of them. */
+/** Reads notification channels from the rules' settings, and converts the channel form to edits. */
 
 import type { Edit, PartSettings } from '../generated';
 import { NOTIFICATION_FORM as MESSAGES } from '../messages/notifications';
@@ -22,31 +22,31 @@ export interface Channel {
   readonly source: 'file' | 'page';
   readonly service: Service;
   readonly table: SettingsTable;
-  /** One for each route that leads to it. */
+  /** The filter of each route that leads to the channel. */
   readonly filters: readonly string[];
   /** The `after` of each of these routes; empty without a delay. */
   readonly delays: readonly string[];
 }
 
-/** The fields of the form that belong to no service. */
+/** The form's fields that are the same for all services. */
 export interface Extras {
-  /** Minutes, or a duration with its unit. */
+  /** The escalation delay: a number of minutes, or a duration with its unit. */
   after: string;
   hasLogLines: boolean;
   summary: string;
   summaryAt: string;
 }
 
-/** What is typed, or the stand-in of a stored secret, by key. */
+/** The value of each field by key: the typed text, or the placeholder of a stored secret. */
 export type ChannelValues = Record<string, string | StoredSecret | undefined>;
 
 export interface ChannelDraft {
   readonly name: string;
   readonly service: Service;
   readonly values: ChannelValues;
-  /** `undefined` leaves its routes as they are. */
+  /** The alerts to send. `undefined` leaves the channel's routes unchanged. */
   readonly scope: RouteScope | undefined;
-  /** Absent leaves them as they are. */
+  /** If absent, the stored extras are kept. */
   readonly extras?: Extras;
 }
 
@@ -65,7 +65,10 @@ function textOf(value: unknown): string {
   return typeof value === 'string' || typeof value === 'number' ? String(value) : '';
 }
 
-/** Its service, with a field such as `headers.X-Key` for each missing secret that has none. */
+/**
+ * A channel's service. If a secret is missing and has no field, such as `headers.X-Key`, a field is
+ * added for it.
+ */
 function serviceFor(table: SettingsTable): Service {
   const service = serviceOf(textOf(table.type));
   const paths = Object.keys(table).flatMap((key) => [
@@ -85,7 +88,7 @@ function serviceFor(table: SettingsTable): Service {
   };
 }
 
-/** Those of the page, then those of the operator's file. */
+/** The channels in the dashboard's file, followed by those in the operator's file. */
 export function channelsOf({ own: operatorFile, page: dashboardFile }: Tables): Channel[] {
   const of = (source: Channel['source'], file: SettingsTable) =>
     Object.keys(tableAt(file, ['reaction'])).map((name) => {
@@ -97,13 +100,13 @@ export function channelsOf({ own: operatorFile, page: dashboardFile }: Tables): 
   return [...of('page', dashboardFile), ...of('file', operatorFile)];
 }
 
-/** Where it sends to, as far as that is no secret. */
+/** The non-secret part of a channel's destination. */
 export function destinationOf({ table }: Channel): string {
   const { to, chat, room, url } = table;
   return textOf(to ?? chat ?? room) || (isHidden(url) ? (url.hint ?? '') : '');
 }
 
-/** `undefined` unless exactly one route leads to it. */
+/** A channel's scope; `undefined` unless exactly one route leads to it. */
 export const singleScopeOf = ({ filters: [first, second] }: Channel): RouteScope | undefined =>
   first === undefined || second !== undefined ? undefined : scopeOf(first);
 
@@ -128,7 +131,7 @@ function keysOf({ hasLogLines, summary, summaryAt }: Extras, service: Service): 
   };
 }
 
-/** `type`, with a number if that name is taken. */
+/** A name for a new channel: its `type`, followed by a number if that is taken. */
 export function freeName(type: string, tables: Tables): string {
   const taken = new Set(channelsOf(tables).map(({ name }) => name));
   let name = type;
@@ -148,7 +151,9 @@ function valueOf(field: ServiceField, typed: ChannelValues[string], stored: unkn
   return typeof field.example === 'number' && /^\d{1,9}$/.test(text) ? Number(text) : text;
 }
 
-/** Takes `name` out of each route, and removes a route that leads nowhere else. */
+/**
+ * The edits that remove the channel `name` from all routes. A route without channels is deleted.
+ */
 function unrouted(dashboardFile: SettingsTable, name: string): Edit[] {
   return routesTo(dashboardFile, name).map((entry) => {
     const to = listAt(entry, 'to').filter((one) => one !== name);
@@ -157,8 +162,8 @@ function unrouted(dashboardFile: SettingsTable, name: string): Edit[] {
 }
 
 /**
- * The edits that store `draft`. Keys without a field stay as they were `before`. Throws `RequestError`
- * for a mistake that the service cannot know.
+ * The edits that save `draft`. Keys without a field keep their values from `before`. Throws
+ * `RequestError` for errors that the observer cannot detect, such as a name that is taken.
  */
 export function editsOf(
   { name, service, values, scope, extras: typed }: ChannelDraft,

@@ -1,4 +1,6 @@
-/** Which alerts a notification gets: the choice in the form, and the filter of its route. */
+/**
+ * Converts between the form's choice of which alerts a channel gets, and the filter of its route.
+ */
 
 import { readLabel } from '../fleet/label';
 import { SCOPE } from '../messages/notifications';
@@ -8,11 +10,11 @@ export const SCOPES = ['all', 'high', 'down', 'offline', 'hosts', 'label', 'filt
 
 export interface RouteScope {
   kind: (typeof SCOPES)[number];
-  /** What is typed for hosts, a label or a filter. */
+  /** The typed hosts, label or filter. */
   text: string;
 }
 
-/** Where a refusal of the filter is. */
+/** The settings path at which errors in the filter are reported. */
 export const FILTER_PATH = ['route', '*', 'where'];
 
 const FILTERS = {
@@ -24,7 +26,9 @@ const FILTERS = {
 
 const HOST = /^[\w.*?-]+$/;
 
-/** The filter of `scope`; empty for every alert. Throws `RequestError` for a wrong text. */
+/**
+ * The route filter for a scope; empty for all alerts. Throws `RequestError` for an invalid text.
+ */
 export function filterOf({ kind, text }: RouteScope): string {
   if (kind === 'hosts') {
     const hosts = text.split(/[\s,]+/).filter(Boolean);
@@ -42,11 +46,11 @@ export function filterOf({ kind, text }: RouteScope): string {
   throw validationError(FILTER_PATH, SCOPE.fields[kind].wrong);
 }
 
-/** Filters give other signs a meaning. */
+/** Quotes a value that has characters with a special meaning in filters. */
 const quoted = (value: string) =>
   /^[\w./-]+$/.test(value) ? value : `"${value.replace(/["\\*?]/g, '\\$&')}"`;
 
-/** The choice that gives `filter`. */
+/** The scope that produces `filter`; the inverse of `filterOf`. */
 export function scopeOf(filter: string): RouteScope {
   const kind = (['all', 'high', 'down', 'offline'] as const).find((one) => FILTERS[one] === filter);
   if (kind !== undefined) return { kind, text: '' };

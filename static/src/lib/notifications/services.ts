@@ -1,16 +1,19 @@
-/** The services that can be notified. `make reference` generates the list from the observer’s presets. */
+/**
+ * Lists the services that a channel can notify. `make reference` generates `services.json` from the
+ * observer's presets.
+ */
 
 import services from './services.json';
 
 export interface ServiceField {
   readonly key: string;
   readonly label: string;
-  /** A good value, which also says whether the key takes a text, a number or a list. */
+  /** An example value. Its type also says whether the key takes a text, a number or a list. */
   readonly example: string | number | readonly string[];
   readonly hint?: string;
   readonly secret?: boolean;
   readonly optional?: boolean;
-  /** It stands under "More". */
+  /** Whether the field is shown under "More options". */
   readonly rare?: boolean;
   readonly choices?: readonly string[];
 }
@@ -23,10 +26,10 @@ export interface Service {
 
 export const SERVICES: readonly Service[] = services;
 
-/** A type without a form, such as `exec`, has no fields. */
+/** The service of a channel type. A type without a form, such as `exec`, has no fields. */
 export const serviceOf = (type: string): Service =>
   SERVICES.find((one) => one.type === type.toLowerCase()) ?? { type, name: type, fields: [] };
 
-/** Services that open an incident for each message take only alerts. */
+/** Whether a service can receive summary reports. Some would open an incident for each one. */
 export const takesSummary = ({ type }: Service): boolean =>
   !['pagerduty', 'opsgenie', 'jsm', 'alertmanager'].includes(type);

@@ -1,4 +1,4 @@
-/** Users, links and tokens as reactive state, and the ways to change them. */
+/** Holds users, access links and API tokens as reactive state, and changes them. */
 
 import type { AccountEdited, People, Person, SettingsOverview } from '../generated';
 import { failure } from '../messages/settings';
@@ -6,10 +6,10 @@ import { RequestError, send } from '../request';
 import { announce } from './saved';
 
 export class Accounts {
-  /** `undefined` until they are read. */
+  /** `undefined` until they have loaded. */
   all: readonly Person[] | undefined = $state.raw();
   isLocked = $state(false);
-  /** Why they could not be read. */
+  /** Why the accounts could not be loaded. */
   problem = $state('');
 
   async load(): Promise<void> {
@@ -27,7 +27,7 @@ export class Accounts {
     }
   }
 
-  /** The links and tokens that end with the account `name`. */
+  /** The links and tokens that are revoked when the account `name` is removed. */
   madeBy(name: string): string[] {
     const made = (this.all ?? []).filter((one) => one.made_by === name);
     return made.flatMap((one) => [one.name, ...this.madeBy(one.name)]);
@@ -39,8 +39,8 @@ export class Accounts {
   }
 
   /**
-   * Changes the account `name` as it is listed; a change of somebody else since then is a conflict.
-   * Throws `RequestError`.
+   * Changes the account `name`. It is a conflict if somebody else has changed it since the list was
+   * loaded. Throws `RequestError`.
    */
   change(name: string, method: string, part: string, body?: object): Promise<AccountEdited> {
     const seen = this.all?.find((one) => one.name === name)?.revision;
@@ -55,7 +55,10 @@ export class Accounts {
     return edited;
   }
 
-  /** Also a refusal reads the list again: it may name a change of somebody else. */
+  /**
+   * Sends a change, and reloads the list even on an error, which may be due to another user's
+   * change.
+   */
   async #sending(method: string, path: string, body?: object): Promise<AccountEdited> {
     try {
       return await send<AccountEdited>(method, `people/${path}`, body);

@@ -1,4 +1,4 @@
-/** A request of a form, and the field at which its refusal is shown. */
+/** Runs a form's request, and shows its error beside the field that caused it. */
 
 import { getContext, setContext } from 'svelte';
 import { SvelteSet } from 'svelte/reactivity';
@@ -6,7 +6,7 @@ import { failure } from '../messages/settings';
 import { RequestError } from '../request';
 import { isWithin, type Path } from './values';
 
-/** A mistake that the form finds itself. */
+/** Builds an error for input that the form rejects itself. */
 export const validationError = (field: Path, message: string): RequestError =>
   new RequestError(message, 400, message, { field });
 
@@ -32,7 +32,7 @@ export class Form {
     }
   }
 
-  /** Notes that a field shows the refusals at `path`, until the result is called. */
+  /** Registers a field that shows the errors at `path`. Returns a function that unregisters it. */
   add(path: Path): () => void {
     this.#fields.add(path);
     return () => {
@@ -44,14 +44,14 @@ export class Form {
     return this.error && isWithin(this.error.field, path) ? failure(this.error) : '';
   }
 
-  /** The refusal that no field shows. */
+  /** The message of an error that no field shows; otherwise empty. */
   get problem(): string {
     const isShown = [...this.#fields].some((path) => this.problemAt(path) !== '');
     return this.error && !isShown ? failure(this.error) : '';
   }
 }
 
-/** Gives `form` to the fields below the calling component. */
+/** Provides `form` to the fields inside the calling component, as Svelte context. */
 export const provideForm = (form: Form): Form => setContext(Form, form);
 
 export const surroundingForm = (): Form | undefined => getContext(Form);

@@ -1,4 +1,4 @@
-/** The logs of all parts, of people and of machines, as one list. */
+/** Merges the change logs of all settings parts, of users and of hosts into one list. */
 
 import type { Change, SettingsChanges } from '../generated';
 import { CHANGES } from '../messages/changes';
@@ -7,19 +7,19 @@ import { failure } from '../messages/settings';
 import { RequestError, send } from '../request';
 
 export interface LogEntry {
-  /** The route that undoes it, which also tells it from all others. */
+  /** The API route that undoes the change. It also serves as the entry's unique key. */
   readonly route: string;
-  /** The same for the changes that one rename or removal made. */
+  /** Identifies the operation. All changes from one rename or removal share it. */
   readonly operation: string;
   readonly at_ms: number;
   readonly by: string;
   readonly lines: readonly string[];
-  /** What only followed a rename. */
+  /** The changes that were only consequences of a rename. */
   readonly sideEffects: readonly string[];
   readonly canUndo: boolean;
 }
 
-/** An entry that the server has put into words. */
+/** A change that the server has already described in text. */
 interface DescribedChange {
   readonly id: number;
   readonly at_ms: number;
@@ -44,7 +44,7 @@ function entriesOf(
     by,
     lines: part_of?.is_rename ? [] : describeEdits(part, edits),
     sideEffects: part_of?.is_rename ? describeEdits(part, edits) : [],
-    // Operators see the entries of the status page, and change only its notes and incidents.
+    // Operators see all changes of the status page, but may undo only those of notes and incidents.
     canUndo:
       !undone.has(id) &&
       !part_of?.is_rename &&
@@ -68,7 +68,9 @@ export function merged(entries: readonly LogEntry[]): LogEntry[] {
   return [...operations.values()].reverse();
 }
 
-/** Newest first, and why some logs are missing. */
+/**
+ * Loads all logs. Returns their entries, newest first, and the errors of those that failed to load.
+ */
 export async function readLog(
   isAdmin: boolean,
 ): Promise<{ entries: LogEntry[]; problems: string[] }> {

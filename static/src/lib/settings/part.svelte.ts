@@ -1,4 +1,4 @@
-/** The settings of each part as reactive state, and the ways to change them. */
+/** Holds each part of the settings as reactive state, and saves, tests and undoes changes. */
 
 import { untrack } from 'svelte';
 import type {
@@ -14,7 +14,7 @@ import { RequestError, send } from '../request';
 import { announce } from './saved';
 import { valueAt, type Path, type SettingsTable } from './values';
 
-/** Where a value comes from. */
+/** Where a value comes from: the dashboard's file (`page`), the operator's file, or the default. */
 export type ValueSource = 'page' | 'file' | 'default';
 
 /** How many forms are open. */
@@ -22,9 +22,9 @@ let forms = 0;
 
 export class Part {
   readonly name: SettingsPart;
-  /** `undefined` until it is read. */
+  /** `undefined` until it has loaded. */
   state: PartSettings | undefined = $state.raw();
-  /** Why it could not be read. */
+  /** Why the settings could not be loaded. */
   problem = $state('');
   /** The revision from which the open form took its values. */
   #seen: number | undefined;
@@ -34,12 +34,12 @@ export class Part {
     this.name = name;
   }
 
-  /** Whether an operator has forbidden changes on the page. */
+  /** Whether the operator has locked editing in the dashboard. */
   get isLocked(): boolean {
     return this.state?.editing === 'locked';
   }
 
-  /** The page's value, or else that of the operator's file. */
+  /** The value in the dashboard's file, or else in the operator's file. */
   value(path: Path): unknown {
     return valueAt(this.state?.page, path) ?? valueAt(this.state?.own, path);
   }
@@ -64,7 +64,7 @@ export class Part {
     }
   }
 
-  /** Resolves when the edits are in force and `state` has them. Throws `RequestError`. */
+  /** Resolves when the edits are active and `state` includes them. Throws `RequestError`. */
   async change(edits: readonly Edit[]): Promise<Change> {
     const seen = this.#seen ?? this.state?.revision;
     const change = await this.#changing<Change>('changes', { seen, edits });
@@ -72,7 +72,7 @@ export class Part {
     return change;
   }
 
-  /** `undefined` when there was nothing to change. */
+  /** Saves a threshold. Returns `undefined` when there was nothing to change. */
   async changeThreshold(
     target: ThresholdTarget,
     values: SettingsTable | null,
@@ -85,12 +85,12 @@ export class Part {
     return this.#changing(`changes/${id}/undo`);
   }
 
-  /** Tests `name` as it would be with `edits`. Throws `RequestError`. */
+  /** Tests the channel `name` with `edits` applied, without saving them. Throws `RequestError`. */
   trial(name: string, edits: readonly Edit[] = []): Promise<TrialResult> {
     return send('POST', `settings/${this.name}/trial`, { name, edits });
   }
 
-  /** Notes the revision that a form begins with; without a form forgets it. */
+  /** Remembers the current revision when a form opens, and forgets it when no form is open. */
   pinRevision(): void {
     this.#seen = forms > 0 ? (this.#seen ?? untrack(() => this.state?.revision)) : undefined;
   }
@@ -105,7 +105,7 @@ export class Part {
       await catchUp();
       return change;
     } catch (error) {
-      // They were told of the other change, and may now save over it.
+      // The user is now shown the conflict, so a second attempt may overwrite the other change.
       if (error instanceof RequestError && error.status === 409) await catchUp();
       throw error;
     }
@@ -120,13 +120,16 @@ export const PARTS: Readonly<Record<SettingsPart, Part>> = {
   status: new Part('status'),
 };
 
-/** The settings of a part, which are read again now. Call it once, when a component is set up. */
+/** Returns a part of the settings, and starts to reload it. Call it once, during setup. */
 export function settingsOf(name: SettingsPart): Part {
   void PARTS[name].load();
   return PARTS[name];
 }
 
-/** While a form is open, what others change is a conflict, even if it is read meanwhile. */
+/**
+ * Pins all parts' revisions until the returned function is called. While a form is open, another
+ * user's change then causes a conflict, even if the settings are reloaded meanwhile.
+ */
 export function pinRevisions(): () => void {
   const count = (step: number) => {
     forms += step;

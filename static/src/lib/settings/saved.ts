@@ -1,4 +1,4 @@
-/** The note at the bottom of the page about the last change. */
+/** Shows the toast at the bottom of the dashboard that confirms the last change. */
 
 import { mount, unmount } from 'svelte';
 import Saved from '../../components/settings/Saved.svelte';

@@ -1,4 +1,6 @@
-/** The entries and notes of the status page, as its two files have them. */
+/**
+ * Reads and edits the status page's entries and notes in the dashboard's and the operator's file.
+ */
 
 import type { Edit } from '../generated';
 import { isTable, valueAt } from '../settings/values';
@@ -6,7 +8,7 @@ import { isTable, valueAt } from '../settings/values';
 export interface StatusEntry {
   readonly check?: string;
   readonly host?: string;
-  /** What visitors read. */
+  /** The public name, which visitors see. */
   readonly name: string;
   readonly group?: string;
 }
@@ -27,14 +29,16 @@ export interface Withdrawal {
 export interface EntryRow {
   readonly kind: 'check' | 'host';
   readonly subject: string;
-  /** Its name on the status page now. */
+  /** The name under which the entry is currently published. */
   readonly published?: string;
   isShown: boolean;
   name: string;
   group: string;
 }
 
-/** The tables of a list that have the text `needed`. A file that was edited by hand may have others. */
+/**
+ * The tables in the list `key` whose `needed` key is a string. A hand-edited file may have others.
+ */
 function listAt(file: unknown, key: string, needed: string): unknown[] {
   const list = valueAt(file, [key]);
   const isGood = (one: unknown) => isTable(one) && typeof one[needed] === 'string';
@@ -70,7 +74,7 @@ export function rowOf({ check, host, name, group }: StatusEntry): EntryRow {
 
 export const keyOf = ({ kind, subject }: EntryRow): string => `${kind} ${subject}`;
 
-/** Names with the same letters and digits mean the same entry. */
+/** Normalises a name. Names with the same letters and digits refer to the same entry. */
 const slug = (name: string) =>
   name
     .toLowerCase()
@@ -83,7 +87,9 @@ const listEdit = (key: string, list: readonly unknown[]): Edit => ({
   value: list.length > 0 ? list : null,
 });
 
-/** The `notes` under the new names of `rows`. A note goes with the last entry that it is about. */
+/**
+ * Updates `notes` for renamed and removed entries. A note is dropped when all its entries are gone.
+ */
 export function updatedNotes(notes: readonly Note[], rows: readonly EntryRow[]): Note[] {
   const renamed = (name: string) => {
     const row = rows.find(({ published }) => published && slug(published) === slug(name));
@@ -97,7 +103,7 @@ export function updatedNotes(notes: readonly Note[], rows: readonly EntryRow[]):
   });
 }
 
-/** The edits that make `dashboardFile` show `rows`; none for a list that stays as it is. */
+/** The edits that make `dashboardFile` show `rows`. An unchanged list gets no edit. */
 export function editsFor(dashboardFile: unknown, rows: readonly EntryRow[]): Edit[] {
   const entry = ({ kind, subject, name, group }: EntryRow) => ({
     [kind]: subject,

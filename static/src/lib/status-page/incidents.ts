@@ -1,9 +1,9 @@
-/** The incidents that the status page shows, and the notes that join them. */
+/** Loads the incidents on the status page, and builds the notes that are attached to them. */
 
 import { request } from '../request';
 import type { Note, Withdrawal } from './entries';
 
-/** Of `status.json`. */
+/** An incident as `status.json` lists it. */
 export interface Incident {
   readonly id: string;
   readonly from_ms: number;
@@ -11,18 +11,21 @@ export interface Incident {
   readonly about: readonly string[];
 }
 
-/** The most that a form offers. */
+/** The maximum number of incidents that a form lists. */
 const MAX_INCIDENTS = 5;
 
 export const statusAddress = (): string => new URL('status/', document.baseURI).href;
 
-/** Throws `RequestError`. */
+/** Loads all incidents from the public status page. Throws `RequestError`. */
 export async function allIncidents(): Promise<Incident[]> {
   const page = await request(`${statusAddress()}status.json`, { cache: 'no-store' }, fetch);
   return (page as { incidents: Incident[] }).incidents;
 }
 
-/** Each incident once, the newest first. Of a withdrawn one, only the time in its id may be known. */
+/**
+ * Adds the withdrawn incidents, without duplicates, and sorts the newest first. For a withdrawn
+ * incident, only the start time in its id may be known.
+ */
 export function withWithdrawn(
   incidents: readonly Incident[],
   withdrawn: readonly Withdrawal[],
@@ -36,14 +39,17 @@ export function withWithdrawn(
   return [...byId.values()].sort((a, b) => b.from_ms - a.from_ms);
 }
 
-/** Those that last first, then the newest. Throws `RequestError`. */
+/** The incidents for a form: ongoing ones first, then the newest. Throws `RequestError`. */
 export async function loadIncidents(): Promise<Incident[]> {
   const incidents = await allIncidents();
   const hasEnded = ({ until_ms }: Incident) => Number(until_ms !== undefined);
   return incidents.toSorted((a, b) => hasEnded(a) - hasEnded(b)).slice(0, MAX_INCIDENTS);
 }
 
-/** A note joins the incident that ran at its time. Without an incident it is an announcement. */
+/**
+ * Builds a note. The status page attaches a note to an incident by its time, so that is set inside
+ * the incident. A note without an incident is an announcement.
+ */
 export function newNote(text: string, incident: Incident | undefined, nowMs: number): Note {
   const atMs = incident ? (incident.until_ms ?? Math.max(incident.from_ms, nowMs)) : nowMs;
   const at = new Date(atMs).toISOString().replace(/\.\d+Z$/, 'Z');

@@ -1,15 +1,15 @@
-/** Turns a picked image into the logo of the status page. */
+/** Converts an uploaded image to the status page's logo. */
 
 import { MAX_LOGO_BYTES } from '../generated/constants';
 import { LOGO } from '../messages/status-page';
 import { validationError } from '../settings/form.svelte';
 
-/** The most room that the status page gives it, in CSS pixels. */
+/** The logo's maximum size on the status page, in CSS pixels. */
 const MAX_SIZE = { width: 240, height: 48 };
 
 const MAX_FILE_BYTES = 20 * 1024 * 1024;
 
-/** The content security policy allows images from data URLs, but not from blobs. */
+/** Loads an image through a data URL, because the content security policy forbids blob URLs. */
 async function decoded(file: File): Promise<HTMLImageElement> {
   const reader = new FileReader();
   await new Promise((resolve) => {
@@ -33,13 +33,16 @@ function asPng(image: HTMLImageElement, density: number): string {
   return canvas.toDataURL('image/png');
 }
 
-/** A data URL that the server accepts, also for an SVG or a large photo. Throws `RequestError`. */
+/**
+ * Scales any image, even an SVG or a large photo, to a PNG data URL that the server accepts. Throws
+ * `RequestError`.
+ */
 export async function logoOf(file: File): Promise<string> {
   if (file.size > MAX_FILE_BYTES) throw validationError(['logo'], LOGO.tooLarge(file.name));
   try {
     const image = await decoded(file);
     const sharp = asPng(image, 2);
-    // At single density even uncompressed pixels are within the limit.
+    // Fall back to single density, where even uncompressed pixels are within the limit.
     return (sharp.length * 3) / 4 <= MAX_LOGO_BYTES ? sharp : asPng(image, 1);
   } catch {
     throw validationError(['logo'], LOGO.unreadable(file.name));

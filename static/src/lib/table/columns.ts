@@ -1,4 +1,4 @@
-/** The columns of the table, their widths, and how the table is sorted by them. */
+/** Defines the host table's columns, their widths and their sort directions. */
 
 import { COMPARED } from '../filter/filter';
 import type { Columns } from '../fleet/store';
@@ -30,25 +30,25 @@ export const metricColumn = (name: string): MetricColumn => `metric:${name}`;
 export const metricOf = (column: MetricColumn): string => column.slice('metric:'.length);
 export const isMetricColumn = (text: string): text is MetricColumn => /^metric:./s.test(text);
 
-/** More would not fit, and the filter may need metrics, too. */
+/** More would not fit, and the filter may need some of the metrics that the server allows. */
 export const MAX_METRIC_COLUMNS = 8;
 
-/** The column of one label. Choosing `labels` shows as many of them as have room. */
+/** The column of one label. The column `labels` expands to as many of these as fit. */
 export type LabelColumn = `label:${string}`;
 
 export const labelColumn = (name: string): LabelColumn => `label:${name}`;
 export const labelOf = (column: LabelColumn): string => column.slice('label:'.length);
 export const isLabelColumn = (text: string): text is LabelColumn => text.startsWith('label:');
 
-/** A percentage with a bar. */
+/** Whether a column shows a percentage with a bar. */
 export const isUsage = (column: string): column is 'cpu' | 'memory' | 'swap' | 'disk' =>
   ['cpu', 'memory', 'swap', 'disk'].includes(column);
 
-/** A plain value, which is aligned to the right. */
+/** Whether a column shows a plain value, which is aligned to the right. */
 export const isNumber = (column: string): boolean =>
   !isUsage(column) && !isLabelColumn(column) && !['name', 'level', 'chart'].includes(column);
 
-/** The first letter of each is a key that sorts by it. */
+/** The columns that have a sort shortcut, which is their first letter. */
 export const SORT_SHORTCUTS = ['cpu', 'memory', 'disk'] as const;
 
 /** What a list can be sorted by. */
@@ -67,10 +67,10 @@ export const DEFAULT_COLUMNS: readonly HostColumn[] = [
   'labels',
 ];
 
-/** A card has room for four values in a line. */
+/** The default columns on a phone, where a card fits four values in a line. */
 export const CARD_COLUMNS = DEFAULT_COLUMNS.filter((one) => one !== 'load' && one !== 'received');
 
-/** The least width of a column in rem, and its share of the width that is left. */
+/** A column's minimum width in rem, and its share of the remaining width. */
 interface Width {
   readonly min: number;
   readonly share: number;
@@ -96,7 +96,7 @@ export const WIDTHS: Readonly<Record<FixedColumn, Width>> = {
 export const widthOfColumn = (column: HostColumn): Width =>
   isMetricColumn(column) ? { min: 7.5, share: 4 } : WIDTHS[column];
 
-/** Where the store has the figures of a column; the other columns are sorted in their own way. */
+/** The store's array for each column that has one. `sort.ts` handles the other columns itself. */
 export const SORT_COLUMN: Readonly<Partial<Record<SortKey, keyof Columns>>> = COMPARED;
 
 export function isSortKey(text: string | undefined): text is SortKey {
@@ -112,7 +112,10 @@ export function firstDirection(key: SortKey): Direction {
   return key === 'name' || key === 'uptime' || key.startsWith('label') ? 'ascending' : 'descending';
 }
 
-/** Reads columns from the address; the name always comes first. Without a known column: the default. */
+/**
+ * Parses the columns in a URL. The name always comes first. Without a known column, returns
+ * `defaults`.
+ */
 export function parseColumns(
   text: string | undefined,
   defaults = DEFAULT_COLUMNS,
@@ -122,7 +125,10 @@ export function parseColumns(
   return text === undefined || chosen.length === 1 ? defaults : chosen;
 }
 
-/** Metrics stand behind the other values, in the order in which they were chosen. */
+/**
+ * Sorts columns into their fixed order. Metric columns follow the other values, in the order
+ * chosen.
+ */
 function inOrder(named: readonly string[]): HostColumn[] {
   const metrics = [...new Set(named)].filter(isMetricColumn).slice(0, MAX_METRIC_COLUMNS);
   return COLUMNS.flatMap((column) => [
@@ -131,7 +137,7 @@ function inOrder(named: readonly string[]): HostColumn[] {
   ]);
 }
 
-/** Writes columns for the address; `undefined` for the default. */
+/** Formats columns for the URL; `undefined` for the default columns. */
 export function formatColumns(
   columns: readonly HostColumn[],
   defaults = DEFAULT_COLUMNS,
@@ -151,7 +157,7 @@ export function fitting(
 ): HostColumn[] {
   const fits: HostColumn[] = [];
   let taken = 0;
-  // A metric is there only because somebody chose it.
+  // Metric columns rank high, because the user has explicitly added them.
   const byImportance = BY_IMPORTANCE.toSpliced(2, 0, ...columns.filter(isMetricColumn));
   for (const column of byImportance.filter((one) => columns.includes(one))) {
     taken += widthOfColumn(column).min + gapRem;

@@ -1,4 +1,4 @@
-/** Sizes of the rows and cards of the table, in rem, for scripts and style sheets. */
+/** Computes the sizes of the host table's rows, columns and cards, in rem. */
 
 import type { Catalogue } from '../filter/catalogue';
 import {
@@ -13,43 +13,45 @@ import {
 /** Height of a row. */
 export const LINE_REM = 3.25;
 
-/** Room between two columns. */
+/** The gap between two columns. */
 export const GAP_REM = 1;
 
-/** Height of a card without figures: name, status and padding. */
+/** The height of a card without metrics: name, status and padding. */
 const CARD_REM = 1.25 + 1.8 + 0.7;
 
 const CARD_LINE_REM = 2.5;
 const METRICS_PER_LINE = 4;
 
-/** Labels get columns only when the status has this much extra room to say what is wrong. */
+/**
+ * Labels get columns only if the status column keeps this much extra space to describe problems.
+ */
 const STATUS_REM = 16;
 
-/** The box that picks a host, before its name. */
+/** The width of the checkbox before a host's name. */
 const PICK_REM = 1.6;
 
-/** One very long text must not push all figures out of the table. */
+/** One very long name or label must not push all metrics out of the table. */
 const MAX_NAME_REM = 32;
 const MAX_LABEL_REM = 12;
 
-/** Measures a text of one rem in size. */
+/** Measures the width of a text at a font size of one rem. */
 export type TextWidth = (text: string, isBold?: boolean) => number;
 
 export interface TableLayout {
   readonly shown: readonly (HostColumn | LabelColumn)[];
-  /** Chosen columns without room. */
+  /** The chosen columns that do not fit. */
   readonly hidden: readonly HostColumn[];
   /** `grid-template-columns` of a row. */
   readonly template: string;
 }
 
-/** The width in which the name of every host is whole. */
+/** The width that fits the longest host name. */
 function nameRem({ longestName }: Catalogue, widthOf: TextWidth): number {
   const needed = PICK_REM + 0.95 * widthOf(longestName, true);
   return Math.min(MAX_NAME_REM, Math.max(WIDTHS.name.min, Math.ceil(needed * 2) / 2));
 }
 
-/** Room goes to the names first, then to the figures, then to a column for each label. */
+/** Assigns width to the names first, then to the metrics, and then to a column for each label. */
 export function layOutTable(
   columns: readonly HostColumn[],
   catalogue: Catalogue,
@@ -70,9 +72,9 @@ export function layOutTable(
   }
   for (const [label, values] of columns.includes('labels') ? catalogue.labels : []) {
     const longest = [...values.keys()].reduce((a, b) => (b.length > a.length ? b : a), '');
-    // A tag has no values.
+    // A tag has no values, so it gets no column.
     if (longest === '') continue;
-    // A value has padding, a heading the arrow of the order.
+    // A value needs padding, and a heading needs space for the sort arrow.
     const needed = Math.max(0.8 * widthOf(longest) + 0.7, 0.8 * widthOf(label, true) + 0.9);
     const min = Math.min(MAX_LABEL_REM, Math.ceil(needed * 10) / 10);
     available -= min + GAP_REM;

@@ -1,4 +1,4 @@
-/** Lets the rows on the screen follow their hosts; all other hosts cost nothing. */
+/** Notifies the visible rows of their hosts' samples. Hosts without a visible row cost nothing. */
 
 import type { Fleet } from '../fleet/fleet.svelte';
 
@@ -10,7 +10,7 @@ export class LiveRows {
     this.#fleet = fleet;
   }
 
-  /** Follows the fleet until the returned function is called. */
+  /** Listens to the fleet until the returned function is called. */
   start(): () => void {
     return this.#fleet.onChange((indices) => {
       for (const index of indices) this.#onSample.get(index)?.();
@@ -18,8 +18,9 @@ export class LiveRows {
   }
 
   /**
-   * Calls `onSample` at each sample of a host until the returned function is called. That function
-   * must write no signal: Svelte would keep what a clean-up writes in memory.
+   * Calls `onSample` for each sample of a host, until the returned function is called. That
+   * function must not write a signal, because Svelte would keep in memory whatever an effect's
+   * clean-up writes.
    */
   subscribe(index: number, onSample: () => void): () => void {
     this.#onSample.set(index, onSample);

@@ -17,8 +17,8 @@ import {
 } from './columns';
 
 /**
- * Sorts a copy of `indices`. Equal hosts are in the order of their names, so that they do not keep
- * changing places; hosts without the figure come last in either direction.
+ * Sorts a copy of `indices`. Ties are sorted by name, so that rows do not keep swapping. Hosts
+ * without the value come last in either direction.
  */
 export function sorted(
   indices: Uint32Array,
@@ -41,7 +41,9 @@ export function sorted(
   });
 }
 
-/** The figure of each host, by index; read only once, however often hosts are compared. */
+/**
+ * Each host's sort value, by index. Reading it once is cheaper than reading it in each comparison.
+ */
 function sortValuesOf(
   indices: Uint32Array,
   key: Exclude<SortKey, 'name'>,
@@ -84,7 +86,9 @@ function sortValueOf(
   return (index) => column[index] ?? NaN;
 }
 
-/** A removed host keeps its row while the order is held. Indices from here on stand for no host. */
+/**
+ * The first placeholder index. A removed host gets one to keep its row while the order is frozen.
+ */
 const REMOVED = 2 ** 31;
 
 export interface ListRequest {
@@ -92,16 +96,16 @@ export interface ListRequest {
   readonly direction: Direction;
   /** The filter's text. */
   readonly filter: string;
-  /** The host whose name was typed: `db-1` comes before a busier `db-10`. */
+  /** The host whose name was typed, which is listed first: `db-1` comes before a busier `db-10`. */
   readonly first?: number | undefined;
 }
 
 export class HostOrder {
   readonly #ranks = new NameRanks();
-  /** By name: a new snapshot of the fleet may give the indices to other hosts. */
+  /** Freezes the order by name, because a new snapshot may assign the indices to other hosts. */
   readonly #names = new FreezableList<string>((name) => name);
 
-  /** Indices of `hosts` in the order to list them in. */
+  /** Returns the indices of `hosts` in display order. */
   next(
     hosts: Uint32Array,
     request: ListRequest,

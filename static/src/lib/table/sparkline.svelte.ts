@@ -10,7 +10,7 @@ import type { ChartColours } from '../theme.svelte';
 const SPAN_MS = 120_000;
 const SPAN_INTERVALS = 24;
 
-/** Between two points further apart than this many intervals is a gap. */
+/** The line has a gap between two points that are more than this many intervals apart. */
 const GAP_INTERVALS = 1.5;
 
 const LINE_WIDTH = 1.25;
@@ -114,7 +114,7 @@ interface TimedPoint {
   readonly percentage: number;
 }
 
-/** Points from a time on, split at gaps. */
+/** The points since `fromMs`, split into runs at the gaps. */
 export function runs(series: CpuSeries, fromMs: number, gapMs: number): TimedPoint[][] {
   const found: TimedPoint[][] = [];
   let beforeMs = -Infinity;

@@ -1,4 +1,6 @@
-/** The order and the columns of the table: from the address, or else as the user chose them last. */
+/**
+ * Holds the host table's sort order and columns, from the URL or else from the user's last choice.
+ */
 
 import { MediaQuery } from 'svelte/reactivity';
 import { OrderFreeze } from '../order-freeze.svelte';
@@ -20,36 +22,36 @@ class Table {
   readonly #phone = new MediaQuery('(width <= 40rem)');
   #storedOrder = $state.raw({ sort: loadChoice('sort'), order: loadChoice('order') });
   #storedColumns = $state(loadChoice('columns'));
-  /** Column and direction belong together: they never come from different sources. */
+  /** The sort column and direction always come from the same source: the URL or the storage. */
   readonly #order = $derived(
     (route.query.sort ?? route.query.order) === undefined ? this.#storedOrder : route.query,
   );
 
   /** The listed hosts in their order, while the table is shown. */
   listed: (() => ArrayLike<number>) | undefined;
-  /** Holds the order while the list is in use. */
+  /** Freezes the order while the list is in use. */
   readonly orderFreeze = new OrderFreeze();
   readonly sortKey: SortKey = $derived(isSortKey(this.#order.sort) ? this.#order.sort : 'level');
   readonly direction: Direction = $derived.by(() => {
     const { order } = this.#order;
     return order === 'ascending' || order === 'descending' ? order : firstDirection(this.sortKey);
   });
-  /** By itself, so that other changes of the address make no new list of columns. */
+  /** Derived separately, so that other changes of the URL do not create a new list of columns. */
   readonly #columnsText = $derived(route.query.columns ?? this.#storedColumns);
-  /** As in the style sheet: a phone shows cards. */
+  /** Whether hosts are shown as cards. The breakpoint is the style sheet's for phones. */
   readonly isCards = $derived(this.#phone.current);
   readonly defaults = $derived(this.isCards ? CARD_COLUMNS : DEFAULT_COLUMNS);
   readonly columns: readonly HostColumn[] = $derived(
     parseColumns(this.#columnsText, this.defaults),
   );
-  /** Chosen columns without room. */
+  /** The chosen columns that do not fit. */
   hidden: readonly HostColumn[] = $state.raw([]);
 
   /** Without a direction, sorting by the same column again reverses the order. */
   sortBy(key: SortKey, direction?: Direction): void {
     const reversed = this.direction === 'ascending' ? 'descending' : 'ascending';
     const next = orderQuery(key, direction ?? (key === this.sortKey ? reversed : undefined));
-    // The back button must find the present order in the address, as the stored one changes now.
+    // Write the old order to the URL first. The stored one changes, and the back button needs it.
     route.change(orderQuery(this.sortKey, this.direction), 'replace');
     route.change(next);
     this.#storedOrder = next;

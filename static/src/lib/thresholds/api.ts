@@ -11,13 +11,18 @@ import type { SettingsTable } from '../settings/values';
 
 export type ThresholdPart = 'rules' | 'levels';
 
-/** The fields of a form know only their key, not where the file has it. */
+/**
+ * Rethrows a validation error with only the last key of its path, which is all that a field knows.
+ */
 function atKey(error: unknown): never {
   if (!(error instanceof RequestError) || error.status !== 400) throw error;
   throw validationError(error.field.slice(-1), error.serverMessage ?? error.message);
 }
 
-/** Changes these keys of each topic, or removes the dashboard’s entry with `null`. Throws `RequestError`. */
+/**
+ * Saves the given keys of the threshold and of the levels. `null` removes the dashboard's entry.
+ * Throws `RequestError`.
+ */
 export async function save(
   target: ThresholdTarget,
   values: Readonly<Partial<Record<ThresholdPart, SettingsTable | null>>>,
@@ -63,6 +68,6 @@ export function whileTyping<Body>(
   );
 }
 
-/** Follows the threshold of `target`, while there is one. */
+/** Loads the threshold of `target`, and reloads it when that changes. `false` loads nothing. */
 export const detailOf = (topic: ThresholdPart, target: () => ThresholdTarget | false) =>
   whileTyping<ThresholdDetail>(`settings/${topic}/threshold`, target);

@@ -1,4 +1,4 @@
-/** The fields of the threshold form, and the table that they make. Pure. */
+/** Defines the fields of the threshold form, and converts their texts to a settings table. Pure. */
 
 import type { SettingsTable } from '../settings/values';
 
@@ -6,9 +6,9 @@ export interface RuleField {
   readonly key: string;
   readonly label: string;
   readonly isTime?: boolean;
-  /** It stands under "More options". */
+  /** Whether the field is shown under "More options". */
   readonly isRare?: boolean;
-  /** The key whose change resets it. */
+  /** The key of another field. Changing that field resets this one. */
   readonly resetBy?: string;
 }
 
@@ -30,7 +30,10 @@ export function textOf(values: SettingsTable, key: string): string {
   return typeof value === 'string' || typeof value === 'number' ? String(value) : '';
 }
 
-/** `undefined` unless the text is a plain number, or a percentage. `1,5` is one, and `1,500` is not. */
+/**
+ * Parses a plain number or a percentage; otherwise `undefined`. `1,5` has a decimal comma, but
+ * `1,500` is ambiguous and not parsed.
+ */
 export function numberOf(text: string): number | undefined {
   const [, digits] = /^\s*(-?\d+(?:\.\d+|,\d\d?)?)\s*%?\s*$/.exec(text) ?? [];
   return digits === undefined ? undefined : Number(digits.replace(',', '.'));
@@ -39,7 +42,7 @@ export function numberOf(text: string): number | undefined {
 export const isOn = (values: SettingsTable): boolean =>
   ('raise' in values || 'raise_below' in values) && values.enabled !== false;
 
-/** What is `typed`, or else what applies now. */
+/** The text of each field: what was `typed`, or else the `effective` value. */
 export function draftOf(effective: SettingsTable, typed: TypedValues): TypedValues {
   const text = ({ key, resetBy = '' }: RuleField) =>
     typed[key] ??
@@ -49,7 +52,7 @@ export function draftOf(effective: SettingsTable, typed: TypedValues): TypedValu
   return Object.fromEntries(FIELDS.map((field) => [field.key, text(field)]));
 }
 
-/** The values of these texts, with `null` for an empty one. */
+/** Converts the typed texts to settings values. An empty text becomes `null`. */
 export function valuesOf(typed: TypedValues): SettingsTable {
   const valueOf = (key: string, text: string) =>
     text.includes('%') || FIELDS.some((field) => field.key === key && field.isTime)
@@ -63,7 +66,7 @@ export function valuesOf(typed: TypedValues): SettingsTable {
   );
 }
 
-/** The levels with HIGH from `high`. MEDIUM stays, unless it would leave no room. */
+/** The levels with HIGH starting at `high`. MEDIUM is lowered if it would not be below HIGH. */
 export function levelsWithHigh(levels: SettingsTable, high: number): SettingsTable {
   const medium = numberOf(textOf(levels, 'medium')) ?? high;
   return { medium: medium < high ? medium : Math.max(high - 10, high / 2), high };

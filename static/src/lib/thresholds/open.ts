@@ -1,11 +1,18 @@
+/** Opens the threshold form from any view. Its code is loaded only when it is needed. */
+
 import { openDialog } from '../open-dialog';
 import { PARTS } from '../settings/part.svelte';
 import type { Scope } from './target';
 
 export interface ThresholdFormRequest {
-  /** To choose from; the first is chosen. Without any, a name is typed. */
+  /**
+   * The metrics to choose from; the first is preselected. If it is empty, the user types a name.
+   */
   readonly metrics: readonly string[];
-  /** One host offers itself, its labels and all hosts. Without a scope, the hosts are typed. */
+  /**
+   * For a host, the user chooses that host, one of its labels, or all. If absent, they type a
+   * scope.
+   */
   readonly scope?: Scope | undefined;
   /** Whether the scope cannot be changed. */
   readonly isFixed?: boolean;

@@ -13,7 +13,7 @@ export const labelScope = (name: string, value: string): Scope => ({
   labels: { [name]: value },
 });
 
-/** Reads `web-1`, `role=web, zone=eu`, `web-*`, or nothing for all hosts. */
+/** Parses a scope: `web-1`, `role=web, zone=eu` or `web-*`. An empty text means all hosts. */
 export function readScope(typed: string): Scope {
   const text = typed.trim();
   if (text.includes('=')) {
@@ -29,7 +29,7 @@ export function readScope(typed: string): Scope {
 
 export const isPattern = (text: string): boolean => /[*?[{]/.test(text);
 
-/** The metrics and patterns by which limits can judge `series`, the usual one first. */
+/** The metrics and patterns for which a threshold can cover `series`, the most common first. */
 export function metricsOfSeries(series: string): string[] {
   const { kind, item = '', column, family } = readMetric(series);
   if (series === 'load_1m') return ['load', series];
@@ -44,13 +44,13 @@ export function metricsOfSeries(series: string): string[] {
   return wider === undefined || wider === series ? [series] : [series, wider];
 }
 
-/** Empty for an alert that no limit has raised. */
+/** The metrics and patterns for editing an alert's threshold; empty if no threshold raised it. */
 export function metricsOfAlert({ kind, resource }: AlertEntry): string[] {
   if ((kind !== 'level' && kind !== 'flapping') || resource === undefined) return [];
   const metric = resource === 'iowait' ? 'cpu_iowait' : resource;
   return [...new Set([metric, ...metricsOfSeries(metric)])];
 }
 
-/** Whether the analyzer gives it a level. */
+/** Whether the analyzer assigns a level to a metric. */
 export const hasLevel = (metric: string): boolean =>
   /^(cpu|memory|swap|disk:(\*|[^*?{]+))$/.test(metric);
