@@ -17,7 +17,7 @@ const LINK = /^#\/link\/([0-9a-f]+)(\/[^?]*)?(\?.*)?$/;
  * after at most 400 days, or when a kiosk restarts, and nobody is at a wall display to open the
  * link again.
  */
-const keptLink = () => `link.${new URL(document.baseURI).pathname}`;
+const linkStorageKey = () => `link.${new URL(document.baseURI).pathname}`;
 
 /** The HTTP status with which the server asks for a two-factor code. */
 const NEEDS_CODE = 428;
@@ -145,12 +145,13 @@ export class Visitor {
     }
     this.#backoff.reset();
     if (signIns !== this.#signIns && this.#link === undefined) return false;
-    const link = this.#link ?? (login.state === 'needed' ? loadChoice(keptLink()) : undefined);
+    const link =
+      this.#link ?? (login.state === 'needed' ? loadChoice(linkStorageKey()) : undefined);
     this.#link = undefined;
     const isByLink = login.can_sign_out && !login.can_sign_out_everywhere;
     const takesLink = login.state === 'needed' || isByLink;
     if (link !== undefined && takesLink && (await this.#signIn({ link }))) return true;
-    if (login.can_sign_out_everywhere) storeChoice(keptLink(), undefined);
+    if (login.can_sign_out_everywhere) storeChoice(linkStorageKey(), undefined);
     this.#login = login;
     return false;
   }
@@ -160,7 +161,7 @@ export class Visitor {
    * cookie can expire while the WebSocket stays open.
    */
   renewLink(): void {
-    if (this.#isRenewing || !this.isSignedIn || loadChoice(keptLink()) === undefined) return;
+    if (this.#isRenewing || !this.isSignedIn || loadChoice(linkStorageKey()) === undefined) return;
     this.#isRenewing = true;
     void this.load().finally(() => (this.#isRenewing = false));
   }
@@ -178,7 +179,7 @@ export class Visitor {
       if (!(error instanceof RequestError)) throw error;
       return messages.failure(error.status, error.serverMessage);
     }
-    storeChoice(keptLink(), undefined);
+    storeChoice(linkStorageKey(), undefined);
     await this.load();
     return '';
   }
@@ -188,13 +189,13 @@ export class Visitor {
     try {
       this.#login = await send<Login>('POST', 'session', proof);
       this.#signIns += 1;
-      storeChoice(keptLink(), proof.link);
+      storeChoice(linkStorageKey(), proof.link);
       this.needsCode = false;
       return true;
     } catch (error) {
       if (!(error instanceof RequestError)) throw error;
-      const hasEnded = error.status === 401 && proof.link === loadChoice(keptLink());
-      if (hasEnded) storeChoice(keptLink(), undefined);
+      const hasEnded = error.status === 401 && proof.link === loadChoice(linkStorageKey());
+      if (hasEnded) storeChoice(linkStorageKey(), undefined);
       if (error.status === NEEDS_CODE) this.needsCode = true;
       else this.problem = messages.failure(error.status, error.serverMessage);
       return false;

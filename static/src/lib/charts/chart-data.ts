@@ -84,8 +84,9 @@ function addHistory(
   filled.forEach((end, i) => {
     const distance = distances[i] ?? 1;
     // Skip the empty columns between two samples of a host whose interval is longer than a column.
-    const isDue = (distance - 0.5) * response.stepMs < maxGapMs || isRegular(distances, i);
-    for (let column = isDue ? end : end - distance + 1; column <= end; column += 1) {
+    const isUsualDistance =
+      (distance - 0.5) * response.stepMs < maxGapMs || isRegular(distances, i);
+    for (let column = isUsualDistance ? end : end - distance + 1; column <= end; column += 1) {
       timesMs.push(columnTimeMs(response, column));
       all.forEach((parts, line) => {
         if (grown[line] !== undefined) pushColumn(grown[line], parts, column);

@@ -194,10 +194,10 @@ function parseTerms(terms: readonly string[]): Filter {
       const value = unquoted(quoted);
       switch (key.toLowerCase()) {
         case 'level':
-          if (!addWords(withKeys(value).toUpperCase(), GRADES, levels)) complain('level');
+          if (!addWords(offlineAsSilent(value).toUpperCase(), GRADES, levels)) complain('level');
           break;
         case 'state':
-          if (!addWords(withKeys(value).toLowerCase(), STATES, states)) complain('state');
+          if (!addWords(offlineAsSilent(value).toLowerCase(), STATES, states)) complain('state');
           break;
         case 'has':
           if (/^alerts?$/i.test(value)) hasAlerts = true;
@@ -253,8 +253,8 @@ export function dependsOnSamples({
   items,
   excluded,
 }: Filter): boolean {
-  const own = levels.length + states.length + comparisons.length + items.length;
-  return own > 0 || excluded.some(dependsOnSamples);
+  const sampleTerms = levels.length + states.length + comparisons.length + items.length;
+  return sampleTerms > 0 || excluded.some(dependsOnSamples);
 }
 
 /** Whether alerts can change which hosts match. */
@@ -341,12 +341,12 @@ export function withStates(text: string, states: readonly Freshness[]): string {
 function withTerm(text: string, key: string, values: readonly string[]): string {
   const keyOf = (term: string) => KEYED.exec(term.replace(NEGATION, ''))?.[1]?.toLowerCase();
   const others = termsOf(text).filter((term) => keyOf(term) !== key);
-  const own = `${key}:${values.join(',').replace('silent', 'offline')}`;
-  return (values.length > 0 ? [own, ...others] : others).join(' ');
+  const newTerm = `${key}:${values.join(',').replace('silent', 'offline')}`;
+  return (values.length > 0 ? [newTerm, ...others] : others).join(' ');
 }
 
 /** The dashboard says "offline" where messages and rules say `silent`. A filter accepts both. */
-const withKeys = (words: string) => words.replace(/offline/gi, 'silent');
+const offlineAsSilent = (words: string) => words.replace(/offline/gi, 'silent');
 
 /** Splits a filter's text into terms, and removes their spaces outside quotes. */
 function termsOf(text: string): string[] {

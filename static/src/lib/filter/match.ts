@@ -46,13 +46,13 @@ export function matcher(
     if (names.length + hosts.length + filter.labels.length === 0) return true;
     const info = store.info(index);
     if (info === undefined) return false;
-    const ownNames = [info.host.toLowerCase()];
-    if (info.display_name !== undefined) ownNames.push(info.display_name.toLowerCase());
+    const subjectNames = [info.host.toLowerCase()];
+    if (info.display_name !== undefined) subjectNames.push(info.display_name.toLowerCase());
     return (
-      hosts.every((fits) => ownNames.some(fits)) &&
+      hosts.every((fits) => subjectNames.some(fits)) &&
       names.every(
         ([fits, fitsValue]) =>
-          ownNames.some(fits) ||
+          subjectNames.some(fits) ||
           Object.entries(info.labels ?? {}).some(([tag, value]) => fitsValue(value || tag)),
       ) &&
       filter.labels.every((label) => hasLabel(info, label))
@@ -93,9 +93,9 @@ function termsMatcher(filter: Filter, store: Store, serverNowMs: number): AlertT
     if (index !== undefined) return matches(index) && (open.length === 0 ? true : undefined);
     const isOffline = store.isOffline(host);
     const check = checkOf(alert);
-    const ownNames = check === undefined ? [host] : [check, checkTitle(check)];
+    const subjectNames = check === undefined ? [host] : [check, checkTitle(check)];
     const mayMatch =
-      names.every((fits) => ownNames.some((name) => fits(name.toLowerCase()))) &&
+      names.every((fits) => subjectNames.some((name) => fits(name.toLowerCase()))) &&
       allows(filter.levels, isOffline ? 'SILENT' : 'UNKNOWN') &&
       allows(filter.states, isOffline ? 'silent' : 'late') &&
       filter.comparisons.length + filter.items.length === 0;

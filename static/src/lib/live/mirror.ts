@@ -104,7 +104,7 @@ export class Mirror {
   /** Hosts of the newest snapshot still to be handed over. */
   readonly #snapshotLeft = new Set<number>();
   #arrived = 0;
-  #conditions: HubStates = {};
+  #hubStates: HubStates = {};
   #settings: ServerSettings = {};
   #metrics: MetricColumns | undefined;
   #itemsChanged = false;
@@ -162,8 +162,8 @@ export class Mirror {
 
   /** Stores the states that are present, and keeps the others. */
   setHubStates({ link, history, pipeline, checks }: HubStates): void {
-    this.#conditions = {
-      ...this.#conditions,
+    this.#hubStates = {
+      ...this.#hubStates,
       ...(link && { link }),
       ...(history && { history }),
       ...(pipeline && { pipeline }),
@@ -227,7 +227,7 @@ export class Mirror {
       generation: this.#generation,
       complete: this.#snapshotLeft.size === 0,
       arrived: this.#arrived,
-      ...this.#conditions,
+      ...this.#hubStates,
       ...this.#settings,
       ...(alerts && { alerts }),
       ...(this.#metrics && { metrics: this.#metrics }),
@@ -242,7 +242,7 @@ export class Mirror {
     this.#details.clear();
     this.#metrics = undefined;
     this.#itemsChanged = false;
-    this.#conditions = {};
+    this.#hubStates = {};
     this.#settings = {};
     this.#arrived = 0;
     this.#hasUpdate = false;

@@ -92,8 +92,8 @@ export function arrange(
       hosts.length === 0 ? [] : [{ kind: 'all', key: '', first: 0, end: hosts.length }];
     return { order: Uint32Array.from(hosts), groups };
   }
-  if (grouping === 'level') return inRow(byGrade(hosts, gradeOf));
-  return inRow(byKey(hosts, grouping, describe));
+  if (grouping === 'level') return toArrangement(byGrade(hosts, gradeOf));
+  return toArrangement(byKey(hosts, grouping, describe));
 }
 
 interface Members {
@@ -154,7 +154,7 @@ function mergeOthers(groups: readonly Members[], smallest: number): Members[] {
   return [...groups.slice(0, kept), { kind: 'others', key: '', hosts }];
 }
 
-function inRow(members: readonly Members[]): Arrangement {
+function toArrangement(members: readonly Members[]): Arrangement {
   const order = new Uint32Array(members.reduce((sum, { hosts }) => sum + hosts.length, 0));
   const groups: Group[] = [];
   let first = 0;

@@ -131,7 +131,7 @@ const MAX_KEPT_SHARE = 1.1;
 
 export function layOut(groups: GroupSizes, space: Space, before?: MapLayout): MapLayout {
   return (
-    keep(groups, space, before) ??
+    reusePrevious(groups, space, before) ??
     withText(TILES, groups, space) ??
     withText(NAMES, groups, space) ??
     scrolledNames(groups, space) ??
@@ -140,7 +140,7 @@ export function layOut(groups: GroupSizes, space: Space, before?: MapLayout): Ma
 }
 
 /** Reuses the previous layout's cell size, if the groups have changed little. */
-function keep(
+function reusePrevious(
   groups: GroupSizes,
   space: Space,
   before: MapLayout | undefined,
@@ -206,7 +206,7 @@ function largest(min: number, max: number, fits: (number: number) => boolean): n
 function cells(groups: GroupSizes, space: Space): MapLayout {
   const { rem } = space;
   const min = Math.round((space.isCoarse ? MIN_COARSE_PITCH : MIN_PITCH) * rem);
-  const lanesThere = maxLanes(groups, space);
+  const laneLimit = maxLanes(groups, space);
   const sized = (pitch: number, lanes: number): MapLayout => {
     const gap = Math.max(1, Math.round(Math.min(pitch * GAP_SHARE, MAX_GAP * rem)));
     const sizes = { pitchX: pitch, pitchY: pitch, gap, lanes };
@@ -219,9 +219,9 @@ function cells(groups: GroupSizes, space: Space): MapLayout {
     };
   };
   let best: MapLayout | undefined;
-  for (let lanes = 1; lanes <= lanesThere; lanes += 1) {
-    const beyond = best === undefined ? min : best.pitchX + 1;
-    for (let pitch = Math.floor(MAX_PITCH * rem); pitch >= beyond; pitch -= 1) {
+  for (let lanes = 1; lanes <= laneLimit; lanes += 1) {
+    const minPitch = best === undefined ? min : best.pitchX + 1;
+    for (let pitch = Math.floor(MAX_PITCH * rem); pitch >= minPitch; pitch -= 1) {
       const layout = sized(pitch, lanes);
       if (layout.height > space.height) continue;
       best = layout;
@@ -231,7 +231,7 @@ function cells(groups: GroupSizes, space: Space): MapLayout {
   if (best !== undefined) return best;
   // Nothing fits, so choose the layout that needs the least scrolling.
   let shortest = sized(min, 1);
-  for (let lanes = 2; lanes <= lanesThere; lanes += 1) {
+  for (let lanes = 2; lanes <= laneLimit; lanes += 1) {
     const layout = sized(min, lanes);
     if (layout.height < shortest.height) shortest = layout;
   }

@@ -120,12 +120,12 @@ export const NO_HOST = {
  * The instructions for starting a tracker on another host. They suggest the dashboard's host as the
  * broker, unless that is a loopback address, which the other host cannot use.
  */
-export function startTracker(pageHost: string): { command: string; fillIn: string } {
-  const isUsable = pageHost !== '' && !isLoopback(pageHost);
-  const broker = isUsable ? pageHost : 'BROKER';
+export function startTracker(dashboardHost: string): { command: string; fillIn: string } {
+  const isUsable = dashboardHost !== '' && !isLoopback(dashboardHost);
+  const broker = isUsable ? dashboardHost : 'BROKER';
   const urls = `amqp://USER:PASSWORD@${broker} for RabbitMQ and nats://USER:PASSWORD@${broker} for NATS`;
   const replace = isUsable
-    ? `Replace USER and PASSWORD, and ${pageHost} if the broker runs elsewhere.`
+    ? `Replace USER and PASSWORD, and ${dashboardHost} if the broker runs elsewhere.`
     : 'Replace USER, PASSWORD and BROKER, the address at which that host reaches the broker.';
   return { command: 'resources-tracker --broker-url URL', fillIn: `URL is ${urls}. ${replace}` };
 }

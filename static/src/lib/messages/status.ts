@@ -244,7 +244,7 @@ export interface Part extends HealthStatus {
   readonly isFaulty?: boolean;
 }
 
-interface Known {
+interface LastKnownStates {
   readonly state: SocketState;
   readonly isQuiet: boolean;
   readonly online: boolean;
@@ -256,7 +256,7 @@ interface Known {
 }
 
 /** The health for each state without a fault, by the server's name for that state. */
-const SOUND: Readonly<Partial<Record<string, HealthStatus>>> = {
+const HEALTH_WITHOUT_FAULT: Readonly<Partial<Record<string, HealthStatus>>> = {
   flowing: { health: 'good', text: 'working' },
   on: { health: 'good', text: 'stored' },
   off: { health: 'unknown', text: 'off' },
@@ -264,7 +264,7 @@ const SOUND: Readonly<Partial<Record<string, HealthStatus>>> = {
   reading: { health: 'waiting', text: 'loading' },
 };
 
-export function partsOf(known: Known, alerts: AlertsStatus): Part[] {
+export function partsOf(known: LastKnownStates, alerts: AlertsStatus): Part[] {
   const { state, isQuiet, online, isReceiving, link, pipeline, history } = known;
   const part = (
     id: Part['id'],
@@ -273,7 +273,7 @@ export function partsOf(known: Known, alerts: AlertsStatus): Part[] {
     name = '',
   ): Part =>
     fault === null
-      ? { id, ...((isReceiving ? SOUND[name] : undefined) ?? UNKNOWN) }
+      ? { id, ...((isReceiving ? HEALTH_WITHOUT_FAULT[name] : undefined) ?? UNKNOWN) }
       : { id, health, ...fault, isFaulty: true };
   return [
     { id: 'server', ...connectionCondition(state, isQuiet, online) },

@@ -154,7 +154,7 @@ function valueOf(field: ServiceField, typed: ChannelValues[string], stored: unkn
 /**
  * The edits that remove the channel `name` from all routes. A route without channels is deleted.
  */
-function unrouted(dashboardFile: SettingsTable, name: string): Edit[] {
+function routeRemovals(dashboardFile: SettingsTable, name: string): Edit[] {
   return routesTo(dashboardFile, name).map((entry) => {
     const to = listAt(entry, 'to').filter((one) => one !== name);
     return { path: ['route'], entry, value: to.length > 0 ? { ...entry, to } : null };
@@ -201,7 +201,7 @@ export function editsOf(
       where: filter || undefined,
       after: after || undefined,
     };
-    edits.push(...unrouted(tables.page, name), { path: ['route'], entry: {}, value: route });
+    edits.push(...routeRemovals(tables.page, name), { path: ['route'], entry: {}, value: route });
   }
   if (
     (tables.page.page_url ?? tables.own.page_url) === undefined ||
@@ -213,5 +213,5 @@ export function editsOf(
 }
 
 export function removalOf(name: string, { page: dashboardFile }: Tables): Edit[] {
-  return [{ path: ['reaction', name], value: null }, ...unrouted(dashboardFile, name)];
+  return [{ path: ['reaction', name], value: null }, ...routeRemovals(dashboardFile, name)];
 }
