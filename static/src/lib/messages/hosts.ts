@@ -42,7 +42,8 @@ export const INSTALL_COMMAND = {
   get: 'Get command',
   another: 'Add another host',
   revoke: 'Revoke command',
-  replaced: (command: InstallCommand) => `The unused command for ${subjectOf(command)} no longer works.`,
+  replaced: (command: InstallCommand) =>
+    `The unused command for ${subjectOf(command)} no longer works.`,
   busy: (command: InstallCommand) =>
     `The installer is running on ${subjectOf(command)}, and only one command is valid at a time. Try again when it has finished.`,
   takeOver: 'Cancel that installation',
