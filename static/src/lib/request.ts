@@ -1,4 +1,4 @@
-/** Sends a request to the server over HTTP, for everything that the WebSocket does not send. */
+/** Sends HTTP requests to the server's API, for everything that the WebSocket does not carry. */
 
 import { parseJson, restoreMarks } from './bidi';
 import type { ApiErrorCode } from './generated';
@@ -10,20 +10,20 @@ interface Details {
   readonly text?: string;
 }
 
-/** The server could not be reached, or it refused the request. */
+/** The server could not be reached, or it responded with an error. */
 export class RequestError extends Error {
   override readonly name = 'RequestError';
-  /** Of the answer; `undefined` without an answer. */
+  /** The HTTP status; `undefined` if there was no response. */
   readonly status: number | undefined;
-  /** The error as the server put it; `undefined` when a proxy in between answered. */
+  /** The server's error message; `undefined` when the response came from a reverse proxy. */
   readonly serverMessage: string | undefined;
   /** Identifies some errors. Decide by this code, never by the message. */
   readonly code: ApiErrorCode | undefined;
-  /** The keys that lead to the value that was refused. */
+  /** The path of keys to the value that the server rejected. */
   readonly field: readonly string[];
   /** The server's message without the name of the entry that has the error. */
   readonly detail: string | undefined;
-  /** A change as text, for the file of a service that runs elsewhere. */
+  /** The rejected change as text, to paste into the file of a service that runs on another host. */
   readonly text: string | undefined;
 
   constructor(message: string, status?: number, serverMessage?: string, details?: Details) {
@@ -45,18 +45,20 @@ const TIMEOUT_MS = 15_000;
 
 let unauthorized: (() => void) | undefined;
 
-/** Calls `listener` whenever the server answers that the sender has to sign in. */
+/**
+ * Calls `listener` whenever the server responds with 401, which means that the user must sign in.
+ */
 export function whenUnauthorized(listener: () => void): void {
   unauthorized = listener;
 }
 
-/** The address of `path` of the API, also where the page has a base path. */
+/** The full URL of an API path, including the dashboard's base path. */
 export const apiAddress = (path: string): string =>
   new URL(`api/v1/${path}`, document.baseURI).href;
 
 /**
- * The JSON of the answer, `undefined` for an empty one. Throws `RequestError`, or the signal's reason
- * when the request was cancelled.
+ * Returns the response's JSON, or `undefined` for an empty body. Throws `RequestError`, or the
+ * signal's reason when the request was cancelled.
  */
 export async function request(
   address: string,
@@ -66,12 +68,12 @@ export async function request(
 ): Promise<unknown> {
   const { text, status } = await fetchText(address, options, timeoutMs, fetch);
   const body = parsed(text);
-  // The login page of a proxy is no answer of the server.
+  // A body that is not JSON, such as a reverse proxy's sign-in page, did not come from the server.
   if (body !== undefined || text === '') return body;
   throw new RequestError('something unexpected', status);
 }
 
-/** The answer to a request for `path` of the API. Throws `RequestError`. */
+/** Sends `body` as JSON to an API path, and returns the response's JSON. Throws `RequestError`. */
 export async function send<T>(
   method: string,
   path: string,
@@ -87,7 +89,7 @@ export async function send<T>(
   )) as T;
 }
 
-/** The text of an answer that is CSV. Throws `RequestError`. */
+/** Returns the text of a CSV response. Throws `RequestError`. */
 export async function requestCsv(
   address: string,
   timeoutMs: number,
@@ -123,7 +125,9 @@ async function fetchText(address: string, options: RequestInit, timeoutMs: numbe
   throw new RequestError(`status ${status}`, status, serverMessage, details);
 }
 
-/** `undefined` for text that is not JSON, as an empty answer or that of a proxy. */
+/**
+ * Parses JSON; `undefined` for other text, such as an empty body or a reverse proxy's error page.
+ */
 function parsed(text: string): unknown {
   try {
     return parseJson(text);

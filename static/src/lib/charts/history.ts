@@ -1,29 +1,32 @@
-/** Reads the history of one host from the server. */
+/** Loads the history of one host from the server. */
 
 import { MAX_HISTORY_VALUES, MAX_HISTORY_NAMES } from '../generated/constants';
 import { request, RequestError, type Fetch } from '../request';
 
-/** A range of time of some resources, in at most `points` columns. */
+/** Requests the values of some resources over a time range, in at most `points` columns. */
 export interface HistoryQuery {
   readonly host: string;
   readonly resources: readonly string[];
-  /** In place of resources: the largest series that match this pattern, and the sum of the others. */
+  /**
+   * A pattern that replaces `resources`. It selects the largest matching series, and the sum of the
+   * rest.
+   */
   readonly stack?: string | undefined;
   readonly fromMs: number;
   readonly toMs: number;
   readonly points: number;
 }
 
-/** One resource in columns; a column without a sample is `null`. */
+/** The values of one resource, by column. A column without a sample is `null`. */
 export interface HistorySeries {
   readonly minimum: readonly (number | null)[];
   readonly average: readonly (number | null)[];
   readonly maximum: readonly (number | null)[];
   readonly samples: readonly number[];
   readonly unit?: string;
-  /** The period of its list. */
+  /** The period of the list that the series belongs to. */
   readonly every_ms?: number;
-  /** The time and the value of the last one before the range, if that still holds in it. */
+  /** The last value before the range, with its time, if it is still valid when the range begins. */
   readonly previous?: readonly [timestampMs: number, average: number];
 }
 
@@ -39,7 +42,7 @@ export interface HistoryResponse {
   readonly series: ReadonlyMap<string, HistorySeries>;
 }
 
-/** The answer as the server sends it: see docs/reference/routes.md. */
+/** The response as the server sends it: see docs/reference/routes.md. */
 export interface HistoryBody {
   readonly from_ms: number;
   readonly to_ms: number;
@@ -49,17 +52,17 @@ export interface HistoryBody {
   readonly series: readonly (HistorySeries & { readonly resource: string })[];
 }
 
-/** Why there is no answer, by what the page can do about it. */
+/** Why history could not be loaded. The kind decides whether the dashboard retries. */
 export type HistoryErrorKind =
   /** The server keeps no history. */
   | 'off'
   /** The server has no history of the host. */
   | 'unknown'
-  /** The server has too many requests; a later one may be answered. */
+  /** The server is overloaded; a retry may succeed. */
   | 'busy'
   /** The server could not be reached. */
   | 'unreachable'
-  /** The server refused the request. */
+  /** The server rejected the request. */
   | 'failed';
 
 export class HistoryError extends RequestError {
@@ -71,7 +74,7 @@ export class HistoryError extends RequestError {
   }
 }
 
-/** Addresses of the requests that answer a question. */
+/** The URLs of the requests for a query. A query with many resources needs several. */
 export function addresses(query: HistoryQuery, baseUri: string): string[] {
   const names = [...new Set(query.resources)];
   const requests: string[] = [];
@@ -95,13 +98,13 @@ export function addresses(query: HistoryQuery, baseUri: string): string[] {
   return requests;
 }
 
-/** The same for each request of a question, so that all answers have the same columns. */
+/** The number of columns. All requests of a query use the same, so that they can be merged. */
 function pointsFor({ points, resources }: HistoryQuery): number {
   const names = Math.min(MAX_HISTORY_NAMES, Math.max(1, resources.length));
   return Math.max(1, Math.min(Math.floor(points), Math.floor(MAX_HISTORY_VALUES / names)));
 }
 
-/** Throws `HistoryError` when there is no answer, and the signal's reason when it is cancelled. */
+/** Throws `HistoryError` on failure, and the signal's reason when it is cancelled. */
 export async function readHistory(
   query: HistoryQuery,
   signal: AbortSignal,
@@ -152,7 +155,7 @@ async function readPart(
 }
 
 function errorKindOf({ status, serverMessage, code }: RequestError): HistoryErrorKind {
-  // Without a sentence of the server, a proxy in between answered.
+  // An error without the server's message came from a reverse proxy.
   if (status === 404) return serverMessage === undefined ? 'failed' : 'unknown';
   if (status === 502 || status === 504) return 'unreachable';
   if (status !== 503) return 'failed';

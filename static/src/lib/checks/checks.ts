@@ -1,4 +1,4 @@
-/** What the dashboard derives from a check and its locations, and the order and search of checks. Pure. */
+/** Derives a check's summary values from its locations, and sorts and searches checks. Pure. */
 
 import type { Tone } from '../../ui/tone';
 import { wordsTest } from '../filter/search-words';
@@ -16,7 +16,9 @@ export const VOTE_TONES: Readonly<Record<Vote, Tone>> = {
   up: 'good',
 };
 
-/** The check as the page may show it while no results arrive: bad news still counts, good news does not. */
+/**
+ * The check as shown while no results arrive: a stale failure stays, but a stale "up" is unknown.
+ */
 export function lastKnown(check: Check): Check {
   const locations = check.places.map((location): CheckLocation =>
     location.vote === 'up' ? { ...withoutSince(location), vote: 'unknown' } : location,
@@ -37,7 +39,9 @@ export const titleOf = (check: Check): string => check.display_name ?? check.nam
 export const passing = ({ places: locations }: Check): CheckLocation[] =>
   locations.filter(({ vote }) => vote === 'up');
 
-/** The places that do not simply pass, the worst first. One that passes with a text has a warning. */
+/**
+ * The locations that fail or have a warning, worst first. A passing location's text is a warning.
+ */
 export function locationsWithProblems({ places: locations }: Check): CheckLocation[] {
   const order = Object.keys(VOTE_TONES);
   return locations
@@ -52,7 +56,10 @@ export function isSlow(locations: readonly CheckLocation[]): boolean {
   return slow > 0 && 2 * slow >= up.length;
 }
 
-/** The median of the places that pass. The time of a failure is that of a refusal or a deadline. */
+/**
+ * The median response time of the passing locations. The duration of a failed attempt only measures
+ * a refusal or a timeout.
+ */
 export function responseMs(check: Check): number | undefined {
   const times = passing(check)
     .flatMap(({ duration_ms }) => duration_ms ?? [])
@@ -66,7 +73,7 @@ export interface Certificate {
   readonly needsRenewal: boolean;
 }
 
-/** The certificate that expires first. Places see different ones during a roll-out. */
+/** The certificate that expires first. Locations can see different ones during a roll-out. */
 export function certificateOf(locations: readonly CheckLocation[]): Certificate | undefined {
   const days = locations.flatMap(({ certificate_days }) => certificate_days ?? []);
   const needsRenewal = locations.some((location) => location.needs_renewal);
@@ -86,8 +93,8 @@ function rank(check: Check): number {
 export const needsAttention = (check: Check): boolean => rank(check) < HEALTHY_RANK;
 
 /**
- * Down, unknown, up with a troubled location, and up with a certificate to renew. Healthy checks and
- * paused jobs follow by group, those without a group last.
+ * Sorts checks: down, unknown, up with a problem at some location, and up with a certificate to
+ * renew. Healthy checks and paused jobs follow by group, with ungrouped ones last.
  */
 export function worstFirst(checks: readonly Check[]): Check[] {
   const groups = sortByName([...new Set(checks.flatMap(({ group }) => group ?? []))], String);
@@ -109,12 +116,12 @@ export function found(checks: readonly Check[], text: string): Check[] {
   });
 }
 
-/** The different targets that the places call; mostly one. */
+/** The distinct targets that the locations check; usually just one. */
 export const targetsOf = ({ places: locations }: Check): string[] => [
   ...new Set(locations.flatMap(({ target }) => target ?? [])),
 ];
 
-/** Up to `max` places for a chart, in their order. The `chosen` one is always among them. */
+/** Up to `max` locations for a chart, in their order. The `chosen` one is always among them. */
 export function drawnLocations(hosts: readonly string[], chosen: string, max: number): string[] {
   const first = hosts.slice(0, max);
   return first.includes(chosen) ? first : [...first.slice(0, max - 1), chosen];

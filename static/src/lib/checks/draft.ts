@@ -1,4 +1,4 @@
-/** A check as it stands in its form, and the table of settings that the form makes of it. */
+/** Converts between a check's settings table and the draft that its form edits. */
 
 import {
   isHidden,
@@ -14,17 +14,17 @@ const SCHEME = /^\s*([a-z][a-z0-9+]*):\/\//i;
 const MAX_NAME_LENGTH = 64;
 
 export interface CheckDraft {
-  /** Empty while a stored address with a hidden part is kept. */
+  /** Empty to keep a stored address that is partly secret. */
   address: string;
   kind: CheckKind;
-  /** By the key of their field. A switch is `true` or `false`. */
+  /** The field values by key. A switch has the text `true` or `false`. */
   texts: Record<string, string>;
   secrets: Record<string, string | StoredSecret | undefined>;
   conditions: JsonCondition[];
   hasSecretPath: boolean;
 }
 
-/** What is wrong at a key, where the checker would not see what was typed. */
+/** An error that the form must catch itself, because the input would never reach the checker. */
 export type DraftError =
   { readonly key: 'url' } | { readonly key: 'headers'; readonly line: number };
 
@@ -44,7 +44,7 @@ export function urlOf({ address, kind }: Pick<CheckDraft, 'address' | 'kind'>): 
     : `${kind === 'http' ? 'https' : kind}://${typed}`;
 }
 
-/** The harmless part of the address of a stored check. */
+/** The non-secret part of a stored check's address. */
 export const targetOf = (check: SettingsTable): string =>
   isHidden(check.url) ? (check.url.hint ?? '') : '';
 
@@ -61,10 +61,13 @@ const slugOf = (text: string): string =>
     .replace(/^[-.]+|[-.]+$/g, '')
     .slice(0, MAX_NAME_LENGTH - 5);
 
-/** A name that is not `taken`: from `title`, else the host of `url` or the name that DNS is asked for. */
+/**
+ * Derives a name that is not `taken`: from `title`, or else from the host in `url`. For a DNS check
+ * it uses the name that is looked up.
+ */
 export function nameFor(url: string, taken: readonly string[], title = ''): string {
   const [server = '', path = ''] = withoutScheme(url).split(/[/?#\\]/);
-  // Credentials are a secret, and the password may have a slash.
+  // Keep credentials out of the name. A slash in the password hides the host, so use none then.
   const host = url.includes('@') && !server.includes('@') ? '' : server.replace(/.*@/, '');
   const target = kindOf(url) === 'dns' && path !== '' ? path : host;
   const base = slugOf(title) || slugOf(target) || 'check';
@@ -88,7 +91,7 @@ function shownSecret(value: unknown): string | StoredSecret | undefined {
   return isMasked(value) ? value : (value.hint ?? value);
 }
 
-/** The form of a `stored` check, or an empty one. */
+/** The draft for a `stored` check, or an empty draft. */
 export function draftOf(stored: SettingsTable = {}): CheckDraft {
   const target = targetOf(stored);
   const draft: CheckDraft = {
@@ -121,7 +124,7 @@ function header(line: string): [string, string] | undefined {
 
 const ESCAPES: Readonly<Record<string, string>> = { r: '\r', n: '\n', '\\': '\\' };
 
-/** The value of a text that was typed into a field. */
+/** Converts the text in a field to its settings value. */
 function valueOf({ input }: FormField, text: string): unknown {
   switch (input) {
     case 'list':
@@ -153,7 +156,7 @@ export function validate(draft: CheckDraft, stored: SettingsTable = {}): DraftEr
   return at < 0 ? undefined : { key: 'headers', line: at + 1 };
 }
 
-/** The table of a draft without a mistake. Keys of `stored` stay as they are unless they were changed. */
+/** Converts a valid draft to a settings table. Unchanged keys keep their values from `stored`. */
 export function tableOf(draft: CheckDraft, stored: SettingsTable = {}): SettingsTable {
   const before = draftOf(stored);
   const { kind } = draft;

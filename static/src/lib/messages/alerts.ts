@@ -1,4 +1,4 @@
-/** An alert or a silence in words, wherever it is shown, and the marks on charts. */
+/** Describes alerts and silences in text, for all views and for the marks on charts. */
 
 import {
   CERTIFICATE,
@@ -36,7 +36,10 @@ export const KIND_NAMES: Readonly<Record<AlertKind, string>> = {
   pipeline: 'Monitoring down',
 };
 
-/** `CPU`, `Disk /var`, `Container db memory`. With the kind `failed` it is never a metric. */
+/**
+ * Names a resource: `CPU`, `Disk /var`, `Container db memory`. For the kind `failed`, the resource
+ * is an item and never a metric.
+ */
 export function resourceName(resource: string, kind?: AlertKind): string {
   if (resource === SHARED_NAME) return 'Duplicate host name';
   if (resource === HUB_DISK) return 'The hub’s disk';
@@ -45,7 +48,7 @@ export function resourceName(resource: string, kind?: AlertKind): string {
   if (resource === CUT_OFF) return 'Check location cut off';
   const [family, part] = partsOf(resource);
   if (family === CERTIFICATE) return `Certificate of ${checkTitle(part)}`;
-  // `check:job:duration` can also be a metric of a check that is called job.
+  // Test the kind, because `check:job:duration` can also be a metric of a check named "job".
   if (family === CHECK && jobOf(part) && (kind ?? 'failed') === 'failed')
     return itemName('job', checkTitle(part));
   if (family === CHECK && !part.includes(':')) return itemName(family, checkTitle(part));
@@ -55,7 +58,7 @@ export function resourceName(resource: string, kind?: AlertKind): string {
   return isItem ? itemName(family, part) : metricName(resource);
 }
 
-/** What is wrong, in the server’s words: `Disk /var at 93%`. */
+/** The server's summary of the problem: `Disk /var at 93%`. */
 export const condition = (alert: AlertEntry): string => alert.text?.summary ?? rule(alert);
 
 /** What explains it, in the server’s words: `ffmpeg 81%`; may be empty. */
@@ -72,7 +75,7 @@ const ENDS: Readonly<Record<EndReason, string>> = {
   unknown: 'Ended',
 };
 
-/** How an alert ended. Without a reason that this page knows, it claims none. */
+/** Says how an alert ended. For a missing or unknown reason, it only says "Ended". */
 export function end(
   reason: EndReason | undefined,
   { item, progress }: Pick<AlertEntry, 'item' | 'progress'> = {},
@@ -90,17 +93,17 @@ const OTHER_DAY = new Intl.DateTimeFormat(undefined, { ...CLOCK, day: 'numeric',
 
 /** `03:12`, with the day unless it is today. */
 export function moment(atMs: number, nowMs: number): string {
-  // A distant time needs its year, and may be beyond the dates that browsers know.
+  // A distant time needs its year, and may be outside the range of `Date`.
   if (!(Math.abs(atMs - nowMs) < HALF_A_YEAR_MS)) return format.localTime(atMs);
   const isToday = new Date(atMs).toDateString() === new Date(nowMs).toDateString();
   return (isToday ? TODAY : OTHER_DAY).format(atMs);
 }
 
-/** When the figures of an active alert were measured: `as of 03:12`; empty if it has none. */
+/** When an active alert's values were measured: `as of 03:12`. Empty if it has none. */
 export function asOf(alert: AlertEntry, nowMs: number): string {
   const hasValue =
     alert.kind !== 'flapping' && (alert.details?.value ?? alert.percentage) !== undefined;
-  // The time of a cleared alert is that of its end, not of its figures.
+  // A cleared alert's timestamp is the time of its end, not of its values.
   const isKnown = hasValue && alert.cleared_ms === undefined && !isDormant(alert);
   return isKnown ? `as of ${moment(alert.timestamp_ms, nowMs)}` : '';
 }
@@ -118,7 +121,7 @@ export function presence(alert: AlertEntry): string {
   return isDormant(alert) ? 'Not failing now' : 'Failing now';
 }
 
-/** `not failing now, 12 times since 22:10`; may be empty. */
+/** Joins `presence` and `recurrence`: `not failing now, 12 times since 22:10`. May be empty. */
 export const recurring = (alert: AlertEntry, nowMs: number): string =>
   [presence(alert).toLowerCase(), recurrence(alert, nowMs)].filter(Boolean).join(', ');
 
@@ -145,7 +148,7 @@ export const BANNER = {
     ]
       .filter(Boolean)
       .join(' · '),
-  /** Instead of alerts, when none of the listed ones is open. */
+  /** Shown instead of alerts when none of the listed ones is open. */
   calm: (total: number, open: number, alerting: AlertingState) =>
     total === 0
       ? NONE_ACTIVE[alerting]
@@ -159,7 +162,7 @@ export function rule({ kind, resource }: Pick<AlertEntry, 'kind' | 'resource'>):
   return resource === undefined ? word : `${resourceName(resource, kind)}: ${word.toLowerCase()}`;
 }
 
-/** A kind that only a newer server knows keeps its own name. */
+/** The name of a kind of alert. A kind that only a newer server knows is shown as it was sent. */
 export function kindName(kind: AlertKind): string {
   return (KIND_NAMES as Readonly<Partial<Record<string, string>>>)[kind] ?? kind;
 }
@@ -179,7 +182,7 @@ export function alerts(count: number): string {
   return `${format.count(count)} ${count === 1 ? 'alert' : 'alerts'}`;
 }
 
-/** All active alerts of a host: `count` of them, of which the newest are in `listed`. */
+/** Describes a host's active alerts. There are `count` of them, and `listed` has the newest. */
 export function describeHostAlerts(count: number, listed: readonly AlertEntry[]): string {
   const shown = listed.slice(0, 5).map(datedCondition);
   const left = count - shown.length;
@@ -189,7 +192,7 @@ export function describeHostAlerts(count: number, listed: readonly AlertEntry[])
 
 export const LIST_LABEL = 'Active alerts';
 
-/** An empty list is good news only while alerting is on. */
+/** The heading of an empty list, which means that all is well only while alerting is on. */
 export const NONE_ACTIVE: Readonly<Record<AlertingState, string>> = {
   on: 'No active alerts',
   off: 'No alerts can be raised',
@@ -209,21 +212,25 @@ export function silenced({
   return [hostName(host), part].filter(Boolean).join(', ');
 }
 
-/** Marks a host with these silences; empty without any. A rule or resource alone is a part. */
+/**
+ * The badge for a host's silences; empty without any. A silence of one rule or resource is partial.
+ */
 export function silenceMark(silences: readonly Silence[]): string {
   if (silences.length === 0) return '';
   const isWhole = silences.some(({ kind, resource }) => (kind ?? resource) === undefined);
   return isWhole ? 'silenced' : 'partly silenced';
 }
 
-/** Explains that mark, a line for each of the first silences: `web-1, CPU: until 14:00, by Ada`. */
+/**
+ * Explains that badge, with a line for each of the first five: `web-1, CPU: until 14:00, by Ada`.
+ */
 export function silenceLines(silences: readonly Silence[], nowMs: number): string {
   const line = (one: Silence) =>
     `${silenced(one)}: until ${moment(one.until_ms, nowMs)}, by ${one.by}`;
   return silences.slice(0, 5).map(line).join('\n');
 }
 
-/** A mark on a chart: the alert, from when to when. */
+/** Describes an alert's mark on a chart, with its start and end. */
 export function mark(alert: AlertEntry): string {
   const until = alert.cleared_ms === undefined ? 'now' : format.localTime(alert.cleared_ms);
   const time = `${format.localTime(alert.since_ms)} – ${until}`;
@@ -233,7 +240,7 @@ export function mark(alert: AlertEntry): string {
     .join(', ');
 }
 
-/** A mark that several alerts share. */
+/** Describes a mark that several alerts share. */
 export function marks(list: readonly AlertEntry[]): string {
   const [first] = list;
   if (first !== undefined && list.length === 1) return mark(first);

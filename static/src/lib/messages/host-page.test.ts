@@ -1,7 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import * as messages from './host-page';
 
-/** Figures and units are joined by a non-breaking space; tests are easier to read without. */
+/**
+ * Replaces the non-breaking space between number and unit, which makes the tests easier to read.
+ */
 const plain = (text: string) => text.replaceAll('\u00a0', ' ');
 
 describe('the summary of the rules', () => {

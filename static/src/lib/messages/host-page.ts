@@ -1,4 +1,4 @@
-/** The words of the page of a host. */
+/** Defines the texts of a host's page. */
 
 import type { Chart, ChartNames } from '../charts/charts';
 import type { HistoryErrorKind } from '../charts/history';
@@ -22,7 +22,7 @@ export const LABEL = 'Label';
 export const HOST_NAME = 'Host name';
 export const BACK = { hosts: 'Back to the hosts', alerts: 'Back to the alerts' } as const;
 
-/** While the dashboard is disconnected, the age of a sample says nothing about the host. */
+/** `unknown` applies while the dashboard is disconnected: a sample's age then says nothing. */
 export const HOST_FRESHNESS: Readonly<Record<Freshness | 'unknown', string>> = {
   fresh: 'Live',
   late: 'Late',
@@ -33,7 +33,7 @@ export const HOST_FRESHNESS: Readonly<Record<Freshness | 'unknown', string>> = {
 export const NO_DATA = 'No data';
 export const LAST_SAMPLE = 'Last sample:';
 
-/** Follows the time of the last sample. */
+/** The note after the time of the last sample. */
 export function overdue(ageMs: number, intervalMs: number | undefined): string {
   const every = intervalMs === undefined ? '' : `; one is due every ${format.duration(intervalMs)}`;
   return `(${ago(ageMs)}${every})`;
@@ -141,7 +141,7 @@ export const GAUGES = {
   alert: 'Has an alert',
 };
 
-/** Rounded down so that two units are enough: `12 d 3 h`, `3 h 20 min`. */
+/** A host's uptime, rounded down to two units: `12 d 3 h`, `3 h 20 min`. */
 export function uptime(seconds: number): string {
   const unit = seconds >= 86_400 ? 3_600 : seconds >= 60 ? 60 : 1;
   return describeDuration(Math.floor(seconds / unit) * unit * 1_000);
@@ -205,7 +205,7 @@ export const SUMMARY = {
     'Min and Max are values that the sum of all interfaces certainly reached. Metrics > Network has the exact values of each interface.',
 };
 
-/** The value of the chart cursor for screen readers while it is nowhere. */
+/** What screen readers announce for the chart's cursor while it is not set. */
 export const NO_POINT = 'no point chosen';
 export const chartCursor = (heading: string) => `${heading}, chart cursor`;
 
@@ -299,7 +299,7 @@ export function ago(ageMs: number): string {
   return `${format.age(ageMs)} ago`;
 }
 
-/** `0.4 s ahead of the server`; a difference too small to notice counts as none. */
+/** `0.4 s ahead of the hub`. A difference too small to notice counts as none. */
 export function clockOffset(offsetMs: number): string {
   const size = Math.abs(offsetMs);
   if (size < 50) return 'in sync with the hub';
@@ -452,7 +452,7 @@ export const FACTS = {
   sequence: 'Sequence',
 };
 
-/** The time and figures at the cursor, for screen readers. */
+/** The time and values at the cursor, for screen readers. */
 export function cursorAt(instantMs: number, values: readonly string[]): string {
   return [format.localTime(instantMs), ...values].join(', ');
 }

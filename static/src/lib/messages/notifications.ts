@@ -1,4 +1,4 @@
-/** The words of notification channels. Those of each service are in services.json. */
+/** Defines the texts of notification channels. The texts of each service are in `services.json`. */
 
 import { hostTitle } from '../fleet/display-names.svelte';
 import type { TrialResult } from '../generated';
@@ -68,7 +68,7 @@ export const SCOPE = {
   },
   filters: 'Filter syntax',
   unknown: (names: readonly string[]) => `No host matches ${names.join(', ')} now.`,
-  /** After "Receives". */
+  /** Each text completes the sentence "Receives …". */
   summary: {
     all: () => 'all alerts',
     high: () => 'alerts about High usage',

@@ -1,9 +1,9 @@
-/** Values in the tables of settings. */
+/** Reads values and secrets from settings tables. */
 
 export type Path = readonly string[];
 export type SettingsTable = Readonly<Record<string, unknown>>;
 
-/** Stands for a stored secret. Sent back, it keeps that. */
+/** The placeholder for a stored secret. Sending it back to the server keeps the secret. */
 export interface StoredSecret {
   readonly hidden: true;
   readonly hint?: string;
@@ -14,7 +14,7 @@ export interface StoredSecret {
 export const isTable = (value: unknown): value is SettingsTable =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
-/** A secret that a restored download lacks is not stored, so forms ask for it. */
+/** Whether a secret is missing, as after restoring downloaded settings. Forms then ask for it. */
 export const isMissing = (value: unknown): boolean => isTable(value) && value.is_missing === true;
 
 export const isHidden = (value: unknown): value is StoredSecret =>
@@ -22,11 +22,11 @@ export const isHidden = (value: unknown): value is StoredSecret =>
 
 export const isMasked = (value: unknown): boolean => isHidden(value) && value.is_masked === true;
 
-/** `undefined` where there is nothing. */
+/** The value at `path`; `undefined` if there is none. */
 export const valueAt = (tree: unknown, path: Path): unknown =>
   path.reduce((at, key) => (isTable(at) && Object.hasOwn(at, key) ? at[key] : undefined), tree);
 
-/** Empty where there is no table. */
+/** The table at `path`; empty if there is none. */
 export function tableAt(tree: unknown, path: Path): SettingsTable {
   const value = valueAt(tree, path);
   return isTable(value) ? value : {};
