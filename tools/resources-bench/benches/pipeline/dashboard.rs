@@ -1,60 +1,45 @@
-//! The web server under measurement, and WebSocket clients of it.
+//! The page in a browser, with a thousand hosts through the whole pipeline and with ten thousand.
+//!
+//! From sample to pixel: the CPU of eight more hosts encodes the number of the sample, and the time runs to
+//! the frame after it is in the table. Coalescing runs from a bare consumer of the stream to the page. Long
+//! tasks count by their CPU time, as the programs share the machine. The heap is read after a garbage
+//! collection; the table has the means of the first and the last fifth of the time.
 
-use std::net::SocketAddr;
-use std::time::Instant;
-
-use anyhow::Context as _;
-use futures_util::StreamExt as _;
-use tokio::net::TcpStream;
-use tokio_tungstenite::tungstenite::{Message, Utf8Bytes};
-use tokio_tungstenite::{WebSocketStream, client_async};
+mod browser;
+mod fleet;
+mod probes;
+mod ten_thousand;
+mod thousand;
+mod waits;
+mod wire;
 
 use crate::context::Context;
-use crate::http;
-use crate::process::Program;
+use crate::report::{Report, say};
+use browser::Browser;
 
-/// A running web server.
-pub(crate) struct Dashboard {
-    pub(crate) program: Program,
-    pub(crate) address: SocketAddr,
+/// A thousand hosts: first paint, and from sample to pixel.
+pub(crate) async fn measure(context: &Context, report: &mut Report) -> anyhow::Result<()> {
+    let Some(browser) = browser() else { return Ok(()) };
+    thousand::measure(context, &browser, report).await
 }
 
-impl Dashboard {
-    /// Starts one with these arguments and waits until it is ready.
-    pub(crate) async fn start(
-        context: &Context,
-        exchange: &str,
-        arguments: &[&str],
-    ) -> anyhow::Result<Self> {
-        let address = http::free_address()?;
-        let mut command = context.program("resources-web", exchange);
-        // Only the live view is measured, and no file is written.
-        command.env("RESOURCES_HISTORY", "off");
-        command.args(["--listen", &address.to_string()]).args(arguments);
-        let program = Program::start("resources-web", command)?;
-        http::ready(address, "/readyz").await.context("resources-web")?;
-        Ok(Self { program, address })
-    }
+/// Ten thousand hosts: bytes on the wire, and the main thread of the page.
+pub(crate) async fn measure_large(context: &Context, report: &mut Report) -> anyhow::Result<()> {
+    let Some(browser) = browser() else { return Ok(()) };
+    ten_thousand::measure(context, &browser, report).await
 }
 
-/// A WebSocket, as of one browser.
-pub(crate) struct Client(WebSocketStream<TcpStream>);
+/// Ten thousand hosts for ten minutes: the page's memory.
+pub(crate) async fn measure_memory(context: &Context, report: &mut Report) -> anyhow::Result<()> {
+    let Some(browser) = browser() else { return Ok(()) };
+    ten_thousand::memory(context, &browser, report).await
+}
 
-impl Client {
-    pub(crate) async fn connect(address: SocketAddr) -> anyhow::Result<Self> {
-        let tcp = TcpStream::connect(address).await?;
-        tcp.set_nodelay(true)?;
-        let (socket, _) = client_async(format!("ws://{address}/ws"), tcp).await?;
-        Ok(Self(socket))
+/// `None` when the packages that control a browser are not installed.
+fn browser() -> Option<Browser> {
+    let browser = Browser::find();
+    if browser.is_none() {
+        say("  skipped: no static/node_modules; run `npm ci` in static/");
     }
-
-    /// The next text, and when it arrived.
-    pub(crate) async fn next(&mut self) -> anyhow::Result<(Instant, Utf8Bytes)> {
-        loop {
-            let message = self.0.next().await.context("the server closed a WebSocket")??;
-            if let Message::Text(text) = message {
-                return Ok((Instant::now(), text));
-            }
-        }
-    }
+    browser
 }

@@ -18,11 +18,11 @@ use tokio::time::{Instant, timeout};
 
 use crate::amqp;
 use crate::context::{Context, PATIENCE};
-use crate::dashboard::Dashboard;
 use crate::load::{Numbers, messages, publish_evenly};
 use crate::process::Program;
 use crate::report::{Report, Row, say};
 use crate::statistics::{Times, number};
+use crate::web_server::WebServer;
 use crowd::{Crowd, Frames};
 
 /// Hosts, each at one analysis a second.
@@ -150,20 +150,20 @@ async fn through_web(
     let bus = context.bus(&exchange).await?;
     let most = clients.to_string();
     let arguments = ["--max-connections", &most];
-    let mut dashboard = Dashboard::start(context, &exchange, &arguments).await?;
+    let mut web_server = WebServer::start(context, &exchange, &arguments).await?;
     let frames = Arc::new(Frames::of(Numbers::of(messages, HOSTS)?));
-    let crowd = Crowd::gather(dashboard.address, clients, messages.len(), &frames).await?;
+    let crowd = Crowd::gather(web_server.address, clients, messages.len(), &frames).await?;
 
-    let meter = Meter::start(&mut dashboard.program, &frames)?;
+    let meter = Meter::start(&mut web_server.program, &frames)?;
     let published = publish_evenly(&bus.publisher(), messages, PER_SECOND).await?;
     let seen = crowd.seen(PATIENCE).await?;
-    let sent = meter.stop(&mut dashboard.program, &frames, clients)?;
+    let sent = meter.stop(&mut web_server.program, &frames, clients)?;
 
     let mut ages = Vec::with_capacity(seen.updates);
     for (at, updates) in seen.frames {
         ages.extend(updates.iter().map(|update| at.saturating_duration_since(published[*update])));
     }
-    dashboard.program.end().await?;
+    web_server.program.end().await?;
     bus.close().await;
     amqp::remove(&url, &exchange).await?;
     Ok(Round {

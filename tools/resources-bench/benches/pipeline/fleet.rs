@@ -9,9 +9,9 @@
 //! so the ratio can be below 1. A partition is an exchange with its own services, on another node.
 
 mod cost;
+mod dashboard_age;
 mod history_age;
 mod installation;
-mod page_age;
 mod plan;
 mod prometheus;
 
@@ -113,7 +113,7 @@ fn plan(context: &Context, choice: &Choice, warm_up_seconds: Option<u64>) -> Pla
         send_seconds,
         is_auto,
         partitions: 1,
-        has_open_page: hosts > COMPARED_HOSTS,
+        has_open_dashboard: hosts > COMPARED_HOSTS,
         warm_up_seconds: warm_up_seconds.unwrap_or(usual_warm_up_seconds).max(send_seconds),
         // Each host sends equally often in it, whenever it begins.
         seconds: seconds.next_multiple_of(send_seconds),
@@ -177,7 +177,7 @@ pub(crate) async fn measure_cluster(context: &Context, report: &mut Report) -> a
             send_seconds: interval_seconds,
             is_auto: false,
             partitions,
-            has_open_page: true,
+            has_open_dashboard: true,
             // The first sample of a host costs more than the others.
             warm_up_seconds: context.seconds(15 + interval_seconds, 2),
             seconds: context.seconds(30, 3),

@@ -15,10 +15,10 @@ use tokio::time::{Instant as Deadline, timeout_at};
 use crate::amqp::{self, Queues, Reader};
 use crate::analyzer::Worker;
 use crate::context::Context;
-use crate::dashboard::{Client, Dashboard};
 use crate::load::{Numbers, messages, number_of, publish_evenly};
 use crate::report::{Report, Row, say};
 use crate::statistics::{median, median_ratio, percentile_ms};
+use crate::web_server::{Client, WebServer};
 
 const HOSTS: usize = 1000;
 
@@ -93,8 +93,8 @@ async fn through_programs(context: &Context, load: &Load<'_>) -> anyhow::Result<
     let bus = context.bus(&exchange).await?;
     let analyzer = Worker::UnbatchedAnalyzer.start(context, &exchange)?;
     amqp::consumed(&url, &amqp::names(&exchange)?.measures()).await?;
-    let dashboard = Dashboard::start(context, &exchange, &["--push-interval", "0ms"]).await?;
-    let mut client = Client::connect(dashboard.address).await?;
+    let web_server = WebServer::start(context, &exchange, &["--push-interval", "0ms"]).await?;
+    let mut client = Client::connect(web_server.address).await?;
     let (wanted, limit) = (load.messages.len(), load.limit());
     let numbers = Numbers::of(load.messages, HOSTS)?;
     let receiving = tokio::spawn(async move {
@@ -111,7 +111,7 @@ async fn through_programs(context: &Context, load: &Load<'_>) -> anyhow::Result<
     });
     let sent = publish_evenly(&bus.publisher(), load.messages, load.per_second).await?;
     let arrivals = receiving.await??;
-    dashboard.program.end().await?;
+    web_server.program.end().await?;
     analyzer.end().await?;
     bus.close().await;
     amqp::remove(&url, &exchange).await?;

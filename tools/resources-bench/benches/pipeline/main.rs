@@ -19,12 +19,12 @@ mod latency;
 mod load;
 mod machine;
 mod nats;
-mod page;
 mod process;
 mod report;
 mod role;
 mod statistics;
 mod tracker;
+mod web_server;
 
 use std::cell::LazyCell;
 use std::path::PathBuf;
@@ -102,9 +102,11 @@ enum Figure {
     /// Many browsers at a time.
     FanOut,
     /// A thousand hosts on one page.
-    Page,
+    #[value(name = "page")]
+    Dashboard,
     /// Ten thousand hosts on one page.
-    LargePage,
+    #[value(name = "large-page")]
+    LargeDashboard,
     /// The page's memory over ten minutes.
     Memory,
     /// The size of a host in history, and the CPU of writing it.
@@ -182,9 +184,9 @@ async fn figures(args: &Args, node: &LazyCell<RabbitMq>) -> anyhow::Result<Repor
             Figure::Fleet => fleet::measure(context, &args.fleet, &mut report).await,
             Figure::Cluster => fleet::measure_cluster(context, &mut report).await,
             Figure::FanOut => fan_out::measure(context, &mut report).await,
-            Figure::Page => page::measure(context, &mut report).await,
-            Figure::LargePage => page::measure_large(context, &mut report).await,
-            Figure::Memory => page::measure_memory(context, &mut report).await,
+            Figure::Dashboard => dashboard::measure(context, &mut report).await,
+            Figure::LargeDashboard => dashboard::measure_large(context, &mut report).await,
+            Figure::Memory => dashboard::measure_memory(context, &mut report).await,
             Figure::History => history::measure(context, &args.history, &mut report),
             Figure::Query => history::measure_queries(context, &args.history, &mut report).await,
         };

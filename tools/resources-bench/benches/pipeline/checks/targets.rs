@@ -35,7 +35,7 @@ impl Targets {
         write("server.pem", leaf.pem() + &key.serialize_pem())?;
 
         let [tls, plain]: [SocketAddr; 2] = [http::free_address()?, http::free_address()?];
-        let page = "x".repeat(1_000);
+        let body = "x".repeat(1_000);
         let temporary = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"]
             .map(|kind| format!("{kind}_temp_path .;"))
             .concat();
@@ -47,7 +47,7 @@ impl Targets {
                server {{
                  listen {plain}; listen {tls} ssl; ssl_protocols TLSv1.2 TLSv1.3;
                  ssl_certificate server.pem; ssl_certificate_key server.pem;
-                 return 200 {page};
+                 return 200 {body};
                }}
              }}"
         );

@@ -14,8 +14,8 @@ use tokio::task::JoinSet;
 use tokio::time::{Instant as Deadline, timeout};
 
 use crate::context::PATIENCE;
-use crate::dashboard::Client;
 use crate::load::Numbers;
+use crate::web_server::Client;
 
 /// Clients that connect at a time.
 const CONNECTING: usize = 50;

@@ -19,7 +19,7 @@ pub(super) struct Cost {
     /// CPU of the senders, which are no part of the installation.
     pub(super) senders_cores: f64,
     /// `None` without an open page.
-    pub(super) page_age: Option<Duration>,
+    pub(super) dashboard_age: Option<Duration>,
     /// `None` for a bare pipeline.
     pub(super) readers: Option<Readers>,
 }
@@ -58,7 +58,7 @@ impl Cost {
         };
         let limit = Duration::from_secs(self.plan.send_seconds) + ALLOWED_DELAY;
         history_age.is_some_and(|age| age <= limit)
-            && self.page_age.is_none_or(|age| age <= limit)
+            && self.dashboard_age.is_none_or(|age| age <= limit)
             && observer_delay <= ALLOWED_DELAY
     }
 
@@ -84,7 +84,7 @@ impl Cost {
                 (observer_delay > ALLOWED_DELAY).then(|| behind("observer", observer_delay)),
             );
         }
-        facts.extend(self.page_age.map(|age| behind("page", age)));
+        facts.extend(self.dashboard_age.map(|age| behind("page", age)));
         facts.push(format!("senders {:.2} cores", self.senders_cores));
         facts.join("; ")
     }

@@ -15,13 +15,13 @@ use tokio::time::{sleep, timeout};
 
 use super::cost::{Cost, PartCost, Readers};
 use super::plan::{Plan, Senders};
-use super::{history_age, page_age};
+use super::{dashboard_age, history_age};
 use crate::analyzer::{Worker, bytes_an_analysis_adds};
 use crate::context::{Context, PATIENCE};
-use crate::dashboard::Dashboard;
 use crate::http;
 use crate::process::{Process, Program};
 use crate::statistics::number;
+use crate::web_server::WebServer;
 
 /// Readers of the stream of analyses: the web server and the observer.
 const READERS: usize = 2;
@@ -75,9 +75,10 @@ async fn measure(
     analysed().await?;
     sleep(UNTIL_QUIET).await;
     let (counted_before, begun) = (counted().await?, Instant::now());
-    let pages = services().filter(|_| plan.has_open_page);
-    let pages = try_join_all(pages.map(|services| page_age::watch(services.web, time)));
-    let (mut parts, page_ages) = tokio::try_join!(use_of(processes, time), pages)?;
+    let dashboards = services().filter(|_| plan.has_open_dashboard);
+    let dashboards =
+        try_join_all(dashboards.map(|services| dashboard_age::watch(services.web, time)));
+    let (mut parts, dashboard_ages) = tokio::try_join!(use_of(processes, time), dashboards)?;
     let messages_per_second =
         number(counted().await? - counted_before) / begun.elapsed().as_secs_f64();
 
@@ -90,7 +91,7 @@ async fn measure(
         messages_per_second,
         senders_cores: parts.remove(SENDERS).unwrap_or_default().cores,
         parts,
-        page_age: page_ages.into_iter().max(),
+        dashboard_age: dashboard_ages.into_iter().max(),
         readers: worst.map(|history_age| Readers { history_age, observer_delay }),
     })
 }
@@ -156,7 +157,7 @@ impl<'a> Partition<'a> {
                 http::ready(observer, "/metrics").await.context("resources-observer")?;
                 let history = state.path().join("history.sqlite").display().to_string();
                 let arguments = ["--history", &history, "--max-hosts", &plan.hosts.to_string()];
-                let web = Dashboard::start(context, &exchange, &arguments).await?;
+                let web = WebServer::start(context, &exchange, &arguments).await?;
                 programs.push(("web", web.program));
                 services = Some(Services { web: web.address, observer });
             }

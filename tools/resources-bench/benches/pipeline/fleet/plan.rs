@@ -21,7 +21,7 @@ pub(super) struct Plan {
     pub(super) is_auto: bool,
     /// The hosts are divided among this many exchanges, each with its queue, stream and services.
     pub(super) partitions: usize,
-    pub(super) has_open_page: bool,
+    pub(super) has_open_dashboard: bool,
     pub(super) warm_up_seconds: u64,
     pub(super) seconds: u64,
 }

@@ -24,10 +24,10 @@ use super::copies::Copies;
 use super::model::{DAY_S, HOUR_S, Model, Pace, SPARSE_STEP_S, start_s, width_s};
 use super::recording::{Recording, host_name};
 use crate::context::Context;
-use crate::dashboard::Dashboard;
 use crate::http;
 use crate::report::{self, Report, Row};
 use crate::statistics::Times;
+use crate::web_server::WebServer;
 
 const STORED_S: u64 = 14 * DAY_S;
 
@@ -91,7 +91,7 @@ pub(super) async fn measure(
     report.add(Row { figure: format!("the file of {hosts} hosts"), ours: size, ..Row::default() });
 
     let arguments = ["--history", file.to_str().context("a path that is not UTF-8")?];
-    let web = Dashboard::start(context, &unique_exchange(), &arguments).await?;
+    let web = WebServer::start(context, &unique_exchange(), &arguments).await?;
     let connection = Connection::open(&file)?;
     for (name, length_s, ago_s) in CHARTS {
         let end_s = hour_s + HOUR_S - ago_s;

@@ -13,7 +13,7 @@ use resources_web::protocol::Message;
 use serde::Deserialize;
 
 use crate::amqp::{Queues, Reader};
-use crate::dashboard::Client;
+use crate::web_server::Client;
 
 /// A host, and when it took a sample.
 pub(super) type Sample = (HostName, u64);
@@ -75,7 +75,7 @@ impl Waits {
     }
 
     /// From the bus to the WebSocket, for all samples that arrived there between two times.
-    pub(super) fn on_the_server(&self, from_ms: u64, to_ms: u64) -> Vec<Duration> {
+    pub(super) fn bus_to_socket(&self, from_ms: u64, to_ms: u64) -> Vec<Duration> {
         let arrivals = self.at_the_socket.iter();
         arrivals
             .filter(|(_, socket)| (from_ms..=to_ms).contains(&socket.at_ms))
@@ -87,15 +87,23 @@ impl Waits {
     }
 
     /// From the bus to the page; `None` when the sample is from before `watch`.
-    pub(super) fn until_page(&self, sample: &Sample, page_ms: u64) -> Option<Duration> {
+    pub(super) fn bus_to_dashboard(
+        &self,
+        sample: &Sample,
+        handed_over_ms: u64,
+    ) -> Option<Duration> {
         let bus = self.at_the_bus.get(sample)?;
-        Some(Duration::from_millis(page_ms.saturating_sub(bus.at_ms)))
+        Some(Duration::from_millis(handed_over_ms.saturating_sub(bus.at_ms)))
     }
 
     /// From the WebSocket to the page.
-    pub(super) fn in_the_page(&self, sample: &Sample, page_ms: u64) -> Option<Duration> {
+    pub(super) fn socket_to_dashboard(
+        &self,
+        sample: &Sample,
+        handed_over_ms: u64,
+    ) -> Option<Duration> {
         let socket = self.at_the_socket.get(sample)?;
-        Some(Duration::from_millis(page_ms.saturating_sub(socket.at_ms)))
+        Some(Duration::from_millis(handed_over_ms.saturating_sub(socket.at_ms)))
     }
 }
 

@@ -8,8 +8,8 @@ use resources_core::service::now_ms;
 use resources_web::client::View;
 use tokio::time::{Instant, MissedTickBehavior, interval_at, sleep};
 
-use crate::dashboard::Client;
 use crate::statistics::Times;
+use crate::web_server::Client;
 
 /// No divisor of a second, so that the looks fall on all moments between two samples.
 const LOOK_EVERY: Duration = Duration::from_millis(370);

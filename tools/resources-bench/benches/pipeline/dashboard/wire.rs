@@ -9,7 +9,7 @@ use serde::de::IgnoredAny;
 use tokio::time::{Instant, timeout_at};
 
 use crate::context::PATIENCE;
-use crate::dashboard::Client;
+use crate::web_server::Client;
 
 /// Header of a WebSocket frame with the changes of many hosts.
 const FRAME_HEAD_BYTES: usize = 4;

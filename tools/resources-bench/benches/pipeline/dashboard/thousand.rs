@@ -18,10 +18,10 @@ use super::waits::{Sample, Waits};
 use crate::amqp;
 use crate::analyzer::Worker;
 use crate::context::Context;
-use crate::dashboard::Dashboard;
 use crate::process::{Memory, Program};
 use crate::report::{Report, Row};
 use crate::statistics::{Times, mebibytes, median};
+use crate::web_server::WebServer;
 
 const HOSTS: &str = "1000";
 
@@ -46,7 +46,7 @@ pub(super) async fn measure(
     let bus = context.bus(&exchange).await?;
     let analyzer = Worker::Analyzer.start(context, &exchange)?;
     amqp::consumed(&url, &amqp::names(&exchange)?.measures()).await?;
-    let mut dashboard = Dashboard::start(context, &exchange, &[]).await?;
+    let mut web_server = WebServer::start(context, &exchange, &[]).await?;
     let mut command = context.program("resources", &exchange);
     command.args(["simulate", "--hosts", HOSTS, "--interval", "1s"]);
     // Hides its progress.
@@ -54,20 +54,20 @@ pub(super) async fn measure(
     let simulation = Program::start("resources simulate", command)?;
     sleep(Duration::from_secs(context.seconds(WARM_UP.0, WARM_UP.1))).await;
 
-    let before = dashboard.program.memory()?;
-    opening(context, browser, dashboard.address, report).await?;
-    let stage = Stage {
+    let before = web_server.program.memory()?;
+    opening(context, browser, web_server.address, report).await?;
+    let dashboard = OpenDashboard {
         context,
         browser,
         exchange: &exchange,
-        address: dashboard.address,
+        address: web_server.address,
         publisher: bus.publisher(),
     };
-    stage.sample_to_pixel(report).await?;
-    add_memory(report, before, dashboard.program.memory()?);
+    dashboard.sample_to_pixel(report).await?;
+    add_memory(report, before, web_server.program.memory()?);
 
     simulation.end().await?;
-    dashboard.program.end().await?;
+    web_server.program.end().await?;
     analyzer.end().await?;
     bus.close().await;
     amqp::remove(&url, &exchange).await
@@ -151,7 +151,7 @@ fn describe(seen: &Paints) -> String {
 }
 
 /// A web server whose page is open while hosts are sampled.
-struct Stage<'a> {
+struct OpenDashboard<'a> {
     context: &'a Context,
     browser: &'a Browser,
     exchange: &'a str,
@@ -159,15 +159,16 @@ struct Stage<'a> {
     publisher: Publisher,
 }
 
-impl Stage<'_> {
+impl OpenDashboard<'_> {
     async fn sample_to_pixel(&self, report: &mut Report) -> anyhow::Result<()> {
         let seconds = self.context.seconds(180, 10);
-        let page = format!("http://{}/#/?sort=name&order=ascending", self.address);
+        let dashboard_url = format!("http://{}/#/?sort=name&order=ascending", self.address);
         let duration = seconds.to_string();
         let arguments = ["--seconds", &duration, "--prefix", probes::PREFIX];
         let looked = CancellationToken::new();
         let looking = async {
-            let seen = self.browser.measure::<Pixels>("pixels", &page, seconds, &arguments).await;
+            let seen =
+                self.browser.measure::<Pixels>("pixels", &dashboard_url, seconds, &arguments).await;
             looked.cancel();
             seen
         };
@@ -230,17 +231,17 @@ impl Figures {
             ensure!(seen >= 99, "only {seen} % of the figures were seen on their way");
             Ok(Times::of(times))
         };
-        let in_the_page = times(Waits::in_the_page, |paint| paint.handed_over_ms)?;
+        let socket_to_dashboard = times(Waits::socket_to_dashboard, |paint| paint.handed_over_ms)?;
         let (first_ms, last_ms) = self.span_ms();
-        let on_the_server = Times::of(waits.on_the_server(first_ms, last_ms));
-        let both = times(Waits::until_page, |paint| paint.handed_over_ms)?;
+        let bus_to_socket = Times::of(waits.bus_to_socket(first_ms, last_ms));
+        let both = times(Waits::bus_to_dashboard, |paint| paint.handed_over_ms)?;
         report.add(Row {
             figure: "of that, coalescing: from the bus to the page".to_owned(),
             ours: format!(
                 "{}; from the bus to a WebSocket {}, from there through the worker of the page {}",
                 both.describe(),
-                on_the_server.describe(),
-                in_the_page.describe(),
+                bus_to_socket.describe(),
+                socket_to_dashboard.describe(),
             ),
             target: Some(("p99 ≤ 100 ms", both.p99_ms() <= COALESCING_TARGET_MS)),
             ..Row::default()
