@@ -1,7 +1,7 @@
 //! What one full measure costs: decoding, classifying and encoding it, beside a bare parse of
 //! the same bytes into `serde_json::Value`. Nanoseconds a message, the best of several rounds.
 
-#![expect(clippy::print_stdout, reason = "a bench prints its figures")]
+#![expect(clippy::print_stdout, reason = "a bench prints its results")]
 
 use std::hint::black_box;
 use std::time::Instant;

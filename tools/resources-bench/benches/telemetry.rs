@@ -2,7 +2,7 @@
 //! Without an exporter; with one and a trace that is not sampled; and with a sampled trace, whose
 //! spans are dropped because too many wait. Nanoseconds per message, the best of several rounds.
 
-#![expect(clippy::print_stdout, reason = "a bench prints its figures")]
+#![expect(clippy::print_stdout, reason = "a bench prints its results")]
 
 use std::hint::black_box;
 use std::num::NonZeroU16;

@@ -115,33 +115,33 @@ pub(crate) async fn measure(context: &Context, report: &mut Report) -> anyhow::R
         crate::report::say(&format!("  {ours:.1?} beside {bare:.1?} and {grown:.1?}"));
         rounds.push((ours, bare, grown));
     }
-    let of = |figure: fn(&Drain) -> f64, beside: fn(&(Drain, Drain, Drain)) -> &Drain| {
+    let medians = |value: fn(&Drain) -> f64, beside: fn(&(Drain, Drain, Drain)) -> &Drain| {
         let pairs: Vec<_> =
-            rounds.iter().map(|round| (figure(&round.0), figure(beside(round)))).collect();
+            rounds.iter().map(|round| (value(&round.0), value(beside(round)))).collect();
         let (ours, bare): (Vec<_>, Vec<_>) = pairs.iter().copied().unzip();
         (median(&ours), median(&bare), median_ratio(&pairs))
     };
     // The forwarder that publishes as many bytes shows the cost of the analyzer, the other one the cost
     // of the levels for all programs.
-    let (ours, bare, ratio) = of(|drain| drain.per_second, |round| &round.2);
+    let (ours, bare, ratio) = medians(|drain| drain.per_second, |round| &round.2);
     report.add(Row {
-        figure: format!("{name}: {count} measures of {} bytes", largest_bytes(&messages)),
+        label: format!("{name}: {count} measures of {} bytes", largest_bytes(&messages)),
         ours: format!("{ours:.0} per second"),
         bare: format!("{bare:.0} per second, {added_bytes} bytes added to each"),
         ratio: Some(ratio),
         target: Some((targets.rate.0, targets.rate.1(ours, ratio))),
     });
-    let (ours, bare, ratio) = of(|drain| drain.per_second, |round| &round.1);
+    let (ours, bare, ratio) = medians(|drain| drain.per_second, |round| &round.1);
     report.add(Row {
-        figure: "the same, compared with a forwarder of smaller messages".to_owned(),
+        label: "the same, compared with a forwarder of smaller messages".to_owned(),
         ours: format!("{ours:.0} per second"),
         bare: format!("{bare:.0} per second, bodies untouched"),
         ratio: Some(ratio),
         target: None,
     });
-    let (ours, bare, ratio) = of(|drain| drain.cpu_microseconds, |round| &round.1);
+    let (ours, bare, ratio) = medians(|drain| drain.cpu_microseconds, |round| &round.1);
     report.add(Row {
-        figure: "analyzer: its own CPU per measure".to_owned(),
+        label: "analyzer: its own CPU per measure".to_owned(),
         ours: format!("{ours:.1} µs"),
         bare: format!("{bare:.1} µs"),
         ratio: Some(ratio),
@@ -222,7 +222,7 @@ async fn burst(context: &Context, messages: &[Message], report: &mut Report) -> 
     let complete = all_came(&bodies, BURST);
     broker.remove(&exchange).await?;
     report.add(Row {
-        figure: format!("analyzer: a burst of {BURST} measures"),
+        label: format!("analyzer: a burst of {BURST} measures"),
         ours: match &complete {
             Ok(()) => format!("all analysed, each once, in {:.2} s", took.as_secs_f64()),
             Err(error) => format!("{error:#}"),

@@ -101,7 +101,7 @@ async fn cost(context: &Context, report: &mut Report, periods: u32) -> anyhow::R
         let (checker, carrying) = (values[0], values[2] - values[3]);
         let ratio = (checker + carrying) / values[1];
         report.add(Row {
-            figure: format!("1,000 checks of HTTPS every 10 s: {what}"),
+            label: format!("1,000 checks of HTTPS every 10 s: {what}"),
             ours: format!("{checker:.1} {unit}, and {carrying:.1} more in the tracker"),
             bare: format!("blackbox_exporter {:.1}", values[1]),
             ratio: Some(ratio),
@@ -125,7 +125,7 @@ async fn punctuality(context: &Context, periods: u32) -> anyhow::Result<Row> {
     let late = Times::of(gaps.map(|pair| (pair[1] - pair[0]).saturating_sub(EVERY)).collect());
     let memory = mebibytes(checker.memory()?.peak_bytes);
     Ok(Row {
-        figure: "500 targets hang: lateness of the other 500".to_owned(),
+        label: "500 targets hang: lateness of the other 500".to_owned(),
         ours: format!("{}; the checker has {memory:.1} MiB", late.describe()),
         target: Some(("worst ≤ 100 ms", late.worst_ms() <= 100.0)),
         ..Row::default()

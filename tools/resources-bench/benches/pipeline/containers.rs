@@ -45,7 +45,7 @@ pub(crate) async fn measure(context: &Context, report: &mut Report) -> anyhow::R
         let (ours, stats, netdata) = (of(&ours), of(&stats), of(&netdata));
         let ratio = ours / stats.min(netdata);
         report.add(Row {
-            figure: format!("tracker and inspector, {COUNT} containers: {what}"),
+            label: format!("tracker and inspector, {COUNT} containers: {what}"),
             ours: format!("{ours:.1} {unit}"),
             bare: format!("`docker stats` {stats:.1}, netdata {netdata:.1}"),
             ratio: Some(ratio),
@@ -68,7 +68,7 @@ async fn without_containers(context: &Context, time: Duration) -> anyhow::Result
     let [memory, bare_memory] =
         [with.memory()?, without.memory()?].map(|it| mebibytes(it.resident_bytes));
     Ok(Row {
-        figure: "tracker on a host without containers, RAID, GPUs or UPS".to_owned(),
+        label: "tracker on a host without containers, RAID, GPUs or UPS".to_owned(),
         ours: format!("{ours:.0} µs a second, {memory:.1} MiB"),
         bare: format!("{bare:.0} µs, {bare_memory:.1} MiB with those collectors off"),
         ratio: Some(ours / bare),

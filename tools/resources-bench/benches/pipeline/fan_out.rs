@@ -121,7 +121,7 @@ fn row(clients: usize, mut rounds: Vec<(Round, Sent)>) -> anyhow::Result<Row> {
     let worst_ms = rounds.iter().map(|(round, _)| round.ages.worst_ms()).fold(0.0, f64::max);
     let all = updates == expected;
     Ok(Row {
-        figure: format!("fan-out to {clients} WebSockets, {PER_SECOND} updates per second"),
+        label: format!("fan-out to {clients} WebSockets, {PER_SECOND} updates per second"),
         ours: format!(
             "{ours}; {updates} of {expected} updates{}; age {}, worst of all rounds {worst_ms:.0} ms",
             match resyncs {

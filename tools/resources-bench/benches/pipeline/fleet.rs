@@ -81,8 +81,8 @@ pub(crate) async fn measure(
         report.add(row(choice, &cost, scrapings.get(&plan.hosts)));
         if plan.hosts >= LARGE_HOSTS {
             let seconds = plan.warm_up_seconds + plan.seconds;
-            let figure = format!("the same: resident memory after {seconds} s");
-            report.add(Row { figure, ours: cost.describe_memory(), ..Row::default() });
+            let label = format!("the same: resident memory after {seconds} s");
+            report.add(Row { label, ours: cost.describe_memory(), ..Row::default() });
         }
         // Older builds send each second, and over NATS other processes disturb the least.
         if let (Some(folder), Transport::Nats, 1) =
@@ -141,7 +141,7 @@ fn row(choice: &Choice, cost: &Cost, scraping: Option<&Scraping>) -> Row {
         _ => None,
     };
     Row {
-        figure: format!("{}, {}", transport.name(), cost.plan),
+        label: format!("{}, {}", transport.name(), cost.plan),
         ours: cost.describe(),
         bare: scraping.map(Scraping::describe).unwrap_or_default(),
         ratio,
@@ -156,7 +156,7 @@ async fn web_beside(context: Context, folder: &Path, cost: &Cost) -> anyhow::Res
     let warning = if older.keeps_up() { "" } else { ", which **falls behind**" };
     let ratio = cost.microseconds("web") / older.microseconds("web");
     Ok(Row {
-        figure: "the same: the web server's CPU a sample".to_owned(),
+        label: "the same: the web server's CPU a sample".to_owned(),
         ours: format!("{:.0} µs", cost.microseconds("web")),
         bare: format!("{:.0} µs in an older build{warning}", older.microseconds("web")),
         ratio: Some(ratio),
@@ -185,7 +185,7 @@ pub(crate) async fn measure_cluster(context: &Context, report: &mut Report) -> a
         let ours = installation::run(&nodes, &plan, Pipeline::Programs).await?;
         let bare = installation::run(&nodes, &plan, Pipeline::Bare).await?;
         report.add(Row {
-            figure: plan.to_string(),
+            label: plan.to_string(),
             ours: ours.describe(),
             bare: bare.describe(),
             ratio: Some(ours.cores() / bare.cores()),

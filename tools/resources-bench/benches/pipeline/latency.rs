@@ -65,17 +65,17 @@ fn add_rows(
     transient: &[Latency],
 ) {
     for name in ["p50", "p99"] {
-        let figure = |latency: &Latency| match name {
+        let percentile = |latency: &Latency| match name {
             "p50" => latency.p50_ms,
             _ => latency.p99_ms,
         };
         let pairs: Vec<_> =
-            rounds.iter().map(|(ours, bare)| (figure(ours), figure(bare))).collect();
+            rounds.iter().map(|(ours, bare)| (percentile(ours), percentile(bare))).collect();
         let (ours, bare): (Vec<_>, Vec<_>) = pairs.iter().copied().unzip();
-        let classic: Vec<_> = transient.iter().map(figure).collect();
+        let classic: Vec<_> = transient.iter().map(percentile).collect();
         let ratio = median_ratio(&pairs);
         report.add(Row {
-            figure: format!("latency {name} at {per_second} per second, from sample to WebSocket"),
+            label: format!("latency {name} at {per_second} per second, from sample to WebSocket"),
             ours: format!("{:.2} ms", median(&ours)),
             bare: format!(
                 "{:.2} ms (through transient classic queues {:.2} ms)",

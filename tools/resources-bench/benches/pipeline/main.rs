@@ -51,7 +51,7 @@ use crate::role::Role;
 struct Args {
     /// Measure only these.
     #[arg(long, value_name = "FIGURE", value_delimiter = ',')]
-    only: Vec<Figure>,
+    only: Vec<Benchmark>,
 
     /// Write the tables to docs/internals/benchmarks.md, too; other tables there stay as they are.
     #[arg(long)]
@@ -80,7 +80,7 @@ struct Args {
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
-enum Figure {
+enum Benchmark {
     /// CPU and memory of a tracker.
     Tracker,
     /// Tracker and inspector with 50 containers, beside `docker stats` and netdata.
@@ -115,7 +115,7 @@ enum Figure {
     Query,
 }
 
-impl Figure {
+impl Benchmark {
     /// The name in `--only` and in the document.
     fn name(&self) -> String {
         self.to_possible_value().map(|value| value.get_name().to_owned()).unwrap_or_default()
@@ -146,51 +146,51 @@ fn measure(args: &Args) -> anyhow::Result<()> {
     let report = runtime.block_on(async {
         let stop = service::stop_on_signal()?;
         tokio::select! {
-            report = figures(args, &node) => report,
+            report = run_benchmarks(args, &node) => report,
             () = stop.cancelled() => bail!("asked to stop"),
         }
     })?;
     report.print()?;
     if args.write {
-        let names: Vec<_> = Figure::value_variants().iter().map(Figure::name).collect();
+        let names: Vec<_> = Benchmark::value_variants().iter().map(Benchmark::name).collect();
         report.write(&names, &machine::describe(&node))?;
     }
     Ok(())
 }
 
-async fn figures(args: &Args, node: &LazyCell<RabbitMq>) -> anyhow::Result<Report> {
-    let all = Figure::value_variants();
+async fn run_benchmarks(args: &Args, node: &LazyCell<RabbitMq>) -> anyhow::Result<Report> {
+    let all = Benchmark::value_variants();
     let wanted = if args.only.is_empty() { all } else { &args.only };
     let mut report = Report::default();
-    for figure in all.iter().filter(|figure| wanted.contains(figure)) {
-        report::say(&format!("measuring: {}", figure.name()));
-        report.begin(&figure.name());
-        let broker = match figure {
-            Figure::Containers
-            | Figure::Checks
-            | Figure::Nats
-            | Figure::History
-            | Figure::Query => Broker::Nats(Nats::start()),
+    for benchmark in all.iter().filter(|benchmark| wanted.contains(benchmark)) {
+        report::say(&format!("measuring: {}", benchmark.name()));
+        report.begin(&benchmark.name());
+        let broker = match benchmark {
+            Benchmark::Containers
+            | Benchmark::Checks
+            | Benchmark::Nats
+            | Benchmark::History
+            | Benchmark::Query => Broker::Nats(Nats::start()),
             _ => Broker::of(node),
         };
         let context = &Context::new(broker, args.programs.as_deref(), args.quick)?;
-        let outcome = match figure {
-            Figure::Tracker => tracker::measure(context, &mut report).await,
-            Figure::Containers => containers::measure(context, &mut report).await,
-            Figure::Checks => checks::measure(context, &mut report).await,
-            Figure::Analyzer | Figure::Nats => analyzer::measure(context, &mut report).await,
-            Figure::Latency => latency::measure(context, &mut report).await,
-            Figure::Alert => alert::measure(context, &mut report).await,
-            Figure::Fleet => fleet::measure(context, &args.fleet, &mut report).await,
-            Figure::Cluster => fleet::measure_cluster(context, &mut report).await,
-            Figure::FanOut => fan_out::measure(context, &mut report).await,
-            Figure::Dashboard => dashboard::measure(context, &mut report).await,
-            Figure::LargeDashboard => dashboard::measure_large(context, &mut report).await,
-            Figure::Memory => dashboard::measure_memory(context, &mut report).await,
-            Figure::History => history::measure(context, &args.history, &mut report),
-            Figure::Query => history::measure_queries(context, &args.history, &mut report).await,
+        let outcome = match benchmark {
+            Benchmark::Tracker => tracker::measure(context, &mut report).await,
+            Benchmark::Containers => containers::measure(context, &mut report).await,
+            Benchmark::Checks => checks::measure(context, &mut report).await,
+            Benchmark::Analyzer | Benchmark::Nats => analyzer::measure(context, &mut report).await,
+            Benchmark::Latency => latency::measure(context, &mut report).await,
+            Benchmark::Alert => alert::measure(context, &mut report).await,
+            Benchmark::Fleet => fleet::measure(context, &args.fleet, &mut report).await,
+            Benchmark::Cluster => fleet::measure_cluster(context, &mut report).await,
+            Benchmark::FanOut => fan_out::measure(context, &mut report).await,
+            Benchmark::Dashboard => dashboard::measure(context, &mut report).await,
+            Benchmark::LargeDashboard => dashboard::measure_large(context, &mut report).await,
+            Benchmark::Memory => dashboard::measure_memory(context, &mut report).await,
+            Benchmark::History => history::measure(context, &args.history, &mut report),
+            Benchmark::Query => history::measure_queries(context, &args.history, &mut report).await,
         };
-        outcome.with_context(|| figure.name())?;
+        outcome.with_context(|| benchmark.name())?;
     }
     Ok(report)
 }

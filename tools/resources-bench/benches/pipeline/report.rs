@@ -27,7 +27,7 @@ struct Part {
 #[derive(Debug, Default)]
 pub(crate) struct Row {
     /// Its name.
-    pub(crate) figure: String,
+    pub(crate) label: String,
     /// The result of the program.
     pub(crate) ours: String,
     /// The result of the baseline; empty without one.
@@ -69,12 +69,12 @@ impl Report {
             let begin = format!("<!-- {name} -->");
             let measured =
                 self.parts.iter().find(|part| part.name == *name && !part.rows.is_empty());
-            let figures = match measured {
+            let table = match measured {
                 Some(part) => part.table_without_targets(),
                 None => between(&before, &begin, END).unwrap_or("Not measured yet.").to_owned(),
             };
             text = text
-                .replace(&format!("{{{name}}}"), &format!("{begin}\n\n{}\n{END}", figures.trim()));
+                .replace(&format!("{{{name}}}"), &format!("{begin}\n\n{}\n{END}", table.trim()));
         }
         std::fs::write(&path, text).with_context(|| format!("cannot write {}", path.display()))
     }
@@ -106,9 +106,9 @@ fn between<'a>(text: &'a str, begin: &str, end: &str) -> Option<&'a str> {
 
 impl Row {
     fn cells(&self) -> String {
-        let Self { figure, ours, bare, ratio, .. } = self;
+        let Self { label, ours, bare, ratio, .. } = self;
         let ratio = ratio.map(|ratio| format!("{ratio:.2}")).unwrap_or_default();
-        format!("| {figure} | {ours} | {bare} | {ratio} |")
+        format!("| {label} | {ours} | {bare} | {ratio} |")
     }
 
     fn line(&self) -> String {

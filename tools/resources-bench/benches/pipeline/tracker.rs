@@ -62,14 +62,14 @@ pub(crate) async fn measure(context: &Context, report: &mut Report) -> anyhow::R
     amqp::remove(&context.broker.url(), EXCHANGE).await?;
 
     report.add(Row {
-        figure: format!("tracker, 1 Hz for {samples} s: CPU per sample"),
+        label: format!("tracker, 1 Hz for {samples} s: CPU per sample"),
         ours: format!("{usual:.0} µs"),
         bare: format!("{bare:.0} µs"),
         ratio: Some(usual / bare),
         target: Some(("≤ 500 µs", usual <= 500.0)),
     });
     report.add(Row {
-        figure: "tracker on a busy host, which reads all processes: CPU per sample".to_owned(),
+        label: "tracker on a busy host, which reads all processes: CPU per sample".to_owned(),
         ours: format!("{busy:.0} µs"),
         bare: format!("{bare:.0} µs"),
         ratio: Some(busy / bare),
@@ -77,7 +77,7 @@ pub(crate) async fn measure(context: &Context, report: &mut Report) -> anyhow::R
     });
     let resident = mebibytes(memory.peak_bytes);
     report.add(Row {
-        figure: "tracker: resident memory, at most".to_owned(),
+        label: "tracker: resident memory, at most".to_owned(),
         ours: format!("{resident:.1} MiB (at the end {:.1})", mebibytes(memory.resident_bytes)),
         bare: format!("{:.1} MiB", mebibytes(bare_memory.peak_bytes)),
         ratio: Some(resident / mebibytes(bare_memory.peak_bytes)),

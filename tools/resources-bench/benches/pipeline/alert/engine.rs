@@ -46,13 +46,13 @@ pub(super) fn measure(context: &Context, report: &mut Report) -> anyhow::Result<
         alerts.clear();
         bare = bare.min(time_of(&analyses, |analysis| {
             if let Some(highest) = highest.get_mut(&analysis.host) {
-                *highest = black_box(highest_figure(analysis));
+                *highest = black_box(highest_value(analysis));
             }
         }));
     }
     let [per_second, bare] = [ours, bare].map(|best| number(FLEET) / best.as_secs_f64());
     report.add(Row {
-        figure: format!("alert: the engine alone, {FLEET} hosts in rotation, on one core"),
+        label: format!("alert: the engine alone, {FLEET} hosts in rotation, on one core"),
         ours: format!("{per_second:.0} analyses per second"),
         bare: format!("{bare:.0} per second"),
         ratio: Some(per_second / bare),
@@ -68,7 +68,7 @@ fn time_of(analyses: &[Analysis], each: impl FnMut(&Analysis)) -> Duration {
 }
 
 /// Reads the lists that rules judge: in a large fleet most time is the wait for memory.
-fn highest_figure(analysis: &Analysis) -> f64 {
+fn highest_value(analysis: &Analysis) -> f64 {
     let resources = analysis.resources.iter().map(|resource| resource.percentage);
     let disks = analysis.disks.iter().map(Disk::percentage);
     let sensors = analysis.temperatures.iter().map(|sensor| sensor.celsius);

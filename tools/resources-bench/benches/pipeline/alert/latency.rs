@@ -45,7 +45,7 @@ pub(super) async fn measure(context: &Context, report: &mut Report) -> anyhow::R
         to_hook.push(hook);
         to_bare.push(bare);
     }
-    let figure = |to: &str| {
+    let label = |to: &str| {
         let busy = HOSTS / BUSY_EVERY / 2;
         format!(
             "alert: {HOSTS} hosts at 1 Hz, {busy} per second go above their threshold, from measure to {to}"
@@ -53,13 +53,13 @@ pub(super) async fn measure(context: &Context, report: &mut Report) -> anyhow::R
     };
     let (p50, p99) = medians(to_stream);
     report.add(Row {
-        figure: figure("alert in the stream"),
+        label: label("alert in the stream"),
         ours: format!("p50 {p50:.2} ms, p99 {p99:.2} ms"),
         ..Row::default()
     });
     let ((p50, p99), (bare_p50, bare_p99)) = (medians(to_hook), medians(to_bare));
     report.add(Row {
-        figure: figure("webhook"),
+        label: label("webhook"),
         ours: format!("p50 {p50:.2} ms, p99 {p99:.2} ms"),
         bare: format!("p50 {bare_p50:.2} ms, p99 {bare_p99:.2} ms"),
         ratio: Some(p99 / bare_p99),

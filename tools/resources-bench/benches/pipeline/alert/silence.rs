@@ -97,18 +97,18 @@ pub(super) async fn measure(context: &Context, report: &mut Report) -> anyhow::R
     observer.end().await?;
     bus.close().await;
     amqp::remove(&url, &exchange).await?;
-    let figure = format!("alert: {fleet} hosts offline and back, {rounds} times");
+    let label = format!("alert: {fleet} hosts offline and back, {rounds} times");
     let (first, last) = (resident[1], resident[resident.len() - 1]);
     let shown: Vec<_> = resident.iter().map(|mebibytes| format!("{mebibytes:.0}")).collect();
     report.add(Row {
-        figure: format!("{figure}: the observer's memory"),
+        label: format!("{label}: the observer's memory"),
         ours: format!("{} MiB, peak {peak:.0}", shown.join(", ")),
         target: Some(("flat", last <= first * 1.1)),
         ..Row::default()
     });
     let Notifications { count, alerts: Counts { raised, cleared }, most } = notifications;
     report.add(Row {
-        figure: format!("{figure}: a webhook, groups of {group} s"),
+        label: format!("{label}: a webhook, groups of {group} s"),
         ours: format!(
             "{count} notifications about {raised} alerts raised and {cleared} cleared, at most {most} \
              at a time"

@@ -75,7 +75,7 @@ pub(super) async fn measure(context: &Context) -> anyhow::Result<Row> {
     times.sort();
     let (best, worst) = (times[0], times[deaths - 1]);
     Ok(Row {
-        figure: "from a death just after an attempt to the notification".to_owned(),
+        label: "from a death just after an attempt to the notification".to_owned(),
         ours: format!("{best:.1?} to {worst:.1?} in {deaths} deaths"),
         bare: format!("interval and retry: {:?}", EVERY + RETRY),
         ratio: Some(worst.div_duration_f64(EVERY + RETRY)),

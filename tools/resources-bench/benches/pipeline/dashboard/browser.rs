@@ -67,7 +67,8 @@ pub(super) struct Pixels {
 pub(super) struct Paint {
     pub(super) host: String,
     /// Its CPU usage as shown.
-    pub(super) figure: String,
+    #[serde(rename = "figure")]
+    pub(super) value: String,
     /// When the page had received it from its worker.
     pub(super) handed_over_ms: u64,
     pub(super) painted_ms: u64,

@@ -17,7 +17,7 @@ pub(super) const PREFIX: &str = "0-probe-";
 const HOSTS: usize = 8;
 
 /// Different values of the CPU usage, in tenths of a percent below 100.
-const FIGURES: usize = 1000;
+const DISTINCT_VALUES: usize = 1000;
 
 /// When each sample was taken: by host, then by sequence.
 #[derive(Debug, Default)]
@@ -25,12 +25,12 @@ pub(super) struct Sampled([Vec<u64>; HOSTS]);
 
 impl Sampled {
     /// When the painted figure was sampled; `None` when no probe had it.
-    pub(super) fn sampled_ms(&self, host: &str, figure: &str, painted_ms: u64) -> Option<u64> {
+    pub(super) fn sampled_ms(&self, host: &str, value: &str, painted_ms: u64) -> Option<u64> {
         let number: usize = host.strip_prefix(PREFIX)?.parse().ok()?;
-        let tenths: usize = figure.trim_end_matches('%').trim().replace('.', "").parse().ok()?;
+        let tenths: usize = value.trim_end_matches('%').trim().replace('.', "").parse().ok()?;
         let samples = self.0.get(number)?;
         // Values repeat: the sample is the newest with this value before the frame.
-        let mut may_be = samples.iter().skip(tenths).step_by(FIGURES).copied();
+        let mut may_be = samples.iter().skip(tenths).step_by(DISTINCT_VALUES).copied();
         may_be.rfind(|sampled_ms| *sampled_ms <= painted_ms)
     }
 
@@ -70,7 +70,7 @@ pub(super) async fn publish(
 fn message(host: usize, sequence: usize) -> anyhow::Result<Message> {
     let name = format!("{PREFIX}{host}");
     let mut measure = full_measure(&name, sequence.try_into()?);
-    let tenths = u16::try_from(sequence % FIGURES)?;
+    let tenths = u16::try_from(sequence % DISTINCT_VALUES)?;
     measure.cpu_percentage = f64::from(tenths) / 10.0;
     measure.timestamp_ms = now_ms();
     let topic = Topic::from(RoutingKey::new(HostName::new(&name)?, Kind::Measure));

@@ -33,7 +33,7 @@ pub(super) async fn measure(
     let time = Duration::from_secs(context.seconds(30, 5));
     let wire = Wire::listen(fleet.address, time).await?;
     report.add(Row {
-        figure: format!("wire, {HOSTS} hosts at 1 Hz: bytes per host and update"),
+        label: format!("wire, {HOSTS} hosts at 1 Hz: bytes per host and update"),
         ours: format!(
             "{:.1} ({} updates; a snapshot of all takes {} KiB)",
             wire.bytes_per_row(),
@@ -68,7 +68,7 @@ pub(super) async fn memory(
         let (page, worker) = (Heap::of(&seen.page_heap_mb), Heap::of(&seen.worker_heap_mb));
         let is_flat = page.is_flat() && worker.is_flat();
         report.add(Row {
-            figure: format!("{view}, {HOSTS} hosts at 1 Hz for {seconds} s: JavaScript heap"),
+            label: format!("{view}, {HOSTS} hosts at 1 Hz for {seconds} s: JavaScript heap"),
             ours: format!(
                 "page {}; worker {}; {} updates per second",
                 page.describe(),
@@ -97,7 +97,7 @@ async fn add_view(
     let arguments = ["--seconds", &duration, "--traced", &duration];
     let seen: Watched = browser.measure("watch", url, 2 * seconds, &arguments).await?;
     report.add(Row {
-        figure: format!("{view}, {HOSTS} hosts at 1 Hz: main thread busy"),
+        label: format!("{view}, {HOSTS} hosts at 1 Hz: main thread busy"),
         ours: format!(
             "{:.0} % of one core over {seconds} s, {} updates per second",
             seen.busy_share * 100.0,
@@ -110,7 +110,7 @@ async fn add_view(
         ..Row::default()
     });
     report.add(Row {
-        figure: format!("{view}, {HOSTS} hosts at 1 Hz for {seconds} s: tasks over 50 ms of CPU"),
+        label: format!("{view}, {HOSTS} hosts at 1 Hz for {seconds} s: tasks over 50 ms of CPU"),
         ours: seen.tasks.describe(),
         target: Some(("none", seen.tasks.over_50_ms_of_cpu == 0)),
         ..Row::default()

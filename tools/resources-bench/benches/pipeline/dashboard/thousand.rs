@@ -84,7 +84,7 @@ async fn first_paint(
     fleet.program.end().await?;
     let worst = seen.rounds.iter().map(|opening| opening.full_paint_ms).fold(0.0, f64::max);
     report.add(Row {
-        figure: format!(
+        label: format!(
             "page of `resources up`, {HOSTS} hosts: from opening it to the first frame with hosts"
         ),
         ours: describe(&seen),
@@ -92,7 +92,7 @@ async fn first_paint(
         ..Row::default()
     });
     report.add(Row {
-        figure: "page: the JavaScript of its first view, gzipped".to_owned(),
+        label: "page: the JavaScript of its first view, gzipped".to_owned(),
         ours: format!("{:.1} KiB", mebibytes(seen.script_bytes) * 1024.0),
         target: Some(("≤ 90 KiB", seen.script_bytes <= SCRIPT_TARGET_BYTES)),
         ..Row::default()
@@ -110,7 +110,7 @@ async fn opening(
 ) -> anyhow::Result<()> {
     let seen = open(context, browser, &format!("http://{address}/")).await?;
     report.add(Row {
-        figure:
+        label:
             "first paint of `resources-web`, with broker, analyzer and trackers on the same machine"
                 .to_owned(),
         ours: describe(&seen),
@@ -121,7 +121,7 @@ async fn opening(
     if let Some(slowest) = slowest {
         let long: u32 = seen.rounds.iter().map(|opening| opening.tasks.over_50_ms_of_cpu).sum();
         report.add(Row {
-            figure: "page, while it loads and for 5 s after: tasks over 50 ms of CPU".to_owned(),
+            label: "page, while it loads and for 5 s after: tasks over 50 ms of CPU".to_owned(),
             ours: format!(
                 "{long} in all; in the load with the longest {}",
                 slowest.tasks.describe()
@@ -176,24 +176,24 @@ impl OpenDashboard<'_> {
         let url = self.context.broker.url();
         let watching = Waits::watch(&url, self.exchange, self.address, looked.cancelled());
         let (seen, sampled, waits) = tokio::try_join!(looking, probing, watching)?;
-        let figures = Figures::of(seen.paints, &sampled)?;
-        figures.add_ages(&sampled, report);
-        figures.add_waits(&waits, report)
+        let values = PaintedValues::of(seen.paints, &sampled)?;
+        values.add_ages(&sampled, report);
+        values.add_waits(&waits, report)
     }
 }
 
 /// The painted figures, at least one, each with the time of its sample.
-struct Figures(Vec<(Paint, u64)>);
+struct PaintedValues(Vec<(Paint, u64)>);
 
-impl Figures {
+impl PaintedValues {
     fn of(paints: Vec<Paint>, sampled: &Sampled) -> anyhow::Result<Self> {
         let with_sample = |paint: Paint| {
-            let sampled_ms = sampled.sampled_ms(&paint.host, &paint.figure, paint.painted_ms);
+            let sampled_ms = sampled.sampled_ms(&paint.host, &paint.value, paint.painted_ms);
             Ok((paint, sampled_ms.context("the page showed a figure no probe had")?))
         };
-        let figures: Vec<_> = paints.into_iter().map(with_sample).collect::<anyhow::Result<_>>()?;
-        ensure!(!figures.is_empty(), "the page showed no probe");
-        Ok(Self(figures))
+        let values: Vec<_> = paints.into_iter().map(with_sample).collect::<anyhow::Result<_>>()?;
+        ensure!(!values.is_empty(), "the page showed no probe");
+        Ok(Self(values))
     }
 
     /// From the first frame to the last.
@@ -207,7 +207,7 @@ impl Figures {
         let ages = Times::of(ages.map(Duration::from_millis).collect());
         let (first_ms, last_ms) = self.span_ms();
         report.add(Row {
-            figure: format!("page, {HOSTS} hosts at 1 Hz: from sample to pixel"),
+            label: format!("page, {HOSTS} hosts at 1 Hz: from sample to pixel"),
             ours: format!(
                 "{}; {} figures painted of {} sampled",
                 ages.describe(),
@@ -236,7 +236,7 @@ impl Figures {
         let bus_to_socket = Times::of(waits.bus_to_socket(first_ms, last_ms));
         let both = times(Waits::bus_to_dashboard, |paint| paint.handed_over_ms)?;
         report.add(Row {
-            figure: "of that, coalescing: from the bus to the page".to_owned(),
+            label: "of that, coalescing: from the bus to the page".to_owned(),
             ours: format!(
                 "{}; from the bus to a WebSocket {}, from there through the worker of the page {}",
                 both.describe(),
@@ -249,7 +249,7 @@ impl Figures {
         let frames = self.0.iter().map(|(paint, _)| paint.painted_ms - paint.handed_over_ms);
         let frames = Times::of(frames.map(Duration::from_millis).collect());
         report.add(Row {
-            figure: "of that, waiting for a frame and drawing".to_owned(),
+            label: "of that, waiting for a frame and drawing".to_owned(),
             ours: frames.describe(),
             ..Row::default()
         });
@@ -259,7 +259,7 @@ impl Figures {
 
 fn add_memory(report: &mut Report, before: Memory, after: Memory) {
     report.add(Row {
-        figure: format!("web server, {HOSTS} hosts: resident memory, before the page and after"),
+        label: format!("web server, {HOSTS} hosts: resident memory, before the page and after"),
         ours: format!(
             "{:.1} to {:.1} MiB",
             mebibytes(before.resident_bytes),

@@ -88,7 +88,7 @@ pub(super) async fn measure(
         largest_metrics(&model)
     })?;
     let size = format!("{:.1} GB", file.metadata()?.len() as f64 / 1e9);
-    report.add(Row { figure: format!("the file of {hosts} hosts"), ours: size, ..Row::default() });
+    report.add(Row { label: format!("the file of {hosts} hosts"), ours: size, ..Row::default() });
 
     let arguments = ["--history", file.to_str().context("a path that is not UTF-8")?];
     let web = WebServer::start(context, &unique_exchange(), &arguments).await?;
@@ -108,7 +108,7 @@ pub(super) async fn measure(
         let describe =
             |times: &Times| format!("p50 {:.1} ms, p99 {:.1} ms", times.p50_ms(), times.p99_ms());
         report.add(Row {
-            figure: format!("{name}, from `{}`", tier.name()),
+            label: format!("{name}, from `{}`", tier.name()),
             ours: format!("one metric {}; {METRICS} metrics {}", describe(&one), describe(&all)),
             bare: format!("{METRICS} metrics {}", describe(&bare)),
             ratio: Some(all.p50_ms() / bare.p50_ms()),

@@ -42,7 +42,7 @@ pub(super) fn measure(
         |row| row.try_into(),
     )?;
     report.add(Row {
-        figure: "the recording".to_owned(),
+        label: "the recording".to_owned(),
         ours: format!(
             "{} minutes; {series} series, {constant} of them constant; {values_a_sample:.1} values a \
              sample; unchanged, they take {:.2} bytes each in blocks",
@@ -59,9 +59,9 @@ pub(super) fn measure(
         ["block", "fresh", "processes"].map(|table| pages(&connection, table));
     let (blocks, fresh, processes) = (blocks?, fresh?, processes?);
     let overhead = blocks / number(tiers.iter().map(|tier| tier.bytes).sum());
-    let mut add = |figure: &str, bytes: f64, more: String| {
+    let mut add = |label: &str, bytes: f64, more: String| {
         let ours = format!("{:.2} MB{more}", bytes / 1e6);
-        report.add(Row { figure: format!("one host: {figure}"), ours, ..Row::default() });
+        report.add(Row { label: format!("one host: {label}"), ours, ..Row::default() });
     };
     for (tier, of_tier) in Tier::ALL.into_iter().zip(&tiers) {
         let each = of_tier.bytes_a_value();
@@ -75,7 +75,7 @@ pub(super) fn measure(
 
     let with_22 = file + (blocks + fresh) * (SERIES / values_a_sample - 1.0);
     report.add(Row {
-        figure: "one host with all tiers full".to_owned(),
+        label: "one host with all tiers full".to_owned(),
         ours: format!(
             "{:.1} MB; scaled to {SERIES} values a sample {:.1} MB",
             file / 1e6,

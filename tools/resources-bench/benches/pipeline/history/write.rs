@@ -41,7 +41,7 @@ pub(super) fn measure(
         writer.close()?;
         let bare = insert_bare(&file, &file.with_extension("bare"))?;
         report.add(Row {
-            figure: format!("writing the samples of {hosts} hosts {name}"),
+            label: format!("writing the samples of {hosts} hosts {name}"),
             ours: ours.describe(samples),
             bare: bare.describe(samples),
             ratio: Some(ours.cpu.div_duration_f64(bare.cpu)),
@@ -52,7 +52,7 @@ pub(super) fn measure(
     let hosts = context.count(100, 2);
     let packing = pack(&folder.join("packed.sqlite"), model, hosts)?;
     report.add(Row {
-        figure: format!("packing an hour of {hosts} hosts into half-full blocks"),
+        label: format!("packing an hour of {hosts} hosts into half-full blocks"),
         ours: packing.describe(number(hosts) * HOUR_S as f64),
         ..Row::default()
     });
