@@ -43,19 +43,19 @@ fn main() {
     // The clock advances a second per round, so that disks, sensors and processes are read as often
     // as at the default interval.
     let host = HostName::new("bench").expect("a host name");
-    let mut machine = HostReader::new(&CollectSettings {
+    let mut host_reader = HostReader::new(&CollectSettings {
         processes: Some(ProcessSettings { above_percentage: 75.0, count: 5 }),
         ..CollectSettings::default()
     });
     let begun = Instant::now();
     let at = |round: u32| begun + Duration::from_secs(1) * round;
     let full = measure(|round| {
-        black_box(machine.read_at(&host, 1, at(round)));
+        black_box(host_reader.read_at(&host, 1, at(round)));
     });
 
     let mut measures = Vec::new();
     while measures.is_empty() {
-        measures.extend(machine.read(&host, 1));
+        measures.extend(host_reader.read(&host, 1));
     }
     let encode = measure(|_| {
         black_box(serde_json::to_vec(&measures[0]).expect("JSON"));

@@ -13,11 +13,11 @@ mod context;
 mod dashboard;
 mod fan_out;
 mod fleet;
+mod hardware;
 mod history;
 mod http;
 mod latency;
 mod load;
-mod machine;
 mod nats;
 mod process;
 mod report;
@@ -153,7 +153,7 @@ fn measure(args: &Args) -> anyhow::Result<()> {
     report.print()?;
     if args.write {
         let names: Vec<_> = Benchmark::value_variants().iter().map(Benchmark::name).collect();
-        report.write(&names, &machine::describe(&node))?;
+        report.write(&names, &hardware::describe(&node))?;
     }
     Ok(())
 }

@@ -59,12 +59,12 @@ impl Report {
     }
 
     /// Writes docs/internals/benchmarks.md. Parts that were not measured stay as they are.
-    pub(crate) fn write(&self, names: &[String], machine: &str) -> anyhow::Result<()> {
+    pub(crate) fn write(&self, names: &[String], hardware: &str) -> anyhow::Result<()> {
         let package = std::env::var("CARGO_MANIFEST_DIR")
             .unwrap_or_else(|_| env!("CARGO_MANIFEST_DIR").to_owned());
         let path = PathBuf::from(package).join("../../docs/internals/benchmarks.md");
         let before = std::fs::read_to_string(&path).unwrap_or_default();
-        let mut text = TEMPLATE.replace("{machine}", machine);
+        let mut text = TEMPLATE.replace("{machine}", hardware);
         for name in names {
             let begin = format!("<!-- {name} -->");
             let measured =
