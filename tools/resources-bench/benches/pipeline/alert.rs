@@ -55,17 +55,17 @@ pub(crate) async fn measure(context: &Context, report: &mut Report) -> anyhow::R
 fn observer(
     context: &Context,
     exchange: &str,
-    folder: &Path,
+    dir: &Path,
     hook_url: &str,
     route: &str,
 ) -> anyhow::Result<Program> {
-    let rules = folder.join("rules.toml");
+    let rules = dir.join("rules.toml");
     let reaction = format!(
         "[reaction.hook]\ntype = \"webhook\"\nurl = \"{hook_url}\"\nrate = \"off\"\nlist = 1000\n"
     );
     std::fs::write(&rules, [RULES, &reaction, route].concat())?;
     let mut command = context.program("resources-observer", exchange);
-    command.arg("--rules").arg(rules).arg("--state").arg(folder.join("alerts.sqlite"));
+    command.arg("--rules").arg(rules).arg("--state").arg(dir.join("alerts.sqlite"));
     Program::start("resources-observer", command)
 }
 

@@ -46,16 +46,16 @@ async fn cost(context: &Context, report: &mut Report, periods: u32) -> anyhow::R
     let targets = Targets::start().await?;
     let mut checker = checker(context, &targets, |_| false)?;
     let bus = context.bus(EXCHANGE).await?;
-    let tracker = |host: &str, folder: &Path| {
+    let tracker = |host: &str, dir: &Path| {
         let mut command = context.program("resources-tracker", EXCHANGE);
-        command.args(["--host", host, "--checker-dir"]).arg(folder);
+        command.args(["--host", host, "--checker-dir"]).arg(dir);
         Program::start("resources-tracker", command)
     };
     let (mut with, mut without) =
-        (tracker("with", targets.folder())?, tracker("without", "off".as_ref())?);
+        (tracker("with", targets.dir())?, tracker("without", "off".as_ref())?);
 
     let address = http::free_address()?;
-    let config = targets.folder().join("blackbox.yml");
+    let config = targets.dir().join("blackbox.yml");
     let http = format!(
         "{{preferred_ip_protocol: ip4, tls_config: {{ca_file: {:?}}}}}",
         targets.authority()
@@ -143,15 +143,15 @@ fn checker(
         let url = if hangs(number) { targets.hanging_url()? } else { targets.url("ours", number) };
         writeln!(text, "[check.site-{number}]\nurl = {url:?}")?;
     }
-    let file = targets.folder().join("checks.toml");
+    let file = targets.dir().join("checks.toml");
     std::fs::write(&file, text)?;
     let mut command = context.program("resources-checker", EXCHANGE);
-    command.arg("--checks").arg(file).arg("--output-dir").arg(targets.folder());
+    command.arg("--checks").arg(file).arg("--output-dir").arg(targets.dir());
     Program::start("resources-checker", command)
 }
 
 fn count(targets: &Targets, state: ItemState) -> anyhow::Result<usize> {
-    let json = std::fs::read(targets.folder().join(FILE)).context("the checker wrote no list")?;
+    let json = std::fs::read(targets.dir().join(FILE)).context("the checker wrote no list")?;
     let list: List = serde_json::from_slice(&json)?;
     Ok(list.items.iter().filter(|item| item.state == Some(state)).count())
 }

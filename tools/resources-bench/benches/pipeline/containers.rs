@@ -77,8 +77,8 @@ async fn without_containers(context: &Context, time: Duration) -> anyhow::Result
 }
 
 async fn ours(context: &Context, engine: &mut Engine, time: Duration) -> anyhow::Result<Cost> {
-    let folder = tempfile::tempdir()?;
-    let path = folder.path().to_str().context("a temporary folder")?;
+    let dir = tempfile::tempdir()?;
+    let path = dir.path().to_str().context("a temporary folder")?;
     let mut command = context.program("resources-inspector", EXCHANGE);
     command.args(["--textfile-dir", path]);
     let mut inspector = Program::start("resources-inspector", command)?;

@@ -26,11 +26,11 @@ pub(crate) struct Context {
 
 impl Context {
     /// Finds the programs, in `folder` or else in the build that has this bench.
-    pub(crate) fn new(broker: Broker, folder: Option<&Path>, quick: bool) -> anyhow::Result<Self> {
+    pub(crate) fn new(broker: Broker, dir: Option<&Path>, quick: bool) -> anyhow::Result<Self> {
         // This runs as <target>/<profile>/deps/pipeline-…; the programs are two folders up.
         let own = std::env::current_exe()?;
         let programs =
-            folder.or(own.ancestors().nth(2)).context("this program has no folder")?.to_owned();
+            dir.or(own.ancestors().nth(2)).context("this program has no folder")?.to_owned();
         for program in PROGRAMS {
             ensure!(
                 programs.join(program).is_file(),

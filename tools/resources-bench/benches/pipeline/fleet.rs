@@ -85,12 +85,10 @@ pub(crate) async fn measure(
             report.add(Row { label, ours: cost.describe_memory(), ..Row::default() });
         }
         // Older builds send each second, and over NATS other processes disturb the least.
-        if let (Some(folder), Transport::Nats, 1) =
-            (&args.before, choice.transport, plan.send_seconds)
+        if let (Some(dir), Transport::Nats, 1) = (&args.before, choice.transport, plan.send_seconds)
         {
             drop(nodes);
-            report
-                .add(web_beside(context.at(broker(context, choice).await?), folder, &cost).await?);
+            report.add(web_beside(context.at(broker(context, choice).await?), dir, &cost).await?);
         }
     }
     Ok(())
@@ -150,8 +148,8 @@ fn row(choice: &Choice, cost: &Cost, scraping: Option<&Scraping>) -> Row {
 }
 
 /// The web server's CPU in `cost`, beside that of the programs in `folder` with the same fleet.
-async fn web_beside(context: Context, folder: &Path, cost: &Cost) -> anyhow::Result<Row> {
-    let nodes = [Context::new(context.broker, Some(folder), context.quick)?];
+async fn web_beside(context: Context, dir: &Path, cost: &Cost) -> anyhow::Result<Row> {
+    let nodes = [Context::new(context.broker, Some(dir), context.quick)?];
     let older = installation::run(&nodes, &cost.plan, Pipeline::Programs).await?;
     let warning = if older.keeps_up() { "" } else { ", which **falls behind**" };
     let ratio = cost.microseconds("web") / older.microseconds("web");

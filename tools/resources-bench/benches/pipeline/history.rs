@@ -52,12 +52,12 @@ pub(crate) fn measure(
     report: &mut Report,
 ) -> anyhow::Result<()> {
     let Some(recording) = args.recording()? else { return Ok(()) };
-    let folder = TempDir::new()?;
+    let dir = TempDir::new()?;
     block_in_place(|| {
         let pace = if context.quick { Pace::QUICK } else { Pace::EVERY_SAMPLE };
-        let model = Model::record(folder.path(), &recording, MIDDLE_HOUR_S, pace)?;
-        size::measure(folder.path(), &recording, &model, report)?;
-        write::measure(context, folder.path(), &recording, &model, report)
+        let model = Model::record(dir.path(), &recording, MIDDLE_HOUR_S, pace)?;
+        size::measure(dir.path(), &recording, &model, report)?;
+        write::measure(context, dir.path(), &recording, &model, report)
     })
 }
 

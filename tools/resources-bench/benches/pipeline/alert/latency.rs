@@ -110,11 +110,11 @@ async fn bare_round(context: &Context) -> anyhow::Result<Percentiles> {
 async fn round(context: &Context) -> anyhow::Result<(Percentiles, Percentiles)> {
     let (messages, wanted) = measures(context)?;
     let (url, exchange) = (context.broker.url(), unique_exchange());
-    let folder = tempfile::tempdir()?;
+    let dir = tempfile::tempdir()?;
     let bus = context.bus(&exchange).await?;
     let mut hook = Hook::listen().await?;
     let analyzer = Worker::Analyzer.start(context, &exchange)?;
-    let observer = observer(context, &exchange, folder.path(), &hook.url, ROUTE)?;
+    let observer = observer(context, &exchange, dir.path(), &hook.url, ROUTE)?;
     amqp::consumed(&url, &amqp::names(&exchange)?.measures()).await?;
     let mut alerts = bus.subscribe(Source::Alerts(Start::First), PREFETCH);
     wait_for_observer(&bus, &mut alerts, Some(&mut hook)).await?;

@@ -59,10 +59,10 @@ pub(super) async fn measure(context: &Context, report: &mut Report) -> anyhow::R
         "[[route]]\nwhere = \"host={HOST_PREFIX}* kind=silent\"\nto = [\"hook\"]\ngroup = \"{group}s\"\n"
     );
     let (url, exchange) = (context.broker.url(), unique_exchange());
-    let folder = tempfile::tempdir()?;
+    let dir = tempfile::tempdir()?;
     let bus = context.bus(&exchange).await?;
     let mut hook = Hook::listen().await?;
-    let mut observer = observer(context, &exchange, folder.path(), &hook.url, &route)?;
+    let mut observer = observer(context, &exchange, dir.path(), &hook.url, &route)?;
     let mut alerts = bus.subscribe(Source::Alerts(Start::First), PREFETCH);
     wait_for_observer(&bus, &mut alerts, None).await?;
     let samples = messages(Kind::Analysis, fleet, fleet * (rounds + 1))?;

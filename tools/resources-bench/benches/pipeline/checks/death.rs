@@ -40,12 +40,12 @@ pub(super) async fn measure(context: &Context) -> anyhow::Result<Row> {
         checks += &format!("[check.target-{number}]\nurl = 'tcp://{}'\n", target.local_addr()?);
         targets.push(target);
     }
-    let folder = tempfile::tempdir()?;
-    std::fs::write(folder.path().join("rules.toml"), rules)?;
-    std::fs::write(folder.path().join("checks.toml"), checks)?;
+    let dir = tempfile::tempdir()?;
+    std::fs::write(dir.path().join("rules.toml"), rules)?;
+    std::fs::write(dir.path().join("checks.toml"), checks)?;
     let start = |name: &str, arguments: &[&str]| {
         let mut command = context.program(name, EXCHANGE);
-        command.current_dir(folder.path()).args(arguments);
+        command.current_dir(dir.path()).args(arguments);
         Program::start(name, command)
     };
     let _programs = [

@@ -15,7 +15,7 @@ use crate::process::Program;
 
 pub(super) struct Targets {
     _nginx: Program,
-    folder: TempDir,
+    dir: TempDir,
     port: u16,
     /// Nobody accepts its connections.
     hanging: TcpListener,
@@ -23,8 +23,8 @@ pub(super) struct Targets {
 
 impl Targets {
     pub(super) async fn start() -> anyhow::Result<Self> {
-        let folder = tempfile::tempdir()?;
-        let write = |name: &str, text: String| std::fs::write(folder.path().join(name), text);
+        let dir = tempfile::tempdir()?;
+        let write = |name: &str, text: String| std::fs::write(dir.path().join(name), text);
         let mut authority = CertificateParams::new([])?;
         authority.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
         authority.distinguished_name.push(DnType::CommonName, "Benchmark");
@@ -53,19 +53,19 @@ impl Targets {
         );
         write("nginx.conf", config)?;
         let mut command = Command::new("/usr/sbin/nginx");
-        command.args(["-e", "stderr", "-c", "nginx.conf", "-p"]).arg(folder.path());
+        command.args(["-e", "stderr", "-c", "nginx.conf", "-p"]).arg(dir.path());
         let nginx = Program::start("nginx", command)?;
         http::ready(plain, "/").await?;
         let hanging = TcpListener::bind("127.0.0.1:0")?;
-        Ok(Self { _nginx: nginx, folder, port: tls.port(), hanging })
+        Ok(Self { _nginx: nginx, dir, port: tls.port(), hanging })
     }
 
-    pub(super) fn folder(&self) -> &Path {
-        self.folder.path()
+    pub(super) fn dir(&self) -> &Path {
+        self.dir.path()
     }
 
     pub(super) fn authority(&self) -> PathBuf {
-        self.folder().join("authority.pem")
+        self.dir().join("authority.pem")
     }
 
     pub(super) fn url(&self, caller: &str, number: u32) -> String {
@@ -79,7 +79,7 @@ impl Targets {
     /// The times of the requests of `caller`, by path.
     pub(super) fn requests(&self, caller: &str) -> anyhow::Result<HashMap<String, Vec<Duration>>> {
         let mut requests: HashMap<_, Vec<_>> = HashMap::new();
-        for line in std::fs::read_to_string(self.folder().join("requests.log"))?.lines() {
+        for line in std::fs::read_to_string(self.dir().join("requests.log"))?.lines() {
             let (time, path) = line.split_once(" /").context("a line of the log has no path")?;
             if path.starts_with(caller) {
                 requests

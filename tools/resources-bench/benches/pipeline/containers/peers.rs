@@ -130,20 +130,20 @@ pub(super) async fn netdata(
     count: usize,
     time: Duration,
 ) -> anyhow::Result<Cost> {
-    let folder = tempfile::tempdir()?;
-    let path = folder.path().display();
+    let dir = tempfile::tempdir()?;
+    let path = dir.path().display();
     let config = format!(
         "[global]\nrun as user = root\n[directories]\ncache = {path}\nlib = {path}\nlog = {path}\n\
          [web]\nbind to = unix:{path}/socket\n[plugin:cgroups]\nupdate every = {}\n",
         PERIOD.as_secs()
     );
-    fs::write(folder.path().join("netdata.conf"), config)?;
+    fs::write(dir.path().join("netdata.conf"), config)?;
     let mut command = Command::new("unshare");
-    command.args(["--net", "netdata", "-D", "-c"]).arg(folder.path().join("netdata.conf"));
+    command.args(["--net", "netdata", "-D", "-c"]).arg(dir.path().join("netdata.conf"));
     command.env("DO_NOT_TRACK", "1");
     let program = Program::start("netdata", command)?;
     let begun = Instant::now();
-    while charted(&folder.path().join("socket")).await < count {
+    while charted(&dir.path().join("socket")).await < count {
         ensure!(begun.elapsed() < 6 * PATIENCE, "netdata does not chart all containers");
         sleep(Duration::from_secs(2)).await;
     }

@@ -16,7 +16,7 @@ use crate::process::Program;
 const LIMIT: Duration = Duration::from_secs(180);
 
 pub(super) struct Browser {
-    static_folder: PathBuf,
+    static_dir: PathBuf,
 }
 
 /// Times to the first frames with hosts.
@@ -103,8 +103,8 @@ struct Printed<T> {
 impl Browser {
     /// `None` when its packages are not installed.
     pub(super) fn find() -> Option<Self> {
-        let static_folder = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("../../static");
-        static_folder.join("node_modules").is_dir().then_some(Self { static_folder })
+        let static_dir = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("../../static");
+        static_dir.join("node_modules").is_dir().then_some(Self { static_dir })
     }
 
     /// Runs `measurement` with the page at `url`. It takes `seconds`, and the browser its start.
@@ -117,7 +117,7 @@ impl Browser {
     ) -> anyhow::Result<T> {
         let mut command = Command::new("node");
         command
-            .current_dir(&self.static_folder)
+            .current_dir(&self.static_dir)
             .args(["e2e/bench-page.mjs", measurement, url])
             .args(arguments);
         let mut program = Program::start("the browser", command)?;

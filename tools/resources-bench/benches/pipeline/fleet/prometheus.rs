@@ -64,11 +64,11 @@ impl Scraping {
 
 pub(super) async fn measure(hosts: usize, seconds: u64) -> anyhow::Result<Scraping> {
     let (targets, _serving) = serve_targets()?;
-    let (folder, address) = (TempDir::new()?, http::free_address()?);
+    let (dir, address) = (TempDir::new()?, http::free_address()?);
     // JSON is YAML.
-    std::fs::write(folder.path().join("prometheus.yml"), config(targets, hosts).to_string())?;
+    std::fs::write(dir.path().join("prometheus.yml"), config(targets, hosts).to_string())?;
     let mut command = Command::new("prometheus");
-    command.current_dir(&folder).arg(format!("--web.listen-address={address}"));
+    command.current_dir(&dir).arg(format!("--web.listen-address={address}"));
     command.args(["--config.file=prometheus.yml", "--storage.tsdb.path=data", "--log.level=error"]);
     let program = Program::start("prometheus", command).context("run `make instruments`")?;
     http::ready(address, "/-/ready").await?;

@@ -58,12 +58,12 @@ pub(super) struct Model {
 
 impl Model {
     pub(super) fn record(
-        folder: &Path,
+        dir: &Path,
         recording: &Recording,
         hour_s: u64,
         pace: Pace,
     ) -> anyhow::Result<Self> {
-        let (file, begun) = (folder.join("model.sqlite"), Instant::now());
+        let (file, begun) = (dir.join("model.sqlite"), Instant::now());
         let mut writer = Writer::open(&file)?;
         for hours_ago in (0..=pace.hours).rev() {
             let start_s = hour_s - hours_ago * HOUR_S;

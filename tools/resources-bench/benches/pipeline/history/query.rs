@@ -78,12 +78,12 @@ pub(super) async fn measure(
     recording: &Recording,
     report: &mut Report,
 ) -> anyhow::Result<()> {
-    let (folder, hosts) = (TempDir::new()?, context.count(1_000, 30));
-    let file = folder.path().join("history.sqlite");
+    let (dir, hosts) = (TempDir::new()?, context.count(1_000, 30));
+    let file = dir.path().join("history.sqlite");
     let hour_s = (now_ms() / 1_000 + TIME_NEEDED_S) / HOUR_S * HOUR_S;
     let metrics = block_in_place(|| {
         let pace = if context.quick { Pace::QUICK } else { Pace::EVERY_BUCKET };
-        let model = Model::record(folder.path(), recording, hour_s, pace)?;
+        let model = Model::record(dir.path(), recording, hour_s, pace)?;
         fill(&file, &model, hosts)?;
         largest_metrics(&model)
     })?;

@@ -28,12 +28,12 @@ struct Blocks {
 }
 
 pub(super) fn measure(
-    folder: &Path,
+    dir: &Path,
     recording: &Recording,
     model: &Model,
     report: &mut Report,
 ) -> anyhow::Result<()> {
-    let unchanged = store_unchanged(folder, recording, model.hour_s)?;
+    let unchanged = store_unchanged(dir, recording, model.hour_s)?;
     let raw = Blocks::of(&unchanged, Tier::Raw)?;
     let values_a_sample = number(raw.values) / recording.pass_len() as f64;
     let (series, constant): (usize, usize) = unchanged.query_row(
@@ -88,12 +88,8 @@ pub(super) fn measure(
 }
 
 /// Stores one pass of the recording as it is, which shows how playing it changes the size.
-fn store_unchanged(
-    folder: &Path,
-    recording: &Recording,
-    hour_s: u64,
-) -> anyhow::Result<Connection> {
-    let file = folder.join("unchanged.sqlite");
+fn store_unchanged(dir: &Path, recording: &Recording, hour_s: u64) -> anyhow::Result<Connection> {
+    let file = dir.join("unchanged.sqlite");
     let mut writer = Writer::open(&file)?;
     for second in 0..recording.pass_len().min(HOUR_S) {
         writer.receive(&recording.unchanged(second, hour_s + second)?)?;

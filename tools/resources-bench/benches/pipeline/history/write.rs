@@ -18,7 +18,7 @@ use crate::statistics::number;
 
 pub(super) fn measure(
     context: &Context,
-    folder: &Path,
+    dir: &Path,
     recording: &Recording,
     model: &Model,
     report: &mut Report,
@@ -26,7 +26,7 @@ pub(super) fn measure(
     let (hosts, seconds) = (context.count(1_000, 20), context.seconds(120, 10));
     let samples = number(hosts) * seconds as f64;
     for (name, batch_seconds) in [("while catching up", seconds), ("with a batch each second", 1)] {
-        let file = folder.join(format!("batches-of-{batch_seconds}.sqlite"));
+        let file = dir.join(format!("batches-of-{batch_seconds}.sqlite"));
         let mut writer = Writer::open(&file)?;
         let mut ours = Took::default();
         for second in 0..seconds {
@@ -50,7 +50,7 @@ pub(super) fn measure(
     }
 
     let hosts = context.count(100, 2);
-    let packing = pack(&folder.join("packed.sqlite"), model, hosts)?;
+    let packing = pack(&dir.join("packed.sqlite"), model, hosts)?;
     report.add(Row {
         label: format!("packing an hour of {hosts} hosts into half-full blocks"),
         ours: packing.describe(number(hosts) * HOUR_S as f64),
