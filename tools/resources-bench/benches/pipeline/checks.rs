@@ -81,8 +81,8 @@ async fn cost(context: &Context, report: &mut Report, periods: u32) -> anyhow::R
         }
         let path = format!("/probe?module=https&target={}", targets.url("peer", number % COUNT));
         probes.spawn(async move { http::get(address, &path).await });
-        while let Some(answer) = probes.try_join_next() {
-            ensure!(answer??.contains("\nprobe_success 1"), "a probe of {BLACKBOX} failed");
+        while let Some(response) = probes.try_join_next() {
+            ensure!(response??.contains("\nprobe_success 1"), "a probe of {BLACKBOX} failed");
         }
     }
     let seconds = (EVERY * periods).as_secs_f64();

@@ -38,15 +38,15 @@ async fn request(address: SocketAddr, path: &str, encoding: &str) -> anyhow::Res
             "GET {path} HTTP/1.0\r\nHost: {address}\r\nAccept-Encoding: {encoding}\r\n\r\n"
         );
         tcp.write_all(head.as_bytes()).await?;
-        let mut answer = Vec::new();
-        tcp.read_to_end(&mut answer).await?;
-        let is_ok = answer.split(|byte| *byte == b' ').nth(1) == Some(b"200");
-        ensure!(is_ok, "the answer is {}", String::from_utf8_lossy(&answer));
-        let head = answer.windows(END_OF_HEAD.len()).position(|bytes| bytes == END_OF_HEAD);
-        Ok(answer.split_off(head.context("the answer has no head")? + END_OF_HEAD.len()))
+        let mut response = Vec::new();
+        tcp.read_to_end(&mut response).await?;
+        let is_ok = response.split(|byte| *byte == b' ').nth(1) == Some(b"200");
+        ensure!(is_ok, "the answer is {}", String::from_utf8_lossy(&response));
+        let head = response.windows(END_OF_HEAD.len()).position(|bytes| bytes == END_OF_HEAD);
+        Ok(response.split_off(head.context("the answer has no head")? + END_OF_HEAD.len()))
     };
-    let answer = async { timeout(PATIENCE, request).await? };
-    answer.await.with_context(|| format!("cannot get http://{address}{path}"))
+    let response = async { timeout(PATIENCE, request).await? };
+    response.await.with_context(|| format!("cannot get http://{address}{path}"))
 }
 
 pub(crate) async fn json<T: DeserializeOwned>(

@@ -133,8 +133,8 @@ async fn wait_for(
 ) -> anyhow::Result<usize> {
     let begun = Instant::now();
     loop {
-        let answer = ask(client, request, String::new()).await?;
-        let number = answer.pointer(pointer).and_then(Value::as_u64).unwrap_or(0).try_into()?;
+        let reply = send_request(client, request, String::new()).await?;
+        let number = reply.pointer(pointer).and_then(Value::as_u64).unwrap_or(0).try_into()?;
         if number >= wanted || begun.elapsed() > limit {
             return Ok(number);
         }
@@ -144,12 +144,12 @@ async fn wait_for(
 
 /// A request to JetStream that must succeed.
 async fn call(client: &Client, request: &str, body: &Value) -> anyhow::Result<Value> {
-    let answer = ask(client, request, body.to_string()).await?;
-    ensure!(answer["error"].is_null(), "{request}: {}", answer["error"]);
-    Ok(answer)
+    let reply = send_request(client, request, body.to_string()).await?;
+    ensure!(reply["error"].is_null(), "{request}: {}", reply["error"]);
+    Ok(reply)
 }
 
-async fn ask(client: &Client, request: &str, body: String) -> anyhow::Result<Value> {
-    let answer = client.request(format!("$JS.API.{request}"), body.into()).await;
-    Ok(serde_json::from_slice(&answer.with_context(|| request.to_owned())?.payload)?)
+async fn send_request(client: &Client, request: &str, body: String) -> anyhow::Result<Value> {
+    let reply = client.request(format!("$JS.API.{request}"), body.into()).await;
+    Ok(serde_json::from_slice(&reply.with_context(|| request.to_owned())?.payload)?)
 }

@@ -27,7 +27,7 @@ use crate::statistics::{mebibytes, number};
 const METRICS: usize = 40;
 
 /// Answers that are made in advance, so that serving them takes little CPU from the measurement.
-const ANSWERS: usize = 1_000;
+const RESPONSES: usize = 1_000;
 
 /// Time for the first scrapes, which create the series.
 const WARM_UP: Duration = Duration::from_secs(5);
@@ -110,22 +110,22 @@ fn config(targets: SocketAddr, hosts: usize) -> Value {
 async fn query(address: SocketAddr, expression: &str, time_ms: u64) -> anyhow::Result<f64> {
     let time = Duration::from_millis(time_ms).as_secs_f64();
     let path = format!("/api/v1/query?query={expression}&time={time}");
-    let answer: Value = http::json(address, &path).await?;
-    Ok(answer["data"]["result"][0]["value"][1].as_str().unwrap_or("0").parse()?)
+    let response: Value = http::json(address, &path).await?;
+    Ok(response["data"]["result"][0]["value"][1].as_str().unwrap_or("0").parse()?)
 }
 
 /// Serves metrics at every path, until the handle is dropped.
 fn serve_targets() -> anyhow::Result<(SocketAddr, AbortOnDropHandle<std::io::Result<()>>)> {
-    let answer = |_| {
+    let response = |_| {
         let line = |metric| {
             let value = f64::from(fastrand::u16(..1_000)) / 10.0;
             format!("node_metric_{}{{device=\"d{}\"}} {value}\n", metric / 4, metric % 4)
         };
         Bytes::from((0..METRICS).map(line).collect::<String>())
     };
-    let answers: Arc<[Bytes]> = (0..ANSWERS).map(answer).collect();
+    let responses: Arc<[Bytes]> = (0..RESPONSES).map(response).collect();
     let scrape = move || {
-        let body = answers[fastrand::usize(..ANSWERS)].clone();
+        let body = responses[fastrand::usize(..RESPONSES)].clone();
         std::future::ready(([("content-type", "text/plain; version=0.0.4")], body))
     };
     let socket = TcpSocket::new_v4()?;

@@ -63,7 +63,7 @@ const TIME_NEEDED_S: u64 = 900;
 type Metric = (i64, String);
 
 #[derive(Deserialize)]
-struct Answer {
+struct HistoryResponse {
     tier: String,
     series: Vec<Series>,
 }
@@ -162,7 +162,8 @@ impl Chart<'_> {
 
     /// The tier that answers. An error if a metric has fewer samples than `fewest`, as it would then be too cheap.
     async fn check(&self, address: SocketAddr, fewest: u64) -> anyhow::Result<Tier> {
-        let Answer { tier, series } = http::json(address, &self.path(REQUESTED_EVERY)).await?;
+        let HistoryResponse { tier, series } =
+            http::json(address, &self.path(REQUESTED_EVERY)).await?;
         for (Series { samples }, (_, name)) in series.iter().zip(self.metrics) {
             let count: u64 = samples.iter().sum();
             ensure!(count >= fewest, "`{name}` has only {count} samples in `{tier}`");
