@@ -21,7 +21,7 @@ use resources_core::test_support::past_reports;
 use tokio::time::timeout;
 
 use self::hook::Hook;
-use crate::context::{Context, PATIENCE};
+use crate::context::{Context, WAIT_TIMEOUT};
 use crate::load::{messages_of, publish_at_once};
 use crate::process::Program;
 use crate::report::Report;
@@ -30,13 +30,13 @@ use crate::report::Report;
 const FLEET: usize = 40_000;
 
 /// How long the last alerts may take.
-const LAST_LIMIT: Duration = Duration::from_secs(30);
+const LAST_ALERT_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// Alerts the broker delivers ahead.
 const PREFETCH: NonZeroU16 = NonZeroU16::MAX;
 
 /// How long to wait for a notification before another alert is raised.
-const HOOK_LIMIT: Duration = Duration::from_secs(2);
+const WEBHOOK_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Hosts are silent only after more time than the whole fleet needs to send one sample.
 const RULES: &str = "[default]\n\
@@ -82,15 +82,15 @@ async fn wait_for_observer(
         let mut first = messages_of(Kind::Analysis, 1, 1, busy)?;
         rename(&mut first[0], &format!("first-{number}"), 0)?;
         publish_at_once(&bus.publisher(), &first).await?;
-        let alert = timeout(PATIENCE, past_reports(alerts))
+        let alert = timeout(WAIT_TIMEOUT, past_reports(alerts))
             .await
             .context("the observer raises no alert")?;
         alert.context("the bus was closed")?;
         let Some(hook) = &mut hook else { return Ok(()) };
-        if hook.next(HOOK_LIMIT).await.is_ok() {
+        if hook.next(WEBHOOK_TIMEOUT).await.is_ok() {
             return Ok(());
         }
-        if begun.elapsed() > PATIENCE {
+        if begun.elapsed() > WAIT_TIMEOUT {
             break;
         }
     }

@@ -15,7 +15,7 @@ use resources_core::contract::Kind;
 use tokio::time::timeout_at;
 
 use crate::broker::Arrival;
-use crate::context::PATIENCE;
+use crate::context::WAIT_TIMEOUT;
 
 /// Messages the broker delivers ahead to a reader, which acknowledges a tenth at a time.
 const READ_AHEAD: u16 = 2000;
@@ -109,8 +109,8 @@ async fn wait_for(
         if done(usize::try_from(state.message_count())?, state.consumer_count()) {
             break;
         }
-        if begun.elapsed() > PATIENCE {
-            bail!("{otherwise}: `{queue}` after {PATIENCE:?}");
+        if begun.elapsed() > WAIT_TIMEOUT {
+            bail!("{otherwise}: `{queue}` after {WAIT_TIMEOUT:?}");
         }
         tokio::time::sleep(POLL_EVERY).await;
     }
@@ -154,9 +154,9 @@ impl Reader {
     pub(crate) async fn take(
         &mut self,
         count: usize,
-        limit: Duration,
+        max_wait: Duration,
     ) -> anyhow::Result<Vec<Arrival>> {
-        let end = tokio::time::Instant::now() + limit;
+        let end = tokio::time::Instant::now() + max_wait;
         let mut arrivals = Vec::with_capacity(count);
         while arrivals.len() < count {
             let Ok(arrival) = timeout_at(end, self.next()).await else { break };

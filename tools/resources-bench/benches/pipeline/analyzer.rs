@@ -30,7 +30,7 @@ const WINDOW: &str = "256";
 const PAIRS: usize = 7;
 
 /// Longest time to empty a queue.
-const DRAIN_LIMIT: Duration = Duration::from_secs(120);
+const DRAIN_TIMEOUT: Duration = Duration::from_secs(120);
 
 /// How long the broker needs to write the messages to disk.
 const SETTLE: Duration = Duration::from_secs(2);
@@ -168,7 +168,7 @@ async fn drain(context: &Context, worker: Worker, messages: &[Message]) -> anyho
 
     let reader = broker.reader(&exchange).await?;
     let mut program = worker.start(context, &exchange)?;
-    let arrivals = reader.take(count, DRAIN_LIMIT).await?;
+    let arrivals = reader.take(count, DRAIN_TIMEOUT).await?;
     sleep(LAST_ACKNOWLEDGEMENTS).await;
     let cpu = program.cpu()?;
     match worker {
@@ -211,11 +211,11 @@ async fn burst(context: &Context, messages: &[Message], report: &mut Report) -> 
     let publisher = bus.publisher();
     let (published, arrivals) = tokio::join!(
         publish_at_once(&publisher, &messages[..BURST]),
-        reader.take(BURST, DRAIN_LIMIT)
+        reader.take(BURST, DRAIN_TIMEOUT)
     );
     published?;
     let arrivals = arrivals?;
-    let took = arrivals.last().map_or(DRAIN_LIMIT, |last| last.at - begun);
+    let took = arrivals.last().map_or(DRAIN_TIMEOUT, |last| last.at - begun);
     program.end().await?;
     bus.close().await;
     let bodies: Vec<_> = arrivals.iter().map(|arrival| arrival.body.as_slice()).collect();

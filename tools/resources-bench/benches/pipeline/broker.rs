@@ -103,10 +103,14 @@ impl Broker {
 
 impl Reader {
     /// The first `count` analyses, or fewer after `limit`.
-    pub(crate) async fn take(self, count: usize, limit: Duration) -> anyhow::Result<Vec<Arrival>> {
+    pub(crate) async fn take(
+        self,
+        count: usize,
+        max_wait: Duration,
+    ) -> anyhow::Result<Vec<Arrival>> {
         match self {
-            Self::Amqp(mut reader) => reader.take(count, limit).await,
-            Self::Nats(reader) => reader.take(count, limit).await,
+            Self::Amqp(mut reader) => reader.take(count, max_wait).await,
+            Self::Nats(reader) => reader.take(count, max_wait).await,
         }
     }
 }

@@ -14,7 +14,7 @@ use resources_core::contract::{Item, ItemState, List};
 use tokio::time::{sleep, timeout};
 
 use self::peers::{Containers, Cost, Engine};
-use crate::context::{Context, PATIENCE};
+use crate::context::{Context, WAIT_TIMEOUT};
 use crate::process::Program;
 use crate::report::{Report, Row, say};
 use crate::statistics::mebibytes;
@@ -100,7 +100,7 @@ async fn ours(context: &Context, engine: &mut Engine, time: Duration) -> anyhow:
         }
         bail!("the bus was closed")
     };
-    timeout(2 * PATIENCE, all_are_listed).await.context("no list has all containers")??;
+    timeout(2 * WAIT_TIMEOUT, all_are_listed).await.context("no list has all containers")??;
 
     let (begun, before) = (Instant::now(), tracker.cpu()? + inspector.cpu()?);
     engine.begin()?;

@@ -16,7 +16,7 @@ const PROGRAMS: [&str; 5] =
     ["resources-tracker", "resources-analyzer", "resources-observer", "resources-web", "resources"];
 
 /// Longest wait for a condition that should hold at once.
-pub(crate) const PATIENCE: Duration = Duration::from_secs(30);
+pub(crate) const WAIT_TIMEOUT: Duration = Duration::from_secs(30);
 
 pub(crate) struct Context {
     pub(crate) broker: Broker,
@@ -88,7 +88,7 @@ impl Context {
         let bus = open_bus(&self.broker.url(), exchange);
         let _publisher = bus.publisher();
         let mut link = bus.link();
-        timeout(PATIENCE, link.wait_for(|link| link.state == LinkState::Up))
+        timeout(WAIT_TIMEOUT, link.wait_for(|link| link.state == LinkState::Up))
             .await
             .context("the link to the broker is not up")??;
         Ok(bus)

@@ -17,7 +17,7 @@ use tokio::io::{AsyncBufReadExt as _, BufReader};
 use tokio::time::{Instant, timeout};
 
 use crate::amqp;
-use crate::context::{Context, PATIENCE};
+use crate::context::{Context, WAIT_TIMEOUT};
 use crate::load::{Numbers, messages, publish_evenly};
 use crate::process::Program;
 use crate::report::{Report, Row, say};
@@ -148,15 +148,15 @@ async fn through_web(
 ) -> anyhow::Result<Round> {
     let (url, exchange) = (context.broker.url(), unique_exchange());
     let bus = context.bus(&exchange).await?;
-    let most = clients.to_string();
-    let arguments = ["--max-connections", &most];
+    let max_connections = clients.to_string();
+    let arguments = ["--max-connections", &max_connections];
     let mut web_server = WebServer::start(context, &exchange, &arguments).await?;
     let frames = Arc::new(Frames::of(Numbers::of(messages, HOSTS)?));
     let crowd = Crowd::gather(web_server.address, clients, messages.len(), &frames).await?;
 
     let meter = Meter::start(&mut web_server.program, &frames)?;
     let published = publish_evenly(&bus.publisher(), messages, PER_SECOND).await?;
-    let seen = crowd.seen(PATIENCE).await?;
+    let seen = crowd.seen(WAIT_TIMEOUT).await?;
     let sent = meter.stop(&mut web_server.program, &frames, clients)?;
 
     let mut ages = Vec::with_capacity(seen.updates);
@@ -182,7 +182,7 @@ async fn broadcast(context: &Context, like: &Sent) -> anyhow::Result<Sent> {
     let mut server = Program::start("the bare server", context.role(&arguments)?)?;
     let mut line = String::new();
     let mut output = BufReader::new(server.output()?);
-    timeout(PATIENCE, output.read_line(&mut line)).await.context("no bare server")??;
+    timeout(WAIT_TIMEOUT, output.read_line(&mut line)).await.context("no bare server")??;
     let address: SocketAddr = line.trim().parse().context("the bare server's address")?;
     // Its texts have no update, so its clients read until the limit.
     let frames = Arc::new(Frames::without_updates());

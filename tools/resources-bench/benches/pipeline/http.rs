@@ -9,7 +9,7 @@ use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::TcpStream;
 use tokio::time::{sleep, timeout};
 
-use crate::context::PATIENCE;
+use crate::context::WAIT_TIMEOUT;
 
 /// How often the readiness of a server is requested: it has no event.
 const POLL_EVERY: Duration = Duration::from_millis(50);
@@ -45,7 +45,7 @@ async fn request(address: SocketAddr, path: &str, encoding: &str) -> anyhow::Res
         let head = response.windows(END_OF_HEAD.len()).position(|bytes| bytes == END_OF_HEAD);
         Ok(response.split_off(head.context("the answer has no head")? + END_OF_HEAD.len()))
     };
-    let response = async { timeout(PATIENCE, request).await? };
+    let response = async { timeout(WAIT_TIMEOUT, request).await? };
     response.await.with_context(|| format!("cannot get http://{address}{path}"))
 }
 
@@ -61,8 +61,8 @@ pub(crate) async fn json<T: DeserializeOwned>(
 pub(crate) async fn ready(address: SocketAddr, path: &str) -> anyhow::Result<()> {
     let begun = Instant::now();
     while let Err(error) = get(address, path).await {
-        if begun.elapsed() > PATIENCE {
-            return Err(error.context(format!("not ready after {PATIENCE:?}")));
+        if begun.elapsed() > WAIT_TIMEOUT {
+            return Err(error.context(format!("not ready after {WAIT_TIMEOUT:?}")));
         }
         sleep(POLL_EVERY).await;
     }

@@ -23,7 +23,7 @@ use crate::web_server::{Client, WebServer};
 const HOSTS: usize = 1000;
 
 /// How long the last messages may take.
-const LAST_LIMIT: Duration = Duration::from_secs(10);
+const LAST_MESSAGE_TIMEOUT: Duration = Duration::from_secs(10);
 
 #[derive(Debug, Clone, Copy)]
 struct Latency {
@@ -95,10 +95,10 @@ async fn through_programs(context: &Context, load: &Load<'_>) -> anyhow::Result<
     amqp::consumed(&url, &amqp::names(&exchange)?.measures()).await?;
     let web_server = WebServer::start(context, &exchange, &["--push-interval", "0ms"]).await?;
     let mut client = Client::connect(web_server.address).await?;
-    let (wanted, limit) = (load.messages.len(), load.limit());
+    let (wanted, max_wait) = (load.messages.len(), load.max_wait());
     let numbers = Numbers::of(load.messages, HOSTS)?;
     let receiving = tokio::spawn(async move {
-        let end = Deadline::now() + limit;
+        let end = Deadline::now() + max_wait;
         let (mut view, mut arrivals) = (View::default(), Vec::with_capacity(wanted));
         while arrivals.len() < wanted {
             let Ok(text) = timeout_at(end, client.next()).await else { break };
@@ -131,8 +131,8 @@ async fn through_forwarder(
     let forwarder = Worker::BareForwarder { added_bytes: 0 }.start(context, &exchange)?;
     amqp::consumed(&url, &amqp::names(&exchange)?.measures()).await?;
     let mut reader = Reader::open(&url, &exchange, queues).await?;
-    let (wanted, limit) = (load.messages.len(), load.limit());
-    let receiving = tokio::spawn(async move { reader.take(wanted, limit).await });
+    let (wanted, max_wait) = (load.messages.len(), load.max_wait());
+    let receiving = tokio::spawn(async move { reader.take(wanted, max_wait).await });
     let sent = publish_evenly(&bus.publisher(), load.messages, load.per_second).await?;
     let mut arrivals = Vec::with_capacity(wanted);
     for arrival in receiving.await?? {
@@ -145,9 +145,9 @@ async fn through_forwarder(
 }
 
 impl Load<'_> {
-    fn limit(&self) -> Duration {
+    fn max_wait(&self) -> Duration {
         let count = u32::try_from(self.messages.len()).unwrap_or(u32::MAX);
-        Duration::from_secs(1) * (count / self.per_second) + LAST_LIMIT
+        Duration::from_secs(1) * (count / self.per_second) + LAST_MESSAGE_TIMEOUT
     }
 
     /// From sending each message to its first arrival.

@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 use tokio::time::{sleep, timeout};
 
 use crate::broker::Arrival;
-use crate::context::PATIENCE;
+use crate::context::WAIT_TIMEOUT;
 
 /// The consumer of measures that analyzers share.
 const ANALYZERS: &str = "analyzers";
@@ -41,15 +41,15 @@ pub(crate) async fn declare_consumer(url: &str, exchange: &str) -> anyhow::Resul
 pub(crate) async fn consumed(url: &str, exchange: &str) -> anyhow::Result<()> {
     let client = async_nats::connect(url).await?;
     let request = format!("CONSUMER.INFO.{exchange}_measures.{ANALYZERS}");
-    let waiting = wait_for(&client, &request, "/num_waiting", 1, PATIENCE).await?;
-    ensure!(waiting > 0, "no consumer of measures after {PATIENCE:?}");
+    let waiting = wait_for(&client, &request, "/num_waiting", 1, WAIT_TIMEOUT).await?;
+    ensure!(waiting > 0, "no consumer of measures after {WAIT_TIMEOUT:?}");
     Ok(())
 }
 
 /// Waits until the stream of measures has `count` messages.
 pub(crate) async fn holds(url: &str, exchange: &str, count: usize) -> anyhow::Result<()> {
     let client = async_nats::connect(url).await?;
-    let held = stored(&client, &format!("{exchange}_measures"), count, PATIENCE).await?;
+    let held = stored(&client, &format!("{exchange}_measures"), count, WAIT_TIMEOUT).await?;
     ensure!(held == count, "the stream has {held} of {count} measures");
     Ok(())
 }
@@ -81,9 +81,13 @@ impl Reader {
     }
 
     /// All messages, once there are `count` or after `limit`.
-    pub(crate) async fn take(&self, count: usize, limit: Duration) -> anyhow::Result<Vec<Arrival>> {
+    pub(crate) async fn take(
+        &self,
+        count: usize,
+        max_wait: Duration,
+    ) -> anyhow::Result<Vec<Arrival>> {
         let Self { client, stream, .. } = self;
-        let count = stored(client, stream, count, limit).await?;
+        let count = stored(client, stream, count, max_wait).await?;
         let config = json!({"stream_name": stream, "config": {"ack_policy": "none"}});
         let consumer = call(client, &format!("CONSUMER.CREATE.{stream}"), &config).await?;
         let consumer = consumer["name"].as_str().context("a consumer without a name")?;
@@ -96,7 +100,8 @@ impl Reader {
                 let batch = READ_AHEAD.to_string().into();
                 client.publish_with_reply(next.clone(), inbox.clone(), batch).await?;
             }
-            let message = timeout(PATIENCE, messages.next()).await.context("no analysis comes")?;
+            let message =
+                timeout(WAIT_TIMEOUT, messages.next()).await.context("no analysis comes")?;
             let message = message.context("the connection ended")?;
             let at = self.stored_at(&message).with_context(|| format!("no time in {message:?}"))?;
             arrivals.push(Arrival { at, body: message.payload.into() });
@@ -117,9 +122,9 @@ async fn stored(
     client: &Client,
     stream: &str,
     count: usize,
-    limit: Duration,
+    max_wait: Duration,
 ) -> anyhow::Result<usize> {
-    wait_for(client, &format!("STREAM.INFO.{stream}"), "/state/messages", count, limit).await
+    wait_for(client, &format!("STREAM.INFO.{stream}"), "/state/messages", count, max_wait).await
 }
 
 /// The number at `pointer` in the answer to `request`, once it reaches `wanted` or after `limit`. It
@@ -129,13 +134,13 @@ async fn wait_for(
     request: &str,
     pointer: &str,
     wanted: usize,
-    limit: Duration,
+    max_wait: Duration,
 ) -> anyhow::Result<usize> {
     let begun = Instant::now();
     loop {
         let reply = send_request(client, request, String::new()).await?;
         let number = reply.pointer(pointer).and_then(Value::as_u64).unwrap_or(0).try_into()?;
-        if number >= wanted || begun.elapsed() > limit {
+        if number >= wanted || begun.elapsed() > max_wait {
             return Ok(number);
         }
         sleep(POLL_EVERY).await;

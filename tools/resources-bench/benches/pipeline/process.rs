@@ -10,7 +10,7 @@ use tokio::process::{Child, ChildStdout, Command};
 use tokio::time::timeout;
 
 /// How long a program may take to end after a signal.
-const END_LIMIT: Duration = Duration::from_secs(15);
+const EXIT_TIMEOUT: Duration = Duration::from_secs(15);
 
 /// A running program. Dropping it kills it.
 pub(crate) struct Program {
@@ -70,17 +70,17 @@ impl Program {
         self.must_run()?;
         let killed = Command::new("kill").arg(self.id().to_string()).status().await?;
         ensure!(killed.success(), "cannot signal {}", self.name);
-        let status = timeout(END_LIMIT, self.child.wait())
+        let status = timeout(EXIT_TIMEOUT, self.child.wait())
             .await
-            .with_context(|| format!("{} did not end within {END_LIMIT:?}", self.name))??;
+            .with_context(|| format!("{} did not end within {EXIT_TIMEOUT:?}", self.name))??;
         ensure!(status.success(), "{} ended with {status}", self.name);
         Ok(())
     }
 
     /// Waits until it ends by itself.
-    pub(crate) async fn wait(mut self, limit: Duration) -> anyhow::Result<ExitStatus> {
-        let ended = timeout(limit, self.child.wait()).await;
-        Ok(ended.with_context(|| format!("{} did not end within {limit:?}", self.name))??)
+    pub(crate) async fn wait(mut self, max_wait: Duration) -> anyhow::Result<ExitStatus> {
+        let ended = timeout(max_wait, self.child.wait()).await;
+        Ok(ended.with_context(|| format!("{} did not end within {max_wait:?}", self.name))??)
     }
 
     pub(crate) fn must_run(&mut self) -> anyhow::Result<()> {

@@ -11,7 +11,7 @@ use resources_core::contract::Measure;
 use tokio::time::{sleep, timeout};
 
 use crate::amqp;
-use crate::context::{Context, PATIENCE};
+use crate::context::{Context, WAIT_TIMEOUT};
 use crate::process::Program;
 use crate::report::{Report, Row};
 use crate::statistics::mebibytes;
@@ -110,6 +110,6 @@ async fn wait_for_sample(measures: &mut Subscription, sequence: u64) -> anyhow::
         }
         bail!("the bus was closed")
     };
-    let arrived = timeout(PATIENCE, arrive).await;
-    arrived.with_context(|| format!("sample {sequence} did not come within {PATIENCE:?}"))?
+    let arrived = timeout(WAIT_TIMEOUT, arrive).await;
+    arrived.with_context(|| format!("sample {sequence} did not come within {WAIT_TIMEOUT:?}"))?
 }

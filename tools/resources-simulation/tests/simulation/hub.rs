@@ -27,16 +27,16 @@ use crate::transcript::{Notification, Transcript};
 use crate::world::{State, World};
 
 /// The shortest interval of samples. It holds from just before each event until `BUSY` after it.
-const SHORTEST_INTERVAL: u64 = 10;
+const MIN_INTERVAL: u64 = 10;
 const BUSY: u64 = 2 * MINUTE;
 
 /// After that, samples come each minute until every hold time is over, and then each hour.
 const ALERT: u64 = 10 * MINUTE;
-pub(crate) const LONGEST_INTERVAL: u64 = 60 * MINUTE;
+pub(crate) const MAX_INTERVAL: u64 = 60 * MINUTE;
 
 /// The observer counts a longer pause of its ticks as downtime, and a longer one of pings as a failure.
-const LONGEST_TICK: u64 = 10;
-const LONGEST_HEARTBEAT: u64 = 4 * MINUTE;
+const MAX_TICK: u64 = 10;
+const MAX_HEARTBEAT_INTERVAL: u64 = 4 * MINUTE;
 
 const OBSERVER_FILE: &str = "observer.sqlite";
 const HISTORY_FILE: &str = "history.sqlite";
@@ -140,7 +140,7 @@ impl<'a> Hub<'a> {
         self.run_web();
         let is_busy = self.now < self.changed_at + BUSY;
         let is_idle = self.run_observer(is_sampling || has_messages || self.now == self.changed_at);
-        let tick = if is_busy && !is_idle { 2 } else { LONGEST_TICK };
+        let tick = if is_busy && !is_idle { 2 } else { MAX_TICK };
         let due = [self.now + tick, self.next_sample, self.next_change()]
             .into_iter()
             .chain(self.next_pings);
@@ -169,7 +169,7 @@ impl<'a> Hub<'a> {
         let time = self.time();
         match event.what {
             What::Reboot(host) | What::Rename(host) => {
-                self.sample_host(host, SHORTEST_INTERVAL, true);
+                self.sample_host(host, MIN_INTERVAL, true);
             }
             What::StopServices | What::Restore => {
                 let just_before = Time { wall_ms: time.wall_ms - 1, ..time };
@@ -187,7 +187,7 @@ impl<'a> Hub<'a> {
             What::SilenceChecks => self.silence(Alert::CHECKS, event),
             What::Rename(host) => {
                 self.trackers[host as usize].restart();
-                self.sample_host(host, SHORTEST_INTERVAL, false);
+                self.sample_host(host, MIN_INTERVAL, false);
             }
             What::Remove(host) => {
                 let removal = removal(&self.state.name(host), None, now_ms);
@@ -286,13 +286,13 @@ impl<'a> Hub<'a> {
 
     fn sample(&mut self) {
         let wanted = match self.now - self.changed_at {
-            ..BUSY => SHORTEST_INTERVAL,
+            ..BUSY => MIN_INTERVAL,
             BUSY..ALERT => MINUTE,
-            _ => LONGEST_INTERVAL,
+            _ => MAX_INTERVAL,
         };
         // The last samples before an event promise short intervals, so that a dead host is missed.
-        let until_event = self.next_change().saturating_sub(self.now + SHORTEST_INTERVAL);
-        let interval = wanted.min(until_event).max(SHORTEST_INTERVAL);
+        let until_event = self.next_change().saturating_sub(self.now + MIN_INTERVAL);
+        let interval = wanted.min(until_event).max(MIN_INTERVAL);
         self.next_sample = self.now + interval;
         Host::ALL.into_iter().for_each(|host| self.sample_host(host, interval, false));
     }
@@ -358,7 +358,7 @@ impl<'a> Hub<'a> {
         let body = self.web.as_mut().and_then(|web| web.server.ping(ping, broker_is_up, now_ms));
         if let Some(body) = body.filter(|_| is_published) {
             self.bus.pings.push((&message(PING_KEY, &body, now_ms)).into());
-            self.next_heartbeat = self.now + LONGEST_HEARTBEAT;
+            self.next_heartbeat = self.now + MAX_HEARTBEAT_INTERVAL;
         }
     }
 

@@ -14,7 +14,7 @@ use tokio::task::{JoinHandle, spawn_blocking};
 use tokio::time::timeout;
 
 use super::latency::{Arrivals, HOSTS, is_busy};
-use super::{LAST_LIMIT, PREFETCH};
+use super::{LAST_ALERT_TIMEOUT, PREFETCH};
 use crate::load::number_of;
 
 /// Begins to read; the task ends with the `wanted` alerts.
@@ -63,13 +63,13 @@ struct Stage {
 impl Stage {
     async fn open(bus: &Bus, source: Source) -> anyhow::Result<Self> {
         let mut stream = bus.subscribe(source, PREFETCH);
-        timeout(LAST_LIMIT, stream.ready()).await.context("the stream cannot be read")?;
+        timeout(LAST_ALERT_TIMEOUT, stream.ready()).await.context("the stream cannot be read")?;
         Ok(Self { stream, file: Arc::new(tempfile::tempfile()?) })
     }
 
     /// Those of the next messages that are above their limit, with their numbers, once they are on disk.
     async fn store_next(&mut self) -> anyhow::Result<Vec<(usize, Delivery)>> {
-        let chunk = timeout(LAST_LIMIT, self.stream.next_chunk()).await;
+        let chunk = timeout(LAST_ALERT_TIMEOUT, self.stream.next_chunk()).await;
         let mut busy = Vec::new();
         for delivery in chunk.context("messages are missing")?.context("the bus was closed")? {
             self.stream.acknowledge_through(delivery.receipt).await;

@@ -62,9 +62,10 @@ impl Hook {
     /// The next notification, and when all of it had arrived.
     pub(super) async fn next(
         &mut self,
-        limit: Duration,
+        max_wait: Duration,
     ) -> anyhow::Result<(Instant, Notification)> {
-        let arrival = timeout(limit, self.arrivals.recv()).await.context("no notification came")?;
+        let arrival =
+            timeout(max_wait, self.arrivals.recv()).await.context("no notification came")?;
         let (at, body) = arrival.context("the hook ended")?;
         Ok((at, serde_json::from_slice(&body).context("not a notification")?))
     }

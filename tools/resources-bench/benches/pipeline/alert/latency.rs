@@ -10,7 +10,7 @@ use resources_core::test_support::{past_reports, unique_exchange};
 use tokio::time::timeout;
 
 use super::hook::Hook;
-use super::{LAST_LIMIT, PREFETCH, bare, observer, wait_for_observer};
+use super::{LAST_ALERT_TIMEOUT, PREFETCH, bare, observer, wait_for_observer};
 use crate::amqp;
 use crate::analyzer::{Worker, bytes_an_analysis_adds};
 use crate::context::Context;
@@ -145,7 +145,7 @@ async fn from_stream(
 ) -> anyhow::Result<Arrivals> {
     let mut arrivals = Vec::with_capacity(wanted);
     while arrivals.len() < wanted {
-        let next = timeout(LAST_LIMIT, past_reports(&mut alerts)).await;
+        let next = timeout(LAST_ALERT_TIMEOUT, past_reports(&mut alerts)).await;
         let delivery = next.context("alerts are missing")?.context("the bus was closed")?;
         let at = Instant::now();
         alerts.acknowledge_through(delivery.receipt).await;
@@ -158,7 +158,7 @@ async fn from_stream(
 async fn from_hook(mut hook: Hook, numbers: Numbers, wanted: usize) -> anyhow::Result<Arrivals> {
     let mut arrivals = Vec::with_capacity(wanted);
     while arrivals.len() < wanted {
-        let (at, notification) = hook.next(LAST_LIMIT).await?;
+        let (at, notification) = hook.next(LAST_ALERT_TIMEOUT).await?;
         for alert in notification.alerts {
             arrivals.extend(raised_by(alert, numbers)?.map(|number| (at, number)));
         }

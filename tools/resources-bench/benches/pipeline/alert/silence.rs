@@ -12,7 +12,7 @@ use resources_core::test_support::{past_reports, unique_exchange};
 use tokio::time::{sleep, timeout};
 
 use super::hook::{Counts, Hook};
-use super::{FLEET, LAST_LIMIT, PREFETCH, observer, rename, wait_for_observer};
+use super::{FLEET, LAST_ALERT_TIMEOUT, PREFETCH, observer, rename, wait_for_observer};
 use crate::amqp;
 use crate::context::Context;
 use crate::load::{HOST_PREFIX, messages, publish_at_once};
@@ -29,7 +29,7 @@ struct Notifications {
     count: usize,
     alerts: Counts,
     /// Most notifications for one silence, or one return.
-    most: usize,
+    max_per_change: usize,
 }
 
 impl Notifications {
@@ -38,7 +38,7 @@ impl Notifications {
         let before = self.count;
         while self.alerts.raised < wanted.raised || self.alerts.cleared < wanted.cleared {
             let got = self.alerts;
-            let next = hook.next(LAST_LIMIT * 2).await;
+            let next = hook.next(LAST_ALERT_TIMEOUT * 2).await;
             let (_, notification) = next.with_context(|| format!("{got:?} of {wanted:?} came"))?;
             self.count += 1;
             self.alerts.raised += notification.group.raised;
@@ -46,7 +46,7 @@ impl Notifications {
         }
         let got = self.alerts;
         ensure!(got == wanted, "{got:?} came instead of {wanted:?}");
-        self.most = self.most.max(self.count - before);
+        self.max_per_change = self.max_per_change.max(self.count - before);
         Ok(())
     }
 }
@@ -106,14 +106,14 @@ pub(super) async fn measure(context: &Context, report: &mut Report) -> anyhow::R
         target: Some(("flat", last <= first * 1.1)),
         ..Row::default()
     });
-    let Notifications { count, alerts: Counts { raised, cleared }, most } = notifications;
+    let Notifications { count, alerts: Counts { raised, cleared }, max_per_change } = notifications;
     report.add(Row {
         label: format!("{label}: a webhook, groups of {group} s"),
         ours: format!(
-            "{count} notifications about {raised} alerts raised and {cleared} cleared, at most {most} \
+            "{count} notifications about {raised} alerts raised and {cleared} cleared, at most {max_per_change} \
              at a time"
         ),
-        target: Some(("≤ 10 at a time", most <= MAX_NOTIFICATIONS)),
+        target: Some(("≤ 10 at a time", max_per_change <= MAX_NOTIFICATIONS)),
         ..Row::default()
     });
     Ok(())
@@ -123,7 +123,7 @@ pub(super) async fn measure(context: &Context, report: &mut Report) -> anyhow::R
 async fn count(alerts: &mut Subscription, state: AlertState, wanted: usize) -> anyhow::Result<()> {
     let mut hosts = HashSet::new();
     while hosts.len() < wanted {
-        let next = timeout(LAST_LIMIT * 2, past_reports(alerts)).await;
+        let next = timeout(LAST_ALERT_TIMEOUT * 2, past_reports(alerts)).await;
         let got = hosts.len();
         let delivery = next.with_context(|| format!("{got} of {wanted} alerts came"))?;
         let delivery = delivery.context("the bus was closed")?;

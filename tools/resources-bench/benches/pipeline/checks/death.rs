@@ -11,7 +11,7 @@ use tokio::time::{sleep, timeout};
 use tokio_util::task::AbortOnDropHandle;
 
 use super::EVERY;
-use crate::context::{Context, PATIENCE};
+use crate::context::{Context, WAIT_TIMEOUT};
 use crate::process::Program;
 use crate::report::Row;
 
@@ -59,12 +59,12 @@ pub(super) async fn measure(context: &Context) -> anyhow::Result<Row> {
     let mut times = Vec::new();
     for (number, target) in targets.drain(..deaths).enumerate() {
         while timeout(Duration::from_millis(1), target.accept()).await.is_ok() {}
-        timeout(PATIENCE, target.accept()).await.context("the target is not checked")??;
+        timeout(WAIT_TIMEOUT, target.accept()).await.context("the target is not checked")??;
         sleep(Duration::from_millis(10)).await;
         drop(target);
         let died = Instant::now();
         loop {
-            let next = timeout(2 * PATIENCE, notifications.recv()).await.ok().flatten();
+            let next = timeout(2 * WAIT_TIMEOUT, notifications.recv()).await.ok().flatten();
             let (at, body) = next.context("no notification of a dead target")?;
             if body.contains(&format!("check:target-{number}")) {
                 times.push(at - died);

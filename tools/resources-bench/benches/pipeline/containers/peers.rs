@@ -9,7 +9,7 @@ use tokio::io::AsyncReadExt as _;
 use tokio::process::Command;
 use tokio::time::{sleep, sleep_until};
 
-use crate::context::PATIENCE;
+use crate::context::WAIT_TIMEOUT;
 use crate::process::{Process, Program};
 
 const NAME: &str = "resources-bench";
@@ -116,7 +116,7 @@ pub(super) async fn docker_stats(
             sleep(Duration::from_millis(50)).await;
         }
         table.read_to_string(&mut text).await?;
-        client.wait(PATIENCE).await?;
+        client.wait(WAIT_TIMEOUT).await?;
         ensure!(text.matches(NAME).count() == count, "`docker stats` lacks containers: {text}");
         sleep_until(next.into()).await;
     }
@@ -144,7 +144,7 @@ pub(super) async fn netdata(
     let program = Program::start("netdata", command)?;
     let begun = Instant::now();
     while charted(&dir.path().join("socket")).await < count {
-        ensure!(begun.elapsed() < 6 * PATIENCE, "netdata does not chart all containers");
+        ensure!(begun.elapsed() < 6 * WAIT_TIMEOUT, "netdata does not chart all containers");
         sleep(Duration::from_secs(2)).await;
     }
     sleep(time / 4).await;

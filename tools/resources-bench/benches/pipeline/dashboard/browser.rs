@@ -13,7 +13,7 @@ use tokio::time::timeout;
 use crate::process::Program;
 
 /// How long the browser may take to start, load and end.
-const LIMIT: Duration = Duration::from_secs(180);
+const BROWSER_TIMEOUT: Duration = Duration::from_secs(180);
 
 pub(super) struct Browser {
     static_dir: PathBuf,
@@ -123,9 +123,11 @@ impl Browser {
         let mut program = Program::start("the browser", command)?;
         let mut output = program.output()?;
         let mut text = String::new();
-        let limit = Duration::from_secs(seconds) + LIMIT;
-        timeout(limit, output.read_to_string(&mut text)).await.context("the browser hangs")??;
-        let status = program.wait(limit).await?;
+        let max_wait = Duration::from_secs(seconds) + BROWSER_TIMEOUT;
+        timeout(max_wait, output.read_to_string(&mut text))
+            .await
+            .context("the browser hangs")??;
+        let status = program.wait(max_wait).await?;
         let printed: Printed<T> = serde_json::from_str(&text).with_context(|| {
             format!("the page's bench ended with {status} and printed {text:?}")
         })?;

@@ -7,7 +7,7 @@ use anyhow::Context as _;
 use tokio::io::{AsyncBufReadExt as _, BufReader};
 use tokio::time::{sleep, timeout};
 
-use crate::context::{Context, PATIENCE};
+use crate::context::{Context, WAIT_TIMEOUT};
 use crate::process::Program;
 
 /// After this time each host has sent at least one sample.
@@ -29,7 +29,7 @@ impl Fleet {
         let mut program = Program::start("resources up", command)?;
         let mut line = String::new();
         let mut output = BufReader::new(program.output()?);
-        timeout(PATIENCE, output.read_line(&mut line)).await.context("no address")??;
+        timeout(WAIT_TIMEOUT, output.read_line(&mut line)).await.context("no address")??;
         let address = line.trim().trim_start_matches("Open http://").trim_end_matches('/');
         let address = address.parse().context("the server's address")?;
         sleep(WARM_UP).await;

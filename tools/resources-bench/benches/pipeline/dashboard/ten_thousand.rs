@@ -15,7 +15,7 @@ const WIRE_TARGET: f64 = 60.0;
 const BUSY_TARGET: f64 = 0.1;
 
 /// With fewer updates the page is idle because the programs are slow: they share the machine.
-const UPDATES_AT_LEAST: u32 = 9_500;
+const MIN_UPDATES_PER_SECOND: u32 = 9_500;
 
 /// Memory grows when it is higher by more than this factor at the end.
 const FLAT: f64 = 1.1;
@@ -77,7 +77,7 @@ pub(super) async fn memory(
             ),
             target: Some((
                 "flat (within 10 %), of all updates",
-                is_flat && seen.updates_per_second >= UPDATES_AT_LEAST,
+                is_flat && seen.updates_per_second >= MIN_UPDATES_PER_SECOND,
             )),
             ..Row::default()
         });
@@ -105,7 +105,7 @@ async fn add_view(
         ),
         target: Some((
             "≤ 10 %, of all updates",
-            seen.busy_share <= BUSY_TARGET && seen.updates_per_second >= UPDATES_AT_LEAST,
+            seen.busy_share <= BUSY_TARGET && seen.updates_per_second >= MIN_UPDATES_PER_SECOND,
         )),
         ..Row::default()
     });

@@ -8,7 +8,7 @@ use serde::Deserialize;
 use serde::de::IgnoredAny;
 use tokio::time::{Instant, timeout_at};
 
-use crate::context::PATIENCE;
+use crate::context::WAIT_TIMEOUT;
 use crate::web_server::Client;
 
 /// Header of a WebSocket frame with the changes of many hosts.
@@ -36,7 +36,7 @@ impl Wire {
     pub(super) async fn listen(address: SocketAddr, time: Duration) -> anyhow::Result<Self> {
         let mut client = Client::connect(address).await?;
         let mut wire = Self::default();
-        let snapshot = timeout_at(Instant::now() + PATIENCE, client.next()).await;
+        let snapshot = timeout_at(Instant::now() + WAIT_TIMEOUT, client.next()).await;
         let (_, text) = snapshot.context("no snapshot came")??;
         wire.snapshot_bytes = text.len();
         let end = Instant::now() + time;

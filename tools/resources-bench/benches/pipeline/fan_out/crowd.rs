@@ -13,7 +13,7 @@ use serde::Deserialize;
 use tokio::task::JoinSet;
 use tokio::time::{Instant as Deadline, timeout};
 
-use crate::context::PATIENCE;
+use crate::context::WAIT_TIMEOUT;
 use crate::load::Numbers;
 use crate::web_server::Client;
 
@@ -132,7 +132,7 @@ impl Crowd {
         let mut left = clients;
         while left > 0 {
             let connect = (0..left.min(CONNECTING)).map(|_| Client::connect(address));
-            let connected = timeout(PATIENCE, futures_util::future::try_join_all(connect));
+            let connected = timeout(WAIT_TIMEOUT, futures_util::future::try_join_all(connect));
             for client in connected.await.context("clients could not connect in time")?? {
                 left -= 1;
                 reading.spawn(follow(client, wanted, Arc::clone(frames), ended.clone()));
@@ -142,8 +142,8 @@ impl Crowd {
     }
 
     /// The texts of all clients, once each has its updates or `limit` is over.
-    pub(super) async fn seen(mut self, limit: Duration) -> anyhow::Result<Seen> {
-        self.end.send_replace(Some(Deadline::now() + limit));
+    pub(super) async fn seen(mut self, max_wait: Duration) -> anyhow::Result<Seen> {
+        self.end.send_replace(Some(Deadline::now() + max_wait));
         let mut all = Seen::default();
         while let Some(seen) = self.clients.join_next().await {
             let seen = seen??;

@@ -14,7 +14,7 @@ use crate::http;
 const CHECKED_HOSTS: usize = 50;
 
 /// Longer than history collects a batch.
-const LONGEST_WAIT: Duration = Duration::from_secs(35);
+const MAX_WAIT: Duration = Duration::from_secs(35);
 
 /// How often history is asked for a sample: it has no event.
 const POLL_EVERY: Duration = Duration::from_millis(200);
@@ -58,7 +58,7 @@ pub(super) async fn measure(address: SocketAddr, plan: &Plan) -> anyhow::Result<
         let missing_ms = loop {
             match host.first_missing_ms(address, plan.interval_seconds * 1_000).await {
                 Ok(missing_ms) if missing_ms > due_ms => break missing_ms,
-                outcome if begun.elapsed() > LONGEST_WAIT => return outcome.map(|_| None),
+                outcome if begun.elapsed() > MAX_WAIT => return outcome.map(|_| None),
                 // History refuses requests for a host that it does not have yet.
                 _ => sleep(POLL_EVERY).await,
             }

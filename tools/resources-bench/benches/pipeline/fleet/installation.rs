@@ -17,7 +17,7 @@ use super::cost::{Cost, PartCost, Readers};
 use super::plan::{Plan, Senders};
 use super::{dashboard_age, history_age};
 use crate::analyzer::{Worker, bytes_an_analysis_adds};
-use crate::context::{Context, PATIENCE};
+use crate::context::{Context, WAIT_TIMEOUT};
 use crate::http;
 use crate::process::{Process, Program};
 use crate::statistics::number;
@@ -188,7 +188,7 @@ impl<'a> Partition<'a> {
     /// How many analyses its stream has got: the offset of the next one.
     async fn analysed(&self) -> anyhow::Result<usize> {
         let mut analyses = self.bus.subscribe(Source::Analyses(Start::Next), NonZeroU16::MIN);
-        let next = timeout(PATIENCE, analyses.next()).await.context("no analysis arrives")?;
+        let next = timeout(WAIT_TIMEOUT, analyses.next()).await.context("no analysis arrives")?;
         Ok(next.and_then(|next| next.offset).context("the bus was closed")?.try_into()?)
     }
 

@@ -18,7 +18,7 @@ use tokio::process::Command;
 use tokio::time::sleep;
 use tokio_util::task::AbortOnDropHandle;
 
-use crate::context::PATIENCE;
+use crate::context::WAIT_TIMEOUT;
 use crate::http;
 use crate::process::{Process, Program};
 use crate::statistics::{mebibytes, number};
@@ -74,7 +74,7 @@ pub(super) async fn measure(hosts: usize, seconds: u64) -> anyhow::Result<Scrapi
     http::ready(address, "/-/ready").await?;
     let begun = Instant::now();
     while query(address, "sum(up)", now_ms()).await? < number(hosts) {
-        ensure!(begun.elapsed() < PATIENCE, "Prometheus lacks targets after {PATIENCE:?}");
+        ensure!(begun.elapsed() < WAIT_TIMEOUT, "Prometheus lacks targets after {WAIT_TIMEOUT:?}");
         sleep(SCRAPE_TIMEOUT).await;
     }
     sleep(WARM_UP).await;

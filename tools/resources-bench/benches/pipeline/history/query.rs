@@ -98,8 +98,8 @@ pub(super) async fn measure(
         let chart = |metrics| Chart { range_s: end_s - length_s..end_s, metrics };
         let (small, large) = (chart(&metrics[..1]), chart(&metrics));
         let step_s = if length_s + ago_s <= DENSE_S { 1 } else { SPARSE_STEP_S as u64 };
-        let fewest = if context.quick { 1 } else { length_s / step_s * 9 / 10 };
-        let tier = large.check(web.address, fewest).await.context(name)?;
+        let min_samples = if context.quick { 1 } else { length_s / step_s * 9 / 10 };
+        let tier = large.check(web.address, min_samples).await.context(name)?;
         let requested = || (REQUESTED_EVERY..=hosts).step_by(REQUESTED_EVERY);
         let one = small.request(web.address, requested()).await?;
         let all = large.request(web.address, requested()).await?;
@@ -161,12 +161,12 @@ impl Chart<'_> {
     }
 
     /// The tier that answers. An error if a metric has fewer samples than `fewest`, as it would then be too cheap.
-    async fn check(&self, address: SocketAddr, fewest: u64) -> anyhow::Result<Tier> {
+    async fn check(&self, address: SocketAddr, min_samples: u64) -> anyhow::Result<Tier> {
         let HistoryResponse { tier, series } =
             http::json(address, &self.path(REQUESTED_EVERY)).await?;
         for (Series { samples }, (_, name)) in series.iter().zip(self.metrics) {
             let count: u64 = samples.iter().sum();
-            ensure!(count >= fewest, "`{name}` has only {count} samples in `{tier}`");
+            ensure!(count >= min_samples, "`{name}` has only {count} samples in `{tier}`");
         }
         Tier::ALL.into_iter().find(|known| known.name() == tier).context("an unknown tier")
     }

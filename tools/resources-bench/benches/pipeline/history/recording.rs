@@ -14,12 +14,12 @@ use bytes::Bytes;
 use serde_json::Value;
 
 /// Samples in the longest pass: a block of single samples.
-const LONGEST_PASS: usize = 3_600;
+const MAX_PASS_SAMPLES: usize = 3_600;
 
-const FEWEST_SAMPLES: usize = 600;
+const MIN_SAMPLES: usize = 600;
 
 /// The factors are between this one and 1, so that no value exceeds its total.
-const LOWEST_FACTOR: f64 = 0.8;
+const MIN_FACTOR: f64 = 0.8;
 
 /// The whole numbers that metrics in history are made of.
 const AMOUNTS: [&str; 4] = ["used", "used_bytes", "cached_bytes", "free_bytes"];
@@ -59,8 +59,8 @@ impl Recording {
             }
         }
         ensure!(
-            samples.len() >= FEWEST_SAMPLES,
-            "{name} has {} analyses of a host that sends each second: record at least {FEWEST_SAMPLES} \
+            samples.len() >= MIN_SAMPLES,
+            "{name} has {} analyses of a host that sends each second: record at least {MIN_SAMPLES} \
              with `resources listen 'HOST.analysis'`",
             samples.len()
         );
@@ -73,7 +73,7 @@ impl Recording {
 
     /// The samples of one pass.
     pub(super) fn pass_len(&self) -> u64 {
-        self.len().min(LONGEST_PASS) as u64
+        self.len().min(MAX_PASS_SAMPLES) as u64
     }
 
     /// The sample of a host at `time_s`. The same arguments give the same sample.
@@ -82,7 +82,7 @@ impl Recording {
         let mut random = fastrand::Rng::with_seed((pass << 16) + host as u64);
         let index = random.usize(..self.len()) + usize::try_from(second)?;
         let mut sample = self.0[index % self.len()].clone();
-        multiply(&mut sample, LOWEST_FACTOR + random.f64() * (1.0 - LOWEST_FACTOR));
+        multiply(&mut sample, MIN_FACTOR + random.f64() * (1.0 - MIN_FACTOR));
         analysis(sample, host, sequence, time_s)
     }
 

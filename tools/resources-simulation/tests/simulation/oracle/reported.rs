@@ -8,7 +8,7 @@ use resources_core::contract::{AlertState, EndReason};
 use super::subject::Subject;
 use super::truth::{Truth, touches};
 use super::{Notified, Oracle, Violations, subject_of_entry};
-use crate::hub::LONGEST_INTERVAL;
+use crate::hub::MAX_INTERVAL;
 use crate::story::{Channel, HOUR, MINUTE, Part};
 use crate::world::State;
 
@@ -132,5 +132,5 @@ fn long_episode(subject: Subject, truth: &Truth, window: &Range<u64>) -> Option<
     // One incident of the past is no measure of what is normal.
     let usual = lengths.iter().rev().nth(1).or(lengths.last())?;
     matches!(subject, Subject::Cpu(_) | Subject::Disk(_))
-        .then(|| (8 * usual).min(26 * HOUR) + LONGEST_INTERVAL)
+        .then(|| (8 * usual).min(26 * HOUR) + MAX_INTERVAL)
 }

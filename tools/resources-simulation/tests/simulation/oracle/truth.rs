@@ -68,7 +68,7 @@ impl Truth {
                 // Only its next notification shows that a channel works.
                 Subject::Channel(_) => None,
                 _ if is_flapping => {
-                    after(&visible, span.end, 11 * MINUTE + crate::hub::LONGEST_INTERVAL)
+                    after(&visible, span.end, 11 * MINUTE + crate::hub::MAX_INTERVAL)
                 }
                 _ => after(&visible, span.end, subject.clear_hold()),
             };
