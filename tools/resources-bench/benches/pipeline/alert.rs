@@ -6,9 +6,9 @@
 
 mod bare;
 mod engine;
-mod hook;
 mod latency;
-mod silence;
+mod offline;
+mod webhook;
 
 use std::num::NonZeroU16;
 use std::path::Path;
@@ -20,7 +20,7 @@ use resources_core::contract::{Kind, Measure};
 use resources_core::test_support::past_reports;
 use tokio::time::timeout;
 
-use self::hook::Hook;
+use self::webhook::Webhook;
 use crate::context::{Context, WAIT_TIMEOUT};
 use crate::load::{messages_of, publish_at_once};
 use crate::process::Program;
@@ -47,7 +47,7 @@ const RULES: &str = "[default]\n\
 pub(crate) async fn measure(context: &Context, report: &mut Report) -> anyhow::Result<()> {
     engine::measure(context, report)?;
     latency::measure(context, report).await?;
-    silence::measure(context, report).await
+    offline::measure(context, report).await
 }
 
 /// An observer with its rules and state in `folder`. Its reaction `hook` calls `hook_url` for the
@@ -56,14 +56,14 @@ fn observer(
     context: &Context,
     exchange: &str,
     dir: &Path,
-    hook_url: &str,
+    webhook_url: &str,
     route: &str,
 ) -> anyhow::Result<Program> {
     let rules = dir.join("rules.toml");
-    let reaction = format!(
-        "[reaction.hook]\ntype = \"webhook\"\nurl = \"{hook_url}\"\nrate = \"off\"\nlist = 1000\n"
+    let channel = format!(
+        "[reaction.hook]\ntype = \"webhook\"\nurl = \"{webhook_url}\"\nrate = \"off\"\nlist = 1000\n"
     );
-    std::fs::write(&rules, [RULES, &reaction, route].concat())?;
+    std::fs::write(&rules, [RULES, &channel, route].concat())?;
     let mut command = context.program("resources-observer", exchange);
     command.arg("--rules").arg(rules).arg("--state").arg(dir.join("alerts.sqlite"));
     Program::start("resources-observer", command)
@@ -74,7 +74,7 @@ fn observer(
 async fn wait_for_observer(
     bus: &Bus,
     alerts: &mut Subscription,
-    mut hook: Option<&mut Hook>,
+    mut webhook: Option<&mut Webhook>,
 ) -> anyhow::Result<()> {
     let busy = |_, measure: &mut Measure| measure.cpu_percentage = 99.0;
     let begun = Instant::now();
@@ -86,8 +86,8 @@ async fn wait_for_observer(
             .await
             .context("the observer raises no alert")?;
         alert.context("the bus was closed")?;
-        let Some(hook) = &mut hook else { return Ok(()) };
-        if hook.next(WEBHOOK_TIMEOUT).await.is_ok() {
+        let Some(webhook) = &mut webhook else { return Ok(()) };
+        if webhook.next(WEBHOOK_TIMEOUT).await.is_ok() {
             return Ok(());
         }
         if begun.elapsed() > WAIT_TIMEOUT {

@@ -56,10 +56,8 @@ async fn cost(context: &Context, report: &mut Report, periods: u32) -> anyhow::R
 
     let address = http::free_address()?;
     let config = targets.dir().join("blackbox.yml");
-    let http = format!(
-        "{{preferred_ip_protocol: ip4, tls_config: {{ca_file: {:?}}}}}",
-        targets.authority()
-    );
+    let http =
+        format!("{{preferred_ip_protocol: ip4, tls_config: {{ca_file: {:?}}}}}", targets.ca_file());
     std::fs::write(
         &config,
         format!("modules: {{https: {{prober: http, timeout: 10s, http: {http}}}}}"),
@@ -137,8 +135,7 @@ fn checker(
     targets: &Targets,
     hangs: fn(u32) -> bool,
 ) -> anyhow::Result<Program> {
-    let mut text =
-        format!("[default]\nevery = '{EVERY:?}'\nauthority = {:?}\n", targets.authority());
+    let mut text = format!("[default]\nevery = '{EVERY:?}'\nauthority = {:?}\n", targets.ca_file());
     for number in 0..COUNT {
         let url = if hangs(number) { targets.hanging_url()? } else { targets.url("ours", number) };
         writeln!(text, "[check.site-{number}]\nurl = {url:?}")?;

@@ -9,7 +9,7 @@ use resources_core::contract::{Alert, AlertKind, AlertState, Kind};
 use resources_core::test_support::{past_reports, unique_exchange};
 use tokio::time::timeout;
 
-use super::hook::Hook;
+use super::webhook::Webhook;
 use super::{LAST_ALERT_TIMEOUT, PREFETCH, bare, observer, wait_for_observer};
 use crate::amqp;
 use crate::analyzer::{Worker, bytes_an_analysis_adds};
@@ -34,15 +34,17 @@ pub(super) type Arrivals = Vec<(Instant, usize)>;
 type Percentiles = (f64, f64);
 
 pub(super) async fn measure(context: &Context, report: &mut Report) -> anyhow::Result<()> {
-    let (mut to_stream, mut to_hook, mut to_bare) = (Vec::new(), Vec::new(), Vec::new());
+    let (mut to_stream, mut to_webhook, mut to_bare) = (Vec::new(), Vec::new(), Vec::new());
     for _ in 0..context.count(3, 1) {
-        let (stream, hook) = round(context).await?;
+        let (stream, webhook) = round(context).await?;
         let bare = bare_round(context).await?;
-        for (place, (p50, p99)) in [("stream", stream), ("webhook", hook), ("bare reader", bare)] {
-            say(&format!("  to the {place}: p50 {p50:.2} ms, p99 {p99:.2} ms"));
+        for (destination, (p50, p99)) in
+            [("stream", stream), ("webhook", webhook), ("bare reader", bare)]
+        {
+            say(&format!("  to the {destination}: p50 {p50:.2} ms, p99 {p99:.2} ms"));
         }
         to_stream.push(stream);
-        to_hook.push(hook);
+        to_webhook.push(webhook);
         to_bare.push(bare);
     }
     let label = |to: &str| {
@@ -57,7 +59,7 @@ pub(super) async fn measure(context: &Context, report: &mut Report) -> anyhow::R
         ours: format!("p50 {p50:.2} ms, p99 {p99:.2} ms"),
         ..Row::default()
     });
-    let ((p50, p99), (bare_p50, bare_p99)) = (medians(to_hook), medians(to_bare));
+    let ((p50, p99), (bare_p50, bare_p99)) = (medians(to_webhook), medians(to_bare));
     report.add(Row {
         label: label("webhook"),
         ours: format!("p50 {p50:.2} ms, p99 {p99:.2} ms"),
@@ -112,23 +114,23 @@ async fn round(context: &Context) -> anyhow::Result<(Percentiles, Percentiles)> 
     let (url, exchange) = (context.broker.url(), unique_exchange());
     let dir = tempfile::tempdir()?;
     let bus = context.bus(&exchange).await?;
-    let mut hook = Hook::listen().await?;
+    let mut webhook = Webhook::listen().await?;
     let analyzer = Worker::Analyzer.start(context, &exchange)?;
-    let observer = observer(context, &exchange, dir.path(), &hook.url, ROUTE)?;
+    let observer = observer(context, &exchange, dir.path(), &webhook.url, ROUTE)?;
     amqp::consumed(&url, &amqp::names(&exchange)?.measures()).await?;
     let mut alerts = bus.subscribe(Source::Alerts(Start::First), PREFETCH);
-    wait_for_observer(&bus, &mut alerts, Some(&mut hook)).await?;
+    wait_for_observer(&bus, &mut alerts, Some(&mut webhook)).await?;
 
     let numbers = Numbers::of(&messages, HOSTS)?;
     let from_stream = tokio::spawn(from_stream(alerts, numbers, wanted));
-    let from_hook = tokio::spawn(from_hook(hook, numbers, wanted));
+    let from_webhook = tokio::spawn(from_webhook(webhook, numbers, wanted));
     let sent = publish_evenly(&bus.publisher(), &messages, PER_SECOND).await?;
-    let (stream, hook) = (from_stream.await??, from_hook.await??);
+    let (stream, webhook) = (from_stream.await??, from_webhook.await??);
     observer.end().await?;
     analyzer.end().await?;
     bus.close().await;
     amqp::remove(&url, &exchange).await?;
-    Ok((percentiles(stream, wanted, &sent)?, percentiles(hook, wanted, &sent)?))
+    Ok((percentiles(stream, wanted, &sent)?, percentiles(webhook, wanted, &sent)?))
 }
 
 /// The number of the measure that raised `alert`; `None` for other alerts than those of the bench.
@@ -155,10 +157,14 @@ async fn from_stream(
     Ok(arrivals)
 }
 
-async fn from_hook(mut hook: Hook, numbers: Numbers, wanted: usize) -> anyhow::Result<Arrivals> {
+async fn from_webhook(
+    mut webhook: Webhook,
+    numbers: Numbers,
+    wanted: usize,
+) -> anyhow::Result<Arrivals> {
     let mut arrivals = Vec::with_capacity(wanted);
     while arrivals.len() < wanted {
-        let (at, notification) = hook.next(LAST_ALERT_TIMEOUT).await?;
+        let (at, notification) = webhook.next(LAST_ALERT_TIMEOUT).await?;
         for alert in notification.alerts {
             arrivals.extend(raised_by(alert, numbers)?.map(|number| (at, number)));
         }

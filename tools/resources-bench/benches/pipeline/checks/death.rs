@@ -23,14 +23,14 @@ const RETRY: Duration = Duration::from_secs(3);
 /// Each target dies just after an attempt, which is the worst moment.
 pub(super) async fn measure(context: &Context) -> anyhow::Result<Row> {
     let (sender, mut notifications) = mpsc::channel(64);
-    let hook = TcpListener::bind("127.0.0.1:0").await?;
+    let webhook = TcpListener::bind("127.0.0.1:0").await?;
     let rules = format!(
         "[reaction.hook]\ntype = 'webhook'\nurl = 'http://{}/'\n[[route]]\nto = ['hook']\n",
-        hook.local_addr()?
+        webhook.local_addr()?
     );
     let take = async move |body: String| drop(sender.send((Instant::now(), body)).await);
-    let serving = axum::serve(hook, Router::new().route("/", post(take))).into_future();
-    let _hook = AbortOnDropHandle::new(tokio::spawn(serving));
+    let serving = axum::serve(webhook, Router::new().route("/", post(take))).into_future();
+    let _webhook = AbortOnDropHandle::new(tokio::spawn(serving));
 
     let (mut targets, mut checks) = (Vec::new(), format!("[default]\nevery = '{EVERY:?}'\n"));
     // The last one stays alive.

@@ -25,13 +25,13 @@ impl Targets {
     pub(super) async fn start() -> anyhow::Result<Self> {
         let dir = tempfile::tempdir()?;
         let write = |name: &str, text: String| std::fs::write(dir.path().join(name), text);
-        let mut authority = CertificateParams::new([])?;
-        authority.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
-        authority.distinguished_name.push(DnType::CommonName, "Benchmark");
-        let authority = CertifiedIssuer::self_signed(authority, KeyPair::generate()?)?;
+        let mut ca = CertificateParams::new([])?;
+        ca.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
+        ca.distinguished_name.push(DnType::CommonName, "Benchmark");
+        let ca = CertifiedIssuer::self_signed(ca, KeyPair::generate()?)?;
         let key = KeyPair::generate()?;
-        let leaf = CertificateParams::new(["localhost".to_owned()])?.signed_by(&key, &authority)?;
-        write("authority.pem", authority.pem())?;
+        let leaf = CertificateParams::new(["localhost".to_owned()])?.signed_by(&key, &ca)?;
+        write("authority.pem", ca.pem())?;
         write("server.pem", leaf.pem() + &key.serialize_pem())?;
 
         let [tls, plain]: [SocketAddr; 2] = [http::free_address()?, http::free_address()?];
@@ -64,7 +64,7 @@ impl Targets {
         self.dir.path()
     }
 
-    pub(super) fn authority(&self) -> PathBuf {
+    pub(super) fn ca_file(&self) -> PathBuf {
         self.dir().join("authority.pem")
     }
 

@@ -26,10 +26,10 @@ pub(super) async fn run(args: ForwarderArgs) -> anyhow::Result<()> {
     // in order.
     let mut in_flight = VecDeque::<(Subject, Subject)>::new();
     let prefetch = usize::from(args.prefetch);
-    let mut room = prefetch;
+    let mut free_capacity = prefetch;
     loop {
-        if room >= prefetch.div_ceil(REQUEST_PART) {
-            let batch = std::mem::take(&mut room).to_string().into();
+        if free_capacity >= prefetch.div_ceil(REQUEST_PART) {
+            let batch = std::mem::take(&mut free_capacity).to_string().into();
             input.publish_with_reply(next.clone(), inbox.clone(), batch).await?;
         }
         tokio::select! {
@@ -40,7 +40,7 @@ pub(super) async fn run(args: ForwarderArgs) -> anyhow::Result<()> {
                 let is_stored = confirm.payload.starts_with(br#"{"stream":"#);
                 ensure!(is_stored && confirm.subject == expected, "not confirmed: {confirm:?}");
                 input.publish(acknowledgement, Vec::new().into()).await?;
-                room += 1;
+                free_capacity += 1;
             }
             measure = measures.next(), if in_flight.len() < args.window => {
                 let mut measure = measure.context("the connection ended")?;

@@ -11,7 +11,7 @@ use resources_core::service::now_ms;
 use resources_core::test_support::{past_reports, unique_exchange};
 use tokio::time::{sleep, timeout};
 
-use super::hook::{Counts, Hook};
+use super::webhook::{Counts, Webhook};
 use super::{FLEET, LAST_ALERT_TIMEOUT, PREFETCH, observer, rename, wait_for_observer};
 use crate::amqp;
 use crate::context::Context;
@@ -34,11 +34,11 @@ struct Notifications {
 
 impl Notifications {
     /// Receives notifications until they are about `wanted` alerts in all.
-    async fn receive_until(&mut self, hook: &mut Hook, wanted: Counts) -> anyhow::Result<()> {
+    async fn receive_until(&mut self, webhook: &mut Webhook, wanted: Counts) -> anyhow::Result<()> {
         let before = self.count;
         while self.alerts.raised < wanted.raised || self.alerts.cleared < wanted.cleared {
             let got = self.alerts;
-            let next = hook.next(LAST_ALERT_TIMEOUT * 2).await;
+            let next = webhook.next(LAST_ALERT_TIMEOUT * 2).await;
             let (_, notification) = next.with_context(|| format!("{got:?} of {wanted:?} came"))?;
             self.count += 1;
             self.alerts.raised += notification.group.raised;
@@ -61,8 +61,8 @@ pub(super) async fn measure(context: &Context, report: &mut Report) -> anyhow::R
     let (url, exchange) = (context.broker.url(), unique_exchange());
     let dir = tempfile::tempdir()?;
     let bus = context.bus(&exchange).await?;
-    let mut hook = Hook::listen().await?;
-    let mut observer = observer(context, &exchange, dir.path(), &hook.url, &route)?;
+    let mut webhook = Webhook::listen().await?;
+    let mut observer = observer(context, &exchange, dir.path(), &webhook.url, &route)?;
     let mut alerts = bus.subscribe(Source::Alerts(Start::First), PREFETCH);
     wait_for_observer(&bus, &mut alerts, None).await?;
     let samples = messages(Kind::Analysis, fleet, fleet * (rounds + 1))?;
@@ -73,7 +73,7 @@ pub(super) async fn measure(context: &Context, report: &mut Report) -> anyhow::R
         // Hosts that come back clear their alerts; in the first round there are none.
         count(&mut alerts, AlertState::Cleared, if round == 0 { 0 } else { fleet }).await?;
         let all = fleet * round;
-        notifications.receive_until(&mut hook, Counts { raised: all, cleared: all }).await?;
+        notifications.receive_until(&mut webhook, Counts { raised: all, cleared: all }).await?;
         resident.push(mebibytes(observer.memory()?.resident_bytes));
         if round == rounds {
             break;
@@ -84,7 +84,7 @@ pub(super) async fn measure(context: &Context, report: &mut Report) -> anyhow::R
         count(&mut alerts, AlertState::Raised, fleet).await?;
         let in_stream = begun.elapsed().as_secs_f64();
         notifications
-            .receive_until(&mut hook, Counts { raised: all + fleet, cleared: all })
+            .receive_until(&mut webhook, Counts { raised: all + fleet, cleared: all })
             .await?;
         witness.abort();
         say(&format!(

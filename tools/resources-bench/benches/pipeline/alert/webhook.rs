@@ -17,7 +17,7 @@ use tokio::task::JoinHandle;
 use tokio::time::timeout;
 
 /// Received notifications that wait for the bench; with more the hook does not answer.
-const ROOM: usize = 4_096;
+const CAPACITY: usize = 4_096;
 
 /// The fields of a notification that are used.
 #[derive(Debug, Deserialize)]
@@ -37,15 +37,15 @@ type Arrival = (Instant, Bytes);
 
 /// Listens until it is dropped.
 #[derive(Debug)]
-pub(super) struct Hook {
+pub(super) struct Webhook {
     pub(super) url: String,
     arrivals: mpsc::Receiver<Arrival>,
     server: JoinHandle<()>,
 }
 
-impl Hook {
+impl Webhook {
     pub(super) async fn listen() -> anyhow::Result<Self> {
-        let (sender, arrivals) = mpsc::channel(ROOM);
+        let (sender, arrivals) = mpsc::channel(CAPACITY);
         let router = Router::new()
             .route("/", post(receive))
             .layer(DefaultBodyLimit::disable())
@@ -71,7 +71,7 @@ impl Hook {
     }
 }
 
-impl Drop for Hook {
+impl Drop for Webhook {
     fn drop(&mut self) {
         self.server.abort();
     }
