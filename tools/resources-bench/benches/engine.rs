@@ -73,11 +73,11 @@ fn containers() -> List {
 
 fn fleet(hosts: u64) -> Vec<Analysis> {
     let analysis = Analysis::decode(KEY, FULL).expect("the golden file follows the contract");
-    let of = |number| Analysis {
+    let analysis_of = |number| Analysis {
         host: format!("host-{number:05}").parse().expect("a host name"),
         ..analysis.clone()
     };
-    (0..hosts).map(of).collect()
+    (0..hosts).map(analysis_of).collect()
 }
 
 criterion_group!(benches, engine);

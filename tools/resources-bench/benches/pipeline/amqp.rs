@@ -85,12 +85,12 @@ pub(crate) async fn remove(url: &str, exchange: &str) -> anyhow::Result<()> {
 }
 
 /// Waits until `queue` has a consumer.
-pub(crate) async fn consumed(url: &str, queue: &str) -> anyhow::Result<()> {
+pub(crate) async fn wait_for_consumer(url: &str, queue: &str) -> anyhow::Result<()> {
     wait_for(url, queue, "no consumer", |_, consumers| consumers > 0).await
 }
 
 /// Waits until `queue` has `count` messages: confirmed messages are counted a moment later.
-pub(crate) async fn holds(url: &str, queue: &str, count: usize) -> anyhow::Result<()> {
+pub(crate) async fn wait_for_messages(url: &str, queue: &str, count: usize) -> anyhow::Result<()> {
     wait_for(url, queue, "messages are missing", |messages, _| messages == count).await
 }
 

@@ -163,7 +163,7 @@ async fn drain(context: &Context, worker: Worker, messages: &[Message]) -> anyho
     let bus = context.bus(&exchange).await?;
     publish_at_once(&bus.publisher(), messages).await?;
     bus.close().await;
-    broker.holds(&exchange, count).await?;
+    broker.wait_for_messages(&exchange, count).await?;
     sleep(SETTLE).await;
 
     let reader = broker.reader(&exchange).await?;
@@ -206,7 +206,7 @@ async fn burst(context: &Context, messages: &[Message], report: &mut Report) -> 
     let bus = context.bus(&exchange).await?;
     let reader = broker.reader(&exchange).await?;
     let program = Worker::Analyzer.start(context, &exchange)?;
-    broker.consumed(&exchange).await?;
+    broker.wait_for_consumer(&exchange).await?;
     let begun = Instant::now();
     let publisher = bus.publisher();
     let (published, arrivals) = tokio::join!(

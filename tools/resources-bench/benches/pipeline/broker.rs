@@ -63,22 +63,27 @@ impl Broker {
     }
 
     /// Waits until a program receives measures.
-    pub(crate) async fn consumed(&self, exchange: &str) -> anyhow::Result<()> {
+    pub(crate) async fn wait_for_consumer(&self, exchange: &str) -> anyhow::Result<()> {
         match self {
             Self::RabbitMq(node) => {
-                amqp::consumed(&node.url(), &amqp::names(exchange)?.measures()).await
+                amqp::wait_for_consumer(&node.url(), &amqp::names(exchange)?.measures()).await
             }
-            Self::Nats(server) => nats::consumed(&server.url(), exchange).await,
+            Self::Nats(server) => nats::wait_for_consumer(&server.url(), exchange).await,
         }
     }
 
     /// Waits until `count` measures wait.
-    pub(crate) async fn holds(&self, exchange: &str, count: usize) -> anyhow::Result<()> {
+    pub(crate) async fn wait_for_messages(
+        &self,
+        exchange: &str,
+        count: usize,
+    ) -> anyhow::Result<()> {
         match self {
             Self::RabbitMq(node) => {
-                amqp::holds(&node.url(), &amqp::names(exchange)?.measures(), count).await
+                amqp::wait_for_messages(&node.url(), &amqp::names(exchange)?.measures(), count)
+                    .await
             }
-            Self::Nats(server) => nats::holds(&server.url(), exchange, count).await,
+            Self::Nats(server) => nats::wait_for_messages(&server.url(), exchange, count).await,
         }
     }
 

@@ -1,7 +1,7 @@
 //! What 1,000 checks of HTTPS cost beside blackbox_exporter, whether hanging targets delay others, and how
 //! long a death takes to become a notification.
 
-mod death;
+mod outage;
 mod targets;
 
 use std::fmt::Write as _;
@@ -37,7 +37,7 @@ pub(crate) async fn measure(context: &Context, report: &mut Report) -> anyhow::R
     let periods = u32::try_from(context.count(6, 1))?;
     cost(context, report, periods).await?;
     report.add(punctuality(context, periods.max(3)).await?);
-    report.add(death::measure(context).await?);
+    report.add(outage::measure(context).await?);
     Ok(())
 }
 

@@ -41,8 +41,8 @@ pub(crate) async fn measure(context: &Context, report: &mut Report) -> anyhow::R
     let stats = peers::docker_stats(engine, COUNT, time / 2).await?;
     let netdata = peers::netdata(engine, COUNT, time / 2).await?;
 
-    let mut add = |what: &str, of: fn(&Cost) -> f64, unit: &str| {
-        let (ours, stats, netdata) = (of(&ours), of(&stats), of(&netdata));
+    let mut add = |what: &str, value: fn(&Cost) -> f64, unit: &str| {
+        let (ours, stats, netdata) = (value(&ours), value(&stats), value(&netdata));
         let ratio = ours / stats.min(netdata);
         report.add(Row {
             label: format!("tracker and inspector, {COUNT} containers: {what}"),

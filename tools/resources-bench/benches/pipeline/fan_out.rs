@@ -3,7 +3,7 @@
 //! CPU is that of the whole server, for each text and client. Age runs from publishing to receipt. Of
 //! three rounds, the table has the one with the middle ratio.
 
-mod crowd;
+mod client_pool;
 
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -23,7 +23,7 @@ use crate::process::Program;
 use crate::report::{Report, Row, say};
 use crate::statistics::{Times, number};
 use crate::web_server::WebServer;
-use crowd::{Crowd, Frames};
+use client_pool::{ClientPool, Frames};
 
 /// Hosts, each at one analysis a second.
 const HOSTS: usize = 200;
@@ -152,11 +152,11 @@ async fn through_web(
     let arguments = ["--max-connections", &max_connections];
     let mut web_server = WebServer::start(context, &exchange, &arguments).await?;
     let frames = Arc::new(Frames::of(Numbers::of(messages, HOSTS)?));
-    let crowd = Crowd::gather(web_server.address, clients, messages.len(), &frames).await?;
+    let pool = ClientPool::connect(web_server.address, clients, messages.len(), &frames).await?;
 
     let meter = Meter::start(&mut web_server.program, &frames)?;
     let published = publish_evenly(&bus.publisher(), messages, PER_SECOND).await?;
-    let seen = crowd.seen(WAIT_TIMEOUT).await?;
+    let seen = pool.seen(WAIT_TIMEOUT).await?;
     let sent = meter.stop(&mut web_server.program, &frames, clients)?;
 
     let mut ages = Vec::with_capacity(seen.updates);
@@ -186,12 +186,12 @@ async fn broadcast(context: &Context, like: &Sent) -> anyhow::Result<Sent> {
     let address: SocketAddr = line.trim().parse().context("the bare server's address")?;
     // Its texts have no update, so its clients read until the limit.
     let frames = Arc::new(Frames::without_updates());
-    let crowd = Crowd::gather(address, like.clients, usize::MAX, &frames).await?;
+    let pool = ClientPool::connect(address, like.clients, usize::MAX, &frames).await?;
     let meter = Meter::start(&mut server, &frames)?;
     tokio::time::sleep(like.time).await;
     let sent = meter.stop(&mut server, &frames, like.clients)?;
     // Fails when a client was disconnected.
-    crowd.seen(Duration::ZERO).await?;
+    pool.seen(Duration::ZERO).await?;
     Ok(sent)
 }
 

@@ -23,7 +23,7 @@ use tokio::task::spawn_blocking;
 
 use self::cost::Cost;
 use self::installation::Pipeline;
-use self::plan::{Choice, Plan, Senders, Transport};
+use self::plan::{Plan, RowSpec, Senders, Transport};
 use self::prometheus::Scraping;
 use crate::broker::Broker;
 use crate::context::Context;
@@ -52,7 +52,7 @@ const LARGE_HOSTS: usize = 10_000;
 pub(crate) struct FleetArgs {
     /// Broker, hosts and the time between their messages; `-spread` or `-trackers` may follow.
     #[arg(long, value_delimiter = ',', default_values = ROWS, conflicts_with = "write")]
-    rows: Vec<Choice>,
+    rows: Vec<RowSpec>,
 
     /// A directory with the programs of an older build, to compare the web server's CPU with.
     #[arg(long, value_name = "DIR", conflicts_with = "write")]
@@ -70,32 +70,32 @@ pub(crate) async fn measure(
     report: &mut Report,
 ) -> anyhow::Result<()> {
     let mut scrapings = BTreeMap::new();
-    for choice in &args.rows {
-        let plan = plan(context, choice, args.warm_up);
+    for spec in &args.rows {
+        let plan = plan(context, spec, args.warm_up);
         let is_compared = plan.hosts <= COMPARED_HOSTS;
         if is_compared && let Entry::Vacant(entry) = scrapings.entry(plan.hosts) {
             entry.insert(prometheus::measure(plan.hosts, context.seconds(30, 5)).await?);
         }
-        let nodes = [context.at(broker(context, choice).await?)];
+        let nodes = [context.at(broker(context, spec).await?)];
         let cost = installation::run(&nodes, &plan, Pipeline::Programs).await?;
-        report.add(row(choice, &cost, scrapings.get(&plan.hosts)));
+        report.add(row(spec, &cost, scrapings.get(&plan.hosts)));
         if plan.hosts >= LARGE_HOSTS {
             let seconds = plan.warm_up_seconds + plan.seconds;
             let label = format!("the same: resident memory after {seconds} s");
             report.add(Row { label, ours: cost.describe_memory(), ..Row::default() });
         }
         // Older builds send each second, and over NATS other processes disturb the least.
-        if let (Some(dir), Transport::Nats, 1) = (&args.before, choice.transport, plan.send_seconds)
-        {
+        if let (Some(dir), Transport::Nats, 1) = (&args.before, spec.transport, plan.send_seconds) {
             drop(nodes);
-            report.add(web_beside(context.at(broker(context, choice).await?), dir, &cost).await?);
+            report
+                .add(compare_web_cpu(context.at(broker(context, spec).await?), dir, &cost).await?);
         }
     }
     Ok(())
 }
 
-fn plan(context: &Context, choice: &Choice, warm_up_seconds: Option<u64>) -> Plan {
-    let Choice { hosts, senders, send_seconds, is_auto, .. } = *choice;
+fn plan(context: &Context, spec: &RowSpec, warm_up_seconds: Option<u64>) -> Plan {
+    let RowSpec { hosts, senders, send_seconds, is_auto, .. } = *spec;
     let (usual_warm_up_seconds, seconds) = match (hosts, senders) {
         _ if context.quick => (2, 3),
         // Hosts take 20 s to adapt, and the hub then works off the backlog of that time.
@@ -118,8 +118,8 @@ fn plan(context: &Context, choice: &Choice, warm_up_seconds: Option<u64>) -> Pla
     }
 }
 
-async fn broker(context: &Context, choice: &Choice) -> anyhow::Result<Broker> {
-    Ok(match (choice.transport, choice.hosts) {
+async fn broker(context: &Context, spec: &RowSpec) -> anyhow::Result<Broker> {
+    Ok(match (spec.transport, spec.hosts) {
         (Transport::Nats, _) => Broker::Nats(spawn_blocking(Nats::start).await?),
         // A new node, without the memory of the rows before.
         (_, LARGE_HOSTS..) => Broker::RabbitMq(spawn_blocking(RabbitMq::start).await?),
@@ -127,11 +127,11 @@ async fn broker(context: &Context, choice: &Choice) -> anyhow::Result<Broker> {
     })
 }
 
-fn row(choice: &Choice, cost: &Cost, scraping: Option<&Scraping>) -> Row {
+fn row(spec: &RowSpec, cost: &Cost, scraping: Option<&Scraping>) -> Row {
     let ratio = scraping.map(|scraping| cost.cores() / scraping.cores);
     let is_valid = cost.keeps_up() && scraping.is_none_or(Scraping::is_complete);
     let at_most = |limit| is_valid && ratio.is_some_and(|ratio| ratio <= limit);
-    let Choice { transport, hosts, send_seconds, senders, .. } = *choice;
+    let RowSpec { transport, hosts, send_seconds, senders, .. } = *spec;
     let target = match (transport, hosts, send_seconds, senders) {
         (Transport::RabbitMq, 1_000, 5, Senders::Aligned) => Some(("ratio ≤ 0.8", at_most(0.8))),
         (Transport::Nats, 1_000, 1, Senders::Aligned) => Some(("ratio ≤ 0.6", at_most(0.6))),
@@ -148,7 +148,7 @@ fn row(choice: &Choice, cost: &Cost, scraping: Option<&Scraping>) -> Row {
 }
 
 /// The web server's CPU in `cost`, beside that of the programs in `folder` with the same fleet.
-async fn web_beside(context: Context, dir: &Path, cost: &Cost) -> anyhow::Result<Row> {
+async fn compare_web_cpu(context: Context, dir: &Path, cost: &Cost) -> anyhow::Result<Row> {
     let nodes = [Context::new(context.broker, Some(dir), context.quick)?];
     let older = installation::run(&nodes, &cost.plan, Pipeline::Programs).await?;
     let warning = if older.keeps_up() { "" } else { ", which **falls behind**" };

@@ -92,7 +92,7 @@ async fn through_programs(context: &Context, load: &Load<'_>) -> anyhow::Result<
     let (url, exchange) = (context.broker.url(), unique_exchange());
     let bus = context.bus(&exchange).await?;
     let analyzer = Worker::UnbatchedAnalyzer.start(context, &exchange)?;
-    amqp::consumed(&url, &amqp::names(&exchange)?.measures()).await?;
+    amqp::wait_for_consumer(&url, &amqp::names(&exchange)?.measures()).await?;
     let web_server = WebServer::start(context, &exchange, &["--push-interval", "0ms"]).await?;
     let mut client = Client::connect(web_server.address).await?;
     let (wanted, max_wait) = (load.messages.len(), load.max_wait());
@@ -129,7 +129,7 @@ async fn through_forwarder(
     }
     let bus = context.bus(&exchange).await?;
     let forwarder = Worker::BareForwarder { added_bytes: 0 }.start(context, &exchange)?;
-    amqp::consumed(&url, &amqp::names(&exchange)?.measures()).await?;
+    amqp::wait_for_consumer(&url, &amqp::names(&exchange)?.measures()).await?;
     let mut reader = Reader::open(&url, &exchange, queues).await?;
     let (wanted, max_wait) = (load.messages.len(), load.max_wait());
     let receiving = tokio::spawn(async move { reader.take(wanted, max_wait).await });

@@ -32,13 +32,13 @@ pub(crate) fn next_measures(exchange: &str) -> String {
 pub(crate) async fn declare_consumer(url: &str, exchange: &str) -> anyhow::Result<()> {
     let bus = open_bus(url, exchange);
     let _measures = bus.subscribe(Source::Measures, NonZeroU16::MIN);
-    consumed(url, exchange).await?;
+    wait_for_consumer(url, exchange).await?;
     bus.close().await;
     Ok(())
 }
 
 /// Waits until a program has requested measures.
-pub(crate) async fn consumed(url: &str, exchange: &str) -> anyhow::Result<()> {
+pub(crate) async fn wait_for_consumer(url: &str, exchange: &str) -> anyhow::Result<()> {
     let client = async_nats::connect(url).await?;
     let request = format!("CONSUMER.INFO.{exchange}_measures.{ANALYZERS}");
     let waiting = wait_for(&client, &request, "/num_waiting", 1, WAIT_TIMEOUT).await?;
@@ -47,10 +47,15 @@ pub(crate) async fn consumed(url: &str, exchange: &str) -> anyhow::Result<()> {
 }
 
 /// Waits until the stream of measures has `count` messages.
-pub(crate) async fn holds(url: &str, exchange: &str, count: usize) -> anyhow::Result<()> {
+pub(crate) async fn wait_for_messages(
+    url: &str,
+    exchange: &str,
+    count: usize,
+) -> anyhow::Result<()> {
     let client = async_nats::connect(url).await?;
-    let held = stored(&client, &format!("{exchange}_measures"), count, WAIT_TIMEOUT).await?;
-    ensure!(held == count, "the stream has {held} of {count} measures");
+    let stored_count =
+        stored(&client, &format!("{exchange}_measures"), count, WAIT_TIMEOUT).await?;
+    ensure!(stored_count == count, "the stream has {stored_count} of {count} measures");
     Ok(())
 }
 

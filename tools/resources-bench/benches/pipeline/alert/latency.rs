@@ -97,7 +97,7 @@ async fn bare_round(context: &Context) -> anyhow::Result<Percentiles> {
     let bus = context.bus(&exchange).await?;
     let added_bytes = bytes_an_analysis_adds()?;
     let forwarder = Worker::BareForwarder { added_bytes }.start(context, &exchange)?;
-    amqp::consumed(&url, &amqp::names(&exchange)?.measures()).await?;
+    amqp::wait_for_consumer(&url, &amqp::names(&exchange)?.measures()).await?;
     let reader = context.bus(&exchange).await?;
     let arrivals = bare::start(&reader, wanted).await?;
     let sent = publish_evenly(&bus.publisher(), &messages, PER_SECOND).await?;
@@ -117,7 +117,7 @@ async fn round(context: &Context) -> anyhow::Result<(Percentiles, Percentiles)> 
     let mut webhook = Webhook::listen().await?;
     let analyzer = Worker::Analyzer.start(context, &exchange)?;
     let observer = observer(context, &exchange, dir.path(), &webhook.url, ROUTE)?;
-    amqp::consumed(&url, &amqp::names(&exchange)?.measures()).await?;
+    amqp::wait_for_consumer(&url, &amqp::names(&exchange)?.measures()).await?;
     let mut alerts = bus.subscribe(Source::Alerts(Start::First), PREFETCH);
     wait_for_observer(&bus, &mut alerts, Some(&mut webhook)).await?;
 

@@ -45,7 +45,7 @@ pub(super) async fn measure(
     let (url, exchange) = (context.broker.url(), unique_exchange());
     let bus = context.bus(&exchange).await?;
     let analyzer = Worker::Analyzer.start(context, &exchange)?;
-    amqp::consumed(&url, &amqp::names(&exchange)?.measures()).await?;
+    amqp::wait_for_consumer(&url, &amqp::names(&exchange)?.measures()).await?;
     let mut web_server = WebServer::start(context, &exchange, &[]).await?;
     let mut command = context.program("resources", &exchange);
     command.args(["simulate", "--hosts", HOSTS, "--interval", "1s"]);

@@ -78,7 +78,8 @@ async fn measure(
     let dashboards = services().filter(|_| plan.has_open_dashboard);
     let dashboards =
         try_join_all(dashboards.map(|services| dashboard_age::watch(services.web, time)));
-    let (mut parts, dashboard_ages) = tokio::try_join!(use_of(processes, time), dashboards)?;
+    let (mut parts, dashboard_ages) =
+        tokio::try_join!(resource_usage(processes, time), dashboards)?;
     let messages_per_second =
         number(counted().await? - counted_before) / begun.elapsed().as_secs_f64();
 
@@ -103,7 +104,7 @@ async fn sum(
 }
 
 /// The CPU of `processes` during `time` and their memory after it, by name.
-async fn use_of(
+async fn resource_usage(
     processes: &[(&'static str, Process)],
     time: Duration,
 ) -> anyhow::Result<BTreeMap<&'static str, PartCost>> {
@@ -170,7 +171,7 @@ impl<'a> Partition<'a> {
                 }
             }
         }
-        context.broker.consumed(&exchange).await?;
+        context.broker.wait_for_consumer(&exchange).await?;
         let senders = start_senders(context, &exchange, plan).await?;
         programs.extend(senders.into_iter().map(|sender| (SENDERS, sender)));
         Ok(Self { context, exchange, bus, programs, services, _state: state })

@@ -66,7 +66,7 @@ impl Display for Plan {
 
 /// One row of hosts that sample every second, such as `nats-1000-5s` or `rabbitmq-1000-1s-trackers`.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct Choice {
+pub(crate) struct RowSpec {
     pub(super) transport: Transport,
     pub(super) hosts: usize,
     pub(super) send_seconds: u64,
@@ -89,7 +89,7 @@ impl Transport {
     }
 }
 
-impl Choice {
+impl RowSpec {
     fn parse(text: &str) -> Option<Self> {
         let mut words = text.split('-');
         let transport = match words.next()? {
@@ -111,7 +111,7 @@ impl Choice {
     }
 }
 
-impl FromStr for Choice {
+impl FromStr for RowSpec {
     type Err = &'static str;
 
     fn from_str(text: &str) -> Result<Self, Self::Err> {

@@ -63,10 +63,10 @@ pub(super) fn measure(
         let ours = format!("{:.2} MB{more}", bytes / 1e6);
         report.add(Row { label: format!("one host: {label}"), ours, ..Row::default() });
     };
-    for (tier, of_tier) in Tier::ALL.into_iter().zip(&tiers) {
-        let each = of_tier.bytes_a_value();
+    for (tier, tier_blocks) in Tier::ALL.into_iter().zip(&tiers) {
+        let each = tier_blocks.bytes_a_value();
         let more = format!("; {:.2} bytes a value, {each:.2} of them in blocks", each * overhead);
-        add(&format!("tier `{}`", tier.name()), number(of_tier.bytes) * overhead, more);
+        add(&format!("tier `{}`", tier.name()), number(tier_blocks.bytes) * overhead, more);
     }
     let file = std::fs::metadata(&model.file)?.len() as f64;
     add("an hour of samples that are not packed yet", fresh, String::new());

@@ -28,7 +28,7 @@ pub(super) fn measure(
     for (name, batch_seconds) in [("while catching up", seconds), ("with a batch each second", 1)] {
         let file = dir.join(format!("batches-of-{batch_seconds}.sqlite"));
         let mut writer = Writer::open(&file)?;
-        let mut ours = Took::default();
+        let mut ours = Elapsed::default();
         for second in 0..seconds {
             let analyses =
                 (1..=hosts).map(|host| recording.play(host, second, model.hour_s + second));
@@ -59,7 +59,7 @@ pub(super) fn measure(
     Ok(())
 }
 
-fn insert_bare(source: &Path, file: &Path) -> anyhow::Result<Took> {
+fn insert_bare(source: &Path, file: &Path) -> anyhow::Result<Elapsed> {
     let source = Connection::open(source)?;
     let mut rows = source.prepare("SELECT host_id, hour_s, data FROM fresh")?;
     let rows: Vec<(i64, i64, Vec<u8>)> =
@@ -68,7 +68,7 @@ fn insert_bare(source: &Path, file: &Path) -> anyhow::Result<Took> {
     Writer::open(file)?.close()?;
     let mut connection = Connection::open(file)?;
     connection.pragma_update(None, "synchronous", "NORMAL")?;
-    let mut took = Took::default();
+    let mut took = Elapsed::default();
     took.add(|| {
         let transaction = connection.transaction()?;
         for row in rows {
@@ -79,11 +79,11 @@ fn insert_bare(source: &Path, file: &Path) -> anyhow::Result<Took> {
     Ok(took)
 }
 
-fn pack(file: &Path, model: &Model, hosts: usize) -> anyhow::Result<Took> {
+fn pack(file: &Path, model: &Model, hosts: usize) -> anyhow::Result<Elapsed> {
     let copies = Copies::create(file, model, hosts)?;
     copies.add_blocks(model.hour_s, 1)?;
     copies.add_fresh_and_close()?;
-    let (mut writer, mut took) = (Writer::open(file)?, Took::default());
+    let (mut writer, mut took) = (Writer::open(file)?, Elapsed::default());
     took.add(|| writer.pack(model.hour_s))?;
     writer.close()?;
     let left: usize =
@@ -94,12 +94,12 @@ fn pack(file: &Path, model: &Model, hosts: usize) -> anyhow::Result<Took> {
 
 /// The time of some work on this thread.
 #[derive(Debug, Default)]
-struct Took {
+struct Elapsed {
     clock: Duration,
     cpu: Duration,
 }
 
-impl Took {
+impl Elapsed {
     fn add(&mut self, work: impl FnOnce() -> anyhow::Result<()>) -> anyhow::Result<()> {
         let (begun, before) = (Instant::now(), thread_cpu()?);
         work()?;

@@ -33,7 +33,7 @@ pub(super) async fn run(args: BroadcastArgs) -> anyhow::Result<()> {
         .route(
             "/ws",
             get(async |upgrade: WebSocketUpgrade, State(sender): State<_>| {
-                upgrade.on_upgrade(|socket| follow(socket, sender))
+                upgrade.on_upgrade(|socket| send_texts(socket, sender))
             }),
         )
         .with_state(sender.clone());
@@ -54,7 +54,7 @@ pub(super) async fn run(args: BroadcastArgs) -> anyhow::Result<()> {
     }
 }
 
-async fn follow(mut socket: WebSocket, sender: Sender<Utf8Bytes>) {
+async fn send_texts(mut socket: WebSocket, sender: Sender<Utf8Bytes>) {
     let mut texts: broadcast::Receiver<_> = sender.subscribe();
     drop(sender);
     loop {

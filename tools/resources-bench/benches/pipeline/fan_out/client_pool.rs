@@ -55,7 +55,7 @@ pub(super) struct Seen {
 }
 
 /// Clients that are connected and read.
-pub(super) struct Crowd {
+pub(super) struct ClientPool {
     clients: JoinSet<anyhow::Result<Seen>>,
     /// When the clients stop waiting, once that is known.
     end: tokio::sync::watch::Sender<Option<Deadline>>,
@@ -119,9 +119,9 @@ impl Frames {
     }
 }
 
-impl Crowd {
+impl ClientPool {
     /// Connects `clients`. Each reads until it has `wanted` updates.
-    pub(super) async fn gather(
+    pub(super) async fn connect(
         address: SocketAddr,
         clients: usize,
         wanted: usize,
@@ -135,7 +135,7 @@ impl Crowd {
             let connected = timeout(WAIT_TIMEOUT, futures_util::future::try_join_all(connect));
             for client in connected.await.context("clients could not connect in time")?? {
                 left -= 1;
-                reading.spawn(follow(client, wanted, Arc::clone(frames), ended.clone()));
+                reading.spawn(read_updates(client, wanted, Arc::clone(frames), ended.clone()));
             }
         }
         Ok(Self { clients: reading, end })
@@ -165,7 +165,7 @@ fn number_of(text: &str) -> anyhow::Result<u64> {
     Ok(serde_json::from_str::<Numbered>(text)?.number)
 }
 
-async fn follow(
+async fn read_updates(
     mut client: Client,
     wanted: usize,
     frames: Arc<Frames>,
