@@ -21,7 +21,7 @@ use tempfile::TempDir;
 
 use crate::bus::{Bus, Cursor};
 use crate::rules::parse_rules;
-use crate::story::{Channel, Event, Host, Job, MINUTE, Part, What};
+use crate::story::{Channel, Component, Event, EventKind, Host, Job, MINUTE};
 use crate::tracker::{Sampling, Tracker};
 use crate::transcript::{Notification, Transcript};
 use crate::world::{State, World};
@@ -157,8 +157,8 @@ impl<'a> Hub<'a> {
         let before = std::mem::replace(&mut self.state, &world.states[self.next_state].1);
         (self.next_state, self.changed_at) = (self.next_state + 1, now);
         set_disk_fault(self.state.disk_fault);
-        self.observer.take_if(|_| !self.state.runs(Part::Observer));
-        self.web.take_if(|_| !self.state.runs(Part::Web));
+        self.observer.take_if(|_| !self.state.runs(Component::Observer));
+        self.web.take_if(|_| !self.state.runs(Component::Web));
         world.events.iter().filter(|event| event.end() == now).for_each(|event| self.finish(event));
         self.start_services(before);
         starting().for_each(|event| self.begin(event));
@@ -167,11 +167,11 @@ impl<'a> Hub<'a> {
     /// Does what comes just before `event`.
     fn prepare(&mut self, event: &Event) {
         let time = self.time();
-        match event.what {
-            What::Reboot(host) | What::Rename(host) => {
+        match event.kind {
+            EventKind::Reboot(host) | EventKind::Rename(host) => {
                 self.sample_host(host, MIN_INTERVAL, true);
             }
-            What::StopServices | What::Restore => {
+            EventKind::StopServices | EventKind::Restore => {
                 let just_before = Time { wall_ms: time.wall_ms - 1, ..time };
                 self.observer.iter_mut().for_each(|it| _ = it.service.commit(just_before));
             }
@@ -181,20 +181,20 @@ impl<'a> Hub<'a> {
 
     fn begin(&mut self, event: &Event) {
         let now_ms = self.time().wall_ms;
-        match event.what {
-            What::Acknowledge => self.acknowledge(),
-            What::Silence(host) => self.silence(&self.state.name(host), event),
-            What::SilenceChecks => self.silence(Alert::CHECKS, event),
-            What::Rename(host) => {
+        match event.kind {
+            EventKind::Acknowledge => self.acknowledge(),
+            EventKind::Silence(host) => self.silence(&self.state.name(host), event),
+            EventKind::SilenceChecks => self.silence(Alert::CHECKS, event),
+            EventKind::Rename(host) => {
                 self.trackers[host as usize].restart();
                 self.sample_host(host, MIN_INTERVAL, false);
             }
-            What::Remove(host) => {
+            EventKind::Remove(host) => {
                 let removal = removal(&self.state.name(host), None, now_ms);
                 self.bus.analyses.publish(&removal, now_ms);
             }
-            What::BrokerLosesData => self.bus.lose_data(),
-            What::Restore => {
+            EventKind::BrokerLosesData => self.bus.lose_data(),
+            EventKind::Restore => {
                 for name in FILES {
                     copy_database(&self.file(name), &backup_of(&self.file(name)))
                         .expect("a backup");
@@ -206,17 +206,17 @@ impl<'a> Hub<'a> {
 
     fn finish(&mut self, event: &Event) {
         let now_ms = self.time().wall_ms;
-        match event.what {
-            What::Reboot(host) | What::Crash(host) | What::Remove(host) => {
+        match event.kind {
+            EventKind::Reboot(host) | EventKind::Crash(host) | EventKind::Remove(host) => {
                 self.trackers[host as usize].restart();
             }
-            What::Rename(host) => {
+            EventKind::Rename(host) => {
                 let former = host.name(self.state.host(host).renames - 1);
                 self.bus
                     .analyses
                     .publish(&removal(&former, Some(&self.state.name(host)), now_ms), now_ms);
             }
-            What::Restore => {
+            EventKind::Restore => {
                 for name in FILES {
                     // A killed service leaves these.
                     ["-wal", "-shm"]
@@ -236,7 +236,7 @@ impl<'a> Hub<'a> {
             Some(observer) if before.settings != state.settings => {
                 observer.service.reload(rules(), time);
             }
-            None if state.runs(Part::Observer) => {
+            None if state.runs(Component::Observer) => {
                 let service = SimulatedObserver::open(rules(), &self.file(OBSERVER_FILE), time);
                 // One that fails is started again at the next change.
                 self.observer = service.ok().map(|service| Observer {
@@ -248,7 +248,7 @@ impl<'a> Hub<'a> {
             }
             _ => {}
         }
-        if self.web.is_none() && state.runs(Part::Web) {
+        if self.web.is_none() && state.runs(Component::Web) {
             let server = SimulatedWeb::open(&self.file(HISTORY_FILE), time.wall_ms);
             self.web = Some(Web { server, cursors: None, removals: Vec::new() });
             self.look_at_dashboard();
@@ -306,14 +306,14 @@ impl<'a> Hub<'a> {
                 &self.world.setup,
             );
         }
-        if own.is_online() && self.state.runs(Part::Broker) {
+        if own.is_online() && self.state.runs(Component::Broker) {
             self.bus.measures.extend(tracker.send());
         }
         self.analyze();
     }
 
     fn analyze(&mut self) {
-        if self.state.runs(Part::Analyzer) && self.state.runs(Part::Broker) {
+        if self.state.runs(Component::Analyzer) && self.state.runs(Component::Broker) {
             let now_ms = self.time().wall_ms;
             self.bus
                 .measures
@@ -332,9 +332,9 @@ impl<'a> Hub<'a> {
             let is_start = self.now == run;
             self.next_pings[job as usize] = run + if is_start { Job::RUN } else { job.period() };
             let signal = match self.world.trouble_of(job, run) {
-                Some(What::JobDoesNotRun(_)) => continue,
+                Some(EventKind::JobDoesNotRun(_)) => continue,
                 _ if is_start => Signal::Start,
-                Some(What::JobHangs(_)) => continue,
+                Some(EventKind::JobHangs(_)) => continue,
                 Some(_) => Signal::Failure(Some(1)),
                 None => Signal::Success,
             };
@@ -354,7 +354,7 @@ impl<'a> Hub<'a> {
     }
 
     fn send_ping(&mut self, ping: Option<Ping>, is_published: bool) {
-        let (broker_is_up, now_ms) = (self.state.runs(Part::Broker), self.time().wall_ms);
+        let (broker_is_up, now_ms) = (self.state.runs(Component::Broker), self.time().wall_ms);
         let body = self.web.as_mut().and_then(|web| web.server.ping(ping, broker_is_up, now_ms));
         if let Some(body) = body.filter(|_| is_published) {
             self.bus.pings.push((&message(PING_KEY, &body, now_ms)).into());
@@ -364,7 +364,7 @@ impl<'a> Hub<'a> {
 
     /// Publishes what the services have had ready since the last step. Returns whether there was any.
     fn publish(&mut self) -> bool {
-        if !self.state.runs(Part::Broker) {
+        if !self.state.runs(Component::Broker) {
             return false;
         }
         let time = self.time();
@@ -385,7 +385,7 @@ impl<'a> Hub<'a> {
         let (bus, now_ms) = (&self.bus, self.time().wall_ms);
         let Some(web) = &mut self.web else { return };
         let mut deliveries = Vec::new();
-        if self.state.runs(Part::Broker) {
+        if self.state.runs(Component::Broker) {
             let (alerts, analyses) = web.cursors.get_or_insert_with(|| {
                 let (alerts, analyses) = web.server.starts();
                 (bus.alerts.subscribe(alerts, now_ms), bus.analyses.subscribe(analyses, now_ms))
@@ -415,7 +415,8 @@ impl<'a> Hub<'a> {
 
     /// Returns whether the observer is idle afterwards. Unless it `has_input`, an idle one only ticks.
     fn run_observer(&mut self, has_input: bool) -> bool {
-        let (link_is_up, time, bus) = (self.state.runs(Part::Broker), self.time(), &mut self.bus);
+        let (link_is_up, time, bus) =
+            (self.state.runs(Component::Broker), self.time(), &mut self.bus);
         let Some(Observer { service, analyses, alerts, link_is_up: known }) = &mut self.observer
         else {
             return true;

@@ -5,10 +5,10 @@ use std::ops::{Range, RangeInclusive};
 
 use fastrand::Rng;
 
-use crate::story::{DAY, Event, HOUR, Host, Job, MINUTE, Part, Setup, Story, What};
+use crate::story::{Component, DAY, Event, EventKind, HOUR, Host, Job, MINUTE, Setup, Story};
 
-/// How many of the first kinds in [`What::kinds`] are problems of the world.
-const PROBLEM_KINDS: usize = 7;
+/// How many of the first kinds in [`EventKind::categories`] are problems of the world.
+const PROBLEM_CATEGORIES: usize = 7;
 
 /// A story of four weeks.
 pub(crate) fn weeks(seed: u64) -> Story {
@@ -43,7 +43,7 @@ fn story(seed: u64, length: u64, between_storms: RangeInclusive<u64>) -> Story {
             events.push(Event {
                 at: start,
                 length: rng.u64(40..150),
-                what: What::Reboot(Host::Nas),
+                kind: EventKind::Reboot(Host::Nas),
             });
         } else {
             add_storm(&mut rng, start, &mut events);
@@ -60,42 +60,44 @@ fn pick<T: Clone>(rng: &mut Rng, values: &[T]) -> T {
 
 /// A backup keeps a CPU busy each night, and on two days a process runs away.
 fn nightly_backup(rng: &mut Rng, length: u64) -> Vec<Event> {
-    let what = What::FullCpu(pick(rng, &Host::ALL));
+    let kind = EventKind::FullCpu(pick(rng, &Host::ALL));
     let nights =
-        (1..length / DAY).map(|day| Event { at: day * DAY + 2 * HOUR, length: 20 * MINUTE, what });
+        (1..length / DAY).map(|day| Event { at: day * DAY + 2 * HOUR, length: 20 * MINUTE, kind });
     let runaways = [(rng.u64(4..8), 12), (rng.u64(9..length / DAY), 10)]
-        .map(|(day, hours)| Event { at: day * DAY + 8 * HOUR, length: hours * HOUR, what });
+        .map(|(day, hours)| Event { at: day * DAY + 8 * HOUR, length: hours * HOUR, kind });
     nights.chain(runaways).collect()
 }
 
 fn add_storm(rng: &mut Rng, start: u64, events: &mut Vec<Event>) {
-    let (kinds, focus) = (What::kinds(), pick(rng, &Host::ALL));
+    let (categories, focus) = (EventKind::categories(), pick(rng, &Host::ALL));
     let mut edges = vec![start];
     for number in 0..rng.usize(4..=14) {
-        let kind = pick(rng, if number < 2 { &kinds[..PROBLEM_KINDS] } else { &kinds });
-        let of_focus: Vec<What> =
-            kind.iter().copied().filter(|it| it.host() == Some(focus)).collect();
-        let what = if !of_focus.is_empty() && rng.u8(..4) > 0 {
+        let category =
+            pick(rng, if number < 2 { &categories[..PROBLEM_CATEGORIES] } else { &categories });
+        let of_focus: Vec<EventKind> =
+            category.iter().copied().filter(|it| it.host() == Some(focus)).collect();
+        let kind = if !of_focus.is_empty() && rng.u8(..4) > 0 {
             pick(rng, &of_focus)
         } else {
-            pick(rng, &kind)
+            pick(rng, &category)
         };
         let delay = pick(rng, &[0..20, 0..90, 0..15 * MINUTE]);
         let at = pick(rng, &edges) + rng.u64(delay);
         let length =
             pick(rng, &[2..60, 40..5 * MINUTE, 5 * MINUTE..30 * MINUTE, 20 * MINUTE..90 * MINUTE]);
-        let mut event = Event { at, length: rng.u64(length), what };
-        match what {
-            What::Acknowledge => event.length = 0,
+        let mut event = Event { at, length: rng.u64(length), kind };
+        match kind {
+            EventKind::Acknowledge => event.length = 0,
             // The new name sends its first sample before the hub announces it.
-            What::Rename(_) => event.length = 8,
-            What::Restore => event.at -= pick(rng, &[0, event.length / 2]),
+            EventKind::Rename(_) => event.length = 8,
+            EventKind::Restore => event.at -= pick(rng, &[0, event.length / 2]),
             _ => {}
         }
-        if let Some(job) = what.job() {
+        if let Some(job) = kind.job() {
             (event.at, event.length) = (job.next_run(start), Job::RUN);
         }
-        let is_problem = what.job().is_none() && kinds[..PROBLEM_KINDS].contains(&kind);
+        let is_problem =
+            kind.job().is_none() && categories[..PROBLEM_CATEGORIES].contains(&category);
         let episodes = if is_problem && event.length < 15 * MINUTE && rng.u8(..4) == 0 {
             rng.u8(2..7)
         } else {
@@ -126,52 +128,64 @@ fn is_supported(events: &[Event]) -> bool {
     near.iter().enumerate().all(|(index, event)| {
         let others = [&near[..index], &near[index + 1..]].concat();
         let span = event.span();
-        let any = |margin, is_it: &dyn Fn(What) -> bool| {
-            others.iter().any(|other| is_it(other.what) && overlaps(&other.span(), &span, margin))
+        let any = |margin, is_it: &dyn Fn(EventKind) -> bool| {
+            others.iter().any(|other| is_it(other.kind) && overlaps(&other.span(), &span, margin))
         };
-        let is_down = |part, span: &Range<u64>| {
-            others.iter().filter_map(|it| it.downtime(part)).any(|down| overlaps(&down, span, 30))
+        let is_down = |component, span: &Range<u64>| {
+            others
+                .iter()
+                .filter_map(|it| it.downtime(component))
+                .any(|down| overlaps(&down, span, 30))
         };
-        let sets_state_back = What::sets_state_back;
-        let restarts_tracker = |what: What| {
-            matches!(what, What::Reboot(_) | What::Crash(_) | What::Rename(_) | What::Remove(_))
-                && what.host() == event.what.host()
+        let sets_state_back = EventKind::sets_state_back;
+        let restarts_tracker = |kind: EventKind| {
+            matches!(
+                kind,
+                EventKind::Reboot(_)
+                    | EventKind::Crash(_)
+                    | EventKind::Rename(_)
+                    | EventKind::Remove(_)
+            ) && kind.host() == event.kind.host()
         };
-        let cuts_off = |what: What| {
-            what == What::SiteGoesDark || Some(what) == event.what.host().map(What::Dropout)
+        let cuts_off = |kind: EventKind| {
+            kind == EventKind::SiteGoesDark
+                || Some(kind) == event.kind.host().map(EventKind::Dropout)
         };
         let start = event.at..event.at;
-        match event.what {
-            What::Acknowledge | What::Silence(_) | What::SilenceChecks => {
+        match event.kind {
+            EventKind::Acknowledge | EventKind::Silence(_) | EventKind::SilenceChecks => {
                 // An observer that was down can read it only once the broker is up too.
-                let mut downtimes = others.iter().filter_map(|it| it.downtime(Part::Observer));
-                let stays_unread = is_down(Part::Observer, &start)
+                let mut downtimes = others.iter().filter_map(|it| it.downtime(Component::Observer));
+                let stays_unread = is_down(Component::Observer, &start)
                     && downtimes.any(|down| {
                         (event.at..event.at + 3 * HOUR).contains(&down.end)
-                            && is_down(Part::Broker, &(down.end..down.end))
+                            && is_down(Component::Broker, &(down.end..down.end))
                     });
-                !is_down(Part::Web, &start) && !is_down(Part::Broker, &start) && !stays_unread
+                !is_down(Component::Web, &start)
+                    && !is_down(Component::Broker, &start)
+                    && !stays_unread
             }
             // Samples that are read again are evaluated by the later rules.
-            What::Pause(_) | What::RaiseThreshold(_) => !others.iter().any(|it| {
-                it.what.sets_state_back() && overlaps(&it.span(), &(span.end..span.end), MINUTE)
+            EventKind::Pause(_) | EventKind::RaiseThreshold(_) => !others.iter().any(|it| {
+                it.kind.sets_state_back() && overlaps(&it.span(), &(span.end..span.end), MINUTE)
             }),
-            What::Reboot(_) | What::Crash(_) => !any(30, &restarts_tracker),
+            EventKind::Reboot(_) | EventKind::Crash(_) => !any(30, &restarts_tracker),
             // The samples that a restarted observer reads again look like a working analyzer.
-            What::Kill(Part::Analyzer) => {
-                let mut outages = others.iter().filter_map(|it| it.downtime(Part::Broker));
-                !outages.any(|down| span.contains(&down.end) && is_down(Part::Observer, &down))
+            EventKind::Kill(Component::Analyzer) => {
+                let mut outages = others.iter().filter_map(|it| it.downtime(Component::Broker));
+                !outages.any(|down| span.contains(&down.end) && is_down(Component::Observer, &down))
             }
-            What::Rename(_) | What::Remove(_) => {
-                let is_announced =
-                    [Part::Broker, Part::Analyzer].iter().all(|part| !is_down(*part, &start));
+            EventKind::Rename(_) | EventKind::Remove(_) => {
+                let is_announced = [Component::Broker, Component::Analyzer]
+                    .iter()
+                    .all(|component| !is_down(*component, &start));
                 // The time of a removal says which samples are from before it.
-                let has_right_time = !any(MINUTE, &|what| matches!(what, What::ClockIsOff(_)));
+                let has_right_time = !any(MINUTE, &|kind| matches!(kind, EventKind::ClockIsOff(_)));
                 // The observer learns the new name only after the silence.
-                let misses_silence = matches!(event.what, What::Rename(_))
-                    && is_down(Part::Observer, &span)
+                let misses_silence = matches!(event.kind, EventKind::Rename(_))
+                    && is_down(Component::Observer, &span)
                     && others.iter().any(|it| {
-                        Some(it.what) == event.what.host().map(What::Silence)
+                        Some(it.kind) == event.kind.host().map(EventKind::Silence)
                             && (event.at..event.at + 2 * HOUR).contains(&it.at)
                     });
                 is_announced
@@ -181,33 +195,44 @@ fn is_supported(events: &[Event]) -> bool {
                     && !any(30, &cuts_off)
             }
             // The state and the stream are two copies, and one of them must survive.
-            What::BrokerLosesData => {
-                let is_unread = [Part::Observer, Part::Web].map(|part| is_down(part, &start));
-                let is_announcement = |what| matches!(what, What::Rename(_) | What::Remove(_));
+            EventKind::BrokerLosesData => {
+                let is_unread = [Component::Observer, Component::Web]
+                    .map(|component| is_down(component, &start));
+                let is_announcement =
+                    |kind| matches!(kind, EventKind::Rename(_) | EventKind::Remove(_));
                 let loses_announcement =
                     is_unread.contains(&true) && any(3 * HOUR, &is_announcement);
                 // The web server can publish those again only once the broker is back.
-                let is_muting = |what| {
-                    matches!(what, What::Acknowledge | What::Silence(_) | What::SilenceChecks)
+                let is_muting = |kind| {
+                    matches!(
+                        kind,
+                        EventKind::Acknowledge | EventKind::Silence(_) | EventKind::SilenceChecks
+                    )
                 };
-                let mut ends =
-                    others.iter().filter_map(|it| it.downtime(Part::Observer)).map(|down| down.end);
+                let mut ends = others
+                    .iter()
+                    .filter_map(|it| it.downtime(Component::Observer))
+                    .map(|down| down.end);
                 let loses_muting = is_unread[0]
                     && any(3 * HOUR, &is_muting)
                     && ends.any(|end| span.contains(&end));
                 !any(3 * HOUR, &sets_state_back) && !loses_announcement && !loses_muting
             }
-            What::HubDiskIsFull | What::HubDiskIsReadOnly => {
-                let loses_both = is_down(Part::Observer, &span) && is_down(Part::Broker, &span);
+            EventKind::HubDiskIsFull | EventKind::HubDiskIsReadOnly => {
+                let loses_both =
+                    is_down(Component::Observer, &span) && is_down(Component::Broker, &span);
                 !any(MINUTE, &sets_state_back) && !loses_both
             }
-            What::Restore => {
-                !any(MINUTE, &sets_state_back) && !is_down(Part::Broker, &(span.end..span.end))
+            EventKind::Restore => {
+                !any(MINUTE, &sets_state_back) && !is_down(Component::Broker, &(span.end..span.end))
             }
             // Nobody can say when a silence ends, or which copy of a state is the newer one.
-            What::ClockIsOff(_) => !any(2 * HOUR, &|what| {
-                sets_state_back(what)
-                    || matches!(what, What::ClockIsOff(_) | What::Silence(_) | What::SilenceChecks)
+            EventKind::ClockIsOff(_) => !any(2 * HOUR, &|kind| {
+                sets_state_back(kind)
+                    || matches!(
+                        kind,
+                        EventKind::ClockIsOff(_) | EventKind::Silence(_) | EventKind::SilenceChecks
+                    )
             }),
             _ => true,
         }

@@ -74,20 +74,20 @@ impl Job {
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Part {
+pub(crate) enum Component {
     Observer,
     Web,
     Analyzer,
     Broker,
 }
 
-impl Part {
+impl Component {
     pub(crate) const ALL: [Self; 4] = [Self::Observer, Self::Web, Self::Analyzer, Self::Broker];
 }
 
 /// What happens. Most of it lasts, and is undone at the end of its event.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum What {
+pub(crate) enum EventKind {
     FullCpu(Host),
     NearlyFullDisk(Host),
     FullDisk(Host),
@@ -110,7 +110,7 @@ pub(crate) enum What {
     RaiseThreshold(Host),
     RemoveRoute,
 
-    Kill(Part),
+    Kill(Component),
     StopServices,
     PowerCut,
     BrokerLosesData,
@@ -121,11 +121,11 @@ pub(crate) enum What {
     ClockIsOff(i64),
 }
 
-impl What {
+impl EventKind {
     /// The kinds of events, each with its variants.
-    pub(crate) fn kinds() -> Vec<Vec<Self>> {
-        let all = |what: fn(Host) -> Self| Host::ALL.map(what).to_vec();
-        let remote = |what: fn(Host) -> Self| all(what)[1..].to_vec();
+    pub(crate) fn categories() -> Vec<Vec<Self>> {
+        let all = |kind: fn(Host) -> Self| Host::ALL.map(kind).to_vec();
+        let remote = |kind: fn(Host) -> Self| all(kind)[1..].to_vec();
         let jobs = [Self::JobFails, Self::JobHangs, Self::JobDoesNotRun];
         vec![
             all(Self::FullCpu),
@@ -134,14 +134,14 @@ impl What {
             [0, 1].map(Self::CheckFails).into(),
             [remote(Self::Dropout), vec![Self::SiteGoesDark]].concat(),
             [remote(Self::Reboot), remote(Self::Crash)].concat(),
-            jobs.iter().flat_map(|what| Job::ALL.map(what)).collect(),
+            jobs.iter().flat_map(|kind| Job::ALL.map(kind)).collect(),
             vec![Self::Acknowledge],
             [all(Self::Silence), vec![Self::SilenceChecks]].concat(),
             [remote(Self::Pause), remote(Self::Remove)].concat(),
             all(Self::Rename),
             [all(Self::RaiseThreshold), vec![Self::RemoveRoute]].concat(),
-            Part::ALL.map(Self::Kill).into(),
-            vec![Self::Kill(Part::Observer), Self::StopServices, Self::PowerCut],
+            Component::ALL.map(Self::Kill).into(),
+            vec![Self::Kill(Component::Observer), Self::StopServices, Self::PowerCut],
             vec![Self::BrokerLosesData],
             vec![Self::Restore],
             vec![Self::HubDiskIsFull, Self::HubDiskIsReadOnly],
@@ -186,7 +186,7 @@ impl What {
 pub(crate) struct Event {
     pub(crate) at: u64,
     pub(crate) length: u64,
-    pub(crate) what: What,
+    pub(crate) kind: EventKind,
 }
 
 impl Event {
@@ -202,14 +202,14 @@ impl Event {
     }
 
     /// When it keeps `part` from running.
-    pub(crate) fn downtime(&self, part: Part) -> Option<Range<u64>> {
-        let has_state = matches!(part, Part::Observer | Part::Web);
-        match self.what {
-            What::Kill(killed) if killed == part => Some(self.span()),
-            What::StopServices if part != Part::Broker => Some(self.span()),
-            What::BrokerLosesData if part == Part::Broker => Some(self.span()),
-            What::PowerCut => Some(self.span()),
-            What::Restore if has_state => Some(self.end()..self.end() + Self::RESTORING),
+    pub(crate) fn downtime(&self, component: Component) -> Option<Range<u64>> {
+        let has_state = matches!(component, Component::Observer | Component::Web);
+        match self.kind {
+            EventKind::Kill(killed) if killed == component => Some(self.span()),
+            EventKind::StopServices if component != Component::Broker => Some(self.span()),
+            EventKind::BrokerLosesData if component == Component::Broker => Some(self.span()),
+            EventKind::PowerCut => Some(self.span()),
+            EventKind::Restore if has_state => Some(self.end()..self.end() + Self::RESTORING),
             _ => None,
         }
     }
@@ -247,7 +247,7 @@ impl fmt::Display for Host {
     }
 }
 
-impl fmt::Display for What {
+impl fmt::Display for EventKind {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match *self {
             Self::FullCpu(host) => write!(f, "the CPU of {host} is full"),
@@ -270,10 +270,10 @@ impl fmt::Display for What {
             Self::Remove(host) => write!(f, "{host} is removed"),
             Self::RaiseThreshold(host) => write!(f, "the CPU threshold of {host} is raised"),
             Self::RemoveRoute => f.write_str("the pager has no route"),
-            Self::Kill(Part::Observer) => f.write_str("the observer is killed"),
-            Self::Kill(Part::Web) => f.write_str("the web server is killed"),
-            Self::Kill(Part::Analyzer) => f.write_str("the analyzer is killed"),
-            Self::Kill(Part::Broker) => f.write_str("the broker is killed"),
+            Self::Kill(Component::Observer) => f.write_str("the observer is killed"),
+            Self::Kill(Component::Web) => f.write_str("the web server is killed"),
+            Self::Kill(Component::Analyzer) => f.write_str("the analyzer is killed"),
+            Self::Kill(Component::Broker) => f.write_str("the broker is killed"),
             Self::StopServices => f.write_str("the services are stopped"),
             Self::PowerCut => f.write_str("the services and the broker are killed"),
             Self::BrokerLosesData => f.write_str("the broker is down and loses its data"),
@@ -294,7 +294,7 @@ pub(crate) fn time_text(time: u64) -> String {
 
 impl fmt::Display for Event {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{} for {} s: {}", time_text(self.at), self.length, self.what)
+        write!(f, "{} for {} s: {}", time_text(self.at), self.length, self.kind)
     }
 }
 
@@ -339,9 +339,10 @@ impl Story {
         let (times, text) = line.split_once(" s: ")?;
         let numbers: Vec<u64> = times.split([' ', ':']).filter_map(|it| it.parse().ok()).collect();
         let [day, hour, minute, second, length] = numbers.try_into().ok()?;
-        let what = What::kinds().concat().into_iter().find(|what| what.to_string() == text)?;
+        let kind =
+            EventKind::categories().concat().into_iter().find(|kind| kind.to_string() == text)?;
         let at = day * DAY + hour * HOUR + minute * MINUTE + second;
-        self.events.push(Event { at, length, what });
+        self.events.push(Event { at, length, kind });
         Some(())
     }
 }

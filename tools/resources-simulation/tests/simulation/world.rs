@@ -4,7 +4,7 @@ use std::ops::Range;
 
 use resources_store::test_support::DiskFault;
 
-use crate::story::{Channel, Event, HOUR, Host, Job, MINUTE, Part, Setup, Story, What};
+use crate::story::{Channel, Component, Event, EventKind, HOUR, Host, Job, MINUTE, Setup, Story};
 
 /// The Unix time of the story's time 0, in milliseconds.
 pub(crate) const EPOCH_MS: u64 = 1_799_971_200_000;
@@ -95,8 +95,8 @@ impl State {
         host.name(self.host(host).renames)
     }
 
-    pub(crate) const fn runs(&self, part: Part) -> bool {
-        !self.is_down[part as usize]
+    pub(crate) const fn runs(&self, component: Component) -> bool {
+        !self.is_down[component as usize]
     }
 
     pub(crate) const fn works(&self, channel: Channel) -> bool {
@@ -115,7 +115,7 @@ impl State {
         for event in events.iter().take_while(|event| event.at <= time) {
             state.apply_lasting(event, time);
             if event.span().contains(&time) {
-                state.apply(event.what);
+                state.apply(event.kind);
             }
         }
         state
@@ -124,24 +124,24 @@ impl State {
     /// Applies what outlasts `event`, which has begun by `time`.
     fn apply_lasting(&mut self, event: &Event, time: u64) {
         let since_end = time.checked_sub(event.end());
-        for part in Part::ALL {
-            self.is_down[part as usize] |=
-                event.downtime(part).is_some_and(|it| it.contains(&time));
+        for component in Component::ALL {
+            self.is_down[component as usize] |=
+                event.downtime(component).is_some_and(|it| it.contains(&time));
         }
-        match (event.what, since_end) {
-            (What::Reboot(host) | What::Crash(host), Some(uptime)) => {
+        match (event.kind, since_end) {
+            (EventKind::Reboot(host) | EventKind::Crash(host), Some(uptime)) => {
                 let host = &mut self.hosts[host as usize];
                 host.booted = Some(event.end());
                 (host.is_starting, host.is_settling) = (uptime < STARTING, uptime < SETTLING);
             }
-            (What::Rename(host), _) => {
+            (EventKind::Rename(host), _) => {
                 self.hosts[host as usize].renames += 1;
                 self.settings.renames[host as usize] +=
                     u8::from(since_end >= Some(MOVING_SETTINGS));
             }
             // That ends its earlier silences.
-            (What::Remove(host), _) => self.hosts[host as usize].is_silenced = false,
-            (What::ClockIsOff(_), _) => {
+            (EventKind::Remove(host), _) => self.hosts[host as usize].is_silenced = false,
+            (EventKind::ClockIsOff(_), _) => {
                 self.has_stepped |= since_end.unwrap_or(time - event.at) < MINUTE;
             }
             _ => {}
@@ -149,32 +149,34 @@ impl State {
     }
 
     /// Applies what is so only during an event.
-    fn apply(&mut self, what: What) {
+    fn apply(&mut self, kind: EventKind) {
         let mut other = HostState::default();
-        let host = what.host().map_or(&mut other, |host| &mut self.hosts[host as usize]);
-        match what {
-            What::FullCpu(_) => host.has_full_cpu = true,
-            What::NearlyFullDisk(_) => host.disk_percentage = host.disk_percentage.max(92),
-            What::FullDisk(_) => host.disk_percentage = 100,
-            What::ContainerFails(number) => self.container_fails[number] = true,
-            What::CheckFails(number) => self.check_fails[number] = true,
-            What::Dropout(_) => host.is_cut_off = true,
-            What::SiteGoesDark => {
+        let host = kind.host().map_or(&mut other, |host| &mut self.hosts[host as usize]);
+        match kind {
+            EventKind::FullCpu(_) => host.has_full_cpu = true,
+            EventKind::NearlyFullDisk(_) => host.disk_percentage = host.disk_percentage.max(92),
+            EventKind::FullDisk(_) => host.disk_percentage = 100,
+            EventKind::ContainerFails(number) => self.container_fails[number] = true,
+            EventKind::CheckFails(number) => self.check_fails[number] = true,
+            EventKind::Dropout(_) => host.is_cut_off = true,
+            EventKind::SiteGoesDark => {
                 [Host::Gw, Host::Pi]
                     .iter()
                     .for_each(|it| self.hosts[*it as usize].is_cut_off = true);
             }
-            What::Reboot(_) | What::Crash(_) => host.is_off = true,
-            What::Silence(_) => host.is_silenced = true,
-            What::SilenceChecks => self.are_checks_silenced = true,
-            What::Pause(host) => self.settings.is_paused[host as usize] = true,
-            What::Remove(_) => host.is_removed = true,
-            What::RaiseThreshold(host) => self.settings.has_high_threshold[host as usize] = true,
-            What::RemoveRoute => self.settings.lacks_route = true,
-            What::HubDiskIsFull => self.disk_fault = Some(DiskFault::Full),
-            What::HubDiskIsReadOnly => self.disk_fault = Some(DiskFault::ReadOnly),
-            What::ChannelFails(channel) => self.channel_fails[channel as usize] = true,
-            What::ClockIsOff(by) => self.clock_offset = by,
+            EventKind::Reboot(_) | EventKind::Crash(_) => host.is_off = true,
+            EventKind::Silence(_) => host.is_silenced = true,
+            EventKind::SilenceChecks => self.are_checks_silenced = true,
+            EventKind::Pause(host) => self.settings.is_paused[host as usize] = true,
+            EventKind::Remove(_) => host.is_removed = true,
+            EventKind::RaiseThreshold(host) => {
+                self.settings.has_high_threshold[host as usize] = true
+            }
+            EventKind::RemoveRoute => self.settings.lacks_route = true,
+            EventKind::HubDiskIsFull => self.disk_fault = Some(DiskFault::Full),
+            EventKind::HubDiskIsReadOnly => self.disk_fault = Some(DiskFault::ReadOnly),
+            EventKind::ChannelFails(channel) => self.channel_fails[channel as usize] = true,
+            EventKind::ClockIsOff(by) => self.clock_offset = by,
             _ => {}
         }
     }
@@ -222,7 +224,8 @@ impl World {
             for (since, host) in online_since.iter_mut().zip(&state.hosts) {
                 *since = since.or(Some(*time)).filter(|_| host.is_online());
             }
-            stalled_since = stalled_since.or(Some(*time)).filter(|_| !state.runs(Part::Analyzer));
+            stalled_since =
+                stalled_since.or(Some(*time)).filter(|_| !state.runs(Component::Analyzer));
             // A host stays offline to the hub unless its first sample came before the stall.
             let is_expected = |(since, is_paused): &(&Option<u64>, bool)| {
                 !is_paused && since.is_some_and(|since| Some(since + FIRST_SAMPLE) <= stalled_since)
@@ -234,8 +237,8 @@ impl World {
     }
 
     /// What goes wrong with the run of `job` that is due at `run`.
-    pub(crate) fn trouble_of(&self, job: Job, run: u64) -> Option<What> {
-        self.events.iter().find(|it| it.at == run && it.what.job() == Some(job)).map(|it| it.what)
+    pub(crate) fn trouble_of(&self, job: Job, run: u64) -> Option<EventKind> {
+        self.events.iter().find(|it| it.at == run && it.kind.job() == Some(job)).map(|it| it.kind)
     }
 
     /// The changes of the state of `job`.
@@ -244,14 +247,16 @@ impl World {
         let mut run = job.next_run(self.span.start);
         while run < self.span.end + 3 * HOUR {
             let end = run + Job::RUN;
-            let is_blurred = self.events.iter().any(|event| match event.what {
-                What::ClockIsOff(_) => event.at < run + 3 * HOUR && run < event.end() + 11 * HOUR,
+            let is_blurred = self.events.iter().any(|event| match event.kind {
+                EventKind::ClockIsOff(_) => {
+                    event.at < run + 3 * HOUR && run < event.end() + 11 * HOUR
+                }
                 // The ping may wait in the broker then.
-                What::BrokerLosesData => (run..run + 3 * HOUR).contains(&event.at),
+                EventKind::BrokerLosesData => (run..run + 3 * HOUR).contains(&event.at),
                 _ => false,
             });
             let is_lost = self.events.iter().any(|event| {
-                [Part::Web, Part::Broker]
+                [Component::Web, Component::Broker]
                     .iter()
                     .filter_map(|it| event.downtime(*it))
                     .any(|it| it.contains(&end))
@@ -277,20 +282,22 @@ impl World {
 
     /// Whether the observer ends so soon after `time` that neither its file nor the broker has what it did then.
     pub(crate) fn may_forget(&self, time: u64) -> bool {
-        let downtimes = |part| self.events.iter().filter_map(move |event| event.downtime(part));
+        let downtimes =
+            |component| self.events.iter().filter_map(move |event| event.downtime(component));
         let mut recorded = time + RECORDING;
-        while let Some(down) =
-            downtimes(Part::Broker).find(|it| it.start < recorded && recorded < it.end + RECORDING)
+        while let Some(down) = downtimes(Component::Broker)
+            .find(|it| it.start < recorded && recorded < it.end + RECORDING)
         {
             recorded = down.end + RECORDING;
         }
-        self.events.iter().any(|event| event.what.sets_state_back() && event.span().contains(&time))
-            && downtimes(Part::Observer).any(|down| (time..recorded).contains(&down.start))
+        self.events.iter().any(|event| event.kind.sets_state_back() && event.span().contains(&time))
+            && downtimes(Component::Observer).any(|down| (time..recorded).contains(&down.start))
     }
 
     /// Whether the observer ends before it has noted a delivery at `time`, and then cannot repeat it.
     pub(crate) fn may_seem_undelivered(&self, channel: Channel, time: u64) -> bool {
-        let mut downtimes = self.events.iter().filter_map(|event| event.downtime(Part::Observer));
+        let mut downtimes =
+            self.events.iter().filter_map(|event| event.downtime(Component::Observer));
         downtimes.any(|down| {
             (time..=time + NOTING).contains(&down.start) && !self.at(down.end).works(channel)
         })
@@ -322,8 +329,8 @@ impl World {
     /// All such times.
     pub(crate) fn times_of(&self, hub_ms: u64, latest: u64) -> impl Iterator<Item = u64> {
         let shown = hub_ms.saturating_sub(EPOCH_MS) / 1_000;
-        let offsets = self.events.iter().filter_map(|event| match event.what {
-            What::ClockIsOff(by) => Some(by),
+        let offsets = self.events.iter().filter_map(|event| match event.kind {
+            EventKind::ClockIsOff(by) => Some(by),
             _ => None,
         });
         let times = offsets.chain([0]).map(move |by| (shown.saturating_add_signed(-by), by));
@@ -335,11 +342,13 @@ impl World {
 
 /// The times at which `event` changes the state.
 fn edges(event: &Event) -> Vec<u64> {
-    let later = match event.what {
-        What::Reboot(_) | What::Crash(_) => vec![event.end() + STARTING, event.end() + SETTLING],
-        What::Rename(_) => vec![event.end() + MOVING_SETTINGS],
-        What::Restore => vec![event.end() + Event::RESTORING],
-        What::ClockIsOff(_) => vec![event.at + MINUTE, event.end() + MINUTE],
+    let later = match event.kind {
+        EventKind::Reboot(_) | EventKind::Crash(_) => {
+            vec![event.end() + STARTING, event.end() + SETTLING]
+        }
+        EventKind::Rename(_) => vec![event.end() + MOVING_SETTINGS],
+        EventKind::Restore => vec![event.end() + Event::RESTORING],
+        EventKind::ClockIsOff(_) => vec![event.at + MINUTE, event.end() + MINUTE],
         _ => Vec::new(),
     };
     [vec![event.at, event.end()], later].concat()

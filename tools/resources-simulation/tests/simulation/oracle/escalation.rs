@@ -5,7 +5,7 @@ use resources_core::contract::AlertState;
 use super::subject::Subject;
 use super::truth::{covers, touches};
 use super::{Notified, Oracle, Violations};
-use crate::story::{Channel, Part, What};
+use crate::story::{Channel, Component, EventKind};
 
 /// The steps of the simulation, and the time in which a silence reaches the observer.
 const TOLERANCE: u64 = 15;
@@ -23,12 +23,12 @@ pub(super) fn check(oracle: &Oracle<'_>, violations: &mut Violations) {
         }
         escalated.push(&alert.id);
         // A step of the clock while no observer runs looks like time that has passed.
-        let steps = world.events.iter().filter(|it| matches!(it.what, What::ClockIsOff(_)));
+        let steps = world.events.iter().filter(|it| matches!(it.kind, EventKind::ClockIsOff(_)));
         let recent =
             oracle.truths[&subject].believed_since(world.time_of(alert.timestamp_ms, at))..at;
         let is_unseen = |step: u64| {
             recent.contains(&step)
-                && [step - 1, step].iter().any(|it| !world.at(*it).runs(Part::Observer))
+                && [step - 1, step].iter().any(|it| !world.at(*it).runs(Component::Observer))
         };
         if steps.flat_map(|it| [it.at, it.end()]).any(is_unseen) {
             continue;

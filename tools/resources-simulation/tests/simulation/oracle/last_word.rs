@@ -8,7 +8,7 @@ use resources_core::contract::{AlertKind, AlertState, EndReason};
 use super::subject::Subject;
 use super::truth::{after, covers, touches};
 use super::{Notified, Oracle, Violations, subject_of_entry};
-use crate::story::{Channel, MINUTE, Part, What};
+use crate::story::{Channel, Component, EventKind, MINUTE};
 use crate::world::{EPOCH_MS, State};
 
 /// Checks run every 30 s, and samples are 10 s apart.
@@ -57,7 +57,9 @@ fn calm_times(
 fn check_dashboard(oracle: &Oracle<'_>, violations: &mut Violations) {
     for &subject in oracle.truths.keys() {
         let is_current = |state: &State| {
-            [Part::Web, Part::Broker, Part::Observer].iter().all(|it| state.runs(*it))
+            [Component::Web, Component::Broker, Component::Observer]
+                .iter()
+                .all(|it| state.runs(*it))
         };
         for time in calm_times(oracle, subject, 30, is_current) {
             let mut entries = oracle.transcript.dashboard(time).iter();
@@ -79,7 +81,7 @@ fn check_channel(
         let is_reachable = |state: &State| {
             let is_settling = state.hosts.iter().any(|host| host.is_settling);
             state.works(channel)
-                && state.runs(Part::Observer)
+                && state.runs(Component::Observer)
                 && !subject.is_muted(state)
                 && !is_settling
         };
@@ -188,15 +190,15 @@ fn check_times(
             || lacks_samples
             || is_reconfigured
             || is_uncertain
-            || !state.runs(Part::Broker)
+            || !state.runs(Component::Broker)
     };
     let loses_samples = world.events.iter().any(|event| {
-        (event.what.sets_state_back() || event.what == What::BrokerLosesData)
+        (event.kind.sets_state_back() || event.kind == EventKind::BrokerLosesData)
             && touches(&truth.believed, &(event.at..event.end() + 2 * MINUTE))
     });
     // The reported times may be those of a wrong clock, and of another problem.
     let has_wrong_clock = world.events.iter().any(|event| {
-        let What::ClockIsOff(by) = event.what else { return false };
+        let EventKind::ClockIsOff(by) = event.kind else { return false };
         let margin = by.unsigned_abs() + 2 * MINUTE;
         event.at < until.max(problem.end) + margin
             && since.min(problem.start) < event.end() + margin

@@ -5,7 +5,7 @@ use resources_core::contract::AlertState;
 use super::subject::Subject;
 use super::truth::{covers, touches};
 use super::{Oracle, Violations, subject_of};
-use crate::story::{Channel, DAY, HOUR, Host, MINUTE, What};
+use crate::story::{Channel, DAY, EventKind, HOUR, Host, MINUTE};
 use crate::transcript::{Listed, Notification};
 
 pub(super) fn check(oracle: &Oracle<'_>, violations: &mut Violations) {
@@ -71,7 +71,7 @@ fn check_reboots(oracle: &Oracle<'_>, violations: &mut Violations) {
     for reboot in world
         .events
         .iter()
-        .filter(|it| it.what == What::Reboot(Host::Nas) && it.length <= 3 * MINUTE)
+        .filter(|it| it.kind == EventKind::Reboot(Host::Nas) && it.length <= 3 * MINUTE)
     {
         let mut others = world.events.iter().filter(|other| *other != reboot);
         if setup.group.is_some()

@@ -7,7 +7,7 @@ use resources_core::contract::{AlertMessage, EndReason};
 use super::subject::Subject;
 use super::truth::after;
 use super::{Oracle, Violations, subject_of};
-use crate::story::{Channel, Host, MINUTE, Part};
+use crate::story::{Channel, Component, Host, MINUTE};
 
 pub(super) fn check(oracle: &Oracle<'_>, violations: &mut Violations) {
     check_ids(oracle, violations);
@@ -39,7 +39,7 @@ fn check_ids(oracle: &Oracle<'_>, violations: &mut Violations) {
         let boots = oracle.world.spans(|state| state.host(Host::Nas).is_off);
         let failures = oracle.truths[subject].present.iter().chain(&boots).map(|it| it.start);
         let failures = failures.filter(|start| subject.is_served() && is_starting(start - 1));
-        let changes = oracle.world.events.iter().filter(|it| subject.is_ended_by(it.what));
+        let changes = oracle.world.events.iter().filter(|it| subject.is_ended_by(it.kind));
         for start in failures.chain(changes.map(|it| it.at)) {
             problems.extend(problems.iter().find(|it| it.contains(&start)).map(|it| start..it.end));
         }
@@ -75,9 +75,10 @@ fn check_ids(oracle: &Oracle<'_>, violations: &mut Violations) {
 
 /// A message is sent again only if the observer was killed before it could note the delivery.
 fn check_messages(oracle: &Oracle<'_>, channel: Channel, violations: &mut Violations) {
-    let recording =
-        oracle.world.spans(|state| state.runs(Part::Observer) && state.runs(Part::Broker));
-    let downtimes = oracle.world.spans(|state| !state.runs(Part::Observer));
+    let recording = oracle
+        .world
+        .spans(|state| state.runs(Component::Observer) && state.runs(Component::Broker));
+    let downtimes = oracle.world.spans(|state| !state.runs(Component::Observer));
     let mut sent = BTreeMap::new();
     for notification in oracle.transcript.of(channel) {
         for listed in &notification.alerts {

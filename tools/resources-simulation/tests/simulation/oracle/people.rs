@@ -4,7 +4,7 @@ use resources_core::contract::AlertState;
 
 use super::truth::{covers, touches};
 use super::{Notified, Oracle, Violations, subject_of_entry};
-use crate::story::{Channel, Host, MINUTE, Part, What};
+use crate::story::{Channel, Component, EventKind, Host, MINUTE};
 
 /// The time in which an acknowledgement or a silence reaches all parts that run.
 const SPREADING: u64 = 30;
@@ -21,7 +21,7 @@ fn check_acknowledgements(
     violations: &mut Violations,
 ) {
     let (world, transcript) = (oracle.world, oracle.transcript);
-    let shown = world.spans(|state| state.runs(Part::Web) && state.runs(Part::Broker));
+    let shown = world.spans(|state| state.runs(Component::Web) && state.runs(Component::Broker));
     for (at, entry) in &transcript.acknowledgements {
         let Some(subject) = subject_of_entry(entry) else { continue };
         let (truth, stage) = (&oracle.truths[&subject], subject.stage(world.at(*at)));
@@ -117,12 +117,12 @@ fn check_silences(oracle: &Oracle<'_>, notified: &[Notified<'_>], violations: &m
 /// Whether the broker has lost a silence of `silenced_at` that the observer had not read, and the observer
 /// has only just returned at `time`. The web server publishes it again after the new stream's first message.
 fn is_silence_lost(oracle: &Oracle<'_>, silenced_at: u64, time: u64) -> bool {
-    let downtimes = oracle.world.spans(|state| !state.runs(Part::Observer));
+    let downtimes = oracle.world.spans(|state| !state.runs(Component::Observer));
     let mut losses = oracle
         .world
         .events
         .iter()
-        .filter(|it| it.what == What::BrokerLosesData && silenced_at <= it.at);
+        .filter(|it| it.kind == EventKind::BrokerLosesData && silenced_at <= it.at);
     losses.any(|loss| {
         downtimes.iter().any(|down| {
             down.contains(&loss.at) && down.contains(&silenced_at) && time < down.end + SPREADING

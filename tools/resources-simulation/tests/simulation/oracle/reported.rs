@@ -9,7 +9,7 @@ use super::subject::Subject;
 use super::truth::{Truth, touches};
 use super::{Notified, Oracle, Violations, subject_of_entry};
 use crate::hub::MAX_INTERVAL;
-use crate::story::{Channel, HOUR, MINUTE, Part};
+use crate::story::{Channel, Component, HOUR, MINUTE};
 use crate::world::State;
 
 /// The samples around the end of a hold time are up to a minute apart.
@@ -29,7 +29,7 @@ pub(super) fn check(oracle: &Oracle<'_>, violations: &mut Violations) {
                 .collect();
             check_channel(oracle, (subject, truth), channel, &own, violations);
         }
-        let is_shown = |state: &State| state.runs(Part::Web) && state.runs(Part::Broker);
+        let is_shown = |state: &State| state.runs(Component::Web) && state.runs(Component::Broker);
         for window in windows(oracle, subject, is_shown) {
             for time in [window.start + subject.hold() + SAMPLING, window.end - 1] {
                 let name = subject.host().map(|host| oracle.world.at(time).name(host));

@@ -3,7 +3,7 @@
 use resources_core::contract::{AlertKind, HostName};
 use resources_model::alert_subject::AlertSubject;
 
-use crate::story::{Channel, Host, Job, MINUTE, Part, Setup, What};
+use crate::story::{Channel, Component, EventKind, Host, Job, MINUTE, Setup};
 use crate::world::{JobState, Settings, State};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -82,11 +82,11 @@ impl Subject {
     }
 
     /// Whether `what` changes the rules so that its alert ends.
-    pub(crate) fn is_ended_by(self, what: What) -> bool {
-        match what {
-            What::Pause(host) => self.host() == Some(host),
-            What::RaiseThreshold(host) => self == Self::Cpu(host),
-            What::RemoveRoute => self == Self::Channel(Channel::Pager),
+    pub(crate) fn is_ended_by(self, kind: EventKind) -> bool {
+        match kind {
+            EventKind::Pause(host) => self.host() == Some(host),
+            EventKind::RaiseThreshold(host) => self == Self::Cpu(host),
+            EventKind::RemoveRoute => self == Self::Channel(Channel::Pager),
             _ => false,
         }
     }
@@ -123,9 +123,9 @@ impl Subject {
                     None
                 };
             }
-            Self::Pipeline => !state.runs(Part::Broker) || !state.runs(Part::Analyzer),
+            Self::Pipeline => !state.runs(Component::Broker) || !state.runs(Component::Analyzer),
             Self::HubDisk => state.disk_fault.is_some(),
-            Self::Pings => !state.runs(Part::Web),
+            Self::Pings => !state.runs(Component::Web),
             Self::Restart(_) | Self::Clock(_) | Self::Channel(_) => false,
         };
         has_problem.then_some(0)
@@ -157,13 +157,13 @@ impl Subject {
 
     /// Whether the hub can see how it is now.
     pub(crate) fn is_visible(self, state: &State) -> bool {
-        let has_samples = state.runs(Part::Broker) && state.runs(Part::Analyzer);
-        state.runs(Part::Observer)
+        let has_samples = state.runs(Component::Broker) && state.runs(Component::Analyzer);
+        state.runs(Component::Observer)
             && !state.has_stepped
             && match self {
                 Self::Pipeline | Self::HubDisk | Self::Channel(_) => true,
-                Self::Pings => state.runs(Part::Broker),
-                Self::Job(_) => state.runs(Part::Broker) && state.runs(Part::Web),
+                Self::Pings => state.runs(Component::Broker),
+                Self::Job(_) => state.runs(Component::Broker) && state.runs(Component::Web),
                 Self::Offline(_) | Self::Check(_) => has_samples,
                 _ => has_samples && self.host().is_some_and(|host| state.host(host).is_online()),
             }

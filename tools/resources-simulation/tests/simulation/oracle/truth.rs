@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 use super::subject::Subject;
-use crate::story::{MINUTE, Part};
+use crate::story::{Component, MINUTE};
 use crate::world::{FIRST_SAMPLE, World};
 
 pub(crate) type Spans = Vec<Range<u64>>;
@@ -54,7 +54,9 @@ impl Truth {
             possible.sort_by_key(|span| span.start);
         }
         let visible = world.spans(|state| {
-            subject.is_visible(state) && state.runs(Part::Broker) && !subject.is_possible(state)
+            subject.is_visible(state)
+                && state.runs(Component::Broker)
+                && !subject.is_possible(state)
         });
         let until_noticed = |span: &Range<u64>| {
             // Gaps in the samples do not count.
