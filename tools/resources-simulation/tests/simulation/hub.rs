@@ -28,10 +28,10 @@ use crate::world::{State, World};
 
 /// The shortest interval of samples. It holds from just before each event until `BUSY` after it.
 const MIN_INTERVAL: u64 = 10;
-const BUSY: u64 = 2 * MINUTE;
+const BUSY_PERIOD: u64 = 2 * MINUTE;
 
 /// After that, samples come each minute until every hold time is over, and then each hour.
-const ALERT: u64 = 10 * MINUTE;
+const HOLD_PERIOD: u64 = 10 * MINUTE;
 pub(crate) const MAX_INTERVAL: u64 = 60 * MINUTE;
 
 /// The observer counts a longer pause of its ticks as downtime, and a longer one of pings as a failure.
@@ -138,7 +138,7 @@ impl<'a> Hub<'a> {
         self.ping(is_sampling);
         let has_messages = self.publish();
         self.run_web();
-        let is_busy = self.now < self.changed_at + BUSY;
+        let is_busy = self.now < self.changed_at + BUSY_PERIOD;
         let is_idle = self.run_observer(is_sampling || has_messages || self.now == self.changed_at);
         let tick = if is_busy && !is_idle { 2 } else { MAX_TICK };
         let due = [self.now + tick, self.next_sample, self.next_change()]
@@ -251,7 +251,7 @@ impl<'a> Hub<'a> {
         if self.web.is_none() && state.runs(Component::Web) {
             let server = SimulatedWeb::open(&self.file(HISTORY_FILE), time.wall_ms);
             self.web = Some(Web { server, cursors: None, removals: Vec::new() });
-            self.look_at_dashboard();
+            self.record_dashboard();
         }
     }
 
@@ -286,8 +286,8 @@ impl<'a> Hub<'a> {
 
     fn sample(&mut self) {
         let wanted = match self.now - self.changed_at {
-            ..BUSY => MIN_INTERVAL,
-            BUSY..ALERT => MINUTE,
+            ..BUSY_PERIOD => MIN_INTERVAL,
+            BUSY_PERIOD..HOLD_PERIOD => MINUTE,
             _ => MAX_INTERVAL,
         };
         // The last samples before an event promise short intervals, so that a dead host is missed.
@@ -298,15 +298,15 @@ impl<'a> Hub<'a> {
     }
 
     fn sample_host(&mut self, host: Host, interval: u64, is_last: bool) {
-        let (own, tracker) = (self.state.host(host), &mut self.trackers[host as usize]);
-        if !own.is_off && !own.is_removed {
+        let (host_state, tracker) = (self.state.host(host), &mut self.trackers[host as usize]);
+        if !host_state.is_off && !host_state.is_removed {
             tracker.sample(
                 Sampling { time: self.now, interval, is_last },
                 self.state,
                 &self.world.setup,
             );
         }
-        if own.is_online() && self.state.runs(Component::Broker) {
+        if host_state.is_online() && self.state.runs(Component::Broker) {
             self.bus.measures.extend(tracker.send());
         }
         self.analyze();
@@ -331,7 +331,7 @@ impl<'a> Hub<'a> {
             let run = job.next_run(self.now - Job::RUN);
             let is_start = self.now == run;
             self.next_pings[job as usize] = run + if is_start { Job::RUN } else { job.period() };
-            let signal = match self.world.trouble_of(job, run) {
+            let signal = match self.world.failure_of(job, run) {
                 Some(EventKind::JobDoesNotRun(_)) => continue,
                 _ if is_start => Signal::Start,
                 Some(EventKind::JobHangs(_)) => continue,
@@ -401,11 +401,11 @@ impl<'a> Hub<'a> {
         if !deliveries.is_empty() {
             web.server.receive_alerts(&deliveries, now_ms);
             web.server.write();
-            self.look_at_dashboard();
+            self.record_dashboard();
         }
     }
 
-    fn look_at_dashboard(&mut self) {
+    fn record_dashboard(&mut self) {
         let Some(web) = &self.web else { return };
         let entries = web.server.active();
         if self.transcript.dashboard(self.now) != entries {
@@ -422,7 +422,7 @@ impl<'a> Hub<'a> {
             return true;
         };
         let is_new = known.replace(link_is_up) != Some(link_is_up);
-        let (mut of_analyses, mut of_alerts) = (Vec::new(), Vec::new());
+        let (mut new_analyses, mut new_alerts) = (Vec::new(), Vec::new());
         if link_is_up {
             let analyses = analyses.get_or_insert_with(|| {
                 let read = |start| {
@@ -436,15 +436,15 @@ impl<'a> Hub<'a> {
             let alerts = alerts.get_or_insert_with(|| {
                 bus.alerts.subscribe(service.start_of_alerts(), time.wall_ms)
             });
-            of_analyses.extend(bus.analyses.read(analyses).cloned());
-            of_alerts.extend(bus.alerts.read(alerts).cloned());
+            new_analyses.extend(bus.analyses.read(analyses).cloned());
+            new_alerts.extend(bus.alerts.read(alerts).cloned());
         }
         // As the service does at its start.
         if is_new {
             service.tick(link_is_up, time);
         }
-        if is_new || !of_analyses.is_empty() {
-            service.receive_analyses(&Chunk { deliveries: of_analyses, link_is_up }, time);
+        if is_new || !new_analyses.is_empty() {
+            service.receive_analyses(&Chunk { deliveries: new_analyses, link_is_up }, time);
         }
         let pings = if link_is_up { &bus.pings[..] } else { &[] };
         if (is_new || !pings.is_empty())
@@ -453,8 +453,8 @@ impl<'a> Hub<'a> {
         {
             bus.pings.clear();
         }
-        if is_new || !of_alerts.is_empty() {
-            service.receive_alerts(&Chunk { deliveries: of_alerts, link_is_up }, time);
+        if is_new || !new_alerts.is_empty() {
+            service.receive_alerts(&Chunk { deliveries: new_alerts, link_is_up }, time);
         }
         service.tick(link_is_up, time);
         if !has_input && service.is_idle(time) && !(link_is_up && service.is_heartbeat_due()) {

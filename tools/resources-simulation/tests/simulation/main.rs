@@ -34,7 +34,7 @@ fn the_same_seed_gives_the_same_transcript() {
 }
 
 #[test]
-fn a_printed_story_reads_as_the_same() {
+fn a_printed_story_is_parsed_back_unchanged() {
     for story in (0..50).map(random::weeks) {
         assert_eq!(story.to_string().parse(), Ok(story));
     }

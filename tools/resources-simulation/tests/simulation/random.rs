@@ -74,10 +74,10 @@ fn add_storm(rng: &mut Rng, start: u64, events: &mut Vec<Event>) {
     for number in 0..rng.usize(4..=14) {
         let category =
             pick(rng, if number < 2 { &categories[..PROBLEM_CATEGORIES] } else { &categories });
-        let of_focus: Vec<EventKind> =
+        let on_focus_host: Vec<EventKind> =
             category.iter().copied().filter(|it| it.host() == Some(focus)).collect();
-        let kind = if !of_focus.is_empty() && rng.u8(..4) > 0 {
-            pick(rng, &of_focus)
+        let kind = if !on_focus_host.is_empty() && rng.u8(..4) > 0 {
+            pick(rng, &on_focus_host)
         } else {
             pick(rng, &category)
         };

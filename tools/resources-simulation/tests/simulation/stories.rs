@@ -14,7 +14,7 @@ fn assert_holds(story: &str) -> Transcript {
 }
 
 #[test]
-fn a_read_only_disk_is_reported_and_ends_no_notifications() {
+fn a_read_only_disk_is_reported_and_notifications_continue() {
     assert_holds(
         "day 1 11:43:41 for 3722 s: the observer's disk is read-only
          day 1 11:44:32 for 1543 s: the CPU of pi is full",
@@ -22,7 +22,7 @@ fn a_read_only_disk_is_reported_and_ends_no_notifications() {
 }
 
 #[test]
-fn the_dashboard_follows_while_the_disk_is_read_only() {
+fn the_dashboard_stays_current_while_the_disk_is_read_only() {
     assert_holds(
         "day 1 18:59:21 for 1585 s: check 1 fails
          day 1 19:02:36 for 2949 s: the observer's disk is read-only",
@@ -30,7 +30,7 @@ fn the_dashboard_follows_while_the_disk_is_read_only() {
 }
 
 #[test]
-fn a_restart_on_a_full_disk_keeps_the_alert_about_it() {
+fn a_restart_on_a_full_disk_keeps_the_disk_alert() {
     assert_holds(
         "day 1 18:43:39 for 5351 s: the observer's disk is full
          day 1 18:44:39 for 1112 s: the observer is killed",
@@ -135,7 +135,7 @@ fn a_second_restart_has_a_wait_of_its_own() {
 }
 
 #[test]
-fn a_restart_is_not_loud_and_its_end_is_no_news() {
+fn a_restart_is_not_loud_and_its_end_sends_no_notification() {
     assert_holds("day 2 02:58:37 for 41 s: gw reboots");
 }
 
@@ -175,7 +175,7 @@ fn a_rename_keeps_a_running_hold_time() {
 }
 
 #[test]
-fn a_pause_says_that_it_is_one() {
+fn a_pause_is_reported_as_a_pause() {
     assert_holds(
         "day 1 07:13:37 for 630 s: gw drops off the network
          day 1 07:16:22 for 2779 s: gw is paused",
@@ -192,7 +192,7 @@ fn the_third_outage_of_a_day_gets_its_end() {
 }
 
 #[test]
-fn a_duration_lacks_the_clear_hold() {
+fn a_duration_excludes_the_clear_hold() {
     assert_holds("day 1 19:18:30 for 898 s: the disk of pi is at 92 %");
 }
 
@@ -331,7 +331,7 @@ fn two_restarts_while_the_broker_is_down_keep_a_running_hold_time() {
 }
 
 #[test]
-fn one_episode_of_a_flapping_container_is_not_counted_aloud() {
+fn a_single_episode_of_a_flapping_container_is_reported_without_a_count() {
     let story = "day 1 10:59:17 for 8 s: container 0 fails
                  day 1 11:00:52 for 8 s: container 0 fails
                  day 1 11:01:16 for 3461 s: the web server is killed
@@ -372,7 +372,7 @@ fn a_restore_keeps_the_end_of_an_escalation_that_was_sent_without_a_broker() {
 }
 
 #[test]
-fn a_restart_just_after_the_clock_was_corrected_ends_the_alerts_about_it() {
+fn a_restart_just_after_the_clock_was_corrected_ends_the_clock_alerts() {
     assert_holds(
         "day 1 06:53:37 for 205 s: the hub's clock is off by -120 s
          day 1 06:54:08 for 211 s: gw crashes
@@ -401,9 +401,9 @@ fn a_backup_from_a_start_without_a_broker_raises_no_later_alert_again() {
                  day 1 12:07:00 for 10 s: the observer is killed";
     // A restore without a broker may repeat notifications, so not all guarantees hold.
     let (transcript, _) = run(&story.parse().expect("a story"));
-    let of_cpu =
+    let cpu_alerts =
         transcript.published.iter().filter(|(_, it)| it.resource.as_deref() == Some("cpu"));
-    assert_eq!(of_cpu.count(), 2, "one beginning and one end:\n{transcript}");
+    assert_eq!(cpu_alerts.count(), 2, "one beginning and one end:\n{transcript}");
 }
 
 #[test]

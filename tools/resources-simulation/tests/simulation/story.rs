@@ -311,9 +311,9 @@ impl fmt::Display for Story {
                 ("reminder", reminder),
             ]
         };
-        for (own, default) in settings(self.setup).into_iter().zip(settings(Setup::default())) {
-            if let (name, Some(value)) = own
-                && own != default
+        for (setting, default) in settings(self.setup).into_iter().zip(settings(Setup::default())) {
+            if let (name, Some(value)) = setting
+                && setting != default
             {
                 writeln!(f, "{name} = {value}")?;
             }

@@ -51,14 +51,15 @@ impl Tracker {
 
     pub(crate) fn sample(&mut self, sampling: Sampling, state: &State, setup: &Setup) {
         let Sampling { time, interval, is_last } = sampling;
-        let (own, name) = (state.host(self.host), state.name(self.host));
+        let (host_state, name) = (state.host(self.host), state.name(self.host));
         let clock_ms =
             if self.host == Host::Hub { state.hub_ms(time) } else { EPOCH_MS + time * 1_000 };
         // The last sample of a run shares its second with others.
         let timestamp_ms = clock_ms + u64::from(is_last);
         let (run, sequence, interval_ms) = (self.run, self.sequence, interval * 1_000);
-        let uptime = own.booted.map_or(time + 30 * DAY, |booted| time - booted + 10);
-        let (cpu, disk) = (if own.has_full_cpu { 97 } else { 5 }, own.disk_percentage.max(40));
+        let uptime = host_state.booted.map_or(time + 30 * DAY, |booted| time - booted + 10);
+        let (cpu, disk) =
+            (if host_state.has_full_cpu { 97 } else { 5 }, host_state.disk_percentage.max(40));
         let level = |percentage| if percentage >= 90 { "HIGH" } else { "LOW" };
         let (cpu_level, disk_level, worst) = (level(cpu), level(disk), level(cpu.max(disk)));
         let mut body = format!(

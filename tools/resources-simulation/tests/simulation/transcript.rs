@@ -51,10 +51,11 @@ impl Notification {
         #[derive(Deserialize)]
         struct Fields {
             id: String,
-            reaction: String,
+            #[serde(rename = "reaction")]
+            channel_name: String,
             alerts: Vec<Listed>,
         }
-        let Fields { id, reaction, alerts } =
+        let Fields { id, channel_name, alerts } =
             serde_json::from_value(request.notification).expect("a notification");
         let (headers, body) = request.http.unwrap_or_default();
         let header = |name| {
@@ -64,7 +65,8 @@ impl Notification {
                 .map(|(_, value)| value.clone())
                 .unwrap_or_default()
         };
-        let channel = Channel::ALL.into_iter().find(|it| it.name() == reaction).expect("a channel");
+        let channel =
+            Channel::ALL.into_iter().find(|it| it.name() == channel_name).expect("a channel");
         let is_loud = header("priority").parse().is_ok_and(|priority: u8| priority > 3);
         Self {
             at,

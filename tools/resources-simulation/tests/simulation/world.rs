@@ -16,10 +16,10 @@ pub(crate) const STARTING: u64 = 70;
 const SETTLING: u64 = 200;
 
 /// The time in which the broker has what the observer has done, with the steps of the simulation.
-const RECORDING: u64 = 30;
+const PUBLISH_DELAY: u64 = 30;
 
 /// The same for its own file.
-const NOTING: u64 = 10;
+const STORE_DELAY: u64 = 10;
 
 /// How soon a host that is back has sent a sample.
 pub(crate) const FIRST_SAMPLE: u64 = 15;
@@ -237,7 +237,7 @@ impl World {
     }
 
     /// What goes wrong with the run of `job` that is due at `run`.
-    pub(crate) fn trouble_of(&self, job: Job, run: u64) -> Option<EventKind> {
+    pub(crate) fn failure_of(&self, job: Job, run: u64) -> Option<EventKind> {
         self.events.iter().find(|it| it.at == run && it.kind.job() == Some(job)).map(|it| it.kind)
     }
 
@@ -270,7 +270,7 @@ impl World {
                     (end, JobState::Up),
                     (end + 1, unclear),
                 ]);
-            } else if is_lost || self.trouble_of(job, run).is_some() {
+            } else if is_lost || self.failure_of(job, run).is_some() {
                 changes.extend([(run, JobState::Unclear), (end + Job::GRACE, JobState::Down(run))]);
             } else if changes.last().is_some_and(|(_, state)| *state != JobState::Up) {
                 changes.extend([(run, JobState::Unclear), (end, JobState::Up)]);
@@ -284,11 +284,11 @@ impl World {
     pub(crate) fn may_forget(&self, time: u64) -> bool {
         let downtimes =
             |component| self.events.iter().filter_map(move |event| event.downtime(component));
-        let mut recorded = time + RECORDING;
+        let mut recorded = time + PUBLISH_DELAY;
         while let Some(down) = downtimes(Component::Broker)
-            .find(|it| it.start < recorded && recorded < it.end + RECORDING)
+            .find(|it| it.start < recorded && recorded < it.end + PUBLISH_DELAY)
         {
-            recorded = down.end + RECORDING;
+            recorded = down.end + PUBLISH_DELAY;
         }
         self.events.iter().any(|event| event.kind.sets_state_back() && event.span().contains(&time))
             && downtimes(Component::Observer).any(|down| (time..recorded).contains(&down.start))
@@ -299,7 +299,7 @@ impl World {
         let mut downtimes =
             self.events.iter().filter_map(|event| event.downtime(Component::Observer));
         downtimes.any(|down| {
-            (time..=time + NOTING).contains(&down.start) && !self.at(down.end).works(channel)
+            (time..=time + STORE_DELAY).contains(&down.start) && !self.at(down.end).works(channel)
         })
     }
 

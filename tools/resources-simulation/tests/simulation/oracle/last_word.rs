@@ -91,8 +91,8 @@ fn check_channel(
             3 * MINUTE + oracle.delivery_time(Channel::Phone),
             is_reachable,
         ) {
-            let own = notified.iter().filter(|it| it.subject == subject && it.at <= time);
-            let last: BTreeMap<_, _> = own.map(|it| (&it.listed.alert.id, it)).collect();
+            let about_subject = notified.iter().filter(|it| it.subject == subject && it.at <= time);
+            let last: BTreeMap<_, _> = about_subject.map(|it| (&it.listed.alert.id, it)).collect();
             let known = last.into_values().filter(|it| {
                 !oracle.world.may_forget(it.at)
                     && !oracle.world.may_seem_undelivered(channel, it.at)

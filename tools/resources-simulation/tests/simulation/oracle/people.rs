@@ -7,7 +7,7 @@ use super::{Notified, Oracle, Violations, subject_of_entry};
 use crate::story::{Channel, Component, EventKind, Host, MINUTE};
 
 /// The time in which an acknowledgement or a silence reaches all parts that run.
-const SPREADING: u64 = 30;
+const PROPAGATION_DELAY: u64 = 30;
 
 pub(super) fn check(oracle: &Oracle<'_>, violations: &mut Violations) {
     let notified = Channel::ALL.map(|channel| oracle.notified(channel)).concat();
@@ -35,15 +35,15 @@ fn check_acknowledgements(
         // An episode that becomes long counts as worse.
         let has_recurred = truth.problems.iter().any(|problem| problem.start < same.start);
         let is_long = |lasted_ms: Option<u64>| has_recurred && lasted_ms.is_some();
-        let changes = transcript.dashboards.iter().map(|(time, _)| time + SPREADING);
-        for time in changes.chain([at + SPREADING, same.end - 1]) {
+        let changes = transcript.dashboards.iter().map(|(time, _)| time + PROPAGATION_DELAY);
+        for time in changes.chain([at + PROPAGATION_DELAY, same.end - 1]) {
             let is_kept = transcript.dashboard(time).iter().any(|it| {
                 it.id == entry.id
                     && (it.acknowledged.is_some()
                         || is_long(it.progress.and_then(|it| it.lasted_ms)))
             });
-            if (at + SPREADING..same.end).contains(&time)
-                && covers(&shown, &(time - SPREADING..time))
+            if (at + PROPAGATION_DELAY..same.end).contains(&time)
+                && covers(&shown, &(time - PROPAGATION_DELAY..time))
                 && !is_kept
             {
                 violations.add("an acknowledgement stays", time, (subject, &entry.id));
@@ -57,7 +57,7 @@ fn check_acknowledgements(
                 || (alert.state == AlertState::Raised && alert.repeat > entry.repeat);
             let made_at = world.time_of(alert.timestamp_ms, *time);
             if is_reminder
-                && (at + SPREADING..same.end).contains(&made_at)
+                && (at + PROPAGATION_DELAY..same.end).contains(&made_at)
                 && !is_long(alert.progress().lasted_ms)
             {
                 violations.add(
@@ -72,16 +72,16 @@ fn check_acknowledgements(
 
 fn check_silences(oracle: &Oracle<'_>, notified: &[Notified<'_>], violations: &mut Violations) {
     for (&subject, truth) in &oracle.truths {
-        let own = notified
+        let about_subject = notified
             .iter()
             .filter(|it| it.subject == subject && it.listed.alert.state == AlertState::Raised);
-        for silence in own
+        for silence in about_subject
             .clone()
             .next()
             .map(|_| oracle.world.spans(|state| subject.is_muted(state)))
             .unwrap_or_default()
         {
-            for Notified { at, channel, listed, .. } in own.clone() {
+            for Notified { at, channel, listed, .. } in about_subject.clone() {
                 let made_at = oracle.world.time_of(listed.alert.timestamp_ms, *at);
                 // A problem that outlasts its silence notifies then.
                 let is_released =
@@ -101,7 +101,8 @@ fn check_silences(oracle: &Oracle<'_>, notified: &[Notified<'_>], violations: &m
                         .any(|it| host.name(it) == listed.alert.host.as_str() && !was_silenced(it))
                 };
                 if !subject.host().is_some_and(is_former)
-                    && (silence.start + SPREADING..silence.end - SPREADING.min(silence.end))
+                    && (silence.start + PROPAGATION_DELAY
+                        ..silence.end - PROPAGATION_DELAY.min(silence.end))
                         .contains(&made_at)
                     && !is_released
                     && !has_waited
@@ -125,7 +126,9 @@ fn is_silence_lost(oracle: &Oracle<'_>, silenced_at: u64, time: u64) -> bool {
         .filter(|it| it.kind == EventKind::BrokerLosesData && silenced_at <= it.at);
     losses.any(|loss| {
         downtimes.iter().any(|down| {
-            down.contains(&loss.at) && down.contains(&silenced_at) && time < down.end + SPREADING
+            down.contains(&loss.at)
+                && down.contains(&silenced_at)
+                && time < down.end + PROPAGATION_DELAY
         })
     })
 }

@@ -22,12 +22,12 @@ pub(super) fn check(oracle: &Oracle<'_>, violations: &mut Violations) {
     let notified = Channel::ALL.map(|channel| oracle.notified(channel));
     for (&subject, truth) in oracle.truths.iter().filter(|(_, truth)| !truth.present.is_empty()) {
         for channel in Channel::ALL {
-            let own: Vec<Notified<'_>> = notified[channel as usize]
+            let about_subject: Vec<Notified<'_>> = notified[channel as usize]
                 .iter()
                 .filter(|it| it.subject == subject)
                 .copied()
                 .collect();
-            check_channel(oracle, (subject, truth), channel, &own, violations);
+            check_channel(oracle, (subject, truth), channel, &about_subject, violations);
         }
         let is_shown = |state: &State| state.runs(Component::Web) && state.runs(Component::Broker);
         for window in windows(oracle, subject, is_shown) {

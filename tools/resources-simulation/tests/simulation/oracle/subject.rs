@@ -24,8 +24,9 @@ pub(crate) enum Subject {
 
 impl Subject {
     pub(crate) fn all(setup: &Setup) -> Vec<Self> {
-        let of_hosts = [Self::Cpu, Self::Disk, Self::Offline, Self::Restart, Self::Clock];
-        let mut all: Vec<Self> = of_hosts.iter().flat_map(|of| Host::ALL.map(of)).collect();
+        let per_host = [Self::Cpu, Self::Disk, Self::Offline, Self::Restart, Self::Clock];
+        let mut all: Vec<Self> =
+            per_host.iter().flat_map(|subject| Host::ALL.map(subject)).collect();
         all.extend(
             (0..setup.containers).map(Self::Container).chain((0..setup.checks).map(Self::Check)),
         );
@@ -36,14 +37,16 @@ impl Subject {
 
     /// `None` for an alert that nothing in a story can cause.
     pub(crate) fn of(host: &HostName, kind: AlertKind, resource: Option<&str>) -> Option<Self> {
-        let own = || Host::ALL.into_iter().find(|it| host.as_str().starts_with(&it.name(0)));
+        let story_host = || Host::ALL.into_iter().find(|it| host.as_str().starts_with(&it.name(0)));
         let number = |name: &str| name.trim_start_matches(char::is_alphabetic).parse().ok();
         Some(match (AlertSubject::new(host.as_str(), kind, resource), kind) {
-            (AlertSubject::Metric("cpu"), _) => Self::Cpu(own()?),
-            (AlertSubject::Metric("disk:/"), _) => Self::Disk(own()?),
-            (AlertSubject::Host, AlertKind::Silent | AlertKind::Stopped) => Self::Offline(own()?),
-            (AlertSubject::Host, AlertKind::Restarted) => Self::Restart(own()?),
-            (AlertSubject::Host, AlertKind::Clock) => Self::Clock(own()?),
+            (AlertSubject::Metric("cpu"), _) => Self::Cpu(story_host()?),
+            (AlertSubject::Metric("disk:/"), _) => Self::Disk(story_host()?),
+            (AlertSubject::Host, AlertKind::Silent | AlertKind::Stopped) => {
+                Self::Offline(story_host()?)
+            }
+            (AlertSubject::Host, AlertKind::Restarted) => Self::Restart(story_host()?),
+            (AlertSubject::Host, AlertKind::Clock) => Self::Clock(story_host()?),
             (AlertSubject::Item("container", name), _) => Self::Container(number(name)?),
             (AlertSubject::Check(name), _) => match name.strip_prefix("job:") {
                 Some(name) => Self::Job(Job::ALL.into_iter().find(|job| job.name() == name)?),
