@@ -1,10 +1,11 @@
-//! A broker in memory, with the streams of analyses and alerts, and the queues of measures and pings.
+//! Simulates the broker in memory: the streams of analyses and alerts, and the queues of measures
+//! and pings.
 
 use std::collections::VecDeque;
 
 use resources_core::bus::{Delivery, Message, Start};
 
-/// How long the streams keep their messages.
+/// The retention of the two streams.
 const ANALYSES_MS: u64 = 24 * 3_600_000;
 const ALERTS_MS: u64 = 7 * ANALYSES_MS;
 
@@ -34,11 +35,11 @@ impl Bus {
 
 #[derive(Debug, Default)]
 pub(crate) struct Stream {
-    /// Each with the time at which the broker received it.
+    /// The retained messages, each with the time at which the broker received it.
     messages: VecDeque<(u64, Delivery)>,
     first_offset: u64,
     retention_ms: u64,
-    /// How often it was lost, and created again.
+    /// How often the stream was lost and created again.
     generation: u32,
 }
 
@@ -85,7 +86,8 @@ impl Stream {
         self.messages.range(index.min(self.messages.len())..).map(|(_, delivery)| delivery)
     }
 
-    /// The messages from `cursor` on, which moves behind them. A new stream is read from its beginning.
+    /// Returns the messages from `cursor` on, and moves the cursor past them. A stream that was
+    /// created again is read from its beginning.
     pub(crate) fn read(&self, cursor: &mut Cursor) -> impl Iterator<Item = &Delivery> + use<'_> {
         let offset = if cursor.generation == self.generation { cursor.offset } else { 0 };
         *cursor = Cursor { generation: self.generation, offset: self.next_offset() };

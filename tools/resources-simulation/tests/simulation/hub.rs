@@ -1,7 +1,8 @@
-//! Plays a world to the real observer and the real alerts of the web server, by a virtual clock.
+//! Drives the real observer and the web server's real alert state through a [`World`] on a virtual
+//! clock, and records the [`Transcript`].
 //!
-//! Weeks are affordable because the hosts promise longer intervals while nothing happens, and because
-//! the hub's routine commits and heartbeats are then made only with their samples.
+//! Simulating weeks is affordable for two reasons: hosts announce longer intervals while nothing
+//! happens, and the hub then makes its routine commits and heartbeats only when samples arrive.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -26,16 +27,18 @@ use crate::tracker::{Sampling, Tracker};
 use crate::transcript::{Notification, Transcript};
 use crate::world::{State, World};
 
-/// The shortest interval of samples. It holds from just before each event until `BUSY` after it.
+/// The interval of samples from just before each event until `BUSY_PERIOD` after it.
 const MIN_INTERVAL: u64 = 10;
 const BUSY_PERIOD: u64 = 2 * MINUTE;
 
-/// After that, samples come each minute until every hold time is over, and then each hour.
+/// Every hold time is over this long after an event. From the end of `BUSY_PERIOD` until then,
+/// hosts sample each minute, and afterwards at `MAX_INTERVAL`.
 const HOLD_PERIOD: u64 = 10 * MINUTE;
 pub(crate) const MAX_INTERVAL: u64 = 60 * MINUTE;
 
-/// The observer counts a longer pause of its ticks as downtime, and a longer one of pings as a failure.
+/// The observer counts a longer pause between two of its ticks as downtime.
 const MAX_TICK: u64 = 10;
+/// The observer counts a longer pause between the web server's heartbeats as a failure of pings.
 const MAX_HEARTBEAT_INTERVAL: u64 = 4 * MINUTE;
 
 const OBSERVER_FILE: &str = "observer.sqlite";
@@ -43,7 +46,7 @@ const HISTORY_FILE: &str = "history.sqlite";
 const FILES: [&str; 3] = [OBSERVER_FILE, "observer.sqlite.reactions", HISTORY_FILE];
 
 pub(crate) fn play(world: &World) -> Transcript {
-    // Waits between retries, and the ids of the hub's own alerts, are random.
+    // The product draws retry delays, and the ids of the hub's own alerts, at random.
     fastrand::seed(0);
     let mut hub = Hub::new(world);
     while hub.now < world.span.end {
@@ -57,16 +60,17 @@ pub(crate) fn play(world: &World) -> Transcript {
 
 struct Observer {
     service: SimulatedObserver,
-    /// Whether it knows the broker to be up.
+    /// The state of the link that the observer has last seen; `None` just after its start.
     link_is_up: Option<bool>,
-    /// `None` until it has reached the broker.
+    /// The cursors in the two streams; `None` until the observer has reached the broker.
     analyses: Option<Cursor>,
     alerts: Option<Cursor>,
 }
 
 struct Web {
     server: SimulatedWeb,
-    /// Those of alerts and of analyses; `None` until it has reached the broker.
+    /// The cursors in the streams of alerts and of analyses; `None` until the web server has
+    /// reached the broker.
     cursors: Option<(Cursor, Cursor)>,
     /// Removals that history has not stored.
     removals: Vec<Delivery>,
@@ -76,8 +80,9 @@ struct Hub<'a> {
     world: &'a World,
     now: u64,
     state: &'a State,
-    /// The index of the next state of the world, and when the current one began.
+    /// The index of the next state in [`World::states`].
     next_state: usize,
+    /// When the current state began.
     changed_at: u64,
     next_sample: u64,
     next_heartbeat: u64,
@@ -88,13 +93,13 @@ struct Hub<'a> {
     observer: Option<Observer>,
     web: Option<Web>,
     transcript: Transcript,
-    /// After the services, whose files are in it.
+    /// Declared last, so that it is dropped after the services whose files it holds.
     directory: TempDir,
 }
 
 impl<'a> Hub<'a> {
     fn new(world: &'a World) -> Self {
-        // The stores wait for the disk at each alert.
+        // The stores sync to disk at each alert, so a directory in memory is much faster.
         let directory = tempfile::tempdir_in("/dev/shm").or_else(|_| tempfile::tempdir());
         let now = world.span.start;
         Self {
@@ -164,7 +169,8 @@ impl<'a> Hub<'a> {
         starting().for_each(|event| self.begin(event));
     }
 
-    /// Does what comes just before `event`.
+    /// Sends the last sample before a clean shutdown, or commits the observer's state before a stop
+    /// or a backup.
     fn prepare(&mut self, event: &Event) {
         let time = self.time();
         match event.kind {
@@ -218,7 +224,7 @@ impl<'a> Hub<'a> {
             }
             EventKind::Restore => {
                 for name in FILES {
-                    // A killed service leaves these.
+                    // A killed service leaves SQLite's write-ahead log and its index behind.
                     ["-wal", "-shm"]
                         .iter()
                         .for_each(|log| _ = fs::remove_file(self.file(&[name, log].concat())));
@@ -238,7 +244,7 @@ impl<'a> Hub<'a> {
             }
             None if state.runs(Component::Observer) => {
                 let service = SimulatedObserver::open(rules(), &self.file(OBSERVER_FILE), time);
-                // One that fails is started again at the next change.
+                // An observer that fails to start is tried again at the next change of state.
                 self.observer = service.ok().map(|service| Observer {
                     service,
                     link_is_up: None,
@@ -290,7 +296,8 @@ impl<'a> Hub<'a> {
             BUSY_PERIOD..HOLD_PERIOD => MINUTE,
             _ => MAX_INTERVAL,
         };
-        // The last samples before an event promise short intervals, so that a dead host is missed.
+        // The last samples before an event announce a short interval, so that the observer soon
+        // notices a host that goes offline.
         let until_event = self.next_change().saturating_sub(self.now + MIN_INTERVAL);
         let interval = wanted.min(until_event).max(MIN_INTERVAL);
         self.next_sample = self.now + interval;
@@ -322,7 +329,7 @@ impl<'a> Hub<'a> {
         }
     }
 
-    /// Has the web server receive the pings of jobs, and send its heartbeat.
+    /// Sends the due pings of jobs to the web server, and lets the web server send its heartbeat.
     fn ping(&mut self, is_sampling: bool) {
         for job in Job::ALL {
             if self.now != self.next_pings[job as usize] {
@@ -362,7 +369,8 @@ impl<'a> Hub<'a> {
         }
     }
 
-    /// Publishes what the services have had ready since the last step. Returns whether there was any.
+    /// Publishes the messages that the services have prepared since the last step. Returns whether
+    /// there were any.
     fn publish(&mut self) -> bool {
         if !self.state.runs(Component::Broker) {
             return false;
@@ -413,7 +421,8 @@ impl<'a> Hub<'a> {
         }
     }
 
-    /// Returns whether the observer is idle afterwards. Unless it `has_input`, an idle one only ticks.
+    /// Gives the observer its new messages and lets it work. Returns whether it is idle afterwards.
+    /// Without `has_input`, an idle observer only ticks.
     fn run_observer(&mut self, has_input: bool) -> bool {
         let (link_is_up, time, bus) =
             (self.state.runs(Component::Broker), self.time(), &mut self.bus);
@@ -439,7 +448,7 @@ impl<'a> Hub<'a> {
             new_analyses.extend(bus.analyses.read(analyses).cloned());
             new_alerts.extend(bus.alerts.read(alerts).cloned());
         }
-        // As the service does at its start.
+        // The real service also ticks once at its start.
         if is_new {
             service.tick(link_is_up, time);
         }
@@ -465,6 +474,7 @@ impl<'a> Hub<'a> {
         service.is_idle(time)
     }
 
+    /// Lets the observer send notifications for `seconds`, and records them.
     fn deliver(&mut self, seconds: u64) {
         let (time, state) = (self.time(), self.state);
         let Some(observer) = &mut self.observer else { return };

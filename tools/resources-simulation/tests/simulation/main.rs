@@ -1,4 +1,5 @@
-//! Plays stories to the alerting of a hub, and checks its guarantees. The crate's README is a guide.
+//! Plays stories of failures to a hub's real alerting code, and checks the guarantees of alerting.
+//! The crate's README is a guide.
 
 mod bus;
 mod hub;
@@ -16,7 +17,7 @@ use std::env;
 
 use search::{run, search};
 
-/// Chosen so that their stories have many pairs of overlapping events, in the time that `make test` allows.
+/// Seeds whose stories have many pairs of overlapping events, and are short enough for `make test`.
 const FIXED_SEEDS: [u64; 12] = [714, 1380, 1726, 264, 956, 2718, 2245, 2949, 1746, 2834, 1547, 384];
 
 #[test]

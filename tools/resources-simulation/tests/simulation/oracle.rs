@@ -1,6 +1,7 @@
 //! Checks a transcript against the six guarantees in `docs/internals/guarantees.md`.
 //!
-//! It knows only the story and the times that the manual states. Each guarantee has a file.
+//! The oracle knows only the story and the times that the manual states, and uses no logic of the
+//! product. Each guarantee has a module; `subject` and `truth` derive the expected problems.
 
 mod escalation;
 mod last_word;
@@ -25,7 +26,7 @@ use crate::world::World;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Violation {
-    /// What should hold. A shorter story must break the same rule.
+    /// The rule that is broken. When the search shortens a story, it must still break this rule.
     pub(crate) rule: &'static str,
     at: u64,
     detail: String,
@@ -79,7 +80,7 @@ struct Notified<'a> {
 }
 
 impl Oracle<'_> {
-    /// All alerts that `channel` was sent, in their order.
+    /// All alerts that were sent to `channel`, oldest first.
     fn notified(&self, channel: Channel) -> Vec<Notified<'_>> {
         let all = self
             .transcript

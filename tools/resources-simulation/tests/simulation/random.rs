@@ -1,5 +1,5 @@
-//! Random stories. Events come in storms, and often begin or end within seconds of each other, as the
-//! bugs lie in their combinations.
+//! Generates random stories from a seed. Events come in clusters, called storms, and often begin or
+//! end within seconds of each other, because bugs hide in combinations of events.
 
 use std::ops::{Range, RangeInclusive};
 
@@ -7,7 +7,8 @@ use fastrand::Rng;
 
 use crate::story::{Component, DAY, Event, EventKind, HOUR, Host, Job, MINUTE, Setup, Story};
 
-/// How many of the first kinds in [`EventKind::categories`] are problems of the world.
+/// The number of leading entries of [`EventKind::categories`] that are problems of monitored
+/// things. The others are actions of people and failures of the hub.
 const PROBLEM_CATEGORIES: usize = 7;
 
 /// A story of four weeks.
@@ -15,7 +16,7 @@ pub(crate) fn weeks(seed: u64) -> Story {
     story(seed, 28 * DAY, 12 * HOUR..=5 * DAY)
 }
 
-/// A story of one day, with little calm time to compute.
+/// A story of one day. It has little idle time, so it is quick to play.
 pub(crate) fn day(seed: u64) -> Story {
     story(seed, DAY, 7 * HOUR..=8 * HOUR)
 }
@@ -58,7 +59,7 @@ fn pick<T: Clone>(rng: &mut Rng, values: &[T]) -> T {
     values[rng.usize(..values.len())].clone()
 }
 
-/// A backup keeps a CPU busy each night, and on two days a process runs away.
+/// Events in which a backup keeps a CPU busy each night, and a runaway process does so on two days.
 fn nightly_backup(rng: &mut Rng, length: u64) -> Vec<Event> {
     let kind = EventKind::FullCpu(pick(rng, &Host::ALL));
     let nights =
@@ -88,7 +89,8 @@ fn add_storm(rng: &mut Rng, start: u64, events: &mut Vec<Event>) {
         let mut event = Event { at, length: rng.u64(length), kind };
         match kind {
             EventKind::Acknowledge => event.length = 0,
-            // The new name sends its first sample before the hub announces it.
+            // The host sends its first sample under the new name before the hub announces the
+            // rename.
             EventKind::Rename(_) => event.length = 8,
             EventKind::Restore => event.at -= pick(rng, &[0, event.length / 2]),
             _ => {}
@@ -119,8 +121,9 @@ const fn overlaps(one: &Range<u64>, other: &Range<u64>, margin: u64) -> bool {
     one.start < other.end + margin && other.start < one.end + margin
 }
 
-/// Whether people can do all this, and the guarantees hold for it. `docs/internals/guarantees.md` has
-/// the combinations for which they do not.
+/// Whether the last event can be combined with those near it: people must be able to perform each
+/// action, and the guarantees must hold. `docs/internals/guarantees.md` lists the combinations for
+/// which they do not.
 fn is_supported(events: &[Event]) -> bool {
     let is_near =
         |event: &&Event| events.last().is_some_and(|it| overlaps(&it.span(), &event.span(), DAY));
@@ -154,7 +157,8 @@ fn is_supported(events: &[Event]) -> bool {
         let start = event.at..event.at;
         match event.kind {
             EventKind::Acknowledge | EventKind::Silence(_) | EventKind::SilenceChecks => {
-                // An observer that was down can read it only once the broker is up too.
+                // An observer that was down can read the acknowledgement or silence only once the
+                // broker is up too.
                 let mut downtimes = others.iter().filter_map(|it| it.downtime(Component::Observer));
                 let stays_unread = is_down(Component::Observer, &start)
                     && downtimes.any(|down| {
@@ -165,7 +169,8 @@ fn is_supported(events: &[Event]) -> bool {
                     && !is_down(Component::Broker, &start)
                     && !stays_unread
             }
-            // Samples that are read again are evaluated by the later rules.
+            // An observer with an outdated state reads samples again, and evaluates them by the
+            // later rules.
             EventKind::Pause(_) | EventKind::RaiseThreshold(_) => !others.iter().any(|it| {
                 it.kind.sets_state_back() && overlaps(&it.span(), &(span.end..span.end), MINUTE)
             }),
@@ -179,9 +184,10 @@ fn is_supported(events: &[Event]) -> bool {
                 let is_announced = [Component::Broker, Component::Analyzer]
                     .iter()
                     .all(|component| !is_down(*component, &start));
-                // The time of a removal says which samples are from before it.
+                // The hub uses the time of a removal to decide which samples were taken before it.
                 let has_right_time = !any(MINUTE, &|kind| matches!(kind, EventKind::ClockIsOff(_)));
-                // The observer learns the new name only after the silence.
+                // An observer that was down would learn of the rename only after it has read the
+                // silence.
                 let misses_silence = matches!(event.kind, EventKind::Rename(_))
                     && is_down(Component::Observer, &span)
                     && others.iter().any(|it| {
@@ -194,7 +200,7 @@ fn is_supported(events: &[Event]) -> bool {
                     && !any(MINUTE, &restarts_tracker)
                     && !any(30, &cuts_off)
             }
-            // The state and the stream are two copies, and one of them must survive.
+            // The observer's state and the stream of alerts are two copies, and one must survive.
             EventKind::BrokerLosesData => {
                 let is_unread = [Component::Observer, Component::Web]
                     .map(|component| is_down(component, &start));
@@ -202,7 +208,8 @@ fn is_supported(events: &[Event]) -> bool {
                     |kind| matches!(kind, EventKind::Rename(_) | EventKind::Remove(_));
                 let loses_announcement =
                     is_unread.contains(&true) && any(3 * HOUR, &is_announcement);
-                // The web server can publish those again only once the broker is back.
+                // The web server can publish acknowledgements and silences again only once the
+                // broker is back.
                 let is_muting = |kind| {
                     matches!(
                         kind,
@@ -226,7 +233,8 @@ fn is_supported(events: &[Event]) -> bool {
             EventKind::Restore => {
                 !any(MINUTE, &sets_state_back) && !is_down(Component::Broker, &(span.end..span.end))
             }
-            // Nobody can say when a silence ends, or which copy of a state is the newer one.
+            // With a wrong clock, the hub cannot tell when a silence ends, or which copy of the
+            // observer's state is newer.
             EventKind::ClockIsOff(_) => !any(2 * HOUR, &|kind| {
                 sets_state_back(kind)
                     || matches!(

@@ -1,4 +1,5 @@
-//! The rules file of the simulated hub. Thresholds and hold times have their defaults.
+//! Writes and parses the rules file of the simulated hub. Thresholds and hold times keep their
+//! defaults.
 
 use std::collections::BTreeMap;
 use std::sync::Mutex;
@@ -9,9 +10,10 @@ use resources_observer::notifications::Channels;
 use crate::story::{Host, Job, Setup};
 use crate::world::Settings;
 
-/// Channels load the system's certificates, which takes longer than a simulated day. So they are kept.
+/// Parses the rules for `setup` and `settings`. The channels are cached, because creating them
+/// loads the system's certificates, which takes longer than simulating a day.
 pub(crate) fn parse_rules(setup: &Setup, settings: &Settings) -> (Rules, Channels) {
-    /// All that the routes depend on.
+    /// The cache key: the settings on which the routes depend.
     type Routes = (Option<u64>, u64, bool);
     static CHANNELS: Mutex<BTreeMap<Routes, Channels>> = Mutex::new(BTreeMap::new());
     let (text, key) =

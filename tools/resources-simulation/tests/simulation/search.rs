@@ -1,4 +1,5 @@
-//! Tries stories, and shortens one that breaks a guarantee.
+//! Searches stories for one that breaks a guarantee, and shrinks that story to a short
+//! counterexample.
 
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::{fmt, thread};
@@ -16,7 +17,7 @@ pub(crate) struct Counterexample {
     violation: Violation,
 }
 
-/// The transcript of `story`, and the guarantees that it breaks.
+/// Plays `story`. Returns its transcript and the violations in it.
 pub(crate) fn run(story: &Story) -> (Transcript, Vec<Violation>) {
     let world = World::new(story);
     let transcript = play(&world);
@@ -69,7 +70,7 @@ impl Counterexample {
         shortest
     }
 
-    /// Takes `story` if that breaks the same rule.
+    /// Replaces the counterexample if `story` breaks the same rule. Returns whether it does.
     fn replace(&mut self, story: Story) -> bool {
         let same =
             run(&story).1.into_iter().find(|violation| violation.rule == self.violation.rule);

@@ -1,4 +1,5 @@
-//! Stories that break a guarantee unless one particular bug is absent. Paste here what the search prints.
+//! Holds the regression tests. Each plays a story that a particular bug would make break a
+//! guarantee. When the search prints a new story, paste it here.
 
 use crate::search::run;
 use crate::story::{DAY, HOUR, MINUTE};
@@ -321,7 +322,8 @@ fn two_restarts_while_the_broker_is_down_keep_a_running_hold_time() {
                  day 1 12:04:10 for 10 s: the observer is killed
                  day 1 12:10:00 for 10 s: the observer is killed";
     let transcript = assert_holds(story);
-    // The oracle allows a new hold time after an outage, but only one minute of it is left.
+    // The oracle would accept a hold time that starts again after the outage. In fact only one
+    // minute of it is left, so check the time here.
     let (raised_at, _) = transcript
         .published
         .iter()

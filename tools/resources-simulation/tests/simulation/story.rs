@@ -1,16 +1,17 @@
-//! A story: the setup of a hub, and what happens to it. It is printed, and read again, as plain lines.
+//! Defines a [`Story`]: the setup of a hub, and the events that happen to it. A story can be
+//! printed as plain lines and parsed again.
 
 use std::fmt;
 use std::ops::Range;
 use std::str::FromStr;
 
-/// Times are seconds since the midnight before day 0, in UTC.
+/// Durations are in seconds, and times in seconds since the start of day 0, in UTC.
 pub(crate) const MINUTE: u64 = 60;
 pub(crate) const HOUR: u64 = 60 * MINUTE;
 pub(crate) const DAY: u64 = 24 * HOUR;
 
-/// The hub runs the checks and is never offline itself. `nas` has the containers, and serves all checks
-/// but the first. `pi` depends on `gw`.
+/// The four hosts of every story. The hub runs the checks and is never offline itself. `nas` has
+/// the containers, and is the target of all checks but the first. `pi` depends on `gw`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Host {
     Hub,
@@ -22,13 +23,14 @@ pub(crate) enum Host {
 impl Host {
     pub(crate) const ALL: [Self; 4] = [Self::Hub, Self::Nas, Self::Gw, Self::Pi];
 
-    /// Its name after that many renames.
+    /// The host's name after it was renamed `renames` times.
     pub(crate) fn name(self, renames: u8) -> String {
         if renames == 0 { self.to_string() } else { format!("{self}-{renames}") }
     }
 }
 
-/// The phone gets every alert, on-call those that nobody acknowledges, and the pager opens incidents.
+/// The notification channels. `Phone` gets every alert, `OnCall` gets the alerts that nobody
+/// acknowledges, and `Pager` opens incidents.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Channel {
     Phone,
@@ -44,7 +46,7 @@ impl Channel {
     }
 }
 
-/// `backup` has a cron schedule, and `sync` a period.
+/// The monitored jobs. `backup` has a cron schedule, and `sync` a period.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Job {
     Backup,
@@ -67,12 +69,13 @@ impl Job {
         [DAY, 8 * HOUR][self as usize]
     }
 
-    /// The start of its first run from `time` on.
+    /// The start of the job's first run at or after `time`.
     pub(crate) const fn next_run(self, time: u64) -> u64 {
         Self::FIRST_RUN + time.saturating_sub(Self::FIRST_RUN).next_multiple_of(self.period())
     }
 }
 
+/// A process of the hub that a story can kill.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Component {
     Observer,
@@ -85,7 +88,7 @@ impl Component {
     pub(crate) const ALL: [Self; 4] = [Self::Observer, Self::Web, Self::Analyzer, Self::Broker];
 }
 
-/// What happens. Most of it lasts, and is undone at the end of its event.
+/// The kind of an event. Most kinds last for the event's length, and are undone at its end.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum EventKind {
     FullCpu(Host),
@@ -122,7 +125,8 @@ pub(crate) enum EventKind {
 }
 
 impl EventKind {
-    /// The kinds of events, each with its variants.
+    /// All kinds of events, in categories. A random story first picks a category, and then a kind
+    /// in it.
     pub(crate) fn categories() -> Vec<Vec<Self>> {
         let all = |kind: fn(Host) -> Self| Host::ALL.map(kind).to_vec();
         let remote = |kind: fn(Host) -> Self| all(kind)[1..].to_vec();
@@ -150,7 +154,7 @@ impl EventKind {
         ]
     }
 
-    /// The host that it happens to.
+    /// The host that the event happens to.
     pub(crate) const fn host(self) -> Option<Host> {
         match self {
             Self::FullCpu(host)
@@ -201,7 +205,7 @@ impl Event {
         self.at..self.end()
     }
 
-    /// When it keeps `part` from running.
+    /// The time in which this event keeps `component` from running.
     pub(crate) fn downtime(&self, component: Component) -> Option<Range<u64>> {
         let has_state = matches!(component, Component::Observer | Component::Web);
         match self.kind {
@@ -237,7 +241,7 @@ impl Default for Setup {
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(crate) struct Story {
     pub(crate) setup: Setup,
-    /// In the order of their times.
+    /// Sorted by time.
     pub(crate) events: Vec<Event>,
 }
 
@@ -286,7 +290,7 @@ impl fmt::Display for EventKind {
     }
 }
 
-/// `day 2 03:00:00`.
+/// Formats a time, as in `day 2 03:00:00`.
 pub(crate) fn time_text(time: u64) -> String {
     let (day, hour, minute) = (time / DAY, time % DAY / HOUR, time % HOUR / MINUTE);
     format!("day {day} {hour:02}:{minute:02}:{:02}", time % MINUTE)

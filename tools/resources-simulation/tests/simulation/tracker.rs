@@ -1,4 +1,5 @@
-//! The tracker of one host, with the checker of the hub. It writes its samples as an analyzer leaves them.
+//! Simulates the tracker of one host, and on the hub also the checker. Its samples already have
+//! their levels, so they can enter the stream of analyses without a real analyzer.
 
 use std::collections::VecDeque;
 use std::fmt::Write as _;
@@ -9,7 +10,8 @@ use resources_core::contract::TraceParent;
 use crate::story::{DAY, Host, Setup};
 use crate::world::{EPOCH_MS, STARTING, State};
 
-/// Samples that it keeps while it cannot send. The observer ignores a longer backlog just the same.
+/// How many samples a tracker buffers while it cannot send. More would change nothing, as the
+/// observer ignores a backlog of any length.
 const BUFFERED: usize = 6;
 
 #[derive(Debug)]
@@ -29,12 +31,13 @@ struct CheckResult {
     read_ms: u64,
 }
 
-/// When a sample is taken, and what it promises.
+/// The time of a sample, and what the sample announces about the next one.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Sampling {
     pub(crate) time: u64,
     /// The time until the next sample.
     pub(crate) interval: u64,
+    /// Whether the tracker stops after this sample.
     pub(crate) is_last: bool,
 }
 
@@ -54,7 +57,7 @@ impl Tracker {
         let (host_state, name) = (state.host(self.host), state.name(self.host));
         let clock_ms =
             if self.host == Host::Hub { state.hub_ms(time) } else { EPOCH_MS + time * 1_000 };
-        // The last sample of a run shares its second with others.
+        // Another sample may be taken in the same second, so the last one is a millisecond later.
         let timestamp_ms = clock_ms + u64::from(is_last);
         let (run, sequence, interval_ms) = (self.run, self.sequence, interval * 1_000);
         let uptime = host_state.booted.map_or(time + 30 * DAY, |booted| time - booted + 10);
@@ -112,7 +115,7 @@ impl Tracker {
         self.checks.iter_mut().enumerate().map(item).collect()
     }
 
-    /// The newest sample goes first, and then the backlog in its order.
+    /// Takes the unsent samples: the newest first, and then the backlog from its oldest sample on.
     pub(crate) fn send(&mut self) -> impl Iterator<Item = Message> {
         self.unsent.pop_front().into_iter().chain(self.unsent.drain(..).rev())
     }

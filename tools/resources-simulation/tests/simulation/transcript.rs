@@ -1,4 +1,4 @@
-//! What people get to see during a story.
+//! Records what people see during a story: notifications, the dashboard, and published alerts.
 
 use std::fmt;
 
@@ -16,11 +16,12 @@ pub(crate) struct Transcript {
     pub(crate) dashboards: Vec<(u64, Vec<AlertEntry>)>,
     /// Each alert that was acknowledged, and when.
     pub(crate) acknowledgements: Vec<(u64, AlertEntry)>,
-    /// Each message that raised or cleared an alert on the broker, as a subscriber gets it.
+    /// Each message on the broker that raised or cleared an alert, as a subscriber gets it.
     pub(crate) published: Vec<(u64, AlertMessage)>,
-    /// The past alerts that the API lists in the end.
+    /// The cleared alerts that the API lists at the end of the story.
     pub(crate) cleared: Vec<AlertEntry>,
-    /// That of the hub's files. Alerts name it, and it differs between runs.
+    /// The directory of the hub's files. It differs between runs and occurs in alerts, so it is
+    /// removed from the output.
     pub(crate) directory: String,
 }
 
@@ -30,13 +31,15 @@ pub(crate) struct Notification {
     pub(crate) channel: Channel,
     pub(crate) id: String,
     pub(crate) alerts: Vec<Listed>,
-    /// These are empty for the pager.
+    /// The title, the link and the body are empty for the pager.
     pub(crate) title: String,
     pub(crate) link: String,
+    /// Whether the notification has alarm priority.
     pub(crate) is_loud: bool,
     pub(crate) body: String,
 }
 
+/// An alert as a notification lists it.
 #[derive(Debug, Deserialize)]
 pub(crate) struct Listed {
     #[serde(flatten)]
@@ -82,7 +85,8 @@ impl Notification {
 }
 
 impl Transcript {
-    /// Whether the dashboard or a notification has shown that the alert stays open between episodes.
+    /// Whether the dashboard or a notification has shown that the alert stays open between
+    /// episodes.
     pub(crate) fn was_dormant(&self, id: &str) -> bool {
         let mut entries = self.dashboards.iter().flat_map(|(_, entries)| entries);
         let mut listed = self.notifications.iter().flat_map(|it| &it.alerts);
@@ -96,7 +100,7 @@ impl Transcript {
         self.dashboards[..count].last().map_or(&[], |(_, entries)| entries)
     }
 
-    /// All that was recorded, to compare two runs.
+    /// The whole transcript as text, to compare two runs.
     pub(crate) fn details(&self) -> String {
         format!("{self:?}").replace(&self.directory, "")
     }
@@ -106,7 +110,7 @@ impl Transcript {
     }
 }
 
-/// The notifications and the changes of the dashboard, in their order.
+/// Prints the notifications and the changes of the dashboard in the order of their times.
 impl fmt::Display for Transcript {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let short = |id: &str| id[id.len() - 4..].to_owned();

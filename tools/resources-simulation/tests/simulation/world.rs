@@ -1,4 +1,5 @@
-//! What is true at each moment of a story. The hub is fed from this, and the oracle compares with it.
+//! Computes the true state of hosts, services and settings at each moment of a story. The simulated
+//! hub gets its input from this [`World`], and the oracle compares the hub's output with it.
 
 use std::ops::Range;
 
@@ -12,16 +13,16 @@ pub(crate) const EPOCH_MS: u64 = 1_799_971_200_000;
 /// After a boot, containers and their checks fail for up to this long.
 pub(crate) const STARTING: u64 = 70;
 
-/// After a boot, the hub may wait this long for them.
+/// After a boot, the hub may wait this long for the containers and their checks.
 const SETTLING: u64 = 200;
 
-/// The time in which the broker has what the observer has done, with the steps of the simulation.
+/// How long an action of the observer takes to reach the broker, including the simulation's steps.
 const PUBLISH_DELAY: u64 = 30;
 
-/// The same for its own file.
+/// How long an action of the observer takes to reach its own file.
 const STORE_DELAY: u64 = 10;
 
-/// How soon a host that is back has sent a sample.
+/// A host that is back online sends its first sample within this time.
 pub(crate) const FIRST_SAMPLE: u64 = 15;
 
 /// How long the dashboard takes to move the settings of a renamed host.
@@ -34,7 +35,7 @@ pub(crate) struct HostState {
     pub(crate) is_off: bool,
     pub(crate) is_cut_off: bool,
     pub(crate) is_removed: bool,
-    /// When it last booted in this story.
+    /// When the host last booted in this story.
     pub(crate) booted: Option<u64>,
     pub(crate) is_starting: bool,
     pub(crate) is_settling: bool,
@@ -48,7 +49,7 @@ impl HostState {
     }
 }
 
-/// What the rules file depends on.
+/// The settings that events change. The rules file is generated from them.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub(crate) struct Settings {
     pub(crate) renames: [u8; 4],
@@ -61,9 +62,10 @@ pub(crate) struct Settings {
 pub(crate) enum JobState {
     #[default]
     Up,
-    /// Its run is under way and will go wrong, or the hub may have missed its ping.
+    /// The job's current run will fail, or the hub may have missed its ping. An alert is allowed,
+    /// but not required.
     Unclear,
-    /// The run that was due at this time has gone wrong, or its ping was lost.
+    /// The run that was due at this time has failed, or its ping was lost.
     Down(u64),
 }
 
@@ -79,10 +81,10 @@ pub(crate) struct State {
     pub(crate) disk_fault: Option<DiskFault>,
     channel_fails: [bool; 3],
     pub(crate) clock_offset: i64,
-    /// Whether the hub's clock has stepped in the last minute.
+    /// Whether the hub's clock has jumped in the last minute.
     pub(crate) has_stepped: bool,
-    /// Whether the analyzer is down, and the hub has since expected samples of at most one host. It cannot
-    /// tell that from this host being offline.
+    /// Whether the analyzer is down and, at some time since, the hub expected samples from at most
+    /// one host. The hub then cannot tell the stalled analyzer from that host being offline.
     pub(crate) is_stall_ambiguous: bool,
 }
 
@@ -103,9 +105,9 @@ impl State {
         !self.channel_fails[channel as usize]
     }
 
-    /// What the hub's clock shows at `time`.
+    /// The Unix time, in milliseconds, that the hub's clock shows at `time`.
     pub(crate) const fn hub_ms(&self, time: u64) -> u64 {
-        // A step of whole seconds could repeat a timestamp, and with it an alert's id.
+        // A jump by whole seconds could repeat a timestamp, and with it an alert's id.
         let fraction_ms = if self.clock_offset == 0 { 0 } else { 250 };
         (EPOCH_MS + time * 1_000 + fraction_ms).saturating_add_signed(self.clock_offset * 1_000)
     }
@@ -121,7 +123,7 @@ impl State {
         state
     }
 
-    /// Applies what outlasts `event`, which has begun by `time`.
+    /// Applies the effects of `event` that can outlast it. The event has begun by `time`.
     fn apply_lasting(&mut self, event: &Event, time: u64) {
         let since_end = time.checked_sub(event.end());
         for component in Component::ALL {
@@ -139,7 +141,7 @@ impl State {
                 self.settings.renames[host as usize] +=
                     u8::from(since_end >= Some(MOVING_SETTINGS));
             }
-            // That ends its earlier silences.
+            // Removing a host ends its earlier silences.
             (EventKind::Remove(host), _) => self.hosts[host as usize].is_silenced = false,
             (EventKind::ClockIsOff(_), _) => {
                 self.has_stepped |= since_end.unwrap_or(time - event.at) < MINUTE;
@@ -148,7 +150,7 @@ impl State {
         }
     }
 
-    /// Applies what is so only during an event.
+    /// Applies the effects that last only as long as the event.
     fn apply(&mut self, kind: EventKind) {
         let mut other = HostState::default();
         let host = kind.host().map_or(&mut other, |host| &mut self.hosts[host as usize]);
@@ -186,7 +188,8 @@ impl State {
 pub(crate) struct World {
     pub(crate) setup: Setup,
     pub(crate) events: Vec<Event>,
-    /// It begins early enough for each job to have run, and ends when all is calm.
+    /// The simulated time. It begins early enough for each job to have run before the first event,
+    /// and ends an hour after the last event.
     pub(crate) span: Range<u64>,
     /// Each time at which something happens, with the state from then on.
     pub(crate) states: Vec<(u64, State)>,
@@ -226,7 +229,7 @@ impl World {
             }
             stalled_since =
                 stalled_since.or(Some(*time)).filter(|_| !state.runs(Component::Analyzer));
-            // A host stays offline to the hub unless its first sample came before the stall.
+            // The hub expects samples from a returning host only if one arrived before the stall.
             let is_expected = |(since, is_paused): &(&Option<u64>, bool)| {
                 !is_paused && since.is_some_and(|since| Some(since + FIRST_SAMPLE) <= stalled_since)
             };
@@ -236,12 +239,12 @@ impl World {
         }
     }
 
-    /// What goes wrong with the run of `job` that is due at `run`.
+    /// The kind of failure of the run of `job` that is due at `run`, if that run fails.
     pub(crate) fn failure_of(&self, job: Job, run: u64) -> Option<EventKind> {
         self.events.iter().find(|it| it.at == run && it.kind.job() == Some(job)).map(|it| it.kind)
     }
 
-    /// The changes of the state of `job`.
+    /// The changes of the state of `job`, each with its time.
     fn states_of(&self, job: Job) -> Vec<(u64, JobState)> {
         let mut changes: Vec<(u64, JobState)> = Vec::new();
         let mut run = job.next_run(self.span.start);
@@ -251,7 +254,7 @@ impl World {
                 EventKind::ClockIsOff(_) => {
                     event.at < run + 3 * HOUR && run < event.end() + 11 * HOUR
                 }
-                // The ping may wait in the broker then.
+                // The ping may still be waiting in the broker when the data is lost.
                 EventKind::BrokerLosesData => (run..run + 3 * HOUR).contains(&event.at),
                 _ => false,
             });
@@ -262,7 +265,7 @@ impl World {
                     .any(|it| it.contains(&end))
             });
             if is_blurred || self.may_forget(end) {
-                // The hub may take the run for a success, so a later alert is another one.
+                // The hub may take the run for a success, so a later alert counts as a new one.
                 changes.retain(|(at, _)| *at < run - 3 * HOUR);
                 let unclear = JobState::Unclear;
                 changes.extend([
@@ -280,7 +283,8 @@ impl World {
         changes
     }
 
-    /// Whether the observer ends so soon after `time` that neither its file nor the broker has what it did then.
+    /// Whether the observer may lose what it did at `time`: its file will be outdated, and it stops
+    /// before the broker has the result.
     pub(crate) fn may_forget(&self, time: u64) -> bool {
         let downtimes =
             |component| self.events.iter().filter_map(move |event| event.downtime(component));
@@ -294,7 +298,8 @@ impl World {
             && downtimes(Component::Observer).any(|down| (time..recorded).contains(&down.start))
     }
 
-    /// Whether the observer ends before it has noted a delivery at `time`, and then cannot repeat it.
+    /// Whether the observer stops before it has stored a delivery at `time`, and cannot repeat the
+    /// delivery after its restart because `channel` then fails.
     pub(crate) fn may_seem_undelivered(&self, channel: Channel, time: u64) -> bool {
         let mut downtimes =
             self.events.iter().filter_map(|event| event.downtime(Component::Observer));
@@ -307,7 +312,7 @@ impl World {
         &self.states[self.states.partition_point(|(at, _)| *at <= time).max(1) - 1].1
     }
 
-    /// The times in which `holds`.
+    /// Returns the spans of time in which the state satisfies `holds`.
     pub(crate) fn spans(&self, holds: impl Fn(&State) -> bool) -> Vec<Range<u64>> {
         let mut spans: Vec<Range<u64>> = Vec::new();
         let ends = self.states.iter().skip(1).map(|(at, _)| *at).chain([self.span.end]);
@@ -326,7 +331,8 @@ impl World {
         self.times_of(hub_ms, latest).max().unwrap_or(latest)
     }
 
-    /// All such times.
+    /// All times up to `latest` at which the hub's clock showed `hub_ms`. There can be several if
+    /// the clock was set back.
     pub(crate) fn times_of(&self, hub_ms: u64, latest: u64) -> impl Iterator<Item = u64> {
         let shown = hub_ms.saturating_sub(EPOCH_MS) / 1_000;
         let offsets = self.events.iter().filter_map(|event| match event.kind {

@@ -1,4 +1,5 @@
-//! Guarantee 5: escalation keeps its wait.
+//! Checks guarantee 5: an alert escalates only after its problem was present, and not silenced, for
+//! the whole escalation delay.
 
 use resources_core::contract::AlertState;
 
@@ -7,14 +8,14 @@ use super::truth::{covers, touches};
 use super::{Notified, Oracle, Violations};
 use crate::story::{Channel, Component, EventKind};
 
-/// The steps of the simulation, and the time in which a silence reaches the observer.
+/// Allows for the steps of the simulation, and for the time a silence takes to reach the observer.
 const TOLERANCE: u64 = 15;
 
 pub(super) fn check(oracle: &Oracle<'_>, violations: &mut Violations) {
     let (world, mut escalated) = (oracle.world, Vec::new());
     for Notified { at, subject, listed, .. } in oracle.notified(Channel::OnCall) {
         let alert = &listed.alert;
-        // The failure of a channel goes to whoever can be reached.
+        // An alert about a failing channel goes to any channel that works, without a delay.
         if alert.state == AlertState::Cleared
             || matches!(subject, Subject::Channel(_))
             || escalated.contains(&&alert.id)
@@ -22,7 +23,8 @@ pub(super) fn check(oracle: &Oracle<'_>, violations: &mut Violations) {
             continue;
         }
         escalated.push(&alert.id);
-        // A step of the clock while no observer runs looks like time that has passed.
+        // If the clock jumps while the observer is down, the observer takes the jump for elapsed
+        // time.
         let steps = world.events.iter().filter(|it| matches!(it.kind, EventKind::ClockIsOff(_)));
         let recent =
             oracle.truths[&subject].believed_since(world.time_of(alert.timestamp_ms, at))..at;
@@ -40,7 +42,8 @@ pub(super) fn check(oracle: &Oracle<'_>, violations: &mut Violations) {
         };
         let has_waited = match listed.unacknowledged_ms {
             Some(_) => world.times_of(alert.timestamp_ms, at).any(has_waited),
-            // It is sent again, after the channel has failed.
+            // The escalation is being resent after the channel has failed, so any earlier time
+            // counts.
             None => oracle.truths[&subject]
                 .believed
                 .iter()

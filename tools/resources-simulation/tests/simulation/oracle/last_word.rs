@@ -1,4 +1,5 @@
-//! Guarantee 3: the last word is true.
+//! Checks guarantee 3: once a problem is over, the dashboard and the last notification say so, and
+//! report its real times.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -11,7 +12,7 @@ use super::{Notified, Oracle, Violations, subject_of_entry};
 use crate::story::{Channel, Component, EventKind, MINUTE};
 use crate::world::{EPOCH_MS, State};
 
-/// Checks run every 30 s, and samples are 10 s apart.
+/// How far a reported time may be off: checks run every 30 s, and samples are 10 s apart.
 const TIME_TOLERANCE: u64 = 45;
 
 pub(super) fn check(oracle: &Oracle<'_>, violations: &mut Violations) {
@@ -34,7 +35,9 @@ pub(super) fn check(oracle: &Oracle<'_>, violations: &mut Violations) {
     }
 }
 
-/// For each time in which `subject` has no problem: when `is_ready` has held for `wait` in it, and its end.
+/// Returns the times at which to verify that `subject` is shown as healthy. Each period without a
+/// problem gives up to two: the first moment at which `is_ready` has held for `wait`, and the last
+/// moment of the period.
 fn calm_times(
     oracle: &Oracle<'_>,
     subject: Subject,
@@ -100,7 +103,8 @@ fn check_channel(
             for alert in
                 known.map(|it| &it.listed.alert).filter(|it| it.state == AlertState::Raised)
             {
-                // An incident stays open as long as its alert, and a metric is only said to recur.
+                // While an alert stays open between episodes, the pager's incident stays open too.
+                // For a metric, the other channels are then only notified that the problem recurs.
                 let stays_open = oracle.transcript.was_dormant(&alert.id)
                     || alert.progress().recurrence.is_some();
                 let needs_end = match channel {
@@ -155,7 +159,8 @@ fn check_end(
     }
 }
 
-/// The reported times of a problem are its own, if its host's samples of that time reach the hub at all.
+/// Checks that the reported start and end are those of the real problem, unless the hub could not
+/// know them, for example because the host's samples of that time never reached it.
 fn check_times(
     oracle: &Oracle<'_>,
     subject: Subject,
@@ -196,7 +201,7 @@ fn check_times(
         (event.kind.sets_state_back() || event.kind == EventKind::BrokerLosesData)
             && touches(&truth.believed, &(event.at..event.end() + 2 * MINUTE))
     });
-    // The reported times may be those of a wrong clock, and of another problem.
+    // With a wrong clock, the reported times may be shifted, or belong to another problem.
     let has_wrong_clock = world.events.iter().any(|event| {
         let EventKind::ClockIsOff(by) = event.kind else { return false };
         let margin = by.unsigned_abs() + 2 * MINUTE;

@@ -1,4 +1,5 @@
-//! Guarantee 6: only present trouble is loud.
+//! Checks guarantee 6: a notification is loud, which means that it has alarm priority, only while
+//! one of its problems is present.
 
 use resources_core::contract::AlertState;
 
@@ -65,7 +66,8 @@ fn check_notification(
     }
 }
 
-/// A reboot of the host with the containers and the checked sites, while nothing else happens.
+/// Checks the notifications about a short reboot of `nas`, which has the containers and the checked
+/// sites. Only reboots that no other event disturbs count.
 fn check_reboots(oracle: &Oracle<'_>, violations: &mut Violations) {
     let (world, setup) = (oracle.world, &oracle.world.setup);
     for reboot in world

@@ -1,4 +1,4 @@
-//! Guarantee 2: nothing is reported twice, and nothing that did not happen.
+//! Checks guarantee 2: no problem is reported twice, and no alert is raised without a problem.
 
 use std::collections::BTreeMap;
 
@@ -14,7 +14,7 @@ pub(super) fn check(oracle: &Oracle<'_>, violations: &mut Violations) {
     Channel::ALL.into_iter().for_each(|channel| check_messages(oracle, channel, violations));
 }
 
-/// Each alert needs a problem of its own.
+/// Checks that each alert id corresponds to a different real problem.
 fn check_ids(oracle: &Oracle<'_>, violations: &mut Violations) {
     let transcript = oracle.transcript;
     let notified = transcript
@@ -32,8 +32,9 @@ fn check_ids(oracle: &Oracle<'_>, violations: &mut Violations) {
     }
     let mut unused: BTreeMap<_, _> =
         oracle.truths.iter().map(|(subject, it)| (subject, it.problems.clone())).collect();
-    // What is still starting after a boot may have worked for a moment before its next failure. And a
-    // change of the rules ends an alert, also while the hub cannot see its problem.
+    // Two cases allow a second alert for one problem. A container or site that is still starting
+    // after a boot may have worked for a moment before it fails again. And a change of the rules
+    // ends an alert, even while the hub cannot see its problem.
     for (subject, problems) in &mut unused {
         let is_starting = |time| oracle.world.at(time).host(Host::Nas).is_starting;
         let boots = oracle.world.spans(|state| state.host(Host::Nas).is_off);
@@ -52,7 +53,8 @@ fn check_ids(oracle: &Oracle<'_>, violations: &mut Violations) {
             violations.add("an alert has a problem", at, describe);
             continue;
         };
-        // As when a metric begins to flap, or an offline host turns out to be stopped.
+        // An alert may replace one of another kind, as when a metric begins to flap, or an offline
+        // host turns out to have been shut down.
         let succeeds_other_kind = messages.iter().any(|(ended_at, other)| {
             other.reason == Some(EndReason::Replaced)
                 && subject_of(other) == Some(subject)
@@ -73,7 +75,8 @@ fn check_ids(oracle: &Oracle<'_>, violations: &mut Violations) {
     }
 }
 
-/// A message is sent again only if the observer was killed before it could note the delivery.
+/// Checks that `channel` gets a message twice only if the observer was killed before it could store
+/// the delivery.
 fn check_messages(oracle: &Oracle<'_>, channel: Channel, violations: &mut Violations) {
     let recording = oracle
         .world

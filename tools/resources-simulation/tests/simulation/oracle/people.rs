@@ -1,4 +1,4 @@
-//! Guarantee 4: what people did stays done.
+//! Checks guarantee 4: acknowledgements and silences stay in effect, whatever happens to the hub.
 
 use resources_core::contract::AlertState;
 
@@ -6,7 +6,7 @@ use super::truth::{covers, touches};
 use super::{Notified, Oracle, Violations, subject_of_entry};
 use crate::story::{Channel, Component, EventKind, Host, MINUTE};
 
-/// The time in which an acknowledgement or a silence reaches all parts that run.
+/// The time that an acknowledgement or a silence takes to reach all running services.
 const PROPAGATION_DELAY: u64 = 30;
 
 pub(super) fn check(oracle: &Oracle<'_>, violations: &mut Violations) {
@@ -25,14 +25,16 @@ fn check_acknowledgements(
     for (at, entry) in &transcript.acknowledgements {
         let Some(subject) = subject_of_entry(entry) else { continue };
         let (truth, stage) = (&oracle.truths[&subject], subject.stage(world.at(*at)));
-        // Until the problem ends or changes. It must not have done so before, unnoticed.
+        // The acknowledgement must last until the problem ends or changes. Skip it if the problem
+        // has ended or changed earlier without the hub noticing.
         let same = world.spans(|state| stage.is_some() && subject.stage(state) == stage);
         let Some(same) =
             same.iter().find(|span| span.contains(at) && span.start == truth.believed_since(*at))
         else {
             continue;
         };
-        // An episode that becomes long counts as worse.
+        // A recurring problem whose episode becomes long counts as worse, which ends the
+        // acknowledgement.
         let has_recurred = truth.problems.iter().any(|problem| problem.start < same.start);
         let is_long = |lasted_ms: Option<u64>| has_recurred && lasted_ms.is_some();
         let changes = transcript.dashboards.iter().map(|(time, _)| time + PROPAGATION_DELAY);
@@ -83,16 +85,18 @@ fn check_silences(oracle: &Oracle<'_>, notified: &[Notified<'_>], violations: &m
         {
             for Notified { at, channel, listed, .. } in about_subject.clone() {
                 let made_at = oracle.world.time_of(listed.alert.timestamp_ms, *at);
-                // A problem that outlasts its silence notifies then.
+                // A problem that outlasts its silence notifies when the silence ends.
                 let is_released =
                     *at >= silence.end && touches(&truth.believed, &(silence.end - MINUTE..*at));
-                // A notification that waits for its channel from before is brought up to date.
+                // A notification from before the silence that has waited for a failing channel is
+                // updated before it is sent.
                 let has_waited = *at >= silence.end
                     && !oracle.world.at(silence.start).works(*channel)
                     && oracle.transcript.published.iter().any(|(published_at, alert)| {
                         *published_at < silence.start && alert.id == listed.alert.id
                     });
-                // In a backlog, nobody knows yet that this name will be that of the silence.
+                // An alert from a backlog may have a former name of the host. The observer does not
+                // know yet that the silence, which has the new name, applies to it.
                 let is_former = |host: Host| {
                     let mut earlier = 0..oracle.world.at(made_at).host(host).renames;
                     let was_silenced =
@@ -115,8 +119,9 @@ fn check_silences(oracle: &Oracle<'_>, notified: &[Notified<'_>], violations: &m
     }
 }
 
-/// Whether the broker has lost a silence of `silenced_at` that the observer had not read, and the observer
-/// has only just returned at `time`. The web server publishes it again after the new stream's first message.
+/// Whether the broker has lost the silence of `silenced_at` while the observer was down, and the
+/// observer has only just returned at `time`. The web server publishes the silence again only after
+/// the first message of the new stream.
 fn is_silence_lost(oracle: &Oracle<'_>, silenced_at: u64, time: u64) -> bool {
     let downtimes = oracle.world.spans(|state| !state.runs(Component::Observer));
     let mut losses = oracle

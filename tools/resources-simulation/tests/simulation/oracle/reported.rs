@@ -1,4 +1,5 @@
-//! Guarantee 1: trouble is reported.
+//! Checks guarantee 1: a problem that lasts for its hold time reaches the dashboard and every
+//! channel.
 
 use std::collections::BTreeSet;
 use std::ops::Range;
@@ -12,10 +13,11 @@ use crate::hub::MAX_INTERVAL;
 use crate::story::{Channel, Component, HOUR, MINUTE};
 use crate::world::State;
 
-/// The samples around the end of a hold time are up to a minute apart.
+/// Allows for the samples around the end of a hold time being up to a minute apart.
 const SAMPLING: u64 = 80;
 
-/// After an obstacle, the hub may wait for hosts to reconnect, and a channel for its next attempt.
+/// The extra time allowed after an outage of the hub or of a channel: the hub may wait for hosts to
+/// reconnect, and a channel for its next attempt.
 const RECOVERY: u64 = 150;
 
 pub(super) fn check(oracle: &Oracle<'_>, violations: &mut Violations) {
@@ -49,7 +51,8 @@ pub(super) fn check(oracle: &Oracle<'_>, violations: &mut Violations) {
     }
 }
 
-/// The times in which `subject` has a problem that the hub sees, and in which `is_clear` has held for a while.
+/// Returns the spans in which `subject` must be reported: it has a problem, and for at least
+/// `RECOVERY` the hub has been able to see it and `is_clear` has held.
 fn windows(
     oracle: &Oracle<'_>,
     subject: Subject,
@@ -93,7 +96,7 @@ fn check_channel(
         if open_ids(notified, due).is_empty() {
             violations.add("a problem that lasts reaches its channel", due, (subject, channel));
         }
-        // An alert that stays open between episodes notifies again when one of them is long.
+        // An alert that stays open between episodes notifies again when an episode becomes long.
         let Some(long) = long_episode(subject, truth, &window) else { continue };
         let (since, due) = (truth.believed_since(window.start), due + long);
         let is_notified = |it: &Notified<'_>| {
@@ -105,11 +108,12 @@ fn check_channel(
     }
 }
 
-/// The alerts that a channel knows to be open at `time`, whether their problem is present or recurs.
+/// The ids of the alerts that a channel knows to be open at `time`, including those that are
+/// between two episodes.
 fn open_ids<'a>(notified: &[Notified<'a>], time: u64) -> BTreeSet<&'a str> {
     let mut open = BTreeSet::new();
     for Notified { at, listed, .. } in notified.iter().filter(|it| it.at <= time) {
-        // Its successor is on the way.
+        // An alert that was just replaced counts as open, as its successor is about to be sent.
         let is_just_replaced = listed.alert.reason == Some(EndReason::Replaced) && time < at + 30;
         match listed.alert.state {
             AlertState::Cleared if !listed.stays_open && !is_just_replaced => {
@@ -121,7 +125,7 @@ fn open_ids<'a>(notified: &[Notified<'a>], time: u64) -> BTreeSet<&'a str> {
     open
 }
 
-/// From which length on an episode notifies, however often its problem has occurred.
+/// The length after which an episode must notify, however often its problem has occurred.
 fn long_episode(subject: Subject, truth: &Truth, window: &Range<u64>) -> Option<u64> {
     if subject.is_outage() {
         return Some(10 * MINUTE);
@@ -129,7 +133,7 @@ fn long_episode(subject: Subject, truth: &Truth, window: &Range<u64>) -> Option<
     let earlier = truth.believed.iter().filter(|span| span.end <= window.start);
     let mut lengths: Vec<u64> = earlier.map(|span| span.end - span.start).collect();
     lengths.sort_unstable();
-    // One incident of the past is no measure of what is normal.
+    // Use the second longest episode, as a single long one does not show what is normal.
     let usual = lengths.iter().rev().nth(1).or(lengths.last())?;
     matches!(subject, Subject::Cpu(_) | Subject::Disk(_))
         .then(|| (8 * usual).min(26 * HOUR) + MAX_INTERVAL)

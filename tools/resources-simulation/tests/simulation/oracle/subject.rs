@@ -1,4 +1,5 @@
-//! What an alert can be about, and what the world says about that.
+//! Defines [`Subject`], a thing that an alert can be about, and derives from the world's state
+//! whether the subject has a problem and whether the hub can see that.
 
 use resources_core::contract::{AlertKind, HostName};
 use resources_model::alert_subject::AlertSubject;
@@ -35,7 +36,7 @@ impl Subject {
         all
     }
 
-    /// `None` for an alert that nothing in a story can cause.
+    /// The subject of an alert; `None` for an alert that no story can cause.
     pub(crate) fn of(host: &HostName, kind: AlertKind, resource: Option<&str>) -> Option<Self> {
         let story_host = || Host::ALL.into_iter().find(|it| host.as_str().starts_with(&it.name(0)));
         let number = |name: &str| name.trim_start_matches(char::is_alphabetic).parse().ok();
@@ -74,17 +75,17 @@ impl Subject {
         }
     }
 
-    /// Whether something is down, rather than a value being off.
+    /// Whether a problem of this subject means that something is down, and not that a value is off.
     pub(crate) const fn is_outage(self) -> bool {
         matches!(self, Self::Offline(_) | Self::Container(_) | Self::Check(_) | Self::Job(_))
     }
 
-    /// Whether it runs on `nas`, and needs a while after a boot.
+    /// Whether the subject runs on `nas`, and so needs a while to start after a boot.
     pub(crate) const fn is_served(self) -> bool {
         matches!(self, Self::Container(_) | Self::Check(1..))
     }
 
-    /// Whether `what` changes the rules so that its alert ends.
+    /// Whether an event of `kind` changes the rules so that the subject's alert ends.
     pub(crate) fn is_ended_by(self, kind: EventKind) -> bool {
         match kind {
             EventKind::Pause(host) => self.host() == Some(host),
@@ -104,7 +105,9 @@ impl Subject {
         })
     }
 
-    /// How bad its problem is; `None` unless there certainly is one that the hub is to report.
+    /// A value that changes whenever the subject's problem changes: the usage of a disk, or the
+    /// time of a job's failed run. `None` unless there certainly is a problem that the hub must
+    /// report.
     pub(crate) fn stage(self, state: &State) -> Option<u64> {
         let has_problem = match self {
             _ if !self.is_watched(state) => false,
@@ -138,9 +141,11 @@ impl Subject {
         self.stage(state).is_some()
     }
 
-    /// Whether an alert about it would be no false alarm.
+    /// Whether an alert about the subject would be justified. This includes states in which the hub
+    /// cannot tell whether there is a problem.
     pub(crate) fn is_possible(self, state: &State) -> bool {
-        // A backlog is evaluated by the rules of a later time.
+        // Samples that the hub sees only later are evaluated by the rules of that later time, so
+        // the current settings do not count.
         let state = &mut state.clone();
         if !self.is_visible(state) {
             state.settings = Settings::default();
@@ -158,7 +163,7 @@ impl Subject {
                 }
     }
 
-    /// Whether the hub can see how it is now.
+    /// Whether the hub can see the subject's current state.
     pub(crate) fn is_visible(self, state: &State) -> bool {
         let has_samples = state.runs(Component::Broker) && state.runs(Component::Analyzer);
         state.runs(Component::Observer)
@@ -172,7 +177,8 @@ impl Subject {
             }
     }
 
-    /// Whether its alert may wait for a parent, or for a host that has booted.
+    /// Whether the subject's alert may be delayed, because the host that it depends on is offline
+    /// or a host has just booted.
     pub(crate) fn may_wait(self, state: &State) -> bool {
         match self {
             Self::Offline(Host::Pi) => !state.host(Host::Gw).is_online(),
@@ -189,7 +195,7 @@ impl Subject {
         }
     }
 
-    /// How long its problem must last for an alert, by the manual.
+    /// How long the subject's problem must last to raise an alert, according to the manual.
     pub(crate) const fn hold(self) -> u64 {
         match self {
             Self::Cpu(_) | Self::Pings | Self::Job(_) => 5 * MINUTE,
@@ -198,7 +204,7 @@ impl Subject {
         }
     }
 
-    /// How long the hub must see that its problem is over, to end the alert.
+    /// How long the hub must see that the subject's problem is over, before it clears the alert.
     pub(crate) const fn clear_hold(self) -> u64 {
         match self {
             Self::Restart(_) => 7 * MINUTE,

@@ -1,4 +1,5 @@
-//! The problems of one subject in a story, and what the hub can know of them when.
+//! Computes when one subject has a problem in a story, and for how long the hub may believe that it
+//! has one.
 
 use std::ops::Range;
 
@@ -8,7 +9,8 @@ use crate::world::{FIRST_SAMPLE, World};
 
 pub(crate) type Spans = Vec<Range<u64>>;
 
-/// The end of the first time from `from` on in which `spans` hold for `length`.
+/// Returns the first moment at which one of `spans` has lasted for `length`, counting only time
+/// after `from`.
 pub(crate) fn after(spans: &[Range<u64>], from: u64, length: u64) -> Option<u64> {
     spans
         .iter()
@@ -31,11 +33,13 @@ fn length_within(spans: &[Range<u64>], time: &Range<u64>) -> u64 {
 
 #[derive(Debug)]
 pub(crate) struct Truth {
-    /// When it certainly has a problem.
+    /// The spans in which the subject certainly has a problem.
     pub(crate) present: Spans,
-    /// Each problem that it may have, until the hub has seen its end.
+    /// One span for each problem that the subject may have. It lasts until the hub must have seen
+    /// the problem's end.
     pub(crate) problems: Spans,
-    /// The same, joined where they overlap: when the hub may believe in a problem.
+    /// The spans of `problems`, joined where they overlap. In these, the hub may believe that there
+    /// is a problem.
     pub(crate) believed: Spans,
 }
 
@@ -59,7 +63,7 @@ impl Truth {
                 && !subject.is_possible(state)
         });
         let until_noticed = |span: &Range<u64>| {
-            // Gaps in the samples do not count.
+            // Time in which the hub cannot see the subject does not count as calm.
             let is_recent = |other: &&Range<u64>| {
                 other.start <= span.start
                     && length_within(&visible, &(other.end..span.start)) < 20 * MINUTE
@@ -67,7 +71,7 @@ impl Truth {
             let is_flapping = matches!(subject, Subject::Cpu(_) | Subject::Disk(_))
                 && possible.iter().filter(is_recent).count() >= 3;
             let noticed = match subject {
-                // Only its next notification shows that a channel works.
+                // The hub learns that a channel works again only from its next notification.
                 Subject::Channel(_) => None,
                 _ if is_flapping => {
                     after(&visible, span.end, 11 * MINUTE + crate::hub::MAX_INTERVAL)
@@ -87,7 +91,7 @@ impl Truth {
         Self { present: world.spans(|state| subject.is_present(state)), problems, believed }
     }
 
-    /// Since when the hub may have believed in the problem of `time` without a break.
+    /// The start of the span in `believed` that contains `time`, or else `time` itself.
     pub(crate) fn believed_since(&self, time: u64) -> u64 {
         self.believed.iter().find(|span| span.contains(&time)).map_or(time, |span| span.start)
     }
