@@ -1,5 +1,6 @@
-//! What one full measure costs: decoding, classifying and encoding it, beside a bare parse of
-//! the same bytes into `serde_json::Value`. Nanoseconds a message, the best of several rounds.
+//! Measures how long the analyzer takes to decode, classify and encode one full measure. The
+//! baseline parses the same bytes into a `serde_json::Value`. Results are nanoseconds per message,
+//! in the best of several rounds.
 
 #![expect(clippy::print_stdout, reason = "a bench prints its results")]
 
@@ -52,7 +53,7 @@ fn main() {
     );
 }
 
-/// Nanoseconds for one call in the best round: other load on the machine only adds.
+/// Returns the nanoseconds per call in the fastest round, as other load can only add time.
 fn best<T>(mut call: impl FnMut() -> T) -> f64 {
     let round = |_| {
         let start = Instant::now();

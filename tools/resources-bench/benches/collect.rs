@@ -1,5 +1,5 @@
-//! CPU time of one full sample, compared to reading just `/proc/stat` and `/proc/meminfo` in the
-//! same run: `cargo bench --bench collect`.
+//! Measures the CPU time that a tracker needs for one full sample. The baseline reads only
+//! `/proc/stat` and `/proc/meminfo`. Run it with `cargo bench --bench collect`.
 
 use std::fs::File;
 use std::hint::black_box;

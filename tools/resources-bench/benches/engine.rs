@@ -1,5 +1,5 @@
-//! How long the alert engine takes for one analysis of each host of a fleet, on one thread and without
-//! decoding, and how many analyses that is per second.
+//! Measures how many analyses per second the alert engine evaluates on one thread, without
+//! decoding. Each iteration gives it one analysis of every host in a fleet.
 
 use std::time::{Duration, Instant};
 
@@ -11,7 +11,7 @@ const FULL: &[u8] = include_bytes!("../../../resources-core/tests/golden/analysi
 const ALL_RULES: &str = include_str!("../../../resources-observer/tests/all-rules.toml");
 const KEY: &str = "web-1.eu.example.com.analysis";
 
-/// For the case with lists.
+/// A rule for the containers of the benchmark `observe_with_lists`.
 const PATTERN_RULE: &str = "metrics.'container:*:memory'.raise = '2GiB'";
 
 fn engine(criterion: &mut Criterion) {
@@ -24,7 +24,8 @@ fn engine(criterion: &mut Criterion) {
     );
 }
 
-/// Each host sends every second, and its `lists` with each tenth sample.
+/// Benchmarks fleets of several sizes. Each host sends a sample every second, and adds `lists` to
+/// every tenth.
 fn observe(criterion: &mut Criterion, name: &str, rules: &str, lists: &[List]) {
     let mut group = criterion.benchmark_group("engine");
     for hosts in [1, 1_000, 40_000] {

@@ -1,6 +1,9 @@
-//! The cost of telemetry per message: two clock readings, a span, two histograms and two counters.
-//! Without an exporter; with one and a trace that is not sampled; and with a sampled trace, whose
-//! spans are dropped because too many wait. Nanoseconds per message, the best of several rounds.
+//! Measures what telemetry costs per message: two clock readings, a span, two histograms and two
+//! counters.
+//!
+//! There are three cases: no exporter, an exporter with a trace that is not sampled, and an
+//! exporter with a sampled trace, most of whose spans are dropped because the export queue is full.
+//! Results are nanoseconds per message, in the best of several rounds.
 
 #![expect(clippy::print_stdout, reason = "a bench prints its results")]
 
@@ -53,7 +56,7 @@ async fn main() {
     bus.close().await;
 }
 
-/// A received message.
+/// Publishes a measure, and returns it as a subscriber receives it.
 async fn delivery(bus: &Bus) -> Delivery {
     let mut subscription = bus.subscribe(Source::Measures, NonZeroU16::MIN);
     let message = Message {
@@ -66,7 +69,7 @@ async fn delivery(bus: &Bus) -> Delivery {
     subscription.next().await.expect("the bus is open")
 }
 
-/// Nanoseconds one call takes in the best round: what else runs on the machine only adds.
+/// Returns the nanoseconds per call in the fastest round, as other load can only add time.
 fn best<T>(mut call: impl FnMut() -> T) -> f64 {
     let round = |_| {
         let start = Instant::now();

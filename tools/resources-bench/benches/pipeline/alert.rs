@@ -1,8 +1,10 @@
-//! Alerts: the latency from a measure above its limit to the alert and to the web hook, the memory of
-//! the observer while a very large fleet is silent, and the speed of its engine alone.
+//! Runs the benchmark `alert`, which has three parts: the speed of the alert engine alone
+//! (`engine`), the time from a measure above its threshold to the alert and the webhook
+//! (`latency`), and the observer's memory while a very large fleet is offline (`offline`).
 //!
-//! For the latency, every tenth host is alternately above and below its limit, without a hold. Bare is the
-//! forwarder and two readers that each sync a file. Any other work on the machine raises p99 of both.
+//! For the latency, every tenth host is alternately above and below its threshold, with no hold
+//! time. The baseline is the bare forwarder and two readers that each sync a file. Any other load
+//! on the hardware raises the p99 of both.
 
 mod bare;
 mod engine;
@@ -26,19 +28,20 @@ use crate::load::{messages_of, publish_at_once};
 use crate::process::Program;
 use crate::report::Report;
 
-/// Hosts that fall silent and come back.
+/// The number of hosts in the very large fleet.
 const FLEET: usize = 40_000;
 
 /// How long the last alerts may take.
 const LAST_ALERT_TIMEOUT: Duration = Duration::from_secs(30);
 
-/// Alerts the broker delivers ahead.
+/// How many unacknowledged alerts the broker may deliver.
 const PREFETCH: NonZeroU16 = NonZeroU16::MAX;
 
 /// How long to wait for a notification before another alert is raised.
 const WEBHOOK_TIMEOUT: Duration = Duration::from_secs(2);
 
-/// Hosts are silent only after more time than the whole fleet needs to send one sample.
+/// The observer's rules. A host counts as offline only after 30 s, which is longer than the whole
+/// fleet needs to send one sample each.
 const RULES: &str = "[default]\n\
     cpu = { raise = 90, clear = 80, hold = \"0s\", clear_hold = \"0s\" }\n\
     silent = { at_least = \"30s\" }\nflapping = { enabled = false }\n\
@@ -50,8 +53,8 @@ pub(crate) async fn measure(context: &Context, report: &mut Report) -> anyhow::R
     offline::measure(context, report).await
 }
 
-/// An observer with its rules and state in `folder`. Its reaction `hook` calls `hook_url` for the
-/// alerts of `route`.
+/// Starts an observer with its rules and state in `dir`. Its channel `hook` calls `webhook_url` for
+/// the alerts that `route` selects.
 fn observer(
     context: &Context,
     exchange: &str,
@@ -69,8 +72,9 @@ fn observer(
     Program::start("resources-observer", command)
 }
 
-/// Waits until the observer raises alerts and notifies `hook`. Alerts from before the start of its
-/// reactions have no notification, so extra hosts go above their limit until one has.
+/// Waits until the observer raises alerts and notifies `webhook`. An alert that is raised before
+/// the notifier has started causes no notification, so this pushes one extra host after another
+/// above its threshold until a notification arrives.
 async fn wait_for_observer(
     bus: &Bus,
     alerts: &mut Subscription,

@@ -1,4 +1,5 @@
-//! A plain AMQP client, for the bare programs and to prepare the broker.
+//! Talks to RabbitMQ directly, without the product's bus. The baselines use this client, and the
+//! benchmarks prepare and inspect the broker with it.
 
 use std::time::{Duration, Instant};
 
@@ -17,16 +18,16 @@ use tokio::time::timeout_at;
 use crate::broker::Arrival;
 use crate::context::WAIT_TIMEOUT;
 
-/// Messages the broker delivers ahead to a reader, which acknowledges a tenth at a time.
+/// The prefetch of a reader, which acknowledges a tenth of it at a time.
 const READ_AHEAD: u16 = 2000;
 
-/// How often the state of a queue is requested: it has no event.
+/// How often the state of a queue is polled, as the broker sends no event for it.
 const POLL_EVERY: Duration = Duration::from_millis(50);
 
-/// The queues of measures and analyses.
+/// The type of the queues for measures and analyses.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Queues {
-    /// Those the programs declare: a quorum queue and a stream.
+    /// The queues that the programs declare: a quorum queue and a stream.
     Durable,
     /// Transient classic queues under the same names, which keep nothing.
     Transient,
@@ -42,8 +43,8 @@ pub(crate) fn names(exchange: &str) -> anyhow::Result<Names> {
     Names::new(exchange).context("not the name of an exchange")
 }
 
-/// Declares transient queues under the names of the durable ones. Programs use existing queues as they
-/// are.
+/// Declares transient queues under the names of the durable ones. Programs use existing queues as
+/// they are.
 pub(crate) async fn declare_transient(url: &str, exchange: &str) -> anyhow::Result<()> {
     let connection = connect(url).await?;
     let channel = connection.create_channel().await?;
@@ -89,7 +90,8 @@ pub(crate) async fn wait_for_consumer(url: &str, queue: &str) -> anyhow::Result<
     wait_for(url, queue, "no consumer", |_, consumers| consumers > 0).await
 }
 
-/// Waits until `queue` has `count` messages: confirmed messages are counted a moment later.
+/// Waits until `queue` has `count` messages. The broker counts a message a moment after it has
+/// confirmed it.
 pub(crate) async fn wait_for_messages(url: &str, queue: &str, count: usize) -> anyhow::Result<()> {
     wait_for(url, queue, "messages are missing", |messages, _| messages == count).await
 }
@@ -150,7 +152,7 @@ impl Reader {
         Ok(Self { _connection: connection, channel, consumer, newest: 0, unacknowledged: 0 })
     }
 
-    /// The next `count` messages, or fewer after `limit`.
+    /// Returns the next `count` messages, or fewer if `max_wait` passes first.
     pub(crate) async fn take(
         &mut self,
         count: usize,
@@ -165,11 +167,12 @@ impl Reader {
         Ok(arrivals)
     }
 
-    /// The next message. Dropping this future loses none.
+    /// Returns the next message. This is cancel safe: dropping the future loses no message.
     pub(crate) async fn next(&mut self) -> anyhow::Result<Arrival> {
         if self.unacknowledged >= READ_AHEAD / 10 {
             let multiple = BasicAckOptions { multiple: true };
-            // First, as this future may be dropped; the next acknowledgement covers these messages, too.
+            // Reset the count first, as this future may be dropped during the call. The next
+            // acknowledgement then covers these messages too.
             self.unacknowledged = 0;
             self.channel.basic_ack(self.newest, multiple).await?;
         }

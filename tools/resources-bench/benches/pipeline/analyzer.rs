@@ -1,9 +1,11 @@
-//! An analyzer with a full queue: measures per second, CPU per measure, and that none is missing.
+//! Measures how fast an analyzer empties a full queue and how much CPU it needs per measure, and
+//! checks that no measure is lost.
 //!
-//! The bare forwarder has the same confirms, prefetch and window, and the system's allocator. It runs once
-//! with the bodies untouched, for CPU, and once with as many bytes added as the levels take, for the rate.
-//! The time runs from the first to the last analysis: at a reader over RabbitMQ, in the stream over NATS.
-//! The table has the medians of several rounds.
+//! The baseline is a bare forwarder with the same confirms, prefetch and window, and with the
+//! system's allocator. It runs twice: with unchanged bodies to compare CPU, and with as many bytes
+//! added as the levels take to compare the rate. Time is measured from the first to the last
+//! analysis: at a reader over RabbitMQ, and in the stream over NATS. The table has the medians of
+//! several rounds.
 
 use std::time::{Duration, Instant};
 
@@ -26,10 +28,11 @@ const HOSTS: usize = 1000;
 const PREFETCH: &str = "512";
 const WINDOW: &str = "256";
 
-/// Rounds of all programs, one after another: a single round depends on other work on the machine.
+/// The number of rounds, in each of which all programs run in turn. A single round depends too much
+/// on other load.
 const PAIRS: usize = 7;
 
-/// Longest time to empty a queue.
+/// How long a program may take to empty a queue.
 const DRAIN_TIMEOUT: Duration = Duration::from_secs(120);
 
 /// How long the broker needs to write the messages to disk.
@@ -42,16 +45,15 @@ const LAST_ACKNOWLEDGEMENTS: Duration = Duration::from_millis(200);
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Worker {
     Analyzer,
-    /// Publishes each analysis at once.
+    /// An analyzer that publishes each analysis immediately.
     UnbatchedAnalyzer,
-    /// Adds this many bytes to each body.
+    /// The baseline, which adds `added_bytes` to each body.
     BareForwarder {
         added_bytes: usize,
     },
 }
 
 impl Worker {
-    /// Starts it.
     pub(crate) fn start(self, context: &Context, exchange: &str) -> anyhow::Result<Program> {
         match self {
             Self::Analyzer | Self::UnbatchedAnalyzer => {
@@ -79,11 +81,11 @@ struct Drain {
     cpu_microseconds: f64,
 }
 
-/// The targets over one broker, each with its test.
+/// The targets for one kind of broker, each as its text and a function that tests it.
 struct Targets {
-    /// Of the measures per second, and their ratio.
+    /// Tests the measures per second, and their ratio to the baseline.
     rate: (&'static str, fn(f64, f64) -> bool),
-    /// Of the ratio of CPU.
+    /// Tests the ratio of CPU time to the baseline.
     cpu: (&'static str, fn(f64) -> bool),
 }
 
@@ -121,8 +123,8 @@ pub(crate) async fn measure(context: &Context, report: &mut Report) -> anyhow::R
         let (ours, bare): (Vec<_>, Vec<_>) = pairs.iter().copied().unzip();
         (median(&ours), median(&bare), median_ratio(&pairs))
     };
-    // The forwarder that publishes as many bytes shows the cost of the analyzer, the other one the cost
-    // of the levels for all programs.
+    // The forwarder that publishes as many bytes shows the analyzer's own cost. The forwarder with
+    // unchanged bodies also shows what the added levels cost all programs.
     let (ours, bare, ratio) = medians(|drain| drain.per_second, |round| &round.2);
     report.add(Row {
         label: format!("{name}: {count} measures of {} bytes", largest_bytes(&messages)),
@@ -199,7 +201,7 @@ fn all_came(bodies: &[&[u8]], count: usize) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// Many measures at once, while the analyzer waits for them.
+/// Publishes many measures at once to an idle analyzer, and checks that each is analysed once.
 async fn burst(context: &Context, messages: &[Message], report: &mut Report) -> anyhow::Result<()> {
     const BURST: usize = 5_000;
     let (broker, exchange) = (&context.broker, unique_exchange());

@@ -1,4 +1,5 @@
-//! The broker of a measurement, and what the bench asks of both kinds.
+//! Gives the benchmarks one interface to RabbitMQ and NATS, to prepare, inspect and clean up the
+//! queues of an exchange.
 
 use std::time::{Duration, Instant};
 
@@ -27,7 +28,7 @@ pub(crate) enum Reader {
 }
 
 impl Broker {
-    /// A node that its owner keeps running.
+    /// Attaches to a running `node`, and leaves it running when dropped.
     pub(crate) fn of(node: &RabbitMq) -> Self {
         Self::RabbitMq(RabbitMq::attach(node.dir()))
     }
@@ -46,7 +47,7 @@ impl Broker {
         }
     }
 
-    /// For figures that only RabbitMQ has.
+    /// The RabbitMQ node, for benchmarks that cannot run over NATS.
     pub(crate) fn node(&self) -> anyhow::Result<&RabbitMq> {
         match self {
             Self::RabbitMq(node) => Ok(node),
@@ -72,7 +73,7 @@ impl Broker {
         }
     }
 
-    /// Waits until `count` measures wait.
+    /// Waits until `count` measures are queued.
     pub(crate) async fn wait_for_messages(
         &self,
         exchange: &str,
@@ -107,7 +108,7 @@ impl Broker {
 }
 
 impl Reader {
-    /// The first `count` analyses, or fewer after `limit`.
+    /// Returns the first `count` analyses, or fewer if `max_wait` passes first.
     pub(crate) async fn take(
         self,
         count: usize,

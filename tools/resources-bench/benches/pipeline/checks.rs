@@ -1,5 +1,6 @@
-//! What 1,000 checks of HTTPS cost beside blackbox_exporter, whether hanging targets delay others, and how
-//! long a death takes to become a notification.
+//! Runs the benchmark `checks`. It compares the cost of 1,000 HTTPS checks with blackbox_exporter,
+//! tests whether hanging targets delay other checks, and measures the time from an outage to its
+//! notification.
 
 mod outage;
 mod targets;
@@ -41,7 +42,8 @@ pub(crate) async fn measure(context: &Context, report: &mut Report) -> anyhow::R
     Ok(())
 }
 
-/// Ours and blackbox_exporter call the same server at the same time.
+/// Measures CPU and memory while our checker and blackbox_exporter call the same server at the same
+/// time.
 async fn cost(context: &Context, report: &mut Report, periods: u32) -> anyhow::Result<()> {
     let targets = Targets::start().await?;
     let mut checker = checker(context, &targets, |_| false)?;
@@ -71,7 +73,7 @@ async fn cost(context: &Context, report: &mut Report, periods: u32) -> anyhow::R
     let mut programs = [&mut checker, &mut blackbox, &mut with, &mut without];
     let mut cpu = || programs.iter_mut().map(|it| it.cpu()).collect::<anyhow::Result<Vec<_>>>();
     let (mut ticks, mut probes, mut before) = (interval(EVERY / COUNT), JoinSet::new(), Vec::new());
-    // The first period has our first attempts, which are not spread.
+    // Skip the first period, in which the checker's attempts are not yet spread evenly.
     for number in 0..COUNT * (1 + periods) {
         ticks.tick().await;
         if number == COUNT {
@@ -109,7 +111,8 @@ async fn cost(context: &Context, report: &mut Report, periods: u32) -> anyhow::R
     Ok(())
 }
 
-/// By the log of the server, how far the attempts of healthy checks are from their interval.
+/// Measures how late the attempts of healthy checks are while half of the targets hang. The times
+/// come from the server's log.
 async fn punctuality(context: &Context, periods: u32) -> anyhow::Result<Row> {
     let targets = Targets::start().await?;
     let mut checker = checker(context, &targets, |number| number % 2 == 0)?;
@@ -118,7 +121,7 @@ async fn punctuality(context: &Context, periods: u32) -> anyhow::Result<Row> {
     ensure!(count(&targets, ItemState::Failed)? == half, "not all hanging targets count as failed");
     let requests = targets.requests("ours")?;
     ensure!(requests.len() == half, "{} healthy targets were called", requests.len());
-    // The first attempt is ahead of its time.
+    // Skip each check's first attempt, which runs ahead of its schedule.
     let gaps = requests.values().flat_map(|times| times[1..].windows(2));
     let late = Times::of(gaps.map(|pair| (pair[1] - pair[0]).saturating_sub(EVERY)).collect());
     let memory = mebibytes(checker.memory()?.peak_bytes);

@@ -1,7 +1,8 @@
-//! What watching 50 containers of Docker costs: tracker and inspector, `docker stats`, and netdata.
+//! Compares the cost of monitoring 50 Docker containers with our tracker and inspector, with
+//! `docker stats`, and with netdata.
 //!
-//! They take turns on the same containers. Each is charged with what it makes the engine's processes spend
-//! beyond their idle use.
+//! The three take turns on the same containers. Each is also charged with the CPU that it causes in
+//! Docker's own processes, beyond their idle use.
 
 mod peers;
 
@@ -23,7 +24,7 @@ const EXCHANGE: &str = "bench-containers";
 
 const COUNT: usize = 50;
 
-/// The collectors for things that most machines lack.
+/// The collectors for things that most hosts lack.
 const RARE: &str = "btrfs,container,gpu,inspector,raid,smart,ups,zpool";
 
 pub(crate) async fn measure(context: &Context, report: &mut Report) -> anyhow::Result<()> {
@@ -31,7 +32,7 @@ pub(crate) async fn measure(context: &Context, report: &mut Report) -> anyhow::R
         say("  skipped: this needs root, a running Docker, netdata-core and netdata-plugins-bash");
         return Ok(());
     }
-    // Two whole periods of the inspector's poll.
+    // Measure for two whole periods of the inspector's polling.
     let time = Duration::from_secs(context.seconds(120, 5));
     report.add(without_containers(context, time / 2).await?);
 

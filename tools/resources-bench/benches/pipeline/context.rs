@@ -1,4 +1,5 @@
-//! What each measurement needs: the broker, the programs, and its duration.
+//! Provides the [`Context`] that every benchmark needs: its broker, the programs to measure, and
+//! whether this is a quick run.
 
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -15,7 +16,7 @@ use crate::broker::Broker;
 const PROGRAMS: [&str; 5] =
     ["resources-tracker", "resources-analyzer", "resources-observer", "resources-web", "resources"];
 
-/// Longest wait for a condition that should hold at once.
+/// How long to wait for a condition that should hold almost immediately.
 pub(crate) const WAIT_TIMEOUT: Duration = Duration::from_secs(30);
 
 pub(crate) struct Context {
@@ -25,9 +26,9 @@ pub(crate) struct Context {
 }
 
 impl Context {
-    /// Finds the programs, in `folder` or else in the build that has this bench.
+    /// Finds the programs in `dir`, or else in the build that contains this benchmark.
     pub(crate) fn new(broker: Broker, dir: Option<&Path>, quick: bool) -> anyhow::Result<Self> {
-        // This runs as <target>/<profile>/deps/pipeline-…; the programs are two folders up.
+        // This executable is <target>/<profile>/deps/pipeline-…, and the programs are in <profile>.
         let own = std::env::current_exe()?;
         let programs =
             dir.or(own.ancestors().nth(2)).context("this program has no folder")?.to_owned();
@@ -41,19 +42,19 @@ impl Context {
         Ok(Self { broker, quick, programs })
     }
 
-    /// The same with another broker.
+    /// A copy of this context with another broker.
     pub(crate) fn at(&self, broker: Broker) -> Self {
         Self { broker, quick: self.quick, programs: self.programs.clone() }
     }
 
-    /// One of the programs, with the broker of the bench and only warnings in its log.
+    /// A command that starts the program `name` with this context's broker, and logs only warnings.
     pub(crate) fn program(&self, name: &str, exchange: &str) -> Command {
         let mut command = Command::new(self.programs.join(name));
         self.configure(&mut command, exchange);
         command
     }
 
-    /// Sets the environment, without the settings of the caller.
+    /// Sets the environment of `command`, and removes the caller's `RESOURCES_` variables from it.
     fn configure(&self, command: &mut Command, exchange: &str) {
         for (name, _) in std::env::vars_os() {
             if name.to_string_lossy().starts_with("RESOURCES_") {
@@ -66,7 +67,7 @@ impl Context {
             .env("RESOURCES_LOG", "warn");
     }
 
-    /// This program in the role of a bare program.
+    /// A command that starts this executable again as a baseline; see [`crate::role`].
     pub(crate) fn role(&self, arguments: &[&str]) -> anyhow::Result<Command> {
         let mut command = Command::new(std::env::current_exe()?);
         command.args(arguments);
@@ -83,7 +84,7 @@ impl Context {
         if self.quick { quick } else { full }
     }
 
-    /// A bus to the broker over `exchange`, up and with its topology declared.
+    /// Opens a bus on `exchange`, and waits until it is connected and has declared its topology.
     pub(crate) async fn bus(&self, exchange: &str) -> anyhow::Result<Bus> {
         let bus = open_bus(&self.broker.url(), exchange);
         let _publisher = bus.publisher();

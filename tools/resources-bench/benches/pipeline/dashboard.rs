@@ -1,9 +1,11 @@
-//! The page in a browser, with a thousand hosts through the whole pipeline and with ten thousand.
+//! Measures the dashboard in a browser: with a thousand hosts through the whole pipeline, and with
+//! ten thousand hosts.
 //!
-//! From sample to pixel: the CPU of eight more hosts encodes the number of the sample, and the time runs to
-//! the frame after it is in the table. Coalescing runs from a bare consumer of the stream to the page. Long
-//! tasks count by their CPU time, as the programs share the machine. The heap is read after a garbage
-//! collection; the table has the means of the first and the last fifth of the time.
+//! For the time from sample to pixel, eight extra hosts encode each sample's number in their CPU
+//! usage. The time runs until the first frame after that value is in the table. The part of it
+//! called coalescing runs from a bare consumer of the stream to the dashboard. Long tasks are
+//! counted by their CPU time, as the programs share the hardware. The heap is read after a garbage
+//! collection, and the table has its means over the first and the last fifth of the run.
 
 mod browser;
 mod fleet;
@@ -17,19 +19,19 @@ use crate::context::Context;
 use crate::report::{Report, say};
 use browser::Browser;
 
-/// A thousand hosts: first paint, and from sample to pixel.
+/// Measures the first paint, and the time from sample to pixel, with a thousand hosts.
 pub(crate) async fn measure(context: &Context, report: &mut Report) -> anyhow::Result<()> {
     let Some(browser) = browser() else { return Ok(()) };
     thousand::measure(context, &browser, report).await
 }
 
-/// Ten thousand hosts: bytes on the wire, and the main thread of the page.
+/// Measures the bytes on the wire, and the load of the main thread, with ten thousand hosts.
 pub(crate) async fn measure_large(context: &Context, report: &mut Report) -> anyhow::Result<()> {
     let Some(browser) = browser() else { return Ok(()) };
     ten_thousand::measure(context, &browser, report).await
 }
 
-/// Ten thousand hosts for ten minutes: the page's memory.
+/// Measures the dashboard's memory over ten minutes, with ten thousand hosts.
 pub(crate) async fn measure_memory(context: &Context, report: &mut Report) -> anyhow::Result<()> {
     let Some(browser) = browser() else { return Ok(()) };
     ten_thousand::memory(context, &browser, report).await

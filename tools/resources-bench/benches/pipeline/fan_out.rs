@@ -1,7 +1,8 @@
-//! Many browsers at a time: whether all updates arrive, how old they are, and their cost.
+//! Measures the web server with many browsers at once: whether all updates arrive, how old they
+//! are, and what they cost.
 //!
-//! CPU is that of the whole server, for each text and client. Age runs from publishing to receipt. Of
-//! three rounds, the table has the one with the middle ratio.
+//! CPU is that of the whole server, per text message and client. The age of an update runs from
+//! publishing to receipt. The table shows the round with the median ratio of three.
 
 mod client_pool;
 
@@ -25,19 +26,19 @@ use crate::statistics::{Times, number};
 use crate::web_server::WebServer;
 use client_pool::{ClientPool, Frames};
 
-/// Hosts, each at one analysis a second.
+/// The number of hosts. Each sends one analysis per second.
 const HOSTS: usize = 200;
 const PER_SECOND: u32 = 200;
 
-/// The largest number of clients has targets for the age in milliseconds and for the CPU.
+/// The largest number of clients. Only its row has targets for the age and the CPU.
 const MANY: usize = 1000;
 const MANY_WORST_TARGET_MS: f64 = 1000.0;
 const MANY_RATIO_TARGET: f64 = 1.5;
 
-/// Rounds of both servers, one after the other.
+/// The number of rounds, in each of which our server and the baseline run in turn.
 const PAIRS: usize = 3;
 
-/// Files a process has open besides its WebSockets, at most.
+/// An upper bound on the files that a process has open besides its WebSockets.
 const OTHER_FILES: usize = 100;
 
 /// The updates that all clients received.
@@ -49,7 +50,7 @@ struct Round {
     sent: Sent,
 }
 
-/// The texts a server sent to all its clients.
+/// The text messages that a server sent to all its clients, and their cost.
 #[derive(Debug, Clone, Copy)]
 struct Sent {
     clients: usize,
@@ -69,7 +70,7 @@ impl Sent {
         self.cpu.as_secs_f64() * 1e6 / number(self.texts)
     }
 
-    /// From one text to the next.
+    /// The time between two text messages to one client.
     fn period(&self) -> Duration {
         self.time.mul_f64(number(self.clients) / number(self.texts))
     }
@@ -108,7 +109,8 @@ pub(crate) async fn measure(context: &Context, report: &mut Report) -> anyhow::R
     Ok(())
 }
 
-/// The cost of the round with the middle ratio, and the ages of all rounds.
+/// Builds the row from the cost of the round with the median ratio, and the worst age of all
+/// rounds.
 fn row(clients: usize, mut rounds: Vec<(Round, Sent)>) -> anyhow::Result<Row> {
     let ratio = |ours: &Round, bare: &Sent| ours.sent.cpu_per_text() / bare.cpu_per_text();
     rounds.sort_by(|a, b| ratio(&a.0, &a.1).total_cmp(&ratio(&b.0, &b.1)));
@@ -175,7 +177,8 @@ async fn through_web(
     })
 }
 
-/// A bare server that sends texts of the same size, as often, to as many clients, for as long.
+/// Runs the baseline: a bare server that sends as many text messages of the same size to as many
+/// clients as in `like`.
 async fn broadcast(context: &Context, like: &Sent) -> anyhow::Result<Sent> {
     let (bytes, every_us) = (like.mean_bytes.to_string(), like.period().as_micros().to_string());
     let arguments = ["broadcast", "--bytes", &bytes, "--every-us", &every_us];
@@ -184,13 +187,13 @@ async fn broadcast(context: &Context, like: &Sent) -> anyhow::Result<Sent> {
     let mut output = BufReader::new(server.output()?);
     timeout(WAIT_TIMEOUT, output.read_line(&mut line)).await.context("no bare server")??;
     let address: SocketAddr = line.trim().parse().context("the bare server's address")?;
-    // Its texts have no update, so its clients read until the limit.
+    // The baseline's messages contain no updates, so its clients read until they are stopped.
     let frames = Arc::new(Frames::without_updates());
     let pool = ClientPool::connect(address, like.clients, usize::MAX, &frames).await?;
     let meter = Meter::start(&mut server, &frames)?;
     tokio::time::sleep(like.time).await;
     let sent = meter.stop(&mut server, &frames, like.clients)?;
-    // Fails when a client was disconnected.
+    // This fails if a client was disconnected.
     pool.seen(Duration::ZERO).await?;
     Ok(sent)
 }

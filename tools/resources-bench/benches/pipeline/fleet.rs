@@ -1,12 +1,15 @@
-//! What a whole installation costs: beside Prometheus, as its fleet grows, and on a cluster.
+//! Measures what a whole hub costs: compared with Prometheus, as its fleet grows, and on a RabbitMQ
+//! cluster.
 //!
-//! "Spread" and "aligned" are `resources simulate` over one connection. Real trackers have a connection
-//! each, without TLS and processes. A hub keeps up when history has every sample of the checked hosts,
-//! and history, observer and page are at most 5 s later than the senders promise. The page's age is that
-//! of a host's newest sample: p99 of the hosts at the worst moment.
+//! "Spread" and "aligned" fleets are `resources simulate` over one connection. Real trackers have a
+//! connection each, use no TLS and report no processes. A hub keeps up when history has every
+//! sample of the checked hosts, and history, observer and dashboard lag by at most 5 s more than
+//! the time between two messages of a host. The dashboard's lag is the age of each host's newest
+//! sample: the p99 over all hosts, at the worst moment.
 //!
-//! On the cluster, bare is the forwarder with two consumers that drop each message. It does not batch,
-//! so the ratio can be below 1. A partition is an exchange with its own services, on another node.
+//! On the cluster, the baseline is the bare forwarder with two consumers that drop each message. It
+//! does not batch, so the ratio can be below 1. A partition is an exchange with its own services,
+//! on another node.
 
 mod cost;
 mod dashboard_age;
@@ -29,7 +32,7 @@ use crate::broker::Broker;
 use crate::context::Context;
 use crate::report::{Report, Row};
 
-/// The rows of the table.
+/// The default rows of the table.
 const ROWS: [&str; 7] = [
     "rabbitmq-1000-1s",
     "rabbitmq-1000-5s",
@@ -40,13 +43,14 @@ const ROWS: [&str; 7] = [
     "rabbitmq-10000-10s",
 ];
 
-/// Fleets up to this size are compared with Prometheus, and like it they have no open page.
+/// Fleets up to this size are compared with Prometheus. For a fair comparison they have no open
+/// dashboard.
 const COMPARED_HOSTS: usize = 1_000;
 
 /// Fleets from this size on are measured for longer, and their memory is shown.
 const LARGE_HOSTS: usize = 10_000;
 
-/// The options of the figure `fleet`.
+/// The options of the benchmark `fleet`.
 #[derive(Debug, clap::Args)]
 #[command(next_help_heading = "Fleet")]
 pub(crate) struct FleetArgs {
@@ -63,7 +67,7 @@ pub(crate) struct FleetArgs {
     warm_up: Option<u64>,
 }
 
-/// One broker, and hosts that sample every second.
+/// Measures each row with a single broker and hosts that sample every second.
 pub(crate) async fn measure(
     context: &Context,
     args: &FleetArgs,
@@ -84,7 +88,8 @@ pub(crate) async fn measure(
             let label = format!("the same: resident memory after {seconds} s");
             report.add(Row { label, ours: cost.describe_memory(), ..Row::default() });
         }
-        // Older builds send each second, and over NATS other processes disturb the least.
+        // Compare with an older build only here: older builds send every second, and over NATS
+        // other processes disturb the measurement least.
         if let (Some(dir), Transport::Nats, 1) = (&args.before, spec.transport, plan.send_seconds) {
             drop(nodes);
             report
@@ -113,7 +118,7 @@ fn plan(context: &Context, spec: &RowSpec, warm_up_seconds: Option<u64>) -> Plan
         partitions: 1,
         has_open_dashboard: hosts > COMPARED_HOSTS,
         warm_up_seconds: warm_up_seconds.unwrap_or(usual_warm_up_seconds).max(send_seconds),
-        // Each host sends equally often in it, whenever it begins.
+        // A whole number of periods, so that each host sends equally often, whenever it begins.
         seconds: seconds.next_multiple_of(send_seconds),
     }
 }
@@ -121,7 +126,7 @@ fn plan(context: &Context, spec: &RowSpec, warm_up_seconds: Option<u64>) -> Plan
 async fn broker(context: &Context, spec: &RowSpec) -> anyhow::Result<Broker> {
     Ok(match (spec.transport, spec.hosts) {
         (Transport::Nats, _) => Broker::Nats(spawn_blocking(Nats::start).await?),
-        // A new node, without the memory of the rows before.
+        // Start a new node, so that its memory does not include that of earlier rows.
         (_, LARGE_HOSTS..) => Broker::RabbitMq(spawn_blocking(RabbitMq::start).await?),
         _ => Broker::of(context.broker.node()?),
     })
@@ -147,7 +152,8 @@ fn row(spec: &RowSpec, cost: &Cost, scraping: Option<&Scraping>) -> Row {
     }
 }
 
-/// The web server's CPU in `cost`, beside that of the programs in `folder` with the same fleet.
+/// Runs the same fleet with the programs in `dir`, and compares the CPU of their web server with
+/// that in `cost`.
 async fn compare_web_cpu(context: Context, dir: &Path, cost: &Cost) -> anyhow::Result<Row> {
     let nodes = [Context::new(context.broker, Some(dir), context.quick)?];
     let older = installation::run(&nodes, &cost.plan, Pipeline::Programs).await?;
@@ -162,11 +168,12 @@ async fn compare_web_cpu(context: Context, dir: &Path, cost: &Cost) -> anyhow::R
     })
 }
 
-/// Three nodes, and the same 50,000 hosts in one queue and stream, and in three.
+/// Measures a cluster of three nodes with 1,000 hosts, and with 50,000 hosts in one partition and
+/// in three.
 pub(crate) async fn measure_cluster(context: &Context, report: &mut Report) -> anyhow::Result<()> {
     let cluster = spawn_blocking(|| RabbitMq::start_cluster(3)).await?;
     let nodes: Vec<_> = cluster.iter().map(|node| context.at(Broker::of(node))).collect();
-    // Always 1,000 measures per second: the nodes share this machine.
+    // Every plan has 1,000 measures per second, as the nodes share the same hardware.
     for (hosts, interval_seconds, partitions) in [(1_000, 1, 1), (50_000, 50, 1), (50_000, 50, 3)] {
         let plan = Plan {
             hosts,

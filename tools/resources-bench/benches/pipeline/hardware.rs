@@ -1,10 +1,10 @@
-//! Describes the machine and the versions of the measurements.
+//! Describes the hardware and the software versions of a run, for the top of the results page.
 
 use std::process::Command;
 
 use resources_core::test_support::RabbitMq;
 
-/// Machine, versions and how to measure again, as a list in Markdown.
+/// Returns a Markdown list with the hardware, the versions, and the command that measures again.
 pub(crate) fn describe(broker: &RabbitMq) -> String {
     let mut lines = vec![
         format!(

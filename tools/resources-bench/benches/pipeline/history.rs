@@ -1,7 +1,9 @@
-//! What history costs, on the recorded samples of a real machine: room, CPU, and the time of a chart.
+//! Measures what history costs with the recorded samples of a real host: disk space, CPU, and the
+//! time to load a chart.
 //!
-//! `recording` says how a short recording becomes weeks of samples. `model` stores them for one host
-//! with the web server's own code, and `copies` makes a fleet of that host.
+//! `recording` turns a short recording into weeks of samples. `model` stores them for one host with
+//! the web server's own code, and `copies` makes a fleet of that host. `size`, `write` and `query`
+//! then measure.
 
 mod copies;
 mod model;
@@ -23,17 +25,17 @@ use crate::report::{self, Report};
 /// An hour in the middle of a block of each tier, where packing has its average cost.
 const MIDDLE_HOUR_S: u64 = 2_900 * model::WEEK_S + 91 * model::HOUR_S;
 
-/// The options of the figures `history` and `query`.
+/// The options of the benchmarks `history` and `query`.
 #[derive(Debug, clap::Args)]
 #[command(next_help_heading = "History")]
 pub(crate) struct HistoryArgs {
-    /// The output of `resources listen '#.analysis'`, best an hour or more of a busy machine.
+    /// The output of `resources listen '#.analysis'`, ideally an hour or more of a busy host.
     #[arg(long, value_name = "FILE")]
     recording: Option<PathBuf>,
 }
 
 impl HistoryArgs {
-    /// `None`, after a hint, when no recording is named.
+    /// Reads the recording. Without `--recording`, prints how to make one and returns `None`.
     fn recording(&self) -> anyhow::Result<Option<Recording>> {
         if self.recording.is_none() {
             report::say(
@@ -45,7 +47,7 @@ impl HistoryArgs {
     }
 }
 
-/// The size of a host, and the CPU that writing and packing take.
+/// Measures the disk space of one host, and the CPU that writing and packing take.
 pub(crate) fn measure(
     context: &Context,
     args: &HistoryArgs,
@@ -61,7 +63,7 @@ pub(crate) fn measure(
     })
 }
 
-/// The time of charts.
+/// Measures how long charts take to load.
 pub(crate) async fn measure_queries(
     context: &Context,
     args: &HistoryArgs,

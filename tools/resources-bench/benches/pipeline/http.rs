@@ -1,4 +1,4 @@
-//! A small HTTP client for the servers that the bench has started.
+//! Implements a minimal HTTP client for the servers that the benchmarks start.
 
 use std::net::{Ipv4Addr, SocketAddr, TcpListener};
 use std::time::{Duration, Instant};
@@ -11,20 +11,21 @@ use tokio::time::{sleep, timeout};
 
 use crate::context::WAIT_TIMEOUT;
 
-/// How often the readiness of a server is requested: it has no event.
+/// How often a starting server is polled, as it sends no event when it is ready.
 const POLL_EVERY: Duration = Duration::from_millis(50);
 
-/// An address that was free a moment ago: servers show their own choice only in their logs.
+/// Returns an address that was free a moment ago. With port 0, a server would reveal its address
+/// only in its log.
 pub(crate) fn free_address() -> anyhow::Result<SocketAddr> {
     Ok(TcpListener::bind((Ipv4Addr::LOCALHOST, 0))?.local_addr()?)
 }
 
-/// The body of the answer; an error unless its status is 200.
+/// Returns the body of the response. Fails unless the status is 200.
 pub(crate) async fn get(address: SocketAddr, path: &str) -> anyhow::Result<String> {
     Ok(String::from_utf8(request(address, path, "identity").await?)?)
 }
 
-/// The body as a browser gets it.
+/// Returns the body compressed with gzip, as a browser receives it.
 pub(crate) async fn get_compressed(address: SocketAddr, path: &str) -> anyhow::Result<Vec<u8>> {
     request(address, path, "gzip").await
 }
@@ -33,7 +34,7 @@ async fn request(address: SocketAddr, path: &str, encoding: &str) -> anyhow::Res
     const END_OF_HEAD: &[u8] = b"\r\n\r\n";
     let request = async {
         let mut tcp = TcpStream::connect(address).await?;
-        // An answer in HTTP/1.0 has no chunks.
+        // An HTTP/1.0 response is never chunked.
         let head = format!(
             "GET {path} HTTP/1.0\r\nHost: {address}\r\nAccept-Encoding: {encoding}\r\n\r\n"
         );

@@ -1,7 +1,8 @@
-//! From the call that publishes a measure to its arrival at the other end: through analyzer and
-//! web server to a WebSocket, and through a bare forwarder to a bare consumer.
+//! Measures the time from publishing a measure until a WebSocket client has it, through the
+//! analyzer and the web server. The baseline is a bare forwarder with a bare consumer.
 //!
-//! Full measures of 1,000 hosts are published evenly. The table has the medians of several rounds.
+//! Full measures of 1,000 hosts are published at an even rate. The table has the medians of several
+//! rounds.
 
 use std::time::{Duration, Instant};
 
@@ -35,7 +36,7 @@ struct Latency {
 struct Load<'a> {
     messages: &'a [Message],
     per_second: u32,
-    /// The first messages, which are not counted.
+    /// The number of leading messages that are not counted.
     warm_up: usize,
 }
 
@@ -150,7 +151,7 @@ impl Load<'_> {
         Duration::from_secs(1) * (count / self.per_second) + LAST_MESSAGE_TIMEOUT
     }
 
-    /// From sending each message to its first arrival.
+    /// Computes the percentiles of the time from sending each message to its first arrival.
     fn latency(&self, sent: &[Instant], arrivals: &[(Instant, usize)]) -> anyhow::Result<Latency> {
         let mut arrived = vec![None; sent.len()];
         for (at, number) in arrivals {

@@ -1,4 +1,7 @@
 //! Creates the messages of a measurement in advance, and publishes them.
+//!
+//! Each message has a number, its index, which a receiver can compute from the message's host and
+//! its sequence or time. That is how arrivals are matched with what was sent.
 
 use std::time::{Duration, Instant};
 
@@ -14,10 +17,11 @@ use resources_core::test_support::full_measure;
 use serde::Deserialize;
 use tokio::time::MissedTickBehavior;
 
-/// Unconfirmed messages while all are published at once; the window of the publisher is smaller.
+/// The maximum number of concurrent calls in [`publish_at_once`]. The publisher's window is
+/// smaller, and so sets the pace.
 const AT_ONCE: usize = 1024;
 
-/// As with a tracker, one sample in this many has the system.
+/// As with a real tracker, only one sample in this many has the system description and labels.
 const SYSTEM_EVERY: usize = 60;
 
 /// The names of the hosts are this prefix and a number.
@@ -26,12 +30,12 @@ pub(crate) const HOST_PREFIX: &str = "bench-";
 /// Time between two samples of one host, by its clock.
 const INTERVAL_MS: u64 = 1_000;
 
-/// `count` messages of `kind`, of `hosts` hosts in rotation. The number of a message is its index.
+/// Creates `count` messages of `kind`, from `hosts` hosts in rotation.
 pub(crate) fn messages(kind: Kind, hosts: usize, count: usize) -> anyhow::Result<Vec<Message>> {
     messages_of(kind, hosts, count, |_, _| {})
 }
 
-/// The same, after `change` has changed the measure of each number.
+/// Like [`messages`], but calls `change` with the number and the measure of each message.
 pub(crate) fn messages_of(
     kind: Kind,
     hosts: usize,
@@ -79,7 +83,8 @@ fn host_number(host: &str) -> anyhow::Result<usize> {
     Ok(host.strip_prefix(HOST_PREFIX).context("not a host of this bench")?.parse()?)
 }
 
-/// Finds the number of a message by its host and the time of its sample, which a page receives.
+/// Finds the number of a message from its host and its sample's time, which is what a dashboard
+/// receives.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Numbers {
     begun_ms: u64,
@@ -87,7 +92,7 @@ pub(crate) struct Numbers {
 }
 
 impl Numbers {
-    /// The numbers of `messages` of `hosts` hosts.
+    /// For `messages`, which come from `hosts` hosts in rotation.
     pub(crate) fn of(messages: &[Message], hosts: usize) -> anyhow::Result<Self> {
         let begun_ms = messages.first().context("no messages")?.timestamp_ms;
         Ok(Self { begun_ms, hosts })
@@ -101,7 +106,7 @@ impl Numbers {
     }
 }
 
-/// Publishes all as fast as the broker confirms them.
+/// Publishes all `messages` as fast as the broker confirms them.
 pub(crate) async fn publish_at_once(
     publisher: &Publisher,
     messages: &[Message],

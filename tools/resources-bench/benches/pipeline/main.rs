@@ -1,7 +1,8 @@
-//! Measures the whole pipeline. Each figure is compared with a baseline in the same run: mostly a
-//! bare program that does only the necessary work on the same broker.
+//! Benchmarks the whole pipeline. Each result is compared with a baseline in the same run, which is
+//! mostly a bare program that does only the necessary work on the same broker.
 //!
-//! `make bench` builds the programs and runs this; `-- --help` lists the options.
+//! `make bench` builds the programs and runs this; `-- --help` lists the options. The crate's
+//! README is a guide.
 
 mod alert;
 mod amqp;
@@ -42,8 +43,8 @@ use crate::history::HistoryArgs;
 use crate::report::Report;
 use crate::role::Role;
 
-/// Measures the programs of this workspace, in their release build, over brokers of its own, and
-/// prints Markdown tables of the figures and their targets.
+/// Measures the release build of this workspace's programs over brokers that it starts itself, and
+/// prints Markdown tables of the results and their targets.
 ///
 /// A missed target is shown as missed; the exit code is 1 only when a measurement failed.
 #[derive(Debug, Parser)]
@@ -61,7 +62,7 @@ struct Args {
     #[arg(long, conflicts_with = "write")]
     quick: bool,
 
-    /// Measure the programs in this folder [default: those of this build].
+    /// Measure the programs in this directory [default: those of this build].
     #[arg(long, value_name = "DIR")]
     programs: Option<PathBuf>,
 
@@ -93,7 +94,7 @@ enum Benchmark {
     Nats,
     /// From a sample to the browser.
     Latency,
-    /// From a measure above its limit to the alert, and a large fleet that becomes silent.
+    /// From a measure above its threshold to the alert, and a large fleet that goes offline.
     Alert,
     /// A whole installation on both brokers, beside Prometheus.
     Fleet,
@@ -101,13 +102,13 @@ enum Benchmark {
     Cluster,
     /// Many browsers at a time.
     FanOut,
-    /// A thousand hosts on one page.
+    /// A thousand hosts in the dashboard.
     #[value(name = "page")]
     Dashboard,
-    /// Ten thousand hosts on one page.
+    /// Ten thousand hosts in the dashboard.
     #[value(name = "large-page")]
     LargeDashboard,
-    /// The page's memory over ten minutes.
+    /// The dashboard's memory over ten minutes.
     Memory,
     /// The size of a host in history, and the CPU of writing it.
     History,
@@ -138,7 +139,7 @@ fn main() -> ExitCode {
 }
 
 fn measure(args: &Args) -> anyhow::Result<()> {
-    // Started for the first figure that needs it.
+    // RabbitMQ is started for the first benchmark that needs it.
     let node: LazyCell<RabbitMq> = LazyCell::new(RabbitMq::start);
     // Two threads, so that publishing does not wait for receiving.
     let runtime =

@@ -1,4 +1,5 @@
-//! A plain NATS client, for the bare forwarder and to prepare the server.
+//! Talks to NATS directly, without the product's bus. The bare forwarder uses this client, and the
+//! benchmarks prepare and inspect the server with it.
 
 use std::num::NonZeroU16;
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
@@ -17,10 +18,10 @@ use crate::context::WAIT_TIMEOUT;
 /// The consumer of measures that analyzers share.
 const ANALYZERS: &str = "analyzers";
 
-/// Messages that a reader requests at a time.
+/// How many messages a reader requests at a time.
 const READ_AHEAD: usize = 2000;
 
-/// How often the state of a stream is requested: it has no event.
+/// How often the state of a stream is polled, as the server sends no event for it.
 const POLL_EVERY: Duration = Duration::from_millis(50);
 
 /// The subject at which measures are requested.
@@ -28,7 +29,8 @@ pub(crate) fn next_measures(exchange: &str) -> String {
     format!("$JS.API.CONSUMER.MSG.NEXT.{exchange}_measures.{ANALYZERS}")
 }
 
-/// Lets a bus create the consumer of measures, so that a bare forwarder gets the analyzer's.
+/// Lets a bus create the consumer of measures, so that the bare forwarder uses the same consumer as
+/// an analyzer.
 pub(crate) async fn declare_consumer(url: &str, exchange: &str) -> anyhow::Result<()> {
     let bus = open_bus(url, exchange);
     let _measures = bus.subscribe(Source::Measures, NonZeroU16::MIN);
@@ -59,7 +61,7 @@ pub(crate) async fn wait_for_messages(
     Ok(())
 }
 
-/// Deletes the streams of `exchange`, which reserve room on the disk.
+/// Deletes the streams of `exchange`, which reserve disk space.
 pub(crate) async fn remove(url: &str, exchange: &str) -> anyhow::Result<()> {
     let client = async_nats::connect(url).await?;
     let list = call(&client, "STREAM.NAMES", &json!({})).await?;
@@ -70,12 +72,12 @@ pub(crate) async fn remove(url: &str, exchange: &str) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// Reads a stream of analyses when it is complete, so that it takes no CPU from a measurement. A
-/// message has arrived when the server stored it.
+/// Reads a stream of analyses only once it is complete, so that reading takes no CPU from the
+/// measurement. A message's time of arrival is when the server stored it.
 pub(crate) struct Reader {
     client: Client,
     stream: String,
-    /// One moment by the clock of the bench and by that of the server.
+    /// The same moment on the monotonic clock and on the wall clock, to convert the server's times.
     opened: (Instant, SystemTime),
 }
 
@@ -85,7 +87,7 @@ impl Reader {
         Ok(Self { client, stream, opened: (Instant::now(), SystemTime::now()) })
     }
 
-    /// All messages, once there are `count` or after `limit`.
+    /// Returns all messages, once there are `count` or `max_wait` has passed.
     pub(crate) async fn take(
         &self,
         count: usize,
@@ -114,7 +116,8 @@ impl Reader {
         Ok(arrivals)
     }
 
-    /// The subject of a message's acknowledgement ends with its time and the number of those left.
+    /// When the server stored `message`. The message's reply subject ends with that time and the
+    /// number of pending messages.
     fn stored_at(&self, message: &Message) -> Option<Instant> {
         let nanoseconds = message.reply.as_ref()?.rsplit('.').nth(1)?.parse().ok()?;
         let stored = UNIX_EPOCH + Duration::from_nanos(nanoseconds);
@@ -122,7 +125,7 @@ impl Reader {
     }
 }
 
-/// Messages in `stream`, once there are `count` or after `limit`.
+/// Returns the number of messages in `stream`, once there are `count` or `max_wait` has passed.
 async fn stored(
     client: &Client,
     stream: &str,
@@ -132,8 +135,8 @@ async fn stored(
     wait_for(client, &format!("STREAM.INFO.{stream}"), "/state/messages", count, max_wait).await
 }
 
-/// The number at `pointer` in the answer to `request`, once it reaches `wanted` or after `limit`. It
-/// is 0 while the stream or consumer does not exist.
+/// Returns the number at `pointer` in the reply to `request`, once it reaches `wanted` or
+/// `max_wait` has passed. The number is 0 while the stream or consumer does not exist.
 async fn wait_for(
     client: &Client,
     request: &str,
@@ -152,7 +155,7 @@ async fn wait_for(
     }
 }
 
-/// A request to JetStream that must succeed.
+/// Sends a request to JetStream, and fails if the reply is an error.
 async fn call(client: &Client, request: &str, body: &Value) -> anyhow::Result<Value> {
     let reply = send_request(client, request, body.to_string()).await?;
     ensure!(reply["error"].is_null(), "{request}: {}", reply["error"]);

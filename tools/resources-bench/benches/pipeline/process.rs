@@ -1,4 +1,5 @@
-//! A program under measurement, with its CPU time and memory.
+//! Starts and stops the programs under measurement, and reads their CPU time and memory from
+//! `/proc`.
 
 use std::collections::HashMap;
 use std::path::PathBuf;
@@ -12,7 +13,7 @@ use tokio::time::timeout;
 /// How long a program may take to end after a signal.
 const EXIT_TIMEOUT: Duration = Duration::from_secs(15);
 
-/// A running program. Dropping it kills it.
+/// A running program, which is killed when this is dropped.
 pub(crate) struct Program {
     name: String,
     child: Child,
@@ -22,7 +23,7 @@ pub(crate) struct Program {
 /// Reads CPU time and memory of any process.
 pub(crate) struct Process {
     id: u32,
-    /// CPU time of all threads seen so far, by id: those that ended count, too.
+    /// The CPU time of each thread seen so far, by id, so that threads that have ended still count.
     threads_ns: HashMap<u32, u64>,
 }
 
@@ -46,7 +47,7 @@ impl Program {
         Ok(Self { name: name.to_owned(), child, process: Process::new(id) })
     }
 
-    /// Its standard output. Can be taken once.
+    /// Takes the program's standard output. This works only once.
     pub(crate) fn output(&mut self) -> anyhow::Result<ChildStdout> {
         self.child.stdout.take().context("its output was taken before")
     }
@@ -65,7 +66,7 @@ impl Program {
         self.process.memory()
     }
 
-    /// Asks it to end and waits; an error when it fails.
+    /// Sends SIGTERM and waits for the program to end. Fails unless it exits successfully.
     pub(crate) async fn end(mut self) -> anyhow::Result<()> {
         self.must_run()?;
         let killed = Command::new("kill").arg(self.id().to_string()).status().await?;
@@ -77,7 +78,7 @@ impl Program {
         Ok(())
     }
 
-    /// Waits until it ends by itself.
+    /// Waits until the program ends by itself.
     pub(crate) async fn wait(mut self, max_wait: Duration) -> anyhow::Result<ExitStatus> {
         let ended = timeout(max_wait, self.child.wait()).await;
         Ok(ended.with_context(|| format!("{} did not end within {max_wait:?}", self.name))??)
@@ -112,7 +113,8 @@ impl Process {
         Ok(Duration::from_nanos(self.threads_ns.values().sum()))
     }
 
-    /// CPU time so far, with all of the threads that have ended, but only in steps of 10 ms.
+    /// The CPU time so far. Unlike [`Self::cpu`], it includes every thread that has ended, but has
+    /// a resolution of only 10 ms.
     pub(crate) fn lifetime_cpu(&self) -> anyhow::Result<Duration> {
         let text = std::fs::read_to_string(self.file("stat"))?;
         let (_, fields) = text.rsplit_once(") ").context("stat has no name")?;

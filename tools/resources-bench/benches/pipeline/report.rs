@@ -1,14 +1,17 @@
-//! The tables of figures, on standard output and in `docs/internals/benchmarks.md`.
+//! Collects the results as Markdown tables, prints them, and writes them into
+//! `docs/internals/benchmarks.md`.
 
 use std::io::Write as _;
 use std::path::PathBuf;
 
 use anyhow::Context as _;
 
-/// The document, with placeholders for `{machine}` and for each part, such as `{tracker}`.
+/// The template of the document. It has a placeholder `{machine}`, and one for each benchmark, such
+/// as `{tracker}`.
 const TEMPLATE: &str = include_str!("benchmarks.md");
 
-/// Follows each table in the document. A comment with the name of the part precedes it.
+/// Marks the end of each table in the document. A comment with the benchmark's name marks its
+/// start.
 const END: &str = "<!-- end -->";
 
 #[derive(Debug, Default)]
@@ -16,30 +19,30 @@ pub(crate) struct Report {
     parts: Vec<Part>,
 }
 
-/// The figures of one table.
+/// The table of one benchmark.
 #[derive(Debug)]
 struct Part {
     name: String,
     rows: Vec<Row>,
 }
 
-/// One figure.
+/// One result in a table.
 #[derive(Debug, Default)]
 pub(crate) struct Row {
-    /// Its name.
+    /// What was measured.
     pub(crate) label: String,
-    /// The result of the program.
+    /// The result of our program.
     pub(crate) ours: String,
     /// The result of the baseline; empty without one.
     pub(crate) bare: String,
-    /// Ours to the baseline.
+    /// The ratio of our result to the baseline's.
     pub(crate) ratio: Option<f64>,
     /// The target, and whether it is met.
     pub(crate) target: Option<(&'static str, bool)>,
 }
 
 impl Report {
-    /// Starts a part, to which the next rows belong.
+    /// Starts the table of the benchmark `name`. The following rows are added to it.
     pub(crate) fn begin(&mut self, name: &str) {
         self.parts.push(Part { name: name.to_owned(), rows: Vec::new() });
     }
@@ -58,7 +61,8 @@ impl Report {
         Ok(())
     }
 
-    /// Writes docs/internals/benchmarks.md. Parts that were not measured stay as they are.
+    /// Writes docs/internals/benchmarks.md. The tables of benchmarks that did not run stay as they
+    /// are.
     pub(crate) fn write(&self, names: &[String], hardware: &str) -> anyhow::Result<()> {
         let package = std::env::var("CARGO_MANIFEST_DIR")
             .unwrap_or_else(|_| env!("CARGO_MANIFEST_DIR").to_owned());

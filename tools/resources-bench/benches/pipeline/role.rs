@@ -1,5 +1,5 @@
-//! The bare programs. Each is this program in a new process, so that its CPU and memory can be
-//! measured.
+//! Implements the baselines, called bare programs, as hidden subcommands of the benchmark's
+//! executable. Each runs in its own process, so that its CPU and memory can be measured.
 
 mod broadcast;
 mod consumer;
@@ -20,7 +20,7 @@ pub(crate) enum Role {
     /// Receives analyses and drops them.
     #[command(hide = true)]
     Consumer { url: String, exchange: String },
-    /// Sends one text to every WebSocket client ten times a second.
+    /// Sends a constant text to every WebSocket client at a fixed interval.
     #[command(hide = true)]
     Broadcast(broadcast::BroadcastArgs),
 }
@@ -36,7 +36,7 @@ impl Role {
     }
 }
 
-/// The same kind of runtime as in the programs.
+/// Builds the same kind of runtime as our programs use.
 fn runtime() -> std::io::Result<tokio::runtime::Runtime> {
     tokio::runtime::Builder::new_current_thread().enable_all().build()
 }

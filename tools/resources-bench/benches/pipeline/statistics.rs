@@ -1,8 +1,8 @@
-//! Medians and percentiles.
+//! Computes the medians and percentiles of measurements.
 
 use std::time::Duration;
 
-/// The middle of `values`, of two the mean; NaN of none.
+/// The median of `values`; NaN if there are none.
 pub(crate) fn median(values: &[f64]) -> f64 {
     let mut sorted = values.to_vec();
     sorted.sort_by(f64::total_cmp);
@@ -14,12 +14,12 @@ pub(crate) fn median(values: &[f64]) -> f64 {
     }
 }
 
-/// The median of one quotient a pair.
+/// The median of the ratios of `pairs`, each of which is our result and the baseline's.
 pub(crate) fn median_ratio(pairs: &[(f64, f64)]) -> f64 {
     median(&pairs.iter().map(|(ours, bare)| ours / bare).collect::<Vec<_>>())
 }
 
-/// The value that `per_cent` of `sorted` do not exceed, in milliseconds; NaN of none.
+/// The value that `per_cent` of `sorted` do not exceed, in milliseconds; NaN if `sorted` is empty.
 pub(crate) fn percentile_ms(sorted: &[Duration], per_cent: usize) -> f64 {
     let rank = (sorted.len() * per_cent).div_ceil(100).saturating_sub(1);
     sorted.get(rank).map_or(f64::NAN, |value| value.as_secs_f64() * 1e3)
@@ -57,7 +57,7 @@ impl Times {
     }
 }
 
-/// A count as a number to divide by.
+/// Converts a count to a float.
 #[expect(clippy::cast_precision_loss, reason = "counts of a bench are far below 2^53")]
 pub(crate) const fn number(count: usize) -> f64 {
     count as f64

@@ -1,6 +1,7 @@
-//! Trackers at their default interval: CPU time per sample, and memory.
+//! Measures the CPU time per sample and the memory of trackers at their default interval.
 //!
-//! CPU is the time of all threads in the kernel's scheduler, divided by the samples.
+//! CPU time is what the kernel's scheduler reports for all threads, divided by the number of
+//! samples.
 
 use std::num::NonZeroU16;
 use std::time::Duration;
@@ -18,15 +19,15 @@ use crate::statistics::mebibytes;
 
 const EXCHANGE: &str = "bench-tracker";
 
-/// A tracker with its default settings, and one that reads all processes every five seconds, as one
-/// with default settings does while the CPU is busy.
+/// The host names of the two trackers. `USUAL` has the default settings. `BUSY` reads all processes
+/// every five seconds, as a tracker with default settings does while the CPU is busy.
 const USUAL: &str = "usual";
 const BUSY: &str = "busy";
 
-/// Samples before the measurement, so that the start does not count.
+/// The number of samples before the measurement, so that the tracker's start does not count.
 const WARM_UP: u64 = 5;
 
-/// Samples are taken at whole seconds, so this is between two of them.
+/// Samples are taken at whole seconds, so this long after one the trackers are idle.
 const BETWEEN_SAMPLES: Duration = Duration::from_millis(500);
 
 pub(crate) async fn measure(context: &Context, report: &mut Report) -> anyhow::Result<()> {
@@ -45,7 +46,7 @@ pub(crate) async fn measure(context: &Context, report: &mut Report) -> anyhow::R
     let before = cpu(&mut programs)?;
     for sequence in WARM_UP + 1..=WARM_UP + samples {
         wait_for_sample(&mut measures, sequence).await?;
-        // Notes threads that may end before the next call.
+        // Record the CPU time of threads that may end before the next call.
         cpu(&mut programs)?;
     }
     sleep(BETWEEN_SAMPLES).await;
@@ -97,8 +98,8 @@ fn cpu(programs: &mut [Program; 3]) -> anyhow::Result<[Duration; 3]> {
     Ok([first.cpu()?, second.cpu()?, third.cpu()?])
 }
 
-/// The sample of the usual tracker with this number, or a later one that brings it along. The other
-/// tracker started with it and samples at the same whole seconds.
+/// Waits for the sample `sequence` of the `USUAL` tracker, or for a later message that includes it.
+/// The other tracker started at the same time, and samples at the same whole seconds.
 async fn wait_for_sample(measures: &mut Subscription, sequence: u64) -> anyhow::Result<Measure> {
     let arrive = async {
         while let Some(delivery) = measures.next().await {

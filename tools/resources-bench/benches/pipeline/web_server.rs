@@ -1,4 +1,4 @@
-//! The web server under measurement, and WebSocket clients of it.
+//! Starts the web server under measurement, and connects WebSocket clients to it.
 
 use std::net::SocketAddr;
 use std::time::Instant;
@@ -20,7 +20,7 @@ pub(crate) struct WebServer {
 }
 
 impl WebServer {
-    /// Starts one with these arguments and waits until it is ready.
+    /// Starts a web server with `arguments`, and waits until it is ready.
     pub(crate) async fn start(
         context: &Context,
         exchange: &str,
@@ -37,7 +37,7 @@ impl WebServer {
     }
 }
 
-/// A WebSocket, as of one browser.
+/// A WebSocket client that stands in for one browser.
 pub(crate) struct Client(WebSocketStream<TcpStream>);
 
 impl Client {
@@ -48,7 +48,7 @@ impl Client {
         Ok(Self(socket))
     }
 
-    /// The next text, and when it arrived.
+    /// Returns the next text message, and when it arrived.
     pub(crate) async fn next(&mut self) -> anyhow::Result<(Instant, Utf8Bytes)> {
         loop {
             let message = self.0.next().await.context("the server closed a WebSocket")??;

@@ -1,5 +1,6 @@
-//! The necessary work between an analysis and a notification: read the stream, sync a file, publish an
-//! alert, read that stream, sync another file. No rules, no database and no web hook.
+//! Implements the baseline of the alert latency. It does only the necessary work between an
+//! analysis and a notification: read the stream, sync a file, publish an alert, read that stream,
+//! and sync another file. It has no rules, no database and no webhook.
 
 use std::fs::File;
 use std::io::Write as _;
@@ -17,7 +18,7 @@ use super::latency::{Arrivals, HOSTS, is_busy};
 use super::{LAST_ALERT_TIMEOUT, PREFETCH};
 use crate::load::number_of;
 
-/// Begins to read; the task ends with the `wanted` alerts.
+/// Starts the baseline. The returned task ends once `wanted` alerts have arrived.
 pub(super) async fn start(
     bus: &Bus,
     wanted: usize,
@@ -54,7 +55,7 @@ fn alert(analysis: &Delivery) -> anyhow::Result<Message> {
     Ok(Message { topic, body: analysis.body.clone(), timestamp_ms: 0, trace: TraceParent::begin() })
 }
 
-/// A reader of a stream with a file.
+/// Reads a stream, and syncs a file for each chunk that has an alert.
 struct Stage {
     stream: Subscription,
     file: Arc<File>,
@@ -67,7 +68,8 @@ impl Stage {
         Ok(Self { stream, file: Arc::new(tempfile::tempfile()?) })
     }
 
-    /// Those of the next messages that are above their limit, with their numbers, once they are on disk.
+    /// Reads the next chunk. Returns its messages that are above their threshold, with their
+    /// numbers, once the file is synced.
     async fn store_next(&mut self) -> anyhow::Result<Vec<(usize, Delivery)>> {
         let chunk = timeout(LAST_ALERT_TIMEOUT, self.stream.next_chunk()).await;
         let mut busy = Vec::new();

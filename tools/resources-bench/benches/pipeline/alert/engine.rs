@@ -1,4 +1,4 @@
-//! The engine of the observer alone: no broker, no disk, one thread.
+//! Measures the observer's alert engine alone, on one thread and without a broker or a disk.
 
 use std::collections::HashMap;
 use std::hint::black_box;
@@ -14,13 +14,13 @@ use crate::load::messages;
 use crate::report::{Report, Row};
 use crate::statistics::number;
 
-/// Analyses per second on one core.
+/// The target, in analyses per second on one core.
 const TARGET: f64 = 1_000_000.0;
 
 const ALL_RULES: &str = include_str!("../../../../../resources-observer/tests/all-rules.toml");
 
-/// Takes decoded analyses of a large fleet. The best of several rounds, as other work on the machine
-/// only adds time.
+/// Feeds the engine the decoded analyses of a large fleet. Reports the fastest of several rounds,
+/// as other load can only add time.
 pub(super) fn measure(context: &Context, report: &mut Report) -> anyhow::Result<()> {
     let decode = |message: &resources_core::bus::Message| {
         Analysis::decode(&message.topic.to_string(), &message.body)
@@ -67,7 +67,8 @@ fn time_of(analyses: &[Analysis], each: impl FnMut(&Analysis)) -> Duration {
     begun.elapsed()
 }
 
-/// Reads the lists that rules judge: in a large fleet most time is the wait for memory.
+/// The baseline reads the values that rules evaluate, because in a large fleet most of the time
+/// goes into waiting for memory.
 fn highest_value(analysis: &Analysis) -> f64 {
     let resources = analysis.resources.iter().map(|resource| resource.percentage);
     let disks = analysis.disks.iter().map(Disk::percentage);

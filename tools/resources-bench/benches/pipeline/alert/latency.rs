@@ -1,5 +1,5 @@
-//! From the call that publishes a measure above its limit to the alert in its stream, and to the web
-//! hook that received it.
+//! Measures the time from publishing a measure above its threshold until the alert is in its
+//! stream, and until the webhook has received the notification.
 
 use std::time::{Duration, Instant};
 
@@ -21,10 +21,10 @@ use crate::statistics::{median, percentile_ms};
 pub(super) const HOSTS: usize = 1_000;
 const PER_SECOND: u32 = 1_000;
 
-/// One host in this many is above its limit, every other second.
+/// One host in this many is above its threshold, every other second.
 const BUSY_EVERY: usize = 10;
 
-/// Each alert is sent at once.
+/// A route that sends each alert immediately, without grouping.
 const ROUTE: &str = "[[route]]\nto = [\"hook\"]\ngroup = \"0s\"\n";
 
 /// When each alert arrived, and the number of its measure.
@@ -77,7 +77,7 @@ fn medians(rounds: Vec<Percentiles>) -> Percentiles {
 
 pub(super) fn is_busy(number: usize) -> bool {
     let (host, second) = (number % HOSTS, number / HOSTS);
-    // Half of the busy hosts each second.
+    // In each second, half of the busy hosts are above their threshold.
     host.is_multiple_of(BUSY_EVERY) && (second + host / BUSY_EVERY) % 2 == 1
 }
 
@@ -90,7 +90,8 @@ fn measures(context: &Context) -> anyhow::Result<(Vec<Message>, usize)> {
     Ok((messages, (0..count).filter(|number| is_busy(*number)).count()))
 }
 
-/// Latencies over the same queues and with as many writes to disk, without our programs.
+/// Runs one round of the baseline, which uses the same queues and writes to disk as often, but runs
+/// none of our programs.
 async fn bare_round(context: &Context) -> anyhow::Result<Percentiles> {
     let (messages, wanted) = measures(context)?;
     let (url, exchange) = (context.broker.url(), unique_exchange());
@@ -108,7 +109,7 @@ async fn bare_round(context: &Context) -> anyhow::Result<Percentiles> {
     percentiles(arrivals, wanted, &sent)
 }
 
-/// Latencies to the stream and to the web hook.
+/// Runs one round with our programs. Returns the latencies to the stream and to the webhook.
 async fn round(context: &Context) -> anyhow::Result<(Percentiles, Percentiles)> {
     let (messages, wanted) = measures(context)?;
     let (url, exchange) = (context.broker.url(), unique_exchange());
@@ -133,7 +134,7 @@ async fn round(context: &Context) -> anyhow::Result<(Percentiles, Percentiles)> 
     Ok((percentiles(stream, wanted, &sent)?, percentiles(webhook, wanted, &sent)?))
 }
 
-/// The number of the measure that raised `alert`; `None` for other alerts than those of the bench.
+/// The number of the measure that raised `alert`; `None` if no measure of this benchmark did.
 fn raised_by(alert: Alert, numbers: Numbers) -> anyhow::Result<Option<usize>> {
     let is_wanted = (alert.kind, alert.state) == (AlertKind::Level, AlertState::Raised)
         && alert.host.as_str().starts_with(HOST_PREFIX);

@@ -1,5 +1,5 @@
-//! A very large fleet becomes silent and comes back: the alerts, the notifications, and the memory of
-//! the observer.
+//! Takes a very large fleet offline and back online several times. It checks the alerts and
+//! notifications, and measures the observer's memory.
 
 use std::collections::HashSet;
 use std::time::{Duration, Instant};
@@ -19,21 +19,21 @@ use crate::load::{HOST_PREFIX, messages, publish_at_once};
 use crate::report::{Report, Row, say};
 use crate::statistics::mebibytes;
 
-/// Most notifications for one silence of the fleet: alerts that are raised while one is sent are in
-/// the next ones.
+/// The maximum number of notifications for one outage of the fleet. There can be several, as alerts
+/// that are raised while one notification is sent go into the next.
 const MAX_NOTIFICATIONS: usize = 10;
 
-/// The notifications at the web hook.
+/// Counts the notifications that the webhook has received.
 #[derive(Debug, Default)]
 struct Notifications {
     count: usize,
     alerts: Counts,
-    /// Most notifications for one silence, or one return.
+    /// The largest number of notifications for one outage or one recovery of the fleet.
     max_per_change: usize,
 }
 
 impl Notifications {
-    /// Receives notifications until they are about `wanted` alerts in all.
+    /// Receives notifications until the total of their alerts reaches `wanted`.
     async fn receive_until(&mut self, webhook: &mut Webhook, wanted: Counts) -> anyhow::Result<()> {
         let before = self.count;
         while self.alerts.raised < wanted.raised || self.alerts.cleared < wanted.cleared {
@@ -51,7 +51,8 @@ impl Notifications {
     }
 }
 
-/// Several rounds: alerts are raised and cleared, notifications are grouped, memory stays flat.
+/// Checks over several rounds that alerts are raised and cleared, that notifications are grouped,
+/// and that memory stays flat.
 pub(super) async fn measure(context: &Context, report: &mut Report) -> anyhow::Result<()> {
     let (fleet, rounds) = (context.count(FLEET, FLEET / 10), context.count(4, 1));
     let group = context.seconds(10, 2);
@@ -78,7 +79,8 @@ pub(super) async fn measure(context: &Context, report: &mut Report) -> anyhow::R
         if round == rounds {
             break;
         }
-        // While samples of one host arrive, the others are silent, and not the pipeline.
+        // One host keeps sending. Otherwise the observer would report a stalled pipeline instead of
+        // offline hosts.
         let witness = tokio::spawn(witness(bus.clone()));
         let begun = Instant::now();
         count(&mut alerts, AlertState::Raised, fleet).await?;
@@ -119,7 +121,8 @@ pub(super) async fn measure(context: &Context, report: &mut Report) -> anyhow::R
     Ok(())
 }
 
-/// Receives `wanted` alerts of silent hosts, all in `state` and each of another host.
+/// Receives `wanted` alerts about offline hosts. Each must be in `state`, and about a different
+/// host.
 async fn count(alerts: &mut Subscription, state: AlertState, wanted: usize) -> anyhow::Result<()> {
     let mut hosts = HashSet::new();
     while hosts.len() < wanted {
@@ -138,7 +141,7 @@ async fn count(alerts: &mut Subscription, state: AlertState, wanted: usize) -> a
     Ok(())
 }
 
-/// `samples` with the time of now: a sample from before a silence does not end it.
+/// Gives `samples` the current time, because a sample from before an outage does not end it.
 fn taken_now(samples: &[Message]) -> anyhow::Result<Vec<Message>> {
     let taken_now = |sample: &Message| {
         let mut body: serde_json::Value = serde_json::from_slice(&sample.body)?;
@@ -148,7 +151,7 @@ fn taken_now(samples: &[Message]) -> anyhow::Result<Vec<Message>> {
     samples.iter().map(taken_now).collect()
 }
 
-/// Sends analyses of one more host until it is aborted.
+/// Sends the analyses of one additional host until the task is aborted.
 async fn witness(bus: Bus) -> anyhow::Result<()> {
     let publisher = bus.publisher();
     loop {

@@ -1,4 +1,4 @@
-//! A web hook that receives the notifications of the observer, with their time of arrival.
+//! Serves a webhook that receives the observer's notifications, and records when each arrives.
 
 use std::net::Ipv4Addr;
 use std::time::{Duration, Instant};
@@ -16,17 +16,18 @@ use tokio::sync::mpsc;
 use tokio::task::JoinHandle;
 use tokio::time::timeout;
 
-/// Received notifications that wait for the bench; with more the hook does not answer.
+/// How many received notifications may wait to be read. Beyond that, the webhook delays its
+/// response.
 const CAPACITY: usize = 4_096;
 
-/// The fields of a notification that are used.
+/// The fields of a notification that the benchmark uses.
 #[derive(Debug, Deserialize)]
 pub(super) struct Notification {
     pub(super) group: Counts,
     pub(super) alerts: Vec<Alert>,
 }
 
-/// Numbers of alerts, also of those that are not listed.
+/// The number of alerts in a notification, including those that it does not list.
 #[derive(Debug, Default, Clone, Copy, PartialEq, Eq, Deserialize)]
 pub(super) struct Counts {
     pub(super) raised: usize,
@@ -35,7 +36,7 @@ pub(super) struct Counts {
 
 type Arrival = (Instant, Bytes);
 
-/// Listens until it is dropped.
+/// A server that listens until it is dropped.
 #[derive(Debug)]
 pub(super) struct Webhook {
     pub(super) url: String,
@@ -53,13 +54,13 @@ impl Webhook {
         let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await?;
         let url = format!("http://{}/", listener.local_addr()?);
         let server = tokio::spawn(async move {
-            // Ends only when it is aborted.
+            // The server ends only when its task is aborted.
             serve(listener, router).await.ok();
         });
         Ok(Self { url, arrivals, server })
     }
 
-    /// The next notification, and when all of it had arrived.
+    /// Returns the next notification, and the time at which its body was complete.
     pub(super) async fn next(
         &mut self,
         max_wait: Duration,

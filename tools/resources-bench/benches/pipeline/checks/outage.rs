@@ -1,4 +1,5 @@
-//! From the death of a target to its notification, through checker, tracker, broker, analyzer and observer.
+//! Measures the time from the outage of a target to its notification, through checker, tracker,
+//! broker, analyzer and observer.
 
 use std::time::{Duration, Instant};
 
@@ -17,10 +18,10 @@ use crate::report::Row;
 
 const EXCHANGE: &str = "bench-death";
 
-/// The default of a check.
+/// The default delay before a failed check is retried.
 const RETRY: Duration = Duration::from_secs(3);
 
-/// Each target dies just after an attempt, which is the worst moment.
+/// Stops each target just after an attempt, which is the worst case.
 pub(super) async fn measure(context: &Context) -> anyhow::Result<Row> {
     let (sender, mut notifications) = mpsc::channel(64);
     let webhook = TcpListener::bind("127.0.0.1:0").await?;
@@ -33,7 +34,7 @@ pub(super) async fn measure(context: &Context) -> anyhow::Result<Row> {
     let _webhook = AbortOnDropHandle::new(tokio::spawn(serving));
 
     let (mut targets, mut checks) = (Vec::new(), format!("[default]\nevery = '{EVERY:?}'\n"));
-    // The last one stays alive.
+    // There is one more target than outages, so that one check always passes.
     let deaths = context.count(5, 1);
     for number in 0..=deaths {
         let target = TcpListener::bind("127.0.0.1:0").await?;

@@ -1,4 +1,5 @@
-//! nginx with a certificate of an own authority, and a port that never answers.
+//! Starts the targets of the checks: nginx with a certificate from a private CA, and a port that
+//! never responds.
 
 use std::collections::HashMap;
 use std::net::{SocketAddr, TcpListener};
@@ -17,7 +18,7 @@ pub(super) struct Targets {
     _nginx: Program,
     dir: TempDir,
     port: u16,
-    /// Nobody accepts its connections.
+    /// A listener whose connections are never accepted.
     hanging: TcpListener,
 }
 

@@ -1,4 +1,5 @@
-//! The containers, their engine, and the two programs that ours are compared with.
+//! Starts the containers, and measures Docker's own processes and the two programs that ours are
+//! compared with: `docker stats` and netdata.
 
 use std::fs;
 use std::path::Path;
@@ -17,7 +18,7 @@ const NAME: &str = "resources-bench";
 /// The base of the project's own images.
 const IMAGE: &str = "debian:bookworm-slim";
 
-/// As often as the tracker reads containers.
+/// The other programs read the containers as often as the tracker does.
 const PERIOD: Duration = Duration::from_secs(5);
 
 #[derive(Debug)]
@@ -31,7 +32,7 @@ pub(super) async fn are_installed() -> bool {
         && output("unshare", &["--net", "netdata", "-v"]).await.is_ok()
 }
 
-/// Idle containers. Dropping it removes them.
+/// Idle containers, which are removed when this is dropped.
 pub(super) struct Containers(Vec<String>);
 
 impl Containers {
@@ -56,7 +57,7 @@ impl Drop for Containers {
     }
 }
 
-/// `dockerd`, containerd and its shims.
+/// The processes of the container engine: `dockerd`, containerd and its shims.
 pub(super) struct Engine {
     processes: Vec<Process>,
     idle_cores: f64,
@@ -64,7 +65,7 @@ pub(super) struct Engine {
 }
 
 impl Engine {
-    /// Takes `time` to measure their idle use.
+    /// Finds the engine's processes, and measures their idle CPU use for `time`.
     pub(super) async fn find(time: Duration) -> anyhow::Result<Self> {
         let is_engine = |it: &Stat| it.name == "dockerd" || it.name.starts_with("containerd");
         let processes =
@@ -84,7 +85,7 @@ impl Engine {
         Ok(())
     }
 
-    /// Their use since [`begin`](Self::begin), beyond the idle one.
+    /// The cores that the engine has used since [`begin`](Self::begin), beyond its idle use.
     pub(super) fn extra_cores(&mut self) -> anyhow::Result<f64> {
         let cores =
             (self.cpu()? - self.begun.1).as_secs_f64() / self.begun.0.elapsed().as_secs_f64();
@@ -96,7 +97,8 @@ impl Engine {
     }
 }
 
-/// `docker stats --no-stream` at each period. Its memory is the peak of the client alone.
+/// Measures `docker stats --no-stream`, run once per period. The memory is the peak of the client
+/// alone.
 pub(super) async fn docker_stats(
     engine: &mut Engine,
     count: usize,
@@ -124,7 +126,8 @@ pub(super) async fn docker_stats(
     Ok(Cost { cores: own + engine.extra_cores()?, memory_bytes })
 }
 
-/// netdata with Debian's defaults, in a network of its own so that it reaches nobody.
+/// Measures netdata with Debian's defaults. It runs in its own network namespace, so that it cannot
+/// contact anybody.
 pub(super) async fn netdata(
     engine: &mut Engine,
     count: usize,
@@ -165,7 +168,7 @@ pub(super) async fn netdata(
     Ok(cost)
 }
 
-/// How many of the containers netdata has a chart of the CPU for.
+/// The number of containers for which netdata has a CPU chart.
 async fn charted(socket: &Path) -> usize {
     let socket = socket.to_string_lossy();
     let charts =
@@ -187,8 +190,9 @@ struct Stat {
     id: u32,
     name: String,
     parent: u32,
-    /// CPU time of itself, and of its children that have ended.
+    /// The CPU time of the process itself.
     own: Duration,
+    /// The CPU time of its children that have ended.
     children: Duration,
 }
 

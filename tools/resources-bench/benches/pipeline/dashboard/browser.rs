@@ -1,4 +1,5 @@
-//! Runs the bench of the page, which controls a browser, as a process.
+//! Runs `static/e2e/bench-page.mjs`, which measures the dashboard in a browser, and parses the JSON
+//! that it prints.
 
 use std::path::PathBuf;
 use std::time::Duration;
@@ -19,7 +20,7 @@ pub(super) struct Browser {
     static_dir: PathBuf,
 }
 
-/// Times to the first frames with hosts.
+/// The result of `paint`: the times to the first frames that show hosts.
 #[derive(Debug, Deserialize)]
 pub(super) struct Paints {
     pub(super) rounds: Vec<Opening>,
@@ -27,7 +28,7 @@ pub(super) struct Paints {
     pub(super) script_bytes: u64,
 }
 
-/// One load of the page, and its first seconds.
+/// One load of the dashboard, and its first seconds.
 #[derive(Debug, Deserialize)]
 pub(super) struct Opening {
     pub(super) first_paint_ms: f64,
@@ -37,7 +38,7 @@ pub(super) struct Opening {
     pub(super) tasks: Tasks,
 }
 
-/// The page while it is open.
+/// The result of `watch`: the load of the main thread while the dashboard is open.
 #[derive(Debug, Deserialize)]
 pub(super) struct Watched {
     #[serde(flatten)]
@@ -47,7 +48,7 @@ pub(super) struct Watched {
     pub(super) busy_share: f64,
 }
 
-/// The memory of the page while it is open.
+/// The result of `memory`: the dashboard's memory while it is open.
 #[derive(Debug, Deserialize)]
 pub(super) struct Memory {
     pub(super) updates_per_second: u32,
@@ -56,20 +57,20 @@ pub(super) struct Memory {
     pub(super) worker_heap_mb: Vec<f64>,
 }
 
-/// When figures were painted.
+/// The result of `pixels`: when each value was painted.
 #[derive(Debug, Deserialize)]
 pub(super) struct Pixels {
     pub(super) paints: Vec<Paint>,
 }
 
-/// One figure in a frame; times are milliseconds since the epoch.
+/// One painted value. Times are milliseconds since the epoch.
 #[derive(Debug, Deserialize)]
 pub(super) struct Paint {
     pub(super) host: String,
-    /// Its CPU usage as shown.
+    /// The host's CPU usage as it was shown.
     #[serde(rename = "figure")]
     pub(super) value: String,
-    /// When the page had received it from its worker.
+    /// When the main thread received the value from the dashboard's worker.
     pub(super) handed_over_ms: u64,
     pub(super) painted_ms: u64,
 }
@@ -101,13 +102,14 @@ struct Printed<T> {
 }
 
 impl Browser {
-    /// `None` when its packages are not installed.
+    /// `None` when the npm packages are not installed.
     pub(super) fn find() -> Option<Self> {
         let static_dir = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("../../static");
         static_dir.join("node_modules").is_dir().then_some(Self { static_dir })
     }
 
-    /// Runs `measurement` with the page at `url`. It takes `seconds`, and the browser its start.
+    /// Runs `measurement` on the dashboard at `url`. It may take `seconds`, plus the browser's
+    /// start and exit.
     pub(super) async fn measure<T: DeserializeOwned>(
         &self,
         measurement: &str,

@@ -1,4 +1,5 @@
-//! Simulated hosts, server and bus in one process, with one sample per host and second.
+//! Starts `resources up` with simulated hosts that sample once a second. Hosts, bus and web server
+//! then share one process.
 
 use std::net::SocketAddr;
 use std::time::Duration;
@@ -20,7 +21,7 @@ pub(super) struct Fleet {
 }
 
 impl Fleet {
-    /// Starts it and waits until all hosts have sent a sample.
+    /// Starts the process, and waits until all hosts have sent a sample.
     pub(super) async fn start(context: &Context, hosts: &str) -> anyhow::Result<Self> {
         // The exchange is inside the process.
         let mut command = context.program("resources", "resources");

@@ -1,4 +1,5 @@
-//! Hosts whose CPU usage encodes the number of the sample, so that the age of a painted figure is known.
+//! Publishes the samples of probes: extra hosts whose CPU usage encodes the sample's number, so
+//! that the age of a painted value is known.
 
 use std::time::Duration;
 
@@ -10,13 +11,14 @@ use resources_core::service::now_ms;
 use resources_core::test_support::full_measure;
 use tokio::time::MissedTickBehavior;
 
-/// Sorts before all simulated hosts, so that the rows are visible.
+/// The prefix of the probes' names. It sorts before all simulated hosts, so that their rows are
+/// visible.
 pub(super) const PREFIX: &str = "0-probe-";
 
-/// The visible rows of a window 800 pixels high.
+/// The number of probes, which is the number of visible rows in a window 800 pixels high.
 const HOSTS: usize = 8;
 
-/// Different values of the CPU usage, in tenths of a percent below 100.
+/// The number of different CPU values: each tenth of a percent below 100.
 const DISTINCT_VALUES: usize = 1000;
 
 /// When each sample was taken: by host, then by sequence.
@@ -24,7 +26,7 @@ const DISTINCT_VALUES: usize = 1000;
 pub(super) struct Sampled([Vec<u64>; HOSTS]);
 
 impl Sampled {
-    /// When the painted figure was sampled; `None` when no probe had it.
+    /// When the painted `value` of `host` was sampled; `None` if the probe never had that value.
     pub(super) fn sampled_ms(&self, host: &str, value: &str, painted_ms: u64) -> Option<u64> {
         let number: usize = host.strip_prefix(PREFIX)?.parse().ok()?;
         let tenths: usize = value.trim_end_matches('%').trim().replace('.', "").parse().ok()?;
@@ -34,7 +36,7 @@ impl Sampled {
         may_be.rfind(|sampled_ms| *sampled_ms <= painted_ms)
     }
 
-    /// Samples between two times.
+    /// The number of samples between two times.
     pub(super) fn count(&self, from_ms: u64, to_ms: u64) -> usize {
         self.0.iter().flatten().filter(|at| (from_ms..to_ms).contains(at)).count()
     }

@@ -1,4 +1,4 @@
-//! Ten thousand hosts with one sample per second each: the cost for the page and the network.
+//! Measures what ten thousand hosts with one sample per second cost the browser and the network.
 
 use std::time::Duration;
 
@@ -10,20 +10,22 @@ use crate::report::{Report, Row};
 
 const HOSTS: &str = "10000";
 
-/// Bytes per host and update, and cores of the main thread.
+/// The target for the bytes per host and update.
 const WIRE_TARGET: f64 = 60.0;
+/// The target for the main thread's load, in cores.
 const BUSY_TARGET: f64 = 0.1;
 
-/// With fewer updates the page is idle because the programs are slow: they share the machine.
+/// A run with fewer updates misses the target: the dashboard would be idle only because the programs,
+/// which share the hardware, are too slow.
 const MIN_UPDATES_PER_SECOND: u32 = 9_500;
 
-/// Memory grows when it is higher by more than this factor at the end.
+/// Memory counts as flat if it grows by at most this factor.
 const FLAT: f64 = 1.1;
 
 /// Both views and their routes.
 const VIEWS: [(&str, &str); 2] = [("table", "#/"), ("map", "#/map")];
 
-/// Bytes on the wire, and the load of the main thread.
+/// Measures the bytes on the wire, and the load of the main thread.
 pub(super) async fn measure(
     context: &Context,
     browser: &Browser,
@@ -49,7 +51,7 @@ pub(super) async fn measure(
     fleet.program.end().await
 }
 
-/// Whether the memory of the page stays flat: one page per view, both at the same time.
+/// Measures whether the dashboard's memory stays flat, with both views open at the same time.
 pub(super) async fn memory(
     context: &Context,
     browser: &Browser,

@@ -1,5 +1,5 @@
-//! A thousand hosts: how soon the page shows them, and how old a figure is when it is painted, after
-//! broker, analyzer and web server.
+//! Measures the dashboard with a thousand hosts: how soon it shows them, and how old a value is
+//! when it is painted, after passing through broker, analyzer and web server.
 
 use std::net::SocketAddr;
 use std::time::Duration;
@@ -25,11 +25,12 @@ use crate::web_server::WebServer;
 
 const HOSTS: &str = "1000";
 
-/// Seconds until the memory of the server is stable: it stores recent points of all hosts, and its
-/// allocator needs some minutes. In a quick run only until all hosts have sent a sample.
+/// The seconds of warm-up in a full and in a quick run. A full run waits until the server's memory
+/// is stable: it stores recent points of all hosts, and its allocator needs some minutes. A quick
+/// run waits only until all hosts have sent a sample.
 const WARM_UP: (u64, u64) = (200, 10);
 
-/// What people experience as immediate, in milliseconds.
+/// The targets are the delays that people still experience as immediate.
 const FIRST_PAINT_TARGET_MS: f64 = 1000.0;
 const AGE_TARGET_MS: f64 = 400.0;
 const COALESCING_TARGET_MS: f64 = 100.0;
@@ -49,7 +50,7 @@ pub(super) async fn measure(
     let mut web_server = WebServer::start(context, &exchange, &[]).await?;
     let mut command = context.program("resources", &exchange);
     command.args(["simulate", "--hosts", HOSTS, "--interval", "1s"]);
-    // Hides its progress.
+    // Hide the simulation's progress output.
     command.stderr(std::process::Stdio::null());
     let simulation = Program::start("resources simulate", command)?;
     sleep(Duration::from_secs(context.seconds(WARM_UP.0, WARM_UP.1))).await;
@@ -73,7 +74,7 @@ pub(super) async fn measure(
     amqp::remove(&url, &exchange).await
 }
 
-/// With only the hosts, the server and the browser on the machine.
+/// Measures the first paint while only the simulated hosts, the server and the browser run.
 async fn first_paint(
     context: &Context,
     browser: &Browser,
@@ -100,8 +101,8 @@ async fn first_paint(
     Ok(())
 }
 
-/// With broker, analyzer and trackers on the same machine. The times have no target, as the browser
-/// gets only the CPU that these leave.
+/// Measures the first paint while broker, analyzer and trackers share the hardware. The times have
+/// no target, as the browser gets only the CPU that is left over.
 async fn opening(
     context: &Context,
     browser: &Browser,
@@ -133,7 +134,7 @@ async fn opening(
     Ok(())
 }
 
-/// Loads the page several times.
+/// Loads the dashboard several times.
 async fn open(context: &Context, browser: &Browser, url: &str) -> anyhow::Result<Paints> {
     let rounds = context.count(7, 1).to_string();
     browser.measure("paint", url, 120, &["--rounds", &rounds]).await
@@ -150,7 +151,7 @@ fn describe(seen: &Paints) -> String {
     format!("{first}; full view {full}")
 }
 
-/// A web server whose page is open while hosts are sampled.
+/// A web server whose dashboard is open while the probes are sampled.
 struct OpenDashboard<'a> {
     context: &'a Context,
     browser: &'a Browser,
@@ -182,7 +183,7 @@ impl OpenDashboard<'_> {
     }
 }
 
-/// The painted figures, at least one, each with the time of its sample.
+/// The painted values, at least one, each with the time of its sample.
 struct PaintedValues(Vec<(Paint, u64)>);
 
 impl PaintedValues {
@@ -196,7 +197,7 @@ impl PaintedValues {
         Ok(Self(values))
     }
 
-    /// From the first frame to the last.
+    /// The times of the first and the last frame.
     fn span_ms(&self) -> (u64, u64) {
         let painted = || self.0.iter().map(|(paint, _)| paint.painted_ms);
         (painted().min().unwrap_or_default(), painted().max().unwrap_or_default())
@@ -226,7 +227,7 @@ impl PaintedValues {
                 time(waits, &sample, at(paint))
             };
             let times: Vec<_> = self.0.iter().filter_map(time).collect();
-            // A slow watcher gets a new snapshot and misses the changes before it.
+            // A slow WebSocket client gets a new snapshot, and misses the changes before it.
             let seen = times.len() * 100 / self.0.len();
             ensure!(seen >= 99, "only {seen} % of the figures were seen on their way");
             Ok(Times::of(times))

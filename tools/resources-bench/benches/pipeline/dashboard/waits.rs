@@ -1,5 +1,5 @@
-//! How long a change waits for others on its way to the page. A bare consumer of the stream of
-//! analyses and a WebSocket client of the web server note when it arrives.
+//! Measures how long a change is delayed by coalescing on its way to the dashboard. A bare consumer
+//! of the stream of analyses and a WebSocket client of the web server each record when it arrives.
 
 use std::collections::HashMap;
 use std::net::SocketAddr;
@@ -22,11 +22,11 @@ pub(super) type Sample = (HostName, u64);
 #[derive(Debug, Clone, Copy)]
 struct Arrival {
     at: Instant,
-    /// By the clock of the machine.
+    /// The same moment as Unix time, to compare it with the browser's times.
     at_ms: u64,
 }
 
-/// The arrivals of changes at two places, by sample.
+/// When each sample arrived at the bus, and at the WebSocket.
 #[derive(Debug, Default)]
 pub(super) struct Waits {
     at_the_bus: HashMap<Sample, Arrival>,
@@ -41,7 +41,7 @@ struct Sampled {
 }
 
 impl Waits {
-    /// Notes arrivals until `stop`.
+    /// Records arrivals until `stop` completes.
     pub(super) async fn watch(
         url: &str,
         exchange: &str,
@@ -74,7 +74,8 @@ impl Waits {
         }
     }
 
-    /// From the bus to the WebSocket, for all samples that arrived there between two times.
+    /// The delay from the bus to the WebSocket, for each sample that reached the WebSocket between
+    /// the two times.
     pub(super) fn bus_to_socket(&self, from_ms: u64, to_ms: u64) -> Vec<Duration> {
         let arrivals = self.at_the_socket.iter();
         arrivals
@@ -86,7 +87,8 @@ impl Waits {
             .collect()
     }
 
-    /// From the bus to the page; `None` when the sample is from before `watch`.
+    /// The delay from the bus to the dashboard; `None` if the sample arrived before recording
+    /// began.
     pub(super) fn bus_to_dashboard(
         &self,
         sample: &Sample,
@@ -96,7 +98,7 @@ impl Waits {
         Some(Duration::from_millis(handed_over_ms.saturating_sub(bus.at_ms)))
     }
 
-    /// From the WebSocket to the page.
+    /// The delay from the WebSocket to the dashboard.
     pub(super) fn socket_to_dashboard(
         &self,
         sample: &Sample,

@@ -1,4 +1,4 @@
-//! Bytes of an update on the wire.
+//! Counts the bytes that the web server sends over a WebSocket for each update of a host.
 
 use std::net::SocketAddr;
 use std::time::Duration;
@@ -11,7 +11,7 @@ use tokio::time::{Instant, timeout_at};
 use crate::context::WAIT_TIMEOUT;
 use crate::web_server::Client;
 
-/// Header of a WebSocket frame with the changes of many hosts.
+/// The size of the header of a WebSocket frame that has the changes of many hosts.
 const FRAME_HEAD_BYTES: usize = 4;
 
 /// The fields of a message that are counted.
@@ -23,7 +23,7 @@ struct Update {
     rows: Vec<IgnoredAny>,
 }
 
-/// The messages to a browser that requests no details.
+/// The totals of the messages to a browser that requests no details.
 #[derive(Debug, Default)]
 pub(super) struct Wire {
     bytes: usize,

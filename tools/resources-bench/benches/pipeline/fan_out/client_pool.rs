@@ -1,4 +1,5 @@
-//! A thousand clients in one process. All receive the same texts, so each text is parsed once.
+//! Runs up to a thousand WebSocket clients in one process. All receive the same text messages, so
+//! each text is parsed only once.
 
 use std::collections::HashMap;
 use std::hash::{BuildHasher as _, RandomState};
@@ -17,35 +18,35 @@ use crate::context::WAIT_TIMEOUT;
 use crate::load::Numbers;
 use crate::web_server::Client;
 
-/// Clients that connect at a time.
+/// How many clients connect at the same time.
 const CONNECTING: usize = 50;
 
-/// The beginning of a text, which has the time of the server, and its length identify it.
+/// A text is identified by its length and this many leading bytes, which include the server's time.
 const BEGINNING_BYTES: usize = 256;
 
 /// The numbers of the updates in one text.
 type Updates = Arc<[usize]>;
 
-/// The texts seen so far.
+/// Parses and counts the texts that the clients receive.
 pub(super) struct Frames {
-    /// `None` when no text holds an update.
+    /// `None` for the baseline, whose texts contain no updates.
     numbers: Option<Numbers>,
     hasher: RandomState,
     parsed: Mutex<ParsedTexts>,
-    /// Texts that all clients received together, and their bytes.
+    /// The number of texts that all clients have received in total, and their bytes.
     count: AtomicUsize,
     bytes: AtomicUsize,
 }
 
-/// Each text builds on the one before. Clients receive them in order, so the text before a new one is
-/// parsed already.
+/// The texts that were parsed so far. Each builds on the previous one. Clients receive them in
+/// order, so the predecessor of a new text has always been parsed.
 #[derive(Default)]
 struct ParsedTexts {
     view: View,
     updates: HashMap<(u64, usize), Updates>,
 }
 
-/// Texts that one client, or all of them, received.
+/// The updates that one client, or all clients, received.
 #[derive(Default)]
 pub(super) struct Seen {
     pub(super) updates: usize,
@@ -54,7 +55,7 @@ pub(super) struct Seen {
     pub(super) frames: Vec<(Instant, Updates)>,
 }
 
-/// Clients that are connected and read.
+/// Connected clients, each of which reads in its own task.
 pub(super) struct ClientPool {
     clients: JoinSet<anyhow::Result<Seen>>,
     /// When the clients stop waiting, once that is known.
@@ -62,12 +63,12 @@ pub(super) struct ClientPool {
 }
 
 impl Frames {
-    /// Texts of messages with these numbers.
+    /// For texts whose updates come from the messages that `numbers` identifies.
     pub(super) fn of(numbers: Numbers) -> Self {
         Self { numbers: Some(numbers), ..Self::without_updates() }
     }
 
-    /// Texts of anything else.
+    /// For the baseline's texts, which are only counted.
     pub(super) fn without_updates() -> Self {
         Self {
             numbers: None,
@@ -88,7 +89,7 @@ impl Frames {
         if let Some(updates) = parsed.updates.get(&key) {
             return Ok(Arc::clone(updates));
         }
-        // Texts up to the first snapshot have no update of the bench.
+        // Texts from before the first snapshot contain no update of this benchmark.
         let updates: Updates = if number_of(text)? > parsed.view.number() {
             let samples = parsed.view.read(text)?.samples;
             samples.iter().map(|sample| numbers.number(sample)).collect::<Result<_, _>>()?
@@ -108,12 +109,12 @@ impl Frames {
         Ok(())
     }
 
-    /// Texts that all clients received together, without snapshots.
+    /// The number of texts that all clients have received in total, without snapshots.
     pub(super) fn count(&self) -> usize {
         self.count.load(Ordering::Relaxed)
     }
 
-    /// Their mean length, in bytes.
+    /// The mean length of the counted texts, in bytes.
     pub(super) fn mean_bytes(&self) -> usize {
         self.bytes.load(Ordering::Relaxed) / self.count().max(1)
     }
@@ -141,7 +142,7 @@ impl ClientPool {
         Ok(Self { clients: reading, end })
     }
 
-    /// The texts of all clients, once each has its updates or `limit` is over.
+    /// Returns what all clients received, once each has its updates or `max_wait` has passed.
     pub(super) async fn seen(mut self, max_wait: Duration) -> anyhow::Result<Seen> {
         self.end.send_replace(Some(Deadline::now() + max_wait));
         let mut all = Seen::default();
@@ -155,7 +156,7 @@ impl ClientPool {
     }
 }
 
-/// The number of a message; 0 for one that has none.
+/// The sequence number of a WebSocket message; 0 if it has none.
 fn number_of(text: &str) -> anyhow::Result<u64> {
     #[derive(Deserialize)]
     struct Numbered {

@@ -1,4 +1,5 @@
-//! The result of one run of a fleet.
+//! Holds the result of one run of a fleet, decides whether the hub kept up, and formats the result
+//! for the table.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -6,19 +7,20 @@ use std::time::Duration;
 use super::plan::Plan;
 use crate::statistics::mebibytes;
 
-/// How much older than the time between two messages the samples of a hub that keeps up may be.
+/// A hub keeps up if it lags by at most this much more than the time between two messages of a
+/// host.
 const ALLOWED_DELAY: Duration = Duration::from_secs(5);
 
 /// CPU and memory of an installation, and whether it did all the work.
 #[derive(Debug)]
 pub(super) struct Cost {
     pub(super) plan: Plan,
-    /// Analyses that reached their readers. One may have several samples.
+    /// The rate of analyses that reached their readers. An analysis may have several samples.
     pub(super) messages_per_second: f64,
     pub(super) parts: BTreeMap<&'static str, PartCost>,
     /// CPU of the senders, which are no part of the installation.
     pub(super) senders_cores: f64,
-    /// `None` without an open page.
+    /// The age of the samples in the dashboard; `None` if no dashboard was open.
     pub(super) dashboard_age: Option<Duration>,
     /// `None` for a bare pipeline.
     pub(super) readers: Option<Readers>,
@@ -31,12 +33,12 @@ pub(super) struct PartCost {
     pub(super) resident_bytes: u64,
 }
 
-/// How far the readers of the stream were at the end.
+/// How far the readers of the stream lagged at the end of the run.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Readers {
     /// `None` when history lacks samples.
     pub(super) history_age: Option<Duration>,
-    /// How long the stream takes to get as many analyses as the observer has not received.
+    /// The observer's backlog, as the time in which that many analyses arrive.
     pub(super) observer_delay: Duration,
 }
 
@@ -45,7 +47,7 @@ impl Cost {
         self.parts.values().map(|part| part.cores).sum()
     }
 
-    /// The CPU that a sample costs one part. It is too low unless the installation keeps up.
+    /// The CPU time that `part` needs per sample. The result is too low unless the hub keeps up.
     pub(super) fn microseconds(&self, part: &str) -> f64 {
         let cores = self.parts.get(part).map_or(f64::NAN, |part| part.cores);
         cores * 1e6 / self.plan.samples_per_second()

@@ -1,4 +1,4 @@
-//! How old the samples on an open page are.
+//! Measures how old the samples in an open dashboard are.
 
 use std::collections::HashMap;
 use std::net::SocketAddr;
@@ -11,11 +11,12 @@ use tokio::time::{Instant, MissedTickBehavior, interval_at, sleep};
 use crate::statistics::Times;
 use crate::web_server::Client;
 
-/// No divisor of a second, so that the looks fall on all moments between two samples.
+/// The time between two readings. It does not divide a second, so that the readings fall on all
+/// moments between two samples.
 const LOOK_EVERY: Duration = Duration::from_millis(370);
 
-/// Keeps a page open for `time`. Returns the age that the samples of 99 % of its hosts did not exceed,
-/// at the worst moment.
+/// Stays connected like a dashboard for `time`. Returns the p99 of the ages of all hosts' newest
+/// samples, at the worst moment.
 pub(super) async fn watch(address: SocketAddr, time: Duration) -> anyhow::Result<Duration> {
     let mut client = Client::connect(address).await?;
     let mut view = View::default();

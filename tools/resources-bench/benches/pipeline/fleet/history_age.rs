@@ -1,4 +1,4 @@
-//! Whether history has every sample of a fleet, and how old the newest ones are.
+//! Checks that history has every sample of a fleet, and measures how far it lags.
 
 use std::net::SocketAddr;
 use std::time::{Duration, Instant};
@@ -10,13 +10,13 @@ use tokio::time::sleep;
 use super::plan::Plan;
 use crate::http;
 
-/// Hosts whose samples are counted, evenly chosen.
+/// The number of hosts whose samples are counted. They are spread evenly over the fleet.
 const CHECKED_HOSTS: usize = 50;
 
-/// Longer than history collects a batch.
+/// How long to wait for a sample. This is longer than history takes to collect a batch.
 const MAX_WAIT: Duration = Duration::from_secs(35);
 
-/// How often history is asked for a sample: it has no event.
+/// How often history is polled for a sample, as it sends no event.
 const POLL_EVERY: Duration = Duration::from_millis(200);
 
 #[derive(Deserialize)]
@@ -43,10 +43,12 @@ struct Run {
     sequences: Vec<(u64, u64)>,
 }
 
-/// Waits until history has all samples that were due to be sent by now, while the fleet goes on.
-/// Returns the age of the first sample that it then lacks, or `None` if it does not get that far.
+/// Waits until history has all samples that were due to be sent by now, while the fleet keeps
+/// sending. Returns the age of the first sample that history then lacks, or `None` if it does not
+/// catch up.
 ///
-/// The wait ends with the write of a batch, so the age does not include the time that batches collect.
+/// The wait ends when a batch is written, so the age does not include the time for collecting a
+/// batch.
 pub(super) async fn measure(address: SocketAddr, plan: &Plan) -> anyhow::Result<Option<Duration>> {
     let (due_ms, begun) = (now_ms() - plan.send_seconds * 1_000, Instant::now());
     let Hosts { hosts } = http::json(address, "/api/v1/hosts").await?;
@@ -69,7 +71,7 @@ pub(super) async fn measure(address: SocketAddr, plan: &Plan) -> anyhow::Result<
 }
 
 impl Host {
-    /// The time of its first sample that history lacks, as a sequence or as a value.
+    /// The time of the host's first sample whose sequence number or value history lacks.
     async fn first_missing_ms(&self, address: SocketAddr, interval_ms: u64) -> anyhow::Result<u64> {
         let path = format!("/api/v1/hosts/{}/runs", self.host);
         let Runs { counted, runs } = http::json(address, &path).await?;

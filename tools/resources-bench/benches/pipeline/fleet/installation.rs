@@ -23,13 +23,14 @@ use crate::process::{Process, Program};
 use crate::statistics::number;
 use crate::web_server::WebServer;
 
-/// Readers of the stream of analyses: the web server and the observer.
+/// The number of readers of the stream of analyses: the web server and the observer.
 const READERS: usize = 2;
 
-/// The name of the processes that publish measures.
+/// The name under which the processes that publish measures are counted.
 const SENDERS: &str = "senders";
 
-/// A measurement begins this long after an analysis, when a round of aligned hosts is processed.
+/// A measurement begins this long after an analysis arrives. By then the samples that aligned hosts
+/// sent together are processed.
 const UNTIL_QUIET: Duration = Duration::from_millis(900);
 
 #[derive(Debug, Clone, Copy)]
@@ -40,7 +41,7 @@ pub(super) enum Pipeline {
     Bare,
 }
 
-/// Runs `plan`, with one of `nodes` for each node of the broker.
+/// Runs `plan`. `nodes` has one context for each node of the broker.
 pub(super) async fn run(
     nodes: &[Context],
     plan: &Plan,
@@ -56,7 +57,8 @@ pub(super) async fn run(
     let processes: Vec<_> = processes.map(|(name, id)| (name, Process::new(id))).collect();
     sleep(Duration::from_secs(plan.warm_up_seconds)).await;
     let cost = measure(&partitions, &processes, plan).await;
-    // First, as a program that has ended is the cause of any other error.
+    // Report errors of the cleanup first: a program that has ended early is the cause of any other
+    // error.
     for partition in partitions {
         partition.remove().await?;
     }
@@ -123,7 +125,7 @@ async fn resource_usage(
     Ok(parts)
 }
 
-/// Where the programs of one partition answer.
+/// The addresses at which the services of one partition listen.
 #[derive(Debug, Clone, Copy)]
 struct Services {
     web: SocketAddr,
@@ -152,7 +154,7 @@ impl<'a> Partition<'a> {
                 let mut command = context.program("resources-observer", &exchange);
                 let observer = http::free_address()?;
                 command.arg("--state").arg(state.path().join("alerts.sqlite"));
-                // It logs each alert as a warning.
+                // The observer logs each alert as a warning.
                 command.args(["--log=error", &format!("--metrics-listen={observer}")]);
                 programs.push(("observer", Program::start("resources-observer", command)?));
                 http::ready(observer, "/metrics").await.context("resources-observer")?;
@@ -177,7 +179,8 @@ impl<'a> Partition<'a> {
         Ok(Self { context, exchange, bus, programs, services, _state: state })
     }
 
-    /// How many analyses its observer has received, or without one its stream.
+    /// The number of analyses that the observer has received. In a bare pipeline, the number in the
+    /// stream.
     async fn counted(&self) -> anyhow::Result<usize> {
         const COUNTER: &str = "resources_messages_received_total{kind=\"analysis\"} ";
         let Some(Services { observer, .. }) = self.services else { return self.analysed().await };
@@ -186,7 +189,7 @@ impl<'a> Partition<'a> {
         Ok(count.context("the observer does not count analyses")?.parse()?)
     }
 
-    /// How many analyses its stream has got: the offset of the next one.
+    /// The number of analyses that the stream has received, which is the offset of the next one.
     async fn analysed(&self) -> anyhow::Result<usize> {
         let mut analyses = self.bus.subscribe(Source::Analyses(Start::Next), NonZeroU16::MIN);
         let next = timeout(WAIT_TIMEOUT, analyses.next()).await.context("no analysis arrives")?;
@@ -217,10 +220,10 @@ async fn start_senders(
         let mut trackers = Vec::new();
         for host in 0..hosts {
             let mut command = context.program("resources-tracker", exchange);
-            // Each would read the processes of all others.
+            // Otherwise each tracker would read the processes of all the others.
             command.args([&format!("--host=host-{host}"), "--top-processes=0"]).args(&pace);
             trackers.push(Program::start("resources-tracker", command)?);
-            // Logins all at once would outlast the warm-up.
+            // If all trackers connected at once, their logins would outlast the warm-up.
             sleep(Duration::from_millis(25)).await;
         }
         return Ok(trackers);

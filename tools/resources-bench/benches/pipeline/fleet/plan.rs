@@ -1,4 +1,4 @@
-//! The fleet of one row, and its name in `--rows`.
+//! Describes the fleet of one row as a [`Plan`], and parses the names of rows in `--rows`.
 
 use std::fmt::{self, Display};
 use std::num::{NonZeroU64, NonZeroUsize};
@@ -17,7 +17,7 @@ pub(super) struct Plan {
     pub(super) interval_seconds: u64,
     /// Longest time between two messages of a host.
     pub(super) send_seconds: u64,
-    /// Whether hosts choose a shorter time by themselves.
+    /// Whether hosts use `--send-every auto`, and so may send more often than `send_seconds`.
     pub(super) is_auto: bool,
     /// The hosts are divided among this many exchanges, each with its queue, stream and services.
     pub(super) partitions: usize,
@@ -64,7 +64,8 @@ impl Display for Plan {
     }
 }
 
-/// One row of hosts that sample every second, such as `nats-1000-5s` or `rabbitmq-1000-1s-trackers`.
+/// One value of `--rows`, such as `nats-1000-5s` or `rabbitmq-1000-1s-trackers`. Its hosts sample
+/// every second.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct RowSpec {
     pub(super) transport: Transport,

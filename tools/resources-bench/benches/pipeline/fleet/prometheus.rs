@@ -1,7 +1,7 @@
-//! What the same fleet costs Prometheus.
+//! Measures what a fleet of the same size costs Prometheus.
 //!
-//! It scrapes each host once a second over loopback, with its default settings and without rules or
-//! queries. This process serves the targets, uncompressed, and is not counted.
+//! Prometheus scrapes each host once a second over loopback, with its default settings and without
+//! rules or queries. This process serves the targets, uncompressed, and its CPU is not counted.
 
 use std::future::IntoFuture as _;
 use std::net::{Ipv4Addr, SocketAddr};
@@ -23,10 +23,11 @@ use crate::http;
 use crate::process::{Process, Program};
 use crate::statistics::{mebibytes, number};
 
-/// Gauges of a target: about as many numbers as the measure of a simulated host has.
+/// The number of gauges per target: about as many values as the measure of a simulated host has.
 const METRICS: usize = 40;
 
-/// Answers that are made in advance, so that serving them takes little CPU from the measurement.
+/// The number of responses that are generated in advance, so that serving them takes little CPU
+/// from the measurement.
 const RESPONSES: usize = 1_000;
 
 /// Time for the first scrapes, which create the series.
@@ -35,18 +36,19 @@ const WARM_UP: Duration = Duration::from_secs(5);
 /// Prometheus stores a scrape at most this long after it began.
 const SCRAPE_TIMEOUT: Duration = Duration::from_secs(1);
 
-/// Prometheus' use of the machine, and whether it did all the work.
+/// The CPU and memory of Prometheus, and whether it did all the work.
 #[derive(Debug, Clone)]
 pub(super) struct Scraping {
     version: String,
     pub(super) cores: f64,
     resident_bytes: u64,
-    /// Scrapes that brought all metrics, as a share of one per host and second.
+    /// The share of the expected scrapes, one per host and second, that returned all metrics.
     scraped: f64,
 }
 
 impl Scraping {
-    /// Whether its CPU can be compared. The ends of the measured time may cut off a few scrapes.
+    /// Whether Prometheus scraped enough for its CPU to be compared. The start and end of the
+    /// measurement may cut off a few scrapes.
     pub(super) fn is_complete(&self) -> bool {
         self.scraped >= 0.99
     }
@@ -65,7 +67,7 @@ impl Scraping {
 pub(super) async fn measure(hosts: usize, seconds: u64) -> anyhow::Result<Scraping> {
     let (targets, _serving) = serve_targets()?;
     let (dir, address) = (TempDir::new()?, http::free_address()?);
-    // JSON is YAML.
+    // JSON is valid YAML.
     std::fs::write(dir.path().join("prometheus.yml"), config(targets, hosts).to_string())?;
     let mut command = Command::new("prometheus");
     command.current_dir(&dir).arg(format!("--web.listen-address={address}"));
@@ -106,7 +108,8 @@ fn config(targets: SocketAddr, hosts: usize) -> Value {
     })
 }
 
-/// The one number that `expression` has at `time_ms`; 0 without series.
+/// Evaluates the PromQL `expression` at `time_ms`. Returns its single value, or 0 if it has no
+/// series.
 async fn query(address: SocketAddr, expression: &str, time_ms: u64) -> anyhow::Result<f64> {
     let time = Duration::from_millis(time_ms).as_secs_f64();
     let path = format!("/api/v1/query?query={expression}&time={time}");

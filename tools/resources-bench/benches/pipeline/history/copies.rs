@@ -1,6 +1,7 @@
-//! The history of a fleet, made of copies of one host.
+//! Builds the history of a fleet by copying the rows of one host.
 //!
-//! Rows are inserted in the order in which a server writes them, so those of one host lie as far apart.
+//! Rows are inserted in the order in which a server writes them, so the rows of one host are as
+//! scattered as in a real file.
 
 use std::path::Path;
 
@@ -10,7 +11,7 @@ use rusqlite::Connection;
 use super::model::{Model, Writer, start_s, width_s};
 use super::recording::host_name;
 
-/// The file of a fleet, while it is filled.
+/// The history file of a fleet, while it is being filled.
 pub(super) struct Copies(Connection);
 
 impl Copies {
@@ -18,7 +19,7 @@ impl Copies {
     pub(super) fn create(file: &Path, model: &Model, hosts: usize) -> anyhow::Result<Self> {
         Writer::open(file)?.close()?;
         let connection = Connection::open(file)?;
-        // The server turns its log on again.
+        // The web server turns the write-ahead log on again when it opens the file.
         connection.pragma_update(None, "journal_mode", "OFF")?;
         connection.pragma_update(None, "synchronous", "OFF")?;
         connection.pragma_update(None, "cache_size", -256 * 1_024)?;
@@ -38,7 +39,8 @@ impl Copies {
         Ok(Self(connection))
     }
 
-    /// Copies the blocks with values from `since_s` on, for each host whose number `every` divides.
+    /// Copies the blocks with values from `since_s` on, to each host whose number is a multiple of
+    /// `every`.
     pub(super) fn add_blocks(&self, since_s: u64, every: usize) -> anyhow::Result<()> {
         let starts =
             "SELECT DISTINCT start_s FROM model.block WHERE width_s = ?1 AND start_s >= ?2";
@@ -50,7 +52,7 @@ impl Copies {
                 blocks.push((start_s? + tier.span_s(), tier));
             }
         }
-        // A block is written last when it ends.
+        // A server writes a block for the last time when the block's span ends.
         blocks.sort_unstable();
         let mut copy = self.0.prepare(
             "INSERT OR IGNORE INTO main.block SELECT width_s, start_s, host.id, resource_id, data

@@ -1,7 +1,8 @@
-//! The history of one host with all tiers full, at the end of an hour that is not packed yet.
+//! Builds the history of one host with all tiers full, as it is at the end of an hour that is not
+//! packed yet.
 //!
-//! Fourteen days pass through the recorder, which packs and deletes as in the web server. The hourly
-//! blocks of the two years before are copies of a whole week of those.
+//! Fourteen days of samples pass through the real recorder, which packs and deletes as in the web
+//! server. The hourly blocks of the two years before are copies of the fullest week.
 
 use std::path::{Path, PathBuf};
 use std::time::Instant;
@@ -17,19 +18,19 @@ pub(super) const HOUR_S: u64 = 3_600;
 pub(super) const DAY_S: u64 = 24 * HOUR_S;
 pub(super) const WEEK_S: u64 = 7 * DAY_S;
 
-/// How long after its end an hour is surely due to be packed.
+/// This long after its end, an hour is certain to be due for packing.
 const PACKED_AFTER_S: u64 = 900;
 
-/// Time between samples that only have to fill the buckets of a minute and of an hour.
+/// The time between samples that only need to fill the buckets of the minute and hour tiers.
 pub(super) const SPARSE_STEP_S: usize = 11;
 
-/// Which samples are played.
+/// Decides which samples are played, which trades accuracy for speed.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Pace {
     hours: u64,
-    /// The newest hours, which have every sample.
+    /// The number of newest hours that have a sample every second.
     dense_hours: u64,
-    /// Time between the samples of the others.
+    /// The time between samples in the older hours.
     sparse_step_s: usize,
     /// Time between two batches: 1 s in a small hub, 10 s with 1,000 hosts.
     batch_s: u64,
@@ -38,7 +39,8 @@ pub(super) struct Pace {
 impl Pace {
     pub(super) const EVERY_SAMPLE: Self =
         Self { hours: 14 * 24 + 1, dense_hours: 0, sparse_step_s: 1, batch_s: 1 };
-    /// As many buckets in every tier, in a quarter of the time, and the batches of a fleet.
+    /// Fills as many buckets in every tier in a quarter of the time, and writes batches as a hub
+    /// with a large fleet does.
     pub(super) const EVERY_BUCKET: Self = Self {
         dense_hours: 3 * 24 + 1,
         sparse_step_s: SPARSE_STEP_S,
@@ -70,7 +72,7 @@ impl Model {
             let step_s = if hours_ago < pace.dense_hours { 1 } else { pace.sparse_step_s };
             for time_s in (start_s..start_s + HOUR_S).step_by(step_s) {
                 writer.receive(&recording.play(1, writer.received, time_s)?)?;
-                // Batches matter only until they are packed.
+                // Only the newest hour needs realistic batches, as the others are packed.
                 if hours_ago == 0 && (time_s + 1).is_multiple_of(pace.batch_s) {
                     writer.commit()?;
                 }
@@ -107,7 +109,7 @@ fn repeat_fullest_week(connection: &Connection, hour_s: u64) -> anyhow::Result<(
     Ok(())
 }
 
-/// The value of a tier in the column `width_s`.
+/// The value that stands for `tier` in the column `width_s`.
 pub(super) const fn width_s(tier: Tier) -> u64 {
     tier.width_ms() / 1_000
 }
@@ -156,7 +158,7 @@ impl Writer {
         Ok(())
     }
 
-    /// An error if history left out anything that it received.
+    /// Closes the file. Fails if history has left out any sample or value that it received.
     pub(super) fn close(mut self) -> anyhow::Result<()> {
         let counts = self.recorder.take_counts();
         ensure!(counts == Counts::default(), "history left out samples or values: {counts:?}");

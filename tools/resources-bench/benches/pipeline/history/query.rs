@@ -1,9 +1,11 @@
-//! Charts of 1,200 points from the web server, with 1,000 hosts and 14 days in its file.
+//! Measures how long the web server takes to return charts of 1,200 points, from a file with 1,000
+//! hosts and 14 days.
 //!
-//! This is the worst moment and the costliest choice: the present hour is complete and not packed yet, and
-//! the metrics are those with the largest blocks. Each of 100 hosts is requested once for each chart,
-//! compressed as for a browser; only these hosts have hourly values beyond the 14 days. The file is in the
-//! system's cache. Bare reads the same rows from SQLite, without decoding them and without HTTP.
+//! This is the worst case: the current hour is complete and not packed yet, and the metrics are
+//! those with the largest blocks. Each chart is requested once for each of 100 hosts, compressed as
+//! for a browser. Only these hosts have hourly values beyond the 14 days. The file is in the
+//! system's cache. The baseline reads the same rows from SQLite, without decoding them and without
+//! HTTP.
 
 use std::fs::File;
 use std::net::SocketAddr;
@@ -31,7 +33,7 @@ use crate::web_server::WebServer;
 
 const STORED_S: u64 = 14 * DAY_S;
 
-/// The newest days, which have every sample.
+/// The length of the newest part of history, which has a sample every second.
 const DENSE_S: u64 = 3 * DAY_S;
 
 /// Each chart: its name, its length, and how long before the end of the present hour it ends.
@@ -46,17 +48,17 @@ const CHARTS: [(&str, u64, u64); 11] = [
     ("the last year", 365 * DAY_S, 0),
     ("10 minutes of two days ago", 600, 2 * DAY_S - 300),
     ("12 hours of two days ago", 12 * HOUR_S, 2 * DAY_S - 6 * HOUR_S),
-    // From 20 hours on, minutes answer.
+    // From 20 hours on, a chart is read from the tier of minutes.
     ("19 hours of two days ago", 19 * HOUR_S, 2 * DAY_S - 6 * HOUR_S),
 ];
 
-/// The metrics of the larger chart; the smaller has the first of them.
+/// The number of metrics in the larger chart. The smaller chart has only the first of them.
 const METRICS: usize = 8;
 
 /// One host in this many is requested.
 const REQUESTED_EVERY: usize = 10;
 
-/// The present hour lasts at least this long, as the server would pack it after its end.
+/// The unpacked hour must last at least this much longer, as the server packs it after its end.
 const TIME_NEEDED_S: u64 = 900;
 
 /// The id and the name of a metric.
@@ -125,7 +127,7 @@ fn fill(file: &Path, model: &Model, hosts: usize) -> anyhow::Result<()> {
     copies.add_blocks(model.hour_s - STORED_S, 1)?;
     copies.add_blocks(0, REQUESTED_EVERY)?;
     copies.add_fresh_and_close()?;
-    // Otherwise the system would write it during the requests.
+    // Otherwise the kernel would write the file to disk during the requests.
     File::open(file)?.sync_all()?;
     report::say(&format!("  copied it to {hosts} hosts in {:.0?}", begun.elapsed()));
     Ok(())
@@ -160,7 +162,8 @@ impl Chart<'_> {
         path
     }
 
-    /// The tier that answers. An error if a metric has fewer samples than `fewest`, as it would then be too cheap.
+    /// Requests the chart once, and returns the tier that it is read from. Fails if a metric has
+    /// fewer than `min_samples`, as the query would then be unrealistically cheap.
     async fn check(&self, address: SocketAddr, min_samples: u64) -> anyhow::Result<Tier> {
         let HistoryResponse { tier, series } =
             http::json(address, &self.path(REQUESTED_EVERY)).await?;

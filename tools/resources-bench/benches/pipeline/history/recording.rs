@@ -1,9 +1,9 @@
-//! The recorded samples of a real machine, played for as long as needed.
+//! Reads the recorded samples of a real host, and replays them for as long as needed.
 //!
-//! Plain repetition would flatter: every hour would have the same minimum and maximum, and the codec
-//! finds values that come again. So the recording is played in passes of at most an hour, each from a
-//! random place and with all values multiplied by a random factor. Series that never change then do
-//! change, so the coarse tiers rather come out too large.
+//! Plain repetition would compress too well: every hour would have the same minimum and maximum,
+//! and the codec detects recurring values. So the recording is played in passes of at most an hour,
+//! each from a random position and with all values multiplied by a random factor. Constant series
+//! then change too, so the coarse tiers tend to come out too large.
 
 use std::fs::File;
 use std::io::{BufRead as _, BufReader};
@@ -13,15 +13,15 @@ use anyhow::{Context as _, ensure};
 use bytes::Bytes;
 use serde_json::Value;
 
-/// Samples in the longest pass: a block of single samples.
+/// The maximum length of a pass, which is one block of the raw tier.
 const MAX_PASS_SAMPLES: usize = 3_600;
 
 const MIN_SAMPLES: usize = 600;
 
-/// The factors are between this one and 1, so that no value exceeds its total.
+/// The random factors are between this value and 1, so that no value exceeds its total.
 const MIN_FACTOR: f64 = 0.8;
 
-/// The whole numbers that metrics in history are made of.
+/// The integer fields from which history computes metrics. Other integers are not scaled.
 const AMOUNTS: [&str; 4] = ["used", "used_bytes", "cached_bytes", "free_bytes"];
 
 /// The analyses of one host, a second apart.
@@ -71,7 +71,7 @@ impl Recording {
         self.0.len()
     }
 
-    /// The samples of one pass.
+    /// The number of samples in one pass.
     pub(super) fn pass_len(&self) -> u64 {
         self.len().min(MAX_PASS_SAMPLES) as u64
     }
@@ -86,7 +86,8 @@ impl Recording {
         analysis(sample, host, sequence, time_s)
     }
 
-    /// The recorded sample with this number, as that of the first host at `time_s`.
+    /// The recorded sample at index `number` with its values unchanged, as a sample of the first
+    /// host at `time_s`.
     pub(super) fn unchanged(&self, number: u64, time_s: u64) -> anyhow::Result<Analysis> {
         analysis(self.0[usize::try_from(number)?].clone(), 1, number, time_s)
     }

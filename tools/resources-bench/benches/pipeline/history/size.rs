@@ -1,7 +1,8 @@
-//! The size of one host: the pages of its SQLite file, without the write-ahead log.
+//! Measures the disk space of one host's history: the pages of its SQLite file, without the
+//! write-ahead log.
 //!
-//! The tiers share one table and one index, whose pages are divided among them by the bytes of their
-//! blocks. A value of a coarse tier is a bucket: minimum, maximum, total and count.
+//! The tiers share one table and one index, whose pages are divided among the tiers by the bytes of
+//! their blocks. A value of a coarse tier is a bucket: minimum, maximum, total and count.
 
 use std::path::Path;
 
@@ -14,13 +15,13 @@ use super::recording::Recording;
 use crate::report::{Report, Row};
 use crate::statistics::number;
 
-/// The host of the target has this many series, each with a value every second.
+/// The size target is for a host with this many series, each with a value every second.
 const SERIES: f64 = 22.0;
 
-/// A block that has this many bytes at most holds one value again and again.
+/// A block of at most this many bytes counts as constant: it repeats a single value.
 const CONSTANT_BLOCK_BYTES: usize = 50;
 
-/// The blocks of one tier.
+/// The totals of the blocks of one tier.
 #[derive(Debug, Default)]
 struct Blocks {
     bytes: usize,
@@ -87,7 +88,7 @@ pub(super) fn measure(
     Ok(())
 }
 
-/// Stores one pass of the recording as it is, which shows how playing it changes the size.
+/// Stores one pass of the recording unchanged, to show how replaying it affects the size.
 fn store_unchanged(dir: &Path, recording: &Recording, hour_s: u64) -> anyhow::Result<Connection> {
     let file = dir.join("unchanged.sqlite");
     let mut writer = Writer::open(&file)?;
@@ -125,7 +126,8 @@ impl Blocks {
     }
 }
 
-/// A block begins with the count of its values, seven bits in each byte and the lowest first.
+/// Reads the number of values at the start of a block. It is a varint: seven bits in each byte, the
+/// lowest first.
 fn count(block: &[u8]) -> usize {
     let length = block.iter().take_while(|byte| **byte >= 0x80).count() + 1;
     block.iter().take(length).rev().fold(0, |count, byte| count << 7 | usize::from(byte & 0x7f))

@@ -1,7 +1,9 @@
-//! The CPU that storing a sample takes on one core: when it arrives, and when its hour is packed.
+//! Measures the CPU time of storing a sample on one core: when it arrives, and when its hour is
+//! packed.
 //!
-//! Receiving includes reading the JSON. Bare inserts the resulting rows into the same table, in one
-//! transaction. A fleet's row is too short to include packing, which happens once an hour.
+//! Receiving includes parsing the JSON. The baseline inserts the resulting rows into the same
+//! table, in one transaction. Packing is measured here because it happens once an hour, and the
+//! runs of the benchmark `fleet` are too short to include it.
 
 use std::path::Path;
 use std::time::{Duration, Instant};
@@ -92,7 +94,7 @@ fn pack(file: &Path, model: &Model, hosts: usize) -> anyhow::Result<Elapsed> {
     Ok(took)
 }
 
-/// The time of some work on this thread.
+/// The wall-clock time and the CPU time that some work took on this thread.
 #[derive(Debug, Default)]
 struct Elapsed {
     clock: Duration,

@@ -1,4 +1,5 @@
-//! The necessary work of a web server: sends a constant text to all WebSocket clients.
+//! Implements the baseline of the web server, which only sends a constant text to all WebSocket
+//! clients.
 
 use std::io::Write as _;
 use std::net::Ipv4Addr;
@@ -13,7 +14,7 @@ use tokio::net::TcpListener;
 use tokio::sync::broadcast::error::RecvError;
 use tokio::sync::broadcast::{self, Sender};
 
-/// Texts a slow client may be behind.
+/// How many texts a slow client may lag behind. Beyond that, it skips the oldest.
 const BACKLOG: usize = 64;
 
 #[derive(Debug, Args)]
@@ -22,7 +23,7 @@ pub(crate) struct BroadcastArgs {
     #[arg(long)]
     bytes: usize,
 
-    /// Time between two.
+    /// Time between two texts, in microseconds.
     #[arg(long)]
     every_us: u64,
 }
@@ -44,7 +45,7 @@ pub(super) async fn run(args: BroadcastArgs) -> anyhow::Result<()> {
         let mut ticks = tokio::time::interval(Duration::from_micros(args.every_us));
         loop {
             ticks.tick().await;
-            // Fails while there is no client.
+            // Sending fails while there is no client.
             sender.send(text.clone()).ok();
         }
     };
@@ -64,7 +65,7 @@ async fn send_texts(mut socket: WebSocket, sender: Sender<Utf8Bytes>) {
                     break;
                 }
             }
-            // Skipped texts are not counted either.
+            // A client counts only the texts that it receives, so skipping is harmless.
             Err(RecvError::Lagged(_)) => {}
             Err(RecvError::Closed) => break,
         }

@@ -1,4 +1,4 @@
-//! The necessary work of a reader of analyses: receives and acknowledges them.
+//! Implements the baseline of a reader of analyses, which only receives and acknowledges them.
 
 use crate::amqp::{Queues, Reader};
 

@@ -1,5 +1,5 @@
-//! The necessary work of an analyzer: receives measures, publishes each unchanged as an analysis, and
-//! acknowledges it after the broker's confirm.
+//! Implements the baseline of the analyzer. It receives measures, publishes each unchanged as an
+//! analysis, and acknowledges the measure after the broker's confirm.
 
 mod amqp;
 mod nats;

@@ -1,4 +1,5 @@
-//! The necessary work of a tracker: reads the two files with CPU and memory once a second.
+//! Implements the baseline of the tracker, which only reads `/proc/stat` and `/proc/meminfo` once a
+//! second.
 
 use std::fs::File;
 use std::hint::black_box;

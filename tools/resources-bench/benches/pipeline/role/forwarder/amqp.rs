@@ -1,4 +1,4 @@
-//! The bare forwarder over lapin.
+//! Implements the bare forwarder for RabbitMQ, directly on lapin.
 
 use anyhow::{Context as _, bail};
 use futures_util::StreamExt as _;
@@ -14,11 +14,11 @@ use lapin::{Channel, Confirmation};
 use super::ForwarderArgs;
 use crate::amqp::{connect, names};
 
-/// Most deliveries one acknowledgement covers, as in the programs.
+/// The maximum number of deliveries that one acknowledgement covers, as in our programs.
 const BATCH: u64 = 64;
 
 pub(super) async fn run(args: ForwarderArgs) -> anyhow::Result<()> {
-    // Two connections, as in the programs: an alarm blocks those that publish.
+    // Use two connections, as our programs do: a broker alarm blocks connections that publish.
     let (receiving, publishing) = (connect(&args.url).await?, connect(&args.url).await?);
     let input = receiving.create_channel().await?;
     input.basic_qos(args.prefetch, BasicQosOptions::default()).await?;
@@ -46,7 +46,7 @@ pub(super) async fn run(args: ForwarderArgs) -> anyhow::Result<()> {
                 let delivery = delivery.context("the queue of measures ended")??;
                 in_flight.push_back(forward(&output, exchange.clone(), delivery, args.added_bytes));
             }
-            // Nothing else is ready.
+            // Acknowledge a smaller batch when nothing else is ready.
             () = std::future::ready(()), if due > acknowledged => {
                 acknowledged = acknowledge(&input, due).await?;
             }

@@ -1,4 +1,4 @@
-//! The bare forwarder over async-nats.
+//! Implements the bare forwarder for NATS, directly on async-nats.
 
 use std::collections::VecDeque;
 
@@ -9,11 +9,11 @@ use futures_util::StreamExt as _;
 use super::ForwarderArgs;
 use crate::nats::next_measures;
 
-/// More measures are requested when there is room for this part of the prefetch, as in the programs.
+/// More measures are requested once an eighth of the prefetch is free, as in our programs.
 const REQUEST_PART: usize = 8;
 
 pub(super) async fn run(args: ForwarderArgs) -> anyhow::Result<()> {
-    // Two connections, as in the programs.
+    // Use two connections, as our programs do.
     let (input, output) =
         (async_nats::connect(&args.url).await?, async_nats::connect(&args.url).await?);
     let (next, inbox) =
@@ -22,8 +22,8 @@ pub(super) async fn run(args: ForwarderArgs) -> anyhow::Result<()> {
     let mut analyses = Analyses { inbox: output.new_inbox(), client: output, args: &args, sent: 0 };
     let mut confirms = analyses.client.subscribe(format!("{}.*", analyses.inbox)).await?;
 
-    // The subjects of each analysis's confirm and of its measure's acknowledgement. One server confirms
-    // in order.
+    // For each analysis in flight: the subject of its confirm, and the subject that acknowledges
+    // its measure. A queue suffices, as a single server confirms in order.
     let mut in_flight = VecDeque::<(Subject, Subject)>::new();
     let prefetch = usize::from(args.prefetch);
     let mut free_capacity = prefetch;
@@ -54,14 +54,14 @@ pub(super) async fn run(args: ForwarderArgs) -> anyhow::Result<()> {
 /// Publishes analyses.
 struct Analyses<'a> {
     client: Client,
-    /// Confirms arrive on this subject and one more word, the number of the analysis.
+    /// The confirm of an analysis arrives on this subject, followed by the analysis's number.
     inbox: String,
     args: &'a ForwarderArgs,
     sent: u64,
 }
 
 impl Analyses<'_> {
-    /// Returns the subject of the confirm.
+    /// Publishes `measure` as an analysis. Returns the subject on which its confirm will arrive.
     async fn forward(&mut self, measure: Message) -> anyhow::Result<Subject> {
         let ForwarderArgs { exchange, added_bytes, .. } = self.args;
         let Message { subject, headers, mut payload, .. } = measure;
