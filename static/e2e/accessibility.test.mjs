@@ -1,4 +1,7 @@
-/** The page for everybody: by keyboard, for screen readers, in both themes, small and large. */
+/**
+ * Tests that the dashboard is accessible: by keyboard, for screen readers, in both themes, and on
+ * small and large screens.
+ */
 
 import assert from 'node:assert/strict';
 import { describe } from 'node:test';
@@ -7,7 +10,7 @@ import { fleetAddress, it, journey, overflow, resize, until, useStage } from './
 
 const HOST = 'sim-0001';
 
-/** Widths and heights of a telephone, a wall and a desk. */
+/** The sizes of a phone, a wall display and a desktop screen. */
 const SCREENS = [
   [360, 740],
   [2560, 1440],
@@ -86,7 +89,7 @@ describe('accessibility of the dashboard', () => {
     }
   });
 
-  /** Runs in the page: the map fails to draw while `isBroken`. */
+  /** Runs in the browser. Makes drawing the map throw while `isBroken` is set. */
   function breakMap() {
     const { prototype } = HTMLCanvasElement;
     const { getContext } = prototype;
@@ -132,7 +135,7 @@ describe('accessibility of the dashboard', () => {
       document.addEventListener('transitionrun', note, true);
       document.addEventListener('animationstart', note, true);
     });
-    /** What moves while the page loads, gets figures and is pointed at. */
+    /** Returns the animations that run while each view loads, gets values and is hovered over. */
     const movements = async (reducedMotion) => {
       await page.emulateMedia({ reducedMotion });
       const seen = [];

@@ -1,15 +1,18 @@
 /**
- * Counts the actions of a job, by mouse and by keyboard.
+ * Counts how many actions a user needs for a task, by mouse and by keyboard. The tests call such a
+ * task a `job`.
  *
- * An action is one click or key that opens, chooses or submits. Typing and moving the focus are none.
+ * An action is one click or key that opens, chooses or submits. Typing and moving the focus do not
+ * count.
  */
 
 import assert from 'node:assert/strict';
 import { it, journey } from './tiers.mjs';
 
-/** A control that needs more is not within reach. */
+/** A control that needs more presses of Tab counts as unreachable. */
 const MAX_TABS = 150;
 
+/** Operates controls by mouse or by keyboard, and counts the actions. */
 class Hands {
   count = 0;
   #page;
@@ -67,9 +70,10 @@ class Hands {
 }
 
 /**
- * Two tests of a job, which may take `most` actions: a journey by mouse, and a test by keyboard.
- * `work` gets the hands for `stage.page`, opens the fleet, and checks the result. `hands.way` makes its
- * names differ.
+ * Registers two tests of a task that may take at most `most` actions: a `journey` by mouse, and an
+ * `it` by keyboard. `work` gets the `Hands` for `stage.page`, opens the dashboard, does the task
+ * and checks the result. It can put `hands.way` into the names of what it creates, so that the two
+ * tests do not collide.
  */
 export function job(stage, name, most, work) {
   for (const [way, register] of Object.entries({ mouse: journey, keyboard: it })) {

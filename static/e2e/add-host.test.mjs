@@ -1,4 +1,7 @@
-/** The first screen of one machine, and how an admin adds another with a command for the server. */
+/**
+ * Tests the first screen of a hub with one host, and how an admin adds another host with a command
+ * that runs on the hub.
+ */
 
 import assert from 'node:assert/strict';
 import { before, describe } from 'node:test';
@@ -50,7 +53,7 @@ describe('adding a host', () => {
   });
 
   journey('takes one command, which has the name and is copied with one click', async () => {
-    // Browsers share the clipboard, so no other file may use it.
+    // All pages share the clipboard, so no other test file may use it.
     const page = await stage.useNewPage({ permissions: ['clipboard-read', 'clipboard-write'] });
     await page.goto(web.url);
     await addButton().click();

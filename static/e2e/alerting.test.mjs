@@ -1,4 +1,7 @@
-/** The page says when people would not be notified, and why an alert ended. */
+/**
+ * Tests that the dashboard warns when notifications cannot be delivered, and says why an alert
+ * ended.
+ */
 
 import assert from 'node:assert/strict';
 import { before, describe } from 'node:test';
@@ -49,7 +52,7 @@ describe('alerting', () => {
     await row(shared).getByText('one has 8 GiB').waitFor();
     await stage.picture('alerting-shared-name');
 
-    // Under the pointer, a row stays after its end.
+    // A row under the pointer stays in the list after its alert has ended.
     await page.goto(`${server.url}#/alerts`);
     await page.getByRole('grid').locator(`[data-alert="${disk}"]`).hover();
     await observer.clear([disk], Date.now(), 'gone');

@@ -1,4 +1,4 @@
-/** Silencing a label in few actions, and the banner of the fleet. */
+/** Tests silencing all hosts with a label in few actions, and the alert banner above the hosts. */
 
 import assert from 'node:assert/strict';
 import { before, beforeEach, describe } from 'node:test';
@@ -7,7 +7,7 @@ import { hostNames } from './hosts.mjs';
 import { tabTo } from './menu.mjs';
 import { alertsOf, startObserved } from './observer.mjs';
 
-/** Three of each role; all have the level LOW and 12 % of CPU. */
+/** Three hosts of each role, and two more. All have the level LOW and 12 % CPU usage. */
 const HOSTS = [...hostNames(30), 'sim-0025', 'sim-1025'];
 const DATABASES = HOSTS.filter((host) => host.startsWith('db-'));
 
@@ -77,7 +77,7 @@ describe('working with alerts', () => {
     it(`silences a label for an hour in ${actions.length} actions by ${device}, without a name`, async () => {
       await page.goto(server.url);
       await page.locator('[data-host]').first().waitFor();
-      // A label that is clicked needs a confirmation.
+      // The mouse needs one more action, because a clicked label must be confirmed.
       assert.ok(actions.length <= (device === 'mouse' ? 4 : 3));
       for (const action of actions) await action();
       await page.locator('[data-silence]').getByText('role=db, 3 hosts').waitFor();

@@ -1,4 +1,4 @@
-/** Past alerts, and alerts on the page of their host; all of it on any screen. */
+/** Tests the history of alerts, the alerts on a host's page, and their layout on any screen. */
 
 import assert from 'node:assert/strict';
 import { before, beforeEach, describe } from 'node:test';
@@ -12,7 +12,7 @@ const HOSTS = hostNames(40);
 
 const MINUTE_MS = 60_000;
 
-/** Past alerts; pages have 50. */
+/** The number of past alerts. The list shows 50 per page. */
 const PAST = 130;
 const PAGES = [50, 50, 30];
 const PAST_OF_HOST = 4;
@@ -29,7 +29,7 @@ describe('past alerts', () => {
     ({ server, observer } = await startObserved(stage, 'alerts-past', HOSTS));
     await publishPast();
     ids = await observer.raise(alertsOf(HOSTS.slice(0, 12)));
-    // Rows with as much text as there can be.
+    // Give some rows as much text as a row can have.
     const note = 'The disk is being replaced, see the log of this week';
     for (const id of ids.slice(1, 3)) await observer.acknowledge(id, { by: 'Ada Lovelace', note });
     const silence = { host: hostName(1), for_ms: 3_600_000, by: 'Grace', reason: 'planned work' };
@@ -42,7 +42,10 @@ describe('past alerts', () => {
     page = stage.page;
   });
 
-  /** One alert every 50 minutes, each of another host and over within half an hour. */
+  /**
+   * Publishes one alert for every 50 minutes. The hosts take turns, and each alert ends within half
+   * an hour.
+   */
   async function publishPast() {
     const nowMs = Date.now();
     for (let first = 0; first < PAST; first += HOSTS.length) {
@@ -139,7 +142,7 @@ describe('past alerts', () => {
     await until(async () => (await marks('cpu').count()) === 2);
     assert.equal(await marks('memory').count(), 0);
     const [id] = await observer.raise([{ host: HOST, kind: 'silent' }]);
-    // It is about the whole host.
+    // An offline alert is about the whole host, so every chart marks it.
     for (const chart of ['cpu', 'memory', 'load', 'network', 'disks-0']) {
       await until(async () => (await marks(chart).count()) > 0);
     }
@@ -149,7 +152,7 @@ describe('past alerts', () => {
     await stage.picture('alerts-marks');
     await observer.clear([id]);
     await tip.getByText(/– now$/).waitFor({ state: 'detached' });
-    // The mark of a cleared alert comes with the next answer of the server.
+    // The mark of a cleared alert comes with the server's next response.
     await until(async () => (await marks('memory').count()) === 1);
     await marks('cpu').first().focus();
     await page.keyboard.press('ArrowRight');
@@ -157,7 +160,7 @@ describe('past alerts', () => {
     await page.keyboard.press('Enter');
     const hash = () => page.evaluate(() => location.hash);
     await until(async () => (await hash()).includes('from='));
-    // The key that closes a dialog does not zoom out behind it.
+    // Escape closes the dialog without also zooming out the chart behind it.
     const zoomed = await hash();
     await row(ids[0])
       .getByRole('button', { name: /^Silence/ })

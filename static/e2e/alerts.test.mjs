@@ -1,4 +1,4 @@
-/** Active alerts and silences: what people see and do, by pointer and by keyboard. */
+/** Tests viewing, acknowledging and silencing active alerts, by pointer and by keyboard. */
 
 import assert from 'node:assert/strict';
 import { before, beforeEach, describe } from 'node:test';
@@ -6,10 +6,10 @@ import { it, journey, until, useStage } from './harness.mjs';
 import { hostName, hostNames } from './hosts.mjs';
 import { alertsOf, startObserved } from './observer.mjs';
 
-/** The host of the newest alert, which has no other. */
+/** The host of the newest alert. It has no other alert. */
 const HOST = hostName(0);
 
-/** Hosts 0 to 59 may get an alert. So many have no room for words on the map. */
+/** Only hosts 0 to 59 get alerts. With 120 hosts, the map's cells are too small for text. */
 const HOSTS = hostNames(120);
 
 describe('alerts', () => {
@@ -38,7 +38,7 @@ describe('alerts', () => {
   const focusedName = () =>
     page.evaluate(() => document.activeElement?.getAttribute('aria-label') ?? '');
 
-  /** Longer than the list waits for a row that is to have the focus. */
+  /** Waits for more frames than the list does before it focuses a row. */
   const someFrames = () =>
     page.evaluate(async () => {
       for (let i = 0; i < 15; i += 1) await new Promise(requestAnimationFrame);
@@ -51,7 +51,7 @@ describe('alerts', () => {
         .getByLabel(/optional/)
         .fill(text);
     await dialog().locator('button[type=submit]').click();
-    // A pointer in the list would keep rows in their places.
+    // Move the pointer away, as rows keep their positions while it is over the list.
     await page.mouse.move(0, 0);
   }
 
@@ -63,7 +63,7 @@ describe('alerts', () => {
     await row(ids[0]).getByText('CPU at 96%').waitFor();
     await row(ids[0]).getByText('High', { exact: true }).waitFor();
     const time = row(ids[0]).locator('time');
-    // It began seven minutes ago, and time passes while the page loads.
+    // The alert began seven minutes ago, and more time passes while the page loads.
     assert.match(await time.textContent(), /^[789]\u00a0min$/);
     assert.match(await time.getAttribute('title'), /UTC$/);
     await row(ids[0]).getByRole('link', { name: 'CPU at 96%' }).click();
@@ -100,7 +100,7 @@ describe('alerts', () => {
     await dialog().waitFor({ state: 'detached' });
     await until(async () => (await focusedName()).startsWith('Acknowledge: CPU at 96%'));
     await page.keyboard.press('Enter');
-    // Without a name the dialog stays.
+    // Without a name, the dialog stays open.
     await dialog().locator('button[type=submit]').click();
     assert.equal(await dialog().isVisible(), true);
     await submit('Grace', 'looking at it');
@@ -108,7 +108,7 @@ describe('alerts', () => {
     await row(ids[0]).getByText('Acknowledged by Grace').waitFor();
     await row(ids[0]).getByText('looking at it').waitFor();
     await listed('12 alerts, 11 open');
-    // Its row moved behind the open ones, and the focus with it.
+    // The acknowledged row has moved below the open alerts, and the focus has moved with it.
     await until(async () => (await focusedName()).startsWith('Edit note: CPU at 96%'));
     await until(async () => (await row(ids[0]).getAttribute('aria-rowindex')) === '12');
     await page.keyboard.press('Enter');
@@ -247,7 +247,7 @@ describe('alerts', () => {
       await until(async () => !(await hasNoFocus()));
       await page.mouse.move(600, 400);
       await until(async () => {
-        // Far enough, as rows near the window are rendered again when scrolling ends.
+        // Scroll far, as rows near the viewport are rendered again when scrolling ends.
         await page.mouse.wheel(0, 1_000);
         return (await third.count()) === 0;
       });
@@ -271,7 +271,10 @@ describe('alerts', () => {
     });
   }
 
-  /** Whether the map is dark so far from a corner of the focused cell, right and down. */
+  /**
+   * Whether the map's pixel is dark at an offset of `across` and `down` from the focused cell's
+   * right corner. `corner` is `top` or `bottom`.
+   */
   const isInk = (corner, across, down) =>
     page.evaluate(
       ([corner, across, down]) => {
@@ -291,7 +294,8 @@ describe('alerts', () => {
 
   for (const [shape, filter, sign, marked] of [
     ['cells', '', ['bottom', -3, -3], 0],
-    // Beside the sign, in its background. That is dark on the amber tile of a MEDIUM alert.
+    // This pixel is in the background of the alert icon, which is dark on the amber tile of a
+    // MEDIUM alert.
     ['tiles', '&q=web-', ['top', -28, 42], 10],
   ]) {
     it(`mark their hosts on a map of ${shape}, and no others`, async () => {

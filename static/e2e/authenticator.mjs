@@ -1,8 +1,8 @@
-/** Stands in for an authenticator app. */
+/** Computes the codes for two-factor authentication, as an authenticator app does. */
 
 import { createHmac } from 'node:crypto';
 
-/** What an authenticator app shows for `key`, `ahead` steps after now. */
+/** The code that an authenticator app shows for `key`, `ahead` periods of 30 s from now. */
 export function codeOf(key, ahead = 0) {
   const digits = [...key].map((letter) => 'ABCDEFGHIJKLMNOPQRSTUVWXYZ234567'.indexOf(letter));
   const bits = digits.map((digit) => digit.toString(2).padStart(5, '0')).join('');

@@ -1,4 +1,4 @@
-/** Looks for barriers to people with disabilities, with axe-core. */
+/** Checks a page for accessibility violations with axe-core. */
 
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -9,12 +9,15 @@ const GRAVE = ['serious', 'critical'];
 
 const LIGHT = ['light', {}];
 
-/** Both themes have the same elements, so in the second one only colours can be wrong. */
+/** Both themes have the same elements, so the dark one needs only the rules about colours. */
 const DARK = ['dark', { runOnly: ['color-contrast', 'link-in-text-block'] }];
 
-/** Serious and critical findings on `page`, one line each. It is left light. */
+/**
+ * Returns the serious and critical findings on `page`, one line each. Leaves the page in the light
+ * theme.
+ */
 export async function graveFindings(page, inBothThemes) {
-  // The page's policy allows no script of ours in its document; the debugger may run one.
+  // The Content Security Policy forbids injected scripts, but the debugger may run one.
   const session = await page.context().newCDPSession(page);
   const run = async (expression) => {
     const { result, exceptionDetails } = await session.send('Runtime.evaluate', {
@@ -30,7 +33,8 @@ export async function graveFindings(page, inBothThemes) {
     if (await run('globalThis.axe === undefined')) await run(`${source}; undefined`);
     for (const [theme, options] of inBothThemes ? [DARK, LIGHT] : [LIGHT]) {
       await page.emulateMedia({ colorScheme: theme });
-      // What fades in has its full contrast only at the end. In a closed `details` that never comes.
+      // An element that fades in has its full contrast only when its animation ends. Skip invisible
+      // elements, as an animation in a closed `details` never ends.
       await run(`Promise.allSettled(
         document.getAnimations().filter((it) => it.effect.target.checkVisibility()).map((it) => it.finished),
       )`);

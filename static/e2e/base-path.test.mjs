@@ -1,4 +1,6 @@
-/** The page under a path other than its server's root, as behind a proxy with other sites. */
+/**
+ * Tests the dashboard under a base path, as behind a reverse proxy that also serves other sites.
+ */
 
 import assert from 'node:assert/strict';
 import { beforeEach, describe } from 'node:test';
@@ -8,7 +10,7 @@ const BASE_PATH = '/monitor/';
 
 describe('the dashboard under a base path', () => {
   const stage = useStage();
-  /** Every path the page asked for, with that of its WebSocket. */
+  /** Every path that the dashboard has requested, including that of its WebSocket. */
   let asked;
 
   beforeEach(() => {
@@ -28,7 +30,10 @@ describe('the dashboard under a base path', () => {
   const map = () => document.querySelector('[role="listbox"] canvas').toDataURL();
   const latest = () => document.querySelector('[data-chart="cpu"] tbody td')?.textContent ?? '';
 
-  /** A request for another path would reach another server behind the proxy. */
+  /**
+   * Asserts that all requests are below the base path. Behind a reverse proxy, any other request
+   * would reach a different server.
+   */
   function staysBelow() {
     const elsewhere = asked.filter((path) => !path.startsWith(BASE_PATH));
     assert.deepEqual(elsewhere, []);
@@ -51,7 +56,7 @@ describe('the dashboard under a base path', () => {
     await page.goto(`${fleetAddress()}#/hosts/${encodeURIComponent(host)}`);
     await page.locator('[data-chart="cpu"] canvas').waitFor();
     await stage.changes(latest);
-    // History comes by other requests than live figures.
+    // History is loaded with HTTP requests, while live values come over the WebSocket.
     const history = asked.filter((path) => path.startsWith(`${BASE_PATH}api/v1/`));
     assert.notEqual(history.length, 0, asked.join(' '));
     staysBelow();

@@ -1,13 +1,15 @@
 /**
- * Measures the page of a running server, such as `resources up --simulate-hosts 1000`. Prints JSON.
+ * Measures the dashboard of a running server, such as `resources up --simulate-hosts 1000`, and
+ * prints the results as JSON.
  *
- * npm run bench:page paint URL     time until the fleet is painted, with an empty cache
- * npm run bench:page watch URL     load of the main thread while figures change
- * npm run bench:page memory URL    JavaScript's memory while figures change
- * npm run bench:page pixels URL -- --prefix NAME     when figures of the hosts NAME… were painted
+ * npm run bench:page paint URL     time until the hosts are painted, with an empty cache
+ * npm run bench:page watch URL     load of the main thread while values change
+ * npm run bench:page memory URL    JavaScript heap while values change
+ * npm run bench:page pixels URL -- --prefix NAME     when values of the hosts NAME… were painted
  *
- * URL may name a view: http://localhost:8888/#/map. Behind `--`: `--seconds` to measure, `--traced`
- * seconds of them in which every task is recorded, `--rounds` of opening the page.
+ * URL may name a view: http://localhost:8888/#/map. Options follow `--`: `--seconds` is how long to
+ * measure, `--traced` how many seconds to record every task, and `--rounds` how often to load the
+ * dashboard.
  */
 
 import { fileURLToPath } from 'node:url';
@@ -20,7 +22,7 @@ const DIST = fileURLToPath(new URL('../dist', import.meta.url));
 
 const VIEWPORT = { width: 1280, height: 800 };
 
-/** Then the first batches are applied and the code is compiled. */
+/** After this time, the first batches are applied and the JavaScript is compiled. */
 const SETTLE_MS = 10_000;
 
 /** Time between two readings of memory. */
@@ -55,7 +57,7 @@ try {
   await browser.close();
 }
 
-/** A page with an empty cache. */
+/** Opens a page with an empty cache, and records its errors and warnings. */
 async function newPage() {
   const context = await browser.newContext({ viewport: VIEWPORT });
   const page = await context.newPage();
@@ -67,8 +69,9 @@ async function newPage() {
 }
 
 /**
- * Time from the start of the navigation to the frame with the first hosts, and to the one with all
- * that have room. Recording tasks takes time, so they are recorded in another round.
+ * Measures the time from the start of the navigation to the first frame with hosts, and to the
+ * frame with all hosts that fit the window. Tracing slows the browser, so tasks are recorded in a
+ * separate load.
  */
 async function paint() {
   const rounds = [];
@@ -86,7 +89,10 @@ async function paint() {
   return { rounds, script_bytes: await firstViewBytes(DIST) };
 }
 
-/** Opens the page and returns when hosts were painted. */
+/**
+ * Opens the dashboard, and returns the times at which the first and the last visible host were
+ * painted.
+ */
 async function openFleet(page) {
   await page.addInitScript(recordPaints, '');
   await page.goto(url);
@@ -105,7 +111,7 @@ async function openFleet(page) {
   return { first_paint_ms: round(first), full_paint_ms: round(last) };
 }
 
-/** A page that has shown the fleet for a while. */
+/** Opens the dashboard, and waits until it has settled. */
 async function settledPage() {
   const page = await newPage();
   const tools = await Debugger.attach(browser, page);
@@ -117,14 +123,14 @@ async function settledPage() {
   return { page, tools };
 }
 
-/** How busy the main thread is. */
+/** Measures how busy the main thread is. */
 async function watch(seconds) {
   const { page, tools } = await settledPage();
   const stopTrace = await tools.traceTasks();
   await page.waitForTimeout(Number(values.traced) * 1_000);
   const tasks = await stopTrace();
 
-  // Recording tasks takes time, so this is measured without.
+  // Tracing slows the browser, so the load is measured without it.
   const [begunMs, before] = [performance.now(), await tools.mainThreadSeconds()];
   const rates = [];
   while (performance.now() - begunMs < seconds * 1_000) {
@@ -139,7 +145,7 @@ async function watch(seconds) {
   };
 }
 
-/** Readings of memory, which must not grow. */
+/** Reads the size of the heap at regular intervals, to show whether it grows. */
 async function memory(seconds) {
   const { page, tools } = await settledPage();
   const heap = [await tools.heapMegabytes()];
@@ -162,12 +168,15 @@ function mean(numbers) {
   return numbers.reduce((a, b) => a + b) / numbers.length;
 }
 
-/** Since the last call. Without updates an idle page proves nothing. */
+/**
+ * The rate of updates since the last call. It is reported because an idle dashboard proves nothing
+ * if it gets no updates.
+ */
 function updatesPerSecond(page) {
   return page.evaluate(() => globalThis.__updatesPerSecond());
 }
 
-/** Runs in the page before its first script. Counts the samples that the worker hands over. */
+/** Runs in the browser before the first script. Counts the samples that the worker hands over. */
 function countUpdates() {
   let [count, sinceMs] = [0, performance.now()];
   globalThis.Worker = class extends globalThis.Worker {
@@ -183,7 +192,7 @@ function countUpdates() {
   };
 }
 
-/** Which figure of which host was painted when, by the clock of the machine. */
+/** Records when each value of each host was painted, as Unix time. */
 async function pixels(seconds) {
   const page = await newPage();
   await page.addInitScript(recordPaints, values.prefix);
@@ -205,11 +214,11 @@ async function pixels(seconds) {
 }
 
 /**
- * Runs in the page before its first script. Records each new CPU figure of hosts whose name begins
- * with `prefix`: when a frame with it was painted, and when its batch arrived from the worker.
+ * Runs in the browser before the first script. For each new CPU value of a host whose name begins
+ * with `prefix`, it records when the value was painted and when its batch arrived from the worker.
  */
 function recordPaints(prefix) {
-  // The worker sends the next batch only after the page has drawn the one before.
+  // One time suffices: the worker sends the next batch only after the previous one is drawn.
   let handedOverMs = 0;
   globalThis.Worker = class extends globalThis.Worker {
     constructor(...address) {
@@ -222,7 +231,7 @@ function recordPaints(prefix) {
   const paints = [];
   const shown = new Map();
   globalThis.__paints = paints;
-  // A message that is sent in a frame arrives when that frame is on its way to the screen.
+  // A message that is posted during a frame arrives once that frame is on its way to the screen.
   const { port1, port2 } = new MessageChannel();
   port1.onmessage = ({ data }) => {
     const [atMs, paintedMs] = [performance.now(), Date.now()];

@@ -1,4 +1,7 @@
-/** A RabbitMQ node for the tests, with free ports and a temporary folder. It ends with the tests. */
+/**
+ * Runs a RabbitMQ node for the tests, on free ports and in a temporary directory. The node ends
+ * with the tests.
+ */
 
 import { spawn, spawnSync } from 'node:child_process';
 import { accessSync, constants, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -7,7 +10,10 @@ import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-/** Debian's scripts on the PATH change the user and the data folder; these do not. */
+/**
+ * Where to look first for RabbitMQ's scripts. Debian's wrappers on the PATH would change the user
+ * and the data directory.
+ */
 const SCRIPT_DIRS = ['/usr/lib/rabbitmq/bin', '/opt/rabbitmq/sbin'];
 
 const START_TIMEOUT_MS = 180_000;
@@ -15,8 +21,9 @@ const START_TIMEOUT_MS = 180_000;
 const USER = 'guest';
 
 /**
- * Starts the server in its own process group and ends it when standard input closes, so also when
- * the tests crash. Arguments: the server, the data folder.
+ * A shell script that starts the server in its own process group, and kills it when standard input
+ * closes, which also happens when the tests crash. Its arguments are the server's script and the
+ * data directory.
  */
 const GUARD = `
 trap '' INT TERM HUP
@@ -33,8 +40,8 @@ export class Broker {
   #guard;
 
   /**
-   * Starts a node and waits until it answers. It has these virtual hosts beside the default one, and
-   * these users beside `guest`, who may do everything and have their name as password.
+   * Starts a node and waits until it responds. It has `virtualHosts` beside the default one, and
+   * `users` beside `guest`. Each user has all permissions, and their name as the password.
    */
   static async start({ virtualHosts = [], users = [] } = {}) {
     const broker = new Broker();
@@ -66,7 +73,7 @@ export class Broker {
     return `${this.origin}/%2f`;
   }
 
-  /** Ends the node at once, as a power cut would. Its data stays. */
+  /** Kills the node, as a power cut would. Its data stays. */
   kill() {
     // The guard would remove the data, so it ends first.
     this.#guard.kill('SIGKILL');
@@ -74,7 +81,7 @@ export class Broker {
     process.kill(-Number(readFileSync(join(this.#dir, 'group'), 'utf8')), 'SIGKILL');
   }
 
-  /** Starts a killed node on the same data and waits until it answers. */
+  /** Starts a killed node on the same data, and waits until it responds. */
   async startAgain() {
     const args = ['-c', GUARD, 'guard', script('rabbitmq-server'), this.#dir];
     this.#guard = spawn('sh', args, {
@@ -83,7 +90,7 @@ export class Broker {
       stdio: ['pipe', 'ignore', 'inherit'],
     });
     const deadline = Date.now() + START_TIMEOUT_MS;
-    // No event says that the port of another process is open.
+    // Poll, as there is no event for another process opening its port.
     while (!(await responses(this.#ports[0]))) {
       if (Date.now() > deadline) {
         throw new Error(`RabbitMQ did not start: ${readFileSync(join(this.#dir, 'out'), 'utf8')}`);
@@ -93,8 +100,8 @@ export class Broker {
   }
 
   /**
-   * Makes the node store the names of the queues declared so far. Older versions do that about a
-   * second later, and a node killed before loses its streams.
+   * Makes the node write the names of the declared queues to disk. Older versions of RabbitMQ do so
+   * about a second later, and lose their streams if they are killed before that.
    */
   settle() {
     const names = '[dets:sync(maps:get(directory_rev, maps:get(names, ra_system:fetch(S))))';
@@ -138,7 +145,7 @@ export class Broker {
       HOME: this.#dir,
       RABBITMQ_NODENAME: this.#node(),
       RABBITMQ_DIST_PORT: String(this.#ports[1]),
-      // Schedulers that wait for work sleep at once, and leave the machine to the tests.
+      // Turn off busy waiting in Erlang's schedulers, to leave the CPU to the tests.
       ERL_AFLAGS: '+sbwt none +sbwtdcpu none +sbwtdio none',
       RABBITMQ_MNESIA_BASE: file('data'),
       RABBITMQ_LOG_BASE: file('log'),
@@ -150,7 +157,7 @@ export class Broker {
   }
 }
 
-/** What a new node imports. */
+/** The definitions of users, virtual hosts and permissions that a new node imports. */
 function definitionsOf(virtualHosts, users) {
   const everything = { configure: '.*', write: '.*', read: '.*' };
   return {
@@ -162,7 +169,10 @@ function definitionsOf(virtualHosts, users) {
   };
 }
 
-/** Whether a broker listens there: it answers a wrong protocol header with the right one. */
+/**
+ * Whether a broker listens on `port`. A broker replies to a wrong protocol header with the right
+ * one.
+ */
 function responses(port) {
   return new Promise((resolve) => {
     const socket = connect(port, '127.0.0.1', () => socket.write('AMQP\0\0\0\0'));
@@ -177,7 +187,7 @@ function responses(port) {
   });
 }
 
-/** Ports that differ, because all of them are taken at the same time. */
+/** Returns `count` free ports. They differ, because all are bound at the same time. */
 async function freePorts(count) {
   const listeners = await Promise.all(
     Array.from(

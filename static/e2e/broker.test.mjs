@@ -1,4 +1,7 @@
-/** The page while the server cannot use its broker, which is a node of this file alone. */
+/**
+ * Tests the dashboard while the web server cannot use its broker. These tests break the broker, so
+ * they start a RabbitMQ node of their own.
+ */
 
 import assert from 'node:assert/strict';
 import { before, beforeEach, describe } from 'node:test';
@@ -76,7 +79,7 @@ describe('the page of a server without its broker', () => {
   it('says that analyses stopped when the broker accepts no messages', async () => {
     broker.control('set_vm_memory_high_watermark', '0.00001');
     await indicators.areBad({ notice: NO_ANALYSES });
-    // No host is blamed for it.
+    // The dashboard must not call any host late or offline because of the broker.
     for (const text of [LATE, SILENT]) assert.equal(await indicators.message(text).count(), 0);
     broker.control('set_vm_memory_high_watermark', '0.8');
     await indicators.areGood();

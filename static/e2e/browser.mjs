@@ -1,12 +1,12 @@
-/** The browser that the tests drive: an installed one, since none is downloaded. */
+/** Finds and starts the Chromium that the tests drive. It must be installed; none is downloaded. */
 
 import { accessSync, constants } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { chromium } from 'playwright-core';
 
 /**
- * Playwright disables the first two, and this option replaces its list. The others start processes
- * with every window, which takes more time than most tests.
+ * Playwright disables the first two features itself, but our flag replaces its list. The others
+ * start processes for every window, which takes longer than most tests.
  */
 const DISABLED_FEATURES = [
   'HttpsUpgrades',
@@ -16,7 +16,10 @@ const DISABLED_FEATURES = [
   'WebUIOmniboxAimPopup',
 ];
 
-/** Flags that keep the browser to the page it is given. The name is that of the proxies in deploy/. */
+/**
+ * Flags that keep the browser from contacting anything but the page under test. The mapped name is
+ * the one in the reverse proxy configurations in deploy/.
+ */
 const ARGUMENTS = [
   `--disable-features=${DISABLED_FEATURES}`,
   '--host-resolver-rules=MAP dashboard.example.com 127.0.0.1',
@@ -29,7 +32,10 @@ const ARGUMENTS = [
   '--disable-sync',
 ];
 
-/** The first one draws no window around the page, and takes less than half the CPU to open one. */
+/**
+ * In order of preference. The headless shell has no window around the page, and opens a page with
+ * less than half the CPU.
+ */
 const BROWSERS = ['chromium-headless-shell', 'chromium', 'chromium-browser'];
 
 const options = () => ({ executablePath: browserPath(), headless: true, args: ARGUMENTS });
@@ -55,12 +61,14 @@ function isExecutable(path) {
   }
 }
 
-/** Starts a browser without a window. The caller closes it. `flags` override the usual ones. */
+/** Starts a headless browser, which the caller must close. `flags` override the default flags. */
 export const launchBrowser = (...flags) =>
   chromium.launch({ ...options(), args: [...ARGUMENTS, ...flags] });
 
-/** Starts a browser that several processes can use, with `connectBrowser` and its `wsEndpoint()`. */
+/**
+ * Starts a browser that several processes can use, with `connectBrowser` and its `wsEndpoint()`.
+ */
 export const startBrowserServer = () => chromium.launchServer(options());
 
-/** Closing it closes the pages of this process; the browser goes on. */
+/** Connects to a shared browser. Closing the connection closes only this process's pages. */
 export const connectBrowser = (endpoint) => chromium.connect(endpoint);

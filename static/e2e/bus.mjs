@@ -1,4 +1,4 @@
-/** Publishes over RabbitMQ what trackers and observers would. */
+/** Publishes messages over RabbitMQ in place of real trackers and observers. */
 
 import assert from 'node:assert/strict';
 import amqp from 'amqplib';
@@ -10,7 +10,7 @@ export class Publisher {
   #channel;
   #unroutable = [];
 
-  /** For a broker at which a server has declared the exchange and its queues. */
+  /** Connects to a broker at which a service has already declared the exchange and its queues. */
   static async connect(url) {
     const publisher = new Publisher();
     publisher.#connection = await amqp.connect(url);
@@ -29,7 +29,7 @@ export class Publisher {
     return this.#publish(events.map((event) => [`${event.host}.${kind}`, event]));
   }
 
-  /** Publishes a sign of life of the observer. */
+  /** Publishes a heartbeat of the observer. */
   heartbeat(sign_of_life) {
     const report = { hosts: [], rules: [], notifications: [], known_since_ms: 0 };
     const body = { ...report, timestamp_ms: Date.now(), sign_of_life };

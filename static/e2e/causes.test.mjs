@@ -1,4 +1,7 @@
-/** What explains a host, with a real observer: rules, causes, scripts, services, the usual range. */
+/**
+ * Tests how a host's page explains its problems, with a real observer: rules, causes, custom
+ * metrics, services and the usual range.
+ */
 
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -14,7 +17,7 @@ const HOST = 'db-1.fra.example.com';
 const MINUTE_MS = 60_000;
 const HOUR_MS = 60 * MINUTE_MS;
 
-/** Text of users, which must not become markup. */
+/** User-supplied text, which must not be rendered as markup. */
 const UNIT = '<b>jobs</b>';
 
 const RULES = `

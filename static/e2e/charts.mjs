@@ -1,4 +1,4 @@
-/** Operates charts, and reads their pixels and the instants that their cursor steps to. */
+/** Operates charts, and reads their pixels and the times of their points. */
 
 export const rangeButton = (page) => page.getByRole('button', { name: /^Time range/ });
 
@@ -24,7 +24,7 @@ export async function menuHas(chart, text) {
 /** Waits until a chart has loaded its history. */
 export const hasHistory = (page, id) => page.locator(`[data-chart="${id}"][data-step]`).waitFor();
 
-/** How many pixels the first line of a chart has at each of `instantsMs`: none in a gap. */
+/** Counts the pixels of a chart's first line at each of `instantsMs`. A gap has none. */
 export async function pixelsAt(page, id, instantsMs) {
   const columns = instantsMs.map((instantMs) => ({ instantMs }));
   const strengths = await strengthsIn(page, id, '--line-1', columns);
@@ -32,18 +32,21 @@ export async function pixelsAt(page, id, instantsMs) {
 }
 
 /**
- * How strongly a chart of percentages shows the colour `token` at each of `points`, from 0 to 1. A
- * place is `{ instantMs, percentage }`, or has `share`, of the width from the left, instead of an
- * instant.
+ * Returns how strongly a chart of percentages shows the colour `token` at each of `points`, from 0
+ * to 1. A point is `{ instantMs, percentage }`. In place of `instantMs` it may have `share`, a
+ * fraction of the chart's width from the left.
  */
 export async function strengthsAt(page, id, token, points) {
   const strengths = await strengthsIn(page, id, token, points);
   return strengths.map((around) => Math.max(...around));
 }
 
-/** The strength of every pixel at each place, or of its whole column without a percentage. */
+/**
+ * Returns the strengths of the pixels around each point. For a point without a percentage, these
+ * are the pixels of its whole column.
+ */
 async function strengthsIn(page, id, token, points) {
-  // Charts are drawn one after the other.
+  // Charts are drawn one after the other, so this one may not exist yet.
   await page.locator(`[data-chart="${id}"] .u-over`).waitFor({ state: 'attached' });
   return page.evaluate(
     ([id, token, points]) => {
@@ -56,7 +59,7 @@ async function strengthsIn(page, id, token, points) {
         Number(plot.getAttribute(name)),
       );
       const colour = colourOf(token);
-      // Chromium warns of a canvas that is read often, so a copy is read.
+      // Chromium warns about a canvas that is read often, so read a copy.
       const context = readable(canvas.width, canvas.height);
       context.drawImage(canvas, 0, 0);
       return points.map(({ instantMs, percentage, share }) => {
@@ -66,7 +69,7 @@ async function strengthsIn(page, id, token, points) {
         const height = Math.round(area.height * scale);
         // The axis ends a little above 100 %.
         const y = Math.round(top + (1 - percentage / 102) * height);
-        // A line is as wide as its stroke.
+        // Read three pixels across, to cover the width of a line's stroke.
         const [from, rows] = percentage === undefined ? [Math.round(top), height] : [y - 1, 3];
         const { data } = context.getImageData(x - 1, from, 3, rows);
         return Array.from({ length: data.length / 4 }, (_, i) => {
@@ -100,14 +103,14 @@ async function strengthsIn(page, id, token, points) {
   );
 }
 
-/** How much of the left half of a chart has the colour `token` at a percentage, from 0 to 1. */
+/** The share of a chart's left half that has the colour `token` at the height `percentage`. */
 export async function shareOfLine(page, id, token, percentage) {
   const points = Array.from({ length: 50 }, (_, i) => ({ share: (i + 0.5) / 100, percentage }));
   const strengths = await strengthsAt(page, id, token, points);
   return strengths.filter((strength) => strength > 0.5).length / points.length;
 }
 
-/** The instants of the newest `count` points of a chart, the newest first. */
+/** Returns the times of a chart's newest `count` points, the newest first. */
 export async function newestInstants(page, id, count) {
   const plot = page.locator(`[data-chart="${id}"] [data-plot]`);
   await plot.focus();

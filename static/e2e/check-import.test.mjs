@@ -1,4 +1,6 @@
-/** The import in the dashboard. All targets are on loopback. */
+/**
+ * Tests importing checks and jobs from other tools in the dashboard. All targets are on loopback.
+ */
 
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
@@ -88,7 +90,7 @@ describe('the import of checks and jobs', () => {
         (2, 'Backup', 'push', 3600, NULL, 'hunter6789');`;
     const program = 'import sqlite3, sys; sqlite3.connect(sys.argv[1]).executescript(sys.argv[2])';
     execFileSync('python3', ['-c', program, file, script]);
-    // With checks, the import is in a menu.
+    // Once a check exists, the import button moves into a menu.
     await hub.change('admin', 'checks', ['check', 'first'], { url: `tcp://${target}` });
     await until(() => isUp('first'));
     await stage.page.setViewportSize({ width: 390, height: 844 });

@@ -1,4 +1,7 @@
-/** Checks and uptime: of three places whose lists the test sends, and of real checks on loopback. */
+/**
+ * Tests the views of checks and uptime, with three locations whose results the test publishes, and
+ * with real checks on loopback.
+ */
 
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
@@ -25,10 +28,10 @@ const MINUTE_MS = 60_000;
 const HOUR_MS = 60 * MINUTE_MS;
 const START_MS = Date.now() - 10 * MINUTE_MS;
 
-/** Text of a place, which must not become markup. */
+/** Text from a location, which must not be rendered as markup. */
 const HOSTILE = '<img src=x onerror=alert(1)>';
 
-/** Other tests run without any collector. */
+/** Turns on the collector of checks. By default, the tests run without any collector. */
 const ONLY_CHECKS = ['--collectors-include', 'check', '--collectors-exclude', ''];
 
 const COLUMNS = [
@@ -50,7 +53,10 @@ const passes = (name, certificate = [50, 45.5]) => ({
 
 const fails = (name, text, since_ms) => ({ ...passes(name), state: 'failed', text, since_ms });
 
-/** `shop` has been down for the last four of ten minutes, and `mail` fails at one place. */
+/**
+ * The measure of `location` at `atMs`. `shop` is down for the last four of ten minutes, and `mail`
+ * fails at one location.
+ */
 function measureAt(location, atMs) {
   const downMs = START_MS + 6 * MINUTE_MS;
   const items = [
@@ -176,7 +182,7 @@ describe('checks', () => {
     stage.use({ stop: async () => target.close() });
     const file = join(dir, 'checks.toml');
     writeFileSync(file, '');
-    // With editing, the empty view has a button in place of the lines.
+    // With editing on, the empty view would show a button in place of the example TOML.
     const args = ['--checks', file, '--editing', 'off', ...ONLY_CHECKS];
     const own = stage.use(await startAll({ args }));
     await page.goto(`${own.url}#/checks`);

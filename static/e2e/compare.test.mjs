@@ -1,4 +1,4 @@
-/** Several hosts on one chart. */
+/** Tests comparing several hosts in one chart. */
 
 import assert from 'node:assert/strict';
 import { describe } from 'node:test';

@@ -1,4 +1,4 @@
-/** The page while its connection to the server, or the server itself, has a fault. */
+/** Tests the dashboard while its connection to the web server, or the server itself, fails. */
 
 import assert from 'node:assert/strict';
 import { beforeEach, describe } from 'node:test';
@@ -70,7 +70,7 @@ describe('the dashboard without a server', () => {
     await indicators.areGood();
     proxy.hold();
     await appears('The server sends no data.');
-    // The connection is silent, and not the hosts.
+    // The connection is at fault, so no host may be called late.
     await page.getByText(LAST_KNOWN).waitFor();
     assert.equal(await indicators.message(LATE).count(), 0);
     await stage.picture('fault-nothing-heard');

@@ -1,6 +1,9 @@
-/** Measures a page with the browser's debugger: tasks of its threads, their time, and memory. */
+/**
+ * Measures a page through the Chrome DevTools Protocol: the tasks of its main thread, their
+ * duration, and its memory.
+ */
 
-/** People notice a longer delay. */
+/** A task counts as long beyond this duration, as people notice the delay. */
 const LONG_MS = 50;
 
 export const round = (value, digits = 1) => Number(value.toFixed(digits));
@@ -15,7 +18,7 @@ export class Debugger {
     const tools = new Debugger();
     tools.#browser = browser;
     tools.#session = await page.context().newCDPSession(page);
-    // Only the time in which the thread had a core: other work of the machine must not count.
+    // Count CPU time only, so that other load on the host does not affect the result.
     await tools.#session.send('Performance.enable', { timeDomain: 'threadTicks' });
     await tools.#session.send('HeapProfiler.enable');
     tools.#frame = (await tools.#session.send('Page.getFrameTree')).frameTree.frame.id;
@@ -23,13 +26,15 @@ export class Debugger {
     return tools;
   }
 
-  /** Seconds of a core the page's main thread has taken. */
+  /** The CPU time of the page's main thread so far, in seconds. */
   async mainThreadSeconds() {
     const { metrics } = await this.#session.send('Performance.getMetrics');
     return metrics.find(({ name }) => name === 'TaskDuration').value;
   }
 
-  /** Megabytes of JavaScript's memory in use by the page and by its worker, after a collection. */
+  /**
+   * The JavaScript heaps of the page and of its worker in megabytes, after a garbage collection.
+   */
   async heapMegabytes() {
     await this.#session.send('HeapProfiler.collectGarbage');
     const { usedSize } = await this.#session.send('Runtime.getHeapUsage');
@@ -59,9 +64,9 @@ export class Debugger {
 }
 
 /**
- * Tasks of the main thread of the page's frame: how long each took on the clock, and for how much of
- * that the thread had a core. Several renderers work for a frame, such as the one before it was
- * opened; the page's is the one that did most.
+ * Returns the wall-clock time and the CPU time of each task on the main thread of `frame`. Several
+ * renderers can work for one frame, such as that of the blank page before the navigation. The
+ * page's renderer is the one with the most events.
  */
 function mainThreadTasks(events, frame) {
   const thread = (event) => `${event.pid} ${event.tid}`;
@@ -92,7 +97,10 @@ function describe(tasks) {
   };
 }
 
-/** Playwright has no sessions of workers, but the page's session passes messages on to them. */
+/**
+ * A debugger session with the page's worker. Playwright has none, but the page's session can
+ * forward messages to the worker.
+ */
 class WorkerSession {
   #session;
   #id;

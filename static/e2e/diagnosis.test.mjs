@@ -1,4 +1,6 @@
-/** An alert's own view, with a real observer. The phone is a mock on loopback. */
+/**
+ * Tests the page of a single alert, with a real observer. The ntfy server is a mock on loopback.
+ */
 
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
@@ -186,7 +188,8 @@ describe('the view of an alert', () => {
     const ups = list('ups', 'UPS');
     await send('nas', { lists: [{ ...ups, items: [{ name: 'rack', state: 'ok' }] }] });
     await until(async () => (await get('hosts/nas')).lists?.length > 0);
-    // With its columns, as the collector describes it: that gives drives a table of their own.
+    // The list needs the columns that the real collector describes, as they give drives a table of
+    // their own.
     const columns = [{ name: 'temperature' }, { name: 'wear' }];
     const lists = [
       { ...list('smart', 'Drive', ...drives), columns },

@@ -1,4 +1,4 @@
-/** Charts and tables as CSV. */
+/** Tests downloading charts and tables as CSV. */
 
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
@@ -12,7 +12,9 @@ import { useHub } from './settings.mjs';
 const HOUR_MS = 3_600_000;
 const CPU = { 'web-1': 11, 'web-2': 22, '007': 15, 'db-1': 5 };
 
-/** A name that a spreadsheet would compute, and its cell. */
+/**
+ * A name that a spreadsheet would evaluate as a formula, and the escaped cell that it must become.
+ */
 const FORMULA = '=1+1';
 const AS_TEXT = '"=""=1+1"""';
 
@@ -56,7 +58,10 @@ describe('downloads', () => {
   const search = () => stage.page.getByRole('combobox', { name: 'Filter hosts' });
   const mouse = { use: (control) => control.click() };
 
-  /** The name of the file that the button of `what` in `menu` saves, its head and its rows. */
+  /**
+   * Opens `menu`, if there is one, and downloads `what`. Returns the file's name, its header line
+   * and its rows.
+   */
   async function save(hands, menu, what) {
     if (menu) await hands.use(stage.page.getByRole('button', { name: menu, exact: true }));
     const saved = stage.page.waitForEvent('download');

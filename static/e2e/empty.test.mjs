@@ -1,10 +1,13 @@
-/** The page before there is a host: the command that it shows adds or starts one. */
+/**
+ * Tests the dashboard of a hub without hosts: the command that it shows must start the first
+ * tracker.
+ */
 
 import assert from 'node:assert/strict';
 import { before, describe } from 'node:test';
 import { brokerUrl, journey, Program, startAnalyzer, startWeb, useStage } from './harness.mjs';
 
-/** The default virtual host, as in the command. */
+/** The broker's default virtual host, which the displayed command uses. */
 const BROKER = brokerUrl('%2f');
 
 describe('the dashboard without a host', () => {
@@ -35,7 +38,7 @@ describe('the dashboard without a host', () => {
     const [program, ...args] = shown.replace('URL', url).split(' ');
     stage.use(new Program(program, [...args, '--host', 'first-host']));
     await page.getByRole('heading', { name: 'first-host' }).waitFor();
-    // This server has no command of its own for that.
+    // This server was started without `--add-host-command`.
     await page.getByRole('button', { name: 'Add host' }).click();
     await page.getByRole('dialog').getByText('has the package').waitFor();
   });

@@ -1,22 +1,22 @@
-/** A proxy between page and server that fails as networks and servers do. */
+/** Provides a proxy between browser and web server that simulates network and server failures. */
 
 import { createServer, request as ask } from 'node:http';
 import WebSocket, { WebSocketServer } from 'ws';
 
 export class FaultProxy {
-  /** The address of the page behind this proxy. */
+  /** The dashboard's address through this proxy. */
   url;
   #target;
   #server;
   #upgrades = new WebSocketServer({ noServer: true });
-  /** For each open WebSocket its two ends: `[page, server]`. */
+  /** The two ends of each open WebSocket, as `[page, server]`. */
   #connections = new Set();
   #sockets = new Set();
   #isHeld = false;
   #refusesWebSockets = false;
   #rewrite;
 
-  /** Passes everything on to the server at `target`, from the port given or any free one. */
+  /** Starts a proxy for the server at `target`. It listens on `port`, or on any free port. */
   static async start(target, port = 0) {
     const proxy = new FaultProxy();
     proxy.#target = new URL(target);
@@ -38,34 +38,34 @@ export class FaultProxy {
     return this.#server.address().port;
   }
 
-  /** Nothing comes through any more, and no end is notified: as if a cable was pulled far away. */
+  /** Stops forwarding without closing any connection, as if a distant cable was pulled. */
   hold() {
     this.#isHeld = true;
     for (const end of [...this.#connections].flat()) end.pause();
   }
 
-  /** New connections work again. Those that were held stay dead, as after a long time. */
+  /** Lets new connections work again. Existing ones stay dead, as after a long outage. */
   release() {
     this.#isHeld = false;
   }
 
-  /** Refuses every WebSocket from now on, but still serves the page. */
+  /** Refuses every WebSocket from now on, but still forwards HTTP requests. */
   refuseWebSockets() {
     this.#refusesWebSockets = true;
     this.#disconnect();
   }
 
   /**
-   * Replaces each message to the page by what `rewrite` makes of it. The page has to connect again
-   * and gets a whole snapshot, so that its state is rewritten at once. Without an argument the page
-   * gets the true state.
+   * Passes each message for the dashboard through `rewrite`. The dashboard is disconnected and then
+   * gets a whole snapshot, so that all of its state is rewritten at once. Without an argument, it
+   * gets the true state again.
    */
   rewrite(rewrite = (message) => message) {
     this.#rewrite = rewrite;
     this.#disconnect();
   }
 
-  /** The page finds no server here any more. */
+  /** Closes all connections and stops listening, as if the server was down. */
   async stop() {
     this.#disconnect();
     for (const socket of this.#sockets) socket.destroy();
@@ -101,7 +101,7 @@ export class FaultProxy {
   #join(page, { url, headers: { host, origin } }) {
     const address = new URL(url, this.#target);
     address.protocol = 'ws';
-    // A page that resumes is not sent its state again.
+    // Drop the query, as a dashboard that resumes its session would get no snapshot.
     if (this.#rewrite !== undefined) address.search = '';
     const server = new WebSocket(address, { headers: { host, origin } });
     const connection = [page, server];

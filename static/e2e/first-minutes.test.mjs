@@ -1,4 +1,6 @@
-/** What a new user meets first: young charts, first steps, and the table. */
+/**
+ * Tests what a new user sees first: charts with only a few samples, the first steps, and the table.
+ */
 
 import assert from 'node:assert/strict';
 import { before, describe } from 'node:test';

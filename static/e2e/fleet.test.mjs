@@ -1,4 +1,7 @@
-/** Finding hosts in a fleet of which every figure is known, and the actions that common jobs take. */
+/**
+ * Tests finding hosts in a fleet whose values are all known, and how many actions common tasks
+ * take.
+ */
 
 import assert from 'node:assert/strict';
 import { before, describe } from 'node:test';
@@ -9,14 +12,17 @@ import { tabTo } from './menu.mjs';
 import { Observer } from './observer.mjs';
 import { readPaper } from './paper.mjs';
 
-/** The machine of the server is one more. Its figures are unknown, so no test looks at them. */
+/**
+ * The published hosts. The server's own host, `OWN`, is one more. Its values are unknown, so no
+ * test looks at them.
+ */
 const NAMES = hostNames(200);
 const OWN = 'this-machine';
 
 const named = (...shorts) =>
   shorts.map((short) => NAMES.find((one) => one.startsWith(`${short}.`)));
 
-/** The busiest first. */
+/** The hosts with high CPU usage, the busiest first. */
 const BUSY = named('db-10', 'web-3', 'api-7', 'mail-2', 'edge-9');
 const [DB_1, WEB_1, WEB_2, FULL] = named('db-1', 'web-1', 'web-2', 'store-4');
 const DATABASES_IN_AMS = named('db-2', 'db-7', 'db-12', 'db-17');
@@ -58,7 +64,7 @@ describe('a known fleet', () => {
   const hasRows = (count) =>
     until(async () => (await grid().getAttribute('aria-rowcount')) === String(count));
 
-  /** Loads the page, also when only the hash differs. */
+  /** Loads the dashboard afresh, even if only the hash differs. */
   async function load(address) {
     if (stage.page.url() !== 'about:blank') await stage.page.goto('about:blank');
     await stage.page.goto(`${server.url}#${address}`);
@@ -84,16 +90,16 @@ describe('a known fleet', () => {
   const beginsWith = (hosts) =>
     until(async () => (await shown()).slice(0, hosts.length).join() === hosts.join());
 
-  /** Runs the actions of a job, which must not be more than `most`. */
+  /** Runs the actions of a task, and asserts that there are at most `most`. */
   async function job(most, ...actions) {
     assert.ok(actions.length <= most, `${actions.length} actions`);
     for (const action of actions) await action();
   }
   const click = (locator) => () => locator.click();
   const press = (key) => () => stage.page.keyboard.press(key);
-  /** A text in the filter; a line break is its Enter. */
+  /** An action that types `text` into the filter. A line break presses Enter. */
   const search = (text) => () => stage.page.keyboard.type(`/${text}`);
-  /** Enter on a control that a few presses of Tab reach. */
+  /** An action that presses Enter on a control, which must be at most three presses of Tab away. */
   const enter = (locator) => async () => {
     await tabTo(stage.page, locator, 3);
     await stage.page.keyboard.press('Enter');
@@ -257,7 +263,7 @@ describe('a known fleet', () => {
     const page = await stage.useNewPage({ width: 390, height: 844, isMobile: true });
     await observer.live();
     await open();
-    // After a stall a notice takes room for a moment.
+    // If the server has stalled, a notice takes up space for a moment.
     await until(async () => (await grid().boundingBox()).y < 844 / 3);
     const fifth = await page.locator('[aria-rowindex="5"]').boundingBox();
     const bar = await page.getByRole('navigation', { name: 'Main' }).boundingBox();

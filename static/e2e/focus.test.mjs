@@ -1,11 +1,11 @@
-/** Where the keyboard focus and the address go when one view replaces another. */
+/** Tests where the keyboard focus goes, and how the URL changes, when one view replaces another. */
 
 import assert from 'node:assert/strict';
 import { describe } from 'node:test';
 import { rangeButton } from './charts.mjs';
 import { fleetAddress, it, until, useStage } from './harness.mjs';
 
-/** What a filter for `sim-00` shows and hides. */
+/** A host that the filter `sim-00` shows, and one that it hides. */
 const MATCH = 'sim-0012';
 const HIDDEN = 'sim-0112';
 

@@ -1,9 +1,9 @@
 /**
- * What every test of the page uses: a page of the shared browser whose errors fail the test, and
- * programs that end with the test or with its file.
+ * Provides the `Stage` that every browser test uses. A stage has a page in the shared browser,
+ * whose errors fail the test, and stops programs when the test or its file ends.
  *
- * screenshots/ has a picture of how each failed test ended, and with E2E_PICTURES=1 of every view
- * that the tests open.
+ * screenshots/ gets a picture of the end of each failed test. With E2E_PICTURES=1 it also gets one
+ * of every view that the tests open.
  */
 
 import assert from 'node:assert/strict';
@@ -34,14 +34,14 @@ export const UNREACHABLE = /ERR_|WebSocket connection to .* failed|NetworkError/
 export class Stage {
   browser;
   page;
-  /** Errors of pages, which fail the test. */
+  /** The errors that pages have reported. Any of them fails the test. */
   problems = [];
   /** Errors that the test causes on purpose. */
   #expected = [];
   #untilFileEnds = [];
   #untilTestEnds = [];
   #sharesPage;
-  /** The page that outlives a test. */
+  /** The page that the tests share with `sharesPage`. */
   #sharedPage;
 
   constructor({ sharesPage }) {
@@ -107,8 +107,8 @@ export class Stage {
   }
 
   /**
-   * A page of its own, without cookies or cache. `others` are options of Playwright's context. The
-   * caller closes it.
+   * Opens a page in a new context, without cookies or cache. `others` are options of Playwright's
+   * context. The caller closes the page.
    */
   async newPage({
     width = SCREEN.width,
@@ -132,7 +132,7 @@ export class Stage {
     page.on('console', (message) => {
       if (!['error', 'warning'].includes(message.type())) return;
       if (this.#expected.some((pattern) => pattern.test(message.text()))) return;
-      // History gets a new host a moment after the page does.
+      // History learns of a new host a moment after the dashboard does.
       if (/status of 404/.test(message.text()) && message.location().url.endsWith('/series'))
         return;
       this.problems.push(`console: ${message.text()}`);
@@ -148,21 +148,21 @@ export class Stage {
     return page;
   }
 
-  /** Saves what is on the screen when pictures are wanted. */
+  /** Saves a screenshot if E2E_PICTURES=1 is set. */
   async picture(name, { page = this.page, fullPage = false } = {}) {
     if (TAKES_PICTURES) await this.#screenshot(name, page, fullPage);
   }
 
   /**
-   * Checks that everybody can use what is on the screen. This takes a second of CPU, so call it once for
-   * each view and dialog, and in both themes only where colours have a meaning.
+   * Asserts that the screen has no serious accessibility violations. This takes a second of CPU, so
+   * call it once for each view and dialog, and in both themes only where colours have a meaning.
    */
   async isAccessible(name, { inBothThemes = false } = {}) {
     await this.picture(name);
     assert.deepEqual(await graveFindings(this.page, inBothThemes), [], name);
   }
 
-  /** Waits until `read`, called in the page with `argument`, returns something else than now. */
+  /** Waits until the result of `read`, which runs in the browser with `argument`, changes. */
   async changes(read, argument) {
     const before = await this.page.evaluate(read, argument);
     await until(async () => (await this.page.evaluate(read, argument)) !== before);
@@ -173,7 +173,10 @@ export class Stage {
   }
 }
 
-/** Undoes what a test may do to a shared page, and shows an empty view, so that the next one is new. */
+/**
+ * Resets a shared page after a test. It switches to an empty view, so that the next test's view is
+ * created anew.
+ */
 async function leaveView(page) {
   await page.mouse.move(0, 0);
   await page.setViewportSize(SCREEN);
@@ -184,7 +187,10 @@ async function leaveView(page) {
   await page.evaluate(() => scrollTo(0, 0));
 }
 
-/** They would stand above every fleet of the tests. */
+/**
+ * Runs in the browser. Hides the first steps, which would otherwise appear above the hosts in every
+ * test.
+ */
 function hideFirstSteps() {
   try {
     localStorage.setItem('resources.first-steps', 'hidden');
@@ -200,9 +206,9 @@ async function stopAll(programs) {
 const fileName = (text) => text.replaceAll(/[^a-zA-Z0-9]+/g, '-').toLowerCase();
 
 /**
- * A stage for the tests of this `describe`, with a new page for each test. With `sharesPage` they have
- * one page, and `goto` only changes its hash. That is for tests that only read: one that adds a route, a
- * script or a stored choice calls `useNewPage`.
+ * Returns a stage for the tests of this `describe`, with a new page for each test. With
+ * `sharesPage` the tests share one page, and `goto` only changes its hash. That suits tests that
+ * only read. A test that adds a route, a script or a stored preference must call `useNewPage`.
  */
 export function useStage({ sharesPage = false } = {}) {
   const stage = new Stage({ sharesPage });
@@ -213,7 +219,7 @@ export function useStage({ sharesPage = false } = {}) {
   return stage;
 }
 
-/** How many pixels of the page stick out to the right of the window. */
+/** The horizontal overflow of the page, in pixels. */
 export const overflow = (page) =>
   page.evaluate(() => document.documentElement.scrollWidth - document.documentElement.clientWidth);
 

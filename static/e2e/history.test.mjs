@@ -1,4 +1,7 @@
-/** What history knows and the live view does not: samples of long ago, roll-ups, late samples. */
+/**
+ * Tests what charts show from history and not from the live view: old samples, roll-ups and late
+ * samples.
+ */
 
 import assert from 'node:assert/strict';
 import { before, describe } from 'node:test';
@@ -15,7 +18,7 @@ const INTERVAL_MS = 1_000;
 
 const ROLL_UP_MS = 10_000;
 
-/** The instants of a stretch of time, `stepMs` apart. */
+/** The times from `fromMs` up to `toMs`, `stepMs` apart. */
 const instantsOf = (fromMs, toMs, stepMs) =>
   Array.from({ length: Math.ceil((toMs - fromMs) / stepMs) }, (_, i) => fromMs + i * stepMs);
 
@@ -41,7 +44,7 @@ describe('history on the page of a host', () => {
     await chart().locator('canvas').waitFor();
   };
 
-  /** How many samples of a host the API knows in a time. */
+  /** The number of samples of `host` that the API has between two times. */
   const samplesIn = async (host, fromMs, toMs) => {
     const range = `from=${Math.round(fromMs)}&to=${Math.round(toMs)}`;
     const address = `${server.url}api/v1/hosts/${host}/history?resource=cpu&points=1000&${range}`;
@@ -58,7 +61,8 @@ describe('history on the page of a host', () => {
     const hours = [0, 1, 2].map((hour) => firstMs + hour * HOUR_MS);
     const values = [20, 80];
     const sample = (timestamp_ms, cpu_percentage) => ['old-host', { timestamp_ms, cpu_percentage }];
-    // The newest one comes first, as from a tracker with a backlog: its clock is right.
+    // Send a current sample first, as a tracker with a backlog does. It shows that the host's clock
+    // is right.
     await publisher.measures([sample(Date.now(), 5)]);
     await publisher.measures(
       hours.flatMap((hourMs) => values.map((cpu, i) => sample(hourMs + i * 60_000, cpu))),
@@ -84,7 +88,7 @@ describe('history on the page of a host', () => {
       ['50.0%', '20.0%', '50.0%', '80.0%'],
     );
 
-    // Two years have room for all of them in one point.
+    // In a range of two years, all those samples fall into one point.
     await chooseRange(page, '2 y');
     await until(() => new URL(page.url()).hash.endsWith('range=2y'));
     await until(async () => {
@@ -148,7 +152,7 @@ describe('history on the page of a host', () => {
     };
     await publisher.measures([Date.now(), ...instantsOf(fromMs, toMs, 60_000)].map(sample));
     await until(async () => (await samplesIn('peaky', fromMs, toMs)) === 480);
-    // A stack has a new item only once history has written its name.
+    // A stacked chart has a new item only once history has written the item's name.
     const stack = `hosts/peaky/history?stack=container:*:cpu&from=${fromMs}&to=${toMs}`;
     await until(async () => {
       const { series } = await (await fetch(`${server.url}api/v1/${stack}`)).json();
@@ -194,7 +198,7 @@ describe('history on the page of a host', () => {
         timestamp_ms: firstMs + sequence * INTERVAL_MS,
       },
     ];
-    // History would fill the gap some seconds later.
+    // Block requests for history, which would fill the gap some seconds later.
     await page.route('**/history?*', () => {});
     await publisher.measures([sample(0)]);
     await until(async () => (await samplesIn('awake', firstMs, Date.now())) === 1);
@@ -243,7 +247,8 @@ describe('history on the page of a host', () => {
     };
     await until(hasGap);
     await stage.picture('history-gap-live');
-    // The page asks once for what is over. A stalled host has fewer samples in that time.
+    // The dashboard requests a past range only once, so wait until history has passed its end.
+    // Counting samples would not work, as a stalled host has fewer.
     const endMs = again + ROLL_UP_MS;
     await until(async () => Date.now() > endMs && (await samplesIn(host, endMs, Date.now())) > 0);
     await open(host, `from=${last - ROLL_UP_MS}&to=${again + ROLL_UP_MS}`);
@@ -251,7 +256,7 @@ describe('history on the page of a host', () => {
     await chart().locator('canvas').waitFor();
     await until(hasGap);
     await open(host, 'range=5m');
-    // A tracker sends these when it can reach the broker again.
+    // A tracker sends such late samples when it can reach the broker again.
     const late = instantsOf(last + INTERVAL_MS, again - LATE_MS, INTERVAL_MS);
     const sample = (timestamp_ms) => [
       host,
@@ -268,7 +273,7 @@ describe('history on the page of a host', () => {
       return counts.some((text) => Number.parseInt(text, 10) >= late.length);
     });
 
-    // The table marks the host while such samples come.
+    // The table marks the host while late samples arrive.
     await page.goto(`${server.url}#/`);
     const mark = page.locator(`[data-host="${host}"]`).getByText('back-filling', { exact: true });
     let sent = 0;

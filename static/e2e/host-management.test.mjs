@@ -1,4 +1,4 @@
-/** Adding, renaming, removing, pausing, silencing and labelling machines, with a real broker. */
+/** Tests adding, renaming, removing, pausing, silencing and labelling hosts, with a real broker. */
 
 import assert from 'node:assert/strict';
 import { before, describe } from 'node:test';
@@ -10,7 +10,10 @@ import { fetchInstaller, install, startNats, startServing } from './installing-h
 import { useHub } from './settings.mjs';
 
 const FLEET = '#/?show=table';
-/** The dialogs and lists; other screens are states of these. */
+/**
+ * The dialogs and lists that are checked for accessibility. The other screens are only states of
+ * these.
+ */
 const SCANNED = ['add', 'labels', 'list', 'upgrade', 'remove'];
 const EDIT = 'Edit name, labels and note…';
 
@@ -34,7 +37,7 @@ describe('host management', () => {
   const line = (within = dialog()) => within.locator('code').first().textContent();
   const pageOf = async (part) => (await hub.api('admin', 'GET', `settings/${part}`)).body.page;
 
-  /** Two actions, from the fleet to the open menu of `host`. */
+  /** Goes from the table of hosts to the open menu of `host`, in two actions. */
   async function openActions(hands, host, role = 'operator') {
     await hub.open(role, `${FLEET}&selected=${host}`);
     await row(host).waitFor();
@@ -43,7 +46,9 @@ describe('host management', () => {
     await hands.use(button(`Actions for ${host}`));
   }
 
-  /** Checks the screen on a desk and on a telephone. */
+  /**
+   * Checks the screen: at desktop size in the mouse test, and at phone size in the keyboard test.
+   */
   async function looksRight(hands, name) {
     if (hands.way === 'keyboard') await stage.page.setViewportSize({ width: 390, height: 800 });
     await stage.picture(`machines-${name}-${hands.way}`);

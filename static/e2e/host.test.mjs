@@ -1,4 +1,7 @@
-/** The page of one host: any stretch of time, by pointer and by keyboard, and on paper. */
+/**
+ * Tests the page of one host: its charts over any time range, by pointer and by keyboard, and in
+ * print.
+ */
 
 import assert from 'node:assert/strict';
 import { before, describe } from 'node:test';
@@ -15,11 +18,14 @@ import { brokerUrl, it, journey, overflow, startAll, until, useStage } from './h
 import { LiveHost, measureOf } from './hosts.mjs';
 import { contrastOnWhite, readPaper } from './paper.mjs';
 
-/** This machine, sampled four times a second. */
+/** The host that runs the tests. It is sampled four times a second. */
 const SERVER_HOST = 'this-machine';
 const INTERVAL_MS = 250;
 
-/** Hosts with every figure, with several interfaces, with CPU only, and one that stopped sending. */
+/**
+ * A host with every metric, one with several interfaces, one with CPU only, and one that has
+ * stopped sending.
+ */
 const FULL = 'db-1.fra.example.com';
 const EDGE = 'edge-1.fra.example.com';
 const TERSE = 'terse-1';
@@ -28,10 +34,13 @@ const SILENT = 'silent-1';
 const MINUTE_MS = 60_000;
 const DAY_MS = 86_400_000;
 
-/** Samples taken so long before or after the page was opened came from history, or live. */
+/**
+ * A sample from this long before the page was opened must have come from history, and one from this
+ * long afterwards must have come live.
+ */
 const AFTER_MS = 1_000;
 
-/** Red, green and blue of a chart's first line in the light theme, which is that of paper. */
+/** The RGB colour of a chart's first line in the light theme, which is also used for printing. */
 const LINE_ON_PAPER = [0x1f, 0x6f, 0xb2];
 
 describe('the page of a host', () => {
@@ -85,7 +94,7 @@ describe('the page of a host', () => {
   const hashHas = (text) => until(() => hash().includes(text));
   const query = () => new URLSearchParams(hash().split('?')[1]);
 
-  /** Waits for a chart and for the figures beside it. */
+  /** Waits for a chart and for the average in its legend. */
   const hasAverage = async (id) => {
     await isDrawn(id);
     await chart(id).locator('td[data-column=average]').first().getByText(/\d/).waitFor();
@@ -106,7 +115,8 @@ describe('the page of a host', () => {
     const openedMs = Date.now();
     await open(SERVER_HOST, '?range=5m');
     await isDrawn('cpu');
-    // The page itself has no sample of before it was opened.
+    // The dashboard has no live sample from before it was opened, so an older point is from
+    // history.
     await until(async () => {
       await plot('cpu').focus();
       await plot('cpu').press('Home');
@@ -286,7 +296,7 @@ describe('the page of a host', () => {
       await until(async () => (await plot(id).getAttribute('aria-valuemin')) === from);
     }
     await stage.picture('host-zoomed');
-    // The chart stays in its place; it is lower only while its host is late.
+    // Wait until the chart is at its original position. It is lower only while its host is late.
     await until(async () => (await chart('cpu').locator('.u-over').boundingBox()).y <= box.y);
     await page.mouse.dblclick(...at(0.5));
     await until(() => hash().endsWith('?range=6h'));
@@ -349,7 +359,8 @@ describe('the page of a host', () => {
       await open(FULL, '?range=15m&tab=all');
       await hasAverage('temperatures-0');
       const headings = await page.locator('[data-chart] h3').allTextContents();
-      // One live sample gives an average, too. A chart has a step once it has history.
+      // A single live sample gives an average too, so wait for `data-step`, which a chart has once
+      // its history is loaded.
       const resolutions = page.locator('[data-chart][data-step]');
       await until(async () => (await resolutions.count()) === headings.length);
       const isOnScreen = async () => {
@@ -376,7 +387,7 @@ describe('the page of a host', () => {
         assert.ok(size >= 7, `${words} is only ${size} points high`);
       }
 
-      // Charts are lines in the colours of paper, not images of the screen.
+      // Charts are printed as vector lines in the light colours, not as images of the screen.
       const images = sheets.reduce((sum, { pictures }) => sum + pictures, 0);
       assert.equal(images, 0);
       const isFirstLine = ({ colour }) =>

@@ -1,10 +1,12 @@
-/** Hosts whose measures the tests publish themselves, to know every figure of them. */
+/** Builds the measures of hosts that the tests publish themselves, so that every value is known. */
 
 import { readFileSync } from 'node:fs';
 
 const MANIFEST = readFileSync(new URL('../../Cargo.toml', import.meta.url), 'utf8');
 
-/** That of the programs, so that no tracker is outdated by accident. */
+/**
+ * The version of the programs. The measures carry it, so that no tracker is outdated by accident.
+ */
 export const [, VERSION] = /^version = "(.+)"/m.exec(MANIFEST);
 
 const GIB = 1024 ** 3;
@@ -13,7 +15,9 @@ const DAY_SECONDS = 86_400;
 const ROLES = ['web', 'api', 'db', 'cache', 'worker', 'queue', 'build', 'edge', 'mail', 'store'];
 const LOCATIONS = ['fra', 'ams', 'sin', 'nyc', 'gru'];
 
-/** web-1.fra.example.com, api-1.fra.example.com … web-2.ams.example.com … */
+/**
+ * The name of host `i`: web-1.fra.example.com, api-1.fra.example.com, … web-2.ams.example.com, …
+ */
 export function hostName(i) {
   const number = Math.floor(i / ROLES.length);
   return `${ROLES[i % ROLES.length]}-${1 + number}.${LOCATIONS[number % LOCATIONS.length]}.example.com`;
@@ -26,7 +30,7 @@ const usage = (total_bytes, share) => ({
   used_bytes: Math.round(total_bytes * share),
 });
 
-/** A measure of `host` with every figure there can be. Its levels are all LOW. */
+/** A measure of `host` with every possible metric. Its levels are all LOW. */
 export function measureOf(host, fields = {}) {
   const [role, , location] = host.split(/[-.]/);
   return {
@@ -76,7 +80,7 @@ export function measureOf(host, fields = {}) {
   };
 }
 
-/** One measure of each of `hosts`, which do not count as late for hours. */
+/** One measure for each of `hosts`. Its interval is an hour, so the hosts do not become late. */
 export const stillMeasures = (hosts) =>
   hosts.map((host) => [host, measureOf(host, { interval_ms: 3_600_000 })]);
 

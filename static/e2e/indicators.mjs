@@ -1,14 +1,20 @@
-/** What the page shows when all is well, and when something is wrong. */
+/**
+ * Checks the indicators with which the dashboard shows that data arrives, or why it does not: the
+ * notice, the header, and the tab's title and icon.
+ */
 
 import assert from 'node:assert/strict';
 import { until } from './programs.mjs';
 
-/** What the page announces while the way from hosts to page is open: many tests run no observer. */
+/**
+ * The announcements that are allowed while data arrives. Alerting may be off, as many tests run no
+ * observer.
+ */
 const CALM = ['', 'Alerting is off.'];
 
 export const LAST_KNOWN = /The values below are the last known\./;
 
-/** The notice when analyses stop and the queue of measures does not say why. */
+/** The notice when analyses stop, and the queue of measures does not reveal the cause. */
 export const NO_ANALYSES = [
   /No new data since .+\./,
   /To find the cause, run:/,
@@ -16,7 +22,7 @@ export const NO_ANALYSES = [
   LAST_KNOWN,
 ];
 
-/** Sentences about hosts of which no figures arrive. */
+/** The messages about hosts whose samples do not arrive. */
 export const LATE = /\d+ hosts? (is|are) late/;
 export const SILENT = /\d+ hosts? (is|are) offline/;
 
@@ -41,12 +47,13 @@ export class Indicators {
     return this.#page.getByRole('status').filter({ hasText: text });
   }
 
-  /** The table shows changing figures, and nothing says that something is wrong. */
+  /** Waits until the table's values change, and no indicator reports a problem. */
   async areGood() {
     const none = async (locator) => (await locator.count()) === 0;
     await until(() => none(this.notice));
     for (const text of [LATE, SILENT]) await until(() => none(this.message(text)));
-    // A screen reader reads changes of an element that exists already.
+    // The status element must exist even when it is empty, as a screen reader announces only
+    // changes of existing elements.
     await until(async () =>
       CALM.includes(await this.#page.locator('.page > [role=status]').textContent()),
     );
@@ -59,8 +66,10 @@ export class Indicators {
   }
 
   /**
-   * One notice has these sentences, given as patterns; the header has these words for a
-   * `link`, or blames none; and the tab says whether figures are live.
+   * Waits until the dashboard reports a failure. There must be exactly one notice, whose sentences
+   * match the patterns in `notice`. The header must show `link`, given as
+   * `[component, text, mood]`, or no failing component without it. The tab's title and icon must
+   * say that the values are not live.
    */
   async areBad({ notice, link: [end, words, mood] = [] }) {
     try {

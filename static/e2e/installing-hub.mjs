@@ -1,4 +1,7 @@
-/** A hub with NATS and `resources hub serve`, and machines that run its lines. */
+/**
+ * Starts the parts of a hub that add hosts, NATS and `resources hub serve`, and stands in for the
+ * hosts that run its install commands.
+ */
 
 import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -49,22 +52,25 @@ export async function startServing(hub, brokerUrl) {
   const program = new Program('resources', [
     ...['hub', 'serve', '--broker-url', brokerUrl, '--settings-dir', hub.settingsDir],
     ...['--certificates', join(hub.dir, 'tls'), '--address', '127.0.0.1', '--port', '0'],
-    // The machines of these tests do not run the program in the installer.
+    // A stub suffices, as these tests never run the tracker that the installer contains.
     ...['--tracker', hub.file('tracker', '#!/bin/sh\n'), '--log', 'info'],
   ]);
   await program.prints(/handling the dashboard's requests/, 'stderr');
   return program;
 }
 
-/** The installer that `line` fetches on a machine that calls itself `name`. */
+/**
+ * Runs the download of the install command `line` as the host `name` would, and returns the
+ * installer.
+ */
 export async function fetchInstaller(line, name) {
   const curl = line.replace(/ \| sudo sh$/, '').replace('$(uname -n)', name);
   return (await run('sh', ['-c', curl])).stdout;
 }
 
 /**
- * Does what the installer `script` does with the hub, and starts a real tracker with its login. The
- * tests of `resources-cli` run the script itself.
+ * Makes the requests to the hub that the installer `script` would make, and starts a real tracker
+ * with its credentials. The tests of `resources-cli` run the script itself.
  */
 export async function install(hub, script) {
   const variable = (name) => new RegExp(`^${name}='?(.*?)'?$`, 'm').exec(script)[1];

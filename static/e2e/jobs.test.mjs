@@ -1,4 +1,4 @@
-/** Jobs in the dashboard, with real pings. */
+/** Tests monitored jobs in the dashboard, with real pings. */
 
 import assert from 'node:assert/strict';
 import { describe } from 'node:test';
@@ -20,7 +20,7 @@ describe('jobs', () => {
   const run = (outcome) => stage.page.locator(`[data-run="${outcome}"]`);
   const shownUrl = () => stage.page.getByText(/^http.*\/ping\//).textContent();
   const statusOf = async (url, body) => (await fetch(url, { method: 'POST', body })).status;
-  /** The web server learns of a token a moment after it is saved. */
+  /** Pings until it succeeds, as the web server learns of a token a moment after it is saved. */
   const ping = (url, body) => until(async () => (await statusOf(url, body)) === 200);
 
   async function set(part, path, value) {
@@ -28,7 +28,7 @@ describe('jobs', () => {
     assert.equal(status, 200, JSON.stringify(body));
   }
 
-  /** Returns its URL. */
+  /** Adds a job through the API, and returns its ping URL. */
   async function addJob(name, keys) {
     const token = crypto.randomUUID();
     await set('rules', ['job', name], { token, every: '24h', ...keys });
@@ -58,7 +58,7 @@ describe('jobs', () => {
     await shows('The first ping has arrived');
     await button('Done').click();
     await verdict('up');
-    // Its name was taken.
+    // The job's id gets a suffix, as its name was taken.
     await shows(`ID: job:${name}-2`);
     assert.ok(!(await stage.page.content()).includes(url.split('/').pop()));
   });

@@ -1,4 +1,4 @@
-/** A thousand hosts, and more alerts than a page lists. */
+/** Tests the dashboard with a thousand hosts, and with more alerts than it lists. */
 
 import assert from 'node:assert/strict';
 import { before, describe } from 'node:test';
@@ -12,7 +12,7 @@ describe('a thousand hosts', () => {
   let server;
 
   before(async () => {
-    // This machine is one of them.
+    // The host that runs the tests is one of the thousand.
     server = stage.keep(await startAll({ hosts: MANY - 1, args: ['--no-observer'] }));
   });
 
@@ -29,7 +29,7 @@ describe('a thousand hosts', () => {
     assert.ok((await rows.count()) < 60, 'rows outside the screen have elements');
     await stage.changes(values);
     const grid = page.getByRole('grid', { name: 'Hosts' });
-    // The list follows the count half a second later.
+    // The list is updated half a second after the count.
     await until(async () => (await grid.getAttribute('aria-rowcount')) === String(MANY));
     await grid.focus();
     await page.keyboard.press('End');
@@ -55,7 +55,7 @@ describe('a thousand alerts', () => {
   const stage = useStage();
   const HOSTS = hostNames(30);
   const ALERTS_OF_EACH = 34;
-  /** Its two alerts are the oldest. */
+  /** The host whose two alerts are the oldest. */
   const OLD_HOST = 'old-1';
   const TOTAL = HOSTS.length * ALERTS_OF_EACH + 2;
   const LISTED = '1,000 of 1,022 alerts';

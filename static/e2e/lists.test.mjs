@@ -1,4 +1,7 @@
-/** Lists that the page has never heard of: panel, charts, alerts, fleet, table, search and compare. */
+/**
+ * Tests how the dashboard shows collectors' lists that it has no special code for: in a host's
+ * panels and charts, in alerts, in the inventory, and in the table, search and comparison.
+ */
 
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -15,7 +18,7 @@ const GIB = 1024 ** 3;
 const MINUTE_MS = 60_000;
 const HOUR_MS = 60 * MINUTE_MS;
 
-/** Text of a host, which must not become markup. */
+/** Text from a host, which must not be rendered as markup. */
 const HOSTILE = '<img src=x onerror=alert(1)>, "b"';
 
 const RULES = `
@@ -297,7 +300,7 @@ describe('lists', () => {
     await latest(ONE).getByText('GiB').waitFor();
     await latest(TWO).getByText('512 MiB').waitFor();
     await publisher.measures([measure(TWO, [containers(db(GIB / 4))])]);
-    // History may have it in one column with the value before.
+    // History may merge the new value with the previous one, so accept it in any cell of the row.
     await page.locator(`[data-compared="${TWO}"]`).getByText('256 MiB').first().waitFor();
     await stage.picture('metric-compared');
     await page.getByRole('combobox', { name: 'Metric' }).selectOption('disk_free:/var');

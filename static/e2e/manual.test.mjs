@@ -1,4 +1,4 @@
-/** The manual, which the dashboard serves itself. */
+/** Tests the manual that the dashboard serves: its search, its links and its layout. */
 
 import assert from 'node:assert/strict';
 import { describe } from 'node:test';

@@ -1,4 +1,4 @@
-/** The fleet as a map. */
+/** Tests the map of hosts: its cells, groups and keys, and how it is printed. */
 
 import assert from 'node:assert/strict';
 import { describe } from 'node:test';
@@ -165,11 +165,11 @@ describe('the map', () => {
       const ring = document.querySelector('[role=option]').getBoundingClientRect();
       const { left, top } = canvas.getBoundingClientRect();
       const at = (value) => Math.round(value * scale) + 2;
-      // Chromium warns of a canvas that is read often, so a copy is read.
+      // Chromium warns about a canvas that is read often, so read a copy.
       const options = { willReadFrequently: true };
       const copy = new OffscreenCanvas(canvas.width, canvas.height).getContext('2d', options);
       copy.drawImage(canvas, 0, 0);
-      // A tile has round corners.
+      // Read the middle of the top edge, as a tile has round corners.
       const pixel = copy.getImageData(
         at(ring.left + ring.width / 2 - left),
         at(ring.top - top),
@@ -188,7 +188,7 @@ describe('the map', () => {
     const width = () => page.locator('[role=listbox] canvas').evaluate((canvas) => canvas.width);
     const onScreen = await width();
     await page.evaluate(() => {
-      // Runs after the page's own listener, which draws.
+      // This listener runs after the dashboard's own, which redraws the map for printing.
       window.addEventListener('beforeprint', () => {
         const canvas = document.querySelector('[role=listbox] canvas');
         const copy = new OffscreenCanvas(canvas.width, canvas.height).getContext('2d');
@@ -216,7 +216,7 @@ describe('the map', () => {
     const texts = sheets.flatMap((sheet) => sheet.texts);
     const isName = ({ words }) => /sim-\d{4}|this-/.test(words);
     assert.equal(texts.filter(isName).length, HOSTS);
-    // A name has the ground of its tile.
+    // Skip host names, which are printed on the colour of their tile and not on white.
     for (const { words, colour } of texts.filter((text) => !isName(text))) {
       assert.ok(contrastOnWhite(colour) >= 4.5, `${words} is too pale: ${colour}`);
     }

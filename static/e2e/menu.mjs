@@ -1,8 +1,11 @@
-/** Opens the views behind "More", as people do. Each way returns how many actions it took. */
+/**
+ * Opens a view from the menu "More views", by mouse or by keyboard. Each of the two `WAYS` returns
+ * how many actions it took.
+ */
 
 import assert from 'node:assert/strict';
 
-/** Few enough to reach a control without thinking about it. */
+/** A control must be within this many presses of Tab to count as easy to reach. */
 const MAX_TABS = 12;
 
 const menu = (page) => page.getByRole('button', { name: 'More views' });

@@ -1,4 +1,7 @@
-/** What ran on a host at a past moment: by mouse, keyboard, finger and address. */
+/**
+ * Tests finding the processes that ran on a host at a past moment: by mouse, keyboard, touch and
+ * URL.
+ */
 
 import assert from 'node:assert/strict';
 import { before, describe } from 'node:test';
@@ -21,7 +24,7 @@ const THREE_MS = THIS_HOUR_MS - 9 * HOUR_MS;
 
 const LAST_WEEK_MS = THIS_HOUR_MS - 10 * DAY_MS;
 
-/** Samples in which the process `name` ran, `count` before and after a time. */
+/** Samples in which the process `name` runs: one at `atMs`, and `count` before and after it. */
 const running = (name, atMs, stepMs, count) =>
   Array.from({ length: 2 * count + 1 }, (_, i) => [
     HOST,
@@ -72,7 +75,7 @@ describe('a past moment of a host', () => {
     );
   const shows = (name) => isInSight(pinned().getByRole('rowheader', { name }));
 
-  /** The part of a chart with its lines, and the place of a time in it. */
+  /** Returns a chart's plot area, and the position of `atMs` in it. */
   async function positionOf(id, atMs) {
     const area = plot(id).locator('.u-over');
     const { width } = await area.boundingBox();
@@ -87,7 +90,10 @@ describe('a past moment of a host', () => {
     await area.click({ position });
   }
 
-  /** Finds what ran at 03:00 last night, from the fleet. Each of `actions` is one of a user. */
+  /**
+   * Starts at the table of hosts, and finds what ran at 03:00 last night. `actionsOn` returns the
+   * user's actions, of which there may be at most four.
+   */
   async function job(actionsOn) {
     const page = await stage.useNewPage({ timezoneId });
     await page.goto(server.url);

@@ -1,4 +1,7 @@
-/** Raises and clears alerts as an observer does. */
+/**
+ * Stands in for the observer: it publishes alerts, acknowledgements and heartbeats as a real one
+ * does.
+ */
 
 import { Publisher } from './bus.mjs';
 import { stillMeasures } from './hosts.mjs';
@@ -8,7 +11,7 @@ import { brokerUrl } from './shared.mjs';
 const MINUTE_MS = 60_000;
 const HEARTBEAT_EVERY_MS = 15_000;
 
-/** What a list of alerts has in turn. */
+/** The conditions that `alertsOf` assigns to hosts in turn. */
 const CONDITIONS = [
   { kind: 'level', resource: 'cpu', level: 'HIGH', percentage: 96.2 },
   { kind: 'level', resource: 'disk:/', level: 'HIGH', percentage: 93 },
@@ -18,7 +21,10 @@ const CONDITIONS = [
   { kind: 'clock' },
 ];
 
-/** One alert of each of `hosts`: the first began seven minutes ago, each other one earlier. */
+/**
+ * One alert for each of `hosts`. The first began seven minutes ago, and each further one seven
+ * minutes earlier.
+ */
 export const alertsOf = (hosts) =>
   hosts.map((host, i) => ({
     host,
@@ -37,7 +43,7 @@ export async function startObserved(stage, virtualHost, hosts) {
   return { server, observer };
 }
 
-/** The most alerts in one answer. */
+/** The maximum number of alerts in one response of the API. */
 const MAX_LISTED = 1_000;
 
 export class Observer {
@@ -47,13 +53,13 @@ export class Observer {
   #ids = 0;
   #heartbeats;
 
-  /** Publishes with `publisher`, and asks the web server at `url` what it knows. */
+  /** Publishes with `publisher`, and queries the web server at `url` for what has arrived. */
   constructor(publisher, url) {
     this.#publisher = publisher;
     this.#server = url;
   }
 
-  /** Sends signs of life from now on, with the state of these notification targets. */
+  /** Sends heartbeats from now on. `targets` has the state of the notification channels. */
   async live(targets = []) {
     this.stop();
     const sign = () => this.#publisher.heartbeat({ every_ms: HEARTBEAT_EVERY_MS, targets });
@@ -61,7 +67,7 @@ export class Observer {
     await sign();
   }
 
-  /** Sends a last sign of life, which is valid for a moment only. */
+  /** Sends a last heartbeat, which expires immediately. */
   async die() {
     this.stop();
     await this.#publisher.heartbeat({ every_ms: 1, targets: [] });
@@ -93,14 +99,14 @@ export class Observer {
     await this.#publisher.events('alert', cleared);
   }
 
-  /** Publishes that somebody knows of an active alert. */
+  /** Publishes the acknowledgement of an active alert. */
   async acknowledge(id, { by, note, at_ms = Date.now() }) {
     const { host } = this.#active.get(id);
     const acknowledgement = { id, host, by, timestamp_ms: at_ms, ...(note && { note }) };
     await this.#publisher.events('acknowledgement', [acknowledgement]);
   }
 
-  /** Raises the alerts given, and clears and ends all that was there before. */
+  /** Clears all active alerts, ends all silences, and then raises `alerts`. */
   async reset(alerts) {
     await this.clear([...this.#active.keys()]);
     for (const { id } of await this.silences()) {

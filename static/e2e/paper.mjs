@@ -1,12 +1,15 @@
-/** Reads what a page prints, from a PDF as Chromium writes it. */
+/**
+ * Extracts the texts, lines and images from a PDF that Chromium has printed, so that tests can
+ * check the printout.
+ */
 
 import { inflateSync } from 'node:zlib';
 
 const IDENTITY = [1, 0, 0, 1, 0, 0];
 
 /**
- * The sheets with their size, texts and lines, and the number of their images. Lengths are points
- * from the lower left corner; colours are red, green and blue from 0 to 1 as they look on white.
+ * Returns the sheets, each with its size, texts, lines and number of images. Lengths are points
+ * from the lower left corner. Colours are red, green and blue from 0 to 1, as they look on white.
  */
 export function readPaper(pdf) {
   const objects = objectsOf(pdf);
@@ -37,7 +40,10 @@ class Pen {
     const stack = [];
     let path = [];
     let text = IDENTITY;
-    /** The text being written: each of its letters may have a position of its own. */
+    /**
+     * The current text. It is collected piece by piece, as each letter may be positioned
+     * separately.
+     */
     let written;
     const named = (name) =>
       this.#resolve(new RegExp(`/${name.slice(1)} (\\d+) 0 R`).exec(head)?.[1]);
@@ -107,7 +113,7 @@ class Pen {
     }
   }
 
-  /** The letters of codes with four digits each, by the table of their font. */
+  /** Decodes glyph codes of four hex digits each, with the ToUnicode table of `font`. */
   #read(codes, font) {
     const table = this.#resolve(/\/ToUnicode (\d+)/.exec(font.head)[1]).data.toString('latin1');
     const letters = new Map();
@@ -128,7 +134,10 @@ class Pen {
   }
 }
 
-/** Every object by its number: its text before the stream, and the unpacked stream. */
+/**
+ * Returns every PDF object by its number, with the text before its stream and the decompressed
+ * stream.
+ */
 function objectsOf(pdf) {
   const text = pdf.toString('latin1');
   const objects = new Map();
@@ -153,7 +162,7 @@ const numbers = (text) => text.trim().split(/\s+/).map(Number);
 
 const apply = ([x, y], [a, b, c, d, e, f]) => [a * x + c * y + e, b * x + d * y + f];
 
-/** First `one`, then `other`. */
+/** Multiplies two matrices. The result applies the first, and then `other`. */
 function times([a, b, c, d, e, f], other) {
   const [A, B, C, D] = other;
   return [a * A + b * C, a * B + b * D, c * A + d * C, c * B + d * D, ...apply([e, f], other)];

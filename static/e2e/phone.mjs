@@ -1,6 +1,7 @@
 /**
- * A new user's phone, for scripts/compose-tests: `phone.mjs ACTION URL [ARGUMENT]`. Each action does in a
- * browser what the quick start says, and prints what the user would copy or read.
+ * Acts as a new user with a phone, for scripts/compose-tests: `phone.mjs ACTION URL [ARGUMENT]`.
+ * Each action follows a step of the quick start in a browser, and prints what the user would copy
+ * or read.
  */
 
 import assert from 'node:assert/strict';
@@ -9,9 +10,9 @@ import { launchBrowser } from './browser.mjs';
 const [action, url, argument] = process.argv.slice(2);
 const [NAME, PASSWORD] = ['anna', process.env.PASSWORD];
 
-// Every name leads to the hub that /etc/hosts has for it.
+// Turn off the tests' mapping of names, so that /etc/hosts decides which hub a name leads to.
 const browser = await launchBrowser('--host-resolver-rules=');
-// As a user who has compared the fingerprint, and accepts the browser's warning.
+// Ignore certificate errors, like a user who has compared the fingerprint and accepts the warning.
 const page = await browser.newPage({
   viewport: { width: 390, height: 844 },
   ignoreHTTPSErrors: true,

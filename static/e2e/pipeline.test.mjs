@@ -1,4 +1,7 @@
-/** The page when no analyses arrive: because of the analyzer, of the trackers, or of one host. */
+/**
+ * Tests the dashboard when no analyses arrive, because of the analyzer, of all trackers, or of one
+ * host.
+ */
 
 import { afterEach, before, beforeEach, describe } from 'node:test';
 import { Publisher } from './bus.mjs';
@@ -16,8 +19,9 @@ describe('the dashboard without analyses', () => {
   let fleet;
 
   /**
-   * It takes few measures at a time, so that others wait in the queue when it hangs. With the usual
-   * heartbeat the broker would drop it after 20 s, and the page would say that it is away.
+   * Starts an analyzer with a small prefetch, so that measures wait in the queue when it hangs.
+   * With the usual heartbeat, the broker would drop it after 20 s, and the dashboard would say that
+   * it is down.
    */
   const startOneAnalyzer = () => startAnalyzer(`${BROKER}?heartbeat=120`, ['--prefetch', '5']);
   const startFleet = () => startSimulation(BROKER, { hosts: 10 });
@@ -35,7 +39,10 @@ describe('the dashboard without analyses', () => {
 
   const open = (route = '/') => stage.page.goto(`${web.url}#${route}`);
 
-  /** Checks the signs of a fault, repairs it also when they are wrong, and waits until all is well. */
+  /**
+   * Checks the indicators of a failure, repairs it even if they are wrong, and waits for the
+   * recovery.
+   */
   async function checkAndRepair(expected, repair) {
     try {
       await indicators.areBad(expected);

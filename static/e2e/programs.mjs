@@ -1,7 +1,9 @@
 /**
- * The programs of this workspace. Each is a process of its own and is ended by its id.
+ * Starts the programs of this workspace for the tests. Each is a child process, which is killed by
+ * its id.
  *
- * RESOURCES_BIN names `resources` (../target/debug/resources); the others lie beside it.
+ * RESOURCES_BIN is the path of `resources` (by default ../target/debug/resources). The other
+ * programs must be in the same directory.
  */
 
 import { spawn } from 'node:child_process';
@@ -16,13 +18,13 @@ const here = (path) => fileURLToPath(new URL(path, import.meta.url));
 const RESOURCES = process.env.RESOURCES_BIN ?? here('../../target/debug/resources');
 const DIST = here('../dist');
 
-/** Only a fault lets a test wait so long; a busy machine must not. */
+/** The timeout of every wait. It is so long that only a bug reaches it, and never a busy host. */
 export const PATIENCE_MS = Number(process.env.E2E_PATIENCE_MS ?? 90_000);
 
 /** How much of a program's log an error shows. */
 const LOG_SHOWN = 4_000;
 
-/** Ended with this process, however it ends. */
+/** The running programs. They are killed when this process ends, however it ends. */
 const running = new Set();
 process.on('exit', () => {
   for (const program of running) program.kill();
@@ -47,7 +49,7 @@ export class Program {
   #log = '';
   #ended;
 
-  /** Starts one of this workspace by its name, or any other by its path. */
+  /** Starts a program of this workspace by its name, or any other program by its path. */
   constructor(name, args, environment = {}) {
     this.#name = name;
     const path = resolvePath(dirname(RESOURCES), name);
@@ -58,7 +60,8 @@ export class Program {
         `${path} does not exist. Run "cargo build --workspace", or set RESOURCES_BIN.`,
       );
     }
-    // No test may depend on whether this machine needs a reboot or has a battery.
+    // Turn off all collectors, as no test may depend on whether this host needs a reboot or has a
+    // battery.
     const env = { ...withoutSettings(), RESOURCES_COLLECTORS_EXCLUDE: '*', ...environment };
     this.#child = spawn(path, args, { stdio: ['ignore', 'pipe', 'pipe'], env });
     this.#child.stderr.on('data', (data) => {
@@ -91,7 +94,7 @@ export class Program {
     });
   }
 
-  /** The end of its standard error. */
+  /** The end of the program's standard error. */
   get log() {
     return this.#log;
   }
@@ -104,7 +107,7 @@ export class Program {
     this.#child.kill(signal);
   }
 
-  /** Stops all it does until `thaw`; its connections stay open. */
+  /** Suspends the program until `thaw`. Its connections stay open. */
   freeze() {
     this.kill('SIGSTOP');
   }
@@ -113,7 +116,7 @@ export class Program {
     this.kill('SIGCONT');
   }
 
-  /** Ends it as suddenly as a power cut. */
+  /** Kills the program, as a power cut would. */
   async stop() {
     this.kill();
     await this.#ended;
@@ -121,7 +124,7 @@ export class Program {
   }
 }
 
-/** Settings for Resources in the caller's environment must not change a test. */
+/** The environment without its `RESOURCES_` variables, which must not affect a test. */
 function withoutSettings() {
   const others = Object.entries(process.env).filter(([name]) => !name.startsWith('RESOURCES_'));
   return Object.fromEntries(others);
@@ -130,8 +133,8 @@ function withoutSettings() {
 const ADDRESS = /http:\/\/[^\s"]+\//;
 
 /**
- * Waits until a program serves the page and is connected. Its `listen`, given to another program,
- * leads to the same address.
+ * Waits until `program` serves the dashboard and is connected. Sets its `url`, and its `listen`,
+ * with which a later program can take over the same address.
  */
 async function serving(program, stream) {
   const [address] = await program.prints(ADDRESS, stream);
@@ -146,8 +149,9 @@ async function serving(program, stream) {
 }
 
 /**
- * All parts in one process: over its own bus, with as many simulated hosts as wanted, or over a
- * broker. Over a broker it has an observer only with a file of `rules`.
+ * Starts `resources up`, which runs all services in one process. It uses its own bus, with `hosts`
+ * simulated hosts, or the broker at `brokerUrl`. With a broker, it runs an observer only if it gets
+ * a `rules` file.
  */
 export function startAll({ listen = '127.0.0.1:0', hosts, brokerUrl, rules, args = [] } = {}) {
   const program = new Program('resources', [
@@ -161,7 +165,7 @@ export function startAll({ listen = '127.0.0.1:0', hosts, brokerUrl, rules, args
   return serving(program, 'stdout');
 }
 
-/** The web server alone. */
+/** Starts the web server alone. */
 export function startWeb(
   brokerUrl,
   { listen = '127.0.0.1:0', history = 'memory', args = [] } = {},
@@ -178,7 +182,7 @@ export function startAnalyzer(brokerUrl, args = []) {
   return new Program('resources-analyzer', ['--broker-url', brokerUrl, '--log', 'warn', ...args]);
 }
 
-/** Hosts named `prefix` and a number from 0001. */
+/** Starts simulated hosts, whose names are `prefix` and a number from 0001. */
 export function startSimulation(brokerUrl, { hosts, prefix = 'sim-', args = [] }) {
   return new Program('resources', [
     ...['simulate', '--broker-url', brokerUrl, '--hosts', String(hosts), '--name-prefix', prefix],

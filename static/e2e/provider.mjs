@@ -1,6 +1,6 @@
 /**
- * A real OpenID Connect provider on loopback, with HTTPS. Its name is `localhost` and that of the
- * page `127.0.0.1`, so browsers take them for two sites.
+ * Runs a real OpenID Connect provider on loopback, with HTTPS. Its name is `localhost` and the
+ * dashboard's is `127.0.0.1`, so browsers treat them as two sites.
  */
 
 import { execFileSync } from 'node:child_process';
@@ -14,13 +14,13 @@ import Provider from 'oidc-provider';
 
 export const CLIENT = { client_id: 'resources', client_secret: 'a secret: 100% +' };
 
-/** The provider's own forms load a font from the internet. */
+/** Replaces the provider's own sign-in form, which loads a font from the internet. */
 const FORM = `<!doctype html><title>Provider</title><link rel="icon" href="data:,">
 <form method="post"><label>Account <input name="account"></label><button>Continue</button></form>`;
 
 /**
- * `groups` has those of each account, and may change. Resolves with the `issuer`, the path of its
- * `certificate` in `dir`, and `stop`.
+ * Starts the provider. `groups` maps each account to its groups, and may change later. Resolves
+ * with the `issuer`, the path of its `certificate` in `dir`, and `stop`.
  */
 export async function startProvider(dir, redirectUri, groups) {
   const [key, certificate] = [join(dir, 'provider.key'), join(dir, 'provider.pem')];
@@ -58,7 +58,7 @@ export async function startProvider(dir, redirectUri, groups) {
   return { issuer, certificate, stop };
 }
 
-/** Asks for the name of an account, and believes it. An empty name cancels. */
+/** Asks for the name of an account, and signs it in without a password. An empty name cancels. */
 async function interact(provider, request, response) {
   if (request.method === 'GET') return response.setHeader('content-type', 'text/html').end(FORM);
   const accountId = new URLSearchParams(await text(request)).get('account');

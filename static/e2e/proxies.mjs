@@ -1,4 +1,7 @@
-/** The proxies that `deploy/` has configurations for, in front of a server of the tests. */
+/**
+ * Starts nginx or Caddy as a reverse proxy for a test's web server, with the configurations in
+ * `deploy/`.
+ */
 
 import { accessSync, constants, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
@@ -8,20 +11,20 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { PATIENCE_MS, Program } from './programs.mjs';
 
-/** The server's name in the configurations; the browser of the tests finds it on this machine. */
+/** The server's name in the configurations. The tests' browser resolves it to 127.0.0.1. */
 export const NAME = 'dashboard.example.com';
 
 /** The only user of the proxies. */
 export const ANNA = { username: 'anna', password: 'secret' };
 
-/** A quick hash of that password, of 16 rounds. */
+/** A bcrypt hash of that password. It has only 16 rounds, so that it is quick to verify. */
 const ANNAS_HASH = '$2b$04$oy3YB7F5O/dCFQ9KP1pu9O/k0PpFFrlci883AZ8D0VrBzxYMFkPra';
 
 /** How many ports a proxy tries, as another program may take one first. */
 const ATTEMPTS = 3;
 
 /**
- * nginx's read timeout in the tests. The server sends something every 5 s, and a busy machine may
+ * nginx's read timeout in the tests. The server sends a message every 5 s, and a busy host may
  * stall for as long again.
  */
 export const READ_TIMEOUT_MS = 15_000;
@@ -68,8 +71,8 @@ const PROXIES = {
 };
 
 /**
- * The path of a proxy, or `undefined` on systems that have no package of it. On Debian and in CI it
- * must be installed.
+ * Returns the path of a reverse proxy, or `undefined` if it is not installed. On Debian and in CI a
+ * missing one is an error.
  */
 export function installed(name) {
   const dirs = [...(process.env.PATH ?? '').split(delimiter), '/usr/sbin'];
@@ -108,12 +111,12 @@ export async function startProxy(name, listen) {
   throw new Error(`${name} ended at once, ${ATTEMPTS} times. Its log ends:\n${log}`);
 }
 
-/** Waits until a program takes connections or ends; whether it does. */
+/** Waits until `program` accepts connections or ends. Returns whether it accepts them. */
 async function listens(program, port) {
   const deadline = Date.now() + PATIENCE_MS;
   while (Date.now() < deadline && !program.hasEnded) {
     if (await isOpen(port)) return true;
-    // No event says that the port of another process is open.
+    // Poll, as there is no event for another process opening its port.
     await sleep(50);
   }
   return false;
@@ -137,7 +140,7 @@ export async function freePort() {
   return port;
 }
 
-/** `text` with `from`, which it must hold, replaced by `to`. */
+/** Replaces `from` by `to` in `text`. Throws if `text` does not contain `from`. */
 function replaced(text, from, to) {
   if (!text.includes(from)) throw new Error(`${from} is not in ${text}`);
   return text.replaceAll(from, () => to);

@@ -1,4 +1,4 @@
-/** The page as users get it: through nginx and through Caddy, with the configurations of deploy/. */
+/** Tests the dashboard through nginx and through Caddy, with the configurations in deploy/. */
 
 import assert from 'node:assert/strict';
 import { describe } from 'node:test';
@@ -21,7 +21,7 @@ describe('the dashboard behind a proxy', { concurrency: true }, () => {
       it('is live: dashboard, WebSocket and history', async () => {
         const proxy = stage.use(await startProxy(name, new URL(fleetAddress()).host));
         const page = await stage.useNewPage({ httpCredentials: ANNA });
-        // Chromium remarks on plain HTTP; the tests have no certificate that it trusts.
+        // Chromium warns about plain HTTP, but the tests have no certificate that it trusts.
         stage.expect(/Cross-Origin-Opener-Policy header has been ignored/);
         const sockets = [];
         const paths = new Set();
@@ -47,7 +47,7 @@ describe('the dashboard behind a proxy', { concurrency: true }, () => {
         await stage.changes(latest);
         await stage.picture(`proxy-${name}-host`);
 
-        // The proxy does not take the only WebSocket for idle.
+        // The reverse proxy must not close the WebSocket as idle.
         await until(() => performance.now() - openedAt > 2 * READ_TIMEOUT_MS);
         await stage.changes(latest);
         assert.deepEqual(

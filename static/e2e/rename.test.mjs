@@ -1,4 +1,7 @@
-/** A rename or a removal reaches every store of a hub. A new store is searched without being listed here. */
+/**
+ * Tests that renaming or removing a host reaches every store of a hub. The test searches all of the
+ * hub's files for the former name, so it covers a new store without being changed.
+ */
 
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
@@ -12,15 +15,15 @@ import { it, until, useStage } from './harness.mjs';
 import { fetchInstaller, install, startNats, startServing } from './installing-hub.mjs';
 import { useHub } from './settings.mjs';
 
-/** What keeps a former name on purpose. */
+/** The files and tables that keep a former name on purpose. */
 const KEPT = [
-  // Logs of changes, and the copies of those for the web server.
+  // The change logs, and their copies for the web server.
   /changes\.json$|\/\.state$/,
   // The record of the removal, by which late samples are ignored.
   /^history\.sqlite removed$|^state\.sqlite hosts$/,
   // Silences and alerts that have ended, so that a repeated message does not begin them again.
   / silences?$|\.reactions (cleared|place|own_alerts)$/,
-  // Notifications that wait, and texts of rules that no host uses, until the next pruning.
+  // Pending notifications, and the texts of rules that no host uses, until the next pruning.
   /\.reactions outboxes$|^history\.sqlite rules$/,
 ];
 
@@ -32,7 +35,7 @@ for (table,) in file.execute("SELECT name FROM sqlite_master WHERE type = 'table
         print(table)
 `;
 
-/** Empty for a directory, and for a file that was removed meanwhile. */
+/** Reads a file. The result is empty for a directory, and for a file that was removed meanwhile. */
 function contentOf(path) {
   try {
     return readFileSync(path, 'latin1');
@@ -75,7 +78,7 @@ describe('a rename or a removal', () => {
     );
   const silenced = async () => (await get('silences')).silences.map(({ host }) => host).join();
 
-  /** The files and tables that have `name`. */
+  /** The files and tables that contain `name`, apart from those in `KEPT`. */
   function storesWith(name) {
     const found = readdirSync(hub.dir, { recursive: true }).flatMap((file) => {
       const path = join(hub.dir, file);
@@ -145,7 +148,8 @@ describe('a rename or a removal', () => {
 
     // A route keeps the name of a removed host.
     await set('rules', { route: null, reaction: null });
-    // A report that crosses the removal would stay until history prunes it.
+    // Wait for the observer's new report. One that arrived after the removal would stay until
+    // history prunes it.
     await until(async () => (await get(`hosts/${renamed}/rules`)).notifications.length === 0);
     await tracker.stop();
     await post('machines/removals', { host: renamed });

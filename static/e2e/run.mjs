@@ -1,6 +1,6 @@
 /**
- * Runs the tests of the page in a browser: `npm run e2e`, or `npm run e2e table map` for the files
- * table.test.mjs and map.test.mjs. `--tier=journeys` or `--tier=others` runs one tier of tiers.mjs.
+ * Runs the browser tests: `npm run e2e`, or `npm run e2e table map` for the files table.test.mjs
+ * and map.test.mjs. `--tier=journeys` or `--tier=others` runs one tier of tiers.mjs.
  *
  * Several files run at the same time, because tests mostly wait. They share one browser, one
  * simulated fleet, and one broker with a virtual host for each file.
@@ -23,16 +23,16 @@ const FILES_AT_A_TIME = Number(process.env.E2E_FILES_AT_A_TIME ?? 4);
 
 const TIMEOUT_MS = 1_800_000;
 
-/** These take longest, so they start early. */
+/** These files take longest, so they start early. */
 const SLOWEST = ['pipeline', 'broker', 'host-management', 'history', 'host', 'thresholds'];
 
 const SUFFIX = '.test.mjs';
 
 const FLEET_ARGS = [
   ...['--host', 'this-machine', '--no-observer'],
-  // Tests go through the proxies of deploy/, too.
+  // Some tests reach this server through the reverse proxies of deploy/.
   ...['--base-path', '/monitor', '--allowed-host', NAME, '--login', 'optional'],
-  // Fewer updates leave more of the machine to the tests.
+  // Fewer updates leave more CPU to the tests.
   ...['--push-interval', '500ms'],
 ];
 
@@ -74,7 +74,7 @@ const [browser, broker, fleet] = await Promise.all([
 ]);
 share({ browser: browser.wsEndpoint(), broker: broker?.origin, fleet: fleet?.url });
 
-// Test files are processes that would go on without this one.
+// Each test file runs in a process of its own, which would otherwise outlive this one.
 const end = new AbortController();
 setMaxListeners(Infinity, end.signal);
 process.on('exit', () => end.abort());

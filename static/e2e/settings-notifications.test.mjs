@@ -1,4 +1,7 @@
-/** Notifications as they are set up on the page. The phone and the mail server are mocks on loopback. */
+/**
+ * Tests setting up notification channels in the dashboard. The push service and the mail server are
+ * mocks on loopback.
+ */
 
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
@@ -32,7 +35,7 @@ to = ["journal"]
 stop = true
 `;
 
-/** Accepts every e-mail, and adds its lines to `lines`. */
+/** An SMTP server that accepts every email, and adds its lines to `lines`. */
 const mailServer = (lines) =>
   createTcpServer((socket) => {
     let isData = false;

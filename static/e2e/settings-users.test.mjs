@@ -1,4 +1,7 @@
-/** People on the page: users, links and tokens, one's own password, and the first admin. */
+/**
+ * Tests managing users, access links and API tokens in the dashboard, changing one's own password,
+ * and creating the first admin.
+ */
 
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -27,7 +30,7 @@ describe('users in the dashboard', () => {
   const signIn = (name, password) =>
     fetch(`${hub.url}api/v1/session`, { method: 'POST', body: JSON.stringify({ name, password }) });
 
-  /** Goes from the fleet to a section of the settings. */
+  /** Goes from the table of hosts to a section of the settings. */
   async function openSection(hands, section) {
     await stage.page.locator('[data-host]').first().waitFor();
     await hands.use(stage.page.getByRole('link', { name: 'Settings' }));

@@ -1,4 +1,4 @@
-/** An installation whose settings can be changed, with a user of each role and a link. */
+/** Starts a hub whose settings can be edited, with one user for each role and an access link. */
 
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -13,7 +13,7 @@ class Hub {
   dir = mkdtempSync(join(tmpdir(), 'resources-settings-'));
   settingsDir = join(this.dir, 'settings');
   users = join(this.dir, 'users.sqlite');
-  /** `resources up`. */
+  /** The running `resources up`. */
   program;
   #stage;
   #cookies = new Map();
@@ -26,7 +26,7 @@ class Hub {
     return this.program.url;
   }
 
-  /** Writes a file into the hub's folder, and returns its path. */
+  /** Writes a file into the hub's directory, and returns its path. */
   file(name, text) {
     writeFileSync(join(this.dir, name), text);
     return join(this.dir, name);
@@ -48,7 +48,7 @@ class Hub {
     await page.goto(this.url + hash);
   }
 
-  /** A request for `path` of the API as `role`; resolves with `{ status, body }`. */
+  /** Requests `path` of the API as `role`. Resolves with `{ status, body }`. */
   async api(role, method, path, body) {
     const response = await this.#fetch(method, path, body, { cookie: await this.#cookie(role) });
     const text = await response.text();
@@ -56,7 +56,7 @@ class Hub {
     return { status: response.status, body: isJson ? JSON.parse(text) : text };
   }
 
-  /** Sets one key of a part, or removes it with `null`. */
+  /** Sets one key in a `part` of the settings, such as `rules`, or removes it with `null`. */
   change(role, part, path, value) {
     return this.api(role, 'POST', `settings/${part}/changes`, { edits: [{ path, value }] });
   }
@@ -88,8 +88,8 @@ class Hub {
 }
 
 /**
- * A hub for the tests of this `describe`. `options(hub)` gives more of `startAll`'s options, such as
- * `{ hosts: 2, rules: hub.file('rules.toml', '…') }`.
+ * Returns a hub for the tests of this `describe`. `options(hub)` returns more options for
+ * `startAll`, such as `{ hosts: 2, rules: hub.file('rules.toml', '…') }`.
  */
 export function useHub(stage, options = () => ({})) {
   const hub = new Hub(stage);

@@ -1,4 +1,4 @@
-/** What holds for all settings: the log, undoing, the files, and the first steps. */
+/** Tests what all settings have in common: the change log, undo, the files, and the first steps. */
 
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';

@@ -1,11 +1,17 @@
-/** What all test files share. run.mjs starts it; the files find it in their environment. */
+/**
+ * Passes the addresses of the shared browser, broker and fleet from run.mjs to the test files, in
+ * an environment variable.
+ */
 
 const VARIABLE = 'E2E_SHARED';
 
-/** Simulated hosts of the shared fleet: too many for the map to have room for words in each cell. */
+/**
+ * The number of simulated hosts in the shared fleet. With so many, the map's cells are too small
+ * for text.
+ */
 export const SIMULATED = 120;
 
-/** With the machine the tests run on. */
+/** The number of all hosts in the shared fleet, including the one that runs the tests. */
 export const HOSTS = SIMULATED + 1;
 
 export function share(addresses) {
@@ -25,7 +31,7 @@ function address(name) {
 /** Where Playwright connects to the browser. */
 export const browserAddress = () => address('browser');
 
-/** The page of the shared fleet. Tests may look at it, but must not change or stop its server. */
+/** The dashboard of the shared fleet. Tests may view it, but must not change or stop its server. */
 export const fleetAddress = () => address('fleet');
 
 /** The broker, at a virtual host that belongs to one test file: see `virtualHosts` in run.mjs. */

@@ -1,4 +1,4 @@
-/** Signing in at a real OpenID Connect provider, and with a second factor. */
+/** Tests signing in with a real OpenID Connect provider, and with two-factor authentication. */
 
 import assert from 'node:assert/strict';
 import { beforeEach, describe } from 'node:test';
@@ -49,7 +49,7 @@ describe('signing in', () => {
     await stage.page.keyboard.press('Enter');
   }
 
-  /** Checks what is on the screen, also on a phone. */
+  /** Checks that the screen is accessible, and that it fits a phone. */
   async function looksRight(name) {
     await stage.isAccessible(name);
     const size = stage.page.viewportSize();

@@ -1,4 +1,4 @@
-/** Silences that are planned ahead, repeat, or are maintenance. */
+/** Tests silences that are scheduled ahead, repeat, or count as maintenance. */
 
 import assert from 'node:assert/strict';
 import { before, describe } from 'node:test';
@@ -8,7 +8,7 @@ import { alertsOf, startObserved } from './observer.mjs';
 
 const HOST = hostName(0);
 
-/** Nine hours ahead of UTC all year. */
+/** A time zone that is nine hours ahead of UTC all year. */
 const ZONE = 'Asia/Tokyo';
 
 describe('planned silences', () => {

@@ -1,4 +1,7 @@
-/** The public status page, which the server renders: without script, on a phone, and in a frame. */
+/**
+ * Tests the public status page, which the server renders: without JavaScript, on a phone, and in a
+ * frame.
+ */
 
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
@@ -30,7 +33,7 @@ at = ${new Date().toISOString()}
 text = '${HOSTILE}'
 `;
 
-/** Another site, which shows the address in its query in a frame. */
+/** Starts another site, which shows the URL in its query parameter `frame` in an iframe. */
 async function startSite() {
   const server = createServer((request, response) => {
     const framed = new URL(request.url, 'http://localhost').searchParams.get('frame');

@@ -1,4 +1,4 @@
-/** The head of the page while all is well, and the page for operators. */
+/** Tests the dashboard's header while all is well, and the view "Hub status". */
 
 import assert from 'node:assert/strict';
 import { describe } from 'node:test';
@@ -6,8 +6,9 @@ import { fleetAddress, it, journey, overflow, until, useStage } from './harness.
 import { WAYS } from './menu.mjs';
 
 /**
- * Runs in the page: 100 samples arrive in each second of the server. After `isWaking` is set, one
- * batch has those of an hour, as when the tab was frozen for so long.
+ * Runs in the browser. Fakes a rate of 100 samples per second of the server's time. After
+ * `isWaking` is set, one batch has the samples of an hour, as if the tab had been frozen for that
+ * long.
  */
 function steadyUpdates() {
   let [lastMs, sleptMs] = [undefined, 0];
@@ -77,7 +78,8 @@ describe('the status', () => {
         Number(/[\d,]+/.exec(document.querySelector('.rate').textContent)[0].replaceAll(',', ''));
       globalThis.isWaking = true;
       let most = 0;
-      // Some frames longer than the batch and the next tick of the page's clock take.
+      // Watch for 60 frames after the large batch, which outlasts the next tick of the dashboard's
+      // clock.
       for (let frames = 60; frames > 0; frames -= globalThis.isWaking ? 0 : 1) {
         await new Promise(requestAnimationFrame);
         most = Math.max(most, shown());

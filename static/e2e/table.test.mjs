@@ -1,10 +1,10 @@
-/** The fleet as a table. */
+/** Tests the table of hosts: its live values, its order, and its use by keyboard. */
 
 import assert from 'node:assert/strict';
 import { describe } from 'node:test';
 import { fleetAddress, HOSTS, it, journey, until, useStage } from './harness.mjs';
 
-/** Hosts sim-0001 to sim-0009, which all have room on the screen. */
+/** The hosts sim-0001 to sim-0009, which all fit on the screen. */
 const FEW = 9;
 const ONLY_FEW = 'q=sim-000';
 
@@ -22,7 +22,7 @@ describe('the table', () => {
     await rows().first().waitFor();
   }
 
-  /** The rows on the screen from the top: the names of the hosts, or the figures of a column. */
+  /** Returns a column of the visible rows, from the top: the hosts' names, or a metric's values. */
   function column(name) {
     return stage.page.evaluate((name) => {
       const rows = [...document.querySelectorAll('[data-host]')];
@@ -62,7 +62,10 @@ describe('the table', () => {
     }
   });
 
-  /** Waits until the order on the screen is no longer that of the figures, and checks its rows. */
+  /**
+   * Waits until the rows are no longer sorted by their CPU values, and asserts that they have not
+   * moved.
+   */
   async function keepsItsOrder() {
     // The first rows are rendered over several frames.
     await until(async () => (await grid().locator('.placeholder').count()) === 0);
@@ -76,11 +79,11 @@ describe('the table', () => {
     const { mouse } = stage.page;
     const row = stage.page.locator('[data-host][aria-rowindex="4"]');
     await row.waitFor();
-    // Found and measured in one step, because rows still change places.
+    // Find and measure the row in one step, because rows are still being reordered.
     const { x, y } = await grid().evaluate((list) =>
       list.querySelector('[aria-rowindex="4"]').getBoundingClientRect().toJSON(),
     );
-    // Behind the box that picks the host.
+    // Point to the right of the checkbox that selects the host.
     await mouse.move(x + 60, y + 5);
     await until(() => row.evaluate((row) => row.matches(':hover')));
     const host = await row.getAttribute('data-host');
@@ -145,7 +148,7 @@ describe('the table', () => {
   });
 });
 
-/** Where the rows on the screen are, from the top. */
+/** Returns the position and height of each visible row, from the top. */
 function rowBoxes(page) {
   return page.evaluate(() =>
     Array.from(document.querySelectorAll('[data-host]'), (row) => {

@@ -1,4 +1,4 @@
-/** Limits and levels on the page, with a real observer and analyzer. */
+/** Tests editing thresholds and levels in the dashboard, with a real observer and analyzer. */
 
 import assert from 'node:assert/strict';
 import { before, beforeEach, describe } from 'node:test';
@@ -29,7 +29,7 @@ const HOSTS = {
   'db-1': { load_average: [12, 9, 9], labels: { role: 'db' } },
 };
 
-/** The CPU of web-1 in past minutes: twice at 95 % for six of them. */
+/** The CPU usage of web-1 in each past minute. It is at 95 % twice, for six minutes each. */
 const PAST = [12, ...Array(6).fill(95), 12, 12, ...Array(6).fill(95), 12, 12];
 
 describe('thresholds and levels', () => {
@@ -52,7 +52,10 @@ describe('thresholds and levels', () => {
   const button = (name, within = stage.page) => within.getByRole('button', { name });
   const shows = (within, text) => within.getByText(text).waitFor();
 
-  /** The table is one stop of the keyboard, in which arrows move the focus. */
+  /**
+   * Opens a host from the table. The table is a single tab stop, within which the arrow keys move
+   * the selection.
+   */
   async function openHost(hands, host) {
     if (hands.way === 'mouse') return hands.use(row(host).getByRole('link', { name: host }));
     const table = stage.page.getByRole('grid');
@@ -108,7 +111,8 @@ describe('thresholds and levels', () => {
     await hands.use(button('Save', form()));
     const savedMs = Date.now();
     await button('Threshold 90%', chart('cpu')).waitFor();
-    // Generous, as the machine may be busy; without a new request it takes up to 20 s.
+    // The limit is generous, as the host may be busy. Without a new request, the update would take
+    // up to 20 s.
     assert.ok(Date.now() - savedMs < 8_000);
     await menuHas(chart('cpu'), 'Alert from 90%');
     await reported('web-2', 'cpu', 98);
@@ -146,7 +150,8 @@ describe('thresholds and levels', () => {
     const { page } = stage;
     await hub.open('operator', '#/hosts/web-1');
     await menuHas(chart('cpu'), 'Shown as High from 75%, without an alert.');
-    // Swap is far below memory, so a line across would seem to be that of memory.
+    // The swap threshold is a marker and not a line. Swap is far below memory, so a line across the
+    // chart would seem to be the memory threshold.
     const marked = chart('memory').locator('small:has(.arrow)');
     await marked.getByText('Swap threshold 80%').waitFor();
     await stage.picture('limits-host');
@@ -163,7 +168,7 @@ describe('thresholds and levels', () => {
     await chart('cpu').locator('[data-red]').waitFor({ state: 'detached' });
     await page.keyboard.press('Escape');
     await button('Undo').click();
-    // The end of the undo moves the focus, which would close the menu.
+    // Wait for the undo to finish. It then moves the focus, which would close the menu.
     await page.getByText('Undone.').waitFor();
     await page.locator('[data-gauge="cpu"][data-level="HIGH"]').waitFor();
     await menuHas(chart('cpu'), 'Alert from 99%');
@@ -191,7 +196,7 @@ describe('thresholds and levels', () => {
     await shows(item(/Free space of \/var on db-1\s+custom/), 'below 10GiB');
     await until(async () => (await ruleOf('db-1', 'disk_free /var'))?.limit.below === 10 * 2 ** 30);
 
-    // The file's `clear = 97` must not stay with the page's lower limit.
+    // The file's `clear = 97` must not apply together with the lower threshold from the dashboard.
     const cpu = button('Edit: CPU on all hosts').first();
     await cpu.click();
     await form().getByLabel('Alert at').fill('70');

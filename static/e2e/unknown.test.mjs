@@ -1,4 +1,4 @@
-/** Dead, unknown and silenced hosts, and odd names: no view shows them as ordinary. */
+/** Tests that no view shows an offline or late host as healthy, and that odd names do no harm. */
 
 import assert from 'node:assert/strict';
 import { before, describe } from 'node:test';
@@ -68,7 +68,7 @@ describe('hosts whose state is unknown', () => {
   it('cannot reverse text by a name, and still have the history of that name', async () => {
     const { page } = stage;
     await until(async () => (await fetch(`${server.url}api/v1/hosts/${ODD}/history`)).ok);
-    // A fixed range has no live samples, so the figure comes from history.
+    // A fixed range has no live samples, so the value comes from history.
     await open(`/hosts/${ODD}?from=${Date.now() - 600_000}&to=${Date.now()}`);
     await page.locator('figure').getByRole('cell', { name: '37.0%' }).first().waitFor();
     assert.doesNotMatch(await page.content(), /\p{Bidi_Control}/u);

@@ -1,4 +1,4 @@
-/** The login: signing in and out, also with a link and in several tabs. */
+/** Tests signing in and out, with a password or an access link, and in several tabs. */
 
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -68,7 +68,7 @@ describe('a dashboard with users', () => {
   });
 
   it('has an accessible message where others could read a password', async () => {
-    // Chromium remarks on plain HTTP.
+    // Chromium warns about plain HTTP.
     stage.expect(/Cross-Origin-Opener-Policy header has been ignored/);
     await stage.page.goto(server.url.replace('127.0.0.1', NAME));
     await stage.page.getByRole('heading', { name: 'Signing in needs HTTPS' }).waitFor();
@@ -114,7 +114,7 @@ describe('a dashboard with users', () => {
     await page.getByRole('button', { name: 'Sign out', exact: true }).click();
     await form().waitFor();
     await form(other).waitFor();
-    // A login in one tab is one in all of them.
+    // Signing in in one tab signs in all of them.
     await signIn('oscar');
     await account('oscar', other).waitFor();
   });
@@ -134,7 +134,7 @@ describe('a dashboard with users', () => {
     await page.goto(link);
     await hosts().waitFor();
     assert.equal(await page.evaluate(() => location.hash), '#/');
-    // Others may use the same link.
+    // There is no "Sign out everywhere", as others may use the same link.
     await account('lobby').click();
     await page.getByRole('button', { name: 'Sign out', exact: true }).waitFor();
     assert.equal(await page.getByRole('button', { name: 'Sign out everywhere' }).count(), 0);

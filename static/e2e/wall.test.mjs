@@ -1,4 +1,7 @@
-/** The wall display. */
+/**
+ * Tests the wall display: its layout, the order of its tiles, and its warning when values are not
+ * live.
+ */
 
 import assert from 'node:assert/strict';
 import { before, beforeEach, describe } from 'node:test';
@@ -12,7 +15,7 @@ import { alertsOf, startObserved } from './observer.mjs';
 const WALL = { width: 2560, height: 1440 };
 const HOSTS = hostNames(200);
 
-/** By name, both are far behind the tiles that have room. */
+/** Sorted by name, these two hosts would be far beyond the tiles that fit on the screen. */
 const [BUSY, ALERTED] = [HOSTS[194], HOSTS[190]];
 
 describe('the wall display', () => {
@@ -36,7 +39,10 @@ describe('the wall display', () => {
     page = stage.page;
   });
 
-  /** The real machine is left out, as its level is unknown. */
+  /**
+   * Opens the wall. The default filter leaves out the host that runs the tests, whose level is
+   * unknown.
+   */
   const open = (filter = 'example.com') => page.goto(`${server.url}#/wall?q=${filter}`);
   const tiles = () => page.locator('[data-live] [data-host]');
   const tileNames = () => tiles().evaluateAll((all) => all.map((tile) => tile.dataset.host));

@@ -1,4 +1,7 @@
-/** The hosts and checks of a small company. `cpu` is the load at night and at the busiest hour. */
+/**
+ * Describes the demo fleet: the hosts and checks of a small company. A host's `cpu` is its usage at
+ * night and at the busiest hour.
+ */
 
 const DEBIAN = ['Debian GNU/Linux 13', '6.12.57-amd64'];
 const UBUNTU = ['Ubuntu 24.04', '6.8.0-88-generic'];
@@ -12,7 +15,9 @@ const SHOP = [
   ['shop-cache', 'valkey:8', 0.05, 180],
 ];
 
-/** A disk is `[gigabytes, percent used]`, and a process `[name, share of the CPU use, megabytes]`. */
+/**
+ * A disk is `[gigabytes, percent used]`, and a process `[name, share of the CPU use, megabytes]`.
+ */
 export const HOSTS = [
   {
     name: 'nas',

@@ -1,4 +1,7 @@
-/** A real hub that receives the demo fleet's samples. None of its programs monitors this host. */
+/**
+ * Starts a real hub, and feeds it the demo fleet's samples. None of its programs monitors the host
+ * that it runs on.
+ */
 
 import { once } from 'node:events';
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -12,7 +15,10 @@ import { sampleOf } from './samples.mjs';
 import { configure, PASSWORD, USERS } from './settings.mjs';
 import { alertMessages, DAY, HOUR, incidentsBefore, MINUTE } from './story.mjs';
 
-/** Older samples are further apart, so that a month loads quickly: `[age, interval]`. */
+/**
+ * The past samples, as `[age, interval]`. Older ones are further apart, so that a month loads
+ * quickly.
+ */
 const MONTH = [
   [30 * DAY, 10 * MINUTE],
   [26 * HOUR, MINUTE],
@@ -24,8 +30,9 @@ const FIRST_DAY = [[20 * MINUTE, 5000]];
 const LOAD_TIMEOUT_MS = 20 * MINUTE;
 
 /**
- * Starts a hub with its data in `dir`, or continues the one that is there. `hosts` beyond the
- * demo fleet are simulated. A single host is healthy; a fleet has the incidents of `story.mjs`.
+ * Starts a hub with its data in `dir`, or resumes the hub whose data is there. If `hosts` exceeds
+ * the demo fleet, the rest are simulated. A single host is healthy; a larger fleet has the
+ * incidents of `story.mjs`.
  */
 export async function startDemo({ dir, hosts = 10, month = true, interval = 1000, listen }) {
   const running = [];
@@ -57,7 +64,8 @@ export async function startDemo({ dir, hosts = 10, month = true, interval = 1000
     return publish(moment, past.length + step, fleet, readChecker(dir));
   };
 
-  // The observer evaluates only a host's newest sample, so the past comes last, and newest first.
+  // Publish the live sample first and then the past, newest first. The observer evaluates only a
+  // host's newest sample, so past incidents raise no alerts.
   await publishLive();
   const timer = setInterval(publishLive, interval);
   keep({ stop: async () => clearInterval(timer) });
@@ -133,7 +141,10 @@ async function startPrograms(dir, listen, isNew, keep) {
   return { url, brokerUrl, receiverUrl, cookie, api };
 }
 
-/** The collectors' real descriptions, from a simulated sample on a broker that the hub does not read. */
+/**
+ * Returns the real descriptions of the collectors' lists. They are taken from a simulated sample,
+ * on a separate broker that the hub does not read.
+ */
 async function readOutlines(dir) {
   const running = [];
   const keep = (program) => (running.push(program), program);

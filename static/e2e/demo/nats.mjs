@@ -1,4 +1,4 @@
-/** Publishes to JetStream, with as much of the NATS protocol as that takes. */
+/** Publishes messages to JetStream, with a minimal implementation of the NATS protocol. */
 
 import { once } from 'node:events';
 import { connect } from 'node:net';

@@ -1,7 +1,8 @@
 /**
  * Runs the demo fleet until it is stopped, after `cargo build --workspace`:
  *
- *     npm run demo -- [--hosts 1|10|1000] [--first-day] [--interval MS] [--listen ADDRESS] [--data DIR]
+ *     npm run demo -- [--hosts 1|10|1000] [--first-day] [--interval MS]
+ *                     [--listen ADDRESS] [--data DIR]
  */
 
 import { mkdtempSync, rmSync } from 'node:fs';

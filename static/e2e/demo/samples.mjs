@@ -1,4 +1,7 @@
-/** The samples of the demo fleet. Each is a function of its host and time, so runs are alike. */
+/**
+ * Generates the samples of the demo fleet. Each depends only on its host and time, so that all runs
+ * look alike.
+ */
 
 import { CHECKS } from './fleet.mjs';
 import { DAY, HOUR, MINUTE } from './story.mjs';
@@ -21,10 +24,10 @@ function drift(key, time, period) {
   return 2 * (random(key, step) * (1 - share) + random(key, step + 1) * share) - 1;
 }
 
-/** A factor around 1. */
+/** A factor that drifts around 1. */
 const noise = (key, time) => 1 + 0.2 * drift(key, time, 40 * MINUTE) + 0.2 * drift(key, time, 4000);
 
-/** From 0 at night to 1 on a weekday afternoon. */
+/** How busy the company is: from 0 at night to 1 on a weekday afternoon. */
 function activity(time) {
   const date = new Date(time);
   const hour = date.getHours() + date.getMinutes() / 60;
@@ -38,8 +41,8 @@ const usage = (total, percent) => ({
 });
 
 /**
- * The sample of `host` at `time`, or nothing while it is offline. `world` has the demo's `start`, its
- * `incidents`, and the `outlines` of the collectors' lists by kind.
+ * The sample of `host` at `time`, or nothing while it is offline. `world` has the demo's `start`,
+ * its `incidents`, and the `outlines` of the collectors' lists by kind.
  */
 export function sampleOf(host, time, interval, world) {
   const { name, cores } = host;
@@ -209,7 +212,7 @@ function checks({ host, time, days, start, incidents, ongoing, checkerItems }) {
   return host.name === 'nas' ? [...items, ...(checkerItems ?? [])] : items;
 }
 
-/** The items of each kind of list. */
+/** For each kind of list, the function that returns its items. */
 const ITEMS = {
   container: containers,
   smart: drives,

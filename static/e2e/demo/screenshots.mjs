@@ -1,4 +1,7 @@
-/** Takes the manual's screenshots from the demo fleet: `make screenshots`, or only the names given. */
+/**
+ * Takes the manual's screenshots from the demo fleet. `make screenshots` runs it; arguments limit
+ * it to the screenshots with those names.
+ */
 
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -13,12 +16,15 @@ const QUALITY = 55;
 /** A view counts as drawn after this time without requests. */
 const QUIET_MS = 900;
 
-/** The alerts that the observer raises about the demo's incidents and its certificate. */
+/**
+ * The number of alerts that the observer raises about the demo's incidents and its expiring
+ * certificate.
+ */
 const ACTIVE_ALERTS = 6;
 
 /**
- * `click` names buttons, links or choices; if they open a dialog, the screenshot shows only that. `shows` is
- * a text to wait for.
+ * The screenshots by name. `click` names the buttons, links or options to click. If they open a
+ * dialog, the screenshot shows only the dialog. `shows` is a text to wait for.
  */
 const SHOTS = {
   hosts: { path: '#/', width: 1280, height: 760 },
@@ -41,7 +47,9 @@ const SHOTS = {
   'status-page': { path: 'status/', width: 800, height: 720 },
 };
 
-/** Shows the addresses and time zone of a real hub in place of this host's. Runs in the browser. */
+/**
+ * Runs in the browser. Replaces the local addresses and time zone with those of a plausible hub.
+ */
 function replaceAddresses() {
   const replaced = (text) =>
     text
@@ -76,7 +84,7 @@ function watchRequests(page) {
 
 async function take(context, url, { path, click = [], shows, width = 1100, height = 640 }) {
   const page = await context.newPage();
-  // A dialog must not scroll.
+  // A tall window keeps a dialog from scrolling.
   await page.setViewportSize({ width, height: click.length > 0 ? 1200 : height });
   const loaded = watchRequests(page);
   await page.goto(url + path);
@@ -89,7 +97,7 @@ async function take(context, url, { path, click = [], shows, width = 1100, heigh
   await page.mouse.move(0, 0);
   if (shows) await page.getByText(shows).first().waitFor();
   await loaded();
-  // Hosts are marked for some seconds after the demo has sent their history.
+  // Hosts are marked as back-filling for some seconds after the demo has sent their history.
   await page.getByText('back-filling').first().waitFor({ state: 'detached' });
   await loaded();
   await page.evaluate(replaceAddresses);
@@ -108,7 +116,7 @@ const names = process.argv.length > 2 ? process.argv.slice(2) : Object.keys(SHOT
 const unknown = names.find((name) => !Object.hasOwn(SHOTS, name));
 if (unknown) throw new Error(`No screenshot "${unknown}". Use: ${Object.keys(SHOTS).join(' ')}`);
 
-// A time zone in which it is afternoon, when the fleet is busy.
+// Choose a time zone in which it is afternoon, when the fleet is busy.
 const hoursBehind = ((new Date().getUTCHours() + 21) % 24) - 12;
 process.env.TZ = `Etc/GMT${hoursBehind < 0 ? '' : '+'}${hoursBehind}`;
 
@@ -118,7 +126,8 @@ const browser = await launchBrowser();
 try {
   await until(async () => (await hub.api('GET', 'alerts')).alerts.length >= ACTIVE_ALERTS);
   const context = await browser.newContext({ locale: 'en-GB', timezoneId: process.env.TZ });
-  // The default font of Linux servers is wider than any that users see. Debian: fonts-inter.
+  // The default font of Linux servers is wider than any that users see, so use Inter (on Debian,
+  // the package fonts-inter).
   await context.addInitScript(() =>
     addEventListener('DOMContentLoaded', () => {
       document.documentElement.style.fontFamily = 'Inter, system-ui';

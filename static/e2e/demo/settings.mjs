@@ -1,4 +1,7 @@
-/** What the demo's admin has set up in the dashboard. */
+/**
+ * Sets up the demo's status page, notification channel, thresholds and job, as an admin would in
+ * the dashboard.
+ */
 
 import { readFileSync } from 'node:fs';
 import { until } from '../programs.mjs';

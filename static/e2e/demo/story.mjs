@@ -1,4 +1,4 @@
-/** What has gone wrong in the demo fleet, and when. */
+/** Lists the incidents of the demo fleet, with their times. */
 
 export const MINUTE = 60_000;
 export const HOUR = 60 * MINUTE;
@@ -10,7 +10,10 @@ function lastNight(now) {
   return time > now - HOUR ? time - DAY : time;
 }
 
-/** The incidents before `now`. One without `until` continues, and the observer raises its alert. */
+/**
+ * The incidents before `now`. An incident without `until` is ongoing, and the real observer raises
+ * its alert.
+ */
 export function incidentsBefore(now) {
   const past = (from, minutes) => ({ from, until: from + minutes * MINUTE });
   const daysAgo = (days) => Math.floor((now - days * DAY) / HOUR) * HOUR;
