@@ -13,7 +13,7 @@ use resources_web::{Server, WebArgs};
 use tokio_util::sync::CancellationToken;
 
 /// Longest time the server may keep the connection of a browser that is gone.
-const LIMIT: Duration = Duration::from_secs(10);
+const CLOSE_TIMEOUT: Duration = Duration::from_secs(10);
 
 #[derive(Parser)]
 struct Args {
@@ -39,17 +39,17 @@ fn server() -> SocketAddr {
 
 /// Sends `head` and `rest`, reads the `expected` answer, and then waits until the server closes the
 /// connection. A client that closes its side before the answer gets none.
-fn ask(address: SocketAddr, head: &str, rest: &[u8], expected: &[u8]) {
+fn request(address: SocketAddr, head: &str, rest: &[u8], expected: &[u8]) {
     let mut tcp = TcpStream::connect(address).expect("it accepts");
-    tcp.set_read_timeout(Some(LIMIT)).expect("a limit");
+    tcp.set_read_timeout(Some(CLOSE_TIMEOUT)).expect("a limit");
     tcp.write_all(format!("{head}Host: {address}\r\n\r\n").as_bytes()).expect("it reads");
     // It may hang up before it has read all.
     let sent = tcp.write_all(rest);
-    let mut answer = vec![0; expected.len()];
-    tcp.read_exact(&mut answer).expect("it answers");
-    assert_eq!(answer, expected);
+    let mut response = vec![0; expected.len()];
+    tcp.read_exact(&mut response).expect("it answers");
+    assert_eq!(response, expected);
     let _hung_up = sent.and_then(|()| tcp.shutdown(Shutdown::Write));
-    if let Err(error) = tcp.read_to_end(&mut answer) {
+    if let Err(error) = tcp.read_to_end(&mut response) {
         assert_ne!(error.kind(), std::io::ErrorKind::WouldBlock, "the server keeps the connection");
     }
 }
@@ -58,7 +58,7 @@ fuzz_target!(|frames: &[u8]| {
     let address = server();
     let upgrade = "GET /ws HTTP/1.1\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\
                    Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n";
-    ask(address, upgrade, frames, b"HTTP/1.1 101");
+    request(address, upgrade, frames, b"HTTP/1.1 101");
     // Other clients still get their answers.
-    ask(address, "GET /healthz HTTP/1.1\r\nConnection: close\r\n", &[], b"HTTP/1.1 200");
+    request(address, "GET /healthz HTTP/1.1\r\nConnection: close\r\n", &[], b"HTTP/1.1 200");
 });

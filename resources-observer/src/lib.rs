@@ -58,7 +58,7 @@ pub const DATABASES: [&resources_store::repair::DatabaseKind; 2] =
 /// For fuzzing only; may change at any time.
 #[doc(hidden)]
 pub mod fuzz {
-    pub use crate::notifications::secret::mask_response as mask_answer;
+    pub use crate::notifications::secret::mask_response;
 }
 
 /// Compiles the examples of the documentation.

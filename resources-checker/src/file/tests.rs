@@ -325,7 +325,7 @@ proptest! {
         let text = format!("[check.a]\nurl = 'https://h'\njson = [{{ path = 'a', {operator} = {value} }}]");
         crate::fuzz::file(&text);
         prop_assert!(parse(&text).err().is_none_or(|error| error.contains("line 3: ")));
-        crate::fuzz::answer(value.as_bytes());
+        crate::fuzz::any_response(value.as_bytes());
     }
 
     #[test]

@@ -38,7 +38,7 @@ pub fn file(text: &str) {
 }
 
 /// Parses `bytes` as each kind of response.
-pub fn answer(bytes: &[u8]) {
+pub fn any_response(bytes: &[u8]) {
     let content = Content {
         contains: [].into(),
         lacks: ["error".into()].into(),

@@ -3,4 +3,4 @@
 
 use libfuzzer_sys::fuzz_target;
 
-fuzz_target!(|bytes: &[u8]| resources_checker::fuzz::answer(bytes));
+fuzz_target!(|bytes: &[u8]| resources_checker::fuzz::any_response(bytes));
