@@ -13,7 +13,7 @@ fuzz_target!(|entries: &[u8]| {
     let message = AnalysisMessage::decode(KEY, &body);
     assert_eq!(message.is_ok(), Analysis::decode(KEY, &body).is_ok());
     let Ok(message) = message else { return };
-    assert!(message.earlier.len() <= Earlier::MOST);
+    assert!(message.earlier.len() <= Earlier::MAX_SAMPLES);
     for sample in message.samples() {
         sample.analysis.validate().expect("it is valid");
         assert_eq!(sample.analysis.host.as_str(), "web");

@@ -6,7 +6,7 @@ use resources_core::contract::List;
 
 fuzz_target!(|body: &[u8]| {
     let lists = List::all_of_body(body);
-    assert!(lists.len() <= List::MOST);
+    assert!(lists.len() <= List::MAX_LISTS);
     for (i, list) in lists.iter().enumerate() {
         list.validate().expect("it is valid");
         assert!(lists[..i].iter().all(|other| other.kind != list.kind));

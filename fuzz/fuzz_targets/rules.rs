@@ -7,8 +7,9 @@ use resources_observer::alerts::Rules;
 fuzz_target!(|text: &str| {
     let mut lines = text.lines();
     let mut rule = format!("[default.metrics.'{}']\n", lines.next().unwrap_or_default());
-    for (key, limit) in ["raise", "clear", "raise_below", "clear_above"].into_iter().zip(lines) {
-        rule += &format!("{key} = '{limit}'\n");
+    for (key, threshold) in ["raise", "clear", "raise_below", "clear_above"].into_iter().zip(lines)
+    {
+        rule += &format!("{key} = '{threshold}'\n");
     }
     let job = format!("[job.a]\ntoken = 'a'\ncron = '{}'", text.lines().next().unwrap_or_default());
     for file in [text, &rule, &job] {
