@@ -1,4 +1,4 @@
-//! The body of a message of kind analysis.
+//! Fuzzes decoding the body of an analysis.
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;
@@ -7,8 +7,8 @@ use resources_core::contract::{Analysis, Coverage};
 fuzz_target!(|body: &[u8]| {
     assert!(Coverage::of_body(body).unreadable.len() <= Coverage::MAX_UNREADABLE);
     let Ok(message) = Analysis::decode("web.analysis", body) else { return };
-    // It reads back the same after it was written. An unknown figure does not equal itself, its text
-    // does.
+    // A decoded message must be unchanged after it is encoded and decoded again. Compare the
+    // `Debug` output, because an unknown value is NaN, which does not equal itself.
     let written = serde_json::to_vec(&message).expect("it is JSON");
     let body = &written[..];
     let read_back = Analysis::decode("web.analysis", body).expect("it is valid");

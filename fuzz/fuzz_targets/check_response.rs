@@ -1,4 +1,4 @@
-//! What the target of a check sends.
+//! Fuzzes the checker's parsers for everything that the target of a check can send.
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;

@@ -1,4 +1,4 @@
-//! A file of checks, and the URL of one check. Nothing is called.
+//! Fuzzes parsing a checks file, and the URL of a single check. No check is run.
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;

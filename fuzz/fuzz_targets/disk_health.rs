@@ -1,4 +1,4 @@
-//! `/proc/mdstat`, and the output of `smartctl`, `zpool` and `zfs`.
+//! Fuzzes parsing `/proc/mdstat`, and the output of `smartctl`, `zpool` and `zfs`.
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;

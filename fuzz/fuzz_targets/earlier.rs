@@ -1,4 +1,5 @@
-//! The field `earlier` of an analysis.
+//! Fuzzes the field `earlier` of an analysis, which holds its earlier samples. Invalid content
+//! there must never cause the newest sample to be rejected.
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;

@@ -1,4 +1,4 @@
-//! An event of Docker or Podman, and its answer about a container.
+//! Fuzzes parsing an event of Docker or Podman, and the engine's response about a container.
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;

@@ -1,4 +1,4 @@
-//! The log of a container, and the output of `journalctl`.
+//! Fuzzes extracting the last lines from a container's log, and from the output of `journalctl`.
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;

@@ -1,4 +1,4 @@
-//! The filter of a route.
+//! Fuzzes parsing the filter of a notification route.
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;

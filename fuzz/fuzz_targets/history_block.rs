@@ -1,4 +1,5 @@
-//! A block of history, and a row of fresh samples, whose checksum is right.
+//! Fuzzes decoding a block of history, and a row of fresh samples. The checksum is ignored, so that
+//! random bytes reach the decoder.
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;

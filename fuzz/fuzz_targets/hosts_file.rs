@@ -1,4 +1,4 @@
-//! A file of hosts, with their labels and notes.
+//! Fuzzes parsing the hosts file, which has the labels and notes of hosts.
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;

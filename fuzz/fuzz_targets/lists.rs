@@ -1,4 +1,4 @@
-//! The lists in the body of a measure.
+//! Fuzzes decoding the collectors' lists in the body of a measure.
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;

@@ -1,4 +1,4 @@
-//! The body of a message of kind measure.
+//! Fuzzes decoding the body of a measure.
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;
@@ -6,8 +6,8 @@ use resources_core::contract::Measure;
 
 fuzz_target!(|body: &[u8]| {
     let Ok(message) = Measure::decode("web.measure", body, 0) else { return };
-    // It reads back the same after it was written. An unknown figure does not equal itself, its text
-    // does.
+    // A decoded message must be unchanged after it is encoded and decoded again. Compare the
+    // `Debug` output, because an unknown value is NaN, which does not equal itself.
     let written = serde_json::to_vec(&message).expect("it is JSON");
     let body = &written[..];
     let read_back = Measure::decode("web.measure", body, 0).expect("it is valid");

@@ -1,4 +1,4 @@
-//! The answers of a server of NUT. Nothing is requested.
+//! Fuzzes parsing the responses of a Network UPS Tools (NUT) server. No server is contacted.
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;

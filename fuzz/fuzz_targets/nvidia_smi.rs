@@ -1,4 +1,4 @@
-//! What `nvidia-smi` prints.
+//! Fuzzes parsing the output of `nvidia-smi`.
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;

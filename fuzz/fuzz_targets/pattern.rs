@@ -1,4 +1,4 @@
-//! A pattern and a key.
+//! Fuzzes matching a routing key against a subscription's pattern.
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;

@@ -1,4 +1,4 @@
-//! The URL and the body of a job's ping.
+//! Fuzzes parsing the path, the query and the body of a job's ping.
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;

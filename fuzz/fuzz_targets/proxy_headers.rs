@@ -1,4 +1,5 @@
-//! The headers in which proxies name the client.
+//! Fuzzes the headers in which a reverse proxy names the client. The address that the proxy appends
+//! must win over anything that the client has sent.
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;

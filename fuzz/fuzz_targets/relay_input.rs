@@ -1,4 +1,4 @@
-//! What a relay or a proxy sends to a tracker, and the settings for both.
+//! Fuzzes parsing what a relay or a proxy sends to a tracker, and the tracker's settings for both.
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;

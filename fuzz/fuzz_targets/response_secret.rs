@@ -1,4 +1,4 @@
-//! What a notification target answers, which may repeat a secret.
+//! Fuzzes hiding secrets in the response to a notification, which may repeat the channel's token.
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;

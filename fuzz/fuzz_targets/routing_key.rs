@@ -1,4 +1,4 @@
-//! A routing key, and a topic.
+//! Fuzzes parsing a routing key, and a topic.
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;

@@ -1,4 +1,5 @@
-//! A rules file, and the pattern and limits of one rule in it.
+//! Fuzzes parsing and explaining rules. The input is tried as a whole rules file, as the pattern
+//! and thresholds of one rule, and as a job's cron expression.
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;

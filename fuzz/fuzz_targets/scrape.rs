@@ -1,4 +1,5 @@
-//! A value of `--scrape` and the answer of that exporter, divided by a line end. Nothing is requested.
+//! Fuzzes parsing a value of `--scrape` and that exporter's response, which a newline separates. No
+//! exporter is contacted.
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;

@@ -1,4 +1,4 @@
-//! A setting that may hold a secret, and an error that quotes it.
+//! Fuzzes hiding the secrets of a setting in an error message that quotes the setting.
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;

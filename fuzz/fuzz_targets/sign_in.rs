@@ -1,4 +1,4 @@
-//! What a provider and a browser send while somebody signs in.
+//! Fuzzes parsing what an OpenID Connect provider and a browser send during a sign-in.
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;

@@ -1,11 +1,11 @@
-//! The body of a message of kind silence.
+//! Fuzzes decoding the body of a silence, and computing when a repeating silence occurs.
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;
 use resources_core::calendar::TimeZone;
 use resources_core::contract::SilenceMessage;
 
-/// A zone of any name, whose clocks change every few months.
+/// A time zone that accepts any name, and whose offset changes every few months.
 struct Zone;
 
 impl TimeZone for Zone {
@@ -22,7 +22,7 @@ fuzz_target!(|body: &[u8]| {
     let Ok(message) = SilenceMessage::decode::<Zone>("web.silence", body) else { return };
     let occurrences: Vec<_> = message.occurrences::<Zone>(0).take(5).collect();
     assert!(occurrences.is_sorted_by(|one, next| one.start < next.start));
-    // It reads back the same after it was written.
+    // A decoded message must be unchanged after it is encoded and decoded again.
     let written = serde_json::to_vec(&message).expect("it is JSON");
     let body = &written[..];
     assert_eq!(SilenceMessage::decode::<Zone>("web.silence", body), Ok(message));

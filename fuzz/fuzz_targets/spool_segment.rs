@@ -1,4 +1,4 @@
-//! A file of a tracker's spool.
+//! Fuzzes reading a segment file of a tracker's spool.
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;

@@ -1,4 +1,4 @@
-//! The file of a status page.
+//! Fuzzes parsing the status page's settings file, and rendering the page.
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;
@@ -6,7 +6,7 @@ use resources_status::render_any;
 
 fuzz_target!(|text: &str| {
     render_any(text);
-    // Random bytes seldom make a valid entry, and only a file with one is rendered.
+    // Only a file with a valid entry is rendered, and random bytes rarely form one, so add one.
     render_any(&format!("{text}\n[[show]]\ncheck = 'shop'\nname = 'Shop'"));
     render_any(&format!(
         "[[show]]\ncheck = 'shop'\nname = 'Shop'\n[[note]]\ntext = 'a'\nat = {text}"

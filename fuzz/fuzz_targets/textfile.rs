@@ -1,4 +1,4 @@
-//! A file of a script, in each format.
+//! Fuzzes parsing a script's file of custom metrics, in each supported format.
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;

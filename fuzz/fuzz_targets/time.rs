@@ -1,4 +1,4 @@
-//! A time as people write it.
+//! Fuzzes parsing a date or a time, as the API and the command line accept it.
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;

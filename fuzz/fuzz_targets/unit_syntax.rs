@@ -1,4 +1,4 @@
-//! An environment file, a unit file, or a property that systemd shows.
+//! Fuzzes parsing systemd's formats: environment files, unit files and the properties of a unit.
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;

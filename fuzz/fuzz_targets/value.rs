@@ -1,4 +1,4 @@
-//! The value of a setting.
+//! Fuzzes parsing the values of settings, such as durations, sizes and broker URLs.
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;

@@ -1,4 +1,4 @@
-//! What a browser sends after its upgrade, to a real server.
+//! Fuzzes a real web server with the bytes that a browser sends after its WebSocket upgrade.
 #![no_main]
 
 use std::io::{Read as _, Write as _};
@@ -12,7 +12,7 @@ use resources_core::bus::{Bus, BusConfig};
 use resources_web::{Server, WebArgs};
 use tokio_util::sync::CancellationToken;
 
-/// Longest time the server may keep the connection of a browser that is gone.
+/// How long the server may keep the connection of a browser that is gone.
 const CLOSE_TIMEOUT: Duration = Duration::from_secs(10);
 
 #[derive(Parser)]
@@ -21,7 +21,7 @@ struct Args {
     web: WebArgs,
 }
 
-/// A server of this process, started once.
+/// Returns the address of a web server in this process, which is started at the first call.
 fn server() -> SocketAddr {
     static SERVER: OnceLock<(tokio::runtime::Runtime, SocketAddr)> = OnceLock::new();
     let (_, address) = SERVER.get_or_init(|| {
@@ -37,13 +37,14 @@ fn server() -> SocketAddr {
     *address
 }
 
-/// Sends `head` and `rest`, reads the `expected` answer, and then waits until the server closes the
-/// connection. A client that closes its side before the answer gets none.
+/// Sends `head` and `rest`, asserts that the response begins with `expected`, and waits until the
+/// server closes the connection. The client closes its side only after the response, as it would
+/// otherwise get none.
 fn request(address: SocketAddr, head: &str, rest: &[u8], expected: &[u8]) {
     let mut tcp = TcpStream::connect(address).expect("it accepts");
     tcp.set_read_timeout(Some(CLOSE_TIMEOUT)).expect("a limit");
     tcp.write_all(format!("{head}Host: {address}\r\n\r\n").as_bytes()).expect("it reads");
-    // It may hang up before it has read all.
+    // The server may close the connection before it has read everything.
     let sent = tcp.write_all(rest);
     let mut response = vec![0; expected.len()];
     tcp.read_exact(&mut response).expect("it answers");
@@ -59,6 +60,6 @@ fuzz_target!(|frames: &[u8]| {
     let upgrade = "GET /ws HTTP/1.1\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\
                    Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n";
     request(address, upgrade, frames, b"HTTP/1.1 101");
-    // Other clients still get their answers.
+    // Other clients must still get a response.
     request(address, "GET /healthz HTTP/1.1\r\nConnection: close\r\n", &[], b"HTTP/1.1 200");
 });
