@@ -1,13 +1,14 @@
-# All programs of Resources, one target each: tracker, inspector, checker, analyzer, observer, web, broker,
-# nats, hub, cli. The target `services` has all programs, for Docker Compose, and `all-in-one` is a whole hub.
-# Images that add hosts also have the trackers in deploy/trackers, which the target `trackers` builds.
+# This file builds the images of Resources. Each program has a target: tracker, inspector, checker,
+# analyzer, observer, web, broker, nats, hub and cli. The target `services` has all programs, for
+# Docker Compose, and `all-in-one` is a whole hub. Images that add hosts also contain the trackers
+# in deploy/trackers, which the target `trackers` builds.
 #
 #   docker build --target tracker --tag resources-tracker .
 
-# A fixed minor version: RabbitMQ takes over the data of some older ones only, and not without their
-# feature flags. docs/internals/brokers.md has the way to the next one.
+# The minor version is fixed, because RabbitMQ can take over the data of only some older versions,
+# and only if their feature flags are enabled. docs/internals/brokers.md explains how to upgrade.
 ARG RABBITMQ_IMAGE=rabbitmq:4.2-management
-# Only its program is used.
+# Only the nats-server binary of this image is used.
 ARG NATS_IMAGE=nats:2.15
 
 FROM node:22-bookworm-slim AS page
@@ -19,13 +20,13 @@ COPY docs ../docs
 RUN npm run build
 
 
-# Other trackers must not cause another compilation.
+# The source without deploy/trackers, so that adding trackers there causes no recompilation.
 FROM debian:bookworm-slim AS source
 COPY . /resources
 RUN rm -r /resources/deploy/trackers
 
 
-# The version in Cargo.toml.
+# This must be the rust-version in Cargo.toml.
 FROM rust:1.95-bookworm AS compiler
 
 
@@ -35,9 +36,9 @@ WORKDIR /resources
 ARG RESOURCES_BUILD_PROFILE=release
 COPY --from=source /resources .
 COPY --from=page /resources/static/dist static/dist
-# cargo detects changes by file times, which an earlier build in the same cache may have
-# overtaken: a checkout of an older commit would give the newer program. So all that is ours
-# counts as changed; what is not stays built.
+# Cargo detects changes by file times. The cache may hold a build that is newer than these files, so
+# a checkout of an older commit would yield the newer program. Touching our files rebuilds our
+# crates, while third-party packages stay built.
 RUN --mount=type=cache,id=resources-registry,target=/usr/local/cargo/registry \
     --mount=type=cache,id=resources-target,target=/resources/target,sharing=locked \
     find resources-* crates static/dist -type f -exec touch {} + \
@@ -61,7 +62,8 @@ RUN --mount=type=cache,id=resources-registry,target=/usr/local/cargo/registry \
     && rm -rf target/trackers && scripts/trackers.sh && cp -r target/trackers /trackers
 
 
-# Copies the static trackers for all processors into the directory at /destination, for its owner.
+# Running this image copies the static trackers for all processors into the directory mounted at
+# /destination, and gives them to that directory's owner.
 FROM debian:bookworm-slim AS trackers
 COPY --from=static-programs /trackers /trackers
 WORKDIR /trackers
@@ -69,13 +71,13 @@ CMD ["sh", "-ec", "chown -R --reference=/destination . && cp -a --remove-destina
 
 
 FROM debian:bookworm-slim AS runtime
-# The certificates that amqps:// trusts.
+# The CA certificates that amqps:// connections trust.
 COPY --from=programs /etc/ssl/certs/ca-certificates.crt /etc/ssl/certs/
 RUN groupadd --gid 10001 resources \
     && useradd --uid 10001 --gid resources --no-create-home --home-dir /nonexistent \
         --shell /usr/sbin/nologin resources \
     && groupadd --gid 10011 resources-page
-# Volumes for the settings that are made on the page take their group and mode from these folders.
+# Volumes for the dashboard's settings take their group and mode from these directories.
 RUN install -d /etc/resources/settings \
     && cd /etc/resources/settings \
     && install -d -g 10004 -m 2770 checks hosts levels machines rules status
@@ -100,7 +102,7 @@ RUN groupadd --gid 10003 checker \
     && install -d -m 755 /var/lib/resources-inspector \
     && install -d -o 2 -g 10001 -m 700 /var/lib/resources-tracker \
     && install -d -o 10001 -g 10001 -m 700 /var/lib/resources /var/lib/resources-observer /var/lib/resources-web
-# For the Compose file of a release, which comes without settings files.
+# Default settings files, as the Compose file of a release comes without any.
 COPY --chmod=644 deploy/packages/*.toml /etc/resources/
 COPY --from=programs /programs/ /usr/local/bin/
 USER 10001:10001
@@ -111,7 +113,7 @@ FROM runtime AS tracker
 LABEL org.opencontainers.image.title="resources-tracker" \
     org.opencontainers.image.description="Measures this machine and publishes what it measured"
 COPY --from=programs /programs/resources-tracker /usr/local/bin/
-# A volume for --spool-dir takes its owner from this folder when it is made.
+# A new volume for --spool-dir takes its owner from this directory.
 USER root
 RUN install -d -o 10001 -g 10001 -m 700 /var/lib/resources
 USER 10001:10001
@@ -125,14 +127,15 @@ FROM runtime AS inspector
 LABEL org.opencontainers.image.title="resources-inspector" \
     org.opencontainers.image.description="Asks Docker about its containers, for the tracker"
 COPY --from=programs /programs/resources-inspector /usr/local/bin/
-# Root owns Docker's socket. The volume takes its mode from this folder, so the tracker can read it.
+# The inspector runs as root, which owns Docker's socket. The volume takes its mode from this
+# directory, so that the tracker can read it.
 USER root
 RUN install -d -m 755 /var/lib/resources
 # The image has no smartctl, zpool or nvidia-smi.
 ENV RESOURCES_TEXTFILE_DIR=/var/lib/resources \
     RESOURCES_INSPECTOR_STATE_DIR=/var/lib/resources \
     RESOURCES_INSPECTOR_EXCLUDE=gpu,journal,smart,zpool
-# It has no work to finish, and as the first process it would ignore SIGTERM.
+# The inspector has no work to finish, and as PID 1 it would ignore SIGTERM.
 STOPSIGNAL SIGKILL
 ENTRYPOINT ["resources-inspector"]
 
@@ -141,8 +144,9 @@ FROM runtime AS checker
 LABEL org.opencontainers.image.title="resources-checker" \
     org.opencontainers.image.description="Checks whether services answer, for the tracker"
 COPY --from=programs /programs/resources-checker /usr/local/bin/
-# A user of its own, so that the tracker cannot read the secrets of checks below /host. Volumes take their
-# owner from these folders: one for the results, and one for the last good checks.
+# The checker has its own user, so that the tracker cannot read the secrets of checks below /host.
+# Volumes take their owner from these directories: one for the results, and one for the last valid
+# checks.
 USER root
 RUN groupadd --gid 10003 checker \
     && useradd --uid 10003 --gid checker --no-create-home --home-dir /nonexistent \
@@ -169,7 +173,7 @@ FROM runtime AS observer
 LABEL org.opencontainers.image.title="resources-observer" \
     org.opencontainers.image.description="Judges all machines by rules and publishes alerts"
 COPY --from=programs /programs/resources-observer /usr/local/bin/
-# A volume for what is raised, which takes its owner from this folder when it is made.
+# A new volume for the alert state takes its owner from this directory.
 USER root
 RUN install -d -o 10001 -g 10001 -m 700 /var/lib/resources
 USER 10001:10001
@@ -184,9 +188,9 @@ ENTRYPOINT ["resources-observer"]
 FROM runtime AS web
 LABEL org.opencontainers.image.title="resources-web" \
     org.opencontainers.image.description="Shows all machines on one page, as it happens"
-# `resources user` manages the logins.
+# `resources` is included for `resources user`, which manages the dashboard's users.
 COPY --from=programs /programs/resources-web /programs/resources /usr/local/bin/
-# A volume for history, which takes its owner from this folder when it is made.
+# A new volume for history takes its owner from this directory.
 USER root
 RUN install -d -o 10001 -g 10001 -m 700 /var/lib/resources
 USER 10001:10001
@@ -194,8 +198,9 @@ ENV STATE_DIRECTORY=/var/lib/resources \
     RESOURCES_HISTORY=/var/lib/resources/history.sqlite \
     RESOURCES_USERS=/var/lib/resources/users.sqlite
 VOLUME /var/lib/resources
-# Inside a container loopback is of no use. Nobody has to sign in until there is a user, so serving
-# others remains an explicit setting: RESOURCES_ALLOW_REMOTE=true, where the port is published.
+# Loopback is unreachable from outside a container, so listen on all addresses. Nobody has to sign
+# in until there is a user, so serving other hosts remains an explicit setting: set
+# RESOURCES_ALLOW_REMOTE=true where the port is published.
 ENV RESOURCES_LISTEN=0.0.0.0:8888
 EXPOSE 8888
 HEALTHCHECK --interval=10s --timeout=5s --start-period=30s --retries=3 \
@@ -206,11 +211,11 @@ ENTRYPOINT ["resources-web"]
 FROM $RABBITMQ_IMAGE AS broker
 LABEL org.opencontainers.image.title="resources-broker" \
     org.opencontainers.image.description="RabbitMQ with TLS, and the command that adds machines"
-# `resources host add` gives the tracker, the inspector and the checker to the machines.
+# `resources host add` hands out the tracker, the inspector and the checker to new hosts.
 COPY --from=programs /programs/resources /programs/resources-tracker /programs/resources-inspector \
     /programs/resources-checker /usr/bin/
 COPY deploy/trackers /usr/lib/resources/trackers
-# The volume through which the page asks for machines takes its group and mode from this folder.
+# The volume for the dashboard's requests about hosts takes its group and mode from this directory.
 RUN install -d /etc/resources/settings && install -d -g 10004 -m 2770 /etc/resources/settings/machines \
     && groupadd --gid 10011 resources-page
 ENV RESOURCES_HUB_IN_COMPOSE=true
@@ -226,11 +231,11 @@ FROM runtime AS nats
 LABEL org.opencontainers.image.title="resources-nats" \
     org.opencontainers.image.description="NATS with TLS, and the command that adds machines"
 COPY --from=nats-program /nats-server /usr/local/bin/
-# `resources host add` gives the tracker, the inspector and the checker to the machines.
+# `resources host add` hands out the tracker, the inspector and the checker to new hosts.
 COPY --from=programs /programs/resources /programs/resources-tracker /programs/resources-inspector \
     /programs/resources-checker /usr/bin/
 COPY deploy/trackers /usr/lib/resources/trackers
-# Root keeps the key of the authority; the server runs as a user of its own.
+# Root keeps the key of the certificate authority; the NATS server runs as its own user.
 USER root
 RUN groupadd --gid 10002 nats \
     && useradd --uid 10002 --gid nats --no-create-home --home-dir /nonexistent \
@@ -241,7 +246,7 @@ ENV RESOURCES_HUB_IN_COMPOSE=true \
     RESOURCES_BROKER_URL_FILE=/etc/resources/nats/services-url
 EXPOSE 4222 5670
 STOPSIGNAL SIGINT
-# The server greets clients once it has read its streams.
+# The server sends its greeting only once it has read its streams.
 HEALTHCHECK --interval=5s --timeout=5s --start-period=60s --retries=5 \
     CMD ["bash", "-c", "read -rt 3 line </dev/tcp/127.0.0.1/4222 && [[ $line == INFO* ]]"]
 ENTRYPOINT ["resources", "hub", "run", "--"]
@@ -254,7 +259,8 @@ LABEL org.opencontainers.image.title="resources-all-in-one" \
 # Root keeps the key of the certificate authority, and starts each service as its own user.
 USER root
 RUN apt-get update && apt-get install -y --no-install-recommends tini && rm -r /var/lib/apt/lists/*
-# The package's names and paths, so that a backup moves between the two. Volumes store the numbers.
+# Users, groups and paths have the same names as in the package, so that a backup can move between
+# the two. The ids are fixed, because volumes store them.
 RUN for group in settings-analyzer:10012 settings-checker:10013 settings-observer:10014 \
         settings-web:10015; do groupadd --gid "${group#*:}" "resources-${group%:*}" || exit; done \
     && add() { groupadd --gid "$2" "$1" && useradd --uid "$2" --gid "$1" --groups "$3" --no-create-home \
@@ -276,7 +282,8 @@ COPY deploy/trackers /usr/lib/resources/trackers
 VOLUME /data
 EXPOSE 8888
 HEALTHCHECK --interval=10s --timeout=5s --start-period=60s --retries=3 CMD ["resources", "hub", "health"]
-# tini reaps orphans; with -s also below the init of `docker run --init`.
+# tini reaps orphaned processes. With -s it also does so when it is not PID 1, as with
+# `docker run --init`.
 ENTRYPOINT ["tini", "-s", "--", "resources"]
 CMD ["hub", "run"]
 
@@ -285,7 +292,8 @@ FROM runtime AS hub
 LABEL org.opencontainers.image.title="resources-hub" \
     org.opencontainers.image.description="Backs up and restores the volumes of Docker Compose"
 COPY --from=programs /programs/resources /usr/local/bin/
-# Root reads the key of the authority. New volumes take their owner from these folders.
+# Root is needed to read the key of the certificate authority. New volumes take their owner from
+# these directories.
 USER root
 RUN install -d -o 10001 -g 10001 -m 700 /var/lib/resources-observer /var/lib/resources-web
 ENV RESOURCES_HUB_IN_COMPOSE=true

@@ -1,4 +1,4 @@
-# The commands for people and CI. `make help` lists them.
+# This file has the commands for developers and CI. `make help` lists them.
 
 .DEFAULT_GOAL := help
 
@@ -14,7 +14,7 @@ help: ## List the commands
 setup: ## Install what is missing on this machine for building and testing
 	scripts/setup.sh test
 
-# Tools for building only, without the broker and the browser of the tests.
+# Installs the tools for building, without the broker and the browser that the tests need.
 .PHONY: tools
 tools:
 	@scripts/setup.sh build
@@ -23,7 +23,8 @@ tools:
 linters:
 	@scripts/setup.sh check
 
-# Tools for benchmarks and chaos, without the proxies of the tests.
+# Installs the tools for benchmarks and chaos tests, without the reverse proxies that the tests
+# need.
 .PHONY: instruments
 instruments:
 	@scripts/setup.sh measure
@@ -42,41 +43,45 @@ page: tools static/dist/index.html ## Build the page into static/dist
 build: page ## Build the programs, with the page inside, into target/release
 	scripts/build.sh
 
-# ARCH="amd64 arm64 armv6" builds for all. CONTRIBUTING.md names the targets of Rust that it needs.
+# ARCH="amd64 arm64 armv6" builds for all architectures. CONTRIBUTING.md names the Rust targets that
+# this needs.
 .PHONY: packages
 packages: page ## Build packages and archives into target/packages
 	scripts/packages.sh $(ARCH)
 
-# Apart from `make test`, as it needs a mirror of Debian and root. PREVIOUS_PACKAGES=FOLDER adds an
-# upgrade from the packages there.
+# Not part of `make test`, as it needs a Debian mirror and root. PREVIOUS_PACKAGES=DIR also tests an
+# upgrade from the packages in that directory.
 .PHONY: test-packages
 test-packages: packages ## Use the packages on booted Debian machines, with both brokers
 	scripts/test-packages.sh rabbitmq
 	DEBIAN_RELEASE=trixie scripts/test-packages.sh rabbitmq
 	scripts/test-packages.sh nats
 
-# Apart from `make test`, as it needs root and 20 minutes.
+# Not part of `make test`, as it needs root and takes 20 minutes.
 .PHONY: test-checks
 test-checks: build ## Check real servers from one and three locations, and break targets, paths and the hub
 	scripts/test-checks.py $(TARGET_DIR)/release
 
-# Apart from `make test`, as it needs Docker and root. scripts/test-compose.sh has its options.
+# Not part of `make test`, as it needs Docker and root. scripts/test-compose.sh describes its
+# options.
 .PHONY: test-compose
 test-compose: static/node_modules/.installed ## Follow the guides for Compose in a fresh clone, on booted Debian machines
 	scripts/test-compose.sh $(ONLY)
 
-# A hub looks for them beside its program.
+# A hub looks for the trackers beside its program, so each profile's directory gets a link to them.
 .PHONY: trackers
 trackers: ## Build the static trackers for all processors, for a hub that runs from this clone
 	scripts/trackers.sh
 	for profile in debug release; do mkdir -p $(TARGET_DIR)/$$profile && ln -sfn ../trackers $(TARGET_DIR)/$$profile/trackers; done
 
-# Settings and users are stored beside history. Simulated hosts would stay in it, so such a run keeps nothing.
+# `make run` keeps history in data/, with settings and users beside it. A run with simulated hosts
+# stores nothing, as those hosts would stay in history.
 ifeq ($(findstring --simulate-hosts,$(ARGS)),)
 run: export RESOURCES_HISTORY ?= data/history.sqlite
 endif
 
-# What the tests enable in third-party packages. With the same features, `make test` reuses the packages.
+# The features that the tests enable in third-party packages. `make run` enables them too, so that
+# `make test` can reuse the compiled packages.
 TEST_FEATURES := tokio/test-util,serde_json/alloc
 
 .PHONY: run
@@ -95,7 +100,7 @@ screenshots: setup page ## Take docs/images from a demo fleet; ONLY="hosts map" 
 # ONLY is a crate, or rust, dashboard, browser or scripts. FILTER selects tests within it.
 SELECTION = $(if $(ONLY),--only '$(ONLY)') $(if $(FILTER),--filter '$(FILTER)')
 
-# BASE is the branch or commit to compare with; without it the upstream branch, or else main.
+# BASE is the branch or commit to compare with. The default is the upstream branch, or else main.
 .PHONY: quick
 quick: linters ## Run the unit tests of the crates and dashboard modules that have changed
 	@scripts/test.py quick $(SELECTION) $(if $(BASE),--base='$(BASE)')
@@ -108,7 +113,7 @@ lint: linters ## Check format, lints, documentation and types
 check: linters ## Check format and types, and run all unit tests; ONLY=resources-web or ONLY=dashboard limits it
 	@scripts/test.py check $(SELECTION)
 
-# These two install brokers and a browser while they compile.
+# `test` and `test-slow` install the brokers and a browser while they compile.
 .PHONY: test
 test: linters ## Lint and test, with both brokers and the journeys in a browser
 	@scripts/test.py test $(SELECTION)
@@ -118,14 +123,15 @@ test-slow: linters ## The second tier: chaos over RabbitMQ, the other browser te
 	@scripts/test.py test-slow $(SELECTION)
 
 # A thousand trackers need more open files than a shell usually allows. docs/internals/benchmarks.md
-# explains PROGRAMS, ROWS, WARM_UP and RECORDING. BEFORE names a directory with an older build to compare with.
+# explains PROGRAMS, ROWS, WARM_UP and RECORDING. BEFORE names a directory with an older build to
+# compare with.
 .PHONY: bench
 bench: instruments build ## Measure all, or ONLY=fan-out,page, beside baselines; WRITE=1 writes docs/internals/benchmarks.md
 	ulimit -n $$(ulimit -H -n) && cargo bench --locked --bench pipeline -- $(if $(ONLY),--only $(ONLY)) $(if $(WRITE),--write) \
 		$(if $(ROWS),--rows $(ROWS)) $(if $(BEFORE),--before $(abspath $(BEFORE))) $(if $(WARM_UP),--warm-up $(WARM_UP)) \
 		$(if $(RECORDING),--recording $(abspath $(RECORDING))) $(if $(PROGRAMS),--programs $(abspath $(PROGRAMS)))
 
-# Each run is four weeks of one hub, with the next seed.
+# Each run simulates four weeks of one hub, and uses the next seed.
 .PHONY: simulation
 simulation: SEED ?= $(shell date +%s)
 simulation: RUNS ?= 130
@@ -133,10 +139,11 @@ simulation: ## Search RUNS random stories from SEED for one that breaks a guaran
 	SIMULATION_SEED=$(SEED) SIMULATION_RUNS=$(RUNS) cargo test --locked --release --package resources-simulation -- \
 		--ignored --nocapture search_for_violations
 
-# How long faults last, how long the broker is down, and how many hosts sample how often. The seed
-# decides the order of the faults and is printed, so that a run can be repeated. CHAOS_CLUSTER=1 kills
-# nodes of a cluster of three instead; they share the machine, so fewer samples are sent.
-# CHAOS_BROKER=nats runs the tests over NATS, CHAOS_SEND_EVERY=5s or auto with that --send-every.
+# The variables of `make chaos` set how long faults are injected, how long the broker is down, and
+# how many hosts sample how often. The seed decides the order of the faults and is printed, so that
+# a run can be repeated. CHAOS_CLUSTER=1 kills the nodes of a three-node cluster instead; the nodes
+# share one host, so fewer samples are sent. CHAOS_BROKER=nats runs the tests over NATS.
+# CHAOS_SEND_EVERY=5s or auto is passed to the trackers as --send-every.
 IN_CLUSTER := $(filter-out 0,$(CHAOS_CLUSTER))
 CHAOS_BROKER ?= rabbitmq
 CHAOS_MINUTES ?= 10
@@ -146,7 +153,7 @@ CHAOS_INTERVAL ?= $(if $(IN_CLUSTER),500ms,200ms)
 CHAOS_SEND_EVERY ?= 0s
 CHAOS_SEED ?= $(shell date +%s)
 
-# Before anything is built.
+# Reject invalid variables before anything is built.
 ifneq ($(filter chaos,$(MAKECMDGOALS)),)
 ifneq ($(filter-out rabbitmq nats,$(CHAOS_BROKER))$(word 2,$(CHAOS_BROKER)),)
 $(error CHAOS_BROKER=$(CHAOS_BROKER) is no broker: use rabbitmq or nats)
