@@ -11,7 +11,7 @@ help: ## List the commands
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "make %-13s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
 .PHONY: setup
-setup: ## Install what is missing on this machine for building and testing
+setup: ## Install what is missing on this host for building and testing
 	scripts/setup.sh test
 
 # Installs the tools for building, without the broker and the browser that the tests need.
@@ -37,10 +37,10 @@ static/dist/index.html: static/node_modules/.installed $(PAGE_SOURCES)
 	cd static && npm run build
 
 .PHONY: page
-page: tools static/dist/index.html ## Build the page into static/dist
+page: tools static/dist/index.html ## Build the dashboard into static/dist
 
 .PHONY: build
-build: page ## Build the programs, with the page inside, into target/release
+build: page ## Build the programs, with the dashboard inside, into target/release
 	scripts/build.sh
 
 # ARCH="amd64 arm64 armv6" builds for all architectures. CONTRIBUTING.md names the Rust targets that
@@ -89,7 +89,7 @@ run: page ## Show this host on http://localhost:8888/, with its data in data/ (o
 	cargo run --locked -p resources-cli --bin resources --features $(TEST_FEATURES) -- up $(ARGS)
 
 .PHONY: reference
-reference: linters ## Rewrite what is generated from the code: docs/reference and the page's types
+reference: linters ## Rewrite what is generated from the code: docs/reference and the dashboard's types
 	@scripts/test.py reference
 
 .PHONY: screenshots

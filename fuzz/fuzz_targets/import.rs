@@ -1,4 +1,5 @@
-//! The files of other monitors. Nothing is requested, and no other file is read.
+//! Fuzzes importing checks from the files of other monitoring tools. No check is run, and no other
+//! file is read.
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;

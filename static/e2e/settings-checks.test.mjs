@@ -1,4 +1,4 @@
-/** Checks, labels and the status page as they are set on the page. All targets are on loopback. */
+/** Tests editing checks and the status page in the dashboard. All targets are on loopback. */
 
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
@@ -8,10 +8,10 @@ import { job } from './actions.mjs';
 import { it, journey, overflow, until, useStage } from './harness.mjs';
 import { useHub } from './settings.mjs';
 
-/** Other tests run without any collector. */
+/** Turns on the collector of checks. By default, the tests run without any collector. */
 const ONLY_CHECKS = ['--collectors-include', 'check', '--collectors-exclude', ''];
 
-/** The page of a check asks for it before its first result. */
+/** The error that the browser logs when a check's page is opened before the first result. */
 const NO_RESULT = /status of 404/;
 const REFUSED = /status of 400/;
 

@@ -174,6 +174,6 @@ proptest! {
             *at.get_mut(&mut bytes) = byte;
         }
         bytes.truncate(length.unwrap_or(usize::MAX));
-        crate::fuzz::answer(&bytes);
+        crate::fuzz::any_response(&bytes);
     }
 }
