@@ -295,13 +295,14 @@ impl<'a> Value<'a> {
             (DeValue::String(text), _) => hidden(json!(text)),
             (_, Some([("env", name)])) => hidden(json!({ "env": name.text()? })),
             (_, Some([("file", written)])) => {
-                let path = written.path()?.display().to_string();
-                let is_absolute = Path::new(written.text()?).is_absolute();
+                let resolved = written.path()?;
+                let path = resolved.display().to_string();
                 // Do not quote a relative path. It may be the secret itself, written there by
-                // mistake.
-                let shown = if is_absolute { &path } else { "at this relative path" };
-                let (named, shown) = (format!("file {path}"), format!("file {shown}"));
-                hidden(json!({ "file": path })).map_err(|error| error.replace(&named, &shown))
+                // mistake. `Hidden` hides one too, but sees only the resolved path.
+                let was_made_absolute =
+                    resolved.is_absolute() && Path::new(written.text()?).is_relative();
+                let shown = if was_made_absolute { "at this relative path" } else { &path };
+                hidden(json!({ "file": path })).map_err(|error| error.replace(&path, shown))
             }
             _ => {
                 Err("write a text in quotes, { env = \"NAME\" } or { file = \"PATH\" }".to_owned())
