@@ -4,8 +4,9 @@
 //! of each reader. Messages that arrive together share these costs.
 //!
 //! By default a batch is published at most every 25 ms, or as soon as 64 analyses are waiting.
-//! After a quiet period it is published immediately. An urgent analysis (see `urgency`) is
-//! published immediately and alone, but overtakes only the analyses of other hosts.
+//! After a quiet period it is published immediately. An analysis that may lead to an alert is
+//! urgent (see `urgency`), and is published immediately and alone. It may overtake the waiting
+//! analyses of other hosts, but never those of its own host.
 
 use std::future::{Ready, ready};
 use std::time::Duration;
@@ -35,8 +36,8 @@ struct Item<F: Future> {
 
 impl<F: Future + Unpin> Batch<F> {
     pub(crate) fn new(settings: &Settings, interval: Duration) -> Self {
-        // Several batches must fit into prefetch and window, so one can fill while others are in
-        // flight.
+        // A batch takes at most a quarter of the prefetch and of the window of unconfirmed
+        // analyses, so that one batch can fill while others are in flight.
         let capacity = usize::from(settings.prefetch.min(settings.window).get()).div_ceil(4);
         Self { items: Vec::with_capacity(capacity), capacity, interval, due_at: Instant::now() }
     }

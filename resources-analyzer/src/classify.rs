@@ -11,14 +11,15 @@ use resources_rules::levels::{HostLevelRules, LevelRules, Resource};
 ///
 /// A level is computed from the exact percentage, although `resources` has it rounded to 2
 /// decimals. A CPU with unknown usage is LOW and is not in `resources`. The result includes the
-/// thresholds only if the measure has `system`.
+/// thresholds only if the measure has the field `system`, which a tracker sends once a minute.
 pub fn classify(measure: &Measure, thresholds: &LevelRules) -> Levels {
     let has_label = |name: &str, value: &str| measure.labels.get(name) == Some(value);
     levels(measure, &thresholds.for_labelled(&measure.host, has_label), measure.system.is_some())
 }
 
-/// Like [`classify`], for a whole message. Its earlier samples are not parsed: the result includes
-/// the thresholds, from which readers compute those levels themselves.
+/// Like [`classify`], for a whole message. If the message also has older samples, they are not
+/// parsed. Instead the result includes the thresholds, from which readers compute the levels of
+/// those samples.
 pub(crate) fn classify_message(
     received: &ReceivedMeasure<'_>,
     thresholds: &HostLevelRules<'_>,

@@ -14,8 +14,8 @@ use tokio::sync::watch;
 use crate::hosts::{Hosts, HostsFile};
 use crate::thresholds::ThresholdArgs;
 
-/// The package always names this file, but an older backup lacks it. That must not stop the
-/// analyzer, so this path is optional.
+/// The hosts file that the Debian package always passes to the analyzer. It is missing after an
+/// older backup is restored, which must not stop the analyzer. So a file at this path is optional.
 const HOSTS_OF_PACKAGE: &str = "/etc/resources/hosts.toml";
 
 /// Default of `--prefetch`.
@@ -75,7 +75,7 @@ pub struct Settings {
 }
 
 impl Settings {
-    /// These thresholds, with the default prefetch (512) and window (256).
+    /// Settings with these thresholds, and with the default prefetch (512) and window (256).
     pub const fn new(rules: LevelRules) -> Self {
         Self { rules, hosts: None, prefetch: PREFETCH, window: WINDOW }
     }
@@ -97,8 +97,8 @@ impl AnalyzerArgs {
     /// Needs a Tokio runtime.
     ///
     /// # Errors
-    /// As for [`settings`](Self::settings), unless the last good file is stored in the directory
-    /// that systemd names in `STATE_DIRECTORY`.
+    /// As for [`settings`](Self::settings). An invalid file is no error if a copy of its last valid
+    /// text exists in the directory that systemd names in `STATE_DIRECTORY`.
     pub fn reloading(&self) -> Result<(Settings, watch::Receiver<LevelRules>), Failure> {
         self.editable(&SettingsDir::default())
     }

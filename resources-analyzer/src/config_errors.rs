@@ -14,8 +14,9 @@ const EVERY: Duration = Duration::from_millis(Heartbeat::EVERY_MS);
 /// Publishes `errors` regularly while there are any, and an empty list once they are fixed. This
 /// future never completes.
 ///
-/// `publisher` must create isolated publishers, so that credentials without permission to publish
-/// reports can still publish analyses.
+/// `publisher` must create isolated publishers (`Bus::isolated_publisher`). The analyzer's
+/// credentials may lack the permission to publish these messages, and a refusal must not break the
+/// connection that publishes analyses.
 pub async fn report_config_errors(
     mut errors: watch::Receiver<Vec<ConfigError>>,
     publisher: impl Fn() -> Publisher,
@@ -28,8 +29,8 @@ pub async fn report_config_errors(
         if has_any || open.is_some() {
             let publisher = open.take().unwrap_or_else(&publisher);
             if let Some(message) = message(now) {
-                // A failure is ignored: the error is in the log too, and the next report follows
-                // soon.
+                // Ignore a failure to publish: the settings error is in the log too, and the next
+                // report follows soon.
                 timeout(EVERY, publisher.publish_until_confirmed(&message)).await.ok();
             }
             open = has_any.then_some(publisher);

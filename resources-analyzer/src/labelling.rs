@@ -1,8 +1,9 @@
-//! Adds the hub's labels to the samples of hosts.
+//! Adds the labels that are set on the hub, in the hosts file or the dashboard, to the samples of
+//! hosts.
 //!
-//! Readers take labels and thresholds only from a sample with `system`, which a tracker sends once
-//! a minute. To apply a change of settings sooner, the labeller remembers each host's last `system`
-//! and labels (its "facts"), and repeats them in the host's next sample.
+//! Readers take labels and thresholds only from a sample that has the field `system`, which a
+//! tracker sends once a minute. To apply a change of settings sooner, the labeller remembers each
+//! host's last `system` and labels (its "facts"), and repeats them in the host's next sample.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,8 +13,8 @@ use serde_json::value::{RawValue, to_raw_value};
 
 use crate::hosts::Hosts;
 
-/// The maximum number of hosts whose facts are remembered. One more host clears the table, which
-/// fills again within a minute.
+/// The maximum number of hosts whose facts are remembered. If another host appears, the whole table
+/// is cleared. It fills again within a minute.
 const MAX_HOSTS: usize = 20_000;
 
 /// A JSON object whose values are not parsed.
@@ -74,7 +75,8 @@ impl Labeller {
         let measure = received.measure();
         let is_repeated = self.remember_facts(measure);
         let added = self.hosts.labels(&measure.host);
-        // An earlier sample may have `system` too. Without the hub's labels it would remove them.
+        // An older sample in the same message may have `system` too. It needs the hub's labels as
+        // well, or readers would remove them from the host.
         let has_earlier = added.is_some() && received.has_earlier();
         if !(is_repeated || has_earlier || added.is_some() && measure.system.is_some()) {
             return None;

@@ -11,8 +11,8 @@ use resources_core::service::reload::Source;
 use resources_core::service::{self, Failure, Unit};
 use tokio_util::sync::CancellationToken;
 
-/// A measure needs about 40 allocations, which are made on one thread and freed on another. The
-/// system's allocator is slow at that.
+/// mimalloc is used because each measure needs about 40 allocations, which are made on one thread
+/// and freed on another. The system's allocator is slow at that.
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
@@ -51,7 +51,8 @@ fn start(args: &CommandLine) -> Result<(), Failure> {
 /// Validates the settings for `--check`, and prints which file was checked.
 fn check(args: &CommandLine) -> Result<(), Failure> {
     let file = args.analyzer.thresholds.file.as_deref();
-    // A caller that names a file with the broker's URL has its own settings, as inside the unit.
+    // Check with the settings of the systemd unit. A caller that names a thresholds file or a
+    // broker URL file keeps its own settings, as when the unit itself runs this check.
     let unit = Unit::adopt(NAME, file.is_some() || args.service.bus.broker_url_file.is_some())?;
     args.service.log.init()?;
     args.analyzer.settings()?;

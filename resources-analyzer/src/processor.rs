@@ -106,7 +106,8 @@ impl Processor {
         let has_label =
             |name: &str, value: &str| self.labeller.label_of(measure, name) == Some(value);
         let thresholds = self.rules.for_labelled(&measure.host, has_label);
-        // If the hub's labels make the sample invalid, for example too large, it goes without them.
+        // Add the labels that are set on the hub. If they make the sample invalid, for example too
+        // large, publish it without them.
         let labelled = self.labeller.label(&received, &delivery.body).and_then(|body| {
             analysis(&ReceivedMeasure::decode(&delivery.topic, &body, now_ms).ok()?, &thresholds)
                 .ok()

@@ -73,7 +73,8 @@ pub async fn run_reloading(
     let mut counts = Counts::default();
     let mut rejections = RejectionLog::default();
     let processing_time = metrics::handler("analyse");
-    // These stay in the order of their receipts, so that one acknowledgement covers all before it.
+    // The publishing futures finish in the order in which their measures arrived, so that one
+    // acknowledgement can cover all earlier measures.
     let mut in_flight = FuturesOrdered::new();
 
     let mut batch = Batch::new(&settings, batch_interval);
@@ -109,7 +110,7 @@ pub async fn run_reloading(
                     let receipt = delivery.receipt;
                     let outcome = processor.process(delivery, &mut rejections);
                     let (topic, is_urgent) = outcome.topic_and_urgency();
-                    // Box the future, because it is large and the set moves its futures.
+                    // Box the future, because it is large and `FuturesOrdered` moves its futures.
                     let publishing = Box::pin(publish(&publisher, outcome, receipt));
                     batch.push(topic, publishing, is_urgent);
                     begun = observe_since(&processing_time, begun);
@@ -125,7 +126,8 @@ pub async fn run_reloading(
     let outcome = match ended {
         Ok(()) => {
             in_flight.extend(batch.take());
-            // This needs a timeout, as the link may stay down. The broker redelivers what is left.
+            // This needs a timeout, as the broker may stay unreachable. The broker redelivers what
+            // is left.
             let rest = finish(in_flight, &mut measures, &mut counts);
             service::within(FINISH_TIMEOUT, "waiting for the last confirms", rest).await;
             Ok(())

@@ -36,8 +36,8 @@ impl UrgencyDetector {
 }
 
 /// A fingerprint of the states in the list of checks. The analyzer parses no lists, so this
-/// searches for the bytes that a tracker writes. A list in another formatting is missed, and only
-/// waits for its batch.
+/// searches for the bytes that a tracker writes. A change in a list with different JSON formatting
+/// is missed. That only means that its analysis waits for the next batch.
 fn states_of_checks(body: &[u8]) -> Option<u32> {
     const CHECKS: &str = r#"{"kind":"check""#;
     // `contains` is much faster than a search for the position, and most samples have no checks.

@@ -115,10 +115,10 @@ impl Bus {
         })
     }
 
-    /// A publisher with a separate link, for keys that the broker may refuse. A refusal is reported
-    /// for the message that caused it ([`PublishError::Refused`]). Over RabbitMQ, messages that
-    /// were in flight at the same time are published again, so they may arrive twice. The state of
-    /// this link does not affect [`link`](Self::link).
+    /// A publisher with a separate link, for routing keys that the broker may refuse. A refusal is
+    /// reported for the message that caused it ([`PublishError::Refused`]). Over RabbitMQ, messages
+    /// that were in flight at the same time are published again, so they may arrive twice. The
+    /// state of this link does not affect [`link`](Self::link).
     #[must_use]
     pub fn isolated_publisher(&self) -> Publisher {
         Publisher(match &self.0 {
@@ -152,7 +152,7 @@ impl Bus {
         Subscription::new(subscription, patterns)
     }
 
-    /// Watches the state of the worst link of this bus.
+    /// Watches the state of this bus, which is the worst state among its links.
     #[must_use]
     pub fn link(&self) -> watch::Receiver<Link> {
         over_transport!(&self.0, bus => bus.link())
@@ -160,7 +160,8 @@ impl Bus {
 
     /// Resolves with the reason when the broker refuses a link that was never up, for example
     /// because of wrong credentials or a missing virtual host. Waiting would not help, so a service
-    /// should end. This excludes a link that was added after all others were up, which is retried.
+    /// should end. It does not resolve for a link that was added after all other links were up,
+    /// because such a link is retried.
     pub async fn refused(&self) -> String {
         let mut link = self.link();
         loop {

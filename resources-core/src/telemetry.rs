@@ -34,7 +34,7 @@ pub struct Exchanges {
     pub system: &'static str,
 }
 
-/// Why a step of a trace failed.
+/// Why a step of a trace (a span) failed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct StepError<'a> {
     /// The kind of failure, from a small set of words. It becomes the attribute `error.type`.
@@ -61,7 +61,7 @@ pub enum TelemetryError {
     Listen(String),
 }
 
-/// The listener of metrics and the exporter of spans, while they run.
+/// A handle to the running HTTP listener for metrics, and to the exporter of spans.
 #[derive(Debug)]
 #[must_use = "dropping it ends the listener"]
 pub struct Telemetry {

@@ -1,7 +1,8 @@
 //! Decodes what an alert is about: a host, a metric, a service, a check or a part of the hub.
 //!
-//! Messages encode the subject in `host`, `kind` and `resource`, with two reserved host names and
-//! many uses of the kind `failed`. Only this module decodes those fields.
+//! Messages encode the subject in `host`, `kind` and `resource`, and the encoding is not obvious:
+//! two reserved host names stand for the checks and for the hub, and the kind `failed` is used for
+//! many different subjects. Only this module decodes those fields.
 
 use crate::contract::{Alert, AlertKind, AlertMessage, HostName};
 
@@ -55,13 +56,15 @@ pub enum AlertSubject<'a> {
     Metric(&'a str),
     /// A systemd unit.
     Service(&'a str),
-    /// Any other list item, by kind and name. The item may still work, as a degraded RAID does.
+    /// Anything else that a collector lists, such as a container or a drive, by its kind and name.
+    /// The item may still work, as a degraded RAID does.
     Item(&'a str, &'a str),
-    /// A list that is stale or unreadable, by its kind.
+    /// A collector's whole list, such as all containers, which is stale or unreadable. Contains the
+    /// list's kind.
     List(&'a str),
     /// Two hosts use the same name.
     SharedName,
-    /// All checks that run on the host fail.
+    /// All checks that run on the host fail, so the host itself has probably lost its network.
     CutOff,
     /// A check, by its name.
     Check(&'a str),
@@ -118,7 +121,7 @@ impl<'a> AlertSubject<'a> {
     }
 
     /// Whether an alert of `kind` about this subject means that a host or a check is down. A
-    /// pipeline alert counts too, because any host may be down unnoticed.
+    /// pipeline alert counts too: while no samples arrive, any host may be down unnoticed.
     pub fn is_down(self, kind: AlertKind) -> bool {
         kind.slot() == AlertKind::Silent
             || matches!(self, Self::Check(_) | Self::CutOff | Self::Pipeline)

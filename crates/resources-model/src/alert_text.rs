@@ -34,7 +34,8 @@ impl AlertText {
     /// Describes a raised `alert`.
     pub fn of(alert: &AlertMessage) -> Self {
         let mut phrases = Phrases::of(alert);
-        // Alert lists show the check's name in the host column, so the summary omits it.
+        // Tables of alerts show the check's name in the host column, so the summary uses a generic
+        // word instead.
         match phrases.subject {
             Subject::Check(name) if name.starts_with(crate::jobs::PREFIX) => {
                 phrases.name = "job".to_owned();
@@ -73,7 +74,8 @@ pub fn one_line(alert: &AlertMessage, time: impl Fn(u64) -> String) -> String {
         // The cause comes before the time, because a phone shows only the beginning.
         None if is_check => format!("{reminder}{}{note} (since {since})", phrases.problem("")),
         None if causes.is_empty() => format!("{reminder}{}{note}", phrases.raised(&since)),
-        // After a list of processes, a colon would tie the note to the last process.
+        // Put a semicolon before the note. After a list of processes, a colon would seem to tie the
+        // note to the last process.
         None => {
             format!("{reminder}{}, {causes}{}", phrases.raised(&since), note.replacen(':', ";", 1))
         }
@@ -215,7 +217,8 @@ impl<'a> Phrases<'a> {
             AlertKind::Stopped => "the tracker was stopped".to_owned(),
             AlertKind::Restarted => "restarted".to_owned(),
             AlertKind::Clock => "the clock is wrong".to_owned(),
-            // The note names the part that failed. Samples may still be reaching the broker.
+            // With a note, which names the part that failed, samples may still be reaching the
+            // broker. So don't claim that none arrive.
             AlertKind::Pipeline if alert.note.is_some() && alert.end_reason().is_none() => {
                 "no host can be watched".to_owned()
             }
@@ -247,7 +250,8 @@ impl<'a> Phrases<'a> {
     fn recovered(&self) -> String {
         let Self { alert, subject, owner: host, name, at, .. } = self;
         match alert.kind {
-            // The value may be unchanged, and have become the usual one.
+            // Don't say "back to normal": the value may be unchanged, and have become the usual
+            // one.
             AlertKind::Unusual => format!("{host}: {name}{at} is no longer unusual"),
             AlertKind::Level => {
                 format!("{host}: {name} is back to normal{at}")
@@ -322,7 +326,8 @@ fn causes(alert: &Alert, details: &AlertDetails) -> Vec<String> {
         true => size(process.memory_bytes),
         false => whole_percentage(process.cpu_percentage),
     };
-    // A process that uses less than a fifth of the host's CPU usage does not explain it.
+    // Leave out processes that account for less than a fifth of the host's CPU usage, because they
+    // do not explain it.
     let min_percentage = alert
         .percentage
         .or(details.value.filter(|_| alert.resource.as_deref() == Some("cpu")))

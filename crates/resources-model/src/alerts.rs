@@ -14,7 +14,8 @@ pub const MAX_ACTIVE: usize = 200_000;
 
 /// The maximum number of ended alerts whose ids are remembered, about 6 MB. Beyond it the oldest id
 /// is evicted. After a power cut the observer republishes the messages that the broker had not yet
-/// written to disk. These can be 40,000 ends, if a large fleet has just come back online.
+/// written to disk. These can include 40,000 messages that clear an alert, if a large fleet has
+/// just come back online.
 pub const MAX_ENDED: usize = 65_536;
 
 /// The fields that identify an alert.
@@ -65,8 +66,8 @@ pub struct ActiveAlerts<T> {
 pub enum Raised<T> {
     /// The alert is new, and may be [inserted](ActiveAlerts::insert).
     New {
-        /// The older alert that this one has ended. Of two alerts that exclude each other
-        /// ([`AlertKind::slot`]), only the newer one is active.
+        /// The older alert that the new one has ended. If two alerts exclude each other
+        /// ([`AlertKind::slot`]), only the newer one stays active.
         superseded: Option<T>,
     },
     /// The alert is already active: the message is a reminder or a duplicate.

@@ -60,7 +60,7 @@ impl Days {
         }
     }
 
-    /// `day` counts from 1 January 1970, which was a Thursday.
+    /// Whether `day` is one of these days. It counts from 1 January 1970, which was a Thursday.
     fn contains(self, day: i64) -> bool {
         match self {
             Self::OfWeek(days) => usize::try_from((day + 3).rem_euclid(7)).is_ok_and(|at| days[at]),
@@ -83,7 +83,8 @@ pub fn times(
     time_of_day_ms: u64,
     from_ms: u64,
 ) -> impl Iterator<Item = u64> {
-    // Start a day early: a skipped time late on that day can be moved past midnight.
+    // Start a day early, because a daylight saving change can move a late time of the previous day
+    // past midnight.
     let first_day = local_ms(&zone, from_ms).div_euclid(DAY) - 1;
     let last_day = days.shortest_period().map_or(i64::MIN, |_| signed(MAX_TIME_MS) / DAY);
     (first_day..last_day)

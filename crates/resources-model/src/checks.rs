@@ -1,8 +1,9 @@
 //! Describes the list of check results that a location sends, and how the votes of several
 //! locations become a verdict. This module does no I/O and reads no clock.
 //!
-//! A location is a host that runs a checker. The observer's alerts and the web server's uptime both
-//! come from [`agree`], so they cannot contradict each other.
+//! A location is a host that runs a checker. Each check is one item of its list, with numbers in
+//! columns and with named texts, which are called *facts*. The observer's alerts and the web
+//! server's uptime both come from [`agree`], so they cannot contradict each other.
 
 use std::num::NonZeroU16;
 
@@ -165,7 +166,8 @@ pub fn host_of_target(target: &str) -> &str {
     }
 }
 
-/// The causes of a check's state on which the hub bases a decision.
+/// A machine-readable cause of a check's state. Only the causes that affect the hub's decisions
+/// have a code.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
@@ -180,13 +182,13 @@ pub enum CauseCode {
     Slow,
 }
 
-/// The text by which a checker without cause codes reports [`CauseCode::Refused`].
+/// The text that older checkers, which send no cause codes, use for [`CauseCode::Refused`].
 pub const REFUSED: &str = "refused";
 
-/// The text by which a checker without cause codes reports [`CauseCode::Disconnected`].
+/// The text that older checkers use for [`CauseCode::Disconnected`].
 pub const DISCONNECTED: &str = "this host has no network connection";
 
-/// The start of the text by which a checker without cause codes reports [`CauseCode::Slow`].
+/// The start of the text that older checkers use for [`CauseCode::Slow`].
 const SLOW_PREFIX: &str = "slower than ";
 
 impl CauseCode {
@@ -211,7 +213,7 @@ impl CauseCode {
     }
 
     /// Recognises the texts of checkers that send no code. These texts must never change. The
-    /// current checker has its own copies, which may be reworded.
+    /// current checker defines its texts separately, so those may be reworded.
     fn from_released_text(text: &str) -> Option<Self> {
         match text {
             REFUSED => Some(Self::Refused),
@@ -234,10 +236,12 @@ pub fn is_disconnected(item: &Item) -> bool {
 pub enum Reach {
     /// A check passes, or fewer than two have a result.
     Works,
-    /// All checks fail, but the targets may be the cause: they are on one host, or one responded.
+    /// All checks fail, but the targets may be the cause: either they are all on one host, or at
+    /// least one of them responded.
     AllFail,
-    /// All checks fail, on several hosts, and none of these responded. The targets may still have a
-    /// common cause: only another location that reaches them proves that this one is cut off.
+    /// All checks fail, their targets are on several hosts, and none of them responded. The targets
+    /// may still have failed for a common reason. The location is proven to be cut off only if
+    /// another location reaches them.
     CutOff,
     /// A check says that the location has no network connection.
     Disconnected,
@@ -314,8 +318,8 @@ pub enum Verdict {
 /// Combines the votes on one check. The check is down if at least `needed` locations report a
 /// failure; by default, more than half of the locations that vote up or down.
 ///
-/// [`Vote::CutOff`] counts as a failure unless another location reaches the target: missing
-/// responses alone say nothing about the location.
+/// [`Vote::CutOff`] is ignored if another location reaches the target. Otherwise it counts as a
+/// failure, because missing responses alone do not prove that the location is at fault.
 #[must_use]
 pub fn agree(votes: impl IntoIterator<Item = Vote>, needed: Option<NonZeroU16>) -> Verdict {
     let (mut up, mut down, mut cut_off) = (0, 0, 0);

@@ -3,8 +3,9 @@
 //! Nothing here does I/O or reads a clock. `docs/reference/messages.md` is the reference for users,
 //! and the files in `resources-core/tests/golden` fix the exact bytes.
 //!
-//! Released types such as [`Alert`] can gain no fields, because programs construct them with struct
-//! literals. Newer fields are in wrappers such as [`AlertMessage`], which read the same bytes.
+//! Types that are already part of a released API, such as [`Alert`], cannot gain fields, because
+//! other programs construct them with struct literals. Newer fields are in wrapper types such as
+//! [`AlertMessage`], which are decoded from the same JSON.
 
 mod acknowledgement;
 mod alert;

@@ -1,7 +1,7 @@
 //! Splits the text of a filter, such as `level=HIGH host:db,web`, into its terms and values.
 //!
 //! The observer parses filters with it, and the web server renames hosts in them. A separator
-//! inside double quotes is ordinary text. There, a backslash escapes the next character.
+//! inside double quotes is ordinary text. Inside quotes, a backslash escapes the next character.
 
 /// The pieces of a text. Together with their separators, they are the whole text.
 #[derive(Debug)]
@@ -39,7 +39,8 @@ pub fn search_values(text: &str) -> Split<'_> {
     })
 }
 
-/// `is_separator` gets each character outside quotes, and the text before it.
+/// Splits `text` wherever `is_separator` returns `true`. It is called for each character outside
+/// quotes, with the text before that character.
 fn split(text: &str, is_separator: impl Fn(&str, char) -> bool) -> Split<'_> {
     let (mut pieces, mut start) = (Vec::new(), 0);
     let (mut is_quoted, mut is_escaped) = (false, false);

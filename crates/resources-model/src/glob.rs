@@ -66,7 +66,8 @@ impl Glob {
                 rest.is_some_and(|rest| rest.ends_with(&self.text[at + 1..]))
             }
             Matcher::Expression(expression) if name.is_ascii() => expression.is_match(name),
-            // globset's regex matches bytes, so present each byte as one character.
+            // The regex from globset is written for bytes, but `regex-lite` matches characters. So
+            // present each byte as one character.
             Matcher::Expression(expression) => {
                 expression.is_match(&name.bytes().map(char::from).collect::<String>())
             }

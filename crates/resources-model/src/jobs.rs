@@ -27,7 +27,8 @@ pub const MAX_OUTPUT_BYTES: usize = 10_000;
 /// The maximum length of a run id, in bytes.
 pub const MAX_RUN_ID: usize = 64;
 
-/// The valid lengths of a token. Uptime Kuma's shortest tokens have ten characters.
+/// The valid lengths of a job's token, the secret part of its ping URL. Uptime Kuma's shortest
+/// tokens have ten characters.
 pub const TOKEN_LENGTH: std::ops::RangeInclusive<usize> = 10..=64;
 
 /// The SHA-256 digest of a token.
@@ -40,7 +41,7 @@ pub struct PingMessage {
     pub at_ms: u64,
     /// Every ping between this time and `at_ms` was published before this message.
     pub receiving_since_ms: u64,
-    /// Absent in a heartbeat.
+    /// The ping; absent in a heartbeat.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ping: Option<Ping>,
 }
@@ -66,7 +67,7 @@ pub struct Ping {
     pub job: Box<str>,
     /// What the ping reports.
     pub signal: Signal,
-    /// Pairs a start with its end.
+    /// The id that pairs a run's start ping with its end ping.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub run_id: Option<Box<str>>,
     /// How long the run took, if the job reports that itself.
@@ -194,7 +195,7 @@ pub struct JobRun {
     /// The exit status of a failure.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub exit_status: Option<u8>,
-    /// The end of the run's output. Only operators receive it.
+    /// The end of the run's output. Only users with at least the role operator receive it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub output: Option<Output>,
 }

@@ -1,6 +1,6 @@
 //! Formats a value with its unit. [`read_amount`](crate::threshold::read_amount) parses one.
 //!
-//! The dashboard implements both again, and passes the same test cases:
+//! The dashboard has its own formatter and parser. Both implementations pass the test cases in
 //! `static/src/lib/cases/quantities.json`.
 
 use crate::text::number;
@@ -52,6 +52,7 @@ fn three_digits(value: f64) -> String {
 
 /// Rounds halves up, as JavaScript does. Rust would round them to the even digit.
 fn rounded(value: f64, decimals: usize) -> String {
+    // Only a value that is exact in binary can be a tie. Nudge it up to break the tie.
     let is_exact = value.fract() != 0.0 && (value * 64.0).fract() == 0.0;
     number(if is_exact { value.next_up() } else { value }, decimals)
 }

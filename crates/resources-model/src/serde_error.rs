@@ -45,7 +45,7 @@ impl SerdeErrorKind {
     }
 }
 
-/// Separates what a message says was found from what it says was expected.
+/// In an error message, this text separates the value that was found from the expected one.
 const EXPECTED: &str = ", expected ";
 
 /// The replacement for serde's "a sequence".

@@ -58,8 +58,8 @@ impl<T> KnownSilence<T> {
         self.occurrence.clone()
     }
 
-    /// Whether the current [`occurrence`](Self::occurrence) may be another one at `now_ms`, because
-    /// it has ended or the clock was set back.
+    /// Whether the cached [`occurrence`](Self::occurrence) may be wrong at `now_ms`, because it has
+    /// ended or the clock was set back.
     pub fn is_outdated(&self, now_ms: u64) -> bool {
         now_ms < self.as_of_ms || self.occurrence().is_some_and(|current| current.end <= now_ms)
     }
@@ -139,7 +139,7 @@ impl<T> SilenceSet<T> {
     /// Adds a new silence. Returns `false` if the set is full.
     pub fn insert(&mut self, silence: KnownSilence<T>) -> bool {
         if self.is_full() {
-            // A silence that has already ended is no loss.
+            // Don't count a silence that has already ended, because dropping it has no effect.
             self.dropped += u64::from(silence.occurrence.is_some());
             return false;
         }

@@ -6,23 +6,25 @@ mod units;
 
 pub use units::{Conversion, Unit, read_amount};
 
-/// The default distance of `clear` below `raise`, as a share of `raise`.
+/// By default, an alert is cleared this far below the value that raises it, as a share of that
+/// value.
 const CLEAR_SHARE: f64 = 0.05;
-/// The default distance for CPU, memory, swap and disks, in percentage points. It is capped at half
-/// of `raise`.
+/// The same distance for CPU, memory, swap and disks, in percentage points. It is capped at half of
+/// the value that raises the alert.
 const CLEAR_POINTS: f64 = 5.0;
 
 /// A threshold with hysteresis: one value raises the alert, and another clears it.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub struct Bound {
-    /// The value that applies while the threshold is not exceeded.
+    /// The value at which the alert is raised.
     pub raise: f64,
-    /// The value that applies while the threshold is exceeded.
+    /// The value at which a raised alert is cleared again.
     pub clear: f64,
 }
 
 /// The default `clear` of an upper threshold. `has_level` is true for CPU, memory, swap and disks.
-/// The result is at least halfway between the `lower` threshold's `clear` and `raise`.
+/// If the metric also has a `lower` threshold, the result is at least halfway from `lower.clear` to
+/// `raise`, so that a range remains in which both alerts are cleared.
 pub fn default_clear(raise: f64, has_level: bool, lower: Option<Bound>) -> f64 {
     let clear = match has_level {
         true => (raise - CLEAR_POINTS).max(raise / 2.0),

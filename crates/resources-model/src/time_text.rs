@@ -69,7 +69,7 @@ fn offset_ms(zone: &str) -> Option<i64> {
     }
     let (sign, size) = match name.strip_prefix('-') {
         Some(size) => (-1, size),
-        // In a URL, an unescaped plus arrives as a space.
+        // The plus is optional, because an unescaped plus in a URL arrives as a space.
         None => (1, name.strip_prefix('+').unwrap_or(name)),
     };
     let size_ms = clock_ms(size).filter(|size_ms| *size_ms < 24 * HOUR_MS)?;

@@ -2,7 +2,8 @@
 
 use serde::{Deserialize, Serialize};
 
-/// A period that ends now.
+/// A period over which uptime is reported. It ends at the current time, and is divided into bars of
+/// equal length for a chart.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
 #[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
@@ -51,15 +52,15 @@ impl Period {
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
 #[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
 pub struct PeriodUptime {
-    /// Which period.
+    /// The period that these numbers cover.
     pub period: Period,
     /// When the period and its first bar begin.
     pub from_ms: u64,
     /// The length of each bar.
     pub step_ms: u64,
-    /// The times of the whole period.
+    /// The time spent in each state over the whole period.
     pub total: Times,
-    /// The times of each bar, oldest first.
+    /// The time spent in each state during each bar, oldest first.
     pub bars: Vec<Times>,
 }
 

@@ -1,9 +1,9 @@
 //! Computes the usual range of a metric. The observer raises alerts when a metric leaves it, and
 //! the dashboard draws it. This module does no I/O and reads no clock.
 //!
-//! The range is the envelope of the last four weeks, plus a margin. Whatever has happened once is
-//! therefore usual at any time of day. On real servers, hourly patterns are too irregular to alert
-//! on.
+//! The range reaches from the lowest to the highest value of the last four weeks, plus a margin. So
+//! a value that has occurred once counts as usual at any time of day. The range does not depend on
+//! the time of day, because on real servers daily patterns are too irregular to alert on.
 
 use std::ops::{Range, RangeInclusive};
 
@@ -11,23 +11,25 @@ use crate::metric::MetricName;
 
 /// An hour in milliseconds. Hours are counted from the Unix epoch.
 pub const HOUR_MS: u64 = 3_600_000;
-/// The latest hours are excluded, because a slow drift would otherwise widen its own range.
+/// The number of recent hours that are excluded from learning. Otherwise a slow drift would keep
+/// widening the range that it is compared with.
 const LAG_HOURS: u64 = 6;
-/// The minimum age of the first value. Together with [`LAG_HOURS`] it is two days.
+/// How many hours the learned data must span. Together with [`LAG_HOURS`], a metric needs two days
+/// before it has a range.
 const MIN_SPAN_HOURS: u64 = 42;
 /// The minimum number of hours with a value. It is low because a script may send one value a day.
 const MIN_HOURS: usize = 14;
 /// How many hours back [`band`] looks at most.
 pub const HOURS_BACK: u64 = 28 * 24 + 1;
 
-/// The hours from which the ranges of `hour` are learned.
+/// The past hours from which the usual range for `hour` is learned.
 #[must_use]
 pub const fn learned_hours(hour: u64) -> Range<u64> {
     hour.saturating_sub(HOURS_BACK)..hour.saturating_sub(LAG_HOURS)
 }
 
-/// Whether there is enough data for a range: `hours` of the [`learned_hours`] have a value, and the
-/// first of them is `span` hours before their end.
+/// Whether there is enough data for a range. `hours` is how many of the [`learned_hours`] have a
+/// value, and `span` is the number of hours from the first value to the end of the learned hours.
 #[must_use]
 pub const fn is_learned(hours: usize, span: u64) -> bool {
     hours >= MIN_HOURS && span >= MIN_SPAN_HOURS
@@ -76,12 +78,12 @@ impl Timescale {
             Self::Minutes => (0.05, 0.2),
             Self::Hour => (0.3, 0.01),
         };
-        // Only a metric with a natural scale has a minimum margin. Others may have any unit and
-        // sign.
+        // Loads and percentages have a known scale, so they get a minimum margin and bounds. Other
+        // metrics get neither, because they may have any unit and sign.
         let (scale, min, max) =
             match MetricName::of_resource(name).family().map(|it| (it.kind, it.unit)) {
                 Some(("load" | "load_1m" | "load_5m" | "load_15m", _)) => (10.0, 0.0, f64::MAX),
-                // A process on two cores is at 200 %.
+                // The range of a process's CPU usage is not capped at 100 %.
                 Some((kind, "%")) => (100.0, 0.0, if kind == "process" { f64::MAX } else { 100.0 }),
                 _ => (0.0, f64::MIN, f64::MAX),
             };

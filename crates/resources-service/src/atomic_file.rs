@@ -30,7 +30,7 @@ pub fn write_volatile(path: &Path, bytes: &[u8], mode: Option<u32>) -> io::Resul
 /// If the file cannot be renamed.
 pub fn rename(from: &Path, to: &Path) -> io::Result<()> {
     fs::rename(from, to)?;
-    // Not every system can sync a directory.
+    // Ignore errors, because not every system can sync a directory.
     File::open(to.with_file_name(".")).and_then(|directory| directory.sync_all()).ok();
     Ok(())
 }

@@ -1,17 +1,17 @@
 //! Lets the dashboard change the settings of a service.
 //!
-//! Each [`Part`] of the settings has two files: the operator's file, which is never written here,
-//! and the dashboard's file. The latter is in a directory that the web server shares with the
-//! service that applies the part. The web server leaves a [`Request`] there. The service validates
-//! it, writes the dashboard's file and responds. So an invalid change never reaches a file, and the
-//! web server never reads a stored secret.
+//! Each [`Part`] of the settings has two files. The *operator's file* is written by hand, and this
+//! code never changes it. The *dashboard's file* is in a directory that the web server shares with
+//! the service that applies the part. The web server leaves a [`Request`] there. The service
+//! validates it, writes the dashboard's file and responds. So an invalid change never reaches a
+//! file, and the web server never reads a stored secret.
 //!
 //! - `editor` is the task in the service. Begin reading there.
 //! - [`exchange`] carries requests, responses and the published [`State`].
 //! - `draft` applies edits to the dashboard's table, and `secrets` hides and restores its secrets.
 //! - `joined` parses that table together with the operator's file.
 //! - `log` records the changes, detects conflicts and undoes changes.
-//! - `tree` has the operations on tables, including the one diff.
+//! - `tree` has the operations on tables, including the comparison of two tables.
 
 mod draft;
 mod editable;

@@ -98,8 +98,8 @@ pub fn parse<T: Parser>() -> T {
     std::process::exit(2);
 }
 
-/// The prefixes of the lines to drop from a clap error. The last is a misleading tip: nobody means
-/// a misspelt flag as a value.
+/// The prefixes of the lines to drop from a clap error. The last one is clap's tip on how to pass a
+/// misspelt flag as a value, which is never what the user wanted.
 const LEFT_OUT: [&str; 3] = ["Usage:", "For more information", "tip: to pass '--"];
 
 /// Condenses a clap error into one line: its message and its tips, without the usage.

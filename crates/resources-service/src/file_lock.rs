@@ -22,8 +22,8 @@ impl FileLock {
 }
 
 impl Drop for FileLock {
-    /// Unlocks explicitly. Closing the file is not enough, because a child process that is starting
-    /// has inherited it.
+    /// Unlocks explicitly. Closing the file is not enough, because a child process that is just
+    /// starting may have inherited the file and its lock.
     fn drop(&mut self) {
         if let Err(error) = self.0.unlock() {
             tracing::debug!(%error, "cannot unlock a file: {error}");

@@ -58,8 +58,8 @@ impl FileWatch {
 /// and when a symbolic link in its path gets another target.
 #[derive(Debug, Default)]
 pub struct FileChanges {
-    /// The files that were written to and are still open. Every change marks the channel as
-    /// changed.
+    /// The files that were written to and are still open. The watch channel also signals every
+    /// relevant change, even one that leaves this set as it is.
     unfinished: watch::Sender<BTreeSet<PathBuf>>,
     seen: Option<watch::Receiver<BTreeSet<PathBuf>>>,
     watch: Option<FileWatch>,
@@ -128,7 +128,8 @@ fn record_event(
     let mut is_change = false;
     for path in paths.into_iter().filter(|path| relevant.contains(path)) {
         match kind {
-            // Only Linux reports when a file is closed.
+            // Track open files only on Linux, because other systems do not report when a file is
+            // closed.
             EventKind::Modify(ModifyKind::Data(_)) if cfg!(target_os = "linux") => {
                 unfinished.insert(path);
             }

@@ -57,7 +57,8 @@ impl TryFrom<Origin> for Hidden {
 
     fn try_from(origin: Origin) -> Result<Self, String> {
         let (value, source) = match origin {
-            // A triple-quoted string usually has a line break before its closing quotes.
+            // Trim line breaks, because a triple-quoted string usually has a line break before its
+            // closing quotes.
             Origin::Text(text) => (text.trim_matches(['\r', '\n']).into(), "the text".to_owned()),
             Origin::Env { env } => {
                 let source = variable(&env);

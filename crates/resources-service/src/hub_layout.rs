@@ -8,8 +8,8 @@ use serde::{Deserialize, Serialize};
 /// may read it.
 pub const ISSUED_CERTIFICATES: &str = "/etc/resources/tls/issued.pem";
 
-/// The hub renews its certificates 30 days before they expire. If less than this time is left,
-/// renewal has failed.
+/// The hub renews its certificates 30 days before they expire. If a certificate expires in less
+/// than this time, its renewal has failed.
 pub const RENEWAL_OVERDUE: std::time::Duration = std::time::Duration::from_secs(14 * 24 * 3_600);
 
 /// A file that only the package installs.

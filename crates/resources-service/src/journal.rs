@@ -8,7 +8,8 @@ use tracing::Level;
 /// Whether standard error is connected to the journal.
 pub fn is_journal() -> bool {
     static IS_JOURNAL: LazyLock<bool> = LazyLock::new(|| {
-        // A child process inherits the variable even if its standard error is a pipe.
+        // Compare the variable with the actual standard error, because a child process inherits the
+        // variable even if its standard error is a pipe.
         std::env::var("JOURNAL_STREAM").is_ok_and(|stream| Some(stream) == standard_error())
     });
     *IS_JOURNAL

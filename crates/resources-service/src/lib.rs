@@ -75,7 +75,8 @@ pub fn file_parser() -> impl TypedValueParser<Value = PathBuf> {
     })
 }
 
-/// Locks a mutex and ignores poisoning, so a critical section must not panic half-way.
+/// Locks a mutex and ignores poisoning. Code that holds the lock must therefore not leave the data
+/// inconsistent if it panics.
 pub fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }

@@ -29,7 +29,8 @@ fn either<T>(
     library: impl FnOnce() -> io::Result<T>,
     host: impl FnOnce() -> Option<T>,
 ) -> io::Result<T> {
-    // Ask `getent` first: name servers often ignore a query for an mDNS name, which takes seconds.
+    // For an mDNS name, ask `getent` first. Name servers often ignore such a query, and waiting for
+    // their timeout takes seconds.
     if name.trim_end_matches('.').to_ascii_lowercase().ends_with(".local") {
         return host().map_or_else(library, Ok);
     }

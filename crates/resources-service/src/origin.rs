@@ -77,8 +77,9 @@ impl OriginRule {
         })
     }
 
-    /// Whether this is the origin of the server at `authority`. The scheme is ignored unless the
-    /// server is known to be reached over HTTPS, because a reverse proxy may terminate TLS for it.
+    /// Whether this is the origin of the server at `authority`. The scheme must be HTTPS if
+    /// `is_https` is set. Otherwise either scheme is accepted, because a reverse proxy may
+    /// terminate TLS in front of the server.
     pub fn is_of(&self, authority: &str, is_https: bool) -> bool {
         let scheme = if is_https { "https" } else { self.scheme.as_str() };
         Self::read(&format!("{scheme}://{authority}")).is_some_and(|origin| origin == *self)

@@ -1,8 +1,7 @@
 //! Reloads a settings file when it changes, and on SIGHUP.
 //!
-//! An invalid file changes nothing: the previous settings stay active, and
-//! [`mistakes`](super::mistakes) lists the error. A copy of the last good file keeps those settings
-//! available after a restart.
+//! An invalid file changes nothing: the previous settings stay active, and `config_errors()` lists
+//! the error. A copy of the last good file keeps those settings available after a restart.
 
 use std::io;
 use std::path::{Path, PathBuf};
@@ -53,8 +52,9 @@ pub trait Format: Send + 'static {
         Vec::new()
     }
 
-    /// Parses only the part of a valid `text` that works without the files that it names. Also
-    /// returns a sentence that tells users what is active.
+    /// Parses `text`, but leaves out the settings that need other files. This is the fallback for a
+    /// valid text whose named files are missing. Also returns a sentence that tells users which
+    /// settings are active.
     fn parse_part(&self, _path: &str, _text: &str) -> Option<(Self::Settings, &'static str)> {
         None
     }
@@ -68,7 +68,8 @@ pub struct Source {
     pub path: PathBuf,
     /// Whether the file may be missing at startup, which counts as an empty file.
     pub is_optional: bool,
-    /// The path at which the last good text is stored.
+    /// Where to store a copy of the last valid text. The copy is used if the file is invalid at
+    /// startup.
     pub copy: Option<PathBuf>,
 }
 
@@ -138,8 +139,8 @@ impl Source {
         })
     }
 
-    /// The first line of the copy. It names the original, so that a copy of another file is not
-    /// used.
+    /// The first line of the copy. It names the original file, so that the copy is ignored if the
+    /// service is later started with another file.
     fn heading(&self) -> String {
         format!("# The last good text of {:?}\n", self.path)
     }
@@ -267,7 +268,7 @@ impl<F: Format> Reloader<F> {
         }
     }
 
-    /// Watches before reading, so that no change is missed.
+    /// Reads and parses the file. It starts watching before it reads, so that no change is missed.
     fn load(&mut self) -> Result<Loaded<F::Settings>, Failure> {
         self.watch();
         if self.has_content && self.source.is_absent() {

@@ -1,9 +1,9 @@
 //! Keeps a secret out of errors and logs when somebody typed it into the wrong setting.
 //!
-//! A value that is certainly misplaced is rejected before the program starts. Any other error may
-//! quote a value, so a program's final error line is searched for the parts of its settings that
-//! look like secrets. A value is never rejected only for its looks, because names and paths contain
-//! hashes too.
+//! A secret that is certainly in the wrong setting is rejected before the program starts. Other
+//! errors may quote a setting's value, so anything in the settings that looks like a secret is
+//! masked in the program's final error line. A value is never rejected just because it looks like a
+//! secret, since names and paths can contain hashes too.
 
 use std::path::Path;
 
@@ -93,7 +93,7 @@ fn secrets_in(value: &str) -> Vec<&str> {
     }
     let mut secrets: Vec<&str> = credentials(value).into_iter().collect();
     if let Some((_, address)) = value.split_once("://") {
-        // The path and the query of a webhook URL are its password.
+        // In a webhook URL, the path and the query act as the password.
         let host_on = address.rsplit('@').next().unwrap_or(address);
         let rest = host_on.split_once(['/', '?', '#']).map(|(_, rest)| rest);
         secrets.extend(rest.filter(|rest| rest.contains('=') || words(rest).any(is_like_password)));
@@ -121,7 +121,8 @@ fn credentials(value: &str) -> Option<&str> {
 fn is_like_token(word: &str) -> bool {
     let has = |kind: fn(&u8) -> bool| word.as_bytes().iter().any(kind);
     let is_mixed = has(u8::is_ascii_uppercase) && has(u8::is_ascii_lowercase);
-    // A name consists of short words with separators. A UUID does too, but has only hex digits.
+    // Names consist of short words with separators, so a token needs a long unbroken run. The
+    // exceptions are long values in mixed case, and UUIDs, which have only hex digits.
     let is_random = words(word).any(|run| run.len() >= MIN_TOKEN_BYTES)
         || (word.len() >= 32
             && (is_mixed || word.chars().all(|c| c == '-' || c.is_ascii_hexdigit())));
@@ -225,7 +226,8 @@ fn misplaced_secret(argument: &Arg, value: &str) -> Option<&'static str> {
              (RESOURCES_BROKER_URL), and a notification URL in the rules file",
         );
     }
-    // If permissions prevent the check, accept a path-like value. The program reports the error.
+    // An existing file is no secret. If permissions prevent this check, accept a value that looks
+    // like a path; the program then reports the permission error itself.
     if Path::new(value).try_exists().unwrap_or_else(|_| is_like_path(value)) {
         return None;
     }
@@ -237,7 +239,8 @@ fn misplaced_secret(argument: &Arg, value: &str) -> Option<&'static str> {
              the URL to its own setting, such as --broker-url (RESOURCES_BROKER_URL)",
         );
     }
-    // These files are only read, so a missing one is an error anyway. Other files are created.
+    // Flags with these words name files that are only read, so a missing file is an error anyway.
+    // Other flags may name a file that the program has yet to create.
     let holds_secret = ["password", "token", "key", "url"].iter().any(|word| name.contains(word));
     let is_secret = value.contains("PRIVATE KEY-----")
         // People mistake `--users` for the flag that takes a user's token.

@@ -46,7 +46,8 @@ impl SettingsFileError {
         // Any quoted string on the line may be a secret under the wrong key.
         let secrets = Secrets::likely(written.split(['"', '\'']).skip(1).step_by(2));
         let mut detail = secrets.hide(&error.reason);
-        // With a subject the parser has recognised the entry, so its header is not the cause.
+        // Suggest another table header only if there is no `subject`. A subject shows that the
+        // entry was recognised, so its header is not the cause.
         if let Some(header) = corrected_header(written, &detail).filter(|_| subject.is_none()) {
             detail = format!("{detail}; write {header}");
         } else if let Some(sign) = typographic_sign(written) {
@@ -157,7 +158,8 @@ fn corrected_header(line: &str, reason: &str) -> Option<String> {
     if SerdeErrorKind::of(reason) != SerdeErrorKind::UnknownField {
         return None;
     }
-    // Names in these tables may contain dots, which need quotes. The innermost table comes first.
+    // Names in these tables may contain dots, which need quotes. Try `host` last, because the other
+    // two tables can be nested in it.
     ["event", "figure", "host"].into_iter().find_map(|thing| {
         let table = if thing == "host" { "host.".to_owned() } else { format!("{thing}s.") };
         let (before, dotted) = name.split_at(name.find(&table)? + table.len());

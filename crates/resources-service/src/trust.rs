@@ -24,8 +24,8 @@ use x509_cert::ext::pkix::SubjectAltName;
 /// A verifier that accepts a set of trusted certificates, and every certificate that they signed.
 /// By default the set is the system's, or that of `SSL_CERT_FILE` and `SSL_CERT_DIR`.
 ///
-/// The standard verifier rejects a server certificate that is marked as a CA, and
-/// `openssl req -x509` marks every self-signed certificate in that way.
+/// This custom verifier is needed because the standard one rejects a server certificate that is
+/// marked as a CA, and `openssl req -x509` marks every self-signed certificate in that way.
 #[derive(Debug)]
 pub struct Trust {
     certificates: Vec<CertificateDer<'static>>,
@@ -83,7 +83,8 @@ fn verify_trusted(
     if now.as_secs() > fields.validity.not_after.to_unix_duration().as_secs() {
         return Err(CertificateError::Expired.into());
     }
-    // By default `openssl req` writes only a common name, and no subject alternative name.
+    // Accept a matching common name if there is no subject alternative name, because by default
+    // `openssl req` writes only the former.
     let mut attributes = fields.subject.0.iter().flat_map(|names| names.0.iter());
     let has_common_name = attributes.any(|attribute| {
         attribute.oid == COMMON_NAME

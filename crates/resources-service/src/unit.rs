@@ -176,7 +176,8 @@ impl Unit {
     #[must_use]
     pub fn changed_since_start(&self) -> Vec<String> {
         let Some(running) = self.running() else { return Vec::new() };
-        // Only our variables count as removed, because systemd adds variables of its own.
+        // Count only `RESOURCES_` variables as removed, because the process also has variables that
+        // systemd added.
         let removed = running.variables.keys().filter(|name| {
             name.starts_with("RESOURCES_") && !self.variables.contains_key(name.as_str())
         });
@@ -184,8 +185,8 @@ impl Unit {
         names.filter(|name| self.variable(name) != running.variable(name)).cloned().collect()
     }
 
-    /// Checks that the running service can read `file`. The caller is usually root, which always
-    /// can.
+    /// Checks that the running service can read `file`. The caller cannot simply try to read it,
+    /// because the caller is usually root.
     ///
     /// # Errors
     /// If the service lacks a permission, or its sandbox hides the file.
@@ -228,7 +229,8 @@ impl Unit {
             };
             command.envs(unit.environment().filter(|(name, _)| is_added(name)));
         } else {
-            // The flag and the environment variable for the broker's URL exclude each other.
+            // If the user gave the broker's URL as a flag, leave out the service's variables for
+            // it, because they would conflict with the flag.
             let is_url =
                 |word: std::ffi::OsString| word.to_string_lossy().starts_with("--broker-url");
             let has_url = std::env::args_os().any(is_url);

@@ -18,12 +18,13 @@ pub(super) struct Access {
 }
 
 impl Access {
-    /// The TLS configuration for the broker.
+    /// The TLS configuration for the broker. Through a relay, only the broker's own CA is trusted.
     pub(super) fn client_config(&self) -> Result<rustls::ClientConfig, String> {
         if self.url.via.is_some() { self.tls.pinned_config() } else { self.tls.client_config() }
     }
 
-    /// Connects to the broker: through its relay if it has one, or else as [`reach_hosts`] does.
+    /// Connects to the broker, through the WebSocket relay of a hub's web server if the URL names
+    /// one (`via`). Otherwise it connects directly; see [`reach_hosts`] for `node`.
     pub(super) async fn connect_tcp(
         &self,
         node: &mut Option<SocketAddr>,

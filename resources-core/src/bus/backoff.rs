@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 /// Exponential backoff with full jitter. The bound doubles after each attempt, and each wait is
-/// random between zero and the bound, so links that broke together do not reconnect together.
+/// random between zero and the bound, so connections that broke together do not reconnect together.
 #[derive(Debug, Clone)]
 pub struct Backoff {
     first: Duration,

@@ -14,8 +14,9 @@ use crate::text::clean;
 /// A dead peer is detected within twice this time. RabbitMQ recommends 5–20 s.
 const DEFAULT_HEARTBEAT_SECONDS: u16 = 10;
 
-/// lapin has two buffers of 32 frames each. 8 KiB keeps a tracker small at no cost in throughput,
-/// and is also the minimum that RabbitMQ 4.1 accepts.
+/// The default and minimum size of an AMQP frame. lapin allocates two buffers of 32 frames each, so
+/// 8 KiB keeps a tracker's memory small, at no cost in throughput. It is also the minimum that
+/// RabbitMQ 4.1 accepts.
 const MIN_FRAME_MAX_BYTES: u32 = 8192;
 
 /// Each scheme with its protocol, whether it needs TLS, and its usual port.
@@ -32,7 +33,8 @@ pub enum BrokerUrl {
     /// Inside this process.
     Memory,
     /// A broker outside this process, over TCP or TLS; [`protocol`](Self::protocol) says which one.
-    // NATS has no variant of its own, which would break programs that match on all of them.
+    // This variant also covers NATS, because a new variant would break programs that match on all
+    // variants.
     Amqp(ServerUrl),
 }
 
@@ -57,7 +59,7 @@ pub struct ServerUrl {
     pub(crate) username: String,
     /// The password, or the NATS token if there is no user; empty without credentials.
     pub(crate) password: String,
-    /// The relay through which the broker is reached.
+    /// The hub's WebSocket relay through which the broker is reached, if any.
     pub(crate) via: Option<Box<Via>>,
     // RabbitMQ only.
     pub(crate) vhost: String,
@@ -97,7 +99,8 @@ impl BrokerUrl {
     /// Says what is wrong, without repeating the text, which may hold a password.
     pub fn parse(text: &str) -> Result<Self, BrokerUrlError> {
         let text = clean(text);
-        // The parser would remove line breaks and read two URLs as one.
+        // Reject control characters, because the URL parser would remove line breaks and read two
+        // URLs as one.
         if text.contains(char::is_control) {
             return invalid("it holds a line break or another control character; write one line");
         }
@@ -216,7 +219,7 @@ impl ServerUrl {
         };
         this.set_parameters(url)?;
         // AMQP sends the virtual host as a short string, which has at most 255 bytes. The user name
-        // travels with the password in a long string.
+        // is sent in a long string, but gets the same limit here.
         for (part, text) in [("virtual host", &this.vhost), ("user name", &this.username)] {
             if text.len() > 255 {
                 return invalid(format!("its {part} is longer than 255 bytes"));
@@ -347,7 +350,7 @@ fn credentials(url: &Url, protocol: Protocol) -> Result<(String, String), Broker
     let password = decode(url.password().unwrap_or_default(), "password")?;
     Ok(match (protocol, url.password()) {
         (Protocol::Amqp, None) if username.is_empty() => ("guest".to_owned(), "guest".to_owned()),
-        // As in other clients, a single word is a token.
+        // As in other clients, a user name without a password is a token.
         (Protocol::Nats, None) => (String::new(), username),
         _ => (username, password),
     })

@@ -3,7 +3,8 @@
 
 use crate::contract::Topic;
 
-/// The maximum number of unconfirmed messages. Above about 1,000, throughput falls again.
+/// The maximum number of unconfirmed messages. A larger window raises throughput only up to about
+/// 1,000, and lowers it beyond that.
 pub(super) const WINDOW: u32 = 512;
 
 /// Why a message was not published, classified by what the caller can do about it.

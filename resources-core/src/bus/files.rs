@@ -86,7 +86,8 @@ impl BusFiles {
             Ok(Some(BrokerUrl::Amqp(url))) if url.differs_only_in_credentials(&access.url) => {
                 access.url = url;
             }
-            // Don't switch brokers: the links that are up would stay with the old one.
+            // Don't switch brokers: the connections that are already open would stay with the old
+            // one.
             Ok(Some(url)) => problems.push(format!("{url} is another broker; restart to use it")),
             Err(error) => problems.push(error.to_string()),
         }

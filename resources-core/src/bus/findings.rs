@@ -80,7 +80,7 @@ pub struct PartState {
     pub part: Part,
     /// Its name at the broker.
     pub name: String,
-    /// Whether it exists, and how.
+    /// Whether it exists, and its state if it does.
     pub presence: Presence,
 }
 
@@ -91,7 +91,7 @@ pub enum Presence {
     Missing,
     /// This user may not see whether it exists. Contains the broker's reason.
     Hidden(String),
-    /// It exists. If both counts are 0, neither is certain; see [`Backlog::is_certain`].
+    /// It exists. If both counts are 0, they may be wrong; see [`Backlog::is_certain`].
     There {
         /// The messages that are ready for a consumer. Always 0 for an exchange or a stream.
         messages: u32,
@@ -142,7 +142,7 @@ pub enum Flow {
     Denied(String),
 }
 
-/// How many measures wait, and for how many analyzers.
+/// How many measures (samples) are waiting in the queue, and how many analyzers read it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Backlog {
     /// Measures in the queue that no analyzer has received.

@@ -31,9 +31,10 @@ impl Host {
         spawn_blocking(move || lookup::addresses(&name, port)).await?
     }
 
-    /// The addresses to pass to a library that resolves names itself. In a static binary it would
-    /// miss names that only the host's `getent` knows, so it gets resolved addresses there. If the
-    /// lookup fails it gets the name, and reports the error itself.
+    /// The addresses to pass to a client library that resolves names itself. This is normally just
+    /// the name and port. In a static binary, however, the library would miss names that only the
+    /// system's `getent` knows, so the name is resolved here. If that lookup fails, the library
+    /// gets the name and reports the error itself.
     pub(super) async fn for_library(&self) -> Vec<String> {
         if cfg!(target_env = "musl")
             && let Ok(Ok(addresses)) = timeout(TCP_TIMEOUT, self.addresses()).await
@@ -51,9 +52,10 @@ impl fmt::Display for Host {
     }
 }
 
-/// Connects to the first node that responds, with a timeout for each so that all are tried. The
-/// error lists the nodes' reasons without their addresses, so that it is the same after each
-/// attempt.
+/// Connects to the first node that responds, with a timeout for each so that all are tried. `node`
+/// holds the address of the previous connection, so that the other nodes are tried first, and is
+/// set to the new address. The error lists the nodes' reasons without their addresses, so that it
+/// is the same after each attempt.
 pub(super) async fn reach_hosts<'a>(
     hosts: &'a [Host],
     node: &mut Option<SocketAddr>,
@@ -96,8 +98,8 @@ pub(super) async fn reach_hosts<'a>(
     Err(reasons.into_iter().collect::<Vec<_>>().join("; "))
 }
 
-/// The index of the node to try first: the one after `last`, or `first` modulo their number if
-/// `last` is not among them.
+/// The index of the node to try first, which is the node after `last`. If `last` is not in `nodes`,
+/// it is `first` modulo the number of nodes.
 fn next_node(nodes: &[SocketAddr], last: Option<SocketAddr>, first: usize) -> usize {
     let behind_last = nodes.iter().rposition(|node| Some(*node) == last).map(|at| at + 1);
     behind_last.unwrap_or(first).checked_rem(nodes.len()).unwrap_or(0)

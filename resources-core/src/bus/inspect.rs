@@ -105,8 +105,8 @@ impl Inspector {
         over_client!(&self.0, inspector => inspector.topology().await)
     }
 
-    /// The faults of the parts that this user may see. RabbitMQ never has any, because its queues
-    /// are used as they are.
+    /// The problems that keep services from using or creating a part of the topology, for the parts
+    /// that this user may see. RabbitMQ never has any, because services use its queues as they are.
     ///
     /// # Errors
     /// When the connection breaks.
@@ -143,7 +143,7 @@ impl Inspector {
     }
 
     /// Whether this user may publish to the exchange. Permissions for individual routing keys are
-    /// not checked, and NATS has only those.
+    /// not checked. NATS has no other permissions, so there the result is always `Granted`.
     ///
     /// # Errors
     /// When the connection breaks.

@@ -1,4 +1,6 @@
-//! Tracks the state of the links to the broker, for health checks and the dashboard.
+//! Tracks the state of the links to the broker, for health checks and the dashboard. A *link* is a
+//! connection that is made again after each error. A bus has one link for publishing, and one for
+//! each subscription.
 
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
@@ -9,7 +11,7 @@ use resources_service::lock;
 use serde::{Deserialize, Serialize};
 use tokio::sync::watch;
 
-/// The state of a link to the broker, and when it began.
+/// The state of a connection to the broker (a link), and when that state began.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
 #[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
@@ -29,8 +31,9 @@ pub struct Link {
 pub enum LinkState {
     /// The link is connected, and messages can flow.
     Up,
-    /// The first attempt is in progress. A bus has this state only until all its links have been
-    /// up. A link that is added later counts once it is up or has failed.
+    /// The first connection attempt is in progress. A service with several links reports this state
+    /// only at startup, until all of them have been up. A link that it adds later is ignored until
+    /// that link is up or has failed.
     Connecting,
     /// Connected, but the broker accepts nothing for now (a memory or disk alarm).
     Blocked {
@@ -42,7 +45,7 @@ pub enum LinkState {
         /// Why the link broke. It contains no password.
         reason: String,
     },
-    /// The broker refused the link before it or its bus was ever up. It is not retried.
+    /// The broker refused the link at startup, before the link had ever been up. It is not retried.
     Refused {
         /// The broker's reason.
         reason: String,
@@ -66,15 +69,16 @@ impl LinkState {
     }
 }
 
-/// The reason for a key that NATS refused, which [`LinkState::refused_key`] can read.
+/// Builds the failure reason for a routing key that NATS refused, in a wording that
+/// [`LinkState::refused_key`] can parse.
 pub(super) fn refused_key_reason(user: Option<&str>, key: &str, subject: &str) -> String {
     let cause = KeyRefusal::NATS.write(key, user);
     remedy::join(&cause, &format!("allow this user to publish to `{subject}`"))
 }
 
 /// The wording of a message about a refused routing key: `BEFORE_KEY 'key' REFUSED BEFORE_USER
-/// 'user'`. The key and the user are read from that message, because [`LinkState`] is released and
-/// has no fields for them.
+/// 'user'`. The key and the user are read from that message, because [`LinkState`] has no fields
+/// for them, and adding fields would break its public API.
 struct KeyRefusal {
     before_key: &'static str,
     refused: &'static str,
@@ -138,7 +142,8 @@ impl LinkBoard {
         Self { links: Mutex::default(), worst, was_up: AtomicBool::new(false) }
     }
 
-    /// A board whose links are always retried, as if the bus had already been up.
+    /// A board that behaves as if the bus had already been up, so that its links are retried even
+    /// after a refusal.
     pub(super) fn isolated() -> Self {
         Self { was_up: AtomicBool::new(true), ..Self::new() }
     }

@@ -117,14 +117,16 @@ impl Position {
 /// Identifies one delivery of one subscription, to acknowledge it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Receipt {
-    /// The session that delivered the message. A tag is only valid within its session.
+    /// The number of the session (one connection to the broker) that delivered the message. A tag
+    /// is only valid within its session.
     pub(super) session: u64,
     /// Counts the deliveries of a session, from 1.
     pub(super) tag: u64,
 }
 
 impl Receipt {
-    /// Whether both deliveries came in the same session: the link did not break between them.
+    /// Whether both deliveries came in the same session, which means that the connection to the
+    /// broker did not break between them.
     #[must_use]
     pub const fn is_same_session(&self, other: &Self) -> bool {
         self.session == other.session

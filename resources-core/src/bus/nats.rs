@@ -1,7 +1,7 @@
 //! Implements the transport for NATS with JetStream. No other module uses async-nats.
 //!
-//! Only the library's core client is used. Its JetStream client reconnects and recreates consumers
-//! by itself, which here is the job of the module `session`.
+//! Only the library's core client is used. The library's JetStream client would reconnect and
+//! recreate consumers by itself, but here that is the job of the module `session`.
 
 mod api;
 mod buffer;

@@ -4,8 +4,8 @@ use resources_model::checked_text;
 
 use crate::contract::Kind;
 
-/// A binding pattern: words between dots, where `*` stands for exactly one word and `#` for any
-/// number of words, none included.
+/// A binding pattern: words between dots, where `*` stands for exactly one word and `#` for zero or
+/// more words.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub struct Pattern(Box<str>);
 

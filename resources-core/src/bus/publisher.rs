@@ -11,7 +11,8 @@ use crate::telemetry::{Span, metrics};
 
 /// Publishes messages and waits for the broker to confirm each.
 ///
-/// Cloning is cheap; all clones share one link and one window of unconfirmed messages.
+/// Cloning is cheap; all clones share one link (a connection that is made again after an error) and
+/// one window of unconfirmed messages.
 #[derive(Debug, Clone)]
 pub struct Publisher(pub(super) Transport<amqp::Publisher, nats::Publisher, memory::Publisher>);
 

@@ -2,8 +2,8 @@
 //! broker's own TLS inside.
 //!
 //! lapin and async-nats accept only TCP connections, so each tunnel listens on a loopback port and
-//! accepts one connection. That connection carries end-to-end TLS, so another program that connects
-//! first gains no credentials and reads nothing.
+//! accepts one connection. That connection carries end-to-end TLS. So another local program that
+//! connects to the port first gains no credentials and reads nothing.
 
 mod frames;
 mod http;
@@ -65,9 +65,10 @@ impl Tunnel {
         Ok(tcp)
     }
 
-    /// Forwards the first connection to [`address`](Self::address), if it comes from `client`.
-    /// Without a `client`, drop the handle if your own connection fails, because another program
-    /// may have been first.
+    /// Accepts one connection at [`address`](Self::address), and forwards it to the relay. If
+    /// `client` is given, the connection must come from that address. If it is not given, another
+    /// program may connect first, so the caller must drop the returned handle if its own connection
+    /// fails.
     pub(super) fn start(self, client: Option<SocketAddr>) -> AbortOnDropHandle<()> {
         let Self { socket, entrance, .. } = self;
         let carry = async move {
@@ -110,7 +111,7 @@ async fn open_socket(
     // Read on another thread, because a disk may be slow.
     let headers = spawn_blocking(move || for_thread.headers()).await;
     let headers = headers.map_err(|error| error.to_string())??;
-    // The client certificate is only for the broker.
+    // Don't show the client certificate to the web server. It is only for the broker.
     let config = TlsFiles { identity: None, ..tls.clone() }.client_config()?;
     let name = ServerName::try_from(via.host.name.clone()).map_err(|error| error.to_string())?;
 

@@ -1,5 +1,5 @@
-//! Implements the part of a bus that RabbitMQ and NATS share: it owns the links to an external
-//! broker, and starts publishers and subscriptions on them.
+//! Implements the part of a bus that RabbitMQ and NATS share: it owns the links (supervised
+//! connections) to an external broker, and starts publishers and subscriptions on them.
 
 use std::fmt::Debug;
 use std::num::NonZeroU16;

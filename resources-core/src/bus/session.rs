@@ -233,8 +233,9 @@ pub(super) struct LinkStatus {
     ever_up: AtomicBool,
     /// Since when messages can flow over the current session.
     up_since: Mutex<Option<Instant>>,
-    /// Whether the previous session broke because a message was refused. The current one may break
-    /// at the same message, so its recovery is not logged until it has lasted.
+    /// Whether the previous session broke because a message was refused. The current session may
+    /// break at the same message, so "link is up" is not logged until the session has lasted for a
+    /// while.
     is_unconfirmed: AtomicBool,
 }
 
@@ -273,7 +274,8 @@ impl LinkStatus {
         }
     }
 
-    /// Logs an unconfirmed recovery once the session has lasted. This future never completes.
+    /// If the log line "link is up" was held back (see `is_unconfirmed`), writes it once the
+    /// session has lasted long enough to count as healthy. This future never completes.
     async fn log_up_when_it_lasts(&self) -> Infallible {
         if self.is_unconfirmed.load(Ordering::Relaxed) {
             sleep(HEALTHY_AFTER).await;
@@ -299,8 +301,8 @@ impl LinkStatus {
         lock(&self.up_since).take().map(|since| since.elapsed())
     }
 
-    /// Whether a refusal is worth retrying, because these settings have worked before. The cause
-    /// may then be temporary, such as a connection limit or an operator's error.
+    /// Whether a refusal is worth retrying, which it is if these settings have worked before. The
+    /// cause may then be temporary, such as a connection limit or an operator's error.
     fn retries_when_refused(&self) -> bool {
         self.bus_was_up || self.ever_up.load(Ordering::Relaxed)
     }

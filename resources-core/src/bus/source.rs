@@ -1,4 +1,7 @@
 //! Defines what a subscription reads, and where in a stream it begins.
+//!
+//! A source is either a queue or a stream. A queue gives each message to one reader, and removes it
+//! when it is acknowledged. A stream keeps its messages, so every reader can read all of them.
 
 use std::time::Duration;
 
@@ -9,23 +12,26 @@ use crate::contract::Kind;
 /// Where a subscription receives its messages from.
 #[derive(Debug, Clone)]
 pub enum Source {
-    /// The queue of all measures, shared by its consumers: each message goes to one of them.
+    /// The queue of all measures (the samples that trackers send), shared by its consumers: each
+    /// message goes to one of them.
     Measures,
-    /// The stream of all analyses and host removals. Every consumer reads all of it, from the start
-    /// that it chooses.
+    /// The stream of all analyses (samples with their levels) and host removals. Every consumer
+    /// gets every message, beginning at the given `Start`.
     Analyses(Start),
-    /// The stream of all alerts, acknowledgements, silences and reports. Every consumer reads all
-    /// of it.
+    /// The stream of all alerts, acknowledgements and silences, and of the observer's status
+    /// reports. Every consumer gets every message, beginning at the given `Start`.
     Alerts(Start),
     /// The queue of rejected messages, shared by its consumers.
     Rejected,
     /// The messages that match one of the patterns, in a durable queue that all listeners with this
-    /// name share. Each message goes to one of them, and waits while none is running. When the
-    /// queue is full, RabbitMQ rejects its oldest messages, and NATS accepts no new ones.
+    /// name share. Each message goes to one of the listeners, and waits in the queue while none of
+    /// them is running. When the queue is full, RabbitMQ moves its oldest messages to the rejected
+    /// queue, whereas NATS refuses new messages.
     ///
-    /// Patterns are only ever added to such a queue, so the messages for an earlier listener's
-    /// patterns keep arriving until the queue is deleted. A sender can also have a message with any
-    /// routing key copied here. The reader must therefore check the key.
+    /// The reader must check the routing key of each message, for two reasons. First, patterns are
+    /// never removed from the queue, so messages that match an earlier listener's patterns keep
+    /// arriving until the queue is deleted. Second, with RabbitMQ's `CC` and `BCC` headers, a
+    /// sender can route a message with any routing key into the queue.
     Named {
         /// The name these listeners share.
         name: ListenerName,
@@ -33,17 +39,18 @@ pub enum Source {
         patterns: Vec<Pattern>,
     },
     /// The messages that are published from now on and match one of the patterns, in a private
-    /// queue. The queue is bounded: while the link is down or the reader is slow, the oldest
-    /// messages are dropped.
+    /// queue. The queue is bounded, so the oldest messages are dropped if the reader is too slow.
+    /// Messages that are published while the connection is down are lost.
     Patterns(Vec<Pattern>),
 }
 
 impl Source {
-    /// The stream that holds every message `pattern` may match, read from `start`; `None` when
-    /// no stream holds all of them.
+    /// A source that also delivers past messages for `pattern`, beginning at `start`. It is the
+    /// stream that stores all messages that `pattern` can match. Returns `None` if no single stream
+    /// stores all of them.
     #[must_use]
     pub fn with_history(pattern: &Pattern, start: Start) -> Option<Self> {
-        // The kind alone decides the queue, whatever the host is.
+        // Routing keys have the form `<host>.<kind>`, and the kind alone decides the queue.
         match Queue::of(Kind::of_key(pattern.as_str())?) {
             Queue::Analyses => Some(Self::Analyses(start)),
             Queue::Alerts => Some(Self::Alerts(start)),
@@ -51,7 +58,8 @@ impl Source {
         }
     }
 
-    /// The name of this source's link in logs, in metrics and in the broker's list of connections.
+    /// The name of this subscription's connection in logs, in metrics and in the broker's list of
+    /// connections.
     pub(super) const fn purpose(&self) -> &'static str {
         match self {
             Self::Measures => "measures",
@@ -82,25 +90,28 @@ impl Source {
 /// Where in a stream to begin.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Start {
-    /// With what is published from now on.
+    /// Begin with the next message that is published.
     Next,
-    /// With the oldest message.
+    /// Begin with the oldest message.
     First,
-    /// After the message at this position. If that message has expired, or the stream was deleted
-    /// and declared again, with the oldest message.
+    /// Begin after the message at this position. If that message has expired, or the stream was
+    /// deleted and declared again, begin with the oldest message.
     After(Position),
-    /// With what was published this long ago; at least a second.
+    /// Begin with the messages that were published this long ago. A shorter time than a second
+    /// counts as a second.
     Ago(Duration),
 }
 
-/// Logs that messages of this `kind` left their stream unread, if any did.
+/// Logs that `missed` messages expired from a stream before they were read, unless there were none.
+/// `kind` names the messages, such as `alerts`.
 pub(super) fn log_missed(kind: &str, missed: u64) {
     if missed > 0 {
         tracing::warn!(missed, "{missed} {kind} left the stream before they were read");
     }
 }
 
-/// Logs that the stream of this `kind` was recreated since the position `last` was read.
+/// Logs that a stream was recreated after the message at `last` was read. `kind` names its
+/// messages, such as `alerts`.
 pub(super) fn log_recreated(kind: &str, last: Position) {
     tracing::warn!(
         offset = last.offset,

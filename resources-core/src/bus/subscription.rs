@@ -31,7 +31,8 @@ impl Subscription {
         Self { inner, patterns, skipped: Vec::new(), has_skipped: false }
     }
 
-    /// Watches the state of this subscription's link, regardless of the bus's other links.
+    /// Watches the state of this subscription's link (its connection to the broker), regardless of
+    /// the bus's other links.
     #[must_use]
     pub fn link(&self) -> watch::Receiver<Link> {
         over_transport!(&self.inner, subscription => subscription.link())
@@ -39,8 +40,8 @@ impl Subscription {
 
     /// The next message; `None` once the bus is closed. This is cancel safe.
     ///
-    /// It sends pending acknowledgements after waiting for 20 ms. A reader that stops calling it
-    /// must call [`flush`](Self::flush).
+    /// While this call waits, it also sends the acknowledgements that have been pending for 20 ms.
+    /// A reader that stops calling it must call [`flush`](Self::flush) to send them.
     pub async fn next(&mut self) -> Option<Delivery> {
         loop {
             // Acknowledge skipped messages, or they would use up the prefetch.
@@ -66,9 +67,10 @@ impl Subscription {
         }
     }
 
-    /// Counts a message, and skips it if no pattern matches. Its sender then named another key in
-    /// the header CC or BCC. RabbitMQ before 4.0.3 checks no permission for those, so a tracker's
-    /// credentials can put messages into any queue.
+    /// Counts a message, and skips it if no pattern matches its routing key. Such a message arrives
+    /// when its sender names a matching key in the header CC or BCC. RabbitMQ before 4.0.3 checks
+    /// no permission for the keys in those headers, so a tracker's credentials can put messages
+    /// into any queue.
     fn matching(&mut self, delivery: Delivery) -> Option<Delivery> {
         let topic = &delivery.topic;
         metrics::bus().received(topic, delivery.redelivered);

@@ -23,18 +23,19 @@ pub struct TlsFiles {
 }
 
 impl TlsFiles {
-    /// The TLS configuration for a client. If the system has no CA certificates, as in a container,
-    /// those in [`authorities`](Self::authorities) suffice.
+    /// The TLS configuration for a client. It trusts the system's CA certificates and
+    /// [`authorities`](Self::authorities). The system need not have any, as in a container.
     ///
     /// # Errors
-    /// Says which text cannot be used. It quotes none, as one is a private key.
+    /// If a certificate or the private key cannot be used. The error quotes no PEM text, so that it
+    /// cannot reveal the key.
     pub(super) fn client_config(&self) -> Result<ClientConfig, String> {
         self.config_with(load_native_certs().certs)
     }
 
     /// Like [`client_config`](Self::client_config), but without the system's CAs, for a broker
-    /// behind a relay. A reverse proxy that terminates TLS has a certificate from one of those CAs
-    /// for the hub's name, and could pose as the broker.
+    /// behind a relay. The relay's reverse proxy has a publicly trusted certificate for the hub's
+    /// name, so it could pose as the broker if the system's CAs were trusted.
     pub(super) fn pinned_config(&self) -> Result<ClientConfig, String> {
         if self.authorities.is_none() {
             return Err(

@@ -21,7 +21,7 @@ impl Names {
     #[must_use]
     pub fn new(exchange: &str) -> Option<Self> {
         let allowed = |byte: u8| byte.is_ascii_alphanumeric() || b"-_.:".contains(&byte);
-        // `amq.` belongs to the broker.
+        // RabbitMQ reserves names that begin with `amq.`.
         let fits = (1..=200).contains(&exchange.len())
             && exchange.bytes().all(allowed)
             && !exchange.starts_with("amq.");
@@ -88,8 +88,8 @@ impl Queue {
     pub(super) const fn of(kind: Kind) -> Self {
         match kind {
             Kind::Measure => Self::Measures,
-            // Removals share the stream of analyses, so that readers know which came before a
-            // removal.
+            // Removals share the stream of analyses, so that readers know which analyses came
+            // before a removal.
             Kind::Analysis | Kind::Removal => Self::Analyses,
             Kind::Alert | Kind::Acknowledgement | Kind::Silence => Self::Alerts,
         }
@@ -168,7 +168,7 @@ pub(crate) const NAMED_MAX_BYTES: i64 = 256 << 20;
 /// How often a message is delivered to a named listener before it is rejected.
 pub(crate) const NAMED_DELIVERY_LIMIT: i64 = MEASURES_DELIVERY_LIMIT;
 
-/// The limits, in messages and in bytes, of what a pattern subscription holds for a slow reader.
+/// How many messages, and how many bytes, a subscription to patterns buffers for a slow reader.
 pub(crate) const PATTERNS_MAX_MESSAGES: i64 = 100_000;
 pub(crate) const PATTERNS_MAX_BYTES: i64 = NAMED_MAX_BYTES;
 

@@ -1,4 +1,6 @@
-//! Parses the address of a relay, and the extra headers that its reverse proxy may require.
+//! Parses the address of a relay, and the extra headers that its reverse proxy may require. The
+//! relay is a WebSocket of the hub's web server, through which a host reaches the broker over
+//! HTTPS.
 
 use std::fmt;
 use std::path::PathBuf;
@@ -27,7 +29,7 @@ pub struct Via {
 }
 
 impl Via {
-    /// The start of a link's failure reason when no web server responded. Use
+    /// The start of the failure reason when the relay's web server did not respond. Use
     /// [`is_unreachable`](Self::is_unreachable) to recognise such a reason.
     pub const UNREACHABLE: &str = "cannot reach the relay at";
 

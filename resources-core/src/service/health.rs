@@ -1,8 +1,8 @@
 //! Writes and checks the health file of a service that has no HTTP server.
 //!
-//! The file has the state of the link and the problems of the service's parts. It is rewritten
-//! every few seconds, so that a check in another process, such as a container's health check or a
-//! cron job, also notices a service that is stuck or gone.
+//! The file contains the state of the broker connection, and any problems that parts of the service
+//! have reported. It is rewritten every few seconds, so that a check in another process, such as a
+//! container's health check or a cron job, also notices a service that is stuck or gone.
 
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -53,7 +53,8 @@ pub(super) fn keep_file(
     let path = path.to_owned();
     if let Err(error) = write(&path, &link.borrow_and_update()) {
         let reason = format!("--health-file {}: {error}", path.display());
-        // A full disk must not keep the service from working.
+        // Fail only for a wrong setting, such as a missing directory. A full disk must not keep the
+        // service from working.
         if let wrong @ Failure::Settings(_) = Failure::caused_by(&error, reason) {
             return Err(wrong);
         }

@@ -12,8 +12,8 @@ use crate::contract::{Rejection, TraceParent};
 /// The minimum time between two log lines about the same sender and kind of reason.
 const QUIET: Duration = Duration::from_secs(10);
 
-/// The maximum number of pairs of sender and kind with their own lines. All further senders share
-/// one line for each kind.
+/// The maximum number of combinations of sender and kind of reason that get their own log lines.
+/// Beyond it, all further senders share one line for each kind of reason.
 const MAX_ENTRIES: usize = 1_000;
 
 /// The routing key of the sender (empty for all that share a line) and the kind of the reason.
@@ -69,8 +69,8 @@ impl RejectionLog {
         self.record(delivery, rejection, now);
     }
 
-    /// Logs how many more messages came, for each line that is at least 10 s old. Call it every few
-    /// seconds.
+    /// For each log line that is at least 10 s old, logs how many more such messages have come
+    /// since. Call it every few seconds.
     pub fn log_counts(&mut self, now: Instant) {
         let action = self.action();
         self.entries.retain(|(topic, kind), repeats| {

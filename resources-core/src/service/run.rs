@@ -54,7 +54,8 @@ impl ServiceArgs {
             .build()
             .map_err(Failure::failed)?;
         runtime.block_on(async {
-            // Install this before the first log line, after which the process may be asked to stop.
+            // Install the signal handler before the first log line, because whoever sees that line
+            // may immediately ask the process to stop.
             let stop = stop_on_signal().map_err(Failure::failed)?;
             let config =
                 self.bus.config(program).map_err(|error| Failure::caused_by(&error, &error))?;

@@ -68,7 +68,7 @@ impl opentelemetry_sdk::trace::SpanExporter for Counted {
     }
 }
 
-/// A step that has ended.
+/// A span that has ended. Each span is one *step* of a trace.
 pub(super) struct FinishedSpan<'a> {
     pub(super) trace: TraceParent,
     pub(super) kind: SpanKind,

@@ -116,8 +116,8 @@ impl TypedValueParser for EndpointParser {
 
 fn parse_endpoint(text: &str) -> Result<Url, String> {
     let url = Url::parse(text).ok().filter(|url| {
-        // A password with `/`, `?` or `#` ends the host early, and its rest would be shown as the
-        // path.
+        // Reject a URL whose password contains `/`, `?` or `#`. The parser ends the host there, so
+        // the rest of the password would be logged as part of the path.
         let is_whole =
             url.query().is_none() && url.fragment().is_none() && !url.path().contains('@');
         matches!(url.scheme(), "http" | "https") && url.has_host() && is_whole

@@ -27,8 +27,8 @@ pub struct MessageInfo<'a> {
     pub offset: Option<u64>,
 }
 
-/// Begins a trace. It is sampled according to the sampling ratio, and never unless spans are
-/// exported.
+/// Begins a trace. If this process exports spans, the sampling ratio decides whether the trace is
+/// sampled. Otherwise it is never sampled.
 #[must_use]
 pub fn begin_trace() -> TraceParent {
     match exporter() {
@@ -109,7 +109,7 @@ impl Span {
     }
 
     /// Ends an outgoing call, such as a webhook. `name` must come from a small set. `links` are the
-    /// steps that the call follows from apart from its parent, and `failure` says why it failed.
+    /// other steps that caused the call, besides its parent, and `failure` says why it failed.
     pub fn end_call(
         self,
         name: &str,

@@ -12,11 +12,12 @@ use super::server::Server;
 /// The environment variable that names another `nats-server` than the installed one.
 const OTHER_PROGRAM: &str = "RESOURCES_TEST_NATS";
 
-/// The limit fits all streams on any disk, because only written data takes space.
+/// The JetStream settings. `max_file_store` is high enough for all streams, and works on any disk,
+/// because only written data takes space.
 const JETSTREAM: &str = "jetstream { store_dir: data, max_file_store: 100G, sync_interval: 1s }";
 
 /// A running server. Dropping it ends the server and removes its data. Tests cannot share one,
-/// because plain events have the same subjects for every exchange.
+/// because the subjects of custom events do not contain the exchange's name.
 #[derive(Debug)]
 pub struct Nats {
     dir: PathBuf,

@@ -29,7 +29,8 @@ impl Reserved {
             if let Some(port) = self.unused.find(|port| listen(*port).is_some()) {
                 return port;
             }
-            // Try blocks in random order, because the programs of an ended process may still run.
+            // Try blocks in random order. A test process that has just ended frees its block,
+            // although the programs that it started may still use the ports.
             let mut blocks: Vec<u16> = PORTS.step_by(BLOCK.into()).collect();
             fastrand::shuffle(&mut blocks);
             let claim = |first| Some((first, listen(first)?));

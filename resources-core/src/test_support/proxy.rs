@@ -97,7 +97,8 @@ async fn serve(
     stop: CancellationToken,
 ) {
     loop {
-        // Most likely there are too many open files. Waiting clients are accepted later.
+        // If `accept` fails, there are most likely too many open files. Waiting clients are
+        // accepted later.
         let Ok((client, _)) = listener.accept().await else { continue };
         if *modes.borrow() == Mode::Cut {
             continue;

@@ -12,8 +12,8 @@ use std::time::{Duration, Instant};
 use super::ports::free_port;
 use super::server::Server;
 
-/// The directories of the plain scripts. Those on Debian's `PATH` are wrappers that change the user
-/// and ignore the settings for the data directory.
+/// The directories of RabbitMQ's original scripts. The scripts on Debian's `PATH` are wrappers that
+/// change the user and ignore the settings for the data directory.
 const SCRIPT_DIRS: [&str; 2] = ["/usr/lib/rabbitmq/bin", "/opt/rabbitmq/sbin"];
 
 /// The environment variable that names a directory with the scripts of another RabbitMQ version.
@@ -23,8 +23,8 @@ const OTHER_SCRIPTS: &str = "RESOURCES_TEST_RABBITMQ";
 const START_TIMEOUT: Duration = Duration::from_secs(180);
 
 /// Turns off the busy waiting of Erlang's schedulers, with which `rabbitmqctl` takes several times
-/// as long on a busy host. There, connecting to the node may also exceed the default timeout of 7
-/// s.
+/// as long on a busy host. Also raises the timeout for connecting to the node, because the default
+/// of 7 s can be too short on such a host.
 const ERLANG_FLAGS: &str = "+sbwt none +sbwtdcpu none +sbwtdio none -kernel net_setuptime 120";
 
 /// PEM texts of a broker that listens for TLS.
@@ -290,8 +290,8 @@ impl RabbitMq {
     /// # Panics
     /// When the node cannot be reached, or an expression fails.
     pub fn evaluate(&self, expressions: &str) -> String {
-        // The node refuses a second caller with the same name, and `erl_call` has too few random
-        // names.
+        // Give each call a unique name. The node refuses a second caller with the same name, and
+        // the random names of `erl_call` collide too often.
         static CALLS: AtomicU32 = AtomicU32::new(0);
         let name = format!("call-{}-{}", std::process::id(), CALLS.fetch_add(1, Ordering::Relaxed));
         let mut command = Command::new("erl_call");

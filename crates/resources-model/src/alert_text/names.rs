@@ -36,7 +36,8 @@ pub(super) fn name_of(alert: &AlertMessage, sensor: Option<&str>) -> String {
     }
 }
 
-/// The name of an item whose list has no `item_title`, such as `UPS rack`.
+/// The name of a container, drive or other item, such as `UPS rack`. It is used if the item's list
+/// does not provide an `item_title`.
 pub fn item_name(kind: &str, name: &str) -> String {
     format!("{} {name}", spelled(kind))
 }
@@ -44,7 +45,8 @@ pub fn item_name(kind: &str, name: &str) -> String {
 fn metric_name(resource: &str, sensor: Option<&str>) -> String {
     let name = MetricName::of_resource(resource);
     if let Some((item, column)) = name.item.zip(name.column) {
-        // The word "used" is left out, as for a disk: the value shows that it is a usage.
+        // Leave out the word "used", as in "disk /var at 93%". The value already shows that it is a
+        // usage.
         return match column.strip_suffix("_used").unwrap_or(column) {
             "used" | "value" => item_name(name.kind, item),
             column => format!("{} of {}", spelled(column), item_name(name.kind, item)),

@@ -8,7 +8,8 @@ use super::{HostName, Kind, Rejection, decode};
 /// States that a person is handling an alert, which stops its reminders. It is published to
 /// `<host>.acknowledgement`.
 ///
-/// If an alert has several, the one with the latest [`timestamp_ms`](Self::timestamp_ms) wins.
+/// If an alert has several acknowledgements, the one with the latest
+/// [`timestamp_ms`](Self::timestamp_ms) wins.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Acknowledgement {
     /// The `id` of the alert.

@@ -1,4 +1,5 @@
-//! Defines the released fields of an alert, the message that says that a problem began or ended.
+//! Defines [`Alert`], the message that says that a problem began or ended. The type is part of a
+//! released API and cannot gain fields, so newer fields are in `AlertMessage`.
 
 use serde::{Deserialize, Serialize};
 
@@ -10,9 +11,9 @@ use super::{HostName, Kind, Level, Process, Rejection, decode};
 /// `<host>.alert`.
 ///
 /// Apart from reminders, `raised` and `cleared` strictly alternate for one host, resource and kind.
-/// Some kinds exclude each other: see [`AlertKind::slot`]. An observer that runs with an older copy
-/// of its state may raise an alert a second time, with another `id`. The first alert has then
-/// ended.
+/// Some kinds exclude each other: see [`AlertKind::slot`]. An observer whose state was restored
+/// from an older copy may raise an alert a second time, with another `id`. Readers must then treat
+/// the first alert as ended.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub struct Alert {
     /// Identifies the alert: the messages that raise and clear it have the same id.
@@ -106,7 +107,7 @@ pub enum AlertKind {
     Silent,
     /// A resource keeps changing its level. One alert stands for all changes until it is stable.
     Flapping,
-    /// The host's tracker was asked to stop, and its last measure says so.
+    /// The host's tracker was asked to stop, and said so in its last sample.
     Stopped,
     /// The host restarted, or its tracker restarted without announcing that it would stop.
     Restarted,
@@ -126,9 +127,9 @@ pub enum AlertKind {
 }
 
 impl AlertKind {
-    /// The kind that represents this kind's slot. Kinds with the same slot exclude each other: a
-    /// resource never has both `level` and `flapping`, and a host never both `silent` and
-    /// `stopped`.
+    /// Kinds that exclude each other share a *slot*, and this returns the one kind that stands for
+    /// the slot. For example, a resource never has both `level` and `flapping`, and a host never
+    /// both `silent` and `stopped`.
     #[must_use]
     pub const fn slot(self) -> Self {
         match self {

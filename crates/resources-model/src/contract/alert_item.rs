@@ -6,7 +6,7 @@ use super::decode::is_false;
 use super::{Item, List};
 use crate::text::plain_line;
 
-/// A collector's description of an item and its problem.
+/// A collector's description of an item, such as a container or a drive, and of its problem.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(optional_fields))]
 #[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]

@@ -1,4 +1,5 @@
-//! Defines the complete alert message: the released [`Alert`] and the fields that were added later.
+//! Defines the complete alert message. It consists of [`Alert`], whose fields are fixed because it
+//! is part of a released API, and the fields that were added later.
 
 use std::ops::{Deref, DerefMut};
 
@@ -18,8 +19,9 @@ pub struct AlertMessage {
     /// The condition that began or ended.
     #[serde(flatten)]
     pub alert: Alert,
-    /// Why a cleared alert ended. Read it with [`end_reason`](Self::end_reason). An update that
-    /// makes an alert dormant has a reason only if the episode ended without a recovery.
+    /// Why a cleared alert ended. Read it with [`end_reason`](Self::end_reason). For a recurring
+    /// problem, the alert stays open between episodes. The update that ends an episode has a reason
+    /// only if the problem did not recover.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reason: Option<EndReason>,
     /// When the problem of a recovered alert ended, by the same clock as `since_ms`. Read it with
@@ -79,13 +81,15 @@ pub enum EndReason {
 }
 
 impl EndReason {
-    /// Whether the problem is known to be over. Only this end is worded and coloured as good news.
+    /// Whether the problem is known to be over. Notifications and the dashboard present only this
+    /// reason as good news.
     #[must_use]
     pub const fn is_recovery(self) -> bool {
         matches!(self, Self::Recovered)
     }
 
-    /// Whether this end may resolve an incident: the failure is over, or a person ended the alert.
+    /// Whether this reason may resolve an incident in a paging service: the failure is over, or a
+    /// person ended the alert.
     #[must_use]
     pub const fn resolves_incident(self) -> bool {
         matches!(self, Self::Recovered | Self::Improved | Self::HostRemoved | Self::RuleRemoved)
@@ -99,8 +103,8 @@ impl AlertMessage {
     /// The `resource` of the `failed` alert that is raised when two hosts use the same name.
     pub const SHARED_NAME: &str = "host-name";
 
-    /// The `resource` prefix of the `failed` alert about a stale or unreadable list. The list's
-    /// kind follows.
+    /// The `resource` prefix of the `failed` alert about a collector's list, such as the
+    /// containers, that is stale or unreadable. The list's kind follows.
     pub const UNKNOWN_LIST: &str = "list:";
 
     /// The `resource` prefix of the `failed` alert of [`Alert::PIPELINE`] about a notification
@@ -190,8 +194,8 @@ impl AlertMessage {
             progress: Option<AlertProgress>,
         }
         let alert = Alert::decode(key, body)?;
-        // Other publishers may use these names for their own fields. That must not reject the
-        // alert.
+        // Other publishers may use these field names with other types. In that case ignore the
+        // fields, rather than reject the alert.
         let Ok(OtherFields {
             reason,
             ended_ms,

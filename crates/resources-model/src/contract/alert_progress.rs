@@ -13,14 +13,15 @@ use super::{AlertState, MAX_TIME_MS};
 pub struct AlertProgress {
     /// Orders the messages of one alert: a later message has a higher revision.
     pub revision: u64,
-    /// The last revision that caused a notification because the problem had become worse or had
-    /// lasted longer.
+    /// The latest revision for which another notification was sent because the problem had become
+    /// worse, or had lasted a long time.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub worse_revision: Option<u64>,
-    /// How long the current episode had lasted, if its duration caused that notification.
+    /// If the notification of `worse_revision` was sent because of the problem's duration, how long
+    /// the current episode had lasted by then.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub lasted_ms: Option<u64>,
-    /// Present once the problem keeps returning.
+    /// The problem's episodes. Present only once the problem keeps returning.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub recurrence: Option<Recurrence>,
     /// Whether the alert ended because its host or job was paused. The `reason` is then
@@ -48,7 +49,7 @@ pub struct Recurrence {
 }
 
 impl AlertProgress {
-    /// Whether the alert is open between two episodes.
+    /// Whether the problem is absent for now, while its alert stays open for the next episode.
     #[must_use]
     pub fn is_dormant(&self) -> bool {
         self.recurrence.is_some_and(|recurrence| recurrence.ended_ms.is_some())
@@ -80,9 +81,10 @@ pub struct AlertDelivery {
     pub channel: Box<str>,
     /// When the delivery ended.
     pub at_ms: u64,
-    /// The message's `repeat`; 0 for the first message and for the end.
+    /// The number of the reminder; 0 for the messages that raise and clear the alert.
     pub repeat: u64,
-    /// If the message was escalated, the `after` of the route that escalated it.
+    /// If the message was an escalation, how long the alert had to stay unacknowledged for it. This
+    /// is the route's `after` setting.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub unacknowledged_ms: Option<u64>,
     /// Whether the message cleared the alert.

@@ -88,8 +88,8 @@ impl Analysis {
         received_ms: u64,
     ) -> Result<(Self, Bytes), Rejection> {
         match Self::decode(key, body) {
-            // Analyzers send complete analyses. Only the messages of other senders are parsed
-            // twice.
+            // Complete the message and parse it again. This is rare, because analyzers send
+            // complete analyses.
             Err(Rejection::Malformed(_)) => {}
             outcome => return outcome.map(|analysis| (analysis, body.clone())),
         }
@@ -109,7 +109,7 @@ impl Analysis {
         let analysis = if minimal.cpu_percentage.is_some() {
             Self::decode(key, &body)?
         } else {
-            // The placeholder only satisfies the parser, because JSON has no NaN.
+            // JSON has no NaN, so parse with a placeholder and replace it afterwards.
             let placeholder = json!({ "cpu_percentage": 0 });
             let analysis = Self::decode(key, &joined(&placeholder, &body)?)?;
             Self { cpu_percentage: f64::NAN, ..analysis }

@@ -1,8 +1,9 @@
 //! Decodes all samples of a message on `<host>.analysis`.
 //!
-//! An analyzer computes levels only for the newest sample, and includes the thresholds that it
-//! used. The levels of the earlier samples are computed here, where those samples are parsed
-//! anyway.
+//! A message has its newest sample at the top level, and may have older ones in the field
+//! `earlier`. An analyzer computes levels only for the newest sample, and includes the thresholds
+//! that it used. The levels of the earlier samples are computed here, where those samples are
+//! parsed anyway.
 
 use std::ops::Range;
 
@@ -16,8 +17,8 @@ use super::{
     Thresholds,
 };
 
-/// The whole message on `<host>.analysis`. [`Analysis`] reads only its newest sample, without
-/// coverage and lists.
+/// The whole message on `<host>.analysis`. [`Analysis`] decodes only its newest sample, and without
+/// the fields `coverage` and `lists`.
 #[derive(Debug, Clone, PartialEq)]
 #[non_exhaustive]
 pub struct AnalysisMessage {

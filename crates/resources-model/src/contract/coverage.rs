@@ -1,5 +1,5 @@
 //! Describes the gaps in a sample: which sources the tracker cannot read, and whether the load
-//! average belongs to another host.
+//! average is that of the host around a container.
 
 use serde::{Deserialize, Serialize};
 
@@ -34,14 +34,14 @@ impl Coverage {
     }
 
     /// Reads the coverage from the body of a measure or an analysis. A malformed coverage counts as
-    /// absent, because released readers accept such a sample.
+    /// absent, because older versions ignore the field and accept such a sample.
     #[must_use]
     pub fn of_body(body: &[u8]) -> Self {
         #[derive(Deserialize)]
         struct Body {
             coverage: Coverage,
         }
-        // Most samples have no coverage, and are not parsed a second time.
+        // Search for the field's name first, to avoid parsing the many samples that lack it.
         let text = std::str::from_utf8(body).ok().filter(|text| text.contains("\"coverage\""));
         let Some(Ok(Body { coverage })) = text.map(serde_json::from_str) else {
             return Self::default();
@@ -61,8 +61,9 @@ impl Coverage {
     }
 }
 
-/// A source that a tracker cannot read. The message has only a code, and readers supply the text of
-/// the remedy, so a host cannot give an operator advice in the name of the hub.
+/// A source that a tracker cannot read. The message has only a code, and the hub supplies the text
+/// of the remedy. So a compromised host cannot show the operator advice that seems to come from the
+/// hub.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Unreadable {

@@ -13,9 +13,9 @@ use super::{MAX_INTEGER, Rejection};
 #[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "json-schema", schemars(rename = "Figure"))]
 pub struct CustomMetric {
-    /// 1–64 ASCII letters, digits, `_`, `-` and `.`.
+    /// The metric's name: 1–64 ASCII letters, digits, `_`, `-` and `.`.
     pub name: Box<str>,
-    /// Within ±2^53.
+    /// The value, within ±2^53.
     pub value: f64,
     /// The unit that is shown after the value, such as `ms`; at most 16 characters.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -23,7 +23,8 @@ pub struct CustomMetric {
 }
 
 impl CustomMetric {
-    /// The maximum number of custom metrics in one measure, and of one host on the dashboard.
+    /// The maximum number of custom metrics in one measure. The dashboard shows no more than this
+    /// for one host.
     pub const MAX_COUNT: usize = 64;
     /// The former name of [`MAX_COUNT`](Self::MAX_COUNT).
     pub const MOST: usize = Self::MAX_COUNT;

@@ -48,8 +48,8 @@ pub(super) fn same_host(body: &HostName, key: &HostName) -> Result<(), Rejection
 const MAX_REASON: usize = 200;
 
 /// Parses a JSON object in UTF-8. An array is rejected, because serde would assign its elements to
-/// the fields in order. Invalid UTF-8 is rejected even in unknown fields, because those are passed
-/// on unparsed.
+/// the fields in order. Invalid UTF-8 is rejected even in unknown fields, because the analyzer
+/// forwards unknown fields without parsing them.
 ///
 /// # Errors
 /// Names the field that cannot be read, and what is allowed.

@@ -31,7 +31,8 @@ impl DisplayName {
         let is_forbidden = |it: &char| {
             it.is_control() || is_direction_mark(*it) || matches!(it, '\u{2028}' | '\u{2029}')
         };
-        // Joiners are allowed, as several scripts need them, but they show nothing by themselves.
+        // Zero-width joiners are allowed, because several scripts need them. They are invisible, so
+        // a name that has nothing else counts as blank.
         let is_blank = |it: char| {
             it.is_whitespace() || matches!(it, '\u{200b}'..='\u{200d}' | '\u{2060}' | '\u{feff}')
         };

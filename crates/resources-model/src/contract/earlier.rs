@@ -1,9 +1,9 @@
 //! Writes and reads the field `earlier`, with which one message carries the samples before its
 //! newest one.
 //!
-//! A broker's cost depends on the number of messages, and hardly on their size. Each entry is a
-//! complete measure, so a sender only concatenates bytes that it already has, and an analyzer
-//! passes them on unparsed.
+//! Batching samples is worthwhile because a broker's cost depends on the number of messages, and
+//! hardly on their size. Each entry is a complete measure, so a sender only concatenates bytes that
+//! it already has, and an analyzer passes them on unparsed.
 
 use std::ops::Range;
 
@@ -26,8 +26,8 @@ impl Earlier {
     /// The former name of [`MAX_SAMPLES`](Self::MAX_SAMPLES).
     pub const MOST: usize = Self::MAX_SAMPLES;
 
-    /// The recommended maximum size of all samples in one message, in bytes. Within it, the levels
-    /// and thresholds of the analysis always fit.
+    /// The recommended maximum size of all samples in one message, in bytes. Up to this size, the
+    /// message stays within the body limit even after an analyzer adds levels and thresholds.
     pub const MAX_BYTES: usize = 64 * 1024;
     /// The former name of [`MAX_BYTES`](Self::MAX_BYTES).
     pub const MOST_BYTES: usize = Self::MAX_BYTES;

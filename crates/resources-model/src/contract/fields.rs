@@ -1,4 +1,6 @@
-//! Parses a sample and the extra fields that the released types lack, in one pass over the bytes.
+//! Parses a sample together with its extra fields, in one pass over the bytes. The extra fields
+//! were added to the message after the types `Measure` and `Analysis` were released, so those types
+//! lack them.
 
 use std::borrow::Cow;
 use std::fmt;

@@ -23,7 +23,7 @@ pub struct Heartbeat {
     /// The rules for checks that the web server applies too. The last matching rule wins.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub check_rules: Vec<CheckRule>,
-    /// The deliveries that ended since the previous heartbeat.
+    /// The notification deliveries that ended since the previous heartbeat.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub deliveries: Vec<AlertDelivery>,
 }
@@ -77,18 +77,18 @@ impl Heartbeat {
 pub struct CheckRule {
     /// A pattern of check names.
     pub checks: Box<str>,
-    /// The number of locations; absent for a majority of the locations that report.
+    /// How many locations must agree. If absent, a majority of the reporting locations must agree.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub places: Option<NonZeroU16>,
     /// How long a check must be down before its alert is raised; absent if earlier rules decide.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub hold_ms: Option<u64>,
-    /// Whether earlier rules decide `places`, because this one sets only the hold time or the
+    /// Whether this rule leaves `places` to earlier rules, and sets only the hold time or the
     /// certificate threshold.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub only_hold: bool,
     /// A certificate needs renewal when less than this percentage of its lifetime is left. Absent
-    /// if earlier rules decide, and with `certificate_off`.
+    /// if earlier rules decide, or if `certificate_off` is set.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub certificate_percent: Option<f64>,
     /// Whether the rule turns the certificate alert off.
@@ -121,7 +121,7 @@ impl CheckRule {
 #[non_exhaustive]
 #[cfg_attr(feature = "json-schema", schemars(rename = "FileMistake"))]
 pub struct ConfigError {
-    /// Which settings the file contains: `rules` or `thresholds`.
+    /// Which settings the file contains, such as `rules` or `thresholds`.
     pub settings: Box<str>,
     /// The file, the line and what is wrong there, without secrets.
     #[serde(default, skip_serializing_if = "Option::is_none")]

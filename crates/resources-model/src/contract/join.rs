@@ -5,7 +5,8 @@ use serde::Serialize;
 use super::Rejection;
 use super::decode::malformed;
 
-/// Spare capacity for the levels of a host with a few disks, in bytes.
+/// The bytes to reserve for the added fields. These are usually the analyzer's levels, and this is
+/// enough for a host with a few disks.
 const LEVELS_BYTES: usize = 512;
 
 /// Builds one JSON object from the fields of `first`, followed by the bytes of the object `rest`.

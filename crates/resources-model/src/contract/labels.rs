@@ -44,7 +44,7 @@ impl Labels {
         for label in labels.into_iter().map(clean).filter(|label| !label.is_empty()) {
             let (name, text) = label.split_once('=').unwrap_or((label, ""));
             let (name, value) = (name.trim(), clean(text));
-            // A quoted value is always one value.
+            // Look for a second label only in a value without quotes.
             if value == text.trim()
                 && let Some(second) = second_label(value)
             {

@@ -86,8 +86,8 @@ impl Thresholds {
     /// The default for the CPU: MEDIUM from 25 %, HIGH from 75 %.
     pub const CPU: Self = Self { medium: 25.0, high: 75.0 };
 
-    /// The default for memory, swap and disks: MEDIUM from 80 %, HIGH from 90 %. A healthy host
-    /// uses more of these than of its CPU.
+    /// The default for memory, swap and disks: MEDIUM from 80 %, HIGH from 90 %. These are higher
+    /// than the CPU's, because high usage of these resources is normal.
     pub const CAPACITY: Self = Self { medium: 80.0, high: 90.0 };
 
     /// Checks the order of the two percentages.

@@ -26,8 +26,8 @@ use super::{CustomMetric, Rejection};
 #[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub struct List {
-    /// The first part of the list's metric names, such as `container`: 1–64 ASCII letters, digits,
-    /// `_`, `-` and `.`.
+    /// The kind of the items, such as `container`. It is the first part of their metric names, and
+    /// has 1–64 ASCII letters, digits, `_`, `-` and `.`.
     pub kind: Box<str>,
     /// The heading, such as `Containers`; at most 64 characters. Without one the kind is shown.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -38,8 +38,8 @@ pub struct List {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(feature = "typescript", ts(as = "Option<_>", optional))]
     pub columns: Vec<Column>,
-    /// At most 256 items, or 1,000 checks. An item is gone if a list without `error` and `omitted`
-    /// lacks it.
+    /// The items: at most 256, or 1,000 in the list of checks. An item that is not listed counts as
+    /// gone, unless the list has `error` or `omitted`.
     #[serde(default)]
     pub items: Vec<Item>,
     /// The host's explanation of why the list cannot be read. The items are then unknown.
@@ -56,7 +56,7 @@ pub struct List {
     /// What a person can do to see more, such as starting the inspector; at most 512 characters.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub hint: Option<Box<str>>,
-    /// The name of the fact by which the items are grouped, such as `project`.
+    /// The key in the items' `facts` by which they are grouped, such as `project`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub group_by: Option<Box<str>>,
     /// What alerts call an item, such as `Drive`; at most 64 characters. The default is the kind.
@@ -70,10 +70,10 @@ pub struct List {
 #[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub struct Column {
-    /// The last part of the metric's name. The rules for a list's kind apply, and `state` is
-    /// reserved.
+    /// The last part of the metric's name: 1–64 ASCII letters, digits, `_`, `-` and `.`. The name
+    /// `state` is reserved.
     pub name: Box<str>,
-    /// Such as `%`, `B`, `B/s`, `s` or `rpm`; at most 16 characters.
+    /// The unit, such as `%`, `B`, `B/s`, `s` or `rpm`; at most 16 characters.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub unit: Option<Box<str>>,
     /// `cpu` or `memory`, if the column is each item's share of that resource of the host. The
@@ -83,7 +83,7 @@ pub struct Column {
 }
 
 impl List {
-    /// The maximum number of lists in one measure, and of one host.
+    /// The maximum number of lists in one measure. One host may not have more kinds of list either.
     pub const MAX_LISTS: usize = 48;
     /// The former name of [`MAX_LISTS`](Self::MAX_LISTS).
     pub const MOST: usize = Self::MAX_LISTS;
@@ -200,7 +200,7 @@ impl List {
     /// looks healthy.
     #[must_use]
     pub fn all_of_body(body: &[u8]) -> Vec<Self> {
-        // Most samples have no lists, and are not parsed a second time.
+        // Search for the field's name first, to avoid parsing the many samples that lack it.
         let text = std::str::from_utf8(body).ok().filter(|text| text.contains("\"lists\""));
         Self::all_of_field(match text.map(serde_json::from_str) {
             Some(Ok(WithFields(IgnoredAny, fields))) => fields.lists,

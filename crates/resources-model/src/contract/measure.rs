@@ -7,20 +7,21 @@ use super::range::{integer, not_negative, percentage};
 use super::{Coverage, HostName, Labels, List, Measure, NoLevels, ReceivedMeasure, Rejection};
 
 /// A message on `<host>.measure` with one sample; [`Earlier`](super::Earlier) joins several.
-/// [`Measure`] reads the same bytes without coverage and lists.
+/// [`Measure`] decodes the same JSON, but without the fields `coverage` and `lists`.
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[non_exhaustive]
 pub struct MeasureMessage {
     /// The sample.
     #[serde(flatten)]
     pub measure: Measure,
-    /// The time between samples in milliseconds, when `interval_ms` promises messages less often.
+    /// The time between samples, in milliseconds. It is set if the tracker sends several samples in
+    /// one message, because `interval_ms` is then the time between messages.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub sample_interval_ms: Option<u64>,
-    /// The gaps in the sample.
+    /// The sources that the tracker could not read.
     #[serde(skip_serializing_if = "Coverage::is_complete")]
     pub coverage: Coverage,
-    /// The lists that are due with this sample.
+    /// The lists of containers, services, drives and the like that are sent with this sample.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub lists: Vec<List>,
 }

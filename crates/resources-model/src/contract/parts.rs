@@ -9,7 +9,8 @@ use super::Rejection;
 use super::decode::{is_false, or_false};
 use super::range::{at_most, celsius, integer, not_negative, percentage, text, time_of_host};
 
-/// How the CPU spent its time, all cores together, each 0–100. It was idle for the rest.
+/// How the CPU spent its time, all cores together, each 0–100. For the remaining time, the CPU was
+/// idle.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
 #[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
@@ -60,7 +61,7 @@ fn share(used: u64, total: u64) -> f64 {
 pub struct Usage {
     /// The total size, in bytes.
     pub total_bytes: u64,
-    /// What is in use, in bytes; at most the total.
+    /// The used size, in bytes; at most the total.
     pub used_bytes: u64,
 }
 
@@ -101,13 +102,13 @@ impl Memory {
         self.usage().percentage()
     }
 
-    /// Cached as a percentage of the total, 0–100.
+    /// The file cache as a percentage of the total, 0–100.
     #[must_use]
     pub fn cached_percentage(&self) -> Option<f64> {
         self.cached_bytes.map(|bytes| share(bytes, self.total_bytes))
     }
 
-    /// Free as a percentage of the total, 0–100.
+    /// The unused memory as a percentage of the total, 0–100.
     #[must_use]
     pub fn free_percentage(&self) -> Option<f64> {
         self.free_bytes.map(|bytes| share(bytes, self.total_bytes))
@@ -132,7 +133,7 @@ impl Memory {
 pub struct Inodes {
     /// The total number of inodes.
     pub total: u64,
-    /// In use; at most the total.
+    /// The number of inodes in use; at most the total.
     pub used: u64,
 }
 
@@ -154,13 +155,13 @@ impl Inodes {
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(optional_fields))]
 #[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
 pub struct Disk {
-    /// Where it is mounted.
+    /// Where the file system is mounted.
     pub mount_point: Box<str>,
-    /// Size, in bytes.
+    /// The total size, in bytes.
     pub total_bytes: u64,
-    /// In use, in bytes; at most the total.
+    /// The used space, in bytes; at most the total.
     pub used_bytes: u64,
-    /// Its inodes; absent when their number has no limit.
+    /// The file system's inodes; absent when their number has no limit.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub inodes: Option<Inodes>,
 }
@@ -198,9 +199,9 @@ pub struct BlockDevice {
     pub reads_per_second: f64,
     /// Writes since the last sample, per second.
     pub writes_per_second: f64,
-    /// Read since the last sample, in bytes a second.
+    /// Bytes read per second, since the last sample.
     pub read_bytes_per_second: f64,
-    /// Written since the last sample, in bytes a second.
+    /// Bytes written per second, since the last sample.
     pub written_bytes_per_second: f64,
     /// The share of time in which the device was reading or writing, 0–100.
     pub busy_percentage: f64,
@@ -236,12 +237,13 @@ impl BlockDevice {
 pub struct Network {
     /// Name of the interface.
     pub interface: Box<str>,
-    /// Received since the last sample, in bytes a second.
+    /// Bytes received per second, since the last sample.
     pub received_bytes_per_second: f64,
-    /// Transmitted since the last sample, in bytes a second.
+    /// Bytes transmitted per second, since the last sample.
     pub transmitted_bytes_per_second: f64,
-    /// Whether other interfaces of the host count the same traffic, as those below a bridge, bond,
-    /// VLAN or tunnel do. Totals exclude this interface.
+    /// Whether this interface's traffic is also counted by another interface of the host. That is
+    /// the case for a bridge, bond, VLAN or tunnel, whose traffic also passes a physical interface.
+    /// Totals exclude this interface.
     #[serde(default, deserialize_with = "or_false", skip_serializing_if = "is_false")]
     #[cfg_attr(feature = "typescript", ts(as = "Option<_>", optional))]
     pub duplicate: bool,
@@ -267,7 +269,7 @@ impl Network {
 pub struct Temperature {
     /// The sensor's label.
     pub label: Box<str>,
-    /// Its reading, in degrees Celsius.
+    /// The temperature, in degrees Celsius.
     pub celsius: f64,
 }
 
@@ -306,22 +308,23 @@ impl Process {
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(optional_fields))]
 #[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
 pub struct FailedService {
-    /// Its name, such as `nginx.service`; at most 256 bytes.
+    /// The unit's name, such as `nginx.service`; at most 256 bytes.
     pub name: Box<str>,
-    /// When it failed, by the host's clock.
+    /// When the unit failed, by the host's clock.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub since_ms: Option<u64>,
 }
 
 impl FailedService {
-    /// The maximum number of failed services that a tracker lists, and that raise alerts for one
-    /// host.
+    /// The maximum number of failed services that a tracker lists. No more than this raise alerts
+    /// for one host.
     pub const MAX_COUNT: usize = 32;
     /// The former name of [`MAX_COUNT`](Self::MAX_COUNT).
     pub const MOST: usize = Self::MAX_COUNT;
 
-    /// The sort key of a tracker's list. Instances of a template unit come last, because they fail
-    /// by the dozen and must not crowd out other services.
+    /// The key by which a tracker sorts failed services before it truncates the list. Instances of
+    /// a template unit come last, because they fail by the dozen and must not crowd out other
+    /// services.
     #[must_use]
     pub fn order(name: &str) -> (bool, &str) {
         (name.contains('@'), name)

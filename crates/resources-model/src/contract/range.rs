@@ -98,8 +98,9 @@ pub(super) fn time(value: u64, field: impl Display) -> Result<(), Rejection> {
 }
 
 /// Validates a time from a host's clock. A board without a real-time clock boots in 1970, so after
-/// twelve days its times in milliseconds look like seconds. Such a time is accepted if it matches
-/// the host's uptime at that moment, which lies within `uptime_seconds`.
+/// twelve days its times in milliseconds look like seconds. Such a time is accepted if it equals
+/// the time since boot, give or take an hour. `uptime_seconds` is the range in which the host's
+/// uptime was at that moment.
 pub(super) fn time_of_host(
     value: u64,
     uptime_seconds: Option<RangeInclusive<u64>>,

@@ -32,7 +32,8 @@ impl<'a> ReceivedMeasure<'a> {
         let host = host_of(key, Kind::Measure, body)?;
         let (mut measure, mut body) = match try_object::<Measure>(body) {
             Some(measure) => (measure, Cow::Borrowed(body)),
-            // Trackers send complete measures. Only the messages of other senders are parsed twice.
+            // Complete the message and parse it again. This is rare, because trackers send complete
+            // measures.
             None => {
                 let completed = completed(body, &host, received_ms)?;
                 // Prefer the error about the original body, whose line and column the sender can
@@ -64,8 +65,8 @@ impl<'a> ReceivedMeasure<'a> {
         self.measure
     }
 
-    /// Whether the body may have earlier samples. Readers then need the thresholds to compute their
-    /// levels.
+    /// Whether the body may have older samples, in the field `earlier`. The analysis must then
+    /// include the thresholds, because readers compute the levels of those samples themselves.
     #[must_use]
     pub fn has_earlier(&self) -> bool {
         std::str::from_utf8(&self.body).is_ok_and(|text| text.contains("\"earlier\""))

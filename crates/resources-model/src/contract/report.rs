@@ -1,4 +1,5 @@
-//! Defines the report in which the observer publishes the rules of hosts, for the dashboard.
+//! Defines the *report*, the message in which the observer tells the dashboard which alert rules
+//! apply to which hosts.
 
 use serde::{Deserialize, Serialize};
 
@@ -56,13 +57,14 @@ pub struct RuleThreshold {
 }
 
 impl RuleText {
-    /// The name of a line whose text is the `<kind>:<item>` of a dismissed item.
+    /// The `name` of an entry that is not a rule, but marks a container, drive or other item as
+    /// missing on purpose. Its `text` is `<kind>:<item>`.
     pub const DISMISSED: &str = "dismissed";
 
-    /// The name of a line whose text is the host's display name.
+    /// The `name` of an entry that is not a rule, but has the host's display name as its `text`.
     pub const DISPLAY_NAME: &str = "display_name";
 
-    /// A line without a threshold.
+    /// A description without a threshold.
     pub fn new(name: impl Into<Box<str>>, text: impl Into<Box<str>>) -> Self {
         Self { name: name.into(), text: text.into(), limit: None }
     }

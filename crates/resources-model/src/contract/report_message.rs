@@ -17,8 +17,8 @@ pub struct ReportMessage {
     /// The rules of some hosts. A report that carries a heartbeat has no hosts.
     #[serde(flatten)]
     pub report: Report,
-    /// The settings of the report's hosts. An older observer leaves this out, and states them only
-    /// in the lines of [`Report::rules`].
+    /// The settings of the report's hosts. An older observer leaves this out, and sends these
+    /// settings only as entries of [`Report::rules`].
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub host_settings: Option<HostSettings>,
     /// The heartbeat, in the reports that the observer publishes regularly.
@@ -32,7 +32,7 @@ pub struct ReportMessage {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub alert_update: Option<Box<AlertMessage>>,
     /// A removal that the observer has applied. From now on, the open alerts of a renamed host
-    /// belong to its successor. A report with this field has nothing else.
+    /// belong to its new name. A report with this field has nothing else.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub removal: Option<Removal>,
 }
@@ -47,7 +47,7 @@ pub struct HostSettings {
     /// The name under which people see the host.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub display_name: Option<DisplayName>,
-    /// The `<kind>:<item>` of each item that is missing on purpose.
+    /// The `<kind>:<item>` of each container, drive or other item that is missing on purpose.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub dismissed: Vec<Box<str>>,
 }
@@ -107,7 +107,8 @@ impl ReportMessage {
     }
 }
 
-/// Decodes an alert update. It is validated like any alert, and can never clear one.
+/// Decodes an alert update. It is validated like any alert. Its state is forced to `raised`, so
+/// that an update can never clear an alert.
 fn decode_update(update: &serde_json::Value) -> Result<AlertMessage, Rejection> {
     let key = format!("{}.alert", update["host"].as_str().unwrap_or_default());
     let mut update = AlertMessage::decode(&key, update.to_string().as_bytes())?;

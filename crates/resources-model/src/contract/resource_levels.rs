@@ -14,8 +14,8 @@ pub struct Levels {
     pub level: Level,
     /// Each resource with its level: `cpu`, `memory`, `swap`, `disk:<mount point>`.
     pub resources: Vec<ResourceLevel>,
-    /// The thresholds that produced these levels. Only sent for a measure with `system` or
-    /// `earlier`.
+    /// The thresholds that produced these levels. They are sent only if the measure has the field
+    /// `system` or `earlier`.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub thresholds: Vec<ResourceThresholds>,
 }
@@ -32,10 +32,10 @@ impl Levels {
 pub struct ResourceLevel {
     /// `cpu`, `memory`, `swap` or `disk:<mount point>`.
     pub name: Box<str>,
-    /// Its usage, 0–100.
+    /// The resource's usage in percent, 0–100.
     #[cfg_attr(feature = "json-schema", schemars(range(min = 0, max = 100)))]
     pub percentage: f64,
-    /// Its level according to this host's thresholds.
+    /// The resource's level according to this host's thresholds.
     pub level: Level,
 }
 
@@ -47,7 +47,7 @@ impl ResourceLevel {
     }
 }
 
-/// From which percentages one resource counts as MEDIUM and as HIGH.
+/// The percentages from which one resource counts as MEDIUM and as HIGH.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
 #[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]

@@ -38,7 +38,7 @@ macro_rules! sample {
             pub sequence: Option<u64>,
             /// When the host was read, by its own clock: milliseconds since the Unix epoch, UTC.
             pub timestamp_ms: u64,
-            /// The longest time between two messages that the tracker promises, in milliseconds. It
+            /// The tracker promises to send its next message within this time, in milliseconds. It
             /// is also the time between samples, unless `sample_interval_ms` is shorter.
             #[serde(skip_serializing_if = "Option::is_none")]
             pub interval_ms: Option<u64>,
@@ -102,7 +102,8 @@ macro_rules! sample {
             #[serde(default, skip_serializing_if = "Vec::is_empty")]
             #[cfg_attr(feature = "typescript", ts(as = "Option<_>", optional))]
             pub figures: Vec<CustomMetric>,
-            /// Facts that rarely change. They are sent after each connect and once a minute.
+            /// Information about the host that rarely changes. It is sent after each new connection
+            /// to the broker, and once a minute.
             #[serde(skip_serializing_if = "Option::is_none")]
             pub system: Option<System>,
             /// All labels of the host. They are sent in each sample that has `system`. If such a
@@ -113,8 +114,9 @@ macro_rules! sample {
         }
 
         impl $name {
-            /// Whether the sample has custom metrics and no usage. A script sends such a sample in
-            /// addition to the tracker's samples, and it replaces none of them.
+            /// Whether the sample has custom metrics, but no CPU, memory or disk usage. A script
+            /// sends such a sample in addition to the tracker's samples, so readers must not let it
+            /// replace them.
             #[must_use]
             pub const fn has_only_custom_metrics(&self) -> bool {
                 !self.figures.is_empty()
@@ -204,11 +206,13 @@ macro_rules! sample {
 sample! {
     /// A sample as a tracker publishes it to `<host>.measure`.
     ///
-    /// A received body needs only `cpu_percentage`. Even that may be missing if the body has
-    /// `figures`, or has a host, a time and other usage. Absent fields are `None` or empty here,
-    /// except that the host is taken from the routing key and the time from the moment of receipt.
+    /// A received body needs only `cpu_percentage`. Even that may be missing in two cases: if the
+    /// body has custom metrics (`figures`), or if it has a host, a time, and memory or disk usage.
+    /// A missing host is taken from the routing key, and a missing time from the moment of receipt.
+    /// Other absent fields are `None` or empty.
     pub struct Measure {
-        /// A measure has no levels.
+        /// A measure has no levels. This field makes deserializing fail if the body has any of the
+        /// fields that only an analyzer may add.
         #[serde(rename = "cpu_result", alias = "level", alias = "resources", alias = "thresholds")]
         #[serde(default, skip_serializing)]
         #[cfg_attr(feature = "typescript", ts(skip))]
@@ -230,8 +234,8 @@ sample! {
         #[serde(default)]
         #[cfg_attr(feature = "typescript", ts(as = "Option<_>", optional))]
         pub resources: Vec<ResourceLevel>,
-        /// The thresholds that produced these levels. Only sent together with `system` or
-        /// `earlier`.
+        /// The thresholds that produced these levels. They are sent only if the message has the
+        /// field `system` or `earlier`.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         #[cfg_attr(feature = "typescript", ts(as = "Option<_>", optional))]
         pub thresholds: Vec<ResourceThresholds>,

@@ -1,4 +1,5 @@
-//! Defines the released fields of a silence, a period without notifications.
+//! Defines [`Silence`], a period without notifications. The type is part of a released API and
+//! cannot gain fields, so newer fields are in `SilenceMessage`.
 
 use serde::{Deserialize, Serialize};
 

@@ -10,7 +10,9 @@ use super::range::{check, time, written};
 use super::{HostName, Rejection, Silence, parse_object};
 use crate::calendar::{self, DAY_MS, Days, TimeZone, Weekday};
 
-/// The whole message on `<host>.silence`. [`Silence`] reads the same bytes as the first occurrence.
+/// The whole message on `<host>.silence`. A silence may repeat: it is then a *series*, and each of
+/// its periods is an *occurrence*. A reader that decodes the message as a [`Silence`] sees only the
+/// first occurrence.
 ///
 /// Messages with the same `id` are [merged](Self::merge), so an end takes effect in whatever order
 /// they arrive.
@@ -49,8 +51,8 @@ pub struct Repeat {
     pub day_of_month: Option<u8>,
     /// The time zone of the days and of the time of day, such as `Europe/Berlin` or `UTC`.
     pub zone: Box<str>,
-    /// The local time at which occurrences begin, in milliseconds after midnight; by default that
-    /// of `from_ms`.
+    /// The local time at which occurrences begin, in milliseconds after midnight; by default the
+    /// time of day of `from_ms`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub time_of_day_ms: Option<u64>,
     /// When the series ends, even in the middle of an occurrence; absent when it has no end.
@@ -172,7 +174,8 @@ impl SilenceMessage {
         };
         let asked_ms = calendar::time_of_day_ms(&zone, from_ms);
         let time_ms = repeat.time_of_day_ms.unwrap_or(asked_ms);
-        // On a daylight saving change, `from_ms` may be the second occurrence of this local time.
+        // When daylight saving time ends, a local time comes twice, and `calendar::times` yields
+        // only the first. `from_ms` may be the second, so accept a match on the same day.
         let is_asked = |at_ms| time_ms == asked_ms && calendar::is_same_day(&zone, at_ms, from_ms);
         let mut times =
             calendar::times(other, repeat.on(), time_ms, from_ms.saturating_sub(DAY_MS));

@@ -6,7 +6,8 @@ use std::str::FromStr;
 /// The name of the message header that carries the trace context.
 pub const TRACE_HEADER: &str = "traceparent";
 
-/// A W3C trace context, version 00: the trace a message belongs to and the step that sent it.
+/// A W3C trace context, version 00: the trace a message belongs to and the step that sent it. A
+/// *step* is what OpenTelemetry calls a span.
 ///
 /// Text form as in <https://www.w3.org/TR/trace-context/>: `00-<trace id>-<span id>-<flags>`.
 #[derive(Debug, Clone, Copy)]

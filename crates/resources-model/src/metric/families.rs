@@ -1,12 +1,14 @@
 //! Lists the built-in metrics, and how each is read from the fields of a sample. **A new field
-//! needs one entry in [`Family::ALL`].** Lists need no entry, because they describe themselves.
+//! needs one entry in [`Family::ALL`].** The metrics of containers, services and other listed items
+//! need no entry, because each list describes its own columns.
 
 use std::sync::LazyLock;
 
 use super::sample::Sample;
 use crate::contract::{BlockDevice, Disk, Inodes, Memory, Network, Process, Usage};
 
-/// One metric of a host, or the same metric of each of its disks, interfaces or sensors.
+/// A family of metrics: either one metric of a host, or the same metric of each of its disks,
+/// interfaces or sensors. Their names have up to three parts, as in `network:eth0:received`.
 #[derive(Debug)]
 #[non_exhaustive]
 pub struct Family {
@@ -58,7 +60,7 @@ impl Family {
     /// The families to which an analyzer gives a level: `cpu`, `memory`, `swap` and `disk`.
     pub const WITH_LEVEL: &[Self] = Self::ALL.split_at(4).0;
 
-    /// Every family. The families of which a host may have hundreds of metrics come last.
+    /// Every family. Families that can have hundreds of metrics on one host come last.
     pub const ALL: &[Self] = &[
         Self::one("cpu", "%", "CPU usage of all cores", |sample| {
             usage(sample, "cpu", Some(sample.cpu_percentage))
@@ -366,8 +368,8 @@ impl Family {
     }
 }
 
-/// The percentage from which an analyzer derived the level of `resource`, or else the `measured`
-/// one.
+/// The usage of `resource`. In an analysis this is the percentage from which the analyzer derived
+/// the level. Otherwise it is the `measured` percentage.
 fn usage(sample: &Sample<'_>, resource: &str, measured: Option<f64>) -> Option<f64> {
     let listed = sample.resources.iter().find(|one| &*one.name == resource);
     listed.map(|one| one.percentage).or(measured)

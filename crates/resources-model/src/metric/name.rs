@@ -7,7 +7,8 @@ use super::families::Family;
 use crate::contract::{AlertKind, AlertResource, CustomMetric, List};
 use crate::glob::{Glob, GlobError};
 
-/// The only metric whose alerts have a different `resource`, because they were released before it.
+/// The only metric whose name differs from the `resource` of its alerts, and that resource. The
+/// alerts had already been released when the metric got its name.
 const IOWAIT: (&str, &str) = ("cpu_iowait", "iowait");
 
 /// The name of a metric, such as `cpu`, `disk:/var` or `container:db:memory`. It is stored in
@@ -110,7 +111,8 @@ impl MetricPattern {
     /// Names the part that is not a valid pattern.
     pub fn new(text: &str) -> Result<Self, GlobError> {
         let (kind, rest) = text.split_once(':').map_or((text, None), |(a, b)| (a, Some(b)));
-        // The last colon may be inside the braces of an item.
+        // The last colon may be inside braces, as in `{a:b,c}`. The halves are then invalid, which
+        // is no error: the pattern only has no column.
         let split = |(item, column)| Glob::new(item).ok().zip(Glob::new(column).ok());
         Ok(Self {
             text: text.into(),
@@ -120,8 +122,8 @@ impl MetricPattern {
         })
     }
 
-    /// Whether the pattern matches `name`. A name with brackets or braces is also matched by its
-    /// own text.
+    /// Whether the pattern matches `name`. A name also matches a pattern that equals it literally,
+    /// so that brackets and braces in names need no escaping.
     #[must_use]
     pub fn matches(&self, name: MetricName<'_>) -> bool {
         let matches_rest = || match (name.item, name.column) {
@@ -158,7 +160,8 @@ impl AlertResource {
         use AlertKind::{Failed, Flapping, Level, Unusual};
         let name = MetricName::of_resource(resource);
         let is_metric = name.can_exist() && name.has_resource(resource);
-        // The name of an item may have colons.
+        // An item's name may contain colons, so `resource` can be a metric and an item at the same
+        // time.
         let is_item = resource
             .split_once(':')
             .is_some_and(|(kind, item)| List::validate_kind(kind).is_ok() && !item.is_empty());

@@ -8,11 +8,11 @@ use crate::contract::{
 /// The numbers of a [`Measure`] or an [`Analysis`], and the lists that came with it.
 #[derive(Debug, Clone, Copy)]
 pub struct Sample<'a> {
-    /// Empty for a measure.
+    /// The resources with their levels; empty for a measure, which has no levels.
     pub(super) resources: &'a [ResourceLevel],
     pub(super) cpu_percentage: f64,
     pub(super) cores_percentage: &'a [f64],
-    /// 0 when unknown.
+    /// The number of cores; 0 when unknown.
     pub(super) cores: u16,
     pub(super) modes: Option<&'a CpuModes>,
     pub(super) load: Option<&'a [f64; 3]>,
@@ -36,8 +36,9 @@ impl<'a> Sample<'a> {
         Self { lists, ..self }
     }
 
-    /// Sets the number of cores by which the load is divided. Use 0 if the load does not belong to
-    /// the host's cores. By default the number comes from the sample.
+    /// Sets the number of cores by which the load is divided. Use 0 if the load is unrelated to the
+    /// host's cores, as in a container that sees the load of the outer host. By default the number
+    /// comes from the sample.
     #[must_use]
     pub const fn with_cores(self, cores: u16) -> Self {
         Self { cores, ..self }

@@ -42,6 +42,7 @@ impl<'a> Sample<'a> {
         for family in Family::ALL {
             self.each_of(family, &mut each);
         }
+        // A third-party analyzer may give levels to resources that belong to none of our families.
         for resource in self.resources {
             let (kind, item) = resource
                 .name

@@ -46,8 +46,8 @@ pub fn without_direction_marks(text: &str) -> Cow<'_, str> {
     }
 }
 
-/// Replaces each text direction mark with an escape such as `\u202e`. JSON keeps its meaning, and
-/// the reader of a log sees what was sent.
+/// Replaces each text direction mark with an escape such as `\u202e`. The escape is valid in JSON,
+/// so JSON text keeps its meaning. A person who reads a log sees which mark was sent.
 #[must_use]
 pub fn escape_direction_marks(text: &str) -> Cow<'_, str> {
     if !text.contains(is_direction_mark) {

@@ -16,7 +16,7 @@ pub fn parse_duration(text: &str) -> Result<Duration, String> {
         return Duration::try_from_secs_f64(seconds).map_err(|_| format!("{text:?} is too long"));
     }
     let normalized = from_iso(text.trim()).unwrap_or_else(|| text.replace(", ", " "));
-    // `M` is a month in some programs and a minute in others.
+    // Reject `M`, which is a month in some programs and a minute in others.
     if normalized.split(|c: char| !c.is_alphabetic()).any(|unit| unit == "M") {
         return Err(format!("{text:?} has the unknown unit M; a minute is 1m, a month 30d"));
     }
@@ -46,7 +46,7 @@ pub fn parse_size(text: &str) -> Result<u64, String> {
             None if unit.len() == 1 => factor(&format!("{unit}i")),
             None => factor(&unit),
         };
-        // Larger numbers are not exact.
+        // Reject sizes from 2^53 on, which a float cannot represent exactly.
         Some((number * factor?).round()).filter(|bytes| *bytes < 2_f64.powi(53))
     });
     let bytes =
@@ -116,7 +116,7 @@ fn with_unit(text: &str) -> Option<(f64, &str)> {
 /// If `text` is no such word.
 pub fn parse_switch(text: &str) -> Result<bool, String> {
     match (text.to_ascii_lowercase().as_str(), Word::of(text)) {
-        // A switch's default could be either value.
+        // Reject `default`, because a switch's default could be either value.
         ("default", _) => None,
         ("y" | "t", _) | (_, Some(Word::On)) => Some(true),
         ("n" | "f", _) | (_, Some(Word::Off)) => Some(false),

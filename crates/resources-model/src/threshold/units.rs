@@ -47,8 +47,8 @@ impl Scale {
         }
     }
 
-    /// The scale of a threshold's unit, which may also be a short spelling that other keys of the
-    /// rules file accept.
+    /// The scale of a threshold's unit. This also accepts short spellings such as `m` for minutes,
+    /// as other keys of the rules file do.
     fn of_threshold(unit: &str) -> Option<Self> {
         let unit = match unit {
             "m" => "min",

@@ -17,8 +17,8 @@ pub type Trial = BoxFuture<'static, Result<String, String>>;
 pub struct Hint {
     /// The text to show, such as `https://example.com/…`.
     pub text: String,
-    /// Whether the text has a mark, such as `…`, in place of a part of the secret. A check's hint
-    /// without one is the whole value.
+    /// Whether a part of the secret is replaced by a mark such as `…`. In the checks file, a hint
+    /// that is not masked is the complete value.
     pub is_masked: bool,
 }
 
@@ -52,8 +52,8 @@ pub trait Editable: Format + Sync {
     ///
     /// # Errors
     /// If the dashboard's table has a forbidden setting: one that runs a program, names a file, or
-    /// changes where one of the operator's secrets is sent. Secrets from environment variables and
-    /// files have already been rejected.
+    /// changes where one of the operator's secrets is sent. The caller has already rejected secrets
+    /// that refer to an environment variable or a file.
     fn join(&self, operator: Table, dashboard: Table) -> Result<Table, EditError>;
 
     /// Removes the entries of the dashboard's table that conflict with the operator's table. An

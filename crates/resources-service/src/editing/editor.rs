@@ -1,5 +1,6 @@
-//! Runs the task that keeps the joined settings of both files active, and handles the dashboard's
-//! requests.
+//! Runs the task that keeps one part of the settings up to date, and handles the dashboard's
+//! requests to change it. The active settings are joined from two files: the operator's file, which
+//! is written by hand, and the dashboard's file, which this task writes.
 
 use std::convert::Infallible;
 use std::fs::File;
@@ -24,7 +25,7 @@ use super::{draft, secrets, tree};
 use crate::reload::Source;
 use crate::{Failure, FileChanges, ListedError};
 
-/// The maximum number of concurrent trials. Further requests fail.
+/// The maximum number of concurrent trials, such as test notifications. Further requests fail.
 const TRIALS_AT_A_TIME: usize = 4;
 
 /// This file is locked during a change, because several analyzers may share a directory.
@@ -94,7 +95,7 @@ struct Editor<F> {
     file: PathBuf,
     operator_path: Option<String>,
     operator: OperatorFile,
-    /// The active version of the dashboard's table. It differs from the file while that has an
+    /// The active version of the dashboard's table. It differs from the file while the file has an
     /// error.
     active: Value,
     changes: FileChanges,
@@ -156,7 +157,8 @@ impl<F: Editable> Editor<F> {
         }
     }
 
-    /// Activates the best substitute for a dashboard file that has this `error`, and reports both.
+    /// Activates the best substitute for a dashboard file that has this `error`. Reports the error,
+    /// and which settings are active instead.
     fn load_fallback(&mut self, error: &str) -> Option<F::Settings> {
         let found = self.find_fallback();
         let fallback = found.as_ref().map(|(fallback, ..)| *fallback);
@@ -322,7 +324,8 @@ impl<F: Editable> Editor<F> {
         let former = log.clone();
         let change =
             log.add(by, undoes, part_of, edits.into_iter().map(|edit| edit.path).collect(), &after);
-        // Write the log first, so that it lacks no change after a crash.
+        // Write the log of changes first, so that a crash cannot leave a change in the file that is
+        // missing from the log.
         log.write(&self.dir).map_err(|error| self.unwritable(&error))?;
         if let Err(error) = write_shared(&self.file, text.as_bytes()) {
             former.write(&self.dir).ok();
@@ -337,8 +340,8 @@ impl<F: Editable> Editor<F> {
     }
 
     /// The settings with the dashboard's table `after`. Conflicts with the operator's file that
-    /// already existed in `before` are tolerated. Otherwise two conflicts could only be fixed in
-    /// one change.
+    /// already existed in `before` are tolerated. Otherwise a user with two conflicts could not fix
+    /// them one at a time.
     fn join_edited(&self, before: &Value, after: &Value) -> Result<F::Settings, EditError> {
         self.join(after).or_else(|error| {
             let former = self.operator.conflicts::<F>(before);
@@ -349,8 +352,8 @@ impl<F: Editable> Editor<F> {
         })
     }
 
-    /// Reads the log, and records any manual edits that led to the stored table `dashboard`. The
-    /// caller must hold the lock.
+    /// Reads the log of changes. If `dashboard`, the table in the file, was edited by hand since
+    /// the last change, adds those edits to the log. The caller must hold the lock.
     fn log(&self, dashboard: &Value) -> Result<Log, EditError> {
         let mut log = Log::read(&self.dir).map_err(failed)?;
         if log.catch_up(dashboard) {

@@ -1,7 +1,7 @@
-//! Carries requests and responses through a shared directory. Neither side knows the other, and
-//! neither polls.
+//! Carries requests from a client (the web server) to a service, and the responses, through a
+//! shared directory. Neither side needs the other's address, and neither polls.
 //!
-//! A request is the file `.send_request-ID`. Whoever removes that file owns the request: either a service,
+//! A request is the file `.ask-ID`. Whoever removes that file owns the request: either a service,
 //! which then handles it, or the client, which gives up. The response is the file `.answer-ID`. A
 //! service holds a shared lock on `.desk` while it accepts requests, and publishes its state in
 //! `.state`.
@@ -270,7 +270,7 @@ fn write_json(path: &Path, value: &impl Serialize) -> io::Result<()> {
 }
 
 fn read_json<T: DeserializeOwned>(path: &Path) -> io::Result<Option<T>> {
-    // The parser's own error could quote a secret.
+    // Replace the parser's error, which could quote a secret.
     let unreadable = |_| {
         io::Error::other(format!(
             "{} has an unknown format; run the same version of all services",

@@ -34,8 +34,8 @@ pub(super) fn create(path: &Path) -> io::Result<File> {
     atomic_file::create(path, MODE)
 }
 
-/// Creates the directory of a part, accessible only to this user, unless an installer has created
-/// it.
+/// Creates the directory for one part of the settings, accessible only to this user. An existing
+/// directory, such as one from an installer, keeps its permissions.
 pub(super) fn create_dir(path: &Path) -> io::Result<()> {
     let mut builder = std::fs::DirBuilder::new();
     #[cfg(unix)]

@@ -16,7 +16,8 @@ use super::tree::{self, Depth};
 use crate::Failure;
 use crate::reload::{Format, Source};
 
-/// The operator's file, whose text is valid by itself.
+/// The operator's file: the settings file that is written by hand. Its text is valid even without
+/// the dashboard's table.
 #[derive(Clone)]
 pub(super) struct OperatorFile {
     pub(super) path: String,
@@ -26,7 +27,8 @@ pub(super) struct OperatorFile {
 }
 
 impl OperatorFile {
-    /// Without a `source` the text is empty. It is still parsed, because flags may be invalid.
+    /// Reads and validates the file. Without a `source` the text is empty. It is still parsed,
+    /// because parsing also validates the service's flags.
     pub(super) fn read<F: Editable>(format: &F, source: Option<&Source>) -> Result<Self, Failure> {
         let Some(source) = source else { return Self::checked(format, F::FILE, "") };
         Self::checked(format, &source.path.display().to_string(), &source.text::<F>()?)
@@ -37,8 +39,8 @@ impl OperatorFile {
         Ok(Self { path: path.to_owned(), text: text.to_owned(), is_whole: true })
     }
 
-    /// The file as its format takes it. Unlike a JSON value, this table keeps dates apart from
-    /// strings.
+    /// The file as a TOML table, which is what the methods of `Editable` take. Unlike a JSON value,
+    /// this table keeps dates apart from strings.
     fn toml(&self) -> toml::Table {
         self.text.parse().unwrap_or_default()
     }
@@ -108,7 +110,8 @@ pub(super) fn without<F: Editable>(
     if removed == tree::empty() {
         return Ok(rest);
     }
-    // Remove the dependent entries in the same way as if the operator had taken these names.
+    // To remove the dependent entries, pretend that the operator's file defines the removed names.
+    // `remove_conflicts` then drops the entries that refer to them.
     remove_conflicts::<F>(&tree::to_toml(&removed)?, &rest)
 }
 

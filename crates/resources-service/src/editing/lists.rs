@@ -46,7 +46,8 @@ pub(super) fn undone(now: &Value, before: &Value, after: &Value) -> Option<Value
             None => removed.push((index, entry)),
         }
     }
-    // Only the order changed.
+    // The change only reordered the entries. That cannot be undone now that the list has changed
+    // again.
     if added.is_empty() && removed.is_empty() {
         return None;
     }

@@ -13,17 +13,19 @@ use super::messages::{Change, Changed, Edit, EditError, EditErrorKind, SettingsO
 use super::tree::{Depth, diff, get, overlap, set};
 use crate::now_ms;
 
-/// The name of the log's file in the directory of a part.
+/// The name of the log's file. Each part of the settings has one, in its own directory.
 pub const LOG_FILE: &str = "changes.json";
 
-/// Beyond either limit the oldest changes are dropped.
+/// The limits on the number and the total size of changes. Beyond either, the oldest changes are
+/// dropped.
 const MAX_CHANGES: usize = 500;
 const MAX_BYTES: usize = 2 << 20;
 
 /// The author that is recorded for manual edits of the dashboard's file.
 const MANUAL_AUTHOR: &str = "an edit of the file";
 
-/// The author that marks manual edits in a log without `last_requested_id`. It must not change.
+/// The author by which manual edits are recognised in the logs of older versions, which lack
+/// `last_requested_id`. Unlike `MANUAL_AUTHOR`, it must never be reworded.
 const STORED_MANUAL_AUTHOR: &str = "an edit of the file";
 
 /// The recent changes of one part, as they are stored in [`LOG_FILE`].

@@ -20,7 +20,7 @@ pub enum Part {
     Rules,
     /// The checks of the hub.
     Checks,
-    /// The usage at which a resource becomes MEDIUM or HIGH.
+    /// The percentages of usage at which a resource becomes MEDIUM or HIGH.
     Levels,
     /// Labels and notes of hosts.
     Hosts,
@@ -43,8 +43,8 @@ impl Part {
         }
     }
 
-    /// Identifies the part in the field `settings` of a configuration error. These values are
-    /// released and never change, whatever messages for people call the settings.
+    /// Identifies the part in the field `settings` of a configuration error. Other programs rely on
+    /// these values, so they must not change even if the settings get another name in messages.
     pub const fn id_in_errors(self) -> &'static str {
         match self {
             Self::Rules => "rules",
@@ -79,8 +79,8 @@ impl Part {
 pub struct Edit {
     /// The path of the key, such as `["host", "web-1", "cpu"]`.
     pub path: Vec<String>,
-    /// Changes only the entry of the list at `path` that equals this one. `{}` adds an entry at the
-    /// end.
+    /// If set, `path` must lead to a list, and the edit changes only the list entry that equals
+    /// this value. With `{}`, the edit appends a new entry.
     #[cfg_attr(feature = "typescript", ts(type = "unknown", optional))]
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub entry: Option<Value>,
@@ -154,8 +154,8 @@ pub struct EditError {
     pub field: Vec<String>,
     /// The cause and the remedy.
     pub reason: String,
-    /// If `reason` begins by naming the entry that has the error, the rest of it. The form of that
-    /// entry shows only this part.
+    /// The `reason` without its prefix, if that prefix names the entry that has the error. The
+    /// dashboard's form for that entry shows this shorter text.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub detail: Option<String>,
 }
@@ -199,16 +199,16 @@ impl EditError {
 pub struct Change {
     /// The revision that this change created.
     pub id: u64,
-    /// When it was made.
+    /// When the change was made.
     pub at_ms: u64,
-    /// Who made it.
+    /// Who made the change.
     pub by: String,
-    /// The keys that it changed.
+    /// The keys that were changed.
     pub edits: Vec<Changed>,
-    /// The id of the change that it undid.
+    /// If this change is an undo, the id of the change that it undid.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub undoes: Option<u64>,
-    /// The operation that it belongs to.
+    /// The rename or removal that this change is a part of, if any.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub part_of: Option<SettingsOperation>,
     /// Warnings about stored settings that can never take effect. Present only in the response to
@@ -218,16 +218,18 @@ pub struct Change {
     pub warnings: Vec<String>,
 }
 
-/// A rename or a removal that changes several parts. Its changes are shown as one entry of the log,
-/// and are undone together.
+/// A rename or a removal that changes several parts of the settings. Its changes are shown as one
+/// entry of the log, and are undone together.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
 #[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
 pub struct SettingsOperation {
-    /// The id that all its changes share: `PART/ID/AT_MS` of the change that began it. `machines`
-    /// counts as a part here.
+    /// The id that all changes of the operation share. It has the form `PART/ID/AT_MS`, and names
+    /// the first of these changes. `PART` can also be `machines`, the log of changes to the hub's
+    /// hosts.
     pub id: String,
-    /// Whether it is the rename of a host, which can only be undone in the log of `machines`.
+    /// Whether the operation renames a host. Such an operation can only be undone from the log
+    /// `machines`.
     pub is_rename: bool,
 }
 

@@ -12,10 +12,12 @@ use super::tree::{borrowed, get, set, walk};
 /// The key that marks a placeholder, as in `{"hidden": true}`.
 const HIDDEN: &str = "hidden";
 
-/// The key that marks a placeholder whose hint is masked. See [`Hint::is_masked`].
+/// A placeholder may have a *hint*, the part of the secret that may be shown. This key marks a hint
+/// in which something is masked. See [`Hint::is_masked`].
 const IS_MASKED: &str = "is_masked";
 
-/// The mark in the masked hints of services that do not yet send [`IS_MASKED`]. It must not change.
+/// The mark by which a masked hint is recognised if it comes from an older service, which does not
+/// send [`IS_MASKED`]. It must not change.
 const RELEASED_MASK: char = '…';
 
 /// Tables whose keys users choose. In them, `env` and `file` are ordinary keys.
@@ -47,8 +49,9 @@ pub(super) fn hide<F: Editable>(whole: &Value, root: &[String]) -> Value {
         if value.is_null() || !covers::<F>(path) {
             return Ok(true);
         }
-        // Give `hint` the surrounding table only for a whole file. A fragment, as in the log, may
-        // predate a setting that asks to hide more.
+        // Pass the surrounding table to `hint` only if `whole` is a complete file. A fragment from
+        // the log of changes may be older than a setting in that table which hides more of the
+        // secret.
         let table = path.split_last().filter(|_| root.is_empty());
         let table = table.map_or(&Value::Null, |(_, table)| get(whole, table));
         *value = match value.as_str().and_then(|secret| F::hint(&borrowed(path), secret, table)) {
@@ -62,7 +65,8 @@ pub(super) fn hide<F: Editable>(whole: &Value, root: &[String]) -> Value {
     hidden
 }
 
-/// Flags the masked hints in a `table` that an older service has published.
+/// Adds the key `is_masked` to the masked hints in a `table` from an older service, which does not
+/// set it.
 pub fn upgrade_hints(table: &mut Value) {
     let Ok(()) = walk::<Infallible>(table, &mut Vec::new(), &mut |value, _| {
         let has_mask = value["hint"].as_str().is_some_and(|hint| hint.contains(RELEASED_MASK));
@@ -73,8 +77,9 @@ pub fn upgrade_hints(table: &mut Value) {
     });
 }
 
-/// Prepares the published `table` of the checks for a download: replaces each placeholder with its
-/// hint, unless that is masked. The other placeholders lose their flag, which is only for forms.
+/// Prepares the published `table` of the checks for a download. A hint that is not masked is the
+/// complete value, so it replaces its placeholder. The other placeholders stay, but lose the key
+/// `is_masked`, which only the dashboard's forms need.
 pub fn fill_in_hints(table: &mut Value) {
     let Ok(()) = walk::<Infallible>(table, &mut Vec::new(), &mut |value, _| {
         if is_placeholder(value) && value["hint"].is_string() {
@@ -133,8 +138,8 @@ pub(super) fn reveal<F: Editable>(draft: &mut Value, stored: &Value) -> Result<(
     Ok(())
 }
 
-/// Checks that the secrets which an undo's `edits` restore in `dashboard` have the same addresses
-/// as in the earlier table `then`.
+/// An undo may restore secrets. This checks that each secret that `edits` restore would go to the
+/// same address in `dashboard` as it did in `then`, the table before the undone change.
 pub(super) fn check_restored<F: Editable>(
     dashboard: &Value,
     edits: &[Edit],

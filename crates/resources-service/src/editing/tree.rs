@@ -1,7 +1,8 @@
 //! Works on settings tables: gets and sets values by path, and compares tables.
 //!
-//! Editing has one form of a table, the JSON value, which is also what the dashboard gets. A table
-//! is converted to and from TOML only to read or write a file, and to pass it to its format.
+//! While it is edited, a table is always a JSON value, which is also what the dashboard gets. A
+//! table is converted to and from TOML only to read or write a file, and to pass it to the methods
+//! of `Editable`.
 
 use std::collections::BTreeSet;
 

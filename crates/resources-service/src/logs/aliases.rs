@@ -1,4 +1,4 @@
-//! Keeps log filters working that name a module by a path which it no longer has.
+//! Keeps existing log filters working after a module is renamed or moved.
 //!
 //! A filter such as `--log resources_web::history=debug` is part of an operator's settings, and the
 //! target of a log line is the path of its module. So a module that logs gets a row here when it is
@@ -6,7 +6,7 @@
 
 use tracing_subscriber::filter::Targets;
 
-/// Pairs of a path that a filter may name, and the module that logs for it.
+/// Pairs of a module's former path, which a filter may still name, and its current path.
 const ALIASES: &[(&str, &str)] = &[
     // Code that lives in an internal crate.
     ("resources_core::editing", "resources_service::editing"),
@@ -72,6 +72,7 @@ fn current_path(target: &str, alias: &str, module: &str) -> Option<String> {
     if let Some(below) = target.strip_prefix(alias) {
         return Some(format!("{module}{below}"));
     }
-    // If the target covers the module already, a longer path could override another directive.
+    // `target` may be a parent of the alias. Add nothing if it is a parent of the current module
+    // too, because the more specific path could override another directive.
     (alias.starts_with(target) && !module.starts_with(target)).then(|| module.to_owned())
 }

@@ -6,7 +6,8 @@ use std::iter::Peekable;
 use std::path::PathBuf;
 use std::str::Chars;
 
-/// The flags whose environment variable has a different name.
+/// The flags whose environment variable is not named after the flag, each with the name to use
+/// instead.
 const OTHER_NAMES: [(&str, &str); 2] = [("state", "observer-state"), ("label", "labels")];
 
 /// Splits a list in the output of `systemctl show`, which quotes items with special characters.
@@ -116,8 +117,8 @@ pub(super) fn command_line(property: &str, variables: &BTreeMap<String, String>)
 }
 
 /// Converts the flags of a command line to the equivalent environment variables. systemd shows the
-/// line without quotes. Our services take only flags, so all words up to the next flag are one
-/// value.
+/// line without quotes, so a value with spaces looks like several words. Our services take no
+/// positional arguments, so all words up to the next flag are one value.
 pub(super) fn flags_as_variables(line: &[String]) -> BTreeMap<String, String> {
     let mut variables = BTreeMap::<String, String>::new();
     for words in line.chunk_by(|_, next| !next.starts_with("--")) {

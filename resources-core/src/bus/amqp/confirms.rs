@@ -1,7 +1,7 @@
 //! Publishes on one channel in confirm mode, where each message is confirmed, returned or refused.
 //!
-//! Every message is mandatory, so a message that no queue takes is returned as `Unroutable` instead
-//! of being lost.
+//! Every message has AMQP's `mandatory` flag, so a message that no queue takes is returned as
+//! `Unroutable` instead of being lost.
 
 use std::collections::HashSet;
 use std::pin::pin;
@@ -30,8 +30,8 @@ const CONFIRM_TIMEOUT: Duration = Duration::from_secs(30);
 #[derive(Debug)]
 pub(super) struct ConfirmChannel {
     channel: Channel,
-    /// Cancelled at the first error, because a channel that has refused a message confirms no more,
-    /// and at the end of the session. New messages then wait for the next channel.
+    /// Cancelled at the end of the session, and at the first error, because a channel that has
+    /// refused a message sends no more confirms. New messages then wait for the next channel.
     pub(super) broken: CancellationToken,
     reason: StdMutex<Option<SessionError>>,
     /// Cancelled at the first negative confirm (nack).
@@ -74,8 +74,9 @@ impl ConfirmChannel {
         })
     }
 
-    /// Publishes a message and waits for its confirm. Releases `gate` as soon as the message's
-    /// position in the order is fixed. An error ends the channel.
+    /// Publishes a message and waits for its confirm. `gate` is the lock that keeps messages in
+    /// order. It is released as soon as this message is queued for sending. An error ends the
+    /// channel.
     pub(super) async fn publish(
         &self,
         gate: MutexGuard<'_, ()>,
@@ -108,8 +109,8 @@ impl ConfirmChannel {
         let properties = properties.with_message_id(id.to_string().into());
         let mut write =
             pin!(self.channel.basic_publish(exchange, topic, options, body, properties));
-        // The first poll queues the frames, which fixes the order. Others need not wait for the
-        // write.
+        // The first poll queues the frames, which fixes the order. Later messages need not wait for
+        // the write.
         let written = poll!(&mut write);
         drop(gate);
         let confirm = match written {
@@ -119,6 +120,7 @@ impl ConfirmChannel {
         Ok(match confirm.await? {
             Confirmation::Nack(carried) => {
                 self.nacked.cancel();
+                // A nack decides the outcome. This call only keeps the set of returned ids current.
                 self.returned.outcome_of(id, carried.as_ref().map(id_of));
                 Outcome::NotAccepted
             }

@@ -28,7 +28,7 @@ use crate::bus::findings::{Greeting, Product};
 use crate::bus::session::SessionError;
 use crate::bus::settings::BusConfig;
 
-/// The timeout for the TLS handshake, and for the AMQP handshake. They are slow while a broker is
+/// The timeout for the TLS handshake, and for the AMQP handshake. Both are slow while a broker is
 /// starting or under load.
 const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(10);
 
@@ -61,7 +61,8 @@ impl From<lapin::Error> for SessionError {
     }
 }
 
-/// The broker's error code. A soft error has closed only its channel.
+/// The broker's error code. In AMQP, a soft error closes only its channel, and a hard error closes
+/// the connection.
 pub(super) fn protocol_error(error: &lapin::Error) -> Option<&AMQPErrorKind> {
     match error.kind() {
         ErrorKind::ProtocolError(protocol) => Some(protocol.kind()),
@@ -181,7 +182,7 @@ async fn read_greeting(mut stream: impl AsyncRead + AsyncWrite + Unpin) -> io::R
 }
 
 /// Connects to the broker, with TLS if its URL says so. See [`connect`] for `node`. Also returns a
-/// second handle to the socket.
+/// second handle to the socket, with which the caller can shut it down.
 async fn open(
     access: &Access,
     node: &mut Option<SocketAddr>,
@@ -233,7 +234,7 @@ pub(super) async fn connect(
         Ok(connected) => connected.map_err(SessionError::from),
         Err(_) => Err(unreachable("no AMQP handshake", &format!("{HANDSHAKE_TIMEOUT:?} are over"))),
     };
-    // An abandoned handshake continues in lapin's thread until its socket is closed.
+    // Shut the socket down, because an abandoned handshake would continue in lapin's thread.
     if connected.is_err()
         && let Err(error) = hangup.shutdown(Shutdown::Both)
     {
@@ -254,7 +255,7 @@ fn prepare(tcp: &TcpStream, url: &ServerUrl) -> io::Result<Socket> {
     socket.try_clone()
 }
 
-/// Builds lapin's URI from our parsed URL, because lapin's parser takes an IPv6 address for
+/// Builds lapin's URI from our parsed URL, because lapin's parser mistakes an IPv6 address for
 /// `localhost`.
 fn uri(url: &ServerUrl) -> AMQPUri {
     AMQPUri {

@@ -1,5 +1,7 @@
-//! Implements the link's side of a RabbitMQ subscription. It starts a consumer for each session,
-//! and after a reconnect resumes a stream after the last message that was read.
+//! Implements the background task of a RabbitMQ subscription, which is called its *link*. For each
+//! connection (a *session*), the link starts a consumer and hands it to the *reader*, the code that
+//! holds the subscription. After a reconnect, it resumes a stream after the last message that was
+//! read.
 
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
@@ -25,8 +27,8 @@ use crate::bus::source::{log_missed, log_recreated};
 use crate::bus::topology::{PATTERNS_MAX_BYTES, PATTERNS_MAX_MESSAGES};
 use crate::bus::{Names, Pattern, Position, Source, Start};
 
-/// The timeout for reading the last message again. If the stream delivers nothing in this time, it
-/// was deleted and declared again.
+/// The timeout for receiving the last-read message again after a reconnect. If the stream delivers
+/// nothing in this time, it was deleted and declared again.
 const REREAD_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// How long the broker may take to respond to a request, or to deliver once it has responded.
@@ -52,8 +54,8 @@ pub(super) struct Session {
     pub(super) due_since: Instant,
 }
 
-/// The offset and body of the last stream message that the reader took. The body is kept because
-/// its fingerprint is only needed after a reconnect.
+/// The offset and body of the last stream message that the reader took. The body is kept instead of
+/// its fingerprint, so that the fingerprint is only computed after a reconnect.
 pub(super) type LastRead = Arc<Mutex<Option<(u64, Bytes)>>>;
 
 /// The worker of a subscription's link.
@@ -109,8 +111,8 @@ impl Worker<RabbitMq> for ConsumeWorker {
 }
 
 impl ConsumeWorker {
-    /// Starts consuming. Returns the session, and the channel on which its reader reports that it
-    /// broke.
+    /// Starts consuming. Returns the session, and a receiver on which the reader reports that the
+    /// session broke.
     async fn open(
         &mut self,
         connection: &Connection,
@@ -177,7 +179,8 @@ impl ConsumeWorker {
     /// earlier reader.
     fn last_position(&self) -> Option<Position> {
         match (&*lock(&self.last_read), self.source.start()) {
-            // Only for streams: in other queues the offset header could come from the sender.
+            // Use the offset only for streams. In other queues, the sender could have set the
+            // offset header.
             (Some((offset, body)), Some(_)) => Some(Position::of(*offset, body)),
             (None, Some(Start::After(position))) => Some(position),
             _ => None,
@@ -213,7 +216,8 @@ impl ConsumeWorker {
         if found != Some(last) {
             return Err(self.restart(last));
         }
-        // The message was already read, and must not use up the prefetch.
+        // The reader has already seen this message. Acknowledge it, or it would use up the
+        // prefetch.
         first.acker.ack(BasicAckOptions::default()).await?;
         Ok(None)
     }
@@ -228,9 +232,9 @@ impl ConsumeWorker {
     }
 }
 
-/// The error when the broker has cancelled a consumer. It does so for several reasons, and names
-/// none. Since 4.3 they include a late acknowledgement, for which older versions closed the
-/// channel.
+/// The error when the broker has cancelled a consumer. The broker has several reasons to do so, and
+/// does not say which one applies. Since RabbitMQ 4.3, a late acknowledgement is one of them; older
+/// versions closed the channel instead.
 pub(super) fn consumer_ended() -> SessionError {
     SessionError::unreachable(
         "the broker ended the consumer: its queue was deleted or lost its node, or a message was not \

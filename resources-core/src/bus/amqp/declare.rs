@@ -23,12 +23,13 @@ use crate::bus::topology::{
 };
 use crate::contract::{Kind, Report};
 
-/// This kind and the key of reports are bound last. A user whose permissions list routing keys may
-/// lack these two, and a refusal ends the declaration.
+/// The binding for this kind of message, and the binding for the observer's reports, are declared
+/// last. A user who may only use a list of routing keys may lack the permission for these two, and
+/// the first refusal ends all declaring.
 const LAST_BOUND: Kind = Kind::Removal;
 
-/// Declares everything. If the user may not declare, as a tracker may not, it is enough that the
-/// exchange exists.
+/// Declares everything. If the user lacks the permission to declare, as a tracker's user does, it
+/// is enough that the exchange exists.
 pub(super) async fn declare(connection: &Connection, names: &Names) -> Result<(), SessionError> {
     let mut declarer = Declarer { connection, channel: None };
     match declarer.declare_all(names).await {
@@ -138,15 +139,16 @@ impl Declarer<'_> {
     }
 
     /// Checks that the exchange exists, without declaring it. Since RabbitMQ 4.2.6 this also needs
-    /// the permission to declare, so a refusal is ignored. Publishing or reading will show the
-    /// truth.
+    /// the permission to declare, so a refusal is ignored. If the exchange is missing, publishing
+    /// or reading will fail later.
     async fn check_exchange(&mut self, exchange: &str) -> Result<(), SessionError> {
         let channel = self.channel().await?;
         let options = ExchangeDeclareOptions { passive: true, ..Default::default() };
         match declare_exchange(&channel, exchange, options).await.map_err(SessionError::from) {
             Err(SessionError::Refused(_)) => {
                 // lapin also reports the refusal as a connection event, which would end the
-                // session. That event has passed once the broker has responded to another request.
+                // session. So open another channel: once the broker has responded to that request,
+                // the event has passed.
                 self.channel = None;
                 self.channel().await.map(drop)
             }

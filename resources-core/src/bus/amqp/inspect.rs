@@ -155,13 +155,15 @@ impl Inspector {
         }
     }
 
-    /// Whether this user may publish to the exchange. It deletes a binding that does not exist,
-    /// which needs the same permission. Permissions for individual routing keys are not checked.
+    /// Whether this user may publish to the exchange. To find out, this deletes a binding that does
+    /// not exist, which needs the same permission. Permissions for individual routing keys are not
+    /// checked.
     pub(in crate::bus) async fn may_publish(&self) -> Result<Permission, InspectError> {
         let (exchange, rejected) = (self.names.exchange(), self.names.rejected());
         let channel = self.channel().await?;
         // The broker checks write permission on `exchange` before read permission on `rejected`,
-        // and its refusal names the exchange.
+        // and its refusal names the exchange that it concerns. Only a refusal that names `exchange`
+        // matters here.
         let unbound = channel.exchange_unbind(
             exchange.into(),
             rejected.as_str().into(),
@@ -232,7 +234,7 @@ impl Inspector {
             if queue == Queue::Alerts { self.names.alerts() } else { self.names.analyses() };
         let deadline = Instant::now() + time;
         let channel = self.channel().await?;
-        // Nothing is acknowledged, so the broker sends no more than this.
+        // Nothing is acknowledged, so the prefetch limits the total number of messages.
         let prefetch = u16::try_from(max_count).unwrap_or(u16::MAX);
         channel.basic_qos(prefetch, BasicQosOptions::default()).await.map_err(broken)?;
         let consumer = channel.basic_consume(

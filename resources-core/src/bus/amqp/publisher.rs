@@ -1,12 +1,12 @@
 //! Publishes to RabbitMQ with confirms, with many messages in flight and across reconnects.
 //!
-//! After a queue has lost its leader, RabbitMQ may nack every message on a channel until the lost
-//! node returns, although it accepts them on a new channel. So a channel that keeps nacking is
-//! replaced.
+//! After a queue has lost its leader, RabbitMQ may nack (negatively confirm) every message on a
+//! channel until the lost node returns, although it accepts them on a new channel. So a channel
+//! that keeps nacking is replaced.
 //!
 //! When a user has no permission for a key, the broker closes the channel without naming the
-//! message. So an isolated publisher publishes each affected message again by itself, to find the
-//! refused one.
+//! message. So an isolated publisher, which reports refusals to its caller, publishes each affected
+//! message again by itself, to find the refused one.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -30,14 +30,15 @@ use crate::contract::{TRACE_HEADER, Topic, TraceParent, last_word};
 /// before that, until the lost node is back.
 const MIN_REPLACE_DELAY: Duration = Duration::from_millis(300);
 
-/// The maximum of that delay, reached when channel after channel nacks, as they do while a queue is
-/// full. It is far below the 15 s after which a host counts as offline.
+/// The longest delay before a nacking channel is replaced. It is reached when channel after channel
+/// nacks, as they do while a queue is full. It is far below the 15 s after which a host counts as
+/// offline.
 const MAX_REPLACE_DELAY: Duration = Duration::from_secs(5);
 
 /// How long the event that reports a closed connection may take to arrive.
 const EVENT_TIMEOUT: Duration = Duration::from_secs(1);
 
-/// Persistent: the broker writes it to disk.
+/// The AMQP delivery mode that makes the broker write a message to disk.
 const DELIVERY_MODE_PERSISTENT: u8 = 2;
 
 #[derive(Debug, Clone)]
@@ -139,10 +140,11 @@ impl Publisher {
         }
     }
 
-    /// Sends a message that takes `permits` of the window. With the whole window it is alone in
-    /// flight.
+    /// Sends a message, which occupies `permits` slots of the window of unconfirmed messages. A
+    /// message that occupies the whole window is the only one in flight.
     async fn attempt(&self, permits: u32, outgoing: Outgoing<'_>) -> Result<(), PublishError> {
-        // Ignore the scheduler's budget, so that the first caller is also queued first.
+        // Bypass Tokio's cooperative scheduling budget, so that the first caller is also queued
+        // first.
         let gate = unconstrained(self.inner.gate.lock()).await;
         let _permits =
             self.inner.window.acquire_many(permits).await.map_err(|_| PublishError::Closed)?;
@@ -153,8 +155,8 @@ impl Publisher {
             Ok(Outcome::NotAccepted) => Err(PublishError::NotAccepted),
             Ok(Outcome::Returned) => match Topic::new(topic) {
                 Ok(topic) => Err(PublishError::Unroutable(topic)),
-                // Only a rejected message can have an invalid key. It is returned only if the
-                // rejected queue is missing.
+                // Only a message for the rejected queue can have an invalid key. The broker returns
+                // such a message only if that queue is missing.
                 Err(_) => Err(PublishError::NotAccepted),
             },
             Err(SessionError::Refused(reason)) => Err(PublishError::Refused(reason)),
@@ -237,7 +239,8 @@ impl Worker<RabbitMq> for PublishWorker {
                     continue;
                 }
             };
-            // If more than a refusal ended the channel, a connection event ends the session too.
+            // An unknown reason counts as a refusal. If the cause was worse, a connection event
+            // ends the session anyway.
             let is_refusal = matches!(error, None | Some(SessionError::Refused(_)));
             if !(is_refusal && self.survives_refused_requests) {
                 return error.unwrap_or_else(|| SessionError::unreachable("the channel broke"));

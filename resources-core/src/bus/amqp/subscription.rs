@@ -1,5 +1,6 @@
 //! Implements the reader's side of a RabbitMQ subscription: it takes deliveries, and acknowledges
-//! them in batches.
+//! them in batches. The other side is the *link*, a background task in `consume` that provides a
+//! new *session* after each reconnect.
 
 use std::num::NonZeroU16;
 use std::sync::Arc;
@@ -138,7 +139,7 @@ impl Subscription {
             None => consumer_ended(),
         };
         if let Some(broken) = session.broken.take() {
-            // The link may have noticed by itself.
+            // Sending fails if the link has already noticed the error by itself.
             drop(broken.send(error));
         }
         self.session = None;
@@ -181,8 +182,8 @@ impl Subscription {
     }
 }
 
-/// Acknowledges the delivery with `tag`, or with `multiple` all up to it. Returns whether it was
-/// sent.
+/// Acknowledges the delivery with `tag`. With `multiple`, also acknowledges all earlier deliveries.
+/// Returns whether the acknowledgement was sent.
 async fn acknowledge(channel: &Channel, tag: u64, multiple: bool) -> bool {
     let acknowledged = channel.basic_ack(tag, BasicAckOptions { multiple }).await;
     acknowledged

@@ -74,7 +74,8 @@ impl MemoryQueue {
         match start {
             Start::Next => self.next_offset,
             Start::First => 0,
-            // Begin with the oldest message if the position is from another process or was evicted.
+            // Begin with the oldest message if the position is from an earlier run of the program,
+            // or if its message was evicted.
             Start::After(last) => match self.at(last.offset) {
                 Some(delivery) if delivery.position() == Some(last) => last.offset + 1,
                 _ => 0,

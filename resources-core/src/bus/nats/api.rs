@@ -310,8 +310,8 @@ pub(super) async fn message(
     Ok(Some(Stored { subject, headers: bytes("hdrs")?, body: bytes("data")?.into() }))
 }
 
-/// Returns once the server has processed everything that was sent before. A denial proves that as
-/// well as a reply does.
+/// Returns once the server has processed everything that was sent before. A permission error proves
+/// this just as a reply does, so it counts as success.
 pub(super) async fn round_trip(connection: &Connection) -> Result<(), SessionError> {
     match run(connection, "INFO", &Value::Null).await {
         Err(ApiError::Session(error)) => Err(error),

@@ -1,5 +1,6 @@
 //! Holds the messages of a NATS subscription from their arrival until their acknowledgement. The
-//! link adds messages, and the reader takes them. This module does no I/O.
+//! subscription's background task (the *link*) adds messages, and the code that holds the
+//! subscription (the *reader*) takes them. This module does no I/O.
 
 use std::collections::VecDeque;
 use std::sync::{Mutex, MutexGuard};
@@ -12,10 +13,11 @@ use tokio::sync::Notify;
 use crate::bus::topology::{PATTERNS_MAX_BYTES, PATTERNS_MAX_MESSAGES};
 use crate::bus::{Delivery, Position, Receipt};
 
-/// The share of the prefetch that a consumer's message occupies until it is acknowledged.
+/// The prefetch slot that a message from a JetStream consumer occupies until it is acknowledged.
 #[derive(Debug)]
 pub(super) struct Claim {
-    /// The index of the pull that delivered the message.
+    /// The index of the `Pull` that delivered the message. A subscription has one `Pull` for each
+    /// consumer.
     pub(super) pull: usize,
     /// The subject for the acknowledgement; `None` for the reader of a stream.
     pub(super) reply: Option<Subject>,
@@ -26,8 +28,8 @@ pub(super) struct Claim {
 pub(super) struct Buffer {
     session: u64,
     last_tag: u64,
-    /// The messages that the reader has not taken yet. The pulls limit those with a claim, and
-    /// [`push_live`](Self::push_live) limits the others.
+    /// The messages that the reader has not taken yet. Messages from a consumer have a claim, and
+    /// are limited by the prefetch. [`push_live`](Self::push_live) limits the others.
     waiting: VecDeque<(Delivery, Option<Claim>)>,
     waiting_bytes: usize,
     /// The unacknowledged messages that the reader has taken, by tag; at most the prefetch.
@@ -35,7 +37,7 @@ pub(super) struct Buffer {
     /// The acknowledgements that the link has not sent yet.
     acknowledged: Vec<Claim>,
     /// The offset and body of the last stream message that the reader took. The body is kept
-    /// because its fingerprint is only needed after a reconnect.
+    /// instead of its fingerprint, so that the fingerprint is only computed after a reconnect.
     last_read: Option<(u64, Bytes)>,
     pub(super) is_closed: bool,
 }
@@ -46,7 +48,8 @@ impl Buffer {
         self.waiting.push_back((delivery, claim));
     }
 
-    /// Adds a message that arrived without a pull. Returns whether older ones were dropped for it.
+    /// Adds a message that arrived as it was published, rather than from a consumer. Returns
+    /// whether older messages were dropped for it.
     pub(super) fn push_live(&mut self, delivery: Delivery) -> bool {
         self.push(delivery, None);
         let is_above = |count: usize, limit| i64::try_from(count).is_ok_and(|count| count > limit);

@@ -37,7 +37,7 @@ pub(in crate::bus) struct Connection {
 struct Inner {
     client: Client,
     names: Names,
-    /// Replies arrive on this subject, followed by the number of the request.
+    /// The prefix of the reply subjects. Each reply arrives on `<inbox>.<number of the request>`.
     inbox: String,
     is_in_cluster: bool,
     state: Arc<State>,
@@ -67,7 +67,8 @@ struct Request {
     caller: oneshot::Sender<Result<Bytes, RequestError>>,
 }
 
-/// Decides whether a body is the expected reply. Any subscriber of the subject may reply too.
+/// Decides whether a body is the expected reply. This is needed because any other subscriber of the
+/// request's subject may reply too.
 pub(super) type IsReply = fn(&[u8]) -> bool;
 
 /// Why a request got no reply.
@@ -320,7 +321,8 @@ impl State {
     }
 
     fn denial(&self, subject: &str) -> String {
-        // The rest of an acknowledgement's subject differs for each message.
+        // Name the wildcard, because the rest of an acknowledgement's subject differs for each
+        // message.
         let subject = if subject.starts_with("$JS.ACK.") { "$JS.ACK.>" } else { subject };
         let cause = format!("{} has no permission to publish to `{subject}`", self.describe_user());
         remedy::join(&cause, "add it to its permissions")

@@ -1,9 +1,11 @@
-//! Implements the link's side of a NATS subscription. It receives messages, sends acknowledgements,
-//! and returns to the server the messages that the reader did not finish.
+//! Implements the background task of a NATS subscription, which is called its *link*. The link
+//! receives messages for the *reader*, the code that holds the subscription. It also sends
+//! acknowledgements, and returns to the server the messages that the reader did not finish.
 //!
-//! The link receives messages, rather than the reader. The server redelivers a message after 10 s
-//! without an acknowledgement, so the link regularly reports a slow reader's messages as in
-//! progress. The measures of a dead analyzer are still redelivered soon.
+//! The reader does not receive messages itself, because the server redelivers a message after 10 s
+//! without an acknowledgement. While a slow reader is busy, the link regularly reports its messages
+//! as in progress. So the timeout can stay short, and the messages of a dead analyzer are
+//! redelivered soon.
 
 mod open;
 
@@ -43,8 +45,9 @@ const TICK: Duration = Duration::from_secs(3);
 
 const _: () = assert!(3 * TICK.as_secs() <= ACK_WAIT.as_secs());
 
-/// The maximum number of copies and rejections that await their confirm. At that number, copying
-/// pauses.
+/// The maximum number of messages that the link has published and that await their confirm. These
+/// are rejected messages, and copies for a named listener (see the module `listener`). At this
+/// number, copying pauses.
 const MAX_STORING: usize = 256;
 
 /// The bodies of the replies that acknowledge a message, extend its deadline, and return it.
@@ -52,7 +55,8 @@ const DONE: Bytes = Bytes::new();
 const IN_PROGRESS: Bytes = Bytes::from_static(b"+WPI");
 const GIVEN_BACK: Bytes = Bytes::from_static(b"-NAK");
 
-/// A future that stores a copy or a rejection, and yields the claim to acknowledge afterwards.
+/// A future that stores a listener's copy or a rejected message. For a rejected message it yields
+/// the claim of the original, which is then acknowledged.
 type Storing<'a> = BoxFuture<'a, Result<Option<Claim>, SessionError>>;
 
 /// The worker of a subscription's link.
@@ -77,7 +81,8 @@ impl Worker<Nats> for ConsumeWorker {
         error
     }
 
-    /// Ends the pull requests first, because the server would redeliver returned messages to them.
+    /// Returns the unfinished messages to the server. The open pull requests are ended first,
+    /// because the server would otherwise redeliver the returned messages to them.
     async fn finish(&mut self, connection: &Connection) {
         if connection.has_ended() || self.pulls.iter().any(Pull::is_lost) {
             return;
@@ -92,8 +97,9 @@ impl Worker<Nats> for ConsumeWorker {
                     self.replies.push_back((reply, GIVEN_BACK));
                 }
             }
-            // This makes the server drop the requests now. Otherwise the first returned message
-            // would go to one of them, and lose its position in the queue.
+            // Querying the consumer makes the server drop the ended pull requests now. Otherwise
+            // the first returned message would go to one of them, and lose its position in the
+            // queue.
             drop(api::consumer(connection, &pull.stream, &pull.consumer).await);
         }
         if !self.pulls.is_empty() && self.send_replies(connection).await.is_ok() {
@@ -101,9 +107,9 @@ impl Worker<Nats> for ConsumeWorker {
         }
     }
 
-    /// Leaves the messages for the next session to return, so that they need not wait for their
-    /// `ack_wait`. None is acknowledged, because in a recreated stream the same reply subject means
-    /// another message.
+    /// Queues the unfinished messages so that the next connection returns them to the server, and
+    /// they need not wait for their `ack_wait`. Unsent acknowledgements become returns too: if the
+    /// stream has been recreated, the same reply subject means another message.
     fn ended(&mut self) {
         self.give_back();
         self.replies.retain(|(_, body)| *body != IN_PROGRESS);
@@ -140,7 +146,8 @@ impl ConsumeWorker {
         self.pulls = pulls;
         let patterns = listener.as_ref().map(Listener::patterns);
         self.send_due(connection).await?;
-        // A missing permission to read must show before the link counts as up.
+        // Wait for the server, so that a missing permission to read is reported before the link
+        // counts as up.
         api::round_trip(connection).await?;
         link.up();
         self.ready.send_replace(true);
@@ -310,7 +317,8 @@ fn store(connection: &Connection, outgoing: Outgoing, claim: Option<Claim>) -> S
         Err(NotStored::NoReply(_)) => {
             Err(SessionError::unreachable(format_args!("no stream takes a message on `{subject}`")))
         }
-        // Don't end the session: that would keep the reader from draining the full stream.
+        // A listener's copy did not fit into the stream. Drop the copy and stay connected, because
+        // ending the session would keep the reader from draining the full stream.
         Err(NotStored::NotAccepted(description)) if claim.is_none() => {
             static LOSSES: AtomicU64 = AtomicU64::new(0);
             let count = LOSSES.fetch_add(1, Ordering::Relaxed) + 1;

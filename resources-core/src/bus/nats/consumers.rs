@@ -17,7 +17,8 @@ use crate::bus::{Delivery, Receipt};
 pub(super) const ANALYZERS: &str = "analyzers";
 pub(super) const REJECTED_READERS: &str = "readers";
 
-/// How long the messages of a dead reader wait for redelivery. A live reader keeps extending it.
+/// How long the messages of a dead reader wait for redelivery. A running reader keeps extending
+/// this deadline.
 pub(super) const ACK_WAIT: Duration = Duration::from_secs(10);
 
 /// The limit on unacknowledged messages of all readers together. It exceeds the largest prefetch.
@@ -26,11 +27,12 @@ const MAX_ACK_PENDING: u32 = 100_000;
 /// The limit on open pull requests of all readers together. Each reader has about 8.
 const MAX_WAITING: u32 = 4_096;
 
-/// The maximum number of unreadable messages that one session rejects.
+/// The maximum number of unreadable messages that are rejected each time a reader connects.
 const MAX_UNREADABLE: usize = 1_000;
 
-/// The configuration of a new consumer. Deliveries are unlimited, and readers count them instead:
-/// past `max_deliver` the server would keep a message and deliver it to nobody.
+/// The configuration of a new consumer. The server sets no limit on deliveries, because after
+/// `max_deliver` it would keep a message and deliver it to nobody. Readers enforce the limit
+/// instead.
 pub(super) fn config(name: &str) -> Value {
     json!({
         "durable_name": name,
@@ -53,13 +55,13 @@ pub(super) async fn declare(
     match api::consumer(connection, stream, name).await {
         Ok(Some(found)) => check(stream, name, &found.config),
         Ok(None) => Ok(api::put_consumer(connection, stream, name, &config(name)).await?),
-        // Reading will show whether the consumer exists.
+        // The user may not query the consumer. If it is missing, reading will fail later.
         Err(ApiError::Denied(_)) => Ok(()),
         Err(error) => Err(error.into()),
     }
 }
 
-/// Rejects an existing consumer whose settings would lose or duplicate messages.
+/// Fails if an existing consumer has settings that would lose or duplicate messages.
 pub(super) fn check(stream: &str, name: &str, config: &Value) -> Result<(), SessionError> {
     let fault = if config["ack_policy"] != "explicit" {
         "needs no acknowledgement of each message"
@@ -76,8 +78,9 @@ pub(super) fn check(stream: &str, name: &str, config: &Value) -> Result<(), Sess
     )))
 }
 
-/// Rejects the oldest messages of a queue for as long as they are unreadable. Such a message ends
-/// each reader's connection before the reader sees it, so it soon becomes the oldest.
+/// Moves the oldest messages of a queue to the rejected queue, for as long as the client library
+/// cannot parse them. Such a message ends each reader's connection before the reader sees it. So it
+/// is never acknowledged, and soon becomes the oldest.
 pub(super) async fn reject_unreadable(
     connection: &Connection,
     stream: &str,

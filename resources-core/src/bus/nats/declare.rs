@@ -18,9 +18,10 @@ use crate::bus::topology::{
     NAMED_MAX_BYTES, REJECTED_MAX_BYTES,
 };
 
-/// The server's codes for a stream whose `max_bytes` do not fit into the store, the account or the
-/// cluster, and for a stream whose subjects another stream has.
+/// The server's error codes for a stream whose `max_bytes` do not fit into the store, the account
+/// or the cluster.
 const NO_SPACE: [u32; 3] = [10002, 10005, 10047];
+/// The server's error code for a stream whose subjects already belong to another stream.
 const SUBJECTS_TAKEN: u32 = 10065;
 
 /// The server's codes for more replicas than nodes with space, and for replicas without a cluster.
@@ -37,8 +38,9 @@ pub(super) fn replicas(connection: &Connection, configured_replicas: Option<u8>)
     configured_replicas.unwrap_or(if connection.is_in_cluster() { CLUSTER_REPLICAS } else { 1 })
 }
 
-/// Creates the missing streams, and checks the others. Returns `false` if the user may not do that,
-/// as a tracker may not. Publishing or reading will then show whether the streams exist.
+/// Creates the missing streams, and checks the others. Returns `false` if the user lacks the
+/// permission, as a tracker's user does. Publishing or reading will then show whether the streams
+/// exist.
 pub(super) async fn declare(
     connection: &Connection,
     replicas: Option<u8>,
@@ -73,8 +75,8 @@ async fn declare_one(
             if created.is_err() && fit_to_account(connection, &mut wanted).await {
                 created = create(connection, stream, &wanted).await;
             }
-            // Another service may have just created the stream. The server then counts its size
-            // twice.
+            // Another service may have just created the stream. The server then counts the stream's
+            // size twice, and may report a lack of space. So look the stream up again.
             if created.is_err() && api::stream(connection, &name).await?.is_some() {
                 continue;
             }

@@ -1,6 +1,9 @@
-//! Publishes a plain event, which is a message whose key is no `<host>.<kind>` and no report. Live
-//! subscribers do not confirm it. Only the stream of events does, which stores it for named
-//! listeners.
+//! Publishes a plain event: a message whose routing key is neither `<host>.<kind>` nor the key of
+//! the observer's reports.
+//!
+//! Ordinary NATS subscribers do not confirm an event. Only the stream of events does, which stores
+//! events for named listeners. If that stream cannot store an event under its own subject, the
+//! sender stores a *copy* for each listener that wants the event (see the module `listener`).
 
 use std::pin::pin;
 use std::time::Duration;
@@ -19,8 +22,9 @@ use super::wildcards::overlap;
 /// How long to wait for a possible confirm if the user may not inspect the stream of events.
 const UNKNOWN_CONFIRM_TIMEOUT: Duration = Duration::from_secs(2);
 
-/// Publishes `event`, and releases `gate` as soon as its position in the order is fixed. Succeeds
-/// when a stream has stored the event, or else when the server has passed it to a subscriber.
+/// Publishes `event`. `gate` is the lock that keeps messages in order, and is released as soon as
+/// the event is queued for sending. Succeeds when a stream has stored the event, or else when the
+/// server has passed it to a subscriber.
 pub(super) async fn publish(
     connection: &Connection,
     gate: MutexGuard<'_, ()>,
@@ -54,8 +58,8 @@ pub(super) async fn publish(
         if is_stored.is_none() {
             sleep(UNKNOWN_CONFIRM_TIMEOUT).await;
         }
-        // Two round trips: the library reports a missing permission from a separate task, which the
-        // first reply can overtake.
+        // Make two round trips. The library reports a missing permission from a separate task, so
+        // that report may arrive after the first reply.
         api::round_trip(connection).await?;
         api::round_trip(connection).await
     };

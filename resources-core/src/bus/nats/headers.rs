@@ -22,11 +22,12 @@ pub(super) const MAX_REASON_CHARS: usize = 2_000;
 /// The space to reserve for the headers of a rejected message.
 pub(super) const HEADER_BYTES: usize = 4 * MAX_REASON_CHARS + 512;
 
-/// Marks a plain event whose sender has stored the copies for named listeners. Its value is the
-/// exchange.
+/// Marks an event whose sender has already stored a copy for each named listener that needs one, so
+/// that running listeners do not copy it again. Its value is the name of the exchange. The module
+/// `listener` explains these copies.
 pub(super) const COPIED: HeaderName = HeaderName::from_static("Resources-Copied");
 
-/// Marks a copy for a named listener.
+/// Marks a message as such a copy for a named listener.
 pub(super) const COPY: HeaderName = HeaderName::from_static("Resources-Copy");
 
 pub(super) fn of(timestamp_ms: Option<u64>, trace: Option<TraceParent>) -> HeaderMap {
@@ -61,8 +62,8 @@ pub(super) fn delivery(topic: Box<str>, message: Message) -> Delivery {
     }
 }
 
-/// Converts the body of another client's event to JSON as `resources send` would, because handlers
-/// expect JSON.
+/// Converts the body of an event from a third-party NATS client to JSON, as `resources send` would,
+/// because event handlers expect JSON.
 fn as_json(body: Bytes) -> Bytes {
     match std::str::from_utf8(&body) {
         Ok("") => Bytes::from_static(b"{}"),

@@ -114,7 +114,8 @@ impl Inspector {
     }
 
     /// The numbers of waiting measures and of analyzers; `None` without the stream. The stream is
-    /// only queried while it has no consumer, so that a web server needs only one permission.
+    /// queried only if the analyzers' consumer does not exist. So the web server's user needs only
+    /// the permission to query that consumer.
     async fn load(&self) -> Result<Option<(u32, u32)>, ApiError> {
         let stream = Stream::MEASURES.name(self.connection.names());
         if let Some(consumer) = api::consumer(&self.connection, &stream, ANALYZERS).await? {
@@ -160,7 +161,8 @@ impl Inspector {
         })
     }
 
-    /// NATS only has permissions for individual subjects, which show when a message is published.
+    /// Always granted. NATS has permissions only for individual subjects, and reports a missing one
+    /// only when a message is published.
     pub(in crate::bus) async fn may_publish(&self) -> Result<Permission, InspectError> {
         Ok(Permission::Granted)
     }
@@ -218,16 +220,17 @@ fn hidden_if_denied(presence: Result<Presence, ApiError>) -> Result<Presence, In
     }
 }
 
-/// Removes the remedy from a denial. A missing permission may be intentional, as a tracker's are.
+/// Removes the remedy from the message about a missing permission, because the permission may be
+/// withheld on purpose, as it is from trackers.
 fn without_remedy(mut denial: String) -> String {
     let (cause, _) = remedy::split(&denial);
     denial.truncate(cause.len());
     denial
 }
 
-/// The number of messages that wait for a consumer, and 1 if it has any readers, which the server
-/// does not count. A reader is assumed if a pull request is waiting, or if a message was just
-/// delivered.
+/// The number of messages that wait for a consumer, and its number of readers. The server does not
+/// count readers, so that number is only 0 or 1. A reader is assumed if a pull request is waiting,
+/// or if a message was just delivered.
 fn load_of(consumer: &ConsumerInfo) -> (u32, u32) {
     let time = |text: &Option<String>| parse_rfc3339(text.as_deref()?).ok();
     let times = time(&consumer.ts).zip(time(&consumer.delivered.last_active));

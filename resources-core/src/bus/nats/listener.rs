@@ -1,11 +1,13 @@
-//! Implements named listeners over NATS. Each has a durable consumer on every stream that may have
-//! messages for it.
+//! Implements named listeners over NATS. A named listener is a subscription to patterns whose
+//! messages are kept while it is not running. Each has a durable consumer on every stream that may
+//! have messages for it.
 //!
-//! The stream of events stores the subjects that listeners ask for, with three exceptions: a
-//! subject that begins with a wildcard, a subject of another stream, and measures, whose stream
-//! allows only one consumer. Such messages are copied to a subject of the listener. Our own
-//! programs make the copy when they send. For other senders, a running listener with that name
-//! makes it.
+//! The stream of events stores the subjects that listeners ask for, with three exceptions. It
+//! cannot store a subject that begins with a wildcard, or a subject that belongs to another stream.
+//! It also cannot store measures, and their own stream allows only one consumer. Such messages are
+//! *copied* to a subject that belongs to the listener. Our own programs copy an event when they
+//! send it. Measures, and events from other senders, are copied by a running listener with that
+//! name.
 
 use std::collections::BTreeSet;
 
@@ -21,9 +23,9 @@ use crate::bus::session::SessionError;
 use crate::bus::topology::Queue;
 use crate::bus::{ListenerName, Names, Pattern};
 
-/// The metadata key under which a listener is stored in its consumer of events. The stream's
-/// metadata has all listeners, each under this key plus its name, so that a sender needs only one
-/// request.
+/// The metadata key under which a listener is stored, as JSON, in its consumer on the stream of
+/// events. The stream's own metadata repeats all listeners, each under `<this key>.<name>`, so that
+/// a sender finds them with one request.
 const METADATA_KEY: &str = "resources.listener";
 
 /// The subscriptions of the listeners that share one name.
@@ -87,7 +89,7 @@ impl Listener {
         self.patterns.iter().filter_map(|text| Pattern::new(text).ok()).collect()
     }
 
-    /// Whether the plain event `key` can reach this listener only as a copy.
+    /// Whether an event with the routing key `key` can reach this listener only as a copy.
     pub(super) fn needs_copy(&self, key: &str) -> bool {
         !self.stores(key) && self.patterns().iter().any(|pattern| pattern.matches(key))
     }
@@ -117,7 +119,8 @@ async fn free_subjects(
 ) -> Result<Vec<String>, SessionError> {
     let names = connection.names();
     let subjects = patterns.iter().flat_map(|pattern| routes::event_subjects(names, pattern));
-    // A subject that begins with a wildcard would also capture requests to the server.
+    // Leave out subjects that begin with a wildcard: the stream would also capture requests to the
+    // server.
     let subjects = without_overlaps(subjects.filter(|subject| !subject.starts_with(['*', '>'])));
     let (events, mut free) = (Stream::Events.name(names), Vec::new());
     let stream = api::existing_stream(connection, &events).await?.config;
@@ -160,8 +163,9 @@ async fn put_consumer(
     Ok(())
 }
 
-/// Copies the subjects and listeners of its consumers into the configuration of the stream of
-/// events. Checks again after each update, which may have overwritten that of another listener.
+/// Collects the listeners from the consumers of the stream of events, and writes them and their
+/// subjects into the stream's configuration. It checks again after each update, because the update
+/// may have overwritten a concurrent update by another listener.
 async fn update_stream(connection: &Connection, events: &str) -> Result<(), SessionError> {
     loop {
         let found = api::existing_stream(connection, events).await?.config;

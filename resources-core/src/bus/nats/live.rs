@@ -1,4 +1,9 @@
 //! Receives NATS messages as they are published, without a stream.
+//!
+//! A subscription without a name receives all its messages this way. A named listener reads from
+//! streams, and uses this module only for the messages that the stream of events cannot store
+//! directly. It stores a *copy* of each such message under a subject of its own (see the module
+//! `listener`).
 
 use async_nats::{Message, Subscriber};
 use bytes::Bytes;
@@ -12,7 +17,8 @@ use crate::bus::session::SessionError;
 use crate::bus::topology::Queue;
 use crate::bus::{Delivery, Names, Pattern};
 
-/// Subscriptions to subjects, for the messages that match some patterns.
+/// A set of plain NATS subscriptions. It yields only the messages whose routing key matches one of
+/// `patterns`.
 #[derive(Debug, Default)]
 pub(super) struct Live {
     subscribers: SelectAll<Subscriber>,
@@ -23,7 +29,8 @@ pub(super) struct Live {
 #[derive(Debug)]
 pub(super) struct Published {
     pub(super) delivery: Delivery,
-    /// Whether the sender has stored the copies for named listeners.
+    /// Whether the sender has already stored a copy for each named listener that needs one. The
+    /// receiver must then not copy the message again.
     pub(super) is_copied: bool,
 }
 
@@ -43,15 +50,16 @@ impl Live {
         subjects.sort();
         subjects.dedup();
         if subjects.iter().any(|subject| subject == ">") {
-            // One subscription keeps the order of all messages.
+            // `>` includes all other subjects, and a single subscription keeps all messages in
+            // order.
             subjects = vec![">".to_owned()];
         }
         let group = format!("listener_{:016x}", fastrand::u64(..));
         Self::shared(connection, &group, subjects, patterns.to_vec()).await
     }
 
-    /// Receives a share of the messages on `subjects` that match `patterns`. Each goes to exactly
-    /// one member of `group`, even if subjects overlap.
+    /// Joins the NATS queue group `group` on `subjects`, and receives the messages that match
+    /// `patterns`. Each message goes to exactly one member of the group, even if subjects overlap.
     pub(super) async fn shared(
         connection: &Connection,
         group: &str,
@@ -66,7 +74,7 @@ impl Live {
         Ok(Self { subscribers, patterns })
     }
 
-    /// The next message. Without a subscription it never resolves. This is cancel safe.
+    /// The next message. If there are no subscriptions, this never resolves. This is cancel safe.
     pub(super) async fn next(&mut self, names: &Names) -> Published {
         while let Some(message) = self.subscribers.next().await {
             if let Some(published) = self.take(names, message) {
@@ -77,12 +85,14 @@ impl Live {
     }
 
     fn take(&self, names: &Names, mut message: Message) -> Option<Published> {
-        // A wide subject also matches what consumers deliver to the inboxes of other clients.
+        // Skip the messages that JetStream consumers deliver to other clients, which a wildcard
+        // subject such as `>` matches too.
         if message.reply.as_ref().is_some_and(|reply| reply.starts_with("$JS.ACK.")) {
             return None;
         }
-        // Copies and rejections of another exchange look like plain events, and would be copied
-        // back and forth.
+        // Skip listeners' copies and rejected messages. If they come from another installation on
+        // the same server, with another `--exchange`, their subjects look like ordinary events. The
+        // listeners of the two installations would then copy each other's copies endlessly.
         if [headers::COPY, headers::REJECTION]
             .into_iter()
             .any(|name| headers::get(&message, name).is_some())
@@ -91,7 +101,7 @@ impl Live {
         }
         let key = published_key(names, &message.subject)?;
         self.patterns.iter().find(|pattern| pattern.matches(&key))?;
-        // Copy the body, or it would keep the whole read buffer alive.
+        // Move the body to its own allocation, or it would keep the whole read buffer alive.
         message.payload = Bytes::copy_from_slice(&message.payload);
         let is_copied = headers::get(&message, headers::COPIED) == Some(names.exchange());
         Some(Published { delivery: headers::delivery(key, message), is_copied })

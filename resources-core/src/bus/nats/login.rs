@@ -28,7 +28,8 @@ const HOST_TIMEOUT: Duration = Duration::from_secs(15);
 /// The third unanswered ping ends a connection. That takes at most 20 s, as over AMQP.
 const PING_INTERVAL: Duration = Duration::from_millis(6_500);
 
-/// How often a refused login is retried. A change and its undoing cause two reloads in a row.
+/// How often a refused login is retried, because the server refuses logins while it reloads its
+/// configuration. Two reloads can come in a row, when a change is made and then undone.
 const RELOAD_RETRIES: u8 = 3;
 
 /// How long a refused login waits for its next attempt.
@@ -67,8 +68,8 @@ pub(super) async fn log_in(
     // This is a stack: the last node is tried first.
     let mut nodes = Vec::new();
     for host in hosts {
-        // Given an address, the library needs the name for the certificate, and then insists on
-        // TLS.
+        // Resolve the name here only for a direct TLS connection. With an IP address, the library
+        // must be told the name for the certificate, and that option makes it insist on TLS.
         let takes_addresses = access.url.tls && access.url.via.is_none();
         let addresses =
             if takes_addresses { host.for_library().await } else { vec![host.to_string()] };
@@ -155,8 +156,8 @@ fn options(access: &Access) -> Result<ConnectOptions, SessionError> {
         }
         None => credentials.token = Some(url.password.clone()).filter(|token| !token.is_empty()),
     }
-    // The library has no setting against reconnecting. It stops if it gets no credentials the
-    // second time.
+    // The library has no option to turn off reconnecting, but it gives up if it gets no
+    // credentials. So hand out the credentials only once.
     let is_used = AtomicBool::new(false);
     let log_in_once = move |_| {
         let is_first = !is_used.swap(true, Ordering::Relaxed);

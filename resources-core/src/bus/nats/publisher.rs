@@ -96,14 +96,16 @@ impl Publisher {
         target: Target,
         outgoing: impl FnOnce(&Connection) -> Outgoing,
     ) -> Result<(), PublishError> {
-        // Ignore the scheduler's budget, so that the first caller is also queued first.
+        // Bypass Tokio's cooperative scheduling budget, so that the first caller is also queued
+        // first.
         let gate = unconstrained(self.inner.gate.lock()).await;
         let _permits = self.inner.window.acquire().await.map_err(|_| PublishError::Closed)?;
         let connection = self.connection().await?;
         let outgoing = outgoing(&connection);
         let subject = outgoing.subject.clone();
         let outcome = if target == Target::Subscribers {
-            // Box this future, or it would enlarge the future of every measure.
+            // Box this large future, or it would enlarge the future of every call, even for a
+            // measure.
             Box::pin(events::publish(&connection, gate, outgoing)).await
         } else {
             let reply = outgoing.send(&connection).await;
@@ -166,8 +168,10 @@ impl Publisher {
                 PublishError::LinkDown
             }
             NotStored::NoReply(RequestError::NoResponders) => {
-                // Only a tracker's measure waits for the stream. Otherwise end the session: the
-                // next one creates the stream again, or outlasts a server that is stopping.
+                // The stream is missing. A tracker cannot create it, so its measure fails as
+                // unroutable and is retried later. For other messages that need a stream, end the
+                // session: the next session creates the stream again, or waits until a stopping
+                // server is back.
                 let waits = target == Target::Stream
                     && !connection.may_declare
                     && Kind::of_key(key) == Some(Kind::Measure);
@@ -211,7 +215,8 @@ enum Target {
     /// The stream for the message's kind.
     Stream,
     Rejected,
-    /// The subscribers of a plain event.
+    /// The subscribers of a plain event, which is a message that belongs to none of our message
+    /// kinds.
     Subscribers,
 }
 
@@ -244,8 +249,8 @@ impl Worker<Nats> for PublishWorker {
         loop {
             sleep(timeout).await;
             match connection.oldest_request() {
-                // The server reports a missing stream only while nobody else subscribes to the
-                // subject.
+                // The same request is still waiting. Its stream may be missing: the server reports
+                // that only if nobody else subscribes to the subject.
                 Some((number, subject)) if oldest_before == Some(number) => {
                     return SessionError::unreachable(format_args!(
                         "`{subject}` was not confirmed for {timeout:?}: the server is stalled, or \

@@ -12,7 +12,8 @@ use super::headers;
 use crate::bus::session::SessionError;
 
 /// How long a pull request stays open. Its expiry shows that the consumer is alive. It is short
-/// because, while somebody subscribes to `>`, the server also serves the requests of a dead reader.
+/// because the server keeps serving the open requests of a dead reader while any client subscribes
+/// to `>`.
 const REQUEST_EXPIRY: Duration = Duration::from_secs(5);
 
 /// If neither a message nor an expiry arrives for this long, the requests count as lost.
@@ -21,8 +22,8 @@ const IDLE_TIMEOUT: Duration = Duration::from_secs(18);
 /// The heartbeat interval of a consumer in a cluster, where its node may die unnoticed.
 pub(super) const HEARTBEAT: Duration = Duration::from_secs(1);
 
-/// Replaces [`IDLE_TIMEOUT`] when there are heartbeats. Even with an election after it, it stays
-/// below the 15 s after which the observer raises an alert.
+/// Replaces [`IDLE_TIMEOUT`] when there are heartbeats. Even this timeout and a following leader
+/// election together stay below the 15 s after which the observer raises an alert.
 const HEARTBEAT_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// The maximum number of messages in transit. The server disconnects a client that is 64 MiB
@@ -32,7 +33,8 @@ const MAX_REQUESTED: usize = 240;
 /// The header of an expired request that says how many of its messages were not delivered.
 const UNDELIVERED: HeaderName = HeaderName::from_static("Nats-Pending-Messages");
 
-/// The pull requests to one consumer, and the count of messages in transit and in use.
+/// The pull requests to one consumer. It counts the messages that are in transit, and those that
+/// the reader is still processing.
 #[derive(Debug)]
 pub(super) struct Pull {
     pub(super) stream: String,
@@ -43,7 +45,7 @@ pub(super) struct Pull {
     prefetch: usize,
     /// Messages that were asked for and have not arrived.
     requested: usize,
-    /// Messages that have arrived and are not released.
+    /// Messages that have arrived and still occupy a slot of the prefetch.
     unreleased: usize,
     has_heartbeats: bool,
     idle_for: Duration,
@@ -84,8 +86,8 @@ impl Pull {
         })
     }
 
-    /// Requests more messages once an eighth of the window is free, or as soon as any of it is free
-    /// if no request is open.
+    /// Requests more messages. To keep requests few, it waits until an eighth of the prefetch is
+    /// free, unless no request is open.
     pub(super) async fn request(&mut self, connection: &Connection) -> Result<(), SessionError> {
         let window = self.prefetch.saturating_sub(self.unreleased).min(MAX_REQUESTED);
         let batch = window.saturating_sub(self.requested);
@@ -102,7 +104,7 @@ impl Pull {
             .await
     }
 
-    /// Frees the share of one message in the prefetch.
+    /// Frees the prefetch slot of one message.
     pub(super) const fn release(&mut self) {
         self.unreleased = self.unreleased.saturating_sub(1);
     }
@@ -117,8 +119,8 @@ impl Pull {
             let mut message =
                 message.ok_or_else(|| SessionError::unreachable("the connection ended"))?;
             self.idle_for = Duration::ZERO;
-            // Only real messages have a reply subject. The status cannot tell, because a sender can
-            // set one.
+            // Tell real messages from the server's status messages by their reply subject. The
+            // status field is not reliable, because a sender can set it.
             let Some(reply) = message.reply.take() else {
                 return self.handle_status(&message).map(|()| None);
             };

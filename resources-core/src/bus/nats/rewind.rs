@@ -32,7 +32,8 @@ struct SequenceInfo {
 }
 
 /// Recreates the consumer `name` of `stream` with the same settings, if it would skip messages. A
-/// work queue keeps its messages meanwhile, and a named listener continues with new ones.
+/// work queue keeps its messages while the consumer is gone. The consumer of a named listener
+/// continues with the messages that are published afterwards.
 pub(super) async fn repair(
     connection: &Connection,
     stream: &str,
@@ -61,7 +62,8 @@ async fn config_if_ahead(
     let before: Consumer = api::call(connection, &request, &Value::Null).await?;
     let is_ahead_of_stream = async |consumer: &Consumer| {
         let StreamInfo { config, state, .. } = api::existing_stream(connection, stream).await?;
-        // Only a work queue removes acknowledged messages.
+        // A work queue removes acknowledged messages. So if it still has a message that counts as
+        // acknowledged, the consumer has skipped that message.
         let has_skipped = config["retention"] == "workqueue"
             && state.messages > 0
             && state.first_seq <= consumer.ack_floor.stream_seq;

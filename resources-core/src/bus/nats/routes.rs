@@ -13,7 +13,8 @@ use crate::contract::{Kind, Report};
 /// subject `>` would send all of the server's traffic to the listener.
 const SPELLED_OUT_WORDS: usize = 16;
 
-/// The subjects of `<host>.<kind>` and of reports in `queue` that `patterns` may match.
+/// The subjects in `queue` that `patterns` may match. They stand for the routing keys
+/// `<host>.<kind>`, and for the key of the observer's reports.
 pub(super) fn queue_subjects(
     names: &Names,
     patterns: &[Pattern],
@@ -32,7 +33,8 @@ pub(super) fn queue_subjects(
     subjects
 }
 
-/// The subjects of plain events that `pattern` may match.
+/// The subjects of plain events that `pattern` may match. A plain event is a message with any other
+/// routing key, which is also its subject.
 pub(super) fn event_subjects(names: &Names, pattern: &Pattern) -> Vec<String> {
     let Some(words) = words(pattern) else { return Vec::new() };
     if Kind::of_key(pattern.as_str()).is_some() || pattern.as_str() == Report::KEY {
@@ -50,7 +52,7 @@ fn words(pattern: &Pattern) -> Option<Vec<&str>> {
     (!words.iter().any(|word| matches!(*word, "" | ">"))).then_some(words)
 }
 
-/// The patterns for the host part of those keys of `kind` that `words` match.
+/// The patterns that the host must match so that `words` match the routing key `<host>.<kind>`.
 fn hosts<'a>(words: &'a [&'a str], kind: Kind) -> Vec<&'a [&'a str]> {
     match words {
         // A final `#` matches either the end of the host plus the kind, or nothing.

@@ -13,11 +13,12 @@ use super::connection::{Connection, RequestError};
 use crate::bus::findings::InspectError;
 use crate::bus::{BusConfig, Protocol};
 
-/// A reload checks the password of every connection again, which takes seconds for each thousand.
+/// This timeout is long because a reload checks the password of every connection again, which takes
+/// seconds for each thousand connections.
 const REPLY_TIMEOUT: Duration = Duration::from_secs(120);
 
-/// The maximum number of listed connections. A server accepts 65,536 by default, but would list
-/// 1,024.
+/// The maximum number of listed connections. By default a server accepts 65,536 connections, but
+/// lists only 1,024.
 const MAX_CONNECTIONS: u32 = 1 << 20;
 
 /// A connection to one NATS server, for the commands that manage its users.
@@ -125,7 +126,8 @@ impl NatsServer {
         })?;
         match serde_json::from_slice(&reply) {
             Ok(ServerReply { error: None, data }) => Ok(data),
-            // The description has one line for each error in a configuration.
+            // The description has one line for each error in a configuration. Report only the
+            // first.
             Ok(ServerReply { error: Some(Failure { description, .. }), .. }) => Err(
                 InspectError::Refused(description.lines().next().unwrap_or_default().to_owned()),
             ),

@@ -10,7 +10,8 @@ use super::headers::{self, COPY, HEADER_BYTES, MAX_REASON_CHARS, REJECTION};
 use super::subjects::rejected_subject;
 use crate::bus::Delivery;
 
-/// The start of a confirm, which saves parsing it. A refusal starts with its error instead.
+/// The first bytes of a confirm. Comparing them avoids parsing the JSON. A refusal starts with its
+/// error instead.
 const USUAL_CONFIRM: &[u8] = br#"{"stream":"#;
 
 /// Why a message is not stored.
@@ -49,8 +50,9 @@ impl Outgoing {
         Self { subject: subject.into(), headers, body: delivery.body.clone() }
     }
 
-    /// The message that stores `delivery` in the stream of rejected messages. If the body leaves no
-    /// space for the reason it is truncated, because it would otherwise be redelivered forever.
+    /// The message that stores `delivery` in the stream of rejected messages. A body that leaves no
+    /// space for the reason is truncated. Otherwise the message could not be rejected, and would be
+    /// redelivered forever.
     pub(super) fn rejected(connection: &Connection, delivery: &Delivery, reason: &str) -> Self {
         let mut this = Self::again(rejected_subject(connection.names(), &delivery.topic), delivery);
         let mut reason: String = reason.chars().take(MAX_REASON_CHARS).collect();

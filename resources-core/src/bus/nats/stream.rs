@@ -30,7 +30,8 @@ pub(super) enum Begin {
     Time(SystemTime),
 }
 
-/// Finds where `start` is in the stream `name`, which holds messages of this `kind`.
+/// Finds where `start` is in the stream `name`. `kind` names the stream's messages in logs, such as
+/// `alerts`.
 pub(super) async fn locate(
     connection: &Connection,
     name: &str,
@@ -42,7 +43,7 @@ pub(super) async fn locate(
         Start::First => return Ok(Begin::First),
         Start::Next => return Ok(Begin::Sequence(state.last_seq + 1)),
         Start::Ago(ago) => {
-            // Messages are timestamped by the server's clock.
+            // Use the server's clock, because the server timestamps the messages.
             let now = ts.and_then(|now| parse_rfc3339(&now).ok()).unwrap_or_else(SystemTime::now);
             let time = now.checked_sub(ago.max(Duration::from_secs(1)));
             let time = time.filter(|time| *time > SystemTime::UNIX_EPOCH);

@@ -1,8 +1,8 @@
 //! Translates routing keys to NATS subjects and back, and names the streams and consumers.
 //!
 //! The key `<host>.<kind>` becomes `<exchange>.<kind>.<host>`, because a stream cannot select
-//! subjects by their last word. The key of any other event is its subject, so that every NATS
-//! client can send and read it.
+//! subjects by their last word. Any other event (a *plain event*) uses its key as its subject, so
+//! that every NATS client can send and read it.
 
 use crate::bus::topology::Queue;
 use crate::bus::{ListenerName, Names};
@@ -37,7 +37,8 @@ pub(super) fn subject_of(names: &Names, key: &str) -> Option<String> {
     }
 }
 
-/// Whether `key` is that of a plain event, which no stream needs to take.
+/// Whether `key` belongs to a plain event. Unlike our own messages, a plain event need not be
+/// stored in any stream.
 pub(super) fn is_plain(key: &str) -> bool {
     Kind::of_key(key).is_none() && key != Report::KEY
 }
@@ -111,8 +112,8 @@ pub(super) fn consumer_name(listener: &ListenerName) -> String {
     format!("on_{}", one_word(listener.as_str()))
 }
 
-/// Makes `name` one word of a subject, as stream and consumer names must be. None of our names has
-/// a `~`.
+/// Makes `name` one word of a subject, as stream and consumer names must be. The result is
+/// unambiguous, because exchange and listener names cannot contain `~`.
 fn one_word(name: &str) -> String {
     name.replace('.', "~")
 }
@@ -131,7 +132,8 @@ impl Stream {
     pub(super) const ALERTS: Self = Self::Common(Queue::Alerts);
     pub(super) const REJECTED: Self = Self::Common(Queue::Rejected);
 
-    /// Measures are last, so that they are confirmed only if all other streams had space.
+    /// All streams, in the order in which they are created. The stream of measures is last, so that
+    /// the server accepts measures only if it had space for all other streams.
     pub(super) const ALL: [Self; 5] =
         [Self::REJECTED, Self::Events, Self::ALERTS, Self::ANALYSES, Self::MEASURES];
 

@@ -12,8 +12,8 @@ use super::consume::ConsumeWorker;
 use crate::bus::session::Links;
 use crate::bus::{Delivery, Link, Receipt, Source};
 
-/// Takes messages from a buffer that the link fills. The link stays in contact with the server
-/// while the reader is busy.
+/// Takes messages from a buffer that a background task (the link, in `consume`) fills. The link
+/// stays in contact with the server while the reader is busy.
 #[derive(Debug)]
 pub(in crate::bus) struct Subscription {
     shared: Arc<Shared>,

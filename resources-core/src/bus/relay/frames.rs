@@ -32,7 +32,7 @@ const LENGTH_IN_8: u8 = 127;
 /// Bytes that are read at once in each direction.
 const CHUNK_BYTES: usize = 4096;
 
-/// The relay pings every 20 s. After this time without a frame it is gone.
+/// The relay pings every 20 s. After this time without a frame, the relay counts as gone.
 const IDLE_TIMEOUT: Duration = Duration::from_secs(60);
 
 type Reader<'a> = &'a mut (dyn AsyncRead + Unpin + Send);

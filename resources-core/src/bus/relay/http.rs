@@ -33,7 +33,7 @@ pub(super) struct ResponseHead {
 }
 
 /// The request that opens the WebSocket. The response's `Sec-WebSocket-Accept` is not checked,
-/// because the TLS inside the tunnel proves more.
+/// because the TLS handshake inside the tunnel authenticates the broker anyway.
 pub(super) fn upgrade_request(via: &Via, headers: &[String]) -> String {
     let key = STANDARD.encode(fastrand::u128(..).to_be_bytes());
     let mut request = format!(
@@ -41,7 +41,7 @@ pub(super) fn upgrade_request(via: &Via, headers: &[String]) -> String {
          Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: {key}\r\n",
         via.base, via.authority
     );
-    // Some filters refuse a request without a user agent.
+    // Some web application firewalls refuse a request without a user agent.
     let is_agent = |header: &String| header.to_ascii_lowercase().starts_with("user-agent:");
     if !headers.iter().any(is_agent) {
         request += concat!("User-Agent: resources/", env!("CARGO_PKG_VERSION"), "\r\n");
@@ -85,7 +85,7 @@ impl ResponseHead {
                 .find(|(name, _)| name.eq_ignore_ascii_case(wanted))
                 .map(|(_, value)| value.trim())
         };
-        // Drop the query: that of a login page contains tokens, and differs each time.
+        // Drop the query, because a login page's query contains tokens, and differs each time.
         let location = header("location").unwrap_or_default().chars();
         let location: String =
             location.take_while(|c| !"?#;".contains(*c)).take(MAX_SHOWN_CHARS).collect();

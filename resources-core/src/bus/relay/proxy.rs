@@ -37,7 +37,8 @@ impl Proxy {
         let (scheme, rest) = text.split_once("://").unwrap_or(("http", text));
         // Parse with another scheme, because the parser would drop an explicit port 80 for `http`.
         let url = Url::parse(&format!("proxy://{rest}")).ok().filter(|url| {
-            // A password with one of `/?#` would end the host early.
+            // Reject a path, a query or a fragment. They appear when a password contains `/`, `?`
+            // or `#`, and the host is then parsed wrongly.
             let is_bare = url.path().len() <= 1 && url.query().or(url.fragment()).is_none();
             is_bare && scheme.eq_ignore_ascii_case("http")
         });

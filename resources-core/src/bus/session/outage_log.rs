@@ -1,5 +1,6 @@
-//! Decides which failures of a link deserve a warning. A service has several links to one broker,
-//! and each retries every few seconds.
+//! Decides which connection failures deserve a warning. A service has several links (supervised
+//! connections) to one broker, and each retries every few seconds, so warning about every failure
+//! would flood the log.
 
 use std::collections::BTreeMap;
 use std::sync::Mutex;
@@ -30,7 +31,8 @@ pub(super) struct OutageLog {
 
 #[derive(Debug, Default)]
 struct Outage {
-    /// When each reason was logged, by its key. Each node of a cluster may have a different reason.
+    /// When each reason was logged, by its `failure_key`. Each node of a cluster may have a
+    /// different reason.
     warned: BTreeMap<String, Instant>,
     last_failure: Option<Instant>,
 }
@@ -54,7 +56,9 @@ impl OutageLog {
         let (mut outage, now) = (lock(&self.outage), Instant::now());
         let was_over =
             outage.last_failure.replace(now).is_some_and(|at| now - at >= FORGOTTEN_AFTER);
-        // Use half of the time, because the links fail moments apart in one outage.
+        // The links of a bus fail moments apart, so another link may have just warned about this
+        // same outage. Only warnings older than half of the healthy session are therefore
+        // forgotten.
         let is_earlier = |at: Instant| healthy_for.is_some_and(|time| now - at > time / 2);
         outage.warned.retain(|_, at| !was_over && !is_earlier(*at));
         let key = failure_key(reason);

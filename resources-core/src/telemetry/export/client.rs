@@ -21,7 +21,7 @@ const MAX_RESPONSE_BYTES: u64 = 64 * 1024;
 pub(super) struct Client {
     agent: Agent,
     collector: String,
-    /// Whether the last batch failed, which is logged once.
+    /// Whether the last batch failed. Only the first of several failures in a row is logged.
     is_failing: AtomicBool,
 }
 

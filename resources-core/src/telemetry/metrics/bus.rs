@@ -1,4 +1,5 @@
-//! Defines the metrics of the bus: messages, confirms, failures and links.
+//! Defines the metrics of the bus: messages, confirms, failures and links (connections to the
+//! broker).
 
 use std::sync::LazyLock;
 use std::sync::atomic::{AtomicBool, Ordering};

@@ -42,7 +42,8 @@ impl ProcessStats {
     /// Reads a line of `/proc/<pid>/stat`, see `proc_pid_stat(5)`.
     #[cfg(any(target_os = "linux", test))]
     fn of(stat: &str, page_bytes: u64, ticks_a_second: u64, open_files: usize) -> Option<Self> {
-        // The name, in parentheses, may contain anything. The third field follows it.
+        // The second field is the program's name in parentheses, which may contain anything. So
+        // split at the last `)`, after which the third field begins.
         let (_, rest) = stat.rsplit_once(')')?;
         let fields: Vec<&str> = rest.split_ascii_whitespace().collect();
         let field = |number: usize| fields.get(number - 3)?.parse::<u64>().ok();

@@ -16,9 +16,9 @@ use crate::contract::{LogLines, MAX_INTEGER, Rejection};
 #[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub struct Item {
-    /// Unique in its list: 1–256 characters in one line.
+    /// The item's name, which is unique in its list: 1–256 characters in one line.
     pub name: Box<str>,
-    /// Absent for an item that only has metrics.
+    /// The item's health; absent for an item that only has metrics.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub state: Option<ItemState>,
     /// A description of the state, such as `exited with 137`; at most 256 characters in one line.
@@ -27,8 +27,8 @@ pub struct Item {
     /// When the item entered its state, by the host's clock.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub since_ms: Option<u64>,
-    /// When the reading that produced the state began, by the host's clock, if that was before the
-    /// sample.
+    /// When the collector began to read this state, by the host's clock. Present only if that was
+    /// before the sample was taken.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub read_ms: Option<u64>,
     /// One value for each column, within ±2^53. A value that is `null` or missing at the end is
@@ -47,7 +47,8 @@ pub struct Item {
     /// `is on battery`.
     #[serde(default, deserialize_with = "or_default", skip_serializing_if = "Option::is_none")]
     pub problem: Option<Box<str>>,
-    /// How severe the state is, from 0. An open alert notifies again when this reaches a new high.
+    /// How severe the state is, from 0. While an alert is open, another notification is sent
+    /// whenever the severity exceeds its previous maximum.
     #[serde(default, deserialize_with = "or_default", skip_serializing_if = "is_zero")]
     #[cfg_attr(feature = "typescript", ts(as = "Option<_>", optional))]
     pub severity: u32,
@@ -153,7 +154,8 @@ impl Item {
         Self { state: Some(state), ..self }
     }
 
-    /// Sets the description of the state. A cause code is removed, as it stood for the former text.
+    /// Sets the description of the state. Any cause code is removed, because it belonged to the
+    /// previous description.
     #[must_use]
     pub fn with_text(mut self, text: &str) -> Self {
         self.facts.remove(Self::CAUSE_CODE);

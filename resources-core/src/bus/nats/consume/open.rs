@@ -12,7 +12,7 @@ use crate::bus::nats::subjects::{Stream, consumer_name};
 use crate::bus::session::SessionError;
 use crate::bus::{ListenerName, Pattern, Position, Source, Start};
 
-/// Opens a subscription's source for each session.
+/// Opens a subscription's source for each session, that is, for each new connection.
 #[derive(Debug)]
 pub(super) struct Opener {
     pub(super) source: Source,
@@ -27,7 +27,9 @@ pub(super) struct Opener {
 #[derive(Debug, Default)]
 pub(super) struct Opened {
     pub(super) pulls: Vec<Pull>,
-    /// Live messages for the reader, or, if there is a `listener`, messages to copy for it.
+    /// Messages as they are published, without a stream. They go directly to the reader, unless
+    /// there is a named `listener`. In that case they are copied into the stream of events, from
+    /// which the listener reads them.
     pub(super) live: Live,
     pub(super) listener: Option<Listener>,
 }

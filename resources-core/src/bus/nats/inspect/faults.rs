@@ -65,7 +65,7 @@ async fn taken_subject(
 ) -> Result<Option<String>, ApiError> {
     let name = stream.name(connection.names());
     for subject in stream.subjects(connection.names()) {
-        // A service may have created it meanwhile.
+        // Ignore `stream` itself, which a service may have created meanwhile.
         let taking = api::streams_taking(connection, &subject).await?;
         if let Some(other) = taking.iter().find(|other| **other != name) {
             let cause = format!(
@@ -80,8 +80,8 @@ async fn taken_subject(
 
 /// Returns the reason if the store cannot reserve `bytes`. The server does not show its limit to
 /// clients, so this requests a stream that can never be created: it has one subject twice, which
-/// the server notices after checking the space. A cluster checks in the other order, so nothing is
-/// found there.
+/// the server notices after checking the space. A cluster checks the subjects first, so this cannot
+/// detect a lack of space in a cluster.
 async fn lack_of_space(
     connection: &Connection,
     stream: Stream,

@@ -18,7 +18,7 @@ use crate::bus::session::SessionError;
 /// A stream with less free space than this counts as full.
 const FULL_WITHIN_BYTES: u64 = 8_192;
 
-/// No listener can have this name.
+/// The listener name in the subject of the probe message. No real listener can have this name.
 const NO_LISTENER: &str = "+";
 
 /// How long the server may take to confirm the probe message.
