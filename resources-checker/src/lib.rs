@@ -1,7 +1,8 @@
 //! The checker runs uptime checks, and writes the results for the tracker on the same host.
 //!
-//! It has no connection to a broker. Its targets come only from the operator's file and the
-//! dashboard's file, so no message can make it connect to an address.
+//! It has no connection to a broker. Its targets come only from two local files: the operator's
+//! checks file, and the file in which the dashboard saves its checks. So no message can make it
+//! connect to an address.
 
 mod check;
 mod command_line;

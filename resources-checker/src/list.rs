@@ -11,7 +11,8 @@ use crate::schedule::CheckResult;
 /// The maximum time between two writes of the list.
 pub(crate) const PERIOD: Duration = Duration::from_secs(10);
 
-/// The size limit of the list, which leaves a quarter of a measure for the rest of the sample.
+/// The size limit of the list, which leaves a quarter of the tracker's message for the rest of the
+/// sample.
 const MAX_BYTES: usize = 192 * 1024;
 
 /// The length in characters to which causes are cut if the list is too large.
@@ -31,8 +32,8 @@ pub(crate) fn item(check: &Check, confirmed: Option<&CheckResult>, start_ms: u64
         item.facts.extend(text.as_ref().map(|text| (fact.into(), text.as_str().into())));
     }
     if check.failures > 1 {
-        // The hold time is halfway between the longest outage without an alert and the shortest
-        // with one.
+        // Convert the required number of failures into a hold time. It lies halfway between the
+        // duration of one failure too few and the duration of enough failures.
         let hold = check.every * u32::from(check.failures) - check.every / 2;
         item = item.with_fact(checks::HOLD_MS, &hold.as_millis().to_string());
     }

@@ -15,8 +15,8 @@ pub struct Outcome {
     pub duration: Option<Duration>,
     /// The times of the completed phases.
     pub phases: Phases,
-    /// Of all certificates seen during the attempt, the one that is closest to its alert. It is
-    /// also set if verification fails.
+    /// The certificate that is closest to its expiry alert, among all that were seen during the
+    /// attempt. It is set even if verification fails.
     pub certificate: Option<Certificate>,
     /// The percentage of pings without a reply.
     pub loss: Option<f64>,
@@ -45,9 +45,8 @@ impl Outcome {
         Some((value * scale).round() / scale)
     }
 
-    /// Whether the target responded at all, in the same way that
-    /// [`Reach`](resources_model::checks::Reach) derives it from the list. `None` if the check
-    /// could not be run.
+    /// Whether the target responded at all, even with an error. The hub derives the same from the
+    /// list with [`Reach`](resources_model::checks::Reach). `None` if the check could not be run.
     pub(crate) fn reaches(&self) -> Option<bool> {
         let Phases { connect, response, .. } = self.phases;
         match &self.status {
@@ -150,7 +149,7 @@ impl Cause {
     }
 }
 
-/// Two causes are equal if people would read the same. The kind only classifies the text.
+/// Two causes are equal if their texts are. The kind only classifies the text.
 impl PartialEq for Cause {
     fn eq(&self, other: &Self) -> bool {
         self.text == other.text

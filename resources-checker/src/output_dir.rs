@@ -57,7 +57,8 @@ impl OutputDir {
     }
 }
 
-/// Sets the permissions. The tracker runs as another user, and the list contains no secret.
+/// Sets the permissions. The directory is made readable for everyone, because the tracker runs as
+/// another user and the list contains no secret.
 #[cfg(unix)]
 fn set_mode(path: &Path, mode: u32) -> io::Result<()> {
     fs::set_permissions(path, std::os::unix::fs::PermissionsExt::from_mode(mode))

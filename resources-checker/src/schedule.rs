@@ -1,14 +1,16 @@
 //! Decides when each check runs, and which of its results is reported. This module does no I/O and
 //! reads no clock.
 //!
-//! Checks are spread over their interval, so they would notice a network outage one after another,
-//! and the hub would raise an alert for each. To prevent that, results are held back:
+//! Checks are spread over their interval, so they would notice an outage of this host's own network
+//! one after another, and the hub would raise an alert for each. To prevent that, results are held
+//! back:
 //!
-//! - A failure without any response is reported only once another target has responded since, or
-//!   once no target responds.
-//! - After no target responded, a recovery is reported only once all checks have been tried again.
+//! - If a target does not respond at all, its failure is reported only once it is clear whether the
+//!   network works: either another target has responded since, or no target responds.
+//! - After an outage in which no target responded, a recovery is reported only once all checks have
+//!   been tried again.
 //!
-//! Checks that can settle these questions run ahead of their schedule.
+//! To keep these waits short, the other checks are run ahead of their schedule.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -29,11 +31,12 @@ const GRID_MS: u64 = 50;
 /// fail too, all checks run.
 const CONTROL_CHECKS: usize = 2;
 
-/// An unconfirmed failure may only use controls that run at least this often anyway.
+/// While a failure still awaits its retry, only checks with at most this interval are run early as
+/// controls.
 const FREQUENT_INTERVAL: Duration = Duration::from_secs(60);
 
-/// How long a result is held back at most. In an outage, all checks have failed after three
-/// timeouts.
+/// The longest time that a result is held back. In an outage, it takes three timeouts until all
+/// checks have failed.
 const MAX_HOLD_MS: u64 = 60_000;
 
 /// How often a check is tried while this host is disconnected, so that a reconnect is noticed
@@ -44,9 +47,9 @@ const DISCONNECTED_EVERY_MS: u64 = 5_000;
 #[derive(Debug)]
 pub(crate) struct CheckResult {
     pub(crate) outcome: Outcome,
-    /// When the first of the consecutive attempts with this vote started.
+    /// When the current run of passed, failed or unknown attempts started.
     pub(crate) since_ms: u64,
-    /// When the first of the consecutive attempts with this reachability started.
+    /// When the current run of attempts started in which the target always responded, or never did.
     pub(crate) reach_since_ms: u64,
     /// When this attempt started.
     pub(crate) read_ms: u64,
@@ -226,8 +229,9 @@ impl Schedule {
         if let Some(before) = before.as_ref().filter(|it| it.vote() == new.vote()) {
             (new.since_ms, new.failures) = (before.since_ms, before.failures);
         }
-        // A retry or an early attempt does not count as another failure. The tolerance of a tenth
-        // covers a first attempt that started late.
+        // Count at most one failure per interval, so that a retry or an early attempt does not add
+        // another. The tolerance of a tenth of the interval covers a first attempt that started
+        // late.
         let every_ms = milliseconds(check.every);
         let is_next = read_ms + every_ms / 10 >= new.since_ms + u64::from(new.failures) * every_ms;
         if new.vote() == Some(false) && is_next {
@@ -264,7 +268,8 @@ impl Schedule {
         std::mem::take(&mut self.has_changes)
     }
 
-    /// Reports the results that are decided, and runs checks early that can decide the held ones.
+    /// Reports the results that need not be held back. For the held ones, runs other checks early
+    /// to find out whether the network works.
     fn settle(&mut self, now_ms: u64) {
         let is_overdue = self.held_until_ms.is_some_and(|until_ms| until_ms <= now_ms);
         let waits = !is_overdue && self.waits_for_recoveries(now_ms);
@@ -309,7 +314,8 @@ impl Schedule {
         waits
     }
 
-    /// Runs control checks early, whose responses would decide the failures of the slots in `open`.
+    /// Runs control checks early, to find out whether the network works. `open` contains the
+    /// indexes of the slots whose failures wait for that answer.
     fn run_controls(&mut self, open: &[usize], is_confirmed: bool, now_ms: u64) {
         let since_ms = open.iter().filter_map(|at| self.slots[*at].lost_ms()).max();
         let failing = Arc::clone(&self.slots[open[0]].check);

@@ -25,8 +25,8 @@ use crate::schedule::{Schedule, milliseconds};
 /// The minimum time between two writes of the list.
 const MIN_PAUSE_MS: u64 = 100;
 
-/// If a wake-up is later than this, or the clock is set by more, all checks start over. The checker
-/// cannot vouch for a time in which it was not running.
+/// If the checker wakes up later than planned by more than this, or the clock is set by more than
+/// this, all checks start over. The checker cannot vouch for a time in which it was not running.
 const JUMP_MS: u64 = 5_000;
 
 /// A checker that has loaded its checks.

@@ -10,12 +10,13 @@ use serde::de::DeserializeOwned;
 
 use crate::program::Program;
 
-/// A job's view of the host. Jobs use the host's own paths, even with `--host-root`.
+/// A job's view of the host. Jobs pass paths as the host sees them, and with `--host-root` these
+/// are looked up below that directory.
 #[derive(Debug, Clone)]
 pub(crate) struct Host {
     root: PathBuf,
-    /// The directories in `PATH`. With `--host-root` they are the container's, where the libraries
-    /// are too.
+    /// The directories in `PATH`. Even with `--host-root` these are the container's directories,
+    /// because programs need the libraries that are installed with them.
     programs: Vec<PathBuf>,
     state: Option<PathBuf>,
 }

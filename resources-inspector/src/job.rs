@@ -1,4 +1,5 @@
-//! Defines the [`Job`] trait, and turns a job's items into a list that fits into a file.
+//! Defines the [`Job`] trait. A job inspects one kind of thing, such as drives, and yields an item
+//! for each. This module turns the items into a list that fits into a file for the tracker.
 
 use std::time::Duration;
 
@@ -10,7 +11,7 @@ use crate::host::Host;
 /// periods.
 pub(crate) const HEARTBEAT: Duration = Duration::from_secs(10);
 
-/// The maximum number of items in one file. The tracker selects the ones that fit into a measure.
+/// The maximum number of items in one file. The tracker selects the ones that fit into a sample.
 const MAX_ITEMS: usize = 1024;
 
 /// The maximum number of items with log lines in one list. The worst and most recent are kept.

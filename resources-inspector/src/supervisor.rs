@@ -1,9 +1,9 @@
 //! Runs each job on a thread, writes its list, and keeps touching the file while the list is
 //! current.
 //!
-//! So the tracker needs only one rule: an old file means unknown. That covers an inspector that is
-//! dead, frozen or unable to write. If a single job hangs, the supervisor writes an error to its
-//! list.
+//! The tracker therefore needs only one rule: if a file is old, its list is unknown. That covers an
+//! inspector that is dead, frozen or unable to write. If a single job hangs, the supervisor writes
+//! an error to that job's list.
 
 use std::sync::mpsc::{self, SyncSender};
 use std::time::{Duration, Instant};
@@ -48,8 +48,8 @@ pub(crate) fn run(jobs: Vec<Box<dyn Job>>, host: &Host, dir: &OutputDir) -> Resu
         let thread = thread.spawn(move || repeat(index, job, &host, &sender));
         threads.push(thread.map_err(Failure::failed)?);
     }
-    // The list `service` is the inspector's heartbeat. It is needed because a job's file stays
-    // stale until the job's first inspection ends.
+    // The list `service` is the inspector's heartbeat. The jobs' files cannot serve as one, because
+    // each stays stale until the job's first inspection ends.
     let heartbeat_list = List::new("service", HEARTBEAT.as_millis() as u64);
     let mut heartbeat = JobFile::new(heartbeat_list.clone(), Duration::MAX);
     heartbeat.take(Some(heartbeat_list), dir);

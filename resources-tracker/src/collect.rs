@@ -1,10 +1,12 @@
 //! Reads the host's built-in metrics: CPU, memory, disks, network, temperatures, load and
-//! processes. Each resource has a module, and [`HostReader`] combines them into a measure. Lists, such
-//! as containers and drives, come from [`crate::collectors`] instead.
+//! processes. Each resource has a module, and [`HostReader`] combines them into a `Measure`, the
+//! message that carries one sample. Lists, such as containers and drives, come from
+//! [`crate::collectors`] instead.
 //!
 //! A value that is not finite or is out of range is skipped without affecting other metrics. Where
-//! one entry of the contract needs several counters, an implausible counter is treated as
-//! unchanged. Percentages and rates are rounded to two decimals, which keeps messages small.
+//! one entry of the message needs several counters, as a network interface does, an implausible
+//! counter is treated as unchanged. Percentages and rates are rounded to two decimals, which keeps
+//! messages small.
 
 mod backend;
 pub(crate) mod background;
@@ -234,7 +236,8 @@ impl HostReader {
         Coverage::new(unreadable, self.sandbox.has_shared_load)
     }
 
-    /// Reports which sources the backend could not read. The other causes exist only on Linux.
+    /// Reports which sources the backend could not read. Sandboxes and systemd, which can also hide
+    /// data, exist only on Linux.
     #[cfg(not(target_os = "linux"))]
     pub(crate) fn coverage(&self, _: &Measure) -> Coverage {
         Coverage::new(self.backend.unreadable(), false)

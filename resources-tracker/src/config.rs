@@ -366,8 +366,9 @@ impl TrackerArgs {
 
     fn host_name(&self) -> Result<HostName, Failure> {
         let system = crate::host_name::current;
-        // A booting host may get its name later, for example from DHCP. So a bad system name is an
-        // ordinary failure, after which systemd restarts the tracker.
+        // A booting host may get its name later, for example from DHCP. So an invalid system
+        // hostname is an ordinary failure, after which systemd restarts the tracker. An invalid
+        // `--host` is a settings error, which no restart would fix.
         let failure = if self.host.is_some() { Failure::Settings } else { Failure::Failed };
         let host = host_name(self.host.as_deref(), system).map_err(failure)?;
         if self.host.is_none() {

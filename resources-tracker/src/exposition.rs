@@ -1,5 +1,5 @@
-//! Converts the Prometheus text format into a list, for exporters and for `.prom` files. This
-//! module does no I/O and reads no clock.
+//! Converts the Prometheus text format into a list of custom metrics, for scraped exporters and for
+//! `.prom` files. This module does no I/O and reads no clock.
 //!
 //! Each series becomes an item with the single column `value`. The item's name has the labels in
 //! Graphite's notation, as in `node_cpu_seconds_total;cpu=0;mode=idle`, because braces and quotes
@@ -24,8 +24,9 @@ use self::wanted::MAX_UNIT;
 
 pub(crate) use self::wanted::SeriesPattern;
 
-/// The maximum number of families whose type is remembered. When it is reached, all are forgotten,
-/// which rarely matters: only scripts declare a family long before its series.
+/// The maximum number of metric families whose type is remembered. When it is reached, all are
+/// forgotten. That rarely matters, because exporters put a family's `# TYPE` line directly before
+/// its series, and only scripts may put it much earlier.
 const MAX_FAMILIES: usize = 512;
 
 /// The only column of a list in which each item has one value and its own unit.
@@ -64,7 +65,7 @@ impl<'a> Parser<'a> {
         Self { wanted, families: Vec::new(), lines: 0, reading }
     }
 
-    /// Parses the next line. An error has the line's number, but never its text.
+    /// Parses the next line. An error names the line's number, but never quotes its text.
     pub(crate) fn line(&mut self, text: &str) -> Result<(), String> {
         self.lines += 1;
         self.take(text).map_err(|error| format!("line {} {error}", self.lines))
@@ -124,7 +125,7 @@ impl<'a> Parser<'a> {
             return;
         }
         let name = item_name(series.name, series);
-        // Like Prometheus, keep the first of a repeated series.
+        // If a series is repeated, keep its first value, as Prometheus does.
         let Err(at) = self.reading.find(&name) else { return };
         if self.reading.series.len() == List::MAX_ITEMS {
             self.reading.omitted = self.reading.omitted.saturating_add(1);

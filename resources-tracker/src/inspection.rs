@@ -32,7 +32,7 @@ impl Inspection {
         let path = dir.join(format!("{kind}.json"));
         let read = path.symlink_metadata().and_then(|file| {
             let list: List = serde_json::from_slice(&regular_file::read(&path, &file, MAX_BYTES)?)?;
-            // The clock may have been set back.
+            // Take the absolute difference, because the clock may have been set back.
             Ok((now_ms().abs_diff(modified_ms(&file)) > list.stale_after_ms(), list))
         });
         Some(match read {

@@ -1,10 +1,10 @@
 //! The tracker samples one host, and publishes each sample as `<host>.measure`.
 //!
-//! At each tick of the wall clock, the sampler reads the built-in metrics through [`HostReader`] and
-//! adds the collectors' lists. The [`Outbox`] keeps each sample until the broker confirms it, so a
-//! broken link or a broker restart loses none. When the outbox is full, the oldest samples are
-//! dropped and counted. With a spool, which is a directory on disk, samples also survive a restart
-//! of the tracker or its host.
+//! At each tick of the wall clock, the sampler reads the built-in metrics through [`HostReader`]
+//! and adds the collectors' lists, such as containers and drives. The [`Outbox`] keeps each sample
+//! until the broker confirms it, so a broken connection or a broker restart loses none. When the
+//! outbox is full, the oldest samples are dropped and counted. With a spool, which is a directory
+//! on disk, samples also survive a restart of the tracker or its host.
 
 mod collect;
 mod collectors;
@@ -137,7 +137,8 @@ pub async fn run(settings: Settings, bus: Bus, stop: CancellationToken) -> Resul
 /// Logs how many samples can be buffered during an outage, and estimates their size from `sample`.
 fn log_capacity(settings: &Settings, sample: &Sample) {
     let samples = settings.outbox.capacity;
-    // The first sample has every list and most others have none, so leave the lists out.
+    // The first sample carries every list, but most later samples carry none. So leave the lists
+    // out of the estimate.
     let body = &sample.message.body;
     let lists_bytes = serde_json::to_vec(&List::all_of_body(body)).map_or(0, |json| json.len());
     let sample_bytes = body.len().saturating_sub(lists_bytes) as u64 + outbox::OVERHEAD_BYTES;

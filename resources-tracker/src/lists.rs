@@ -1,5 +1,6 @@
-//! Runs the sources of lists: collectors, exporters and script files. This module schedules their
-//! readings, enforces timeouts and size limits, and logs their errors.
+//! Runs the sources of lists: collectors, exporters and script files. A list is a table of things
+//! of one kind, such as `container`, with an item for each thing. This module schedules the
+//! sources' readings, enforces timeouts and size limits, and logs errors.
 //!
 //! A reading starts on another thread, up to [`TIMEOUT`] before the sample that will carry it. A
 //! sample takes only the readings that have finished, so it never waits.
@@ -30,15 +31,16 @@ pub(crate) const TIMEOUT: Duration = Duration::from_secs(5);
 /// Anything that yields lists: a collector, an exporter, or the directory of script files. The
 /// kinds of its lists may be known only at run time.
 pub(crate) trait Source: Send {
-    /// A list without items, whose `every_ms` is the time between two readings. It is also sent,
-    /// with an error, if a reading hangs before the source has any list.
+    /// The source's outline: a list without items, whose `every_ms` is the time between two
+    /// readings. If a reading hangs before the source has produced any list, the outline is sent
+    /// with an error.
     fn outline(&self) -> List;
 
-    /// Reads all current lists of the source. A kind that is no longer among them has ended. This
-    /// runs on another thread, so it may block.
+    /// Reads all current lists of the source. A kind that is no longer among them is reported to
+    /// the hub as ended. This runs on another thread, so it may block.
     ///
-    /// A list's `every_ms` may be longer than the outline's. The list is then sent only that often,
-    /// but at least once a minute, and whenever an item changes.
+    /// A list's `every_ms` may be longer than the outline's. An unchanged list is then sent only
+    /// that often, but at least once a minute. A changed list is always sent.
     fn read(&mut self) -> Vec<List>;
 
     /// The source's lists are sent with an error while a reading takes longer than this.
@@ -109,7 +111,8 @@ impl Lists {
         }
     }
 
-    /// Reports in the next sample that a list has ended, in case an earlier run sent it.
+    /// Reports in the next sample that a list has ended, in case an earlier run of the tracker sent
+    /// it.
     pub(crate) fn end(&mut self, outline: List) {
         self.kinds.end(outline);
     }
@@ -132,8 +135,8 @@ impl Lists {
             let late = schedule.late.take();
             let lists = match self.readers.take(index, now) {
                 Progress::Read(lists) => lists,
-                // Allow a tenth less, as a reading starts slightly less than `TIMEOUT` before its
-                // sample.
+                // Nine tenths of the timeout are enough. A reading starts slightly less than
+                // `TIMEOUT` before its sample, which would otherwise just miss the timeout.
                 Progress::ReadingSince(since)
                     if now >= since + schedule.timeout * 9 / 10
                         && schedule.is_due(schedule.timed_out, now, self.interval) =>
@@ -175,12 +178,13 @@ impl Lists {
 }
 
 impl Schedule {
-    /// Whether a period has passed since `last`. A third of an interval allows for late ticks.
+    /// Whether a period has passed since `last`, with a tolerance of a third of the sampling
+    /// interval because ticks can be late.
     fn is_due(&self, last: Option<Instant>, now: Instant, interval: Duration) -> bool {
         last.is_none_or(|last| now.saturating_duration_since(last) + interval / 3 >= self.period)
     }
 
-    /// Marks the lists of a source that does not respond with an error.
+    /// Returns the lists to send for a source whose reading hangs: no items, and an error.
     fn hanging(&self, mut outlines: Vec<List>) -> Vec<List> {
         if outlines.is_empty() {
             outlines.push(self.outline.clone());

@@ -1,4 +1,4 @@
-//! The `resources-tracker` program samples this host and publishes measures. Its logic is in the
+//! The `resources-tracker` program samples this host and publishes the samples. Its logic is in the
 //! library.
 
 use std::io::Write as _;

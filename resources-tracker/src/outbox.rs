@@ -1,17 +1,18 @@
 //! Buffers and publishes samples until the broker confirms them.
 //!
-//! Samples wait in memory, and with a spool also on disk. They are published only while the link is
-//! up, and only a window of them is in flight at a time. Adding a sample never waits for the
+//! Samples wait in memory, and also on disk if there is a spool (`--spool-dir`). They are published
+//! only while the link, the connection to the broker, is up. Only a limited number of messages, the
+//! window, may be in flight: published, but not yet confirmed. Adding a sample never waits for the
 //! network or a disk. A sample is written to disk only when the link is down or its confirm is 2 s
 //! late, so a healthy tracker writes nothing.
 //!
-//! After an outage, new samples go first, and the backlog follows at a limited rate. If a thousand
-//! trackers sent their backlog at once, every live sample would be delayed by minutes.
+//! After an outage, new ("live") samples go first, and the backlog follows at a limited rate. If a
+//! thousand trackers sent their backlog at once, every live sample would be delayed by minutes.
 //!
 //! With `--send-every`, an uneventful sample is deferred until a later sample of the same host must
-//! be sent. Memory and disk always hold single samples, which are joined into a message for each
-//! attempt. So a deferred sample is counted and stored like any other, and also goes to disk after
-//! 2 s.
+//! be sent. Memory and disk always hold single samples, which are joined into one message each time
+//! they are published. So a deferred sample is counted and stored like any other, and also goes to
+//! disk after 2 s.
 
 mod buffer;
 mod hosts;
@@ -56,13 +57,13 @@ pub struct OutboxSettings {
     /// with a spool are kept only on disk.
     pub capacity: usize,
     /// The maximum number of backlog samples that are published per second. Live samples go first
-    /// and do not count. They are the newest sample at the moment when the link came up, or when
-    /// the broker accepted samples again, and all later ones.
+    /// and do not count. When the link comes up, or the broker accepts samples again, the newest
+    /// sample and all later ones are live, and the older ones are the backlog.
     pub replay_rate: NonZeroU32,
     /// The maximum number of backlog samples in one message.
     pub replay_together: usize,
-    /// How long a deferred sample waits at most for a later sample of its host, which may never
-    /// come.
+    /// The longest time that a deferred sample waits for a later sample of its host, which may
+    /// never come.
     pub max_wait: Duration,
     /// The maximum number of messages in flight, at least 2. The backlog may have at most half as
     /// many samples in flight. Keep it well below `capacity`, or a full outbox drops samples in
@@ -86,9 +87,9 @@ impl OutboxSettings {
         Self { capacity, replay_rate, replay_together, max_wait, window, spool: None }
     }
 
-    /// Adapts the settings to `--send-every`, so that each backlog message has one second of the
-    /// replay. With a `period` of zero, each message has one sample, because a consumer may not
-    /// know the field `earlier`.
+    /// Adapts the settings to `--send-every`. The backlog samples that are replayed within one
+    /// second then share a message. With a `period` of zero, each message has one sample, because a
+    /// consumer may not know the field `earlier`, which carries the additional samples.
     pub fn sending_every(self, period: Duration) -> Self {
         let replay_together = if period.is_zero() { 1 } else { self.replay_rate.get() as usize };
         Self { replay_together, max_wait: period, ..self }
@@ -163,7 +164,7 @@ pub struct Outbox {
     buffer: Buffer,
     publisher: Publisher,
     link: watch::Receiver<Link>,
-    /// When the current session began; `None` while the link is down.
+    /// When the current connection to the broker came up; `None` while the link is down.
     up_since_ms: Option<u64>,
     in_flight: FuturesUnordered<BoxFuture<'static, Outcome>>,
     window: usize,
@@ -230,9 +231,10 @@ impl Outbox {
         self.metrics.update(&self.buffer.counts());
     }
 
-    /// The number of dropped samples, of any host, that no sample in this outbox reports yet. Put
-    /// it into [`Measure::dropped`](resources_core::contract::Measure::dropped) and
-    /// [`Sample::dropped`] of the next sample.
+    /// The number of dropped samples, of any host, that have not been reported yet. Each sample
+    /// tells the hub how many were dropped before it, so put this number into
+    /// [`Measure::dropped`](resources_core::contract::Measure::dropped) and [`Sample::dropped`] of
+    /// the next sample.
     pub const fn unreported_drops(&self) -> u64 {
         self.buffer.unreported_drops
     }

@@ -60,8 +60,8 @@ impl Grid {
             self.next_ms = next_tick(now_ms, self.interval_ms);
             return Step::Sample;
         }
-        // The clock was set back. A step of less than an interval is waited out, so that no tick
-        // repeats.
+        // The clock was set back, so move the next tick back too. If the clock went back by less
+        // than an interval, just wait, so that no tick is sampled twice.
         if self.next_ms - now_ms > 2 * self.interval_ms {
             self.next_ms = next_tick(now_ms, self.interval_ms);
         }
@@ -80,7 +80,7 @@ fn tick_from(ms: u64, interval_ms: u64) -> u64 {
 }
 
 /// Decides which samples include the system description and the labels: one sample per minute, and
-/// the first sample after the link came up.
+/// the first sample after the link (the connection to the broker) came up.
 #[derive(Debug, Default)]
 pub struct SystemSchedule {
     /// The elapsed time at the last such sample, and since when the link had been up then.
@@ -91,8 +91,8 @@ impl SystemSchedule {
     /// Whether the sample that is taken `elapsed` after the start includes them. `up_since_ms` is
     /// when the link came up, or `None` while it is down. Call this once for each sample.
     ///
-    /// `wait_after` is [`SendSchedule::wait_after`] for the sample. It makes the repetition
-    /// coincide with a sample that is published anyway.
+    /// `wait_after` is [`SendSchedule::wait_after`] for the sample. With it, the description is
+    /// repeated in a sample that is published anyway, and causes no extra message.
     pub fn is_due(
         &mut self,
         elapsed: Duration,
@@ -182,8 +182,9 @@ impl Sampler {
     pub(crate) async fn tick(&mut self) {
         while let Step::Wait(ms) = self.grid.step(now_ms()) {
             let left = Duration::from_millis(self.grid.next_ms.saturating_sub(now_ms()));
-            // Wake up in time to start the readings. With an interval of up to 1 s, that needs no
-            // extra wake-up.
+            // The readings of lists start `lists::TIMEOUT` before the tick, so sleep no longer than
+            // that. Once they have started, wake up every second in case one is queued behind a
+            // slow one. With an interval of up to 1 s, neither needs an extra wake-up.
             let max_sleep = match left.checked_sub(lists::TIMEOUT) {
                 Some(until_readings) if !until_readings.is_zero() => until_readings,
                 _ if self.lists.prepare(Instant::now()) && ms > 1_500 => Duration::from_secs(1),
@@ -227,15 +228,16 @@ impl Sampler {
         Some(sample)
     }
 
-    /// Takes the final sample of this run, by which the hub tells a stopped tracker from an offline
-    /// host. Returns `None` if there was no earlier sample.
+    /// Takes the final sample of this run, which lets the hub distinguish a stopped tracker from an
+    /// offline host. Returns `None` if there was no earlier sample.
     pub(crate) fn last_sample(&mut self, dropped: u64) -> Option<Sample> {
         let cpu_percentage = self.cpu_percentage?;
         let (host, timestamp_ms) = (&self.identity.host, now_ms());
         let measure = self.host_reader.read(host, timestamp_ms);
         let mut measure =
             measure.unwrap_or_else(|| Measure::new(host.clone(), timestamp_ms, cpu_percentage));
-        // Rates over the short time since the last tick mean little.
+        // Rates over the short time since the last tick mean little. So repeat the last CPU usage,
+        // and omit the other rates.
         measure.cpu_percentage = cpu_percentage;
         measure.cores_percentage.clear();
         measure.cpu_modes_percentage = None;
@@ -274,7 +276,8 @@ fn store(settings: &Settings) -> lists::Store {
     lists::Store::new(settings.outbox.spool.as_ref().map(|spool| spool.dir.clone()))
 }
 
-/// The phase is random, so that trackers that start together do not publish together.
+/// Creates the send schedule. Its phase is random, so that trackers that start together do not
+/// publish together.
 fn send_schedule(settings: &Settings) -> SendSchedule {
     SendSchedule::new(settings.interval_ms, settings.send_every, fastrand::u32(..))
 }
@@ -375,8 +378,8 @@ fn drop_half_of_disks(measure: &mut Measure) {
 /// The maximum number of bytes that the analyzer adds for one level, not counting a disk's name.
 const LEVEL_BYTES: usize = 256;
 
-/// Whether the analysis of `measure` will also fit into a message. It repeats each disk's name
-/// twice.
+/// Whether the analyzer's message for `measure` will also fit within the size limit. That message
+/// contains the measure, adds the levels, and names each disk two more times.
 fn fits_with_analysis(encoded: &Message, measure: &Measure) -> bool {
     let bytes = encoded.body.len();
     let level_bytes = LEVEL_BYTES * (measure.disks.len() + 3);

@@ -19,8 +19,8 @@ pub use self::target::Exporter;
 /// The kind of the list with the status of each exporter.
 pub(crate) const KIND: &str = "exporter";
 
-/// The maximum number of exporters. They share a measure's capacity with collectors and script
-/// files.
+/// The maximum number of exporters. Each needs a list, and they share a sample's limited number of
+/// lists with collectors and script files.
 pub(crate) const MAX_EXPORTERS: usize = 8;
 
 /// Creates one source for each exporter, so that a slow exporter delays no other, and one source
@@ -37,7 +37,8 @@ pub(crate) fn sources(exporters: &[Exporter], period: Duration) -> Vec<Box<dyn S
     sources
 }
 
-/// The list `exporter`, without items. `scripts/tracker.ld` names this function.
+/// The list `exporter`, without items. The linker script `scripts/tracker.ld` refers to this
+/// function by name.
 pub(crate) fn status_outline() -> List {
     let mut list = List::new(KIND, 60_000);
     list.title = Some("Exporters".into());
@@ -91,8 +92,8 @@ impl Scraper {
 }
 
 impl Source for Scraper {
-    /// Longer than the request's timeout, whose error names the exporter's address and so is more
-    /// useful.
+    /// Longer than the request's own timeout, so that the request fails first. Its error names the
+    /// exporter's address, and so is more useful.
     fn timeout(&self) -> Duration {
         self.fetch_timeout() * 5 / 4
     }
@@ -111,7 +112,8 @@ impl Source for Scraper {
     }
 }
 
-/// The source of the list `exporter`. `scripts/tracker.ld` names this type.
+/// The source of the list `exporter`. The linker script `scripts/tracker.ld` refers to this type by
+/// name.
 #[derive(Clone)]
 struct StatusSource(Arc<Mutex<ExporterStates>>);
 
@@ -136,7 +138,8 @@ impl Source for StatusSource {
         let (mut list, mut states) = (status_outline(), self.lock());
         states.has_update = false;
         list.items = states.items.iter().flatten().cloned().collect();
-        // Wait for all exporters, because a list that lacks one would end its alert.
+        // Send no list until every exporter has been scraped, because a list that lacks an exporter
+        // would end that exporter's alert.
         if list.items.len() < states.items.len() { Vec::new() } else { vec![list] }
     }
 

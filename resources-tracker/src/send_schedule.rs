@@ -13,7 +13,8 @@ use resources_core::text::clean;
 use self::changes::ChangeDetector;
 use self::congestion::Congestion;
 
-/// The hub's services start reading one minute back in the stream, and must find every host there.
+/// The longest allowed period. When the hub's services start, they read the last minute of the
+/// broker's stream, and must find a message from every host there.
 const MAX_PERIOD: Duration = Duration::from_secs(60);
 
 /// The value of `--send-every`: the maximum time between two messages.
@@ -87,7 +88,8 @@ impl SendSchedule {
     /// With `auto`, adapts the period to [`Outbox::confirm_delay`](crate::Outbox::confirm_delay).
     /// Call this before taking the sample `sequence`. Returns the new period if it changed.
     pub fn adapt(&mut self, sequence: u64, confirm_delay: Option<Duration>) -> Option<Duration> {
-        // The hub relies on the promised period, so change it only with a sample that is published.
+        // The hub expects the next message within the period that the last one announced. So change
+        // the period only with a sample that is published immediately.
         self.wait_after(sequence)?;
         let elapsed_ms = sequence * self.interval_ms;
         let period_ms = self.congestion.as_mut()?.period_ms(confirm_delay, elapsed_ms);
@@ -104,7 +106,8 @@ impl SendSchedule {
         (sequence + self.phase).is_multiple_of(self.samples).then_some(wait)
     }
 
-    /// Writes the message period and the sampling interval into `sample`, as a promise to the hub.
+    /// Writes the message period and the sampling interval into `sample`, which tells the hub when
+    /// to expect the next message.
     pub fn promise(&self, sample: &mut MeasureMessage) {
         sample.measure.interval_ms = Some(self.samples * self.interval_ms);
         sample.sample_interval_ms = (self.samples > 1).then_some(self.interval_ms);

@@ -9,8 +9,8 @@ use crate::lists::{CollectorSource, Host, Lists, Source, Store};
 use crate::textfile::Textfiles;
 use crate::{collectors, scrape};
 
-/// The host root on Windows. Any user could create `\proc` or `\sys` there, but nobody can create a
-/// directory with this name.
+/// The host root on Windows, a path that cannot exist. Collectors read `/proc` and `/sys` below the
+/// root. With the real root, any user could create `\proc` or `\sys` and feed them false data.
 const NO_ROOT: &str = "/|";
 
 /// Creates the [`Lists`] with all sources of a tracker. Lists that are turned off are reported as

@@ -318,8 +318,8 @@ impl Spool {
             .ok_or_else(|| io::Error::new(io::ErrorKind::InvalidData, "its checksum is wrong"))
     }
 
-    /// Marks the sample at `location` as no longer needed. Deletes its segment if it was the last
-    /// one.
+    /// Marks the sample at `location` as no longer needed. Deletes its segment if no other sample
+    /// in it is needed.
     pub(crate) fn release(&mut self, location: Location) {
         let Some(segment) = self.segments.get_mut(&location.segment) else { return };
         segment.needed = segment.needed.saturating_sub(1);
@@ -364,8 +364,8 @@ impl Spool {
         if let Err(error) = outcome {
             self.pause(&error, now);
         } else if self.retry_at.is_none() && std::mem::take(&mut self.write_failed) {
-            // `retry_at` is cleared only by a later write. Without one, the synced data may predate
-            // the failure.
+            // Report the recovery only after a write has succeeded, which clears `retry_at`. A
+            // successful sync alone proves nothing, as its data may predate the failure.
             tracing::info!("samples can be written to {} again", self.dir.display());
         }
     }

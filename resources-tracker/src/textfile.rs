@@ -28,12 +28,13 @@ pub(crate) use self::content::{Content, Format};
 /// The kind of the list with the status of each file.
 pub(crate) const KIND: &str = "textfile";
 
-/// The systemd units, the installers and Compose create this directory. Unlike any other directory,
-/// it may be missing without an error.
+/// The default of `--textfile-dir`, which the systemd units, the installers and Compose create. It
+/// is not an error if this directory is missing, but it is for any other.
 pub(crate) const DEFAULT_DIR: &str = "/var/lib/resources-textfile";
 
-/// The maximum number of files, followed by the maximum including hidden and temporary files.
+/// The maximum number of files.
 const MAX_FILES: usize = 64;
+/// The maximum number of directory entries, including hidden and temporary files.
 const MAX_ENTRIES: usize = 4096;
 
 /// The maximum time between two readings while there are files, since files become stale and lists
@@ -51,8 +52,9 @@ pub(crate) struct Textfiles {
     /// Whether inotify reports each change.
     is_watched: bool,
     has_changed: bool,
-    /// When the directory was last listed. `read_ms` is when the lists were last returned.
+    /// When the directory was last listed.
     listed_ms: Option<u64>,
+    /// When the lists were last returned.
     read_ms: u64,
     /// The files in the order in which they appeared, so that a new file never displaces an older
     /// one.
@@ -70,8 +72,8 @@ struct Entry {
 }
 
 impl Textfiles {
-    /// `taken` has the kinds of all other sources. Files can use neither those kinds nor their
-    /// slots in a measure.
+    /// `taken` contains the kinds of all other sources. A file cannot use one of those kinds, and
+    /// each of them reduces the number of lists that are left for files.
     pub(crate) fn new(dir: PathBuf, mut taken: Vec<Box<str>>) -> Self {
         taken.extend([KIND.into(), List::INVALID.into()]);
         Self {
@@ -123,11 +125,12 @@ impl Textfiles {
     }
 
     fn read_at(&mut self, now_ms: u64) -> Vec<List> {
-        // The first reading needs no grace period, as no list can flap yet and `--once` must show
-        // every error.
+        // An invalid file is normally reported only after a grace period, as it may be
+        // half-written. The first reading needs none, because no list can flap yet and `--once`
+        // must show every error.
         let grace_ms = if self.listed_ms.is_some() { GRACE_MS } else { 0 };
-        // List the directory once a minute anyway. There are no events if a filesystem is mounted
-        // over it, or if another host writes to it.
+        // List the directory once a minute even without an event. inotify reports nothing if a
+        // filesystem is mounted over the directory, or if another host writes to it.
         let is_old = self.listed_ms.is_none_or(|ms| now_ms.abs_diff(ms) >= 12 * TICK_MS);
         if std::mem::take(&mut self.has_changed) || !self.is_watched || is_old {
             self.list_directory(now_ms);
@@ -135,7 +138,8 @@ impl Textfiles {
         self.read_ms = now_ms;
         self.entries.retain_mut(|entry| {
             entry.file.settle(now_ms, grace_ms);
-            // The kind and the slot of a removed file are now free for another file.
+            // A removed file frees its kind and its share of the lists for another file, so list
+            // the directory again.
             self.has_changed |= entry.file.is_gone() && entry.kind.is_some();
             !entry.file.is_gone()
         });

@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 /// The suffix of the name of every [`AccountKind::Sso`] account. No other new account may have it.
 pub(crate) const SSO_SUFFIX: &str = "(SSO)";
 
-/// What somebody may do. Each role may do what those before it may.
+/// What an account may do. Each role includes the permissions of the roles before it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, ValueEnum)]
 #[serde(rename_all = "lowercase")]
 #[cfg_attr(feature = "schema", derive(ts_rs::TS, schemars::JsonSchema))]
@@ -22,22 +22,24 @@ pub enum Role {
     Admin,
 }
 
-/// How somebody proves who they are.
+/// How an account authenticates.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "lowercase")]
 #[cfg_attr(feature = "schema", derive(ts_rs::TS, schemars::JsonSchema))]
 pub enum AccountKind {
-    /// A person with a password.
+    /// A user who signs in with a password.
     User,
-    /// An address that shows the page without a password, until its end.
+    /// An access link: a URL that opens the dashboard read-only without a password, until it
+    /// expires.
     Link,
-    /// A program.
+    /// An API token, for a script or another program.
     Token,
-    /// A person who signs in at the OpenID Connect provider, whose groups decide the role.
+    /// A user who signs in through the OpenID Connect provider. The user's groups at the provider
+    /// decide the role.
     Sso,
 }
 
-/// A user, a link or a token.
+/// A user, an access link or an API token.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct Account {
     /// The unique name.
@@ -110,8 +112,8 @@ impl FromSql for AccountKind {
     }
 }
 
-/// Checks the name of a new account. It appears on acknowledgements, so it must follow their rules
-/// for names.
+/// Checks the name of a new account. The name is recorded when the account acknowledges an alert,
+/// so it must follow the rules for names in acknowledgements.
 ///
 /// # Errors
 /// Says what a valid name looks like.
@@ -137,6 +139,7 @@ pub(crate) fn is_same_name(one: &str, other: &str) -> bool {
 
 /// Folds the case of a name, so that names that differ only in case become equal.
 pub fn folded_name(name: &str) -> String {
-    // Go through upper case, so that `ß` equals `ss`. A Turkish `İ` leaves a combining dot behind.
+    // Convert to upper case last, so that `ß` equals `ss`. Lowercasing a Turkish `İ` leaves a
+    // combining dot, which is removed.
     name.to_lowercase().to_uppercase().replace('\u{307}', "")
 }

@@ -13,10 +13,10 @@ pub const UNDO_ACCOUNT_CHANGE_MS: u64 = 7 * 24 * 3_600_000;
 
 pub(crate) const MIN_PASSWORD_CHARACTERS: usize = 8;
 
-/// The number of recovery codes of a new second factor.
+/// The number of recovery codes that a user gets when turning on two-factor authentication.
 pub(crate) const RECOVERY_CODES: usize = 10;
 
-/// How long the provider may take for one response.
+/// How long the single sign-on provider may take for one response.
 pub(crate) const PROVIDER_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// How long the provider's endpoints and keys are used before they are requested again.

@@ -43,18 +43,18 @@ pub enum UserEditError {
     /// The user has no second factor to reset.
     #[error("{0} does not use two-factor authentication")]
     NoSecondFactor(String),
-    /// Links, tokens and further users need a first user.
+    /// Access links, tokens and further users can be added only after the first user.
     #[error("there is no user yet: first add an admin in Settings, or with `resources user add`")]
     NoUserYet,
     /// The first admin cannot be added, because a user exists by now.
     #[error("this server has a user already; sign in")]
     HasUser,
-    /// Nobody would have to sign in without this user.
+    /// This is the last user. Removing it would open the dashboard to everybody.
     #[error(
         "{0} is the last user: nobody would have to sign in. If that is intended, run `resources user remove {0} --last`"
     )]
     LastUser(String),
-    /// No admin could sign in with a password without this user.
+    /// This is the last admin who can sign in with a password.
     #[error("{0} is the last admin with a password; first make another user an admin")]
     LastAdmin(String),
     /// A link or a token would outlive the token that creates it.
@@ -62,8 +62,9 @@ pub enum UserEditError {
         "the token {0} expires at {1}, and cannot create links or tokens that outlive it; choose an earlier expiry"
     )]
     OutlivesCreator(String, String),
-    /// The editor's own access depends on the removed account, so it cannot take over that
-    /// account's links and tokens.
+    /// The editor, who is the account making the change, asked to keep the links and tokens of a
+    /// removed account. That is impossible, because the editor's own access depends on that
+    /// account.
     #[error(
         "your own access depends on {0}, so you cannot keep its links and tokens; let them be revoked, or ask another admin"
     )]
@@ -76,7 +77,8 @@ pub enum UserEditError {
     /// The editor was removed, signed out or given a lower role during the request.
     #[error("your own account was changed meanwhile; reload the page")]
     EditorChanged,
-    /// An admin tried to replace their own password or second factor without proving either.
+    /// An admin tried to replace their own password or second factor through user management, which
+    /// does not ask for the current ones.
     #[error("change your own password and two-factor authentication in Settings > Account")]
     OwnAccount,
     /// Somebody else changed the account after the editor read it.

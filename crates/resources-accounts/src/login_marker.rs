@@ -1,6 +1,6 @@
-//! Markers are empty files beside the users file that say whether it is meant to have users. They
-//! survive when that file is emptied, deleted or replaced, so the web server can tell an accident
-//! from a first start.
+//! Manages login markers, which are empty files beside the users file that say whether it is meant
+//! to have users. A marker survives when the users file is emptied, deleted or replaced. The web
+//! server can therefore tell such an accident from a first start, when nobody has to sign in.
 
 use std::fs::{self, OpenOptions};
 use std::io::{self, ErrorKind};
@@ -9,9 +9,9 @@ use std::path::{Path, PathBuf};
 /// What a marker says about its users file.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum LoginMarker {
-    /// The file had a user, or was expected to have one.
+    /// Signing in is required, because the file had a user or was expected to have one.
     Required,
-    /// A person removed the last user on purpose.
+    /// Signing in is off, because somebody removed the last user on purpose.
     Off,
 }
 
@@ -36,8 +36,8 @@ impl LoginMarker {
     pub fn set(self, users: &Path) {
         let other = if self == Self::Off { Self::Required } else { Self::Off };
         let path = self.path(users);
-        // `create_new` follows no symbolic link, which the service's user could have planted for
-        // root.
+        // Use `create_new`, which follows no symbolic link. This may run as root, and the service's
+        // user could have planted a link here.
         let created = OpenOptions::new().write(true).create_new(true).open(&path).map(drop);
         let created = unless(ErrorKind::AlreadyExists, created);
         let removed = unless(ErrorKind::NotFound, fs::remove_file(other.path(users)));

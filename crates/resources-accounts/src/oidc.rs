@@ -6,7 +6,8 @@
 //! makes the requests, `discovery` finds the endpoints, `token` verifies the ID token, and `claims`
 //! extracts the name and the groups.
 //!
-//! The provider is not called before somebody signs in, so its being down delays nothing else.
+//! The provider is not contacted until somebody signs in, so an outage of the provider delays
+//! nothing else.
 
 mod claims;
 mod client;
@@ -87,7 +88,8 @@ impl Provider {
         Ok(provider)
     }
 
-    /// The redirect URI comes from the settings, because a request can name any host.
+    /// Builds the redirect URI from the settings. It is not derived from the request, whose `Host`
+    /// header can name any host.
     fn redirect_uri(&self) -> String {
         format!("{}{}", self.settings.page_url, &CALLBACK_PATH[1..])
     }

@@ -9,7 +9,7 @@ use ring::rand::{SecureRandom as _, SystemRandom};
 
 use crate::defaults::MIN_PASSWORD_CHARACTERS;
 
-/// The maximum length of a password. A longer one would only take memory.
+/// The maximum length of a password. A longer one would add no security, and only take memory.
 const MAX_BYTES: usize = 1024;
 
 const SALT_BYTES: usize = 16;

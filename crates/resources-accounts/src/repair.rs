@@ -29,10 +29,12 @@ fn finish(
     _: &Connection,
     saved: &[SalvagedTable],
 ) -> rusqlite::Result<Vec<String>> {
-    // A later change may be lost, and an undo would then overwrite it.
+    // Disable undo for all changes. A later change may be missing from the salvaged log, and an
+    // undo would then overwrite it.
     new.execute("UPDATE change SET undo = NULL", [])?;
-    // A token whose creator is lost must not pass to a new user of that name. The creator may have
-    // been demoted, so the token keeps only the lowest role.
+    // If the creator of a link or token was lost, clear the reference, so that it does not pass to
+    // a new user of that name. The creator may have been demoted, so the link or token keeps only
+    // the lowest role.
     let mut orphans = new.prepare(
         "UPDATE account SET made_by = NULL, role = 'viewer'
          WHERE made_by NOT IN (SELECT name FROM account) RETURNING name",

@@ -8,12 +8,14 @@ use ring::hmac;
 use super::secret::{Digest, digest, random_bytes};
 use crate::defaults::RECOVERY_CODES;
 
-/// Many authenticator apps support only SHA-1, six digits and a step of 30 s.
+/// The time step of a code. Many authenticator apps support only SHA-1, six digits and a step of
+/// 30 s.
 const STEP_MS: u64 = 30_000;
 const DIGITS: usize = 6;
 const KEY_BYTES: usize = 20;
 
-/// A recovery code has too many bits to be guessed, so a fast hash is enough to store it.
+/// The length of a recovery code. It has too many bits to be guessed, so a fast hash is enough to
+/// store it.
 const RECOVERY_BYTES: usize = 10;
 
 /// Base 32 of RFC 4648.

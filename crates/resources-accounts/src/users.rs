@@ -1,12 +1,12 @@
 //! The users file: a SQLite database of accounts, their sessions, and the log of changes to them.
 //!
-//! [`Users`] opens the file, runs transactions, and reads and writes accounts. Each other subject
-//! has a type that borrows it: [`Sessions`], [`SecondFactors`], [`SsoAccounts`] and [`ChangeLog`].
-//! [`Users::edit`] changes an account under the rules in `edit`.
+//! [`Users`] opens the file, runs transactions, and reads and writes accounts. The rest of the file
+//! is accessed through types that borrow it: [`Sessions`], [`SecondFactors`], [`SsoAccounts`] and
+//! [`ChangeLog`]. [`Users::edit`] changes an account under the rules in the module `edit`.
 //!
 //! People must be able to sign in while the disk is full. So sessions and used 2FA codes can wait
-//! in memory as pending writes, and a file that cannot be created or migrated is replaced by a
-//! read-only copy in memory.
+//! in memory as pending writes. If the file cannot be created or migrated, a read-only copy in
+//! memory is used instead.
 
 mod change_log;
 mod edit;
@@ -111,7 +111,8 @@ impl Users {
     }
 
     fn copy_format_1(path: &Path) -> rusqlite::Result<Self> {
-        // Leave out the flag to create files, because `ATTACH` inherits it.
+        // Open without the flag to create files. `ATTACH` inherits the flags, and must not create
+        // the users file.
         let connection = Connection::open_in_memory_with_flags(OpenFlags::SQLITE_OPEN_READ_WRITE)?;
         let (first, later) = FORMAT.versions.split_at(1);
         connection.execute_batch(&first.concat())?;
@@ -133,7 +134,8 @@ impl Users {
         versions: &[&str],
     ) -> rusqlite::Result<Self> {
         connection.execute_batch(&versions.concat())?;
-        // Otherwise a change would be reported as made, and then be lost.
+        // Reject writes to the copy. Otherwise a change would be reported as made, and then be
+        // lost.
         connection.pragma_update(None, "query_only", true)?;
         Ok(Self { is_copy: true, ..Self::new(connection, path) })
     }
@@ -153,7 +155,7 @@ impl Users {
         self.is_copy
     }
 
-    // The other subjects in the file
+    // Access to the rest of the file
 
     pub const fn sessions(&mut self) -> Sessions<'_> {
         Sessions { users: self }
@@ -208,8 +210,8 @@ impl Users {
         is_out_of_space(error, &self.path) || (self.is_copy && is_read_only(error))
     }
 
-    /// The number of sessions that began or ended, and of users who used a 2FA code, that are
-    /// recorded only in memory.
+    /// The number of writes that are recorded only in memory: one for each session that began or
+    /// ended, and one for each user who used a 2FA code.
     pub fn pending_write_count(&self) -> usize {
         self.pending_sessions.count() + self.pending_factors.count()
     }
@@ -305,8 +307,8 @@ impl Users {
         Ok(password.map(HashedPassword::stored))
     }
 
-    /// Returns the role of a person whom a reverse proxy names: that of the user with this name, or
-    /// else operator.
+    /// Returns the role of a person whom a reverse proxy has authenticated as `name`. It is the
+    /// role of the user with this name, or operator if there is no such user.
     ///
     /// Many proxies accept a name in any case and forward it as it was typed, while others
     /// distinguish `Ada` from `ada`. So the result is the lowest role among the users that the name
@@ -360,7 +362,8 @@ impl Users {
 
     // Changes that are checked and logged. When one fails, nothing is changed.
 
-    /// Changes the account `name`. With `seen`, the account must still have that revision.
+    /// Changes the account `name`. `seen` is the account's revision when the editor read it (see
+    /// [`ChangeLog::revision`]). If it is given, the edit fails when the account has changed since.
     pub fn edit(
         &mut self,
         by: &Editor,
@@ -407,8 +410,8 @@ impl Users {
         now_ms: u64,
     ) -> Result<AccountChange, UserEditError> {
         self.atomically(|users| {
-            // If an admin has just set a new password, that has ended the session, and this change
-            // must not overwrite it.
+            // Look the session up again. If an admin has just set a new password, the session has
+            // ended, and this change must not overwrite that password.
             let name =
                 users.sessions().find(session, now_ms)?.ok_or(UserEditError::EditorChanged)?.name;
             users.user(&name, now_ms)?;
@@ -438,7 +441,8 @@ impl Users {
              VALUES (?1, 'user', ?2, ?3, ?4) ON CONFLICT (name) DO NOTHING",
             (name, role, password.as_str(), now_ms),
         )?;
-        // Inside a transaction the user is not committed yet, so the caller sets the marker.
+        // Inside a transaction the user is not committed yet, so the caller must set the login
+        // marker after the commit.
         if added > 0 && self.connection.is_autocommit() {
             LoginMarker::Required.set(&self.path);
         }
@@ -503,8 +507,8 @@ impl Users {
                 Some(true) if !even_last => RemovalOutcome::LastUser,
                 Some(is_last) => {
                     users.connection.execute("DELETE FROM account WHERE name = ?1", [name])?;
-                    // Set the marker before the commit. Otherwise a running server would take the
-                    // empty file for an accident.
+                    // Set the login marker before the commit. Otherwise a running server could see
+                    // a file without users, and conclude that they were lost by accident.
                     if is_last {
                         LoginMarker::Off.set(&users.path);
                     }

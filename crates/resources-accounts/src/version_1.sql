@@ -3,16 +3,16 @@ CREATE TABLE account (
     -- user, link or token
     kind TEXT NOT NULL,
     role TEXT NOT NULL,
-    -- Of a user: the Argon2 hash of the password.
+    -- The Argon2 hash of the password, for a user.
     password TEXT,
-    -- Of a link or a token: the SHA-256 of its secret.
+    -- The SHA-256 of the secret, for an access link or a token.
     secret BLOB UNIQUE,
     created_ms INTEGER NOT NULL,
-    -- Every link has an end.
+    -- When the account expires. Every access link does.
     ends_ms INTEGER
 ) STRICT;
 
--- Browsers that are signed in. The id is the SHA-256 of what their cookie holds.
+-- Browsers that are signed in. The id is the SHA-256 of the secret in their cookie.
 CREATE TABLE session (
     id BLOB PRIMARY KEY,
     account TEXT NOT NULL REFERENCES account ON DELETE CASCADE,

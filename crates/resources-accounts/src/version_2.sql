@@ -1,18 +1,18 @@
--- Of the kind `sso`: the OpenID Connect provider, and its id for the person.
+-- For an account of the kind `sso`: the OpenID Connect provider, and its id for the person.
 ALTER TABLE account ADD COLUMN issuer TEXT;
 ALTER TABLE account ADD COLUMN subject TEXT;
 CREATE UNIQUE INDEX account_by_subject ON account (issuer, subject);
 
--- The second factor of a user. It is in the row of the password, so that a repair never saves the
--- password without it.
+-- The second factor of a user. It is in the same row as the password, so that a repair never
+-- salvages the password without it.
 ALTER TABLE account ADD COLUMN totp_key BLOB;
 -- The time step of the last code that was used. Codes up to it are refused.
 ALTER TABLE account ADD COLUMN totp_step INTEGER;
 -- The SHA-256 of each unused recovery code, one after the other.
 ALTER TABLE account ADD COLUMN recovery_codes BLOB;
 
--- Of a link or a token that was made on the page: its maker. It ends with its maker, and never has
--- a higher role.
+-- The account that created this link or token in the dashboard. The link or token is revoked when
+-- its creator is removed, and never has a higher role than its creator.
 ALTER TABLE account ADD COLUMN made_by TEXT REFERENCES account ON DELETE CASCADE;
 
 -- The log of changes to accounts.

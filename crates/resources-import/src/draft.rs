@@ -1,5 +1,5 @@
 //! Defines the [`Draft`] of one check or job during its conversion, with the steps that all
-//! converters share.
+//! converters share. "The source" is the configuration of the other tool that is being imported.
 
 use std::collections::BTreeSet;
 use std::net::Ipv6Addr;
@@ -22,7 +22,8 @@ pub(crate) const STATUS: RangeInclusive<u64> = 100..=599;
 /// The checker's default timeout, which need not be written.
 const TIMEOUT: Duration = Duration::from_secs(10);
 
-/// The other tools' default number of redirects. It is replaced by the checker's default.
+/// The other tools' default number of redirects. This number is not imported, so the checker's own
+/// default applies.
 const REDIRECTS: u64 = 10;
 
 /// The ranges and limits that the checker accepts.
@@ -268,8 +269,8 @@ impl Draft {
                 _ => ranges.push((code, code)),
             }
         }
-        // By default, a check that expects only redirects does not follow them, but the other tools
-        // do.
+        // By default, a check that expects only redirect codes does not follow redirects. The other
+        // tools do, so set `redirects` explicitly.
         if ranges.iter().all(|(first, last)| *first >= 300 && *last < 400)
             && self.get("redirects").is_none()
         {
@@ -362,8 +363,8 @@ impl Draft {
                 text += &format!("{key} = {}\n", value.toml(purpose));
             }
         }
-        // A trial leaves this out, so that it also validates a check that somebody may enable
-        // later.
+        // A trial, which is the test parse of the converted entry, omits `enabled = false`. The
+        // parser would skip a disabled check, but somebody may enable it later.
         if self.is_disabled && purpose == Purpose::Output {
             text += "enabled = false\n";
         }

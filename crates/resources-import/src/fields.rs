@@ -1,5 +1,5 @@
-//! Tracks which keys of a source table a converter has not consumed yet, so that none is dropped
-//! silently.
+//! Tracks which keys in a table of the imported configuration a converter has not consumed yet, so
+//! that none is dropped silently.
 
 use std::time::Duration;
 

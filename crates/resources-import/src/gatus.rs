@@ -123,7 +123,7 @@ fn check(draft: &mut Draft, endpoint: &mut Fields, names: [&str; 2]) -> Result<(
     let timeout = endpoint.duration("client.timeout").unwrap_or(TIMEOUT);
     let slowest = expectations::add(draft, kind, &conditions)?;
     draft.schedule(every, timeout);
-    // A threshold at or above the timeout could never be reached.
+    // Omit a threshold at or above the timeout, which could never be reached.
     if let Some(slow) = slowest.filter(|slow| *slow < timeout.min(*TIMEOUT_RANGE.end())) {
         draft.set("slow", slow.max(Duration::from_millis(1)));
         draft.differs(
@@ -140,8 +140,8 @@ fn check(draft: &mut Draft, endpoint: &mut Fields, names: [&str; 2]) -> Result<(
         let values = values.filter(|(_, value)| value.len() <= 200);
         values.fold(body, |body, (placeholder, value)| body.replacen(placeholder, value, 100))
     });
-    // Take these keys for every type, since Gatus also ignores settings that do not fit an
-    // endpoint's type.
+    // Consume these keys for every type of endpoint, so that they get no note where they do not
+    // apply. Gatus also ignores settings that do not fit an endpoint's type.
     let (is_insecure, stays) =
         (endpoint.is_on("client.insecure"), endpoint.is_on("client.ignore-redirect"));
     let files = ["certificate-file", "private-key-file"]
@@ -157,7 +157,8 @@ fn check(draft: &mut Draft, endpoint: &mut Fields, names: [&str; 2]) -> Result<(
         }
     }
     if let Some(proxy) = endpoint.text("client.proxy-url").filter(|_| kind == EndpointType::Http) {
-        // Go lets a SOCKS proxy resolve the name, which we write as `socks5h`.
+        // In Gatus, `socks5://` lets the proxy resolve the name. The checker calls that
+        // `socks5h://`.
         let proxy = proxy.replacen("socks5://", "socks5h://", 1);
         let proxy = variables::secret(draft, &proxy, "http://localhost:1");
         draft.set("proxy", proxy);

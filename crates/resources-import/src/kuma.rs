@@ -43,8 +43,8 @@ const OTHER_TABLES: [(&str, &str, &str); 5] = [
     ("heartbeat", "past results", "uptime begins with the first check"),
 ];
 
-/// The prefixes of the columns that need no note if they are left over. Kuma fills the columns of
-/// all monitor types, and keeps them when the type changes.
+/// The prefixes of the columns that get no note if the conversion did not use them. Kuma fills the
+/// columns of all monitor types, and keeps them when the type changes.
 const IGNORED_COLUMN_PREFIXES: &str = "user_id created_date weight parent push_token dns_ docker_ mqtt_ database_ \
     radius_ grpc_ game kafka_ snmp_ rabbitmq_ oauth_ auth_ basic_auth_ bearer_token tls_c tls_key \
     remote_browser screenshot_ manual_status system_service_ ntp_ ws_ save_ response_max_length ping_ \
@@ -138,8 +138,8 @@ fn push_token(monitor: &Row) -> Option<&str> {
     (monitor["type"] == "push" && !token.is_empty()).then_some(token)
 }
 
-/// Whether all shared values are short. Any number of monitors can refer to one group or proxy,
-/// which multiplies its size.
+/// Whether all values that monitors can share are short. Any number of monitors can refer to one
+/// group or proxy, so a long value would be copied into each of them and could exhaust memory.
 fn has_short_shared_values(monitors: &[Row], proxies: &[Row]) -> bool {
     let bytes = |value: Option<&Value>| value.and_then(Value::as_str).map_or(0, str::len);
     let all_bytes =
@@ -229,8 +229,8 @@ fn add_retries(draft: &mut Draft, every: Duration, tolerance: Duration) {
     if tolerance.saturating_mul(2) <= every.min(*EVERY_RANGE.end()) {
         return draft.set("retry", tolerance.saturating_mul(2));
     }
-    // For a longer time, use `failures`. The checker repeats at the interval, so the count differs
-    // from Kuma's.
+    // For a longer tolerance, use `failures`. The checker repeats a failing check at its normal
+    // interval, not at Kuma's retry interval, so the count differs from Kuma's.
     let (patience_ms, every_ms) = (tolerance.as_millis(), every.as_millis().max(1));
     draft.failures(u64::try_from(patience_ms.div_ceil(every_ms) + 1).unwrap_or(u64::MAX));
     if !patience_ms.is_multiple_of(every_ms) {
@@ -269,8 +269,8 @@ fn job(
     Ok(())
 }
 
-/// Converts a port or SMTP monitor. A port monitor uses TLS only if it watches the certificate, so
-/// `days` is above 0.
+/// Converts a port or SMTP monitor. A port monitor uses TLS only if it watches the certificate,
+/// which means that `days` is above 0.
 fn port(draft: &mut Draft, monitor: &mut Fields, is_smtp: bool, days: u64) -> Result<(), String> {
     let port = monitor.number("port").or(is_smtp.then_some(25)).ok_or("it has no port")?;
     let security = monitor.text("smtp_security").filter(|_| is_smtp || days > 0);

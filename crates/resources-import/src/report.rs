@@ -23,8 +23,8 @@ const MAX_NAME: usize = 64;
 /// The file name for a trial, which is a test parse of converted entries.
 const TRIAL: &str = "trial";
 
-/// Parses a text, given with its path, as the service for that kind of entry does. Its errors
-/// contain no secrets.
+/// Parses a text as the checker (for checks) or the observer (for jobs) does. The arguments are the
+/// kind of its entries, its path and the text. Its errors contain no secrets.
 pub type Parser<'a> = &'a dyn Fn(Kind, &str, &str) -> Result<(), SettingsFileError>;
 
 /// The result of an import. Its notes contain no secrets.

@@ -1,8 +1,8 @@
 //! Parses YAML into a tree in which every scalar is a string.
 //!
-//! The other tools know the type of each key, so they do not read the password `1.10` as a number.
-//! To do the same, a first pass finds the file's structure, and a second reads each scalar as it is
-//! written.
+//! The other tools know the type of each key, so they do not read the password `1.10` as the number
+//! 1.1. To preserve such values too, a first pass finds the file's structure, and a second reads
+//! each scalar as it is written.
 
 use std::fmt;
 

@@ -27,14 +27,15 @@ use super::render::{badge, feed, html};
 use crate::defaults::STATUS_OUTDATED_AFTER;
 use crate::etag::{entity_tag, is_unchanged};
 
-/// The lifetime is short, so that a cache in front of the server takes the load but adds little
-/// delay.
+/// The `Cache-Control` header. A short lifetime lets a cache in front of the server take the load,
+/// while delaying updates only a little.
 const CACHING: &str = "public, max-age=10, must-revalidate";
 
 static STYLE_HASH: LazyLock<String> =
     LazyLock::new(|| BASE64_STANDARD.encode(digest(&SHA256, html::STYLE.as_bytes())));
 
-/// One of the documents that the status page serves. The string is the slug of an entry.
+/// One of the documents that the status page serves. In a badge, the string is the slug of the
+/// check or host that it shows.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Document {
     Page(Period),
@@ -96,8 +97,9 @@ fn bodies(page: &StatusPage, feed: String) -> Bodies {
 #[derive(Debug)]
 pub struct Rendered {
     fresh: Bodies,
-    /// The documents without states, which are served if no newer rendering arrives in time. They
-    /// are rendered in advance too, because the renderer is what has failed by then.
+    /// The documents with every state unknown, which are served if no newer rendering arrives in
+    /// time. They are rendered in advance too, because by the time they are needed, rendering has
+    /// stopped working.
     outdated: Bodies,
     outdated_at: Instant,
     policy: HeaderValue,
@@ -106,8 +108,8 @@ pub struct Rendered {
 }
 
 impl Rendered {
-    /// Renders all documents, and updates `published`. `observed` has one element for each entry of
-    /// `file`.
+    /// Renders all documents, and updates `published`, the record of incident ids and feed dates.
+    /// `observed` has one element for each entry of `file`.
     pub fn new(
         published: &mut Published,
         file: &StatusFile,
@@ -160,8 +162,8 @@ impl Rendered {
             (CACHE_CONTROL, CACHING),
             (VARY, "accept-encoding"),
             (ACCESS_CONTROL_ALLOW_ORIGIN, "*"),
-            // A visitor needs only one request, and an idle connection would take up another
-            // visitor's slot.
+            // Close the connection. A visitor needs only one request, and the number of connections
+            // is limited, so an idle one could keep out another visitor.
             (CONNECTION, "close"),
         ];
         let embedding = [("cross-origin-resource-policy", "cross-origin")];

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-/// The maximum number of entries on the page.
+/// The maximum number of entries on the page. An entry is a check or a host.
 pub(crate) const MAX_STATUS_ENTRIES: usize = 200;
 
 /// The maximum number of notes in the settings.
@@ -12,17 +12,18 @@ pub(crate) const MAX_STATUS_NOTES: usize = 1_000;
 /// announcements, and to maintenance.
 pub(crate) const MAX_STATUS_EVENTS: usize = 50;
 
-/// The maximum number of withdrawn incidents in the settings, and of incidents whose ids are
-/// remembered. The oldest ids are forgotten.
+/// The maximum number of incidents that the settings can withdraw (hide from the page). It is also
+/// the number of incidents whose ids are remembered, beyond which the oldest ids are forgotten.
 pub(crate) const MAX_REMEMBERED_INCIDENTS: usize = 1_000;
 
 /// Incidents and announcements are shown for this long after their end.
 pub(crate) const STATUS_PAST_MS: u64 = 90 * 24 * 3_600_000;
 
-/// An announcement without `until` is shown above the entries for this long.
+/// An announcement is an operator's note that belongs to no incident. Without `until`, it is shown
+/// above the entries for this long.
 pub(crate) const STATUS_NOTE_ON_TOP_MS: u64 = 7 * 24 * 3_600_000;
 
-/// A rendering that reaches this age is replaced by one without states.
+/// If the page has not been rendered again for this long, it is served with every state unknown.
 pub(crate) const STATUS_OUTDATED_AFTER: Duration = Duration::from_secs(90);
 
 /// The maximum size of the logo. It is inlined in the page, which reloads every minute.

@@ -1,5 +1,5 @@
-//! Parses and validates the status page's settings: which checks and hosts it shows, their public
-//! names, and the operator's notes.
+//! Parses and validates the status page's settings: its entries, which are the checks and hosts
+//! that it shows, their public names, and the operator's notes.
 
 mod format;
 mod logo;

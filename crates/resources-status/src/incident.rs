@@ -6,20 +6,22 @@ use crate::defaults::STATUS_NOTE_ON_TOP_MS;
 
 const MINUTE_MS: u64 = 60_000;
 
-/// Outages that began together.
+/// An incident: one or more outages that began at about the same time.
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub(crate) struct StatusIncident {
-    /// Stays the same while the incident goes on, gets notes, or is corrected by late results.
+    /// The incident's id. It stays the same while the incident goes on, gets notes, or is corrected
+    /// by late results.
     pub(crate) id: String,
     /// When the first outage began.
     pub(crate) from_ms: u64,
-    /// When the last outage ended; absent while one lasts, or no result has come since.
+    /// When the last outage ended. Absent while an outage continues, or if no result has arrived
+    /// since.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) until_ms: Option<u64>,
     /// The names of the entries that were down.
     pub(crate) about: Vec<String>,
-    /// The operator's notes, the newest first.
+    /// The operator's notes on the incident, newest first.
     pub(crate) notes: Vec<StatusNote>,
     /// The whole span that the incident has ever covered, so that a correction does not detach its
     /// notes.
@@ -27,25 +29,26 @@ pub(crate) struct StatusIncident {
     pub(crate) covered_ms: (u64, u64),
 }
 
-/// A note of the operator.
+/// A note that the operator has written for visitors.
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub(crate) struct StatusNote {
-    /// Stays the same when the text is corrected.
+    /// The note's id. It stays the same when the text is corrected.
     pub(crate) id: String,
-    /// Its time.
+    /// The time that the operator gave the note.
     pub(crate) at_ms: u64,
-    /// Until when it holds.
+    /// Until when the note applies.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) until_ms: Option<u64>,
-    /// Plain text, which may have several lines.
+    /// The note as plain text, which may have several lines.
     pub(crate) text: String,
-    /// The names of the entries that it is about; none for all.
+    /// The names of the entries that the note is about. Empty if it is about all entries.
     pub(crate) about: Vec<String>,
 }
 
 impl StatusNote {
-    /// Whether this note, as an announcement, is still shown above the entries.
+    /// Whether this note is still shown above the entries, if it is an announcement, that is, a
+    /// note that belongs to no incident.
     pub(crate) fn is_current(&self, now_ms: u64) -> bool {
         now_ms < self.until_ms.unwrap_or(self.at_ms + STATUS_NOTE_ON_TOP_MS)
     }

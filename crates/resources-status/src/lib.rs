@@ -1,10 +1,10 @@
 //! Renders the public status page, from its settings to the bytes that visitors get.
 //!
-//! `file` parses the settings, which say what is shown. `model` combines them with the hub's state
-//! into a page that holds only public texts and numbers. `render` sees only that model, so no
-//! internal name can reach a visitor. `cache` holds the rendered responses, and is all that a
-//! request touches. `published` keeps incident ids and feed dates stable. The web server decides
-//! when to render, and stores the `published` record.
+//! The module `file` parses the settings, which say what is shown. `model` combines them with the
+//! hub's state into a page that holds only public texts and numbers. `render` sees only that model,
+//! so no internal name can reach a visitor. `cache` holds the rendered responses, and is all that a
+//! request touches. `published` remembers what visitors have already seen, to keep incident ids and
+//! feed dates stable. The web server decides when to render, and stores that record between runs.
 //!
 //! Internal to Resources: this interface may change in any release.
 

@@ -25,7 +25,7 @@ pub enum ResultFlow {
     Interrupted,
 }
 
-/// What the hub knows about one entry.
+/// What the hub knows about one entry, which is a check or host on the page.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Observed {
     pub verdict: Verdict,
@@ -35,7 +35,8 @@ pub struct Observed {
     pub maintenance: Vec<MaintenanceWindow>,
     /// The uptime in each period; empty without history.
     pub periods: Vec<PeriodUptime>,
-    /// The uptime since the entry's first result. The page shows it instead of any longer period.
+    /// The uptime since the entry's first result. The page shows it instead of any period that
+    /// reaches back further.
     pub since_first: Option<PeriodUptime>,
     /// The start and the end of each outage that is long enough for an incident. An ongoing outage
     /// has no end.
@@ -63,11 +64,11 @@ pub struct MaintenanceWindow {
     pub repeats: bool,
 }
 
-/// The status page.
+/// The content of the public status page.
 #[derive(Debug, Clone, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct StatusPage {
-    /// Its title.
+    /// The page's title.
     pub(super) title: String,
     /// The text below the title.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -75,25 +76,26 @@ pub struct StatusPage {
     /// The logo, as a data URL.
     #[serde(skip)]
     pub(super) logo: Option<String>,
-    /// Its public address.
+    /// The page's public URL.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) url: Option<String>,
     #[serde(skip)]
     pub(super) zone: Zone,
-    /// When it was made.
+    /// When the page was generated.
     pub(super) made_ms: u64,
-    /// Whether the hub has current results. Without them every state is `unknown`.
+    /// Whether the hub has current results. Without them, every state is `unknown`.
     #[serde(rename = "has_news")]
     pub(super) has_results: bool,
-    /// The worst state of an entry: `down`, then `unknown`, then `maintenance`.
+    /// The worst state among the entries. From worst to best, the states are `down`, `unknown`,
+    /// `maintenance` and `up`.
     pub(super) state: StatusState,
-    /// In the order of the file.
+    /// The checks and hosts that the page shows, in the order of its settings.
     pub(super) entries: Vec<StatusEntry>,
-    /// Running and recent incidents, the newest first.
+    /// Ongoing and recent incidents, newest first.
     pub(super) incidents: Vec<StatusIncident>,
-    /// Running and planned maintenance, the earliest first.
+    /// Ongoing and planned maintenance, earliest first.
     pub(super) maintenance: Vec<StatusMaintenance>,
-    /// The notes that belong to no incident, the newest first.
+    /// The operator's notes that belong to no incident, newest first.
     pub(super) announcements: Vec<StatusNote>,
 }
 
@@ -116,16 +118,17 @@ pub(super) enum StatusState {
 #[derive(Debug, Clone, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub(super) struct StatusEntry {
-    /// The name that was chosen for it.
+    /// The public name that the operator chose for the entry.
     pub(super) name: String,
-    /// Stands for it in the addresses of its badges.
+    /// The form of the name that is used in the URLs of the entry's badges.
     pub(super) slug: String,
-    /// Its group.
+    /// The group under which the page lists the entry.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) group: Option<String>,
-    /// Its state now.
+    /// The entry's current state.
     pub(super) state: StatusState,
-    /// One for each period, the shortest first; none without history, or before a first result.
+    /// The uptime in each period, shortest period first. Empty if there is no history, or the entry
+    /// has no result yet.
     pub(super) uptime: Vec<StatusUptime>,
     #[serde(skip)]
     since_first: Option<StatusUptime>,
@@ -138,9 +141,9 @@ pub(super) struct StatusEntry {
 #[derive(Debug, Clone, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub(super) struct StatusUptime {
-    /// Which period.
+    /// The period that the uptime covers.
     pub(super) period: Period,
-    /// How the period divides.
+    /// How much of the period the entry spent in each state.
     pub(super) total: Times,
     #[serde(skip)]
     pub(super) length_ms: u64,
@@ -183,7 +186,8 @@ impl StatusPage {
             } else if observed.is_within_hold
                 && observed.outages.iter().all(|(_, end)| end.is_some())
             {
-                // Within the hold time this is not an outage yet, but it is not healthy either.
+                // The entry is down, but still within its hold time. That is not an outage yet, but
+                // it is not healthy either.
                 StatusState::Unknown
             } else {
                 state_of(observed.verdict, flow)

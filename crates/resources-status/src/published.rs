@@ -1,9 +1,11 @@
 //! Remembers what the status page has already published, to keep ids and dates stable. It does no
 //! I/O.
 //!
-//! Incidents are computed from uptime, which late results can correct. This record gives a
-//! corrected incident its former id, and dates each change of the feed. It holds fingerprints
-//! instead of names.
+//! Incidents are computed from uptime, which late results can correct. With this record, a
+//! corrected incident keeps its id, and each entry of the Atom feed keeps its dates until its text
+//! changes. The record holds fingerprints (hashes) instead of names.
+//!
+//! An incident is withdrawn if the operator has hidden it from the page in the settings.
 
 use std::collections::BTreeMap;
 
@@ -17,8 +19,8 @@ use crate::incident::StatusIncident;
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Published {
-    /// The incidents in the order of their publication. One stays here when late results refute it,
-    /// as further results may bring it back.
+    /// The incidents in the order of their publication. An incident stays here even if late results
+    /// refute it, as further results may bring it back.
     incidents: Vec<PublishedIncident>,
     /// The dates of the feed's entries, by id.
     entries: BTreeMap<String, Dates>,
@@ -34,7 +36,7 @@ struct PublishedIncident {
     from_ms: u64,
     /// The whole span that the incident has ever covered.
     covered_ms: (u64, u64),
-    /// The fingerprints of the names of the affected entries.
+    /// The fingerprints of the public names of the affected checks and hosts.
     about: Vec<u64>,
     /// When the incident was first seen to be withdrawn. Outages that begin later are not part of
     /// it.
@@ -73,9 +75,9 @@ impl Published {
         Some(self.feed?.text ^ fingerprint(&holds.flatten().collect::<Vec<u8>>()))
     }
 
-    /// Records and returns the hold time of each of `checks`. A check that no location lists keeps
-    /// its last hold time. Otherwise its short outages would become incidents whenever its checker
-    /// stops.
+    /// Records and returns the hold time of each of `checks`. A shorter outage is not an incident.
+    /// A check that no location currently reports keeps its last hold time. Otherwise its short
+    /// outages would become incidents whenever its checker stops.
     pub fn update_holds<'a>(
         &mut self,
         checks: impl Iterator<Item = (&'a str, Option<u64>)>,
@@ -106,9 +108,11 @@ impl Published {
     }
 
     /// Gives `incidents`, which are sorted newest first, the ids under which they were published.
-    /// If a withdrawn incident was split, all its parts get its id.
+    /// If late results have split a withdrawn incident, all its parts get its id, and so stay
+    /// hidden.
     pub(crate) fn assign_ids(&self, incidents: &mut [StatusIncident]) {
-        // First match incidents by their start. Then match those whose start has moved by overlap.
+        // First match incidents by their start time. If the start has moved, match them by overlap
+        // instead.
         let mut found: Vec<Option<&PublishedIncident>> = vec![None; incidents.len()];
         let mut moved = Vec::new();
         for known in &self.incidents {
@@ -135,7 +139,8 @@ impl Published {
                     (from_ms.min(known.covered_ms.0), until_ms.max(known.covered_ms.1));
                 incident.id.clone_from(&known.id);
             } else {
-                // The id comes from the start time, which a former incident may have had too.
+                // A new id is derived from the start time, which an earlier incident may have had
+                // too.
                 while self.incidents.iter().any(|known| known.id == incident.id) {
                     incident.id += "-2";
                 }

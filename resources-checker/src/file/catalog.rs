@@ -5,7 +5,7 @@
 
 use super::target::Scheme::{self, Dns, Http, Https, Ping, Tcp, Tls};
 
-/// The keys under one heading of the reference.
+/// A group of keys that share a heading in the reference.
 #[cfg_attr(not(test), expect(dead_code, reason = "the tests write the reference"))]
 pub(super) struct Group {
     heading: &'static str,
@@ -20,7 +20,8 @@ pub(super) struct Key {
     pub(super) holds: Holds,
     /// Whether `[default]` can set the key.
     pub(super) is_inherited: bool,
-    /// Whether the key decides where secrets are sent, or who can read them.
+    /// Whether the key decides where secrets are sent, or who can read them. The dashboard asks for
+    /// a check's secrets again when such a key changes.
     pub(super) is_address: bool,
     /// Restricts the key to fewer schemes than its group.
     only: Option<&'static [Scheme]>,

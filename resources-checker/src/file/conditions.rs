@@ -1,7 +1,8 @@
 //! Parses the key `json`, which has conditions on the fields of a JSON body.
 //!
-//! The table form has only paths and expected values, because any operator's name could also be a
-//! field's name. Operators need the other form, a list of tables.
+//! There are two forms. The table form maps paths to expected values. It has no operators, because
+//! an operator's name could also be a field's name. Operators need the list form, which has one
+//! table for each condition.
 
 use resources_service::settings_file::SpannedError;
 use serde_json::Number;

@@ -1,5 +1,5 @@
-//! Defines how the dashboard may edit checks. Its checks are added to the operator's, and never
-//! change them.
+//! Defines how the dashboard may edit checks. The dashboard keeps its checks in a file of its own.
+//! They are added to the checks in the operator's file, and never change those.
 
 use resources_service::editing::{EditError, Editable, Hint, ParseError, Part, overlay};
 use toml::{Table, Value};
@@ -34,7 +34,8 @@ impl Editable for ChecksFile {
                 );
                 return Err(EditError::at(&[CHECK, name], reason));
             }
-            // Reject files in paused checks too, whose values the parser does not read.
+            // The dashboard may not name files. Test that here, because the parser skips the values
+            // of paused checks.
             let mut files = catalog::all().filter(|(key, _)| key.holds == Holds::File);
             if let Some((key, _)) = files.find(|(key, _)| check.get(key.name).is_some()) {
                 let key = key.name;

@@ -180,7 +180,8 @@ impl<'a> Keys<'a> {
     }
 }
 
-/// One value in the file. The errors of its methods are remedies, to which the caller adds the key.
+/// One value in the file. Its methods return errors that say what to write instead, and the caller
+/// adds the name of the key.
 #[derive(Clone, Copy)]
 pub(super) struct Value<'a> {
     value: &'a Spanned<DeValue<'a>>,
@@ -297,8 +298,9 @@ impl<'a> Value<'a> {
             (_, Some([("file", written)])) => {
                 let resolved = written.path()?;
                 let path = resolved.display().to_string();
-                // Do not quote a relative path. It may be the secret itself, written there by
-                // mistake. `Hidden` hides one too, but sees only the resolved path.
+                // The error must not quote a relative path, which may be the secret itself, written
+                // there by mistake. `Hidden` omits relative paths from its errors for the same
+                // reason, but here it sees only the resolved, absolute path.
                 let was_made_absolute =
                     resolved.is_absolute() && Path::new(written.text()?).is_relative();
                 let shown = if was_made_absolute { "at this relative path" } else { &path };

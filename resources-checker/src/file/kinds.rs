@@ -177,7 +177,8 @@ fn route(target: &Target, keys: &Keys<'_>, settings: &Inherited) -> Result<Route
         }
         route.family = None;
     }
-    // The families need not match with a proxy, because the source then connects to the proxy.
+    // The source address must have the target's address family, unless there is a proxy. The source
+    // then connects only to the proxy.
     let needed =
         route.fixed_address().map(Family::of).or(route.family).filter(|_| route.proxy.is_none());
     if let Some((source, needed)) = route.source.zip(needed)

@@ -82,8 +82,8 @@ impl Target {
             return Err(format!("the URL has no scheme; write {FORMS}"));
         };
         let scheme = Scheme::parse(scheme)?;
-        // The URL parser would silently drop line breaks, and would take the path for a missing
-        // host.
+        // Check two things that the URL parser tolerates: it silently drops line breaks, and if the
+        // host is missing it takes the path as the host.
         if text.contains(char::is_control) {
             return Err("the URL has a line end or a control character; remove it".to_owned());
         }

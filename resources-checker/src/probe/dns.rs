@@ -43,7 +43,7 @@ const DATAGRAM_BYTES: u16 = 1232;
 /// An unanswered query is sent again after this time, since one lost datagram is not an outage.
 const RESEND_AFTER: Duration = Duration::from_secs(1);
 
-/// The maximum number of records that a step shows.
+/// The maximum number of records that are shown in the description of an attempt.
 const MAX_SHOWN: usize = 10;
 
 #[derive(PartialEq)]

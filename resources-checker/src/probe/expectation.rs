@@ -8,7 +8,9 @@ use crate::outcome::Status;
 /// An expectation that a body does not meet.
 #[derive(Debug, PartialEq)]
 pub(super) struct Mismatch {
+    /// The short reason that is reported with the check's state.
     pub(super) cause: String,
+    /// The longer explanation, which `resources check` shows among the attempt's steps.
     pub(super) step: String,
     /// Whether the result is final, so that reading more of the body cannot change it.
     pub(super) is_final: bool,

@@ -24,7 +24,7 @@ use crate::{Check, ChecksFile};
 
 /// Parses `text` as a checks file, and as a URL.
 pub fn file(text: &str) {
-    // Skip a text that names files, as one could be an endless device.
+    // Skip a text that names files, because such a file could be a device that never ends.
     if !ChecksFile.named_files(text).is_empty() {
         return;
     }

@@ -130,6 +130,8 @@ impl Http {
             Err(status) => (Err(status), true),
         };
         match &result {
+            // The failure may mean that the server speaks only HTTP/2. Find out with a second
+            // handshake, because the check's state is then unknown instead of failed.
             Err(status @ Status::Failed(cause)) if may_need_http2(cause.kind, has_agreed) => {
                 trace.timeout_status = Some(status.clone());
                 let stream =

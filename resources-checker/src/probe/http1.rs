@@ -1,7 +1,7 @@
 //! Writes HTTP/1 requests and reads their responses.
 //!
-//! HTTP libraries are strict because they reuse connections. A check must instead accept everything
-//! that curl and browsers accept.
+//! No HTTP library is used here. Libraries parse strictly because they reuse connections, whereas a
+//! check must accept everything that curl and browsers accept.
 
 use std::io::ErrorKind;
 

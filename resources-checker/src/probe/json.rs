@@ -1,4 +1,5 @@
-//! Evaluates conditions on the fields of a JSON body. A cause never quotes a value from the body.
+//! Evaluates conditions on the fields of a JSON body. The cause that is reported for a failure
+//! never quotes a value from the body.
 
 use std::cmp::Ordering;
 use std::fmt;
@@ -85,8 +86,8 @@ impl Condition {
         let (holds, flaw) = match self {
             Self::OneOf(values) => (values.iter().any(|it| equals(it, found)), "differs"),
             Self::NoneOf(values) => {
-                // Compare in both directions, so that a body does not pass just because it quotes
-                // its numbers.
+                // Compare in both directions, so that a forbidden number also matches if the body
+                // has it as a string.
                 (
                     !values.iter().any(|it| equals(it, found) || equals(found, it)),
                     "has a forbidden value",

@@ -33,8 +33,8 @@ pub(super) async fn addresses(name: &str) -> Found {
 
 fn resolve_with_system(name: &str) -> Found {
     let found = resources_service::lookup::addresses(name, 0).map_err(|error| {
-        // Without a free descriptor, the resolver reports that the name does not exist. So test for
-        // that.
+        // If the process has no free file descriptor, the resolver reports that the name does not
+        // exist. So try to open a socket, to tell a local problem from a failed lookup.
         let spare = socket2::Socket::new(socket2::Domain::IPV4, socket2::Type::DGRAM, None);
         match spare.map_err(cause) {
             Err(local @ Status::Unknown(_)) => local,
@@ -65,7 +65,8 @@ struct Resolver {
 #[derive(Default)]
 struct State {
     in_flight: HashMap<String, Vec<oneshot::Sender<Found>>>,
-    /// The names to look up. There are never more than idle threads, so no name waits for another.
+    /// The names to look up. There are never more names than idle threads, so no name waits for
+    /// another.
     queue: VecDeque<String>,
     idle_threads: usize,
 }

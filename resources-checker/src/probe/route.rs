@@ -115,7 +115,8 @@ impl Route {
             })?;
             let family = Family::of(source);
             found.retain(|address| Family::of(*address) == family);
-            // The kernel routes nothing from loopback to another host.
+            // From a loopback source the kernel reaches only this host's own addresses, which are
+            // those that a socket can be bound to.
             found.retain(|address| {
                 !source.is_loopback() || std::net::UdpSocket::bind((*address, 0)).is_ok()
             });
@@ -134,7 +135,7 @@ impl Route {
 
     pub(super) async fn connect(&self, trace: &mut Trace) -> Result<TcpStream, Status> {
         match self.tunnel() {
-            // Box it, so that checks without a proxy take no memory for one.
+            // Box the future, so that checks without a proxy take no memory for it.
             Some(tunnel) => Box::pin(tunnel.open(trace)).await,
             None => self.connect_directly(trace).await,
         }
@@ -218,8 +219,8 @@ pub(super) async fn first_working<T, F: Future<Output = Result<T, Status>>>(
     }
 }
 
-/// Makes a failure unknown if this host has no IPv6 route, which is common and says nothing about
-/// the target. A missing IPv4 route is handled by `uplink`.
+/// Turns a failure into `Unknown` if this host has no IPv6 route, which is common and says nothing
+/// about the target. A missing IPv4 route is handled by the module `uplink`.
 fn blame_missing_ipv6(address: SocketAddr, status: Status) -> Status {
     let has_route = || {
         // Connecting a datagram socket sends nothing.

@@ -58,8 +58,8 @@ impl StartTls {
         }
     }
 
-    /// Runs the dialogue. Anything after the last reply is dropped, so that no plain text can pass
-    /// as encrypted.
+    /// Runs the dialogue. Anything that the server sends after its last reply is dropped, so that
+    /// no plain text can be mistaken for encrypted data.
     async fn negotiate(self, stream: &mut TcpStream, trace: &mut Trace) -> Result<(), Status> {
         let (mut stream, name) = (BufReader::new(stream).take(MAX_BYTES), self.name());
         trace.begin(Phase::Tls);

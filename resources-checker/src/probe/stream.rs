@@ -68,7 +68,7 @@ impl Stream {
             self.read(&mut connection, trace).await?;
         } else if self.tls.as_ref().is_some_and(|tls| tls.identity.is_some()) {
             // With TLS 1.3, the server evaluates the client certificate only after the client has
-            // finished its handshake.
+            // finished its handshake. So wait briefly for a rejection.
             let time = REJECTION_TIME + trace.outcome.phases.tls.unwrap_or_default();
             match timeout(time.min(trace.time_left() / 2), connection.read(&mut [0])).await {
                 Ok(Err(error)) if error.kind() == ErrorKind::InvalidData => {

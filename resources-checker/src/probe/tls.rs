@@ -37,7 +37,7 @@ use crate::outcome::{Certificate, Status};
 /// The base configuration. Each handshake uses a copy with its own verifier.
 static CONFIG: LazyLock<ClientConfig> = LazyLock::new(|| {
     let mut config = Trust::new(Vec::new()).into_client_config();
-    // A resumed session would not show the certificate.
+    // Never resume a session, because the server would then not send its certificate.
     config.resumption = Resumption::disabled();
     config
 });
@@ -111,7 +111,8 @@ impl Tls {
                 .map_err(|_| unknown("the host is no valid name for TLS; set `server_name`"))?,
         };
         let handshake = Handshake { tls: self, route, starttls, protocol, name };
-        // Box it, so that an attempt that hangs in another phase takes no memory for a handshake.
+        // Box the future, so that an attempt that hangs in another phase takes no memory for a
+        // handshake.
         Box::pin(handshake.run(stream, trace)).await
     }
 }
@@ -125,8 +126,9 @@ struct Handshake<'a> {
 }
 
 impl Handshake<'_> {
-    /// Performs the handshake. If the server rejects it, tries again with rare signature schemes
-    /// and then with a survey, to tell a broken server from a limitation of the checker.
+    /// Performs the handshake. If the server rejects it, two more connections tell a broken server
+    /// from a limitation of the checker. The first also offers rare signature schemes. The second
+    /// is a survey, which offers everything that curl does only to see what the server chooses.
     async fn run(
         &self,
         mut stream: TcpStream,
@@ -221,8 +223,8 @@ impl Handshake<'_> {
     }
 }
 
-/// Records the certificate in the trace when it is dropped, so even if the deadline cancels the
-/// handshake.
+/// Records the certificate in the trace when this guard is dropped. The certificate is thus
+/// recorded even if the deadline cancels the handshake.
 struct CertificateRecorder<'a> {
     verifier: &'a RecordingVerifier,
     trace: &'a mut Trace,
@@ -239,8 +241,9 @@ impl Drop for CertificateRecorder<'_> {
             time(until_ms)
         ));
         if let Some(earlier) = seen.earlier {
-            // Combine the periods so that the remaining share is no larger than that of either
-            // certificate.
+            // An issuer expires before the server's certificate. Report the issuer's end with the
+            // earlier of the two starts, so that the remaining share of the lifetime is no larger
+            // than that of either certificate.
             (from_ms, until_ms) =
                 (from_ms.min(earlier.validity.from_ms), earlier.validity.until_ms);
             self.trace.step(format!(

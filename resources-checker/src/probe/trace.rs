@@ -1,5 +1,6 @@
-//! Records an attempt's progress: its phases, steps and certificate. The [`Trace`] outlives the
-//! attempt, so a timeout loses none of that. This module also has the constructors for failures.
+//! Records an attempt's progress: the times of its phases, its certificate, and its steps, which
+//! are the lines that `resources check` prints. The [`Trace`] outlives the attempt, so a timeout
+//! loses none of that. This module also has the constructors for failures.
 
 use std::io::{self, ErrorKind};
 use std::net::IpAddr;
@@ -113,7 +114,8 @@ impl Trace {
             status = unsupported("TLS renegotiation", "turn it off on the server");
         }
         let Phases { connect, tls, response, transfer, .. } = self.outcome.phases;
-        // After a timeout, the sum of the completed phases would look like a fast response.
+        // Report no duration after a timeout, because the sum of the completed phases would look
+        // like a fast response.
         let is_measured = !matches!(status, Status::Failed(_) | Status::Unknown(_))
             || (response.is_some() && Instant::now() < self.deadline);
         let phases = [connect, tls, response, transfer].into_iter().flatten();
@@ -130,7 +132,7 @@ pub(super) fn unknown(cause: impl Into<Cause>) -> Status {
     Status::Unknown(cause.into())
 }
 
-/// A failure of a kind on which a decision is based.
+/// A failure with a `CauseKind`, for failures that other code must recognise.
 pub(super) fn failed_as(kind: CauseKind, text: impl Into<Box<str>>) -> Status {
     failed(Cause::new(kind, text))
 }

@@ -18,12 +18,12 @@ const ANYWHERE: [IpAddr; 2] = [
     IpAddr::V6(Ipv6Addr::new(0x2001, 0xdb8, 0, 0, 0, 0, 0, 1)),
 ];
 
-/// Whether a default route was ever seen. A host in an isolated network never has one, and is not
-/// disconnected without it.
+/// Whether a default route was ever seen. A host in an isolated network never has one, so there its
+/// absence does not mean that the host is disconnected.
 static HAD_DEFAULT_ROUTE: AtomicBool = AtomicBool::new(false);
 
-/// Makes a failure unknown if this host has lost its uplink and had no route to the `called`
-/// addresses. If there are none, the lookup has failed.
+/// Turns a failure into `Unknown` if this host has lost its uplink and had no route to the `called`
+/// addresses. `called` is empty if the name lookup failed.
 pub(super) fn blame_lost_uplink(mut outcome: Outcome, called: &[IpAddr]) -> Outcome {
     if !HAD_DEFAULT_ROUTE.load(Ordering::Relaxed)
         && ANYWHERE.iter().any(|it| source_for(*it).is_ok())

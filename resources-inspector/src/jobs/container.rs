@@ -39,9 +39,9 @@ const BURST: Duration = Duration::from_millis(500);
 
 pub(super) struct Containers {
     engines: Vec<Engine>,
-    /// Root's engines that had containers when they last responded, each with the names of its
-    /// failed containers. It is stored, so that an engine that does not start after a reboot is
-    /// noticed.
+    /// The system-wide (not rootless) engines that had containers when they last responded, each
+    /// with the names of its failed containers. It is stored on disk, so that an engine that does
+    /// not start after a reboot is noticed.
     in_use: Option<BTreeMap<String, Vec<Box<str>>>>,
     /// The channel on which engines signal a change. One pending signal covers any number of
     /// changes.
@@ -145,9 +145,9 @@ impl Job for Containers {
     }
 }
 
-/// Makes the names unique, and sorts the containers that have a state first. Within one engine, the
-/// running or newest container keeps a name. A duplicate from another engine gets that engine as a
-/// prefix.
+/// Makes the names unique, and sorts the containers that have a state first. If containers of one
+/// engine share a name, only the running or newest one is kept. If containers of different engines
+/// share a name, all but the first get their engine as a prefix.
 fn make_names_unique(items: &mut Vec<Item>) {
     let engine = |item: &Item| item.facts.get("engine").cloned().unwrap_or_default();
     items.sort_by_cached_key(|it| {

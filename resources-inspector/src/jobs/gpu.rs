@@ -2,8 +2,8 @@
 //!
 //! A query wakes a card and keeps it awake for a while. So the cards are first looked up in sysfs,
 //! which wakes none. A sleeping card is not queried, and an idle card that can sleep is queried
-//! only once a minute. For the same reason the program is started for each inspection, as in loop
-//! mode it keeps its cards open.
+//! only once a minute. For the same reason `nvidia-smi` is started anew for each inspection. In its
+//! loop mode it would keep the cards open, and therefore awake.
 
 mod output;
 
@@ -148,7 +148,8 @@ impl Gpu {
         Ok(Vec::new())
     }
 
-    /// Stores the items that were `found`, and decides the state of the known cards that have none.
+    /// Stores the items that were `found`, and decides the state of each known card for which no
+    /// item was found.
     fn remember(&mut self, host: &Host, present: &[String], mut found: Vec<Item>) {
         self.cards.retain(|address, card| {
             let item = match found.iter().position(|item| *item.name == **address) {
@@ -242,8 +243,8 @@ fn attribute(host: &Host, address: &str, name: &str) -> String {
 }
 
 /// The configuration space of an unresponsive PCI device reads as all ones. Eight bytes are
-/// compared, because the first four are also all ones on a healthy virtual function. Reading it
-/// wakes a card.
+/// compared, because the first four are also all ones on a healthy virtual function. Reading the
+/// configuration space wakes the card.
 fn is_off_the_bus(host: &Host, address: &str) -> bool {
     let (file, mut head) = (File::open(host.path(&format!("{PCI}/{address}/config"))), [0; 8]);
     file.and_then(|mut file| file.read_exact(&mut head)).is_ok() && head == [0xff; 8]

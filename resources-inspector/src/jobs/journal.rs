@@ -104,7 +104,8 @@ impl FailedRun {
 
     fn read(&self, journalctl: &Program) -> Result<LogLines, String> {
         let Self { unit, invocation, at_ms, .. } = self;
-        // `--unit` would add systemd's own lines, which crowd out the program's in a restart loop.
+        // Match the unit's field directly. `--unit` would add systemd's own lines about the unit,
+        // which crowd out the program's lines in a restart loop.
         let (unit, until) =
             (format!("_SYSTEMD_UNIT={unit}"), format!("--until=@{}", at_ms / 1000 + 3));
         let mut entries = query(journalctl, 2 * LogLines::MAX_COUNT, &[&until, &unit])?;
@@ -114,8 +115,9 @@ impl FailedRun {
             None => time_ms(entry).is_some_and(|ms| ms.abs_diff(*at_ms) < 5_000),
         });
         if entries.is_empty() {
-            // Either the next run has logged too much, or the program never started and only
-            // systemd says why.
+            // No line of this run was found. Either the next run has logged too much, or the
+            // program never started and only systemd says why. So search by the run's invocation
+            // id, and include systemd's lines.
             let [from_unit, about_unit] =
                 ["_SYSTEMD_", ""].map(|it| format!("{it}INVOCATION_ID={invocation}"));
             entries =

@@ -28,8 +28,8 @@ const EXPECTED: &str = "zpool-expected";
 /// that.
 const TIMEOUT: Duration = Duration::from_secs(20);
 
-/// When each pool was last scrubbed, in seconds since 1970. `zpool` forgets it at the next scrub or
-/// resilver.
+/// When each pool was last scrubbed, in seconds since 1970. It is stored because `zpool` forgets it
+/// when the next scrub or resilver starts.
 type Scrubs = BTreeMap<String, u64>;
 
 #[derive(Default)]
@@ -87,8 +87,8 @@ impl Zpool {
         let is_first = self.listed.is_none();
         let has_pools =
             !self.listed.get_or_insert_default().is_empty() || count_kernel_pools(host) > 0;
-        // The kernel lists no pools for zfs-fuse or OpenZFS before 0.8, so `zpool` is run once
-        // regardless.
+        // With zfs-fuse or OpenZFS before 0.8, the kernel lists no pools. So the first inspection
+        // runs `zpool` even if there seem to be none.
         if is_first {
             self.scrubs = host.load(KIND).unwrap_or_default();
             self.error_history = host.load(ERROR_HISTORY).unwrap_or_default();
@@ -152,7 +152,7 @@ fn count_kernel_pools(host: &Host) -> usize {
 
 /// Runs `zfs get`, and returns its lines of pool, property and bytes.
 fn query_space(host: &Host, pools: &[Pool]) -> Result<String, String> {
-    // A suspended pool would make `zfs` hang.
+    // Query only working pools, because a suspended pool would make `zfs` hang.
     let working = pools.iter().filter(|pool| matches!(&*pool.state, "ONLINE" | "DEGRADED"));
     let names: Vec<&str> = working.map(|pool| &*pool.name).collect();
     let Some(zfs) = host.program("zfs").filter(|_| !names.is_empty()) else {
@@ -189,9 +189,10 @@ fn item(pool: &Pool, space: Option<[f64; 2]>, scrub_age_s: Option<u64>) -> Item 
         item = item.with_fact("scan", &pool.scan);
     }
     let lost = pool.devices.iter().filter(|it| it.is_leaf && !it.works()).count() as u32;
-    // A resilver lowers the severity by one, so a failed resilver raises it again and notifies.
-    let is_resilvered = pool.progress.is_some() && !pool.scan.starts_with("scrub");
-    let severity = 2 * lost.clamp(1, 49) - u32::from(is_resilvered);
+    // Each lost disk adds two to the severity, and a running resilver subtracts one. If the
+    // resilver fails, the severity rises again, which sends a new notification.
+    let is_resilvering = pool.progress.is_some() && !pool.scan.starts_with("scrub");
+    let severity = 2 * lost.clamp(1, 49) - u32::from(is_resilvering);
     item = match (state, &*pool.state) {
         (ItemState::Failed, "DEGRADED") => item.with_problem("is degraded", severity),
         (ItemState::Failed, _) => item.with_problem("is unavailable", UNAVAILABLE),

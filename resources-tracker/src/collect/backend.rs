@@ -50,7 +50,8 @@ pub(super) trait Backend: Send {
     /// Whether the system measures CPU usage at all.
     fn is_cpu_counted(&self) -> bool;
 
-    /// A result for a sample without CPU usage, which still has the number of cores.
+    /// Returns the placeholder for a sample whose CPU usage is unknown. It still has the number of
+    /// cores.
     fn unknown_cpu(&self) -> CpuUse;
 
     fn memory(&mut self, now: Instant) -> MemoryUse;
@@ -92,7 +93,8 @@ pub(super) trait ProcessTable: Send {
     fn read_listed(&mut self, listed: &[Process], cpu: &CpuUse) -> Vec<ProcessUse>;
 }
 
-// As a supertrait, `Debug` would link the formatting code of every part into the tracker.
+// These traits do not require `Debug`, because that would link the formatting code of every
+// implementation into the tracker.
 impl fmt::Debug for dyn Backend {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         formatter.write_str("Backend")

@@ -14,8 +14,8 @@ pub(crate) const WAIT: Duration = Duration::from_millis(100);
 /// A reading that takes longer than this counts as hung.
 const HUNG: Duration = Duration::from_secs(3);
 
-/// The stack size of a thread, chosen for a scrape, which needs the most. Unused pages take no
-/// memory.
+/// The stack size of a thread. It is chosen for scraping a Prometheus exporter, which needs the
+/// most stack. Unused pages take no memory.
 const STACK_BYTES: usize = 512 * 1024;
 
 /// A thread that turns each request `Q` into a response `A`. It ends once this handle is dropped

@@ -89,7 +89,8 @@ fn parse(text: &str) -> BTreeMap<Box<str>, Counters> {
 }
 
 /// Maps the name of an NVMe multipath path, such as `nvme0c1n1`, to its disk, `nvme0n1`. Older
-/// kernels count I/O only on the paths, and newer kernels also on the disk.
+/// kernels count I/O only on the paths, and newer kernels also on the disk. So `parse` drops the
+/// paths of a disk that has counters of its own.
 fn disk_of_path(name: &str) -> Option<String> {
     let (disk, path) = name.strip_prefix("nvme")?.split_once('c')?;
     let (_, namespace) = path.split_once('n')?;

@@ -14,8 +14,8 @@ const WRAP: u64 = 1 << 32;
 /// Returns how far each counter of one device advanced, or `None` if several decreased, which means
 /// that the device was reset.
 ///
-/// A single implausible counter is treated as unchanged. An entry of the contract needs all its
-/// values, so skipping that counter would lose the others too.
+/// A single implausible counter is treated as unchanged. A sample reports either all values of a
+/// device or none, so skipping that counter would lose the others too.
 pub(crate) fn moved<const N: usize>(before: [u64; N], now: [u64; N]) -> Option<[f64; N]> {
     if before.iter().zip(&now).filter(|(before, now)| now < before).count() > 1 {
         return None;

@@ -1,7 +1,7 @@
 //! Reads CPU usage, in total, by mode and by core, from the counters in `/proc/stat`.
 //!
-//! sysinfo is not used here, because it caches a reading for 200 ms, which is longer than our
-//! shortest interval, and because it does not notice an added core.
+//! sysinfo is not used here, because it caches a reading for 200 ms, which is longer than the
+//! shortest sampling interval, and because it does not notice an added core.
 
 use std::time::{Duration, Instant};
 
@@ -26,7 +26,8 @@ const IO_WAIT: usize = 4;
 /// machine.
 const ESSENTIAL: [usize; 3] = [0, 2, IDLE];
 
-/// How late ticks may be added to a counter, such as the steal time of a paused virtual machine.
+/// How late the kernel may add ticks to a counter, as it does with the steal time of a paused
+/// virtual machine. A counter may therefore advance by this much more than the elapsed time.
 const LATE: Duration = Duration::from_secs(10);
 
 /// An upper bound on the ticks of all cores between two readings. Some kernels let a counter
@@ -149,7 +150,8 @@ fn is_readable(ticks: &Ticks) -> bool {
     ESSENTIAL.iter().all(|at| ticks[*at] != UNREADABLE)
 }
 
-/// Computes the percentages between two readings, between which one core had at most `max_ticks`.
+/// Computes the percentages between two readings. `max_ticks` is the most ticks by which a counter
+/// of one core can plausibly have advanced in that time.
 fn between(before: &Snapshot, now: &Snapshot, max_ticks: u64) -> Option<CpuUse> {
     let number = |core: &(u32, Ticks)| core.0;
     let has_same_cores = before.cores.iter().map(number).eq(now.cores.iter().map(number));
@@ -159,8 +161,8 @@ fn between(before: &Snapshot, now: &Snapshot, max_ticks: u64) -> Option<CpuUse> 
             moved(&before.cores[at].1, now, max_ticks)
         })
     };
-    // The line for all cores jumps when a core goes online or offline, or has implausible counters.
-    // In that case, add up the remaining cores instead.
+    // The line for all cores jumps when a core goes online or offline, and it may contain
+    // implausible counters. In either case, add up the cores that both readings have instead.
     let max_total_ticks = max_ticks.saturating_mul(now.cores.len().max(1) as u64);
     let all =
         moved(&before.all, &now.all, max_total_ticks).filter(|_| has_same_cores).or_else(|| {

@@ -110,8 +110,8 @@ impl Disks {
             self.warned = self.warn(&disks);
         }
         if disks.len() > MAX_LISTED {
-            // Keep the shortest names. The mounts of containers, which can be very many, have long
-            // ones.
+            // Keep the disks with the shortest names. This drops the mounts of containers first,
+            // which can be very many and have long names.
             disks.sort_by_key(|disk| disk.name.len());
             disks.truncate(MAX_LISTED);
         }

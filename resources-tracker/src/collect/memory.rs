@@ -53,7 +53,8 @@ impl MemoryReader {
             self.zfs_missed = Some(now);
             return ZfsCache::default();
         };
-        // If a container has its own `/proc/meminfo`, the ZFS cache belongs to the outer host.
+        // If `/proc/meminfo` is on another filesystem than the ZFS statistics, it is a container's
+        // own file. The ZFS cache then belongs to the outer host, and is ignored.
         if file_system(&mut self.file).ok() != Some(zfs) {
             return ZfsCache::default();
         }
@@ -115,8 +116,8 @@ fn parse(text: &str, zfs: ZfsCache) -> MemoryUse {
             _ => {}
         }
     }
-    // Old kernels lack `MemAvailable`. In a container, it and the cache may be the outer host's
-    // values. So take the first estimate that does not exceed the total.
+    // Old kernels lack `MemAvailable`. In a container, `MemAvailable` and the cache may be the
+    // outer host's values. So take the first estimate that does not exceed the total.
     let with_cache = free.map(|free| free.saturating_add(cached.saturating_sub(shared)));
     let mut available = [available, with_cache, free].into_iter().flatten();
     let available = available.find(|bytes| *bytes <= total).map(|available| {

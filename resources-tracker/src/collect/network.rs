@@ -135,7 +135,8 @@ fn rates(name: &str, before: Counters, now: Counters, seconds: f64) -> Option<Ne
     })
 }
 
-/// How often the counters are read for one sample while interfaces keep being renamed.
+/// The maximum number of times that the counters are read for one sample. They are read again
+/// whenever an interface was renamed in the meantime.
 #[cfg(target_os = "linux")]
 const MAX_READINGS: u32 = 3;
 

@@ -1,8 +1,9 @@
 //! The portable backend reads every built-in metric through sysinfo. It is used on macOS and
 //! Windows, and on Linux with `--collector sysinfo`.
 //!
-//! `scripts/tracker.ld` places this module apart from the code that runs by default, so none of its
-//! functions may be inlined into a caller.
+//! The linker script `scripts/tracker.ld` places this module apart from the code that runs by
+//! default, so that it takes no memory unless it is used. None of its functions may therefore be
+//! inlined into a caller.
 
 mod cpu;
 mod os;
@@ -121,7 +122,7 @@ impl Backend for Portable {
         &self.disks
     }
 
-    /// sysinfo counts neither operations nor busy time.
+    /// Returns nothing, because sysinfo counts neither I/O operations nor busy time.
     fn block_devices(&mut self, _: Instant) -> Vec<BlockDevice> {
         Vec::new()
     }
@@ -168,7 +169,7 @@ impl Backend for Portable {
         SystemNames { os: os_name(), kernel: System::kernel_version().ok(), cpu_model: cpu_model() }
     }
 
-    /// sysinfo silently omits what it cannot read.
+    /// Returns nothing, because sysinfo silently omits what it cannot read.
     fn unreadable(&self) -> Vec<Unreadable> {
         Vec::new()
     }

@@ -1,9 +1,9 @@
 //! Finds the processes that use the most CPU and the most memory.
 //!
-//! Reading one process takes about 10 µs, as long as reading the memory usage of the whole host. So
-//! all processes are scanned every few seconds only while the host is busy, or suddenly busier than
-//! usual. Otherwise they are scanned every few minutes, and only the top processes are read in
-//! between.
+//! Reading one process takes about 10 µs, which is as expensive as reading the memory usage of the
+//! whole host. Frequent scans of all processes, every few seconds, therefore happen only while the
+//! host is busy or suddenly busier than usual. Otherwise all processes are scanned every few
+//! minutes, and only the top processes are read in between.
 
 #[cfg(target_os = "linux")]
 mod children;
@@ -73,9 +73,9 @@ impl Processes {
         }
     }
 
-    /// Returns the top processes by CPU, followed by the top processes by memory. If nothing new
-    /// was read, the result is empty, because the list would double the size of each message. The
-    /// last list is repeated only while the CPU is busy.
+    /// Returns the top processes by CPU, followed by the top processes by memory. Between two
+    /// readings the result is empty, because repeating the list would double the size of each
+    /// message. The exception is a busy CPU, for which the last list is repeated.
     pub(super) fn read(
         &mut self,
         cpu: &CpuUse,
@@ -108,9 +108,9 @@ fn calm_period(count: usize) -> Duration {
     all.clamp(min, max)
 }
 
-/// Selects the `count` processes with the highest CPU usage, without idle ones, in descending
-/// order. They are followed by the rest of the `count` processes with the most memory, largest
-/// first.
+/// Selects the `count` processes with the highest CPU usage, in descending order and without idle
+/// ones. They are followed by the `count` processes with the most memory, largest first, except
+/// those that are already listed.
 fn busiest(processes: Vec<ProcessUse>, count: usize) -> Vec<Process> {
     let process = |used: ProcessUse| {
         Some(Process {

@@ -13,7 +13,7 @@ use resources_core::contract::{Unreadable, UnreadableCode};
 
 use super::is_due;
 
-/// How often `/proc` is examined: lxcfs may be mounted again.
+/// How often `/proc` is examined. Once is not enough, because lxcfs may be mounted again.
 const PERIOD: Duration = Duration::from_secs(60);
 
 /// The tracker's view of `/proc`.
@@ -21,8 +21,10 @@ const PERIOD: Duration = Duration::from_secs(60);
 pub(super) struct Sandbox {
     read: Option<Instant>,
     lists_processes: bool,
-    /// Whether cores or memory are a container's, which means that the load is the outer host's.
+    /// Whether `/proc` shows a container's cores or memory. The load average then belongs to the
+    /// outer host.
     pub(super) has_shared_load: bool,
+    /// Whether process 1 sees the files of lxcfs, but the tracker's sandbox hides them.
     hides_lxcfs: bool,
     hides_processes: bool,
 }

@@ -18,15 +18,15 @@ const MIN_THOUSANDTHS: f64 = 200.0;
 pub(crate) struct Chip {
     /// The chip's directory in sysfs, which identifies it.
     pub(crate) dir: PathBuf,
-    /// The name of the measured device, or else of the chip's directory.
+    /// The name of the measured device. If that is unknown, the name of the chip's directory.
     device: Box<str>,
     pub(crate) sensors: Vec<Sensor>,
     pub(super) sleep: Sleep,
 }
 
 impl Chip {
-    /// Describes a device whose driver has measurements outside hwmon, for use with a
-    /// [`SleepGuard`].
+    /// Creates a chip without sensors, so that a [`SleepGuard`] can protect a device whose driver
+    /// offers measurements outside hwmon.
     pub(crate) fn for_device(dir: PathBuf) -> Self {
         let sleep = sleep(&dir, None);
         Self { device: file_name(&dir), sensors: Vec::new(), sleep, dir }

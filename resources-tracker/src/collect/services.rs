@@ -1,8 +1,9 @@
-//! Watches the systemd units that have failed, and those that the operator wants to be active.
+//! Watches systemd for failed units and for the state of the wanted units, which are the units that
+//! must be active according to `RESOURCES_SERVICES_WANTED`.
 //!
-//! A thread waits on the system D-Bus until systemd signals a change, and then queries the units. A
-//! sample only copies that thread's result, into the field `failed_services` and the list
-//! `service`.
+//! A thread waits on the system D-Bus until systemd signals a change, and then queries the units.
+//! Taking a sample never talks to systemd. It only copies the thread's latest result into the
+//! sample's field `failed_services` and into its list of services.
 
 #[cfg(target_os = "linux")]
 mod dbus;
@@ -16,15 +17,17 @@ use std::path::Path;
 
 pub(crate) use self::state::{Services, UnconfirmedRecovery, Unit};
 
-/// The name of the collector. If it is turned off, the tracker does not connect to D-Bus.
+/// The name of the collector that reports services. If that collector is turned off, the tracker
+/// does not connect to D-Bus.
 pub(crate) const KIND: &str = "service";
 
 /// The maximum number of wanted units. Each needs a D-Bus match rule, of which the bus allows 512.
 pub(crate) const MAX_WANTED: usize = 128;
 
-/// Starts watching the units of the host at `root`. No thread is started if systemd is not running.
+/// Starts watching the units of the host whose `/` is mounted at `root`. No thread is started if
+/// systemd is not running.
 pub(super) fn start_watching(root: &Path, wanted: &[String]) -> Services {
-    // This is the same test as in `sd_booted`.
+    // This directory exists only if systemd is running. systemd's own `sd_booted` tests the same.
     #[cfg(target_os = "linux")]
     if root.join("run/systemd/system").is_dir() {
         return watch::start(root.join("run/dbus/system_bus_socket"), wanted.to_vec());
@@ -40,7 +43,8 @@ pub(super) fn start_watching(root: &Path, wanted: &[String]) -> Services {
     services
 }
 
-/// Validates the name of a unit and completes it. As in `systemctl`, `nginx` means `nginx.service`.
+/// Validates the name of a unit, and adds the default suffix if it has none. As in `systemctl`,
+/// `nginx` means `nginx.service`.
 pub(crate) fn unit_name(name: &str) -> Result<String, String> {
     const TYPES: &str = "automount device mount path scope service slice socket swap target timer";
     let has_type =

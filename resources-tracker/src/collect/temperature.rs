@@ -1,8 +1,8 @@
 //! Reads temperature sensors on a background thread, because some are on a slow or stuck bus.
 //!
-//! If a chip hangs, it keeps that thread, and a new thread takes over the other chips. sysinfo is
-//! not used here: it measures every sensor to build its list, wakes sleeping devices, and merges
-//! sensors with the same name.
+//! A chip that hangs blocks that thread. The thread is then left to that chip, and a new thread
+//! takes over the other chips. sysinfo is not used here: it measures every sensor to build its
+//! list, wakes sleeping devices, and merges sensors with the same name.
 
 use std::path::PathBuf;
 use std::sync::Arc;

@@ -1,8 +1,10 @@
 //! Reports Btrfs filesystems: their missing devices, their errors, and the space left for metadata.
 //!
 //! The error counters are stored on the disks, so a count may be years old and is only a warning. A
-//! growing count is a failure for one day, as with SMART. The errors are a separate item, because
-//! each item has only one alert, and an alert about errors would hide the loss of a device.
+//! count that grows is a failure for one day, as with a drive's SMART errors.
+//!
+//! A filesystem's errors are reported as a separate item, `NAME errors`. Each item has only one
+//! alert, so on a shared item an alert about errors would hide the loss of a device.
 
 use std::time::Duration;
 
@@ -17,19 +19,20 @@ const KIND: &str = "btrfs";
 const SYSFS_DIR: &str = "/sys/fs/btrfs";
 const DAY_MS: u64 = 24 * 3_600_000;
 
-/// From this percentage on, metadata counts as full unless another chunk can be allocated. Writes
-/// can fail from about 90 %.
+/// At or above this percentage, metadata counts as full unless another chunk can be allocated.
+/// Writes can fail at about 90 %.
 const FULL: f64 = 80.0;
 
 /// The size of the largest metadata chunk, in bytes.
 const CHUNK: f64 = (1 << 30) as f64;
 
-/// The maximum number of filesystems whose error counts are stored. The one that has been unmounted
-/// the longest is evicted.
+/// The maximum number of filesystems whose error counts are stored. Beyond it, the filesystem that
+/// has been unmounted the longest is forgotten.
 const MAX_STORED: usize = 64;
 
 /// The stored errors of one filesystem: its UUID, the current count, the count before the recent
-/// growth, and the time of that growth. It is a tuple because the state file has it as an array.
+/// growth, and the time of that growth. It is a tuple because the state file stores it as a JSON
+/// array.
 type Errors = (String, u64, u64, u64);
 
 const COLUMNS: &[ColumnDescription] = &[
@@ -104,7 +107,8 @@ impl Btrfs {
     fn read_at(&mut self, host: &mut Host, now_ms: u64) -> Result<Vec<Item>, ReadError> {
         let mut uuids = host.names(SYSFS_DIR)?;
         uuids.retain(|name| name.contains('-'));
-        // A container sees the outer host's filesystems, which that host reports itself.
+        // If this host is a system container, such as LXC, these are the outer host's filesystems.
+        // They are skipped, because the outer host reports them itself.
         if uuids.is_empty() || host.is_system_container() {
             return Err(ReadError::Absent);
         }
@@ -178,7 +182,7 @@ impl Devices {
 fn item(host: &Host, name: &str, uuid: &str, devices: &Devices) -> Item {
     let disks = host.names(&format!("{SYSFS_DIR}/{uuid}/devices")).unwrap_or_default();
     let missing = devices.missing.as_deref().unwrap_or_default();
-    // The size of a missing device is unknown.
+    // The remaining space cannot be computed while a device is missing, as its size is unknown.
     let space = MetadataSpace::read(host, uuid, &disks).filter(|_| missing.is_empty());
     let mut parts = Vec::new();
     if !missing.is_empty() {

@@ -15,8 +15,9 @@ use crate::regular_file::{self, modified_ms};
 /// The size limit of the checker's file.
 const MAX_BYTES: u64 = 1 << 20;
 
-/// The checker writes at least every 10 s. The hub would consider its list stale after 30 s, but
-/// could not name the remedy.
+/// The age at which the checker's file is reported as stale. The checker writes it at least every
+/// 10 s. The hub would notice a stale list by itself after 30 s, but the tracker reports it first
+/// because its message can name the remedy.
 const STALE_AFTER: Duration = Duration::from_secs(20);
 
 const STALE: &str = "the checker no longer reports; start the service resources-checker";
@@ -102,7 +103,7 @@ impl Collector for Check {
         self.again = Some(Instant::now() + STALE_AFTER);
         let read = path.symlink_metadata().and_then(|file| {
             let list: List = serde_json::from_slice(&regular_file::read(path, &file, MAX_BYTES)?)?;
-            // The clock may have been set back.
+            // Take the absolute difference, because the clock may have been set back.
             Ok((list, Duration::from_millis(now_ms().abs_diff(modified_ms(&file)))))
         });
         let (list, age) = read.map_err(|error| {
@@ -133,8 +134,8 @@ impl Collector for Check {
         false
     }
 
-    /// Polls the file with `stat`. The sampler is awake anyway, and that is cheaper than another
-    /// inotify instance, of which each user has only a few.
+    /// Polls the file with `stat`. The sampler is awake for each sample anyway, so polling is
+    /// cheaper than another inotify instance, and each user may create only a few of those.
     fn has_update(&self, _: &Host) -> bool {
         self.stamp_now() != self.stamp || self.again.is_some_and(|at| at <= Instant::now())
     }

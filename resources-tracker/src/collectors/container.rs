@@ -1,8 +1,10 @@
-//! Reports containers and guests. Their metrics come from cgroups, and their names and states from
-//! the inspector, which queries the container engines.
+//! Reports containers and guests, which are LXC containers and Proxmox virtual machines. Their
+//! metrics come from cgroups. Their names and states come from the inspector, which queries the
+//! container engines.
 //!
-//! [`runs`] reads the kernel, through [`cgroups`] and [`usage`]. This module joins both sources and
-//! decides what is listed under each name. [`kills`] decides which container the OOM killer hit.
+//! [`runs`] reads the running containers from the kernel, through [`cgroups`] and [`usage`]. This
+//! module joins them with the inspector's list, and decides what is listed under each name.
+//! [`kills`] decides which container the OOM killer hit.
 
 mod cgroups;
 mod description;
@@ -24,14 +26,16 @@ use self::runs::{NameSource, Run, Runs};
 use super::oom;
 use crate::lists::{Collector, Description, Host, Inspection, ReadError, shell_word};
 
-/// A container gets metrics from this age on, so that short jobs leave no series in history.
+/// A container gets metrics only once it has settled, by running for this long. Short jobs
+/// therefore leave no series in history.
 const SETTLED: Duration = Duration::from_secs(30);
 
-/// How long a settled name is remembered without a container, for example during an update.
+/// How long the name of a settled container is remembered while no container has it, for example
+/// during an update. A new container with a remembered name gets metrics immediately.
 const REMEMBERED: Duration = Duration::from_secs(3600);
 
-/// The first list is read twice, this far apart, so that it has rates. It is the only list that
-/// `--once` prints.
+/// The first reading is repeated after this time, because rates need two readings. `--once` prints
+/// only the first list, which would otherwise have no rates.
 const FIRST_RATES: Duration = Duration::from_millis(500);
 
 const NO_INSPECTOR: &str = "Names, health and restarts need the inspector: run `systemctl enable --now \
@@ -119,7 +123,8 @@ impl Container {
         now_ms: u64,
     ) -> Result<Vec<Item>, ReadError> {
         let inspection = host.inspection("container");
-        // Without the inspector's names, every container that is down would count as removed.
+        // If the inspector reports only an error, so does this list. Listing only the running
+        // containers would make every container that is down count as removed.
         if let Some(List { error: Some(error), .. }) = inspection
             .as_ref()
             .filter(|it| !it.is_stale && it.list.items.is_empty())
@@ -128,6 +133,7 @@ impl Container {
             return Err(ReadError::Failed(error.to_string()));
         }
         let reported = inspection.as_ref().map_or(&[][..], |it| &it.list.items);
+        // A container that has just started may not be among the known cgroups yet.
         let is_missing = |item: &Item| {
             item.state.is_some()
                 && item.since_ms.is_some_and(|ms| now_ms.abs_diff(ms) < SETTLED.as_millis() as u64)
@@ -165,8 +171,8 @@ impl Container {
         let explained: u64 = self.runs.all.iter().filter_map(|run| run.kills).sum();
         let rise = total.zip(before).map_or(0, |(total, before)| total.saturating_sub(before));
         self.unexplained.add(u64::from(rise).saturating_sub(explained), now_ms);
-        // Assign the kills that engines report first, so that no other container is suspected of
-        // them.
+        // First account for the kills that engines report, so that no other container is suspected
+        // of being their victim.
         if let Some(inspection) = inspection {
             let reported = inspection.list.items.iter();
             for at_ms in reported.filter_map(|item| inspection.value(item, "killed_ms")) {
@@ -202,13 +208,15 @@ impl Container {
         let Self { names, unexplained, guessed, .. } = self;
         let mut items = Vec::new();
         for found in &inspection.list.items {
-            // An item without an id is an engine, or a container of which only the name is known.
+            // An item without an id stands for an engine, or for a container of which only the name
+            // is known.
             let Some(id) = id(found) else {
                 let unknown = |error| found.clone().with_state(ItemState::Unknown).with_text(error);
                 items.push(inspection.list.error.as_deref().map_or_else(|| found.clone(), unknown));
                 continue;
             };
-            // A user's engine can claim any id, so it is matched only with that user's cgroups.
+            // An ordinary user's rootless engine can claim any id, so its containers are matched
+            // only with that user's cgroups.
             let slice = found.facts.get("uid").map(|uid| format!("/user-{uid}.slice/"));
             let belongs_to_user =
                 |run: &&mut Run| slice.as_ref().is_none_or(|it| run.cgroup.path.contains(it));
@@ -254,8 +262,9 @@ impl Container {
         now_ms: u64,
     ) {
         let Self { names, unexplained, guessed, hint, .. } = self;
-        // Without an engine, an exit is weak evidence of a kill, since a rollout ends many
-        // containers at once. So a container is suspected only if it is the only candidate.
+        // Without an engine's report, a container's exit is weak evidence of an OOM kill, since a
+        // rollout ends many containers at once. So a container is suspected of having been killed
+        // only if it is the only candidate.
         let is_only_end = runs.values().filter(|run| run.may_be_killed).count() == 1;
         for run in runs.into_values() {
             let named = names.entry(run.name.as_str().into()).or_default();
@@ -334,8 +343,8 @@ impl Container {
 }
 
 impl NameState {
-    /// Adds the metrics to `item`. If the container is too young for a series, removes a healthy
-    /// state instead.
+    /// Adds the metrics to `item`. A container that has not settled yet gets no metrics, and loses
+    /// its state if that is `Ok`.
     fn fill(
         &mut self,
         mut item: Item,

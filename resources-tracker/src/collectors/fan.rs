@@ -80,8 +80,8 @@ impl Collector for Fan {
 }
 
 impl ChipState {
-    /// Measures the chip's fans. If the device is awake but must be left idle, returns the last
-    /// items.
+    /// Measures the chip's fans. A sleeping device is not woken. If the device is awake, but a
+    /// measurement now would keep it from going to sleep, returns the last items.
     fn read(&mut self, chip: &Chip, now: Instant) -> Result<&[Item], ReadError> {
         let fans = chip.sensors.iter();
         if self.guard.admits(chip, now) {

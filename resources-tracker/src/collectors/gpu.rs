@@ -1,8 +1,8 @@
 //! Reports graphics cards. AMD cards are read from sysfs, and NVIDIA cards come from the inspector.
 //!
-//! A measurement wakes a card and restarts its idle timer. Temperatures and fans are measured on
-//! their own schedules, and together with this collector they could keep a card awake forever. So
-//! an idle card that can sleep is measured only once a minute.
+//! A measurement wakes a card and restarts its idle timer. Other parts of the tracker measure the
+//! card's temperatures and fans on their own schedules, and together with this collector they could
+//! keep it awake forever. So an idle card that can sleep is measured only once a minute.
 
 use std::fs::File;
 use std::io::Read as _;
@@ -130,7 +130,8 @@ impl Gpu {
 }
 
 impl AmdCard {
-    /// Measures the card. If it is awake but must be left idle, it keeps its last item.
+    /// Measures the card, unless it sleeps. If it is awake, but a measurement now would keep it
+    /// from going to sleep, it keeps its last item.
     fn update(&mut self, host: &Host, device: &str, now: Instant) {
         let chip = Chip::for_device(host.path(device));
         let pauses = self.idle.is_some_and(|at| now.saturating_duration_since(at) < IDLE_PAUSE);

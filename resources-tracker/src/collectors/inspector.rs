@@ -1,5 +1,5 @@
-//! Reports whether the inspector is working. This raises an alert sooner than the inspector's stale
-//! lists would, and names the cause.
+//! Reports whether the inspector is working. The lists that the inspector supplies would eventually
+//! raise alerts by going stale, but this collector notices sooner and names the cause.
 
 use std::time::Duration;
 
@@ -58,12 +58,12 @@ impl Collector for Inspector {
                 .with_text(error),
             None => service.with_state(ItemState::Ok),
         }];
-        // Each job is a separate item, so that a job that fails for weeks does not hide another's
-        // alert.
+        // Each of the inspector's jobs, such as `smart`, is a separate item with its own alert. A
+        // job that fails for weeks therefore does not hide the failure of another job.
         for Inspection { list, is_stale } in found.iter().filter(|it| &*it.list.kind != SERVICE) {
             let item = Item::new(&list.kind);
             items.push(match &list.error {
-                // Using the same text as the item `service` merges the two into one alert.
+                // With the same text as the item `service`, the hub merges both into one alert.
                 Some(error) if is_dead => item.with_state(ItemState::Unknown).with_text(error),
                 _ if *is_stale => {
                     item.with_state(ItemState::Unknown).with_text("not inspected lately")

@@ -81,7 +81,7 @@ pub(super) fn since_boot(host: &mut Host) -> Result<u32, ReadError> {
 
 impl Oom {
     fn item(&mut self, total: u32, in_containers: u32, now: Instant) -> Item {
-        // Kills before the first reading have no known time.
+        // Ignore kills from before the first reading, as their time is unknown.
         let kills = self.total.replace(total).map_or(0, |before| total.saturating_sub(before));
         let reported =
             in_containers.wrapping_sub(std::mem::replace(&mut self.in_containers, in_containers));

@@ -58,9 +58,9 @@ impl Pressure {
             for (line, total) in ["some", "full"].into_iter().zip(totals) {
                 let before = std::mem::replace(total, field(&text, line, "total="));
                 let waited = total.zip(before).map(|(now, before)| now - before);
-                // Prefer our own difference, because the kernel's averages would miss a stall early
-                // in a long period. They are the fallback if there is no earlier reading, or only a
-                // very recent one.
+                // Compute the share from the totals, because the kernel's 10-second average would
+                // miss a stall early in a long period. That average is the fallback if there is no
+                // earlier reading, or only a very recent one.
                 let percentage = match waited.filter(|waited| *waited >= 0.0 && microseconds >= 1e6)
                 {
                     Some(waited) => Some((waited / microseconds * 1e4).round() / 100.0),

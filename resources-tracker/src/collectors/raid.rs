@@ -1,7 +1,8 @@
 //! Reports the arrays of the kernel's software RAID, md.
 //!
-//! `/proc/mdstat` lists all arrays in one file. sysfs is less useful: `array_state` stays `clean`
-//! with a dead disk, and `mismatch_cnt` can be above 0 on healthy mirrors.
+//! The source is `/proc/mdstat`, which lists all arrays in one file. The files in sysfs are less
+//! useful: `array_state` stays `clean` although a disk is dead, and `mismatch_cnt` can be above 0
+//! on healthy mirrors.
 
 use std::time::Duration;
 
@@ -21,8 +22,8 @@ const COLUMNS: &[ColumnDescription] = &[
 
 #[derive(Default)]
 pub(super) struct Raid {
-    /// Each array with the members that it had when it was last complete, because the kernel does
-    /// not name a member that was removed.
+    /// The name of each array, and the members that it had when it was last complete. They are
+    /// remembered so that a missing member can be named, as the kernel no longer lists it.
     members: Vec<(String, Vec<String>)>,
 }
 
@@ -42,8 +43,8 @@ struct Array<'a> {
     /// The current operation, such as `recovery` or `check`, and its progress in percent. A delayed
     /// operation has no progress.
     work: Option<(&'a str, Option<f64>)>,
-    /// Whether this entry only holds the metadata of Intel or DDF arrays. It is then always
-    /// inactive.
+    /// Whether this entry is what mdadm calls a container: not an array, but a holder for the
+    /// metadata of Intel (IMSM) or DDF arrays. It is always inactive, and is not reported.
     is_container: bool,
 }
 
@@ -71,7 +72,8 @@ impl Collector for Raid {
 
     fn read(&mut self, host: &mut Host) -> Result<Vec<Item>, ReadError> {
         let items = self.items(&host.text("/proc/mdstat")?);
-        // A container sees the outer host's arrays, which that host reports itself.
+        // If this host is a system container, such as LXC, these are the outer host's arrays. They
+        // are skipped, because the outer host reports them itself.
         if items.is_empty() || host.is_system_container() {
             return Err(ReadError::Absent);
         }
@@ -127,7 +129,8 @@ impl<'a> Array<'a> {
 
     fn read_detail(&mut self, line: &'a str) {
         for word in line.split_whitespace() {
-            // An array inside a metadata container has `external:/md127/0` instead.
+            // Only the holder of the metadata has these words. The arrays that use it have
+            // `external:/md127/0` instead.
             self.is_container |= matches!(word, "external:imsm" | "external:ddf");
             self.counts = self.counts.or_else(|| {
                 let (disks, active) = word.strip_prefix('[')?.strip_suffix(']')?.split_once('/')?;
@@ -147,13 +150,14 @@ impl<'a> Array<'a> {
         self.counts.map_or(!self.failed.is_empty(), |(disks, active)| active < disks)
     }
 
-    /// Builds the array's item. `former` has the members that it had when it was last complete.
+    /// Builds the array's item. `former` lists the members that the array had when it was last
+    /// complete.
     fn item(&self, former: &[String]) -> Item {
         let (working, failed) = (self.members.len() as u32, self.failed.len() as u32);
         let is_plain = matches!(self.level, "raid0" | "linear");
         let counts = self.counts.or(is_plain.then_some((working + failed, working)));
         let is_inactive = self.status == "inactive";
-        let is_rebuilt = self.work.is_some_and(|(work, _)| work.starts_with("recover"));
+        let is_rebuilding = self.work.is_some_and(|(work, _)| work.starts_with("recover"));
         let mut parts = Vec::new();
         let (state, remedy) = match counts {
             _ if self.status != "active" => {
@@ -162,7 +166,10 @@ impl<'a> Array<'a> {
             }
             Some((disks, active)) if active < disks => {
                 parts.push(format!("degraded, {active} of {disks} disks work"));
-                (ItemState::Failed, if is_rebuilt { "" } else { "; add a disk with `mdadm --add`" })
+                (
+                    ItemState::Failed,
+                    if is_rebuilding { "" } else { "; add a disk with `mdadm --add`" },
+                )
             }
             Some(_) if failed > 0 => (ItemState::Warning, "; the array is whole again"),
             Some(_) => (ItemState::Ok, ""),
@@ -193,11 +200,11 @@ impl<'a> Array<'a> {
         }
         item = match (state, counts) {
             (ItemState::Failed, Some((disks, active))) if self.status == "active" => {
-                // A rebuild lowers the severity by one, so a failed rebuild raises it again and
-                // notifies.
+                // Each missing disk adds two to the severity, and a running rebuild subtracts one.
+                // If the rebuild fails, the severity rises again, which sends a new notification.
                 item.with_problem(
                     "is degraded",
-                    2 * (disks - active).min(49) - u32::from(is_rebuilt),
+                    2 * (disks - active).min(49) - u32::from(is_rebuilding),
                 )
             }
             (ItemState::Failed, _) => item.with_problem("is not running", 100),

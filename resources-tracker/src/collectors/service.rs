@@ -1,5 +1,5 @@
-//! Reports the systemd units that have failed, keep crashing or are wanted.
-//! [`crate::collect::services`] watches them on D-Bus.
+//! Reports the systemd units that have failed or keep crashing, and the wanted units, which
+//! `--services-wanted` requires to be active. [`crate::collect::services`] watches them on D-Bus.
 
 use std::time::{Duration, Instant};
 
@@ -9,7 +9,8 @@ use resources_core::service::now_ms;
 use crate::collect::services::{KIND, UnconfirmedRecovery, Unit};
 use crate::lists::{Collector, Description, Host, ReadError, shell_word};
 
-/// An upgrade takes systemd off the bus for a moment. After this time its units count as unknown.
+/// An upgrade disconnects systemd from D-Bus for a moment. If it stays away for this long, its
+/// units count as unknown.
 const MAX_ABSENCE: Duration = Duration::from_secs(30);
 
 const LOOPING: &str = "keeps restarting";
@@ -100,7 +101,8 @@ fn add_log_lines(items: &mut [Item], host: &Host) {
     };
     for failure in failures {
         let Some(item) = items.iter_mut().find(|item| item.name == failure.name) else { continue };
-        // In a restart loop the inspector is always a few runs behind, so accept older lines.
+        // Attach the lines only if they belong to the current failure. In a restart loop the
+        // inspector is always a few runs behind, so older lines are accepted there.
         if is_looping(&item.name)
             || failure.since_ms.map(|ms| ms.saturating_add(SAME_FAILURE_MS)) >= item.since_ms
         {
@@ -138,7 +140,7 @@ fn item(unit: &Unit) -> Item {
         _ if unit.awaits_restart() => {
             (Failed, &*format!("{}, and waits for its restart", cause(unit)))
         }
-        // Neither raises nor clears an alert, so that a restart or a boot notifies nobody.
+        // `Unknown` neither raises nor clears an alert, so a restart or a boot notifies nobody.
         ("activating", _) => (Unknown, "starting"),
         ("deactivating", _) => (Unknown, "stopping"),
         _ if unit.job.ends_with("start") => (Unknown, "waits to start"),

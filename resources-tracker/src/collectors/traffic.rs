@@ -1,7 +1,8 @@
 //! Reports this month's network traffic, which hosting providers bill.
 //!
-//! The collector is on by default, because a count that starts only on request is useless for
-//! weeks. It costs one list per minute and one small file write per hour.
+//! The collector is on by default. If counting began only when somebody needed it, the count would
+//! be incomplete until the next month. It costs one list per minute and one small file write per
+//! hour.
 
 mod calendar;
 mod count;
@@ -141,8 +142,8 @@ fn item(month: &Month, settings: &CollectorArgs) -> Item {
     item.state = used.and_then(|used| match used {
         _ if used > 100.0 => Some(ItemState::Failed),
         _ if used >= WARNING_FROM => Some(ItemState::Warning),
-        // An incomplete month has no state. `Unknown` would keep last month's alert raised all
-        // month.
+        // A month that was only partly counted cannot be called `Ok`, so it has no state. It is not
+        // `Unknown`, because that would keep last month's alert raised all month.
         _ => month.is_whole().then_some(ItemState::Ok),
     });
     item = match item.state {

@@ -1,7 +1,7 @@
 //! Reports the uninterruptible power supplies that the NUT server on this host manages.
 //!
-//! The battery of a UPS is a separate item. Each item has only one alert, and an alert about a worn
-//! battery can last for weeks, during which it would hide every power cut.
+//! The battery of a UPS is reported as a separate item, because each item has only one alert. On a
+//! shared item, an alert about a worn battery could last for weeks and hide every power cut.
 
 mod status;
 
@@ -37,8 +37,8 @@ pub(super) struct Ups {
     /// The server from `--nut-address`, if that is set.
     server: Option<SocketAddr>,
     /// Whether the server on the default port last had a UPS; loaded at the first reading. It is
-    /// stored because the tracker may start before NUT after a power cut, and the UPS must not
-    /// count as removed then, which would end its alert.
+    /// stored on disk because the tracker may start before NUT after a power cut. The UPS would
+    /// then count as removed, which would end its alert.
     had_ups: Option<bool>,
     /// The state from earlier readings, by the name of the UPS.
     trends: BTreeMap<String, Trend>,

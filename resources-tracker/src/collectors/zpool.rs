@@ -76,7 +76,8 @@ impl Collector for Zpool {
             Err(error) => (Vec::new(), Some(error)),
         };
         let names = host.names(KSTAT_DIR).unwrap_or_default();
-        // A container sees the outer host's pools, which that host reports itself.
+        // If this host is a system container, such as LXC, these are the outer host's pools. They
+        // are skipped, because the outer host reports them itself.
         if !names.is_empty() && !host.is_system_container() {
             for name in names {
                 let Ok(state) = host.text(&format!("{KSTAT_DIR}/{name}/state")) else { continue };
@@ -103,11 +104,13 @@ impl Collector for Zpool {
     }
 }
 
-/// Merges the kernel's `state` of the pool `name` into `items`. It is newer than the inspector's.
+/// Merges the kernel's `state` of the pool `name` into the inspector's `items`. The kernel's state
+/// is the more recent one.
 fn merge(items: &mut Vec<Item>, name: &str, state: &str) {
     let at = items.iter().position(|item| &*item.name == name);
     let is_failed = at.is_some_and(|at| items[at].state == Some(ItemState::Failed));
-    // These severities match the inspector's, which also adds the lost disks of a degraded pool.
+    // The inspector uses the same severities, but increases that of a degraded pool for its lost
+    // disks.
     let (problem, severity) = match state {
         "ONLINE" | "TRANSITIONING" | "" => (None, 0),
         "DEGRADED" => (Some("is degraded"), 2),

@@ -16,7 +16,8 @@ pub(super) enum Line<'a> {
 #[derive(Debug, PartialEq)]
 pub(super) struct Series<'a> {
     pub(super) name: &'a str,
-    /// The labels, sorted by name. Labels with an empty value are omitted, as they equal no label.
+    /// The labels, sorted by name. Labels with an empty value are omitted, as Prometheus treats
+    /// them as absent.
     pub(super) labels: Vec<(&'a str, Cow<'a, str>)>,
     pub(super) value: f64,
 }
@@ -88,7 +89,8 @@ fn split_quoted(mut rest: &str) -> Option<(Cow<'_, str>, &str)> {
             [b'"', ..] => return Some((value, &tail[1..])),
             [_, b'n', ..] => ('\n', 2),
             [_, sign @ (b'"' | b'\\'), ..] => (char::from(*sign), 2),
-            // Keep an unknown escape. Scripts seldom escape unit names such as `a\x2db.service`.
+            // Keep the backslash of an unknown escape, because scripts seldom escape the backslash
+            // in a systemd unit name such as `a\x2db.service`.
             _ => ('\\', 1),
         };
         value.to_mut().push(character);

@@ -9,8 +9,9 @@ use super::Source;
 use super::host::{Host, ReadError};
 use crate::collect::CollectSettings;
 
-/// How long a collector that found nothing is paused. With this value, collectors for absent
-/// hardware wake the thread only together with the collectors that run every 30 s.
+/// How long a collector that found nothing is paused. The value is just under 30 s, so that
+/// collectors for absent hardware are next read together with those that run every 30 s, and cause
+/// no extra wake-up of the thread.
 const ABSENT_PAUSE: Duration = Duration::from_millis(29_500);
 
 /// Reports all things of one kind on this host, such as batteries or RAID arrays.
@@ -54,8 +55,8 @@ pub(crate) trait Collector: Send {
     fn stop(&mut self, _: &mut Host) {}
 }
 
-/// Describes what a collector reports. Its lists, the reference and the simulator are built from
-/// this.
+/// Describes what a collector reports. Its lists, its page in the reference and the simulator's
+/// fake hosts are built from this.
 #[derive(Debug, Clone)]
 #[non_exhaustive]
 pub struct Description {
@@ -130,8 +131,9 @@ impl CollectorSource {
         Self { collector, host, absent: None }
     }
 
-    /// Adds the command to investigate, and removes details that belong to an earlier state. A
-    /// stale list of the inspector can have such details.
+    /// Adds the command to investigate an unhealthy item. Also removes the problem and the log
+    /// lines if they do not fit the item's current state, as can happen with a stale list from the
+    /// inspector.
     fn explained(&self, mut item: Item) -> Item {
         if item.state < Some(ItemState::Warning) {
             (item.problem, item.severity) = (None, 0);

@@ -1,5 +1,6 @@
 //! Gives collectors access to the host's files, the inspector's lists and their stored state.
-//! Collectors use the host's own paths, even with `--host-root`.
+//! Collectors pass paths as the host sees them, such as `/proc/mdstat`. With `--host-root`, this
+//! module looks them up below that directory.
 
 use std::fs::{self, File};
 use std::io::{self, Read as _, Seek as _};
@@ -180,7 +181,8 @@ impl Host {
     /// and `/sys/fs/cgroup` the container.
     pub(crate) fn is_system_container(&self) -> bool {
         let exists = |path| self.path(path).exists();
-        // The root cgroup has no `cgroup.events`.
+        // Only a container sees `cgroup.events` at the top, because the real root cgroup has no
+        // such file. Docker and Podman containers are not system containers.
         exists("/sys/fs/cgroup/cgroup.events")
             && !exists("/.dockerenv")
             && !exists("/run/.containerenv")

@@ -1,5 +1,6 @@
-//! Decides which lists a sample carries, based on what was last sent for each kind. This module
-//! uses no threads and reads no clock.
+//! Decides which lists a sample carries, based on what was last sent for each kind of list, such as
+//! `container`. A kind ends when its source no longer reports it, and the hub is then sent a last
+//! list that says so. This module uses no threads and reads no clock.
 
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 use std::time::{Duration, Instant};
@@ -58,7 +59,7 @@ impl Kinds {
         kinds.map(|kind| kind.outline.clone()).collect()
     }
 
-    /// Ends a kind that an earlier run may have sent.
+    /// Ends a kind that an earlier run of the tracker may have sent.
     pub(super) fn end(&mut self, mut outline: List) {
         outline.ended = true;
         self.due.push(outline);
@@ -69,15 +70,15 @@ impl Kinds {
         self.known.iter_mut().for_each(|kind| kind.sent = None);
     }
 
-    /// Takes the lists for a sample. Lists beyond the limit of one measure wait for the next
-    /// sample.
+    /// Takes the lists for a sample. Lists beyond the maximum number per sample wait for the next
+    /// one.
     pub(super) fn take_due(&mut self) -> Vec<List> {
         let rest = self.due.split_off(self.due.len().min(List::MAX_LISTS));
         std::mem::replace(&mut self.due, rest)
     }
 
-    /// Removes the lists whose kind is invalid, taken or one too many. Adds the list `invalid`,
-    /// whose error names the first of them.
+    /// Removes the lists whose kind is invalid or already taken, and those beyond the maximum
+    /// number of kinds. Adds the list `invalid`, whose error names the first removed list.
     fn reject_invalid_kinds(&self, source: usize, lists: &mut Vec<List>) {
         let others = || self.known.iter().filter(|kind| kind.source != source);
         let is_taken = |name: &str| others().any(|kind| &*kind.outline.kind == name);
@@ -121,7 +122,7 @@ impl Kinds {
         let kind = &mut self.known[at];
         kind.log(list.error.as_deref().map(str::to_owned).or(error));
         let pause = Duration::from_millis(list.every_ms).min(MAX_PAUSE);
-        // An unchanged list can wait if the next reading still comes within the pause.
+        // An unchanged list can wait for the next reading if that comes before `pause` has passed.
         let can_wait = kind.sent.is_some_and(|(sent, hash_sent)| {
             hash == hash_sent && now.saturating_duration_since(sent) + period <= pause
         });
@@ -150,8 +151,8 @@ impl Kind {
     }
 }
 
-/// Makes `list` satisfy the contract while losing as little as possible. Its kind and period must
-/// be valid. Returns the first error in an item.
+/// Makes `list` pass the validation that the hub applies, while losing as little as possible. Its
+/// kind and period must already be valid. Returns the first error in an item.
 ///
 /// An invalid item keeps its name, state and problem, and its text describes the error. If the
 /// list's own fields are invalid, it is replaced by a list with that error.

@@ -1,4 +1,5 @@
-//! Reads the sources on another thread, so that no sample waits for them.
+//! Reads the sources of lists, such as collectors and exporters, on another thread, so that no
+//! sample waits for them.
 //!
 //! All sources share one thread. While a slow source occupies it, an extra thread reads the other
 //! sources, and ends when it is no longer needed. So a source that hangs or panics costs at most

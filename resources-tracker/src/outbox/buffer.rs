@@ -1,4 +1,8 @@
-//! Stores the outbox's unconfirmed samples in memory and in the spool, and counts dropped samples.
+//! Stores the outbox's unconfirmed samples in memory and in the spool on disk, and counts dropped
+//! samples.
+//!
+//! The module `outbox` explains the terms: a live sample is a new one, the backlog is left from an
+//! outage, and a deferred sample waits to share a message with a later one.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -15,13 +19,13 @@ use super::queue::{Entry, Priority, Queue};
 use crate::sample::{Sample, renamed};
 use crate::spool::{Recovered, Spool};
 
-/// While the link is up, a sample is written to disk after waiting this long for its confirm. So a
-/// tracker whose confirms are prompt writes nothing.
+/// While the broker is connected, a sample is written to disk after waiting this long for its
+/// confirm. So a tracker whose confirms are prompt writes nothing.
 const SPOOL_AFTER: Duration = Duration::from_secs(2);
 
-/// A larger sample is removed from memory as soon as it is on disk. The capacity counts samples,
-/// not bytes, and an hour of samples with a thousand checks would exceed the service's memory
-/// limit.
+/// A sample above this size is removed from memory as soon as it is on disk. The capacity counts
+/// samples, not bytes, so an hour of samples with a thousand checks each would otherwise exceed the
+/// service's memory limit.
 const LARGE_BYTES: usize = 32 * 1024;
 
 /// How long to wait before retrying after a failed read from disk.
@@ -113,8 +117,8 @@ impl Buffer {
         self.hosts.release(group).into_iter().for_each(|id| self.queue.requeue(id));
     }
 
-    /// Releases deferred samples for publishing, oldest first, while `is_due` accepts the time at
-    /// which they were added.
+    /// Releases deferred samples for publishing, oldest first, for as long as `is_due` returns true
+    /// for the time at which they were added.
     pub(super) fn release_while(&mut self, is_due: impl Fn(Instant) -> bool) {
         while let Some((group, _)) = self.hosts.oldest().filter(|(_, since)| is_due(*since)) {
             self.release(group);
@@ -143,7 +147,7 @@ impl Buffer {
     fn evict_if_full(&mut self, now: Instant) {
         let Some(id) = self.queue.overflow() else { return };
         let on_disk = self.queue.get(id).is_some_and(|entry| entry.location.is_some());
-        // Writing it may drop an older segment, but never this sample.
+        // Writing the sample may drop an older segment of the spool, but never the sample itself.
         if on_disk || self.write(id, now) {
             self.queue.leave_memory(id);
         } else {
@@ -253,7 +257,8 @@ impl Buffer {
         }
     }
 
-    /// Counts a dropped sample. The drops that it would have reported become unreported again.
+    /// Counts a dropped sample. It can no longer tell the hub about the `reported_drops` before it,
+    /// so a later sample must report them.
     fn count_dropped(&mut self, reported_drops: u64) {
         if self.dropped_lately == 0 {
             let capacity = self.queue.capacity();
@@ -278,7 +283,7 @@ impl Buffer {
     }
 
     /// Writes samples to disk that have waited too long for their confirm, or all samples while the
-    /// link is down. Starts a sync if one is due.
+    /// broker is disconnected. Starts a sync if one is due.
     pub(super) fn write_due(&mut self, now: Instant, link_is_up: bool) {
         self.write_while(now, |since| !link_is_up || since + SPOOL_AFTER <= now);
         if let (None, Some(spool)) = (&self.syncing, &mut self.spool)
@@ -289,8 +294,8 @@ impl Buffer {
         }
     }
 
-    /// Writes samples to disk, oldest first, while `is_due` accepts the time at which they were
-    /// added and the disk accepts them.
+    /// Writes samples to disk, oldest first, for as long as `is_due` returns true for the time at
+    /// which they were added. Stops if the disk fails.
     fn write_while(&mut self, now: Instant, is_due: impl Fn(Instant) -> bool) {
         while let Some((&id, &since)) = self.pending_writes.first_key_value()
             && is_due(since)

@@ -1,5 +1,6 @@
-//! Groups an outbox's samples by host, and tracks which of them are deferred until a later sample.
-//! The simulator sends many hosts through one outbox.
+//! Groups an outbox's samples by host, and tracks which of them are deferred, that is, waiting to
+//! share a message with a later sample. A tracker has only one host, but the simulator sends many
+//! hosts through one outbox.
 
 use std::collections::{BTreeMap, HashMap};
 

@@ -1,4 +1,5 @@
-//! Limits how fast the backlog is published.
+//! Limits how fast the outbox publishes its backlog, the samples that were buffered during an
+//! outage.
 
 use std::num::NonZeroU32;
 use std::time::Duration;

@@ -5,7 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::spool::Location;
 
-/// Live samples never wait for the backlog.
+/// Whether a sample is new (live), or was buffered during an outage (backlog). Live samples never
+/// wait for the backlog.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Priority {
     Live,
@@ -18,7 +19,7 @@ pub(super) struct Entry<T> {
     /// The sample, if it is in memory. It is boxed because in a long outage most are only on disk.
     pub(super) sample: Option<Box<T>>,
     pub(super) location: Option<Location>,
-    /// The number of dropped samples that this sample reports.
+    /// The number of earlier dropped samples that this sample reports to the hub.
     pub(super) reported_drops: u64,
     /// The distance from this id to the id of the host's next sample; 0 while there is none.
     pub(super) next_in: u32,
@@ -39,7 +40,8 @@ impl<T> Entry<T> {
 #[derive(Debug)]
 pub(super) struct Queue<T> {
     entries: BTreeMap<u64, Entry<T>>,
-    /// Samples that are neither in flight nor deferred.
+    /// The samples that are ready to be published. That excludes samples in flight, and deferred
+    /// samples, which wait to share a message with a later one.
     waiting: BTreeSet<u64>,
     in_memory: BTreeSet<u64>,
     capacity: usize,

@@ -1,5 +1,6 @@
-//! Detects significant changes, which are sent immediately because people or alerts are waiting for
-//! them.
+//! Detects significant changes. With `--send-every`, samples normally wait to be sent in a batch,
+//! but a sample with such a change is sent immediately, because people or alerts are waiting for
+//! it.
 //!
 //! A tracker does not know its host's alert rules, so the thresholds and hold times here mirror the
 //! observer's default rules. A test in `resources-cli` checks that batching does not change the
@@ -106,8 +107,9 @@ struct Values {
 #[derive(Debug)]
 struct KnownList {
     kind: u64,
-    /// A hash of the names of all items, followed by a hash of the unhealthy items.
+    /// A hash of the names of all items.
     items: u64,
+    /// A hash of the unhealthy items.
     problems: u64,
     /// How many of the list's values are high.
     high: usize,
@@ -135,7 +137,8 @@ impl ChangeDetector {
         let measure = &sample.measure;
         let now_ms = measure.timestamp_ms;
         let has_clock_jumped = self.advance_clock(now_ms, interval_ms);
-        // The first sample of a run, and of each connection, has `system`.
+        // The first sample of a run and of each connection carries `system`, and the last sample is
+        // `stopping`. Neither may wait.
         let is_boundary = measure.system.is_some() || measure.stopping;
         let mut findings = Findings::default();
         self.compare_states(sample, &mut findings);
@@ -172,7 +175,8 @@ impl ChangeDetector {
         findings.begins_hold |= std::mem::replace(&mut self.problems, problems) != problems;
         for list in &sample.lists {
             let (has_other_items, has_other_problems) = self.observe_list(list);
-            // While a check is failing, the hub compares the times of each location's results.
+            // While a check is failing, the hub compares the times of each location's results, so
+            // it needs every result without delay.
             let has_failing_check = &*list.kind == List::CHECKS
                 && list.items.iter().any(|item| item.state == Some(ItemState::Failed));
             findings.is_significant |= has_other_items || has_failing_check;
@@ -225,8 +229,8 @@ impl ChangeDetector {
         findings.begins_hold || has_hold_ended
     }
 
-    /// Records `list`. Returns whether its items, and whether its problems, differ from those in
-    /// the last list of its kind.
+    /// Records `list`, and compares it with the last list of its kind. Returns whether its items
+    /// differ, and whether its problems differ.
     fn observe_list(&mut self, list: &List) -> (bool, bool) {
         let kind = hash(&list.kind);
         let before = self.lists.iter().position(|known| known.kind == kind);

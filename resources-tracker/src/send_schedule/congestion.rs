@@ -1,8 +1,9 @@
-//! Chooses the period for `--send-every auto` from the broker's confirm delay.
+//! Chooses the period for `--send-every auto` from the time that the broker takes to confirm a
+//! message.
 //!
 //! The period grows within seconds and shrinks within minutes. Three things keep a fleet from
-//! oscillating: a range of delays in which nothing changes, a random wait before each step down,
-//! and doubling that wait whenever a step down had to be reversed.
+//! oscillating: a range of delays in which nothing changes, a random wait before each step down to
+//! a shorter period, and doubling that wait whenever a step down had to be reversed.
 
 use std::time::Duration;
 
@@ -15,11 +16,12 @@ pub(super) const MAX_PERIOD_MS: u64 = 10_000;
 const SLOW: Duration = Duration::from_millis(500);
 const PROMPT: Duration = Duration::from_millis(200);
 
-/// Above this delay, jump to the longest period. The backlog would grow too much during single
-/// steps.
+/// Above this delay, jump straight to the longest period. The broker's backlog would grow too much
+/// if the period rose one step at a time.
 const OVERLOADED: Duration = Duration::from_secs(2);
 
-/// The cap on the estimated round trip, since a tracker may start while the broker is slow.
+/// The round trip is estimated as the shortest delay so far, but at most this. The cap matters for
+/// a tracker that starts while the broker is slow.
 const MAX_ROUND_TRIP: Duration = Duration::from_millis(500);
 
 /// How long the broker must stay slow before the period grows. A single disk stall changes nothing.
@@ -64,8 +66,8 @@ impl Congestion {
             Some(queued) if queued < PROMPT => self.on_prompt_confirm(now_ms),
             _ => self.slow_since_ms = None,
         }
-        // A wait that ends while the broker is not prompt starts over, so that the fleet stays
-        // spread out.
+        // If the wait for a step down ends while the broker is not prompt, discard it and draw a
+        // new one later. Otherwise all trackers would step down together once the broker recovers.
         self.step_down_ms.take_if(|due_ms| *due_ms <= now_ms);
         PERIODS_MS[self.level]
     }

@@ -1,4 +1,5 @@
-//! Tracks the data that the spool has written but not yet synced to disk, and performs the sync.
+//! Tracks the data that the spool has written to its segment files but not yet synced to disk, and
+//! performs the sync.
 
 use std::fs::File;
 use std::io;

@@ -12,7 +12,7 @@ use super::content::{Content, Format, RESEND};
 use crate::exposition::SeriesSet;
 use crate::regular_file::{modified_ms, read};
 
-/// The size limit of a file. A measure cannot carry more.
+/// The size limit of a file. A sample's message cannot carry more.
 const MAX_BYTES: u64 = 256 * 1024;
 
 /// How long a file may be invalid, lack items or be missing before that is reported. A script may
@@ -59,8 +59,8 @@ pub(super) enum FileReading {
 #[derive(Debug)]
 pub(super) struct File {
     shown: FileReading,
-    /// A newer reading that may be a partial write, and since when the readings have looked like
-    /// that.
+    /// A newer reading that may be a partial write, and the time since which the file has looked
+    /// incomplete.
     unconfirmed: Option<(FileReading, u64)>,
     /// The series from the run before the reported one, and their time. Rates need them.
     before: Option<(SeriesSet, u64)>,
@@ -152,7 +152,7 @@ impl File {
                 Some(Err(_)) => {}
             }
         }
-        // The clock may have been set back.
+        // Take the absolute difference, because the clock may have been set back.
         if now_ms.abs_diff(since_ms) >= grace_ms {
             self.show(found);
         } else {

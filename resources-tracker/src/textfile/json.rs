@@ -1,5 +1,5 @@
-//! Parses a script's `.json` file. The format is that of a list in a measure, but most fields are
-//! optional, and unknown fields are rejected to catch typos.
+//! Parses a script's `.json` file. The format is the same as for a list in a sample, but most
+//! fields are optional, and unknown fields are rejected to catch typos.
 
 use std::collections::BTreeMap;
 
@@ -104,8 +104,8 @@ fn item(written: WrittenItem) -> Result<Item, &'static str> {
     Ok(item)
 }
 
-/// Parses a state. Unlike a message, a file is never from a newer version than its reader, so an
-/// unknown state is an error.
+/// Parses a state. An unknown state is an error here. Messages tolerate one because they may come
+/// from a newer version, but a script's file does not.
 pub(super) fn state(word: &str) -> Option<ItemState> {
     let states = [ItemState::Ok, ItemState::Warning, ItemState::Failed, ItemState::Unknown];
     states.into_iter().find(|state| state.as_str().eq_ignore_ascii_case(word))

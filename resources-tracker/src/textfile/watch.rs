@@ -1,7 +1,8 @@
 //! Watches the scripts' directory with inotify.
 //!
-//! The file watcher in `resources-core` would cost every tracker a thread. Here the tokio runtime
-//! tracks whether events are pending, so polling takes no system call while there are none.
+//! This module does not use the file watcher in `resources-core`, which would cost every tracker a
+//! thread. Instead the tokio runtime tracks whether events are pending, so polling takes no system
+//! call while there are none.
 
 use std::io;
 use std::mem::MaybeUninit;
@@ -58,8 +59,9 @@ impl Watch {
             // itself.
             inotify::remove_watch(&self.file, old).ok();
         }
-        // Changes may be missed if the missing child appeared before the watch began, or is a
-        // dangling link.
+        // If an ancestor is watched, the next directory on the way to `dir` was missing. Changes
+        // may go unnoticed if it exists after all, because it appeared just before the watch began
+        // or is a dangling link.
         self.watched.is_some() && below.is_none_or(|path| path.symlink_metadata().is_err())
     }
 

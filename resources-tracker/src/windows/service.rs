@@ -21,7 +21,8 @@ use super::settings;
 
 const NAME: &str = "resources-tracker";
 
-/// Without a console, Windows does not end the process at a logoff or shutdown.
+/// The flag that starts the child process without a console. Windows then does not end that process
+/// at a logoff or shutdown.
 const DETACHED_PROCESS: u32 = 8;
 
 define_windows_service!(entry, service_main);

@@ -1,5 +1,6 @@
-//! Reads the Windows service's settings from the program's directory. Only administrators can
-//! create directories below `Program Files`, unlike below `ProgramData`.
+//! Reads the Windows service's settings from the program's directory below `Program Files`. Only
+//! administrators can create directories there, whereas any user could plant settings below
+//! `ProgramData`.
 
 use std::ffi::OsString;
 use std::io::ErrorKind;

@@ -29,7 +29,8 @@ impl Claims {
             let problem = "userinfo is about another person than the ID token";
             return Err(SsoError::Invalid(problem.to_owned()));
         }
-        // The token's `email_verified` says nothing about another address.
+        // If `userinfo` has another email address, the ID token's `email_verified` does not apply
+        // to it.
         if userinfo.get("email").is_some_and(|email| Some(email) != self.get("email")) {
             self.0.remove("email_verified");
         }

@@ -74,10 +74,11 @@ impl Client {
         let http = reqwest::Client::builder()
             .tls_backend_preconfigured(trust.into_client_config())
             .user_agent(concat!("resources/", env!("CARGO_PKG_VERSION")))
-            // A redirect could take the client's secret elsewhere.
+            // Follow no redirects, which could send the client secret to another server.
             .redirect(redirect::Policy::none())
             .timeout(PROVIDER_TIMEOUT)
-            // Sign-ins are rare, and an idle connection may be dead by the next one.
+            // Keep no idle connections. Sign-ins are rare, so a connection may be dead by the next
+            // one.
             .pool_max_idle_per_host(0)
             .no_proxy()
             .build();

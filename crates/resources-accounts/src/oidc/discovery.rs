@@ -42,10 +42,11 @@ pub(super) fn address(issuer: &Url) -> Url {
 }
 
 impl Discovery {
-    /// Checks that the document belongs to `issuer`, and that its endpoints use HTTPS. Only an
-    /// issuer on localhost may have endpoints with plain HTTP there.
+    /// Checks that the document belongs to `issuer`, and that its endpoints use HTTPS. Plain HTTP
+    /// is allowed only if both the issuer and the endpoint are on localhost.
     pub(super) fn check(document: Document, issuer: &Url) -> Result<Self, String> {
-        // Some issuers end with a slash, which people leave out.
+        // Compare the discovery URLs, which ignore a trailing slash. Some issuers end with one, and
+        // people leave it out of the setting.
         if !Url::parse(&document.issuer).is_ok_and(|named| address(&named) == address(issuer)) {
             return Err(format!(
                 "the provider calls itself {}, not {issuer}; correct --oidc-issuer",
@@ -77,8 +78,8 @@ impl Discovery {
     pub(super) fn scope(&self, chosen: &[String]) -> String {
         let mut scopes = vec!["openid"];
         if chosen.is_empty() {
-            // Several providers reject a scope that they do not know, and `groups` is not a
-            // standard scope.
+            // Request only the scopes that the provider lists, because several providers reject
+            // unknown ones. Without such a list, omit `groups`, which is not a standard scope.
             scopes.extend(["profile", "email", "groups"].into_iter().filter(|&scope| {
                 match &self.scopes {
                     Some(supported) => supported.iter().any(|supported| supported == scope),

@@ -7,7 +7,7 @@ use resources_service::lock;
 use std::sync::Mutex;
 use std::time::{Duration, Instant};
 
-/// The maximum number of characters that are logged of a text from the provider.
+/// A text from the provider is cut to this many characters in the log.
 const MAX_QUOTED: usize = 200;
 
 /// Why a single sign-on failed. The message is for the log; the dashboard gets only the
@@ -71,8 +71,8 @@ pub(super) fn quoted(text: &str) -> String {
     format!("{:?}", plain_line(text).chars().take(MAX_QUOTED).collect::<String>())
 }
 
-/// Anybody can cause failures. So within this window each cause is logged once, and at most
-/// `MAX_CAUSES` causes are logged.
+/// Anybody can cause failed sign-ins, and must not be able to flood the log. So within this window
+/// each cause is logged once, and at most `MAX_CAUSES` causes are logged.
 const DEDUPLICATION_WINDOW: Duration = Duration::from_secs(60);
 const MAX_CAUSES: usize = 20;
 

@@ -11,7 +11,8 @@ use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 
 use crate::{Secret, digest};
 
-/// A longer view is dropped, as its cookie would not fit.
+/// The maximum length of the dashboard view to return to. A longer one is dropped, as it would not
+/// fit into the cookie.
 const MAX_VIEW_BYTES: usize = 2_000;
 
 /// The length of a [`Secret`] as text.

@@ -128,8 +128,8 @@ impl OidcArgs {
         });
         let roles: Vec<_> = roles.filter(|(group, _)| !group.is_empty()).collect();
         let Some(issuer) = self.oidc_issuer.clone() else {
-            // A typo in the name of the issuer's variable must not silently turn off the required
-            // sign-in.
+            // Other OIDC settings without an issuer are an error. Otherwise a typo in the name of
+            // the issuer's environment variable would silently turn off the required sign-in.
             return match self.oidc_client_id.is_some() || !roles.is_empty() {
                 true => Err(needs("--oidc-issuer (RESOURCES_OIDC_ISSUER), the provider's address")),
                 false => Ok(None),
@@ -168,8 +168,8 @@ impl OidcSettings {
 
 fn with_base_path(mut page_url: Url, base_path: &str) -> Result<Url, Failure> {
     let (path, base) = (format!("{}/", page_url.path().trim_end_matches('/')), base_path);
-    // Without a base path the two may differ, because a reverse proxy may strip a prefix of its
-    // own.
+    // The URL's path must match the base path if both are set. Without a base path the URL may have
+    // any path, because a reverse proxy may strip that prefix.
     if path != "/" && base != "/" && path != base {
         return Err(Failure::settings(format!(
             "--oidc-page-url has the path {path}, but --base-path is {base}; write the same in both"

@@ -116,8 +116,8 @@ impl Expected<'_> {
     }
 }
 
-/// Builds a key from its components, because some providers pad them, which the library's JWK
-/// parser rejects.
+/// Builds a key from its components. The library's JWK parser is not used, because it rejects the
+/// base64 padding that some providers add.
 fn public_key(key: &Value) -> Option<DecodingKey> {
     let part = |name: &str| Some(key[name].as_str()?.trim_end_matches('='));
     match key["kty"].as_str()? {

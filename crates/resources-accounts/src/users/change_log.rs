@@ -12,19 +12,19 @@ use crate::defaults::{MAX_ACCOUNT_CHANGES, UNDO_ACCOUNT_CHANGE_MS};
 pub(super) const KEPT_COLUMNS: &str = "name, kind, role, password, secret, created_ms, ends_ms, \
                                        totp_key, totp_step, recovery_codes, made_by";
 
-/// A change to a user, a link or a token.
+/// A change to a user, an access link or an API token.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(ts_rs::TS, schemars::JsonSchema))]
 pub struct AccountChange {
-    /// Its number. Later changes have higher ones.
+    /// The id of the change. Later changes have higher ids.
     pub id: u64,
-    /// When it was made.
+    /// When the change was made.
     pub at_ms: u64,
-    /// Who made it.
+    /// Who made the change.
     pub by: String,
-    /// What changed.
+    /// A description of what changed.
     pub summary: String,
-    /// Whether it can be undone.
+    /// Whether the change can be undone.
     pub can_undo: bool,
 }
 
@@ -84,7 +84,7 @@ impl ChangeLog<'_> {
     }
 
     /// Logs a change to the account `name`, and prunes old entries. Earlier changes to that account
-    /// can no longer be undone, as that would overwrite this one.
+    /// can no longer be undone, as undoing them would overwrite this change.
     pub(super) fn append(
         &self,
         (by, now_ms): (&str, u64),

@@ -22,7 +22,7 @@ pub enum Edit<'a> {
     SetPassword(&'a HashedPassword),
     /// Removes the second factor of a user, who is then signed out everywhere.
     ResetSecondFactor,
-    /// Signs out every browser.
+    /// Signs the account out in every browser.
     SignOut,
     /// Removes the account, and revokes the links and tokens that it created.
     Remove {
@@ -36,7 +36,7 @@ pub enum Edit<'a> {
 /// Who changes accounts, and when.
 #[derive(Debug, Clone)]
 pub struct Editor {
-    /// The name in the log.
+    /// The name that the change log shows.
     name: Box<str>,
     /// Whether `name` is an account. Otherwise the editor is a command with direct access to the
     /// file.
@@ -210,8 +210,8 @@ impl EditTransaction<'_> {
         let user_count = accounts.iter().filter(|one| one.kind == AccountKind::User).count();
         let is_last = is_user && user_count == 1;
         if !even_last {
-            // `LastUser` suggests a command. In the dashboard, `LastAdmin` is the more useful
-            // error.
+            // Both errors can apply to the last user. `LastUser` suggests a shell command, so for
+            // the dashboard prefer `LastAdmin`, which `check_other_admin` returns.
             if is_last && !(self.by.is_account && account.role == Role::Admin) {
                 return Err(UserEditError::LastUser(name.to_owned()));
             }
@@ -234,7 +234,8 @@ impl EditTransaction<'_> {
 
     /// Makes the editor the creator of the links and tokens that the account `removed` created.
     fn take_over_all(&self, removed: &str, dependents: &[String]) -> Result<(), UserEditError> {
-        // Otherwise a token could free itself, or the tokens that it created, from its creator.
+        // The editor must not depend on the removed account. Otherwise a token could survive its
+        // creator's removal, or let the tokens that it created survive.
         let depends_on_removed = |editor_name: &str| {
             editor_name == removed || dependents.iter().any(|one| one == editor_name)
         };
@@ -255,7 +256,8 @@ impl EditTransaction<'_> {
         // Store the effective role, or else it could rise with the role of the new creator.
         let take = "UPDATE account SET made_by = ?2, role = ?3 WHERE name = ?1";
         self.users.connection.execute(take, (name, self.by.own_account(), account.role))?;
-        // This entry also raises the revision of the new creator.
+        // Logging the takeover also raises the revision of the new creator's account, so that an
+        // edit based on its earlier state is rejected.
         let summary = format!("Kept the {} {name}, which {removed} made", account.kind.name());
         self.log(name, summary, None).map(drop)
     }
@@ -290,8 +292,8 @@ impl EditTransaction<'_> {
         self.users.check_free(name)
     }
 
-    /// Checks that an admin with a password remains without `account`. The command line needs none,
-    /// as it can add another admin at any time.
+    /// Checks that an admin with a password would remain without `account`. The check is skipped
+    /// for the command line, which can add another admin at any time.
     fn check_other_admin(&self, account: &Account) -> Result<(), UserEditError> {
         let is_admin = |one: &Account| one.kind == AccountKind::User && one.role == Role::Admin;
         if self.by.is_account

@@ -10,8 +10,8 @@ use super::{Principal, Users, principal};
 use crate::defaults::MAX_BROWSERS;
 use crate::{Digest, HashedPassword};
 
-/// The limit for each list of pending sessions. When `begun` is full, its oldest session is
-/// dropped; when `ended` is full, signing out fails.
+/// The maximum length of each of the two lists in `PendingSessions`. When `begun` is full, its
+/// oldest session is dropped. When `ended` is full, signing out fails.
 const MAX_PENDING: usize = 1_000;
 
 /// The verified credential with which a browser starts a session.
@@ -21,7 +21,7 @@ pub enum SignInProof {
     Password(Box<str>, HashedPassword),
     /// The digest of an access link's secret.
     Link(Digest),
-    /// The account of a person whom the provider has just signed in.
+    /// The account of a person whom the single sign-on provider has just signed in.
     Sso(Box<str>),
 }
 
@@ -83,7 +83,8 @@ impl Sessions<'_> {
                     begun_ms: now_ms,
                     ends_ms,
                 };
-                // Check the proof first, so that a wrong link cannot evict somebody else's session.
+                // Check the proof first, so that an invalid access link cannot push somebody else's
+                // session out of the list.
                 if self.principal_of(&begun, now_ms)?.is_some() {
                     self.users.pending_sessions.begun.push_front(begun);
                     self.users.pending_sessions.begun.truncate(MAX_PENDING);

@@ -11,7 +11,7 @@ use super::Users;
 use crate::Role;
 use crate::account::{SSO_SUFFIX, is_same_name};
 
-/// The editor that the change log shows for these changes.
+/// The name that the change log shows as the author of changes to these accounts.
 const EDITOR: &str = "the sign-in provider";
 
 /// The identity of a person whom the provider has signed in.
@@ -68,7 +68,8 @@ impl SsoAccounts<'_> {
     }
 
     /// Signs out a person whose groups claim is missing, and demotes the account to viewer. The
-    /// cause may be a wrong setting, so the account keeps its links and tokens.
+    /// account is not removed, and keeps its links and tokens, because the cause may be a wrong
+    /// setting.
     pub fn suspend(&mut self, person: &SsoIdentity, now_ms: u64) -> rusqlite::Result<()> {
         let Some(name) = name_of(&self.users.connection, person)? else { return Ok(()) };
         self.users.sessions().end_all(&name)?;

@@ -66,7 +66,8 @@ fn http(draft: &mut Draft, probe: &mut Fields, target: &Target) -> Result<(), St
     draft.method(probe.text("method"));
     authentication(draft, probe);
     if let Some(proxy) = probe.text("proxy_url") {
-        // Go lets a SOCKS proxy resolve the name, which we write as `socks5h`.
+        // In the exporter, `socks5://` lets the proxy resolve the name. The checker calls that
+        // `socks5h://`.
         draft.set("proxy", proxy.replacen("socks5://", "socks5h://", 1));
     }
     let mut headers = probe.pairs("headers");

@@ -15,8 +15,9 @@ const SUCCESSES: u64 = 2;
 /// The maximum length of a number, boolean or duration.
 const MAX_VALUE_BYTES: usize = 100;
 
-/// Copies an alert's threshold settings. Long values are not copied, because all alerts of a
-/// provider read the same `default-alert`, which would multiply them.
+/// Copies an alert's threshold settings. Overlong values are not copied. All alerts of a provider
+/// read the same `default-alert`, so such a value would be copied for each of them and could
+/// exhaust memory.
 fn thresholds(alert: &Value) -> Fields {
     let keys = ["enabled", "failure-threshold", "success-threshold", "minimum-reminder-interval"];
     let value = |key: &str| match &alert[key] {

@@ -59,14 +59,16 @@ pub(super) fn add(
     if conditions.len() > MAX_CONDITIONS {
         return Err(format!("it has more than {MAX_CONDITIONS} conditions"));
     }
-    // Such a check would always be up, while seeming to watch the domain's registration.
+    // Leave out an endpoint that tests only the domain's expiry. The check would always be up,
+    // while seeming to watch the registration.
     if !conditions.is_empty() && conditions.iter().all(|it| it.contains("[DOMAIN_EXPIRATION]")) {
         return Err(NO_REGISTRATIONS.into());
     }
     let mut expected = Expected { status: STATUS.collect(), ..Expected::default() };
     let mut lacks_status = false;
     for (number, text) in (1..).zip(conditions) {
-        // Gatus has no operator `contains`, but real configurations use it.
+        // Gatus has no operator `contains`, but real configurations use it, so rewrite it as a
+        // pattern.
         let pattern = text
             .strip_prefix("[BODY] contains ")
             .map(|it| format!("[BODY] == pat(*{}*)", it.trim_matches(['"', '\'', ' '])));
@@ -126,7 +128,8 @@ impl Expected {
             }
             _ if function.is_some() => return Err(UNSUPPORTED_COMPARISON),
             ("[CONNECTED]", ..) if condition.truth() == Some(true) => {}
-            // Without credentials, status 0 means that the server sent its greeting.
+            // For SSH without credentials, Gatus reports status 0 if the server sent its greeting,
+            // which the check tests anyway.
             ("[STATUS]", EndpointType::Ssh, Equal, Some("0")) => {}
             ("[STATUS]", EndpointType::Http, ..) => {
                 self.status = &self.status & &accepted(condition)?

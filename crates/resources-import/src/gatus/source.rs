@@ -23,7 +23,8 @@ pub(crate) struct Source {
 impl Source {
     /// Adds the YAML documents in `text`, and returns them, as they may belong to another tool.
     pub(crate) fn add(&mut self, text: &str) -> Result<Vec<Value>, String> {
-        // Mark the environment variables first, as the text need not be valid YAML with them.
+        // Replace the environment variables with marks first, as a text with `${NAME}` need not be
+        // valid YAML.
         self.add_marked(&variables::mark(text), true)
     }
 

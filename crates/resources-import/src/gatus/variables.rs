@@ -1,7 +1,8 @@
 //! Carries the environment variables in a Gatus configuration over to the checks file.
 //!
-//! Gatus substitutes them before it parses the YAML. The import never reads their values. It marks
-//! them at the same step, and the checker reads them when it runs.
+//! Gatus substitutes the variables before it parses the YAML. The import never reads their values.
+//! Instead it marks each variable at that same step, and later writes it as `{ env = "NAME" }`,
+//! which the checker reads when it runs.
 
 use crate::draft::Draft;
 use crate::value::Value;
@@ -67,6 +68,8 @@ pub(super) fn names(text: &str) -> Vec<String> {
 }
 
 /// Converts `text` to a value whose environment variables the service reads when it runs.
+/// `stand_in` replaces that value when the result is test-parsed, as the variables may not be set
+/// here.
 pub(super) fn secret(draft: &mut Draft, text: &str, stand_in: &str) -> Value {
     if text.contains("${") || text.contains("{{") && text.contains(".Values") {
         draft.note("a text looks like a template, and is sent as it is written");

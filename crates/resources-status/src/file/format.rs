@@ -48,7 +48,8 @@ impl Editable for StatusFormat {
     }
 
     fn join(&self, mut operator: Table, mut dashboard: Table) -> Result<Table, EditError> {
-        // An empty list would replace the operator's entries or notes.
+        // Drop the dashboard's empty lists, which would otherwise replace the operator's entries or
+        // notes.
         dashboard.retain(|key, value| {
             !(matches!(key, "show" | "note" | "withdrawn")
                 && value.as_array().is_some_and(Vec::is_empty))
@@ -86,8 +87,8 @@ fn slugs(file: &Table) -> Vec<String> {
 /// Reads the operator's file and the dashboard's settings, now and after each change. It needs a
 /// Tokio runtime.
 ///
-/// An operator's file that is missing or invalid at startup does not stop the web server. It then
-/// counts as empty, unless the last good copy is in systemd's `STATE_DIRECTORY`.
+/// An operator's file that is missing or invalid at startup does not stop the web server. Its last
+/// valid copy in systemd's `STATE_DIRECTORY` is used instead, and without one it counts as empty.
 pub fn watch_settings(
     path: Option<&Path>,
     dir: &SettingsDir,

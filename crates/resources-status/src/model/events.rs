@@ -10,24 +10,25 @@ use crate::file::{Note, StatusFile};
 use crate::incident::{StatusIncident, StatusNote};
 use crate::published::Published;
 
-/// Outages that overlap and begin within this time of each other are one incident. Without the
-/// bound, one long outage would absorb all later ones, and the feed would announce none of them.
+/// Outages that overlap and begin within this time of each other are one incident. If overlapping
+/// were enough, one long outage would absorb all later ones, and the feed would announce none of
+/// them.
 const TOGETHER_MS: u64 = 5 * 60_000;
 
-/// Running or planned maintenance.
+/// Ongoing or planned maintenance.
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub(crate) struct StatusMaintenance {
-    /// Stays the same when it begins.
+    /// The id of the maintenance. It stays the same when planned maintenance begins.
     pub(crate) id: String,
-    /// When it begins.
+    /// When the maintenance begins.
     pub(crate) from_ms: u64,
-    /// When it ends.
+    /// When the maintenance ends.
     pub(crate) until_ms: u64,
-    /// The public text of its silence.
+    /// The notice for visitors, which was entered with the maintenance silence.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) notice: Option<String>,
-    /// The names of the entries that it covers.
+    /// The names of the entries that the maintenance covers.
     pub(crate) about: Vec<String>,
 }
 

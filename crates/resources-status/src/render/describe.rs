@@ -65,8 +65,8 @@ pub(super) fn all_names(names: &[String]) -> Option<String> {
     (names.len() > NAMES_IN_HEADING).then(|| format!("Affects {}.", names.join(", ")))
 }
 
-/// Describes the time of an incident. It claims no recovery, because an outage also ends when the
-/// state becomes unknown.
+/// Describes the time of an incident. The text avoids words such as "resolved", because an outage
+/// also ends when the state becomes unknown.
 pub(super) fn incident_time(incident: &StatusIncident, zone: &Zone) -> String {
     match incident.until_ms {
         None => format!("Since {}", time(incident.from_ms, zone)),
@@ -81,7 +81,7 @@ pub(super) fn announcement_title(about: &[String]) -> String {
     }
 }
 
-/// Formats the uptime percentage with all its digits, as it is already rounded down.
+/// Formats the uptime percentage. It is not rounded here, as it has already been rounded down.
 pub(super) fn percent(times: &Times) -> Option<String> {
     times.percent.map(|percent| format!("{percent}\u{a0}%"))
 }

@@ -204,8 +204,9 @@ fn entries(page: &StatusPage, period: Period) -> String {
     html + "</section>\n"
 }
 
-/// Renders links to the periods that show more than the previous one. If a period is longer than
-/// the recorded time, its link shows that time instead.
+/// Renders the links that select a period. If a period is longer than the recorded time, its link
+/// is labelled with that time instead. Periods that would then have the same label as a shorter one
+/// are left out.
 fn periods(page: &StatusPage, chosen: Period) -> String {
     let length_ms = |period| {
         let recorded = page.entries.iter().filter_map(|entry| entry.recorded_in(period));
@@ -251,8 +252,8 @@ fn entry(page: &StatusPage, entry: &StatusEntry, period: Period) -> String {
 fn percentage(uptime: &StatusUptime, is_alone: bool) -> String {
     let Times { up_ms, down_ms, unknown_ms, maintenance_ms, .. } = uptime.total;
     let counted_ms = up_ms + down_ms;
-    // If much of the period is unknown or maintenance, say how much time counts: 100 % of a year
-    // means little after one day.
+    // If much of the period is unknown or maintenance, also show how much time the percentage is
+    // based on. 100 % of a year means little if only one day was measured.
     let has_gaps = counted_ms > 0 && (unknown_ms + maintenance_ms) * 20 > counted_ms;
     let basis = has_gaps.then(|| format!(" <small>of {}</small>", describe::duration(counted_ms)));
     format!(

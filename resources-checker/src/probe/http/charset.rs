@@ -14,8 +14,8 @@ pub(in crate::probe) fn to_utf8(body: Vec<u8>, content_type: &[u8], is_cut: bool
         named(&content_type, "charset").or_else(|| may_be_markup.then(|| in_markup(&body))?)
     });
     match declared {
-        // Servers declare Latin-1 by default, but real Latin-1 is hardly ever valid UTF-8 by
-        // chance.
+        // Keep a body that is valid UTF-8 even if it is declared as a single-byte charset. Servers
+        // declare Latin-1 by default, and real Latin-1 is hardly ever valid UTF-8 by chance.
         _ if is_utf8
             && declared.is_none_or(|it| it.is_single_byte() || it == encoding_rs::UTF_8) =>
         {

@@ -135,7 +135,8 @@ impl Tunnel<'_> {
         self.authorize(&mut headers);
         let request = http1::request(&Method::CONNECT, &target, &headers, &[]);
         stream.write_all(&request).await.map_err(|error| blame_proxy(cause(error)))?;
-        // Read byte by byte, as the target's greeting may follow immediately.
+        // Read byte by byte, because the target's greeting may follow the proxy's response
+        // immediately, and a larger buffer would swallow it.
         match self.response(&mut BufReader::with_capacity(1, stream), trace).await?.status {
             200..=299 => Ok(()),
             status @ (500 | 502..=504) => Err(unreachable(format_args!("status {status}"))),
@@ -150,8 +151,9 @@ impl Tunnel<'_> {
         trace: &mut Trace,
     ) -> Result<Head, Status> {
         trace.timeout_status = Some(blame_proxy(failed("timed out")));
-        // A proxy is silent both when it waits for a dead target and when it hangs. Halfway to the
-        // deadline, test which is the case.
+        // A proxy is silent both when it waits for a dead target and when it hangs itself. Halfway
+        // to the deadline, test whether it still responds. If it does, a timeout is the target's
+        // fault.
         let watch = async {
             tokio::time::sleep(trace.time_left() / 2).await;
             if self.responds(trace).await.is_some() {
@@ -215,8 +217,8 @@ impl Tunnel<'_> {
             Host::Ipv6(address) => (4, address.octets().into()),
         };
         let request = [&[5, 1, 0, kind], &address[..], &self.route.port.to_be_bytes()].concat();
-        // The proxy has shown that it works. OpenSSH reports a dead target by closing the
-        // connection.
+        // The proxy has shown that it works, so from here on a timeout is the target's fault. So is
+        // a closed connection, which is how OpenSSH reports a dead target.
         trace.timeout_status = Some(failed("timed out"));
         let reply =
             exchange(stream, &request).await.map_err(|_| unreachable("connection closed"))?;

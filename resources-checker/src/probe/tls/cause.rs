@@ -15,7 +15,7 @@ use crate::probe::tls_error::{
 use crate::probe::trace::{Trace, failed, unknown, unsupported};
 
 /// Whether `error` is one of the ways in which servers say that they have no parameters in common
-/// with the client. Windows resets the connection.
+/// with the client. Windows servers say it by resetting the connection.
 pub(super) fn may_be_mismatch(error: &io::Error) -> bool {
     matches!(error.kind(), ErrorKind::UnexpectedEof | ErrorKind::ConnectionReset)
         || matches!(
@@ -68,8 +68,8 @@ pub(super) fn tls_status(error: &Error, verifier: &RecordingVerifier, trace: &mu
     }
 }
 
-/// The status for a server with only TLS 1.1 or older. Browsers reject it as insecure, so it is
-/// down, unless the check has `verify = false`.
+/// The status for a server with only TLS 1.1 or older. Browsers reject such a server as insecure,
+/// so the check fails. With `verify = false` its state is unknown instead.
 pub(super) fn old_tls_status(verifier: &RecordingVerifier, trace: &mut Trace) -> Status {
     if !verifier.verifies {
         return unsupported(OLD_TLS, "enable TLS 1.2 on the server");

@@ -158,7 +158,8 @@ impl<'a> Fields<'a> {
         !is_damaged && self.extension().is_none_or(signs) && self.extension().is_none_or(serves)
     }
 
-    /// Whether the certificate has no restricting extension that this module does not evaluate.
+    /// Whether the certificate is free of restrictions that this module cannot evaluate: name
+    /// constraints and unknown critical extensions.
     pub(super) fn is_unrestricted(&self) -> bool {
         let known =
             [BasicConstraints::OID, KeyUsage::OID, ExtendedKeyUsage::OID, SubjectAltName::OID];

@@ -1,7 +1,8 @@
 //! Verifies a certificate chain, and finds out when it expires.
 //!
-//! The standard verifier, webpki, decides. If it rejects a chain, our own path search tells a bad
-//! chain from one that webpki does not support.
+//! The standard verifier, webpki, decides first. If it rejects a chain, this module searches for a
+//! path to a trusted certificate itself, to tell a bad chain from one that webpki merely does not
+//! support.
 
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
@@ -33,6 +34,7 @@ pub(super) struct Verified {
     pub(super) earlier: Option<Link>,
 }
 
+/// One issuer in a certificate chain.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Link {
     pub(super) validity: Certificate,
@@ -73,7 +75,8 @@ impl CaCertificates {
     pub(super) fn system() -> Arc<Self> {
         static SYSTEM: Mutex<Option<(Instant, Arc<CaCertificates>)>> = Mutex::new(None);
         let mut kept = SYSTEM.lock().unwrap_or_else(PoisonError::into_inner);
-        // Reading can also fail for lack of descriptors, so an empty result is cached only briefly.
+        // Reading can also fail for lack of file descriptors, so an empty result is cached only
+        // briefly.
         let time = |it: &Self| if it.is_empty() { Duration::from_secs(1) } else { SYSTEM_KEPT };
         kept.take_if(|(read, authority)| read.elapsed() > time(authority));
         let read = || (Instant::now(), Arc::new(Self::new(Trust::of_system().certificates())));
@@ -96,8 +99,9 @@ impl CaCertificates {
         let related = authorities.iter().flat_map(|it| &it.0).filter(|(subject, der)| {
             **der == *leaf.der || sent.iter().chain([leaf]).any(|it| *it.issuer == **subject)
         });
-        // webpki ignores the purpose and the dates of trusted issuers, but curl does not, so filter
-        // them.
+        // webpki ignores the purpose and the dates of trusted issuers, but curl checks them. To
+        // match curl, give webpki only the issuers that may issue certificates and have not
+        // expired.
         let trusted = related.filter_map(|(_, der)| Fields::parse(der));
         let trusted: Vec<_> = trusted.filter(|it| it.der == leaf.der || it.may_issue()).collect();
         let current = trusted.iter().filter(|it| it.validity.until_ms >= now_ms);
@@ -133,8 +137,8 @@ impl CaCertificates {
     }
 }
 
-/// Finds the path that expires last. An expiring cross-signature is harmless if there is another
-/// path.
+/// Finds the path to a trusted certificate that expires last, because an expiring cross-signature
+/// is harmless if there is another path.
 fn longest_lasting(
     from: &Fields<'_>,
     issuers: &[(&Fields<'_>, bool)],
@@ -162,7 +166,8 @@ fn longest_lasting(
 }
 
 /// Finds the real cause behind an `error` of webpki, which stops at the first thing that it cannot
-/// parse. Accepts a home-made certificate that is signed directly by a trusted one.
+/// parse. In one case it overrules webpki: a home-made certificate (see `Fields::is_home_made`) is
+/// accepted if a trusted certificate has signed it directly.
 fn reconsider(
     error: Error,
     leaf: &Fields<'_>,

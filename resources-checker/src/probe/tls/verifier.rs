@@ -1,4 +1,4 @@
-//! Verifies the server's certificate in one handshake, and records what it saw. So the
+//! Verifies the server's certificate during one handshake, and records what it saw, so that the
 //! certificate's dates are known even if verification fails.
 
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -37,7 +37,8 @@ pub(super) struct RecordingVerifier {
     pub(super) authority: Option<Arc<CaCertificates>>,
     pub(super) verifies: bool,
     pub(super) identity: Option<Arc<CertifiedKey>>,
-    /// Set only for a retry, because a server might prefer a rare scheme to one that we can verify.
+    /// Whether `RARE_SCHEMES` are offered too. That is done only in a retry, because a server might
+    /// prefer a rare scheme to one that we can verify.
     pub(super) offers_rare_schemes: bool,
     pub(super) seen: OnceLock<Seen>,
     pub(super) was_asked_for_identity: AtomicBool,
@@ -50,8 +51,8 @@ impl RecordingVerifier {
         scheme: SignatureScheme,
         is_valid: impl FnOnce(&Fields<'_>) -> bool,
     ) -> Result<HandshakeSignatureValid, Error> {
-        // With `verify = false` a signature proves nothing, and old devices sign with keys that we
-        // reject.
+        // With `verify = false` the signature is not checked. It would prove nothing without a
+        // verified certificate, and old devices sign with keys that we reject.
         if self.verifies {
             let leaf = Fields::parse(certificate).ok_or(CertificateError::BadEncoding)?;
             if !leaf.has_supported_key() {
@@ -111,8 +112,8 @@ impl ServerCertVerifier for RecordingVerifier {
         result.map(|()| ServerCertVerified::assertion())
     }
 
-    // Both functions extract the key themselves, because rustls cannot parse version 1
-    // certificates.
+    // The next two functions extract the key from the certificate themselves, because rustls cannot
+    // parse version 1 certificates.
     fn verify_tls12_signature(
         &self,
         message: &[u8],

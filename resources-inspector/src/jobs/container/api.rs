@@ -1,8 +1,9 @@
 //! Sends requests to a container engine, and defines the few fields that are read from its
 //! responses.
 //!
-//! Only the fields that are named here are kept, so a container's environment and command line go
-//! no further. Requests do not name a version of Docker's API, because engines reject old versions.
+//! Only the fields that are named here are kept, so a container's environment and command line,
+//! which may hold secrets, are never passed on. Requests do not name a version of Docker's API,
+//! because engines reject old versions.
 
 use std::io;
 use std::ops::Deref;
@@ -15,7 +16,7 @@ use serde::de::{DeserializeOwned, IgnoredAny};
 use super::http::{Connection, HttpResponse};
 use super::socket::Socket;
 
-/// The events that affect the report, under the names of both engines. Without this filter, each
+/// The events that affect the report, as Docker and Podman name them. Without this filter, each
 /// health check would cause three events.
 const EVENTS: &str = "create start restart die died stop kill oom pause unpause rename health_status \
                       destroy remove";
@@ -179,7 +180,8 @@ pub(super) fn is_id(id: &str) -> bool {
 #[derive(Debug)]
 pub(super) struct Api<'a> {
     socket: &'a Socket,
-    /// The connection is reused if opening a new one could restart an engine that is shutting down.
+    /// The open connection, which is kept only for an engine that systemd starts on demand. A new
+    /// connection could restart such an engine while it is shutting down.
     kept: Option<Connection>,
 }
 
@@ -207,7 +209,8 @@ impl<'a> Api<'a> {
             && self.socket.engine == "Podman"
             && matches!(&*state.status, "exited" | "stopped")
         {
-            // Older versions lack this route or the field, but their events also report a stop.
+            // Only Podman's own API says whether a user stopped the container. Errors are ignored:
+            // older versions lack this route or the field, but their events also report a stop.
             let native = self.get::<Container>(&format!("/v4.0.0/libpod/containers/{id}/json"));
             state.stopped_by_user =
                 native.ok().flatten().is_some_and(|native| native.state.stopped_by_user);

@@ -21,8 +21,8 @@ const POLL: Duration = Duration::from_secs(60);
 /// The pause before reconnecting. It is also the polling period of an engine without events.
 const RETRY: Duration = Duration::from_secs(5);
 
-/// How long Docker may take to shut down. A connection during that time would make systemd restart
-/// it.
+/// How long Docker may take to shut down. No connection is attempted during that time, because
+/// systemd's socket activation would restart Docker.
 const SHUTDOWN: Duration = Duration::from_secs(120);
 
 /// How long an engine may be unresponsive, as during its upgrade, before it counts as failed.
@@ -76,7 +76,7 @@ impl Engine {
         !known.has_responded && known.error.is_none()
     }
 
-    /// Whether the engine has containers; `None` if that is unknown, or if it is a user's engine.
+    /// Whether the engine has containers; `None` if that is unknown, or if the engine is rootless.
     pub(super) fn is_in_use(&self) -> Option<bool> {
         let known = lock(&self.known);
         let is_known = self.socket.user.is_none() && known.has_responded && known.error.is_none();

@@ -8,15 +8,15 @@ use resources_model::contract::{Item, ItemState, LogLines};
 use super::api::{Container, Event, Labels, RestartPolicy, Text};
 use super::restarts::{LOOP_RESTARTS, LOOP_WINDOW_MS, Restarts, STEADY_MS, is_in_window};
 
-/// The values of an item. The tracker decides what was an OOM kill, as it also has the kernel's
-/// counters. `killed_ms` is the last OOM kill that the engine reported, and `sigkill_ms` is the
-/// last exit by `SIGKILL` that nobody requested from the engine.
+/// The values of an item. `killed_ms` is the last OOM kill that the engine reported, and
+/// `sigkill_ms` is the last exit by `SIGKILL` that nobody requested from the engine. The tracker
+/// decides from these what was an OOM kill, as it also has the kernel's counters.
 pub(super) const COLUMNS: &[&str] = &["restarts", "killed_ms", "sigkill_ms"];
 
 pub(super) const LOOPING: &str = "keeps restarting";
 
-/// A running container is unknown for at most this long, because a lasting unknown state raises an
-/// alert.
+/// A running container is reported as `Unknown` for at most this long, because a lasting unknown
+/// state raises an alert.
 const UNKNOWN_MS: u64 = 5 * 60_000;
 
 /// Podman reports a container as exited for a moment before it restarts it.
@@ -47,8 +47,8 @@ pub(super) struct History {
     exit_code: Option<i64>,
     killed_ms: Option<u64>,
     sigkill_ms: Option<u64>,
-    /// Whether the inspector has seen an exit. For an earlier exit it cannot know whether it was
-    /// requested.
+    /// Whether the inspector has seen the container exit. If the container exited before the
+    /// inspector started, it is unknown whether somebody requested that.
     has_seen_exit: bool,
     /// The number of failed health checks before a pause. After a pause Docker reports `unhealthy`
     /// until the next check, which changes this number.
@@ -67,7 +67,8 @@ impl History {
             "kill" if event.is_reload() => {}
             "kill" | "stop" => {
                 self.stop_ms = Some(now_ms);
-                // Podman reports a stop after the exit.
+                // Podman reports a stop only after the exit, so the `SIGKILL` that was just
+                // recorded was requested after all.
                 self.sigkill_ms.take_if(|ms| now_ms.abs_diff(*ms) <= RESTART_TAKES_MS);
             }
             "oom" => self.killed_ms = Some(now_ms),
@@ -102,8 +103,8 @@ impl History {
                 self.record_exit(Some(state.exit_code), ended_ms);
             }
             self.exit_code = Some(state.exit_code);
-            // The flag also stays set after a kill that the container survived, so check the exit
-            // code too.
+            // `oom_killed` also stays set after a kill that the container survived, so check the
+            // exit code too.
             if state.oom_killed && state.exit_code == SIGKILL && !self.is_intended(ended_ms) {
                 self.killed_ms = self.killed_ms.max(Some(ended_ms));
             }
@@ -144,8 +145,8 @@ impl History {
         self.stop_ms.is_some_and(|stop_ms| stop_ms.abs_diff(ended_ms) <= STOP_TAKES_MS)
     }
 
-    /// Keeps a crashed container failed after a restart of the inspector, which has stored the
-    /// `failed` names.
+    /// Keeps a crashed container failed after a restart of the inspector. `failed` contains the
+    /// names of the containers that had failed before that restart.
     pub(super) fn resume(&mut self, failed: &[Box<str>]) {
         let name = self.container.as_ref().map(|it| it.name.trim_start_matches('/'));
         if failed.iter().any(|it| Some(&**it) == name) {
@@ -318,8 +319,9 @@ impl History {
         (state, text.to_owned())
     }
 
-    /// Explains why the container is down although its restart policy should keep it running. An
-    /// engine restarts it after any other exit, so in all other cases it was stopped on purpose.
+    /// Explains why the container is down although it has a restart policy. Returns `None` unless
+    /// there is a known reason why the policy did not restart it, because the container must then
+    /// have been stopped on purpose.
     fn failure(&self, container: &Container, ended_ms: u64) -> Option<String> {
         let RestartPolicy { name, maximum_retry_count: max_retries } =
             container.host_config.as_ref()?.restart_policy.as_ref()?;

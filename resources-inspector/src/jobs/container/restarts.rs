@@ -8,11 +8,11 @@ use std::collections::VecDeque;
 pub(super) const LOOP_RESTARTS: usize = 3;
 pub(super) const LOOP_WINDOW_MS: u64 = 10 * 60_000;
 
-/// A loop that returns within this time counts as the same loop, and then ends only after this long
-/// without a crash.
+/// If a container crashes again within this time, its earlier loop continues. That loop then ends
+/// only after this long without a crash.
 const RELAPSE_MS: u64 = 60 * 60_000;
-/// Crashes that all fall within this time may be a wait for a dependency, such as a starting
-/// database.
+/// Crashes that all fall within this time are a burst, and may only mean that the container is
+/// waiting for a dependency, such as a starting database.
 const BURST_MS: u64 = 60_000;
 /// Such a burst is over once the container is healthy, or has run for this long.
 pub(super) const STEADY_MS: u64 = 3_000;

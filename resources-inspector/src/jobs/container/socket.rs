@@ -25,13 +25,13 @@ pub(super) struct Socket {
     /// The id and the name of the user, if the engine is rootless.
     pub(super) user: Option<(u32, String)>,
     /// The symbolic link that systemd keeps while the engine's unit runs. It is set only for an
-    /// engine that a connection would start.
+    /// engine that systemd would start when somebody connects to its socket.
     invocation: Option<PathBuf>,
 }
 
 impl Socket {
-    /// Returns `None` unless systemd holds the socket, and so would start a stopped Docker for any
-    /// connection.
+    /// The state of a socket-activated engine, which systemd starts for any connection. Returns
+    /// `None` if the engine is not socket-activated.
     pub(super) fn activation(&self) -> Option<Activation> {
         match self.invocation.as_ref()?.read_link() {
             Ok(run) => Some(Activation::Running(run)),
@@ -67,7 +67,8 @@ impl Socket {
         // full.
         sockopt::set_socket_timeout(&socket, Timeout::Send, Some(timeout))?;
         rustix::net::connect(&socket, &SocketAddrUnix::new(&self.path)?)?;
-        // A user could have replaced the path with a link to a socket that only root may use.
+        // Check who is listening, because the user could have replaced the path with a link to a
+        // socket that only root may use.
         let listener = sockopt::socket_peercred(&socket).map(|peer| peer.uid.as_raw());
         if self.user.as_ref().is_some_and(|(uid, _)| listener != Ok(*uid)) {
             return Err(io::Error::other("another user listens on its socket"));
@@ -84,9 +85,9 @@ pub(super) enum Activation {
     Running(PathBuf),
 }
 
-/// Finds this host's engine sockets, root's first. Symbolic links are skipped, as one usually makes
-/// Podman appear as Docker. An engine of root that is named in `in_use` is included for as long as
-/// it is installed, even if it is stopped.
+/// Finds this host's engine sockets, those of root before the rootless ones. Symbolic links are
+/// skipped, because such a link usually just makes Podman appear as Docker. An engine that runs as
+/// root and is named in `in_use` is included for as long as it is installed, even if it is stopped.
 pub(super) fn find(host: &Host, in_use: &[String]) -> Vec<Socket> {
     let users = host.names("/run/user").into_iter().filter_map(|name| name.parse().ok());
     let mut sockets = Vec::new();
@@ -120,7 +121,8 @@ pub(super) fn is_installed(host: &Host, engine: &str) -> bool {
     host.program(if engine == "Docker" { "dockerd" } else { "podman" }).is_some()
 }
 
-/// Whether systemd may be holding Docker's socket. No file shows whether that unit is active.
+/// Whether systemd may be holding Docker's socket. This only checks that `docker.socket` is
+/// installed, as no file shows whether it is active.
 fn has_socket_unit(host: &Host) -> bool {
     let has_unit = |top| host.path(&format!("{top}/systemd/system/docker.socket")).exists();
     host.path("/run/systemd/units").exists()

@@ -48,7 +48,8 @@ fn slot(tasks: &[(&History, Item)], now_ms: u64) -> Option<(Item, bool)> {
         (item.since_ms, item.log_lines) = (None, last.log_lines.clone());
         is_looping = true;
     } else if crashes.is_empty() && current.crashed_ms().is_some() {
-        // The task's successor may be running on another node.
+        // The crash is old, and no new task has started here. The swarm may have moved the service
+        // to another node, so it does not count as failed.
         item.state = None;
     }
     item.severity = item.severity.min(1);

@@ -2,7 +2,7 @@
 
 use resources_model::contract::{Item, ItemState};
 
-/// The name is last, as it may contain commas.
+/// The fields to query. The card's name is last, as it may contain commas.
 pub(super) const QUERY: &str = "--query-gpu=pci.bus_id,utilization.gpu,memory.used,memory.total,temperature.gpu,power.draw,name";
 
 pub(super) const COLUMNS: [&str; 5] = ["usage", "memory", "memory_used", "temperature", "power"];

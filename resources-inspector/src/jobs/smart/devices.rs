@@ -1,8 +1,9 @@
 //! Finds the devices to query, without opening any. They come from `smartctl --scan`, from the
 //! kernel, and from `--smart-device`.
 //!
-//! Only the scan finds the disks behind MegaRAID. Only the kernel lists the disks behind an unknown
-//! USB bridge, and any disks at all while `smartctl` is not installed.
+//! Each source adds something. Only `smartctl --scan` finds the disks behind MegaRAID. Only the
+//! kernel lists the disks behind an unknown USB bridge, and it is the only automatic source while
+//! `smartctl` is not installed.
 
 use std::str::FromStr;
 
@@ -77,8 +78,8 @@ pub(super) struct Device {
     pub(super) path: String,
     /// The type for `smartctl -d`; `None` if `smartctl` detects it.
     pub(super) kind: Option<String>,
-    /// Identifies the disk while it cannot be queried. It is the kernel's identifier, which
-    /// survives a reboot, or else the device's label.
+    /// Identifies the disk while it cannot be queried. It is the kernel's identifier (the WWID or
+    /// serial number), which survives a reboot, or else the result of `label`.
     pub(super) key: String,
     /// Whether the device is virtual or a memory card, which is not expected to support SMART.
     pub(super) is_optional: bool,
@@ -122,8 +123,8 @@ impl Device {
         device
     }
 
-    /// The device's path. Behind a RAID controller, whose disks share one path, the type and number
-    /// follow it.
+    /// The device's path. The disks behind a RAID controller share one path, so for them the type
+    /// and number are appended, as in `/dev/sg0 cciss,1`.
     pub(super) fn label(&self) -> String {
         match &self.kind {
             Some(kind) if self.is_behind_controller() => format!("{} {kind}", self.path),
@@ -208,7 +209,8 @@ pub(super) fn without_link(host: &Host, device: &SmartDevice) -> SmartDevice {
 fn kernel_devices(host: &Host) -> impl Iterator<Item = Device> {
     let scsi = host.names("/sys/block").into_iter().filter(|name| name.starts_with("sd"));
     let paths = scsi.chain(host.names("/sys/class/nvme")).map(|name| format!("/dev/{name}"));
-    // A container sees the outer host's disks in `/sys`, but not in `/dev`.
+    // Require the device file, because a system container sees the outer host's disks in `/sys`,
+    // but not in `/dev`.
     let paths = paths.filter(|path| host.path(path).exists());
     paths.map(|path| Device::new(host, &path, None)).filter(|device| !device.is_optional)
 }

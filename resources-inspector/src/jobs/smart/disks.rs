@@ -29,7 +29,7 @@ const KEPT_DAYS: u64 = 30;
 /// How long a built-in disk that has disappeared stays listed.
 const MISSED_MS: u64 = 7 * DAY_MS;
 
-/// A previously readable disk has failed after this many failed queries without a report in
+/// A previously readable disk counts as failed after this many failed queries without a report in
 /// between.
 const MAX_FAILED_QUERIES: u8 = 3;
 
@@ -71,12 +71,14 @@ impl Disks {
         disk.is_some_and(|disk| disk.item.state == Some(ItemState::Failed))
     }
 
+    /// Stops expecting a disk at `path`, so that its absence is not a failure.
     pub(super) fn expect_none_at(&mut self, path: &str) {
         self.disks
             .values_mut()
             .for_each(|it| it.is_expected &= it.label().split(' ').next() != Some(path));
     }
 
+    /// Stops expecting the disks behind RAID controllers. Only their labels contain a space.
     pub(super) fn expect_none_behind_controllers(&mut self) {
         self.disks.values_mut().for_each(|it| it.is_expected &= !it.label().contains(' '));
     }
@@ -89,11 +91,12 @@ impl Disks {
         now_ms: u64,
     ) -> Vec<Item> {
         let has_controller = responses.iter().any(|(device, _)| device.is_behind_controller());
-        // Forget the keys that are paths and no longer present, as another disk may get that path.
+        // Forget a key that is a device path once that path is gone, as another disk may get it
+        // later.
         self.names_by_key.retain(|key, _| {
             !key.starts_with('/') || responses.iter().any(|(device, _)| device.key == *key)
         });
-        // If two devices lead to one disk, the one with a report wins.
+        // If two devices lead to the same disk, the device that returned a report wins.
         responses.sort_by_key(|(_, response)| !matches!(response, DriveResponse::Report(_)));
         let mut items: BTreeMap<String, Item> = BTreeMap::new();
         let mut wwns: BTreeMap<String, Option<String>> = BTreeMap::new();
@@ -177,7 +180,8 @@ impl Disks {
             }
         }
         let last = self.disks.get(&name).map(|disk| &disk.item);
-        // Some SSDs stop reporting their wear at the end of their life, which is no recovery.
+        // Some SSDs stop reporting their wear at the end of their life. That is not a recovery, so
+        // keep the last high value.
         let last_wear = last.and_then(|item| *item.values.get(1)?).map(|wear| wear as u64);
         let report = &Report {
             wear: report.wear.or(last_wear.filter(|wear| *wear >= WORN)),
@@ -220,7 +224,7 @@ impl Disk {
     }
 
     /// The disk's item while it is absent. `may_sleep` means that an unidentified disk is asleep,
-    /// which could be this disk at another path.
+    /// and may be this disk at another path.
     fn missed(&mut self, may_sleep: bool, now_ms: u64) -> Option<Item> {
         let mut item = self.item.clone();
         item.values.clear();
@@ -255,7 +259,7 @@ fn name_of(report: &Report, device: &Device) -> String {
     report.model.as_ref().map_or_else(|| serial.clone(), |model| format!("{model} {serial}"))
 }
 
-/// Builds the item of a disk that gave no report from its `last` item.
+/// Builds the item for a disk that returned no report, starting from its `last` item.
 fn unread(mut last: Item, response: &DriveResponse, device: &Device, is_lost: bool) -> Item {
     let reason = response.reason();
     if !matches!(response, DriveResponse::Asleep | DriveResponse::Idle | DriveResponse::Report(_)) {

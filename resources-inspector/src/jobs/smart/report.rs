@@ -166,7 +166,8 @@ impl Report {
             .iter()
             .filter_map(|it| count(&json["scsi_error_counter_log"][it]["total_uncorrected_errors"]))
             .reduce(|sum, errors| (sum + errors).min(MAX_INTEGER));
-        // A logical volume or a bridge without SMART reports "passed" regardless of its disks.
+        // A logical volume or a bridge without SMART reports "passed" regardless of its disks, so
+        // that result is ignored below.
         let has_smart = json["smart_support"]["available"] != false;
         Self {
             model: ["model_name", "scsi_model_name", "scsi_product", "product"]
@@ -218,7 +219,8 @@ fn ata_wear(json: &Value) -> Option<u64> {
             (169 | 231, Some(100), Some(left @ 2..100)) if !family.contains("SandForce") => {
                 return Some(100 - left);
             }
-            // These attributes stop at 1, so 0 means that the drive does not normalise them.
+            // These attributes never fall below 1, so 0 means that the drive does not normalise
+            // them, and they are skipped.
             (173 | 177 | 233, Some(0), _) if it["when_failed"] != "now" => {}
             (_, Some(left @ 0..=100), _) => return stated.or(Some(100 - left)),
             _ => {}

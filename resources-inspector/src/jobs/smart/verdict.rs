@@ -17,7 +17,7 @@ const COUNTS: [&str; 4] =
 const PENDING: usize = 1;
 const UNCORRECTABLE: usize = 2;
 
-/// From this wear in percent on, a disk gets a warning.
+/// At or above this wear in percent, a disk gets a warning.
 pub(super) const WORN: u64 = 90;
 
 /// A severity, and the phrase for the alert's title.
@@ -74,8 +74,8 @@ pub(super) fn apply(
     } else if was_hot || had_failed {
         failures.push((HOT, report.failures[0].text.clone()));
     } else {
-        // Only warn at first. A reading stands for minutes, but a burst of writes heats an SSD for
-        // seconds.
+        // The first hot reading is only a warning. A burst of writes may heat an SSD for just
+        // seconds, but the reading would be reported for minutes.
         warnings.push(report.failures[0].text.clone());
     }
     for (index, (name, counter)) in COUNTS.iter().zip(counters).enumerate() {
@@ -84,9 +84,10 @@ pub(super) fn apply(
         let settled = format!("{count} {}", &name[..name.len() - usize::from(count == 1)]);
         if it.has_grown(now_ms) {
             failures.push((problem, format!("{name} grew from {base} to {count}")));
-        // Some disks never reset their count of uncorrectable sectors, so it is a failure only if
-        // the inspector has seen it grow.
         } else if index == PENDING || (index == UNCORRECTABLE && grown_ms > 0) {
+            // Pending sectors are always a failure. Some disks never reset their count of
+            // uncorrectable sectors, so that count is a failure only if the inspector has seen it
+            // grow.
             failures.push((problem, settled));
         } else {
             warnings.push(settled);
@@ -94,7 +95,7 @@ pub(super) fn apply(
     }
     if let Some(wear @ WORN..) = report.wear {
         let text = format!("{wear} % of its rated life is used");
-        // ATA attributes stop at 1 % left.
+        // ATA attributes never show less than 1 % of life left, so 99 % means worn out.
         if wear >= 100 || (wear == 99 && report.protocol.as_deref() == Some("ATA")) {
             failures.push((WORN_OUT, text));
         } else {

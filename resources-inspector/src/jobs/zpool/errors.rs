@@ -10,8 +10,8 @@ use serde::{Deserialize, Serialize};
 
 use super::status::Pool;
 
-/// Remembers which pools had errors, by name. ZFS resets its counts at each import, which repairs
-/// nothing.
+/// Remembers which pools had errors, by name. This is needed because ZFS resets its error counts at
+/// each import, although nothing was repaired.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct ErrorHistory(BTreeMap<String, ErrorState>);
 

@@ -1,8 +1,8 @@
 //! Notices a pool that does not come back after a reboot, for example because its kernel module was
 //! not built.
 //!
-//! A pool that vanishes while the inspector runs was exported or destroyed on purpose. A pool that
-//! loses its disks stays listed.
+//! A pool that vanishes while the inspector runs is not reported. It was exported or destroyed on
+//! purpose, since `zpool` keeps listing a pool that has lost its disks.
 
 use std::collections::BTreeMap;
 

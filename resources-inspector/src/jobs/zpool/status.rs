@@ -1,4 +1,5 @@
-//! Parses the text of `zpool status`, because only OpenZFS 2.3 and later can print JSON.
+//! Parses the text output of `zpool status`. Its JSON output is not used, because only OpenZFS 2.3
+//! and later has it.
 
 use std::time::UNIX_EPOCH;
 

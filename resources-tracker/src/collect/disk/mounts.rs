@@ -11,7 +11,8 @@ use crate::collect::text;
 use crate::filter::NameFilter;
 
 /// If the tracker has no permission for a disk's mount point, the operator can bind-mount the disk
-/// below this directory. Such a mount is only used for reading, and never names the disk.
+/// below this directory. Such a mount is only used to read the disk's usage, which is still
+/// reported under the original mount point.
 pub(super) const FALLBACK_DIR: &str = "/run/resources-disks";
 
 /// The maximum length of a disk's name, in bytes. It keeps the messages of a host with many disks
@@ -89,7 +90,8 @@ impl Mount {
         matches!(&*self.fs_type, "zfs" | "fuse.zfs").then_some(&self.source)
     }
 
-    /// The mount point as the host sees it; `None` if the mount cannot name a disk of the host.
+    /// The mount point as the host sees it, which becomes the name of the disk. Returns `None` for
+    /// a mount outside `host_root`, a mount below `FALLBACK_DIR`, and one of the `CONTAINER_FILES`.
     fn name(&self, host_root: Option<&Path>) -> Option<String> {
         let mount_point = match host_root {
             Some(root) => Path::new("/").join(self.mount_point.strip_prefix(root).ok()?),
@@ -128,12 +130,13 @@ pub(super) struct DiskMount {
     pub(super) device: Box<str>,
     /// A second mount point of a local disk, which is read if this user may not enter `path`.
     pub(super) fallback_path: Option<PathBuf>,
-    /// The mount point that measures report.
+    /// The mount point under which the disk is reported.
     pub(super) name: Box<str>,
     pub(super) kind: MountKind,
     /// The minimum time between two readings, since each reading resets an automount's idle timer.
     pub(super) min_interval: Duration,
-    /// A read-only FUSE mount that is completely full is an image, and is not reported.
+    /// Whether this is a read-only FUSE mount. If such a mount is also completely full, it is an
+    /// image and is not reported.
     pub(super) is_read_only_fuse: bool,
     /// The name of its ZFS dataset, which begins with the name of the pool.
     pub(super) dataset: Option<Box<str>>,
@@ -233,7 +236,7 @@ impl<'a> Tree<'a> {
         }
     }
 
-    /// Yields `mount`, its parent, and so on up to the root mount.
+    /// Yields `mount`, its parent, and so on down the stack of mounts to the root mount.
     fn down_from(&self, mount: &'a Mount) -> impl Iterator<Item = &'a Mount> {
         let below = move |mount: &&'a Mount| {
             self.by_id.get(&mount.parent).copied().filter(|below| below.id != mount.id)

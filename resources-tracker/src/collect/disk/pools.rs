@@ -2,15 +2,16 @@
 //!
 //! A dataset counts only its own files as used, but the free space of the whole pool as free. So no
 //! dataset reveals that zvols or snapshots are filling the pool, and in the end all datasets reach
-//! 100 % together.
+//! 100 % together. This module therefore corrects the disks as follows:
 //!
 //! - The root dataset represents the pool. If it is not mounted, a disk such as `/tank (pool)` is
 //!   added for as long as the inspector reports the pool. Its name begins with a slash because
 //!   rules and filters accept only names that look like mount points.
 //! - Other datasets keep their values, which are correct for quotas and for rules on bytes. They
-//!   are omitted only while they would duplicate the alert about their pool. The tracker does not
-//!   know the rules, so it always keeps `/` and the datasets that the operator includes, and keeps
-//!   all datasets if the pool's disk is excluded.
+//!   are omitted only while their pool is full, as their alerts would duplicate the pool's alert.
+//!   The tracker cannot see which datasets have alert rules of their own. So it never omits `/` or
+//!   a dataset that the operator explicitly includes, and it omits no dataset if the pool's disk is
+//!   excluded.
 
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
@@ -39,9 +40,9 @@ pub(super) struct Pools {
     datasets: Vec<(Box<str>, Box<str>)>,
     /// Pools whose root dataset is mounted, but is not selected as a disk.
     excluded: Vec<Box<str>>,
-    /// Each pool as the inspector last saw it, as a disk with the pool's name. The size is kept
-    /// when the inspector dies, because the alert about a full pool would otherwise clear as
-    /// recovered.
+    /// Each pool as the inspector last saw it, as a disk with the pool's name. A pool stays here
+    /// when the inspector dies. Without its size the pool would look emptier, and an alert that it
+    /// is full would be cleared.
     inspected: Vec<Disk>,
     /// The names of the pools in `inspected` whose usage is up to date.
     current: Vec<Box<str>>,
@@ -79,6 +80,7 @@ impl Pools {
         }
     }
 
+    /// Updates `inspected` and `current` from the inspector's list of pools.
     fn take(&mut self, inspection: Option<Inspection>) {
         self.current.clear();
         let Some(inspection) = inspection else { return self.inspected.clear() };
@@ -105,6 +107,7 @@ impl Pools {
         let inspected = self.inspected.iter().find(|it| &*it.mount_point == pool);
         let is_current = self.current.iter().any(|name| &**name == pool);
         let mount_point = format!("/{pool} (pool)").into_boxed_str();
+        // The index of the disk that represents the pool.
         let leader = match (root, inspected) {
             (Some(root), _) => {
                 let free = free(&disks[root]);

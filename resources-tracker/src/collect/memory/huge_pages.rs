@@ -24,7 +24,8 @@ impl HugePages {
     pub(super) fn unused_bytes(&self, used_bytes: u64, pools: &Path) -> u64 {
         let default_bytes = self.total.saturating_mul(self.page_bytes);
         let all_bytes = self.all_bytes.max(default_bytes);
-        // A container with its own memory limit still sees the outer host's huge pages.
+        // A container with its own memory limit still sees the outer host's huge pages. If they
+        // exceed the used memory, they cannot be part of it, so none are counted.
         if all_bytes > used_bytes {
             return 0;
         }

@@ -1,8 +1,8 @@
 //! Tracks which device has which interface name, and which interfaces only repeat the traffic of
 //! others, as bridges and VLANs do.
 //!
-//! The kernel sends all links over netlink once, and then each change. So most samples need only
-//! one system call, which finds nothing.
+//! The kernel calls an interface a link. It sends all links over netlink once, and then each
+//! change. So most samples need only one system call, which finds that nothing has changed.
 
 use std::collections::{HashMap, HashSet};
 use std::os::fd::OwnedFd;
@@ -154,8 +154,8 @@ impl Links {
         Ok(renamed)
     }
 
-    /// Applies one message. Returns the link's name if the link is new or was renamed. `before` has
-    /// the links that were known before an overflow.
+    /// Applies one message. Returns the link's name if the link is new or was renamed. `before`
+    /// contains the links that were known before the socket's buffer overflowed.
     fn apply(
         &mut self,
         kind: u16,
@@ -204,7 +204,8 @@ fn duplicates(links: &HashMap<u32, Link>) -> HashSet<Box<str>> {
     let carries_tunnels = |link: &Link| matches!(link.role, Role::Network | Role::Guest);
     let has_carrier = links.values().any(carries_tunnels);
     let is_duplicate = |index: u32, link: &Link| {
-        // The two ends of a veth pair name each other as their lower interface.
+        // An interface on top of another, such as a VLAN, repeats that interface's traffic. The two
+        // ends of a veth pair do not count, although each names the other as its lower interface.
         let is_on_other = |lower: &Link| lower.lower != Some(index);
         masters.contains(&index)
             || link.lower.and_then(|lower| links.get(&lower)).is_some_and(is_on_other)

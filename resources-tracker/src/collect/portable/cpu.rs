@@ -29,8 +29,8 @@ impl Cpu {
         if self.is_due(now) {
             system.refresh_cpu_usage();
             let cores: Vec<f32> = system.cpus().iter().map(sysinfo::Cpu::usage).collect();
-            // Take the time after sysinfo has taken its own, so that it never finds our next call
-            // too early.
+            // sysinfo ignores a refresh that comes too soon after the previous one. Taking the time
+            // after the refresh ensures that our next refresh is late enough by sysinfo's clock.
             self.record(system.global_cpu_usage(), &cores, Instant::now());
         }
         self.last.clone()
@@ -47,7 +47,8 @@ impl Cpu {
             return;
         }
         self.has_counted |= self.os.counts_cpu(all);
-        // Windows subtracts an idle time that may be a little above 100 %.
+        // Windows derives the usage from an idle time that may be a little above 100 %, so the
+        // value can be negative.
         let share = |value: f32| round(f64::from(value.clamp(0.0, 100.0)));
         let is_known = self.has_counted && self.is_counted() && !all.is_nan();
         let mut cpu = self.unknown();

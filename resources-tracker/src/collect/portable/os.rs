@@ -66,7 +66,7 @@ impl Os {
         self != Self::Windows || percentage != 0.0
     }
 
-    /// Windows has no load average, and sysinfo reports zeros there.
+    /// Returns `None` on Windows, which has no load average. sysinfo reports zeros there.
     pub(super) fn load(self, average: [f64; 3]) -> Option<[f64; 3]> {
         (self != Self::Windows).then_some(average)
     }

@@ -1,8 +1,8 @@
 //! Attributes the CPU time of exited child processes to their parents, without counting it twice.
 //!
-//! When a child exits, the kernel adds all its CPU time to its parent. Only the part that no
-//! reading has seen is new. For a child that started and exited between two readings, that is all
-//! of it.
+//! When a child exits, the kernel adds all its CPU time to its parent. The time that earlier
+//! readings reported for the child itself must be subtracted again. Nothing is subtracted for a
+//! child that started and exited between two readings.
 
 use std::collections::HashMap;
 

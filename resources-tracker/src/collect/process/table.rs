@@ -20,11 +20,13 @@ use crate::collect::{CpuUse, ProcessUse};
 /// bytes and a number 20.
 const LINE_BYTES: usize = 1024;
 
-/// A share up to this percentage is capped at 100 %. It can occur because processes are read a
-/// moment after the CPU.
+/// A share up to this percentage is capped at 100 %. Such an overshoot can occur because processes
+/// are read a moment after the CPU. A higher share is implausible, and the process is dropped
+/// later.
 const MAX_OVERSHOOT_PERCENTAGE: f64 = 105.0;
 
-/// From this share of CPU on, it is worth checking which children of a top process have exited.
+/// Between full scans, the exited children of a top process are counted only if they used at least
+/// this percentage of the CPU. Less is not worth checking which children have exited.
 const CHECK_CHILDREN_FROM: f64 = 0.5;
 
 /// The fields of one process.

@@ -1,35 +1,38 @@
-//! Tracks units after a failure until they have proved that they work again. This module does no
-//! I/O and reads no clock.
+//! Remembers failed and crashing systemd units until they have proved that they work again. A crash
+//! is an unsuccessful exit after which systemd restarts the unit because of `Restart=`. This module
+//! does no I/O and reads no clock.
 //!
-//! systemd forgets a failure as soon as the unit starts again. Without this module, a failing
-//! nightly job would recover each night, and a service with `Restart=` could crash forever without
-//! reaching the state `failed`.
+//! systemd forgets a failure as soon as the unit starts again. Without this module, a nightly job
+//! that always fails would seem to recover whenever it starts, and a service with `Restart=` could
+//! crash forever unnoticed, as it never reaches the state `failed`.
 
 use super::state::{UnconfirmedRecovery, Unit};
 
-/// The maximum number of tracked units, as each needs a D-Bus match rule. Further units are listed
-/// only while they are failed.
+/// The maximum number of tracked units. It is limited because each unit needs a D-Bus match rule to
+/// receive its signals. Further units are reported only while systemd lists them as failed.
 const MAX_TRACKED: usize = 128;
-/// This many crashes without a steady run between them are a restart loop.
+/// This many crashes are a restart loop, unless the unit ran for `STEADY_MS` between two of them.
 const LOOP_CRASHES: u32 = 3;
-/// Crashes that all fall within this time are not a loop yet. The unit may be waiting for a
-/// database.
+/// Crashes that all fall within this time are not a restart loop yet, because the unit may only be
+/// waiting for a dependency, such as a database, to come up.
 const BURST_MS: u64 = 60_000;
 /// A loop is over when the unit has been restarted and has not crashed for this long.
 const STEADY_MS: u64 = 10 * 60_000;
 
+/// The units that have failed or crashed, and have not yet proved that they work again.
 #[derive(Debug, Default)]
 pub(super) struct Recoveries(Vec<Recovery>);
 
+/// What is remembered about one such unit.
 #[derive(Debug, Default)]
 struct Recovery {
     /// The unit as it was at its last failure or crash.
     failure: Unit,
-    /// When the unit was first seen in another state after that failure.
+    /// When the unit was first seen neither failed nor crashed after that failure.
     restarted_ms: Option<u64>,
     /// Whether systemd has reported the unit as failed, and it has not run successfully since.
     has_failed: bool,
-    /// The number of crashes since the unit last ran steadily.
+    /// The number of crashes since the unit last ran for `STEADY_MS`.
     crashes: u32,
     first_crash_ms: u64,
 }
@@ -39,7 +42,8 @@ impl Recoveries {
         self.0.iter().map(|recovery| &*recovery.failure.name)
     }
 
-    /// Takes the current state of `units`, and marks the units whose recovery is unconfirmed.
+    /// Updates the tracked units from the current state of `units`. Sets `Unit::unconfirmed` on
+    /// each unit that still counts as failed although systemd does not list it as failed.
     pub(super) fn update(&mut self, units: &mut [Unit], now_ms: u64) {
         let mut before = std::mem::take(&mut self.0);
         for unit in units {
@@ -55,12 +59,13 @@ impl Recoveries {
 }
 
 impl Recovery {
+    /// The time at which the unit will have run long enough for its crashes to be forgotten.
     fn steady_ms(&self) -> u64 {
         self.restarted_ms.map_or(u64::MAX, |ms| ms + STEADY_MS)
     }
 
-    /// Advances `known` with the unit's current state. Returns `None` if the unit works or was
-    /// stopped.
+    /// Updates `known`, which is what was remembered about the unit, with its current state.
+    /// Returns `None` if the unit needs no tracking, because it works or was stopped.
     fn after(known: Option<Self>, unit: &Unit, now_ms: u64) -> Option<Self> {
         let has_crashed = unit.awaits_restart() && unit.result != "success";
         let is_failed = unit.active_state == "failed" && !unit.awaits_restart();
@@ -75,7 +80,9 @@ impl Recovery {
             return Some(Self { failure: unit.clone(), restarted_ms: None, ..recovery });
         }
         recovery.restarted_ms.get_or_insert(now_ms);
-        // A quick restart resets the result before we read it, so one success does not end a loop.
+        // A unit in a possible restart loop stays tracked while it runs or awaits a restart, even
+        // if its result is `success`: a quick restart resets the result before we can read it. A
+        // unit that is not running stays tracked only while it starts, stops or has a job queued.
         let is_tracked = if unit.is_running() || unit.awaits_restart() {
             recovery.crashes > 0 && !recovery.has_failed
         } else {
@@ -84,6 +91,8 @@ impl Recovery {
         is_tracked.then_some(recovery)
     }
 
+    /// Records in `unit` whether it still counts as failed. If so, also restores the details of its
+    /// last failure.
     fn mark(&self, unit: &mut Unit) {
         let lasted_ms = self.failure.since_ms.unwrap_or(0).saturating_sub(self.first_crash_ms);
         unit.has_looped = self.has_failed && self.crashes >= LOOP_CRASHES;

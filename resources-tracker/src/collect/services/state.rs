@@ -36,7 +36,7 @@ pub(crate) struct Unit {
     pub(crate) is_wanted: bool,
     /// If this is set, `result` and `exit` describe the unit's last failure.
     pub(crate) unconfirmed: Option<UnconfirmedRecovery>,
-    /// Whether the unit failed at the end of a restart loop.
+    /// Whether the unit became `failed` after a restart loop.
     pub(crate) has_looped: bool,
 }
 
@@ -66,15 +66,16 @@ impl Unit {
 
 #[derive(Debug, Default)]
 pub(crate) struct SystemdState {
-    /// The units that have failed, have not recovered yet or are wanted, sorted by
-    /// [`FailedService::order`]; `None` until systemd has replied.
+    /// The units that have failed, have not recovered yet or are named in `--services-wanted`,
+    /// sorted by [`FailedService::order`]; `None` until systemd has replied.
     pub(crate) units: Option<Vec<Unit>>,
     /// Why `units` is not kept up to date.
     #[cfg_attr(not(target_os = "linux"), expect(dead_code, reason = "only Linux has D-Bus"))]
     pub(crate) problem: Option<UnreadableCode>,
     /// The message for `problem`, as `cause; remedy`.
     pub(crate) error: Option<String>,
-    /// Since when systemd has been off the bus, so that the bus replies with errors instead.
+    /// Since when systemd has been disconnected from the bus. During that time the bus answers our
+    /// calls with errors.
     pub(crate) away_since: Option<Instant>,
     /// Whether something changed that the collector has not read yet.
     pub(crate) has_update: bool,
@@ -90,9 +91,9 @@ impl Services {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// The value of the field `failed_services`. It includes units whose recovery is unconfirmed,
-    /// so that their alerts clear in the same way. The last value is kept while D-Bus is
-    /// unreachable, because an empty list would clear alerts.
+    /// The value of the sample's field `failed_services`. It includes units whose recovery is
+    /// unconfirmed, so that their alerts are not cleared too early. The last value is kept while
+    /// D-Bus is unreachable, because an empty list would clear alerts.
     pub(crate) fn failed(&self) -> Vec<FailedService> {
         let systemd = self.lock();
         let failed = systemd.units.iter().flatten().filter(|unit| unit.has_problem());

@@ -56,7 +56,8 @@ fn watch_with_retries(socket: &Path, wanted: &[String], systemd: &Weak<Mutex<Sys
     }
 }
 
-/// Stores the error for the list `service`. [`crate::lists`] logs it.
+/// Stores the error, which the service collector then reports. It is not logged here, because
+/// [`crate::lists`] logs the errors of all collectors.
 fn report(services: &Services, code: UnreadableCode, error: &io::Error) {
     let (mut systemd, source) = (services.lock(), Unreadable::from(code));
     if systemd.problem.replace(code) != Some(code) {
@@ -118,8 +119,9 @@ const fn manager_call<'a>(member: &'a str, arguments: &'a [Argument<'a>]) -> Cal
     Call { destination: SYSTEMD, path: MANAGER_PATH, interface: MANAGER, member, arguments }
 }
 
-/// Queries the units that have failed, have not recovered yet or are wanted. `watched` has the
-/// object paths of the units whose signals we receive.
+/// Queries the units that have failed or have not recovered yet, and the `wanted` units, which the
+/// operator requires to be active. `watched` holds the object paths of the units whose signals we
+/// receive.
 ///
 /// The outer error is a connection failure, and the inner one is an error reply to a query.
 fn units(
@@ -213,7 +215,8 @@ fn with_details(
             Err(at) => unique.insert(at, (unit, path)),
         }
     }
-    // Instances of a template may fail by the thousand, and details cost four calls for each.
+    // Instances of a template may fail by the thousand, and the details cost four calls for each.
+    // So only as many units get details as a sample can report.
     for (unit, path) in unique.iter_mut().take(FailedService::MAX_COUNT + wanted_count) {
         add_details(bus, unit, path)?;
     }

@@ -1,4 +1,5 @@
-//! Finds the cgroups of containers and guests, with cgroups v2 and v1.
+//! Finds the cgroups of containers and of guests, which are LXC containers and Proxmox virtual
+//! machines. Both cgroups v2 and v1 are supported.
 
 use std::fs;
 use std::path::Path;

@@ -11,8 +11,8 @@ const MAX_LAYERS: u8 = 6;
 /// The bytes read and written, by the device's `major:minor`.
 type Devices<'a> = BTreeMap<&'a str, [u64; 2]>;
 
-/// Adds up the numbers that follow each of the two `keys` in `text`. A device counts only the bytes
-/// that did not come from a device stacked on it.
+/// Adds up the numbers that follow each of the two `keys` in `text`. For each device, the bytes of
+/// the devices stacked on it are subtracted first.
 pub(super) fn total(host: &Host, text: &str, keys: [&str; 2]) -> [u64; 2] {
     let mut listed = Devices::new();
     for (device, rest) in text.lines().filter_map(|line| line.split_once(' ')) {
@@ -39,7 +39,7 @@ pub(super) fn total(host: &Host, text: &str, keys: [&str; 2]) -> [u64; 2] {
 fn below<'a>(host: &Host, device: &str, listed: &Devices<'a>, layers: u8) -> BTreeSet<&'a str> {
     let (dir, mut found) = (format!("/sys/dev/block/{device}/slaves"), BTreeSet::new());
     for name in host.names(&dir).unwrap_or_default() {
-        // Cgroups count a partition as its disk.
+        // Cgroups attribute the I/O of a partition to its disk, so use the disk's device number.
         let number = |file| host.text(&format!("{dir}/{name}/{file}"));
         let Ok(lower) =
             number("partition").and_then(|_| number("../dev")).or_else(|_| number("dev"))

@@ -1,8 +1,10 @@
 //! Determines the OOM kills in one container. This module does no I/O and reads no clock.
 //!
-//! It combines three sources, as none is enough alone. A cgroup's counter vanishes with a container
-//! whose main process was killed, Podman may not report such a kill, and the kernel's total does
-//! not name the victim.
+//! It combines three sources, as none is enough alone:
+//!
+//! - The cgroup's counter, which vanishes with the container if its main process was killed.
+//! - The container engine, although Podman may not report such a kill.
+//! - The kernel's total for the host, which does not name the victim.
 
 use std::collections::VecDeque;
 
@@ -41,7 +43,8 @@ impl Unexplained {
 pub(super) struct Kills {
     /// The time and the number of kills, with at most one entry per reading within [`RECENT_MS`].
     recent: VecDeque<(u64, u64)>,
-    /// The id of the container that the engine still had after the last kill.
+    /// The id of the container that still had this name in the engine some time after the last
+    /// kill. When it changes, the container was removed or replaced.
     survivor: Option<Box<str>>,
     /// The number of kills since the last call of [`take_new`](Self::take_new).
     new: u64,

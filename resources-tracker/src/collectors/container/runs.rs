@@ -1,4 +1,5 @@
-//! Tracks the running containers from their cgroups alone, without help from an engine.
+//! Tracks the running containers from their cgroups alone, without help from a container engine. A
+//! run is one container from its start to its end.
 
 use std::time::{Duration, Instant};
 
@@ -7,8 +8,8 @@ use super::usage::{Usage, Values};
 use crate::collect::network;
 use crate::lists::{Host, ReadError};
 
-/// Cgroups are searched whenever their number changes, and also after this time, because one may
-/// appear just as another disappears.
+/// Cgroups are searched whenever their number changes, and also after this time. The number alone
+/// would miss a cgroup that appears just as another disappears.
 const SEARCH_EVERY: Duration = Duration::from_secs(120);
 
 /// Kubernetes links the log of each container here, as `POD_NAMESPACE_CONTAINER-ID.log`.
@@ -36,7 +37,8 @@ pub(super) struct Run {
     pub(super) kills: Option<u64>,
     /// Whether the container has ended since the previous reading. It is removed at the next one.
     pub(super) has_ended: bool,
-    /// Whether the container ended or was restarted while it had a memory limit.
+    /// Whether the container ended or was restarted while it had a memory limit, which may have
+    /// been an OOM kill.
     pub(super) may_be_killed: bool,
     last: Option<(Usage, Instant)>,
     pid: Option<u32>,
@@ -78,11 +80,12 @@ impl Runs {
         if self.all.is_empty() {
             return Ok(());
         }
-        // Containers in the host's network namespace get no traffic values.
+        // Start with the host's network namespace as already counted, so that containers in it get
+        // no traffic values.
         let mut networks: Vec<u64> = network_id(host, 1).into_iter().collect();
         for run in &mut self.all {
             run.read(host, version, &mut networks, self.cores, now);
-            // Kills before the tracker's start have no known time.
+            // Ignore kills from before the tracker's start, as their time is unknown.
             run.kills = run.kills.map(|kills| if is_first { 0 } else { kills });
         }
         if let Some((.., count_marker)) =
@@ -186,8 +189,8 @@ impl Run {
     }
 }
 
-/// Identifies the network namespace of a process. Other users may not read `ns/net`, but each
-/// namespace has its own inode for `net/dev`.
+/// Identifies the network namespace of a process by the inode of its `net/dev`, which differs for
+/// each namespace. The usual `ns/net` cannot be read for another user's process.
 fn network_id(host: &Host, pid: u32) -> Option<u64> {
     let file = host.path(&format!("/proc/{pid}/net/dev")).metadata().ok()?;
     #[cfg(unix)]

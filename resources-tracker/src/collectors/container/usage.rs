@@ -55,8 +55,8 @@ impl Usage {
             ),
         };
         let memory = text("memory.stat").unwrap_or_default();
-        // Subtract only the cache that is cheap to drop, since tmpfs and shared memory also count
-        // as cache.
+        // Subtract only the inactive file cache, which is cheap to drop. The total cache would also
+        // include tmpfs and shared memory.
         let memory_bytes = || Some(number(used)?.saturating_sub(field(&memory, cache)?));
         let periods = field(&cpu, "nr_periods").filter(|periods| *periods > 0);
         Some(Self {
@@ -73,8 +73,8 @@ impl Usage {
         })
     }
 
-    /// Computes the column values. Rates need `before`: an earlier reading of the same run, and the
-    /// time since then.
+    /// Computes the column values. Rates need `before`: an earlier reading since the container last
+    /// started, and the time since that reading.
     pub(super) fn values(&self, before: Option<(&Self, Duration)>, cores: usize) -> Values {
         let before = before.filter(|(_, elapsed)| !elapsed.is_zero());
         let seconds = before.map_or(1.0, |(_, elapsed)| elapsed.as_secs_f64());

@@ -25,7 +25,8 @@ struct CalendarMonth {
     days: u64,
 }
 
-/// Yields all months from 1970 on. Iterating once a minute is cheaper than linking a date library.
+/// Yields all months from 1970 on. Iterating over them once a minute costs less than linking a date
+/// library into the tracker.
 fn months() -> impl Iterator<Item = CalendarMonth> {
     (1970 * 12..10_000 * 12).scan(0, |next: &mut u64, index: u64| {
         let (year, number) = (index / 12, index % 12 + 1);

@@ -50,7 +50,8 @@ pub(super) struct Month {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Count {
     pub(super) month: Month,
-    /// The month that a clock jump has ended. It is resumed if the clock jumps back.
+    /// The month that was being counted when the clock jumped into another month. It is resumed if
+    /// the clock jumps back.
     interrupted: Option<Month>,
     last: Reading,
     /// Whether the last reading was taken by the current run of the tracker.
@@ -75,8 +76,8 @@ impl Count {
             month.add(self.month.bytes);
             self.month = month;
         } else if (start..=reading.time).contains(&self.month.since) {
-            // The setting `day` may have changed, but all counted traffic still belongs to this
-            // month.
+            // The operator may have changed the day on which months begin. All counted traffic
+            // still falls into the current month, so only its start is updated.
             self.month.start = start;
         }
         if start >= self.month.start {

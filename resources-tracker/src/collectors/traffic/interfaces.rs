@@ -1,9 +1,11 @@
 //! Selects the interfaces that together count each byte to or from the host exactly once.
 //!
 //! These are the interfaces that are backed by a physical or virtual device. Bridges, bonds, VLANs,
-//! tunnels and guest interfaces have no device. The total rate in a measure is less strict, and
-//! includes a bridge whose ports are not reported. Using it would count a container's download
-//! twice.
+//! tunnels and guest interfaces have no device.
+//!
+//! The total network rate of a sample is not used for the monthly traffic, because its selection is
+//! less strict. It includes a bridge whose ports are not reported, and would count a container's
+//! download twice.
 
 use super::count::Counters;
 use crate::filter::NameFilter;
@@ -45,8 +47,9 @@ fn number(host: &Host, name: &str, file: &str) -> Option<u64> {
 
 fn is_card(host: &Host, name: &str) -> bool {
     let has = |file| host.path(&format!("{NET}/{name}/{file}")).exists();
-    // On Azure, a card's master is also a card, and counts the traffic of both. A port of a
-    // built-in switch has the index of its underlying card as its `iflink`.
+    // Two kinds of devices repeat another card's traffic. On Azure, a card can have a master that
+    // is also a card and counts the traffic of both. A port of a built-in switch sends through the
+    // card whose index is the port's `iflink`.
     has("device")
         && !has("master/device")
         && number(host, name, "iflink")
@@ -55,8 +58,8 @@ fn is_card(host: &Host, name: &str) -> bool {
 
 /// The interface of the first default route.
 fn default_route(host: &Host) -> Option<String> {
-    // Each file is listed with the columns of the interface name and of the mask. The mask of a
-    // default route is all zeros.
+    // Each tuple has a file, its column with the interface name, and its column with the mask. The
+    // mask of a default route is all zeros.
     [("/proc/net/route", 0, 7), ("/proc/net/ipv6_route", 9, 1)].into_iter().find_map(
         |(file, name, mask)| {
             host.text(file).ok()?.lines().find_map(|line| {

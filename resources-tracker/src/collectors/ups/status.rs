@@ -14,7 +14,7 @@ const FLICKER: Duration = Duration::from_secs(60);
 /// Below this input voltage there is no mains power.
 const DEAD_VOLTS: f64 = 50.0;
 
-/// A self-test uses fewer percentage points of charge than this.
+/// A self-test drains the battery by fewer percentage points than this.
 const TEST_USES: f64 = 10.0;
 
 /// The state of one UPS from earlier readings.
@@ -93,8 +93,8 @@ impl Trend {
         [ups.with_state(state).with_text(&text), battery]
     }
 
-    /// Whether a UPS that reports `OL DISCHRG` really runs on battery. Some models report that
-    /// status whenever they are fully charged.
+    /// Whether a UPS that reports `OL DISCHRG` (on mains power, but discharging) really runs on
+    /// battery. Some models report that status whenever they are fully charged.
     fn drains(&self, charge: Option<f64>, volts: Option<f64>) -> bool {
         let has_fallen =
             self.discharging_from.zip(charge).is_some_and(|(from, now)| from - now >= TEST_USES);
