@@ -1,6 +1,7 @@
 //! Remembers what was published about an open alert, to notice when its text or value has changed,
 //! or when its problem has become worse.
 
+use resources_model::contract::LogLines;
 use resources_model::fingerprint;
 use serde::{Deserialize, Serialize};
 
@@ -55,8 +56,7 @@ impl Published {
         reason = "a severity is at most that of an item, a u32"
     )]
     pub(super) fn new(subject: Subject<'_>) -> Self {
-        let texts = serde_json::to_vec(&(subject.note, subject.item, subject.log_lines));
-        let text_fingerprint = Some(fingerprint(&texts.unwrap_or_default()));
+        let text_fingerprint = Some(fingerprint_texts(subject));
         let severity = (subject.severity * 100.0).round() as i64;
         Self { text_fingerprint, severity, notified: severity, ..Self::default() }
     }
@@ -147,6 +147,18 @@ impl Published {
     }
 }
 
+/// Hashes the note, the item and the log lines of an alert. This runs for every sample while the
+/// alert is open, so it allocates nothing.
+fn fingerprint_texts(subject: Subject<'_>) -> u64 {
+    let item = subject.item.into_iter().flat_map(|item| {
+        let missing = item.missing.then_some("missing");
+        [item.title.as_deref(), item.problem.as_deref(), item.investigate.as_deref(), missing]
+    });
+    let log_lines = subject.log_lines.into_iter().flat_map(LogLines::lines);
+    let texts = [subject.note].into_iter().chain(item).chain(log_lines.map(|line| Some(&**line)));
+    fingerprint(texts.flat_map(|text| [text.unwrap_or_default(), "\0"]).flat_map(str::as_bytes))
+}
+
 #[cfg(test)]
 mod tests {
     use resources_model::contract::{AlertKind, AlertMessage};
@@ -189,6 +201,6 @@ mod tests {
     #[test]
     fn the_stored_fingerprint_does_not_depend_on_the_compiler() {
         let published = Published::new(Subject { note: Some("down"), ..Subject::default() });
-        assert_eq!(published.text_fingerprint, Some(fingerprint(br#"["down",null,null]"#)));
+        assert_eq!(published.text_fingerprint, Some(fingerprint(b"down\0")));
     }
 }
