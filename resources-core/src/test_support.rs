@@ -23,6 +23,8 @@ pub use proxy::{Mode, Proxy};
 pub use rabbitmq::{RabbitMq, ServerTls};
 pub use resources_model::test_support::full_measure;
 pub use resources_service::test_support::{eventually, in_time, skip};
+/// The former name of [`SHARED_BROKER_DIRECTORY`].
+pub use virtual_host::SHARED_BROKER_DIRECTORY as SHARED_BROKER_FOLDER;
 pub use virtual_host::{SHARED_BROKER_DIRECTORY, VirtualHost};
 
 use crate::bus::{BrokerUrl, Bus, BusConfig, BusFiles, Delivery, Names, Subscription, TlsFiles};

@@ -155,7 +155,7 @@ pub struct BusClosed;
 ///     }
 /// }
 /// let counts = outbox.finish().await;
-/// println!("{} confirmed, {} not, {} dropped", counts.confirmed, counts.held, counts.dropped);
+/// println!("{} confirmed, {} not, {} dropped", counts.confirmed, counts.buffered, counts.dropped);
 /// # Ok(())
 /// # }
 /// ```

@@ -28,8 +28,9 @@ pub trait Format: Send + 'static {
     /// The parsed content of the file.
     type Settings: Send + Sync + 'static;
 
-    /// Identifies these settings for other programs, in [`ConfigError::settings`].
-    const ID: &'static str;
+    /// Identifies these settings for other programs, in [`ConfigError::settings`]. Set it, so
+    /// that [`NAME`](Self::NAME) can be reworded.
+    const ID: &'static str = Self::NAME;
 
     /// What messages for people call these settings, such as `rules`.
     const NAME: &'static str;
