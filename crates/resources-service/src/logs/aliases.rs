@@ -1,4 +1,5 @@
-//! Keeps existing log filters working after a module is renamed or moved.
+//! Keeps existing log filters working after a module is renamed or moved. One that is merged into a larger module gets none, as the filter would then
+//! also hide lines that it never named.
 //!
 //! A filter such as `--log resources_web::history=debug` is part of an operator's settings, and the
 //! target of a log line is the path of its module. So a module that logs gets a row here when it is
@@ -16,18 +17,16 @@ const ALIASES: &[(&str, &str)] = &[
     ("resources_web::oidc", "resources_accounts::oidc"),
     ("resources_web::status_page", "resources_status"),
     ("resources_web::users", "resources_accounts"),
-    // Modules that were renamed or merged.
+    // Modules that were renamed.
     ("resources::commands::host::add::machine", "resources::commands::host::add::handshake"),
     ("resources::commands::host::add::relay", "resources::commands::host::provisioner"),
     ("resources::commands::host::add::upgrade", "resources::commands::host::upgrade"),
     ("resources::commands::host::serve::answers", "resources::commands::host::serve::handler"),
-    ("resources::commands::setup::questions", "resources::commands::setup"),
     ("resources::hub::backup::placing", "resources::hub::backup::staging"),
     ("resources::hub::logins", "resources::hub::credentials"),
     ("resources::hub::offer", "resources::hub::install_command"),
     ("resources_accounts::marks", "resources_accounts::login_marker"),
     ("resources_checker::folder", "resources_checker::output_dir"),
-    ("resources_checker::open_files", "resources_checker::service"),
     ("resources_history::room", "resources_history::eviction"),
     ("resources_history::rows", "resources_history::legacy"),
     ("resources_inspector::machine", "resources_inspector::host"),
@@ -45,13 +44,15 @@ const ALIASES: &[(&str, &str)] = &[
     ("resources_observer::sign_of_life", "resources_observer::heartbeat"),
     ("resources_status::file::page", "resources_status::file::format"),
     ("resources_tracker::spool::folder", "resources_tracker::spool::directory"),
-    ("resources_web::alerts_feed::removals", "resources_web::alerts_feed"),
+    ("resources_web::alerts_feed::removals", "resources_web::alerts_feed::publisher"),
     ("resources_web::alerts_feed::signs", "resources_web::alerts_feed::heartbeats"),
     ("resources_web::api::machines", "resources_web::api::host_management"),
     ("resources_web::api::machines::carried", "resources_web::api::host_management::moves"),
     ("resources_web::api::people", "resources_web::api::users"),
-    ("resources_web::api::people::additions", "resources_web::api::session"),
-    ("resources_web::live::broadcast", "resources_web::live"),
+    ("resources_web::history::room", "resources_history::eviction"),
+    ("resources_web::history::rows", "resources_history::legacy"),
+    ("resources_web::status_page::file::page", "resources_status::file::format"),
+    ("resources_web::users::marks", "resources_accounts::login_marker"),
     ("resources_web::seldom_log", "resources_web::throttled_log"),
 ];
 
