@@ -35,7 +35,7 @@ use attempts::{Attempts, Counted};
 pub(crate) use connection::{ConnectionInfo, Peer, Transport, client_network};
 use first_admin::FirstAdminCode;
 pub use first_admin::first_admin_code_in_log;
-pub(crate) use gate::{Audience, LoginGate};
+pub(crate) use gate::{Admission, LoginGate};
 pub(crate) use hashing::run_hashing;
 pub(crate) use rules::{AccessRules, Requirement, is_read};
 pub(crate) use users_file::UsersFile;
@@ -99,7 +99,7 @@ pub(crate) struct Access {
     pub(crate) users: Option<Arc<UsersFile>>,
     gate: Arc<LoginGate>,
     /// Who was admitted when the server started. Without a users file this never changes.
-    pub(crate) audience_at_start: Audience,
+    pub(crate) audience_at_start: Admission,
     attempts: Mutex<Attempts>,
 }
 
@@ -195,15 +195,15 @@ impl Visitor {
         connection: ConnectionInfo,
         now_ms: u64,
     ) -> rusqlite::Result<Result<Self, AuthError>> {
-        match gate.audience(users.has_user()?) {
-            Audience::Users => {}
-            Audience::Everybody => {
+        match gate.admission(users.has_user()?) {
+            Admission::Users => {}
+            Admission::Everybody => {
                 return Ok(Ok(Self::without_login(
                     credential,
                     gate.role_without_login(connection),
                 )));
             }
-            Audience::Nobody => return Ok(Err(AuthError::NoUsers)),
+            Admission::Nobody => return Ok(Err(AuthError::NoUsers)),
         }
         let principal = match &credential {
             // Only a trusted proxy may name a user. Otherwise anybody could claim to be an admin.
@@ -245,7 +245,7 @@ impl Access {
             }
             None => false,
         };
-        let audience_at_start = gate.audience(has_user);
+        let audience_at_start = gate.admission(has_user);
         Self { users, gate, audience_at_start, attempts: Mutex::default() }
     }
 
@@ -277,7 +277,7 @@ impl Access {
         connection: ConnectionInfo,
     ) -> Result<Visitor, AuthError> {
         let Some(users) = &self.users else {
-            let is_open = self.audience_at_start == Audience::Everybody;
+            let is_open = self.audience_at_start == Admission::Everybody;
             let role = self.gate.role_without_login(connection);
             return is_open
                 .then(|| Visitor::without_login(credential, role))

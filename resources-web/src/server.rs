@@ -38,7 +38,7 @@ use tower_http::limit::RequestBodyLimitLayer;
 
 use self::storage::{Opened, Unopened, open_history};
 use self::tls::Tls;
-use crate::access::{Access, Audience, LoginGate, UsersFile};
+use crate::access::{Access, Admission, LoginGate, UsersFile};
 use crate::alerts_feed::{AlertsFeed, publish_for_board, watch_heartbeats};
 use crate::assets::DashboardFiles;
 use crate::base_path::BasePath;
@@ -388,7 +388,7 @@ async fn open_users(settings: &Settings) -> Result<Access, Failure> {
         tracing::info!("users are in {}", path.display());
     }
     let access = Access::new(users, gate).await;
-    if access.audience_at_start == Audience::Users && settings.is_remote() && !settings.has_tls() {
+    if access.audience_at_start == Admission::Users && settings.is_remote() && !settings.has_tls() {
         tracing::warn!(
             "other hosts can sign in only through a reverse proxy with HTTPS; --tls-certificate \
              serves HTTPS without one"

@@ -30,7 +30,7 @@ const REQUIRE_LOGIN: &str =
 
 /// Who the server admits.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Audience {
+pub(crate) enum Admission {
     /// Users, links and tokens.
     Users,
     /// Everybody, as there is no user.
@@ -65,7 +65,7 @@ pub(crate) struct LoginGate {
 /// What the gate has observed since the server started.
 #[derive(Debug, Default)]
 struct Seen {
-    last: Option<Audience>,
+    last: Option<Admission>,
     /// Whether a user was seen. This protects a server that cannot write its records.
     had_users: bool,
     /// The code for the first admin, while one may be added.
@@ -144,16 +144,16 @@ impl LoginGate {
 
     /// Decides who is admitted now. When that changes, it updates the markers, the records and the
     /// first admin's code. It does blocking file I/O.
-    pub(crate) fn audience(&self, has_user: bool) -> Audience {
+    pub(crate) fn admission(&self, has_user: bool) -> Admission {
         let mut seen = self.seen.lock().unwrap_or_else(PoisonError::into_inner);
         let closed = if has_user { None } else { self.why_closed(seen.had_users) };
-        let audience = match (has_user, &closed) {
-            (true, _) => Audience::Users,
-            (false, None) => Audience::Everybody,
-            (false, Some(_)) => Audience::Nobody,
+        let admission = match (has_user, &closed) {
+            (true, _) => Admission::Users,
+            (false, None) => Admission::Everybody,
+            (false, Some(_)) => Admission::Nobody,
         };
-        if seen.last.replace(audience) == Some(audience) {
-            return audience;
+        if seen.last.replace(admission) == Some(admission) {
+            return admission;
         }
         if let Some(cause) = closed {
             // A hub that requires sign-in starts in this state, which is no error: the message with
@@ -170,12 +170,12 @@ impl LoginGate {
         }
         let needs_code = !has_user && self.may_add_first_admin(seen.had_users);
         seen.code = if needs_code { self.print_code() } else { None };
-        audience
+        admission
     }
 
     /// The code that adds the first admin, if one may be added now. It does blocking file I/O.
     pub(super) fn first_admin_code(&self, has_user: bool) -> Option<FirstAdminCode> {
-        self.audience(has_user);
+        self.admission(has_user);
         let seen = self.seen.lock().unwrap_or_else(PoisonError::into_inner);
         seen.code.clone().filter(|_| self.may_add_first_admin(seen.had_users))
     }

@@ -94,7 +94,7 @@ fn is_success(status: &str, is_kuma: bool) -> bool {
 }
 
 fn is_one_of(text: &str, accepted: &[&str]) -> bool {
-    accepted.iter().any(|segment| text.eq_ignore_ascii_case(segment))
+    accepted.iter().any(|value| text.eq_ignore_ascii_case(value))
 }
 
 fn no_job() -> ApiError {

@@ -8,7 +8,7 @@ use std::time::Duration;
 use tokio::sync::watch;
 use tokio::time::{sleep, timeout};
 
-use crate::access::Audience;
+use crate::access::Admission;
 use crate::config::Settings;
 use crate::pipeline::{Pipeline, PipelineState};
 use crate::state::AppState;
@@ -31,7 +31,7 @@ pub(super) async fn print(state: &AppState, mut pipeline: watch::Receiver<Pipeli
         format!("\nThe hub gets no samples; `docker compose logs` says why.\nOpen {url}\n")
     };
     if let Ok(Some(code)) = state.access.first_admin_code().await {
-        let is_open = state.access.audience_at_start == Audience::Everybody;
+        let is_open = state.access.audience_at_start == Admission::Everybody;
         let form = if is_open { " in Settings > Users," } else { "" };
         text += &format!("Create the first admin{form} with the code {code}\n");
     }

@@ -11,18 +11,18 @@ fn an_unexpanded_tilde_in_history_does_not_open_the_server() {
     let (users, meant) = (dir.path().join("users"), dir.path().join("meant"));
     let records = LoginRecords { meant_users: Some(meant.clone()), ..LoginRecords::default() };
     let gate = LoginGate { users: Some(users.clone()), records, ..LoginGate::default() };
-    assert_eq!(gate.audience(false), Audience::Everybody);
+    assert_eq!(gate.admission(false), Admission::Everybody);
     LoginMarker::Required.set(&meant);
-    assert_eq!(gate.audience(false), Audience::Nobody);
+    assert_eq!(gate.admission(false), Admission::Nobody);
     LoginMarker::Off.set(&users);
-    assert_eq!(gate.audience(false), Audience::Everybody);
+    assert_eq!(gate.admission(false), Admission::Everybody);
 }
 
 #[test]
 fn the_log_warns_when_the_dashboard_does() {
     for has_user_header in [false, true] {
         let gate = LoginGate { serves_others: true, has_user_header, ..LoginGate::default() };
-        gate.audience(false);
+        gate.admission(false);
         assert_eq!(gate.has_warned.load(Ordering::Relaxed), !has_user_header);
         assert_eq!(gate.warn_if_open(has_user_header, Transport::Https), !has_user_header);
         assert!(
@@ -43,15 +43,15 @@ fn stays_closed(mode: LoginMode) {
         },
         ..LoginGate::default()
     };
-    assert_eq!(gate(Some("users")).audience(false), Audience::Everybody);
-    assert_eq!(gate(Some("users")).audience(true), Audience::Users);
+    assert_eq!(gate(Some("users")).admission(false), Admission::Everybody);
+    assert_eq!(gate(Some("users")).admission(true), Admission::Users);
     LoginMarker::Off.set(&path("former"));
     for users in [Some("users"), Some("typo"), Some("former"), None] {
-        assert_eq!(gate(users).audience(false), Audience::Nobody, "{users:?}");
+        assert_eq!(gate(users).admission(false), Admission::Nobody, "{users:?}");
     }
     LoginMarker::Off.set(&path("users"));
-    assert_eq!(gate(Some("users")).audience(false), Audience::Everybody);
-    assert_eq!(gate(None).audience(false), Audience::Everybody);
+    assert_eq!(gate(Some("users")).admission(false), Admission::Everybody);
+    assert_eq!(gate(None).admission(false), Admission::Everybody);
 }
 
 #[test]
