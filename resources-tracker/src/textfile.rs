@@ -104,7 +104,7 @@ impl Textfiles {
         match name {
             Some(name) if is_skipped(name) => return false,
             Some(name) if entries.len() < 2 * MAX_FILES => {
-                entry(entries, name).file.record_change(change)
+                entry(entries, name).file.record_change(change);
             }
             _ => entries.iter_mut().for_each(|entry| entry.file.record_change(Change::Closed)),
         }

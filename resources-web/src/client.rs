@@ -210,7 +210,7 @@ impl View {
     fn introduce(&mut self, hosts: &[(u32, Info)]) {
         for (index, info) in hosts {
             let metrics = self.hosts.get(index).and_then(|host| host.metrics);
-            self.hosts.insert(*index, Host { info: info.clone(), metrics: metrics });
+            self.hosts.insert(*index, Host { info: info.clone(), metrics });
         }
     }
 

@@ -172,7 +172,7 @@ impl<T: Transport> Dispatcher<T> {
         let Some(receiver) = self.pool.receiver_of(worker) else { return };
         match event {
             DeliveryEvent::Failed(attempt) => {
-                self.notifier.record_failure(receiver, &attempt, now.ms)
+                self.notifier.record_failure(receiver, &attempt, now.ms);
             }
             DeliveryEvent::Settled { id, undelivered } => {
                 self.notifier.record_settled(receiver, &id, undelivered.as_ref(), now.ms);

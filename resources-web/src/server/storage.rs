@@ -146,7 +146,7 @@ pub(super) async fn watch(state: &Arc<AppState>, unopened: Option<Unopened>) {
 fn log_disk_state(problem: Option<&StorageProblem>) {
     match problem {
         Some(StorageProblem { kind: DiskFull, text }) => {
-            tracing::error!("the disk is full: {text}")
+            tracing::error!("the disk is full: {text}");
         }
         Some(StorageProblem { text, .. }) => tracing::warn!("the disk is nearly full: {text}"),
         None => tracing::info!("the disk has free space again"),

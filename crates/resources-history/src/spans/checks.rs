@@ -147,7 +147,7 @@ pub fn each_span<'a>(
     }
     match Reach::of(list) {
         Reach::CutOff => {
-            each(WHOLE_LOCATION, span(all_fail_ms, Vote::CutOff, Some(NO_RESPONSE.into())))
+            each(WHOLE_LOCATION, span(all_fail_ms, Vote::CutOff, Some(NO_RESPONSE.into())));
         }
         Reach::AllFail => each(WHOLE_LOCATION, span(all_fail_ms, Vote::Down, None)),
         _ => {}

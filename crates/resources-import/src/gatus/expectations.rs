@@ -132,7 +132,7 @@ impl Expected {
             // which the check tests anyway.
             ("[STATUS]", EndpointType::Ssh, Equal, Some("0")) => {}
             ("[STATUS]", EndpointType::Http, ..) => {
-                self.status = &self.status & &accepted(condition)?
+                self.status = &self.status & &accepted(condition)?;
             }
             ("[RESPONSE_TIME]", _, Below | AtMost, Some(value)) => {
                 let time = time(value)?;

@@ -88,7 +88,7 @@ async fn start_package(
     prepare::package().await?;
     match PackageBroker::read()? {
         PackageBroker::RabbitMq(_) => {
-            CredentialStore::new(&read_bus_config(BROKER_URL_FILE)?).use_new_certificates().await?
+            CredentialStore::new(&read_bus_config(BROKER_URL_FILE)?).use_new_certificates().await?;
         }
         PackageBroker::Nats => systemctl("start", &[NATS_SERVICE]).await?,
         PackageBroker::External => {}

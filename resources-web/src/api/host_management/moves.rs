@@ -69,7 +69,7 @@ async fn watch_open_moves(state: &AppState, dir: &Path) {
                 }
                 // The system's limit of file watches is reached, so poll instead.
                 (None, _) => {
-                    sleep_until(retry_at.unwrap_or(Instant::now() + MAX_RETRY_DELAY)).await
+                    sleep_until(retry_at.unwrap_or(Instant::now() + MAX_RETRY_DELAY)).await;
                 }
             }
         }

@@ -136,7 +136,7 @@ fn operation(route: &Route, generator: &mut SchemaGenerator) -> Value {
     described["operationId"] = operation_id(route).into();
     match route.requirement {
         Requirement::Nothing if description.needs_session => {
-            described["security"] = json!([{"session": []}])
+            described["security"] = json!([{"session": []}]);
         }
         Requirement::Nothing => described["security"] = json!([]),
         Requirement::Role(role) => described["x-role"] = json!(role),

@@ -172,7 +172,7 @@ impl State {
             EventKind::Pause(host) => self.settings.is_paused[host as usize] = true,
             EventKind::Remove(_) => host.is_removed = true,
             EventKind::RaiseThreshold(host) => {
-                self.settings.has_high_threshold[host as usize] = true
+                self.settings.has_high_threshold[host as usize] = true;
             }
             EventKind::RemoveRoute => self.settings.lacks_route = true,
             EventKind::HubDiskIsFull => self.disk_fault = Some(DiskFault::Full),

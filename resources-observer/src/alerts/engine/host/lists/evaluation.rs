@@ -41,17 +41,17 @@ impl Evaluation<'_> {
             (self.observe(problem, latest, status), problem.observation_age_ms(at_ms));
         match self.with_failed_services(problem, observation, status) {
             Observation::Value { value, unit } => {
-                problem.evaluate_value(value, &unit, at_ms, rules, context)
+                problem.evaluate_value(value, &unit, at_ms, rules, context);
             }
             Observation::Unknown => problem.condition.mark_unknown(at_ms),
             // A list that is too long keeps only its worst items, so a recovered one may never
             // appear again. It counts as gone after a while.
             Observation::Omitted if age_ms < FORGET_AFTER_MS => {
-                problem.condition.mark_unknown(at_ms)
+                problem.condition.mark_unknown(at_ms);
             }
             // The time for which it was unknown before does not count towards the clear hold.
             Observation::Gone if age_ms < rule.clear_hold_ms => {
-                problem.condition.mark_unknown(at_ms)
+                problem.condition.mark_unknown(at_ms);
             }
             Observation::Gone | Observation::Omitted => {
                 let kind = if problem.about == About::Column {
@@ -64,7 +64,7 @@ impl Evaluation<'_> {
                 condition.evaluate_missing(EndReason::Gone, at_ms, &rule, context);
             }
             state @ Observation::State { .. } => {
-                self.evaluate_state(problem, state, &rule, context)
+                self.evaluate_state(problem, state, &rule, context);
             }
         }
     }
